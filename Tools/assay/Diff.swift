@@ -22,7 +22,7 @@ extension Command {
       Exits with 0 if no key differs, 4 if keys differ, 8 if one side cannot be read.
       """,
     arguments: [sides],
-    options: [revision, prefix, keysOnly, .writeOut],
+    options: [revision, prefix, keysOnly, .writeOut, .redact],
     examples: [
       Example("diff backup.db demo.etcd", "what changed since the backup"),
       Example("diff demo.etcd --rev 6405 --rev 6410", "what changed between two revisions"),
@@ -65,12 +65,15 @@ private func compareKeys(_ arguments: ParsedArguments, _ output: Output) throws 
     firstRevision: first.revision,
     secondRevision: second.revision
   )
-  let differences: [KeyDifference]
+  var differences: [KeyDifference]
   do {
     differences = try comparison.run(&first.rows, &second.rows, progress: output.progress)
   } catch let error as SideError {
     let side = error.isFirst ? first : second
     throw UnreadableInput("\(side.rows.browser.path): \(error.reason.message)")
+  }
+  for place in differences.indices {
+    differences[place].key = output.redaction.key(differences[place].key)
   }
   if first.revision == 0 { first.revision = first.rows.currentRevision }
   if second.revision == 0 { second.revision = second.rows.currentRevision }
@@ -129,7 +132,7 @@ private func showLines(
     }
     let pair = try KeyPair(difference, &first.rows, &second.rows)
     output.line("\(head)  \(pair.detail)")
-    for line in pair.valueLines { output.line("    \(line)") }
+    for line in pair.redacted(output.redaction).valueLines { output.line("    \(line)") }
   }
   output.line(summary(differences, first, second))
 }
@@ -177,7 +180,7 @@ private func showTable(
       pair.transition { "\($0.modRevision)" }, pair.transition { "\($0.version)" },
       pair.transition { $0.lease == 0 ? "" : leaseText($0.lease) },
       pair.transition { "\($0.value.count)" },
-      shortValueText((pair.after ?? pair.before)?.value ?? [], limit: 32),
+      shortValueText(output.redaction.value((pair.after ?? pair.before)?.value ?? []), limit: 32),
     ])
   }
   table.write(to: output)
@@ -206,7 +209,7 @@ private func showJSON(
     writer.base64("key", difference.key)
     writer.field("text", printable(difference.key, limit: .max))
     if !isKeysOnly {
-      let pair = try KeyPair(difference, &first.rows, &second.rows)
+      let pair = try KeyPair(difference, &first.rows, &second.rows).redacted(output.redaction)
       writer.keyValue("before", pair.before)
       writer.keyValue("after", pair.after)
     }
@@ -269,6 +272,14 @@ private struct KeyPair {
   ) throws {
     if let place = difference.before { before = try first.keyValue(at: place) }
     if let place = difference.after { after = try second.keyValue(at: place) }
+  }
+
+  /// Returns the pair with redacted values.
+  func redacted(_ redaction: Redaction) -> KeyPair {
+    var copy = self
+    copy.before = before.map(redaction.pair)
+    copy.after = after.map(redaction.pair)
+    return copy
   }
 
   /// Returns a property of both sides, such as `90 → 120`, or one value if both are equal.

@@ -29,7 +29,7 @@ extension Command {
       the same digest in all members; whoever guesses one can confirm it by its digest.
       """,
     arguments: [.dataDirectory],
-    options: [prefix, revision, index, beforeDelete, form, outputPath, .redact, walDirectory],
+    options: [prefix, revision, index, beforeDelete, form, outputPath, .redact, .logDirectory],
     examples: [
       Example("export demo.etcd --prefix /registry/pods/ns1/", "the last state as JSON"),
       Example("export demo.etcd --revision 6410 --as db --output old.db", "an earlier state"),
@@ -38,11 +38,6 @@ extension Command {
     ],
     run: exportKeys
   )
-}
-
-extension Option {
-  /// `--redact`, for output that is shared.
-  static let redact = Option.flag("redact", "write digests instead of keys and values")
 }
 
 private let prefix = Option.text("prefix", "TEXT", "only keys with this prefix; or 0x and hex")
@@ -59,11 +54,6 @@ private let form = Option.choice(
   "what to write (default: json)"
 )
 private let outputPath = Option.text("output", "NEW", "file or folder to write; must not exist")
-private let walDirectory = Option.text(
-  "wal-dir",
-  "DIR",
-  "directory of the log, if etcd runs with --wal-dir"
-)
 
 private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let times = [revision, index, beforeDelete].filter(arguments.has).map { "--\($0.name)" }
@@ -79,7 +69,7 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
     arguments.one(.dataDirectory),
     bytes(of: prefix, arguments).map { $0.isEmpty ? .all : .prefix($0) } ?? .all,
     at: moment(arguments),
-    walDirectory: arguments.text(walDirectory)
+    walDirectory: arguments.text(.logDirectory)
   ).run(on: DiskFileSystem(), progress: output.progress)
   for line in keys.damage { output.remark(line) }
   try write(arguments.has(.redact) ? keys.redacted : keys, as: kind, to: target, output)

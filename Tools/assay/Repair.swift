@@ -50,7 +50,7 @@ extension Command {
       errors remain or nothing was written, and 8 if PATH cannot be read.
       """,
     arguments: [path, others],
-    options: [outputDirectory, inPlace, acceptLoss, peerURLs, walDirectory],
+    options: [outputDirectory, inPlace, acceptLoss, peerURLs, .logDirectory],
     examples: [
       Example("repair demo.etcd", "shows the plan"),
       Example("repair demo.etcd --output repaired.etcd", "carries it out on a copy"),
@@ -85,14 +85,9 @@ private let peerURLs = Option.text(
   "NAME=URL,...",
   "replace the peer URLs of these members, by name or id"
 )
-private let walDirectory = Option.text(
-  "wal-dir",
-  "DIR",
-  "directory of the log, if etcd runs with --wal-dir"
-)
 
 private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  let isCopied = arguments.has(outputDirectory) || arguments.has(walDirectory)
+  let isCopied = arguments.has(outputDirectory) || arguments.has(.logDirectory)
   if arguments.has(inPlace), isCopied {
     throw UsageError("--in-place cannot be used together with --output or --wal-dir")
   }
@@ -101,7 +96,7 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
   let planner = RepairPlanner(DiskFileSystem(), runner: ThreadRunner(), progress: output.progress)
   let plan = try planner.plan(
     source,
-    walDirectory: arguments.text(walDirectory),
+    walDirectory: arguments.text(.logDirectory),
     others: arguments.all(others),
     peerURLs: moved
   )

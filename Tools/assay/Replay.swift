@@ -36,7 +36,7 @@ extension Command {
       8 if PATH has no log, or no database from which a later log can continue.
       """,
     arguments: [.dataDirectory],
-    options: [.writeOut, walDirectory],
+    options: [.writeOut, .logDirectory, .redact],
     examples: [
       Example("replay demo.etcd", "whether the database matches its log"),
       Example("replay -w json demo.etcd", "the same, as JSON for scripts"),
@@ -45,16 +45,12 @@ extension Command {
   )
 }
 
-private let walDirectory = Option.text(
-  "wal-dir",
-  "DIR",
-  "directory of the log, if etcd runs with --wal-dir"
-)
 
 private func replayLog(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let path = arguments.one(.dataDirectory)
-  let report = try Replayer(DiskFileSystem(), runner: ThreadRunner(), progress: output.progress)
-    .replay(path, walDirectory: arguments.text(walDirectory))
+  var report = try Replayer(DiskFileSystem(), runner: ThreadRunner(), progress: output.progress)
+    .replay(path, walDirectory: arguments.text(.logDirectory))
+  report.differences = report.differences.map(output.redaction.difference)
   switch arguments.writeOut {
   case .json: output.json { report.write(to: &$0) }
   case .simple: for line in report.lines(paint: output.paint) { output.line(line) }

@@ -1,4 +1,5 @@
 internal import DataDirCheck
+internal import DataDirReading
 internal import Environment
 internal import SystemIO
 
@@ -95,12 +96,12 @@ extension Command {
       summary,
       discussion: discussion,
       arguments: [argument],
-      options: [.writeOut, .failOn, .listAll],
+      options: [.writeOut, .failOn, .listAll, .redact],
       examples: [example]
     ) { arguments, output in
       let report = try check(arguments.one(argument), output.progress)
       return output.show(
-        [report],
+        [output.redaction.report(report)],
         arguments.writeOut,
         failOn: arguments.failOn,
         listsAll: arguments.has(.listAll)

@@ -30,7 +30,7 @@ extension Command {
       Exits with 0 if no error was found, 4 if errors were found, 8 if PATH cannot be read.
       """,
     arguments: [.verifiedPaths],
-    options: [.writeOut, .failOn, .listAll, noReplay, .redact, walDirectory],
+    options: [.writeOut, .failOn, .listAll, noReplay, .redact, .logDirectory],
     examples: [
       Example("verify demo.etcd", "whether the member has errors"),
       Example("verify -w json backup.db", "a check of a backup, as JSON for scripts"),
@@ -50,11 +50,6 @@ extension Argument {
   )
 }
 
-private let walDirectory = Option.text(
-  "wal-dir",
-  "DIR",
-  "directory of the log, if etcd runs with --wal-dir"
-)
 
 private let noReplay = Option.flag(
   "no-replay",
@@ -63,7 +58,7 @@ private let noReplay = Option.flag(
 
 private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   // A --wal-dir that does not exist is an error before anything is checked.
-  if let directory = arguments.text(walDirectory) { _ = try DiskFileSystem().list(directory) }
+  if let directory = arguments.text(.logDirectory) { _ = try DiskFileSystem().list(directory) }
   let verifier = Verifier(
     DiskFileSystem(),
     runner: ThreadRunner(),
@@ -75,7 +70,7 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
   var failures: [String] = []
   for path in arguments.all(.verifiedPaths) {
     do {
-      var report = try verifier.verify(path, walDirectory: arguments.text(walDirectory))
+      var report = try verifier.verify(path, walDirectory: arguments.text(.logDirectory))
       let isSame = report.path == path || report.path + "/" == path
       if !isSame { output.remark("assay verify: \(path): checked \(report.path) in it") }
       if !arguments.has(noReplay) { try audit.run(on: &report) }

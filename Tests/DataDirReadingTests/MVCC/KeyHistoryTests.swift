@@ -93,7 +93,7 @@ struct KeyHistoryTests {
     files["member/snap/db"] = database
     let history = try history(InMemoryFileSystem(files), .key(key))
     #expect(history.pending.map(\.entry.index) == [random.consistentIndex - 1])
-    #expect(history.pending.map(\.request) == ["put /k/0 (0 bytes)"])
+    #expect(history.pending.map { $0.payload.describe() } == ["put /k/0 (0 bytes)"])
   }
 
   @Test func `a log that contradicts the rows gives no entries`() throws {

@@ -14,7 +14,7 @@ extension Command {
       bytes of the value as they are, with any password hash in them.
       """,
     arguments: [.dataDirectory, .bucket, key],
-    options: [raw, .meta, .writeOut],
+    options: [raw, .meta, .writeOut, .redact],
     examples: [
       Example("bolt get demo.etcd meta consistent_index", "index of the last applied log entry"),
       Example("bolt get demo.etcd cluster clusterVersion --raw", "the version as it is stored"),
@@ -37,12 +37,12 @@ private func get(_ arguments: ParsedArguments, _ output: Output) throws -> ExitS
     }
     let value = found.page.bytes.rawSpan.extracting(found.element.value)
     if arguments.has(raw) {
-      output.write(value.array())
+      output.write(output.redaction.value(value.array()))
       for met in damage { output.remark(met.line) }
       return damage.isEmpty ? .clean : .errorsFound
     }
     let keySpan = found.page.bytes.rawSpan.extracting(found.element.key)
-    let row = BackendRow(key: keySpan, value: value, bucket: name)
+    let row = BackendRow(key: keySpan, value: value, bucket: name, redaction: output.redaction)
     show(row, on: found.page.id, damage, arguments.writeOut, output)
     if arguments.writeOut != .json { _ = output.damage(damage) }
     return damage.isEmpty && row.failure == nil ? .clean : .errorsFound

@@ -13,7 +13,7 @@ extension Command {
       alarms, leases, users or roles, use `assay cluster`.
       """,
     arguments: [.dataDirectory, .bucket],
-    options: [prefix, limit, hex, .meta, .writeOut],
+    options: [prefix, limit, hex, .meta, .writeOut, .redact],
     examples: [
       Example("bolt keys demo.etcd members", "ids of the members"),
       Example("bolt keys demo.etcd key --limit 10 -w table", "the ten oldest rows"),
@@ -57,7 +57,7 @@ private struct KeyLister {
   }
 
   private mutating func show(_ key: RawSpan, _ value: RawSpan, isBucket: Bool) {
-    var text = BackendRow.keyText(key, bucket: bucket)
+    var text = BackendRow.keyText(key, bucket: bucket, redaction: output.redaction)
     if arguments.has(hex) { text = key.array().map { hexadecimal(UInt64($0), digits: 2) }.joined() }
     switch arguments.writeOut {
     case .simple: output.line(isBucket ? text + "/" : text)
@@ -67,8 +67,8 @@ private struct KeyLister {
         isBucket
         ? "bucket"
         : isRow
-          ? BackendRow.rowSummary(value)
-          : BackendRow(key: key, value: value, bucket: bucket).oneLine
+          ? BackendRow.rowSummary(value, redaction: output.redaction)
+          : BackendRow(key: key, value: value, bucket: bucket, redaction: output.redaction).oneLine
       table.append([text, "\(value.byteCount)", what])
     case .json:
       json.beginObject()
@@ -81,6 +81,9 @@ private struct KeyLister {
 }
 
 private func keys(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
+  if arguments.has(hex), arguments.has(.redact) {
+    throw UsageError("--hex and --redact cannot be used together")
+  }
   let browser = try BoltBrowser(arguments)
   var damage: [BoltDamage] = []
   let bucket = try browser.findBucket(bucketPath(arguments.one(.bucket)), damage: &damage)

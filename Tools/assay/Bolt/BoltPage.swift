@@ -11,9 +11,11 @@ extension Command {
       Prints each page as a hexdump with the name and the decoded value of every field.
       Keys and values are cut after 64 bytes unless --full is given. Free pages, and pages
       past the high-water mark, can be shown as well.
+
+      --redact prints the fields without their bytes, and of a damaged page only the damage.
       """,
     arguments: [.dataDirectory, pageNumber],
-    options: [full, .writeOut],
+    options: [full, .writeOut, .redact],
     examples: [
       Example("bolt page demo.etcd 0 1", "both meta pages"),
       Example("bolt page demo.etcd 17 -w json", "the decoded fields of page 17"),
@@ -40,7 +42,7 @@ private func page(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
   var json = JSONWriter(layout: .indented)
   json.beginArray()
   for id in ids where !output.isClosed {
-    let dump = try browser.dump(id)
+    let dump = try browser.dump(id, redaction: output.redaction)
     isDamaged = isDamaged || !dump.damage.isEmpty
     switch arguments.writeOut {
     case .simple, .table: show(dump, isFull: arguments.has(full), output)

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import EtcdMessages
 internal import SchemaFormat
 internal import SystemIO
@@ -23,7 +24,7 @@ extension Command {
       without a name has never started.
       """,
     example: Example("cluster members demo.etcd", "who belongs to the cluster")
-  ) { records in
+  ) { records, _ in
     Listing(
       columns: ["ID", "NAME", "ROLE", "PEER URLS", "CLIENT URLS", "NOTE"],
       fields: ["id", "name", "role", "peerURLs", "clientURLs", "note"],
@@ -45,7 +46,7 @@ extension Command {
     "lists the active alarms",
     discussion: "With alarm NOSPACE every member refuses puts and new leases until it is disarmed.",
     example: Example("cluster alarms demo.etcd", "whether an alarm makes etcd refuse writes")
-  ) { records in
+  ) { records, _ in
     Listing(
       columns: ["MEMBER", "NAME", "ALARM"],
       fields: ["member", "name", "alarm"],
@@ -64,7 +65,7 @@ extension Command {
       it keeps that in memory. REMAINING is filled only if the leader wrote checkpoints.
       """,
     example: Example("cluster leases demo.etcd", "how many keys each lease holds")
-  ) { records in
+  ) { records, _ in
     Listing(
       columns: ["ID", "TTL", "REMAINING", "KEYS"],
       fields: ["id", "ttlSeconds", "remainingTTLSeconds", "keys"],
@@ -84,13 +85,13 @@ extension Command {
     "lists users with their roles",
     discussion: "Passwords and their hashes are not shown.",
     example: Example("cluster users demo.etcd", "who may log in")
-  ) { records in
+  ) { records, redaction in
     Listing(
       columns: ["USER", "PASSWORD", "ROLES"],
       fields: ["user", "hasPassword", "roles"],
       rows: records.users.map { user in
         [
-          .string(printable(user.name)), .bool(!user.password.isEmpty), list(user.roles),
+          .string(printable(redaction.key(user.name))), .bool(!user.password.isEmpty), list(user.roles.map(redaction.path)),
         ]
       },
       remark: records.isAuthEnabled ? nil : "authentication is off"
@@ -102,15 +103,16 @@ extension Command {
     "lists roles with what they permit",
     discussion: "Prints one line for each permission. Role root needs none: it may do everything.",
     example: Example("cluster roles demo.etcd", "who may read and write what")
-  ) { records in
+  ) { records, redaction in
     Listing(
       columns: ["ROLE", "PERMISSION", "KEYS"],
       fields: ["role", "permission", "keys"],
       rows: records.roles.flatMap { role -> [[JSONValue]] in
-        let name = JSONValue.string(printable(role.name))
+        let name = JSONValue.string(printable(redaction.key(role.name)))
         guard !role.keyPermission.isEmpty else { return [[name, .null, .null]] }
         return role.keyPermission.map { permission in
-          let keys = KeyInterval(key: permission.key, rangeEnd: permission.rangeEnd)
+          let range = redaction.range(permission.key, permission.rangeEnd)
+          let keys = KeyInterval(key: range.key, rangeEnd: range.end)
           return [name, .string("\(permission.permType)"), .string(keys.describe())]
         }
       },
@@ -140,14 +142,14 @@ extension Command {
     _ summary: String,
     discussion: String,
     example: Example,
-    _ list: @escaping @Sendable (ClusterRecords) -> Listing
+    _ list: @escaping @Sendable (ClusterRecords, Redaction) -> Listing
   ) -> Command {
     Command(
       name,
       summary,
       discussion: discussion,
       arguments: [.databasePath],
-      options: [.writeOut],
+      options: [.writeOut, .redact],
       examples: [example]
     ) { arguments, output in
       let records = try ClusterRecords(
@@ -156,8 +158,8 @@ extension Command {
         runner: ThreadRunner(),
         progress: output.progress
       )
-      show(list(records), arguments.writeOut, output)
-      for fault in records.faults { output.remark(fault) }
+      show(list(records, output.redaction), arguments.writeOut, output)
+      for fault in records.faults { output.remark(output.redaction.message(fault)) }
       return records.faults.isEmpty ? .clean : .errorsFound
     }
   }

@@ -1,3 +1,5 @@
+internal import DataDirReading
+
 /// One run of the tool, from the command line to an exit status.
 struct Launch {
   private let output: Output
@@ -35,6 +37,7 @@ struct Launch {
       case .verb(let run):
         var parser = ArgumentParser(command, rest)
         let arguments = try parser.parse()
+        if arguments.has(.redact) { output.redaction = .on }
         return arguments.has(.help) ? showHelp() : try run(arguments, output)
       case .group(let verbs):
         guard let word = rest.popFirst(), word != "-h", word != "--help" else { return showHelp() }

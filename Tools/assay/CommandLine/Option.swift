@@ -107,6 +107,12 @@ extension Option {
   static let help = Option.flag("help", shorthand: "h", "show this help")
   /// `--version`, which only the tool itself accepts.
   static let version = Option.flag("version", "show the version")
+  /// `--wal-dir`, as in etcd.
+  static let logDirectory = Option.text(
+    "wal-dir",
+    "DIR",
+    "directory of the log, if etcd runs with --wal-dir"
+  )
   /// `-w`, the output format.
   static let writeOut = Option.choice(
     "write-out",

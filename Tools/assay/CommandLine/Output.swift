@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirReading
 internal import Environment
 internal import SystemIO
 
@@ -15,6 +16,8 @@ final class Output {
   let isColored: Bool
   /// Width at which text is wrapped: that of the terminal, or 100 without one.
   let columnCount = StandardStream.output.columnCount ?? 100
+  /// Whether `--redact` was given; every verb passes keys and values through this.
+  var redaction = Redaction.off
   /// Receives progress; shows it only if stderr is a terminal.
   var progress: any ProgressSink { terminalProgress ?? SilentProgress() }
 

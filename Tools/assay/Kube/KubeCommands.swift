@@ -14,7 +14,7 @@ extension Command {
       For a control plane that does not start: its Deployments, Secrets and all other objects,
       read from the data directory of its etcd, or from a backup.
       """,
-    [kubeGet, kubeList]
+    [kubeGet, kubeList, kubeHistory]
   )
 }
 
@@ -26,6 +26,11 @@ extension Option {
     shorthand: "n",
     "only objects of this namespace"
   )
+  /// `--show-managed-fields`, as in kubectl.
+  static let managedFields = Option.flag(
+  "show-managed-fields",
+  "keep metadata.managedFields, as in kubectl"
+)
   /// `--revision` of the verbs about objects.
   static let objectRevision = Option.number("revision", "N", "the objects as of this revision")
 }
@@ -44,7 +49,7 @@ struct ClusterObjects {
       if revision == 0 { throw UsageError("--revision must be at least 1") }
       moment = .revision(Int64(revision))
     }
-    let keys = try ExportQuery(path, .all, at: moment)
+    let keys = try ExportQuery(path, .all, at: moment, walDirectory: arguments.text(.logDirectory))
       .run(on: DiskFileSystem(), progress: output.progress)
     for line in keys.damage { output.remark(line) }
     self.keys = keys

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirReading
 internal import KubernetesObjects
 
 extension Command {
@@ -13,7 +14,8 @@ extension Command {
 
       With -o yaml, the output is that of kubectl get. A field that this version does not know
       is shown as unknown(N), with its number. Objects that are encrypted at rest are named on
-      stderr with their provider.
+      stderr with their provider. --redact keeps only the structure of an object and the field
+      names that Kubernetes defines.
 
       With --all instead of RESOURCE, every object gets a file in the folder --output, in the
       form that makes it anew in another cluster:
@@ -25,7 +27,7 @@ extension Command {
       """,
     arguments: [resource, path],
     options: [
-      .namespace, allNamespaces, format, all, outputPath, .objectRevision, managedFields,
+      .namespace, allNamespaces, format, all, outputPath, .objectRevision, .managedFields, .logDirectory, .redact,
     ],
     examples: [
       Example("kube get deployments cluster.db -n shop", "which Deployments a namespace has"),
@@ -51,10 +53,6 @@ private let format = Option.choice(
 )
 private let all = Option.flag("all", "write every object for kubectl apply; needs --output")
 private let outputPath = Option.text("output", "NEW", "folder to write; must not exist")
-private let managedFields = Option.flag(
-  "show-managed-fields",
-  "keep metadata.managedFields, as in kubectl"
-)
 
 private func get(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   if arguments.has(allNamespaces), arguments.has(.namespace) {
@@ -74,17 +72,19 @@ private func get(_ arguments: ParsedArguments, _ output: Output) throws -> ExitS
       output,
       isJSON: arguments.text(format) == "json",
       isList: isList,
-      hasManagedFields: arguments.has(managedFields)
+      hasManagedFields: arguments.has(.managedFields)
     )
     try printer.write(entries, of: cluster)
     return printer.isDamaged ? .errorsFound : cluster.status
   case "name":
     for entry in entries {
-      let kind = cluster.catalog.kind(of: entry).singularName
-      output.line("\(kind)/\(printable(Array(entry.key.name.utf8)))")
+      let kind = cluster.catalog.kind(of: entry)
+      let kindName = kind.isBuiltIn ? kind.singularName : output.redaction.text(kind.singularName)
+      let line = "\(kindName)/\(output.redaction.text(entry.key.name))"
+      output.line(printable(Array(line.utf8), limit: .max))
     }
   default:
-    let table = try ObjectTable(entries, of: cluster)
+    let table = try ObjectTable(entries, of: cluster, output.redaction)
     table.write(to: output, hasKinds: selection.contains(","), hasRule: false)
   }
   return cluster.status
@@ -93,6 +93,7 @@ private func get(_ arguments: ParsedArguments, _ output: Output) throws -> ExitS
 /// Writes every object to a folder.
 private func writeAll(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   guard arguments.one(path).isEmpty else { throw UsageError("--all takes no RESOURCE") }
+  if arguments.has(.redact) { throw UsageError("--all and --redact cannot be used together") }
   guard let target = arguments.text(outputPath) else { throw UsageError("--all needs --output") }
   if let format = arguments.text(format), format != "yaml" {
     throw UsageError("--all writes -o yaml only")

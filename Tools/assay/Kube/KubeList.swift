@@ -13,7 +13,7 @@ extension Command {
       digest in all members, and whoever guesses a name can confirm it by its digest.
       """,
     arguments: [.dataDirectory],
-    options: [.namespace, .objectRevision, .redact, .writeOut],
+    options: [.namespace, .objectRevision, .logDirectory, .redact, .writeOut],
     examples: [
       Example("kube list cluster.db -n shop", "what a namespace consists of"),
       Example("kube list cluster.db -n shop --redact", "the same for a bug report"),
@@ -25,7 +25,7 @@ extension Command {
 private func list(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let cluster = try ClusterObjects(arguments.one(.dataDirectory), arguments, output)
   let entries = cluster.catalog.entries().filter { $0.key.isIn(arguments.text(.namespace)) }
-  let table = try ObjectTable(entries, of: cluster, isRedacted: arguments.has(.redact))
+  let table = try ObjectTable(entries, of: cluster, output.redaction)
   switch arguments.writeOut {
   case .simple: table.write(to: output, hasKinds: true, hasRule: false)
   case .table: table.write(to: output, hasKinds: true, hasRule: true)

@@ -10,7 +10,7 @@ extension ClusterObjects {
   func object(_ entry: ObjectCatalog.Entry, _ output: Output, isDamaged: inout Bool) throws
     -> JSONValue?
   {
-    let key = printable(keys.keys[entry.position].bytes, limit: .max)
+    let key = printable(output.redaction.key(keys.keys[entry.position].bytes), limit: .max)
     let value = try catalog.value(of: entry)
     do throws(ObjectError) {
       switch try StoredObject(decoding: value.rawSpan) {
@@ -51,11 +51,12 @@ struct ObjectPrinter {
     }
     for entry in entries where !output.isClosed {
       guard let object = try cluster.object(entry, output, isDamaged: &isDamaged) else { continue }
-      let shown = ShownObject(
+      var shown = ShownObject(
         object,
         modRevision: cluster.keys.keys[entry.position].modified.main,
         hasManagedFields: hasManagedFields
       )
+      shown.json = output.redaction.object(shown.json)
       if isJSON {
         listed.append(shown)
       } else {

@@ -24,11 +24,10 @@ struct ObjectTable {
   init(
     _ entries: [ObjectCatalog.Entry],
     of cluster: ClusterObjects,
-    isRedacted: Bool = false
+    _ redaction: Redaction
   ) throws {
     func shown(_ text: String) -> String {
-      let bytes = Array(text.utf8)
-      return isRedacted ? Redaction.digest(of: bytes) : printable(bytes, limit: .max)
+      printable(redaction.value(Array(text.utf8)), limit: .max)
     }
     let age = try ObjectAge(in: cluster.catalog) { cluster.keys.keys[$0].modified.main }
     rows = try entries.map { entry in

@@ -20,7 +20,7 @@ extension Command {
       in printable form.
       """,
     arguments: [.dataDirectory, .userKey],
-    options: [revision, .keyPrefix, limit, keysOnly, valueOnly, raw, hex, .writeOut],
+    options: [revision, .keyPrefix, limit, keysOnly, valueOnly, raw, hex, .writeOut, .redact],
     examples: [
       Example("mvcc get demo.etcd /registry/pods/last", "the current value of a key"),
       Example(
@@ -63,11 +63,14 @@ private func get(_ arguments: ParsedArguments, _ output: Output) throws -> ExitS
     revision: asked,
     limit: try arguments.integer(limit) ?? 0
   )
-  let answer: RangeAnswer
+  var answer: RangeAnswer
   do {
     answer = try query.answer(from: &rows, progress: output.progress)
   } catch let error as RangeError {
     throw UnreadableInput("\(rows.browser.path): \(error.message)")
+  }
+  for place in answer.keys.indices {
+    answer.keys[place].key = output.redaction.key(answer.keys[place].key)
   }
   switch arguments.writeOut {
   case .simple: try showLines(answer, &rows, arguments, output)
@@ -90,7 +93,7 @@ private func showLines(
       output.line(key)
       continue
     }
-    let value = try rows.keyValue(at: found.place)?.value ?? []
+    let value = output.redaction.value(try rows.keyValue(at: found.place)?.value ?? [])
     if arguments.has(raw) {
       output.write(value)
       continue
@@ -126,7 +129,7 @@ private func showTable(
   for found in answer.keys {
     var shown = ""
     if !arguments.has(keysOnly) {
-      let value = try rows.keyValue(at: found.place)?.value ?? []
+      let value = output.redaction.value(try rows.keyValue(at: found.place)?.value ?? [])
       shown = arguments.has(hex) ? hexText(value) : valueText(value, limit: 64)
     }
     table.append([
@@ -158,7 +161,7 @@ private func showJSON(
       writer.field("mod_revision", found.modRevision)
       writer.field("version", found.version)
       if !arguments.has(keysOnly) {
-        let value = try rows.keyValue(at: found.place)?.value ?? []
+        let value = output.redaction.value(try rows.keyValue(at: found.place)?.value ?? [])
         writer.base64("value", value)
         writer.kubernetes(value)
       }

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import SystemIO
 
 extension Command {
@@ -17,7 +18,7 @@ extension Command {
       rows would prove nothing. Exits with 8 for a revision that the database does not have.
       """,
     arguments: [.databasePath],
-    options: [revision, compactRevision, .writeOut],
+    options: [revision, compactRevision, .writeOut, .redact],
     examples: [
       Example("mvcc hash demo.etcd", "what `etcdctl endpoint hashkv` would answer"),
       Example("mvcc hash demo.etcd --rev 6400", "to compare with a member that is behind"),
@@ -51,7 +52,7 @@ private func hash(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
   }
   guard let hash = query.hash else {
     for finding in query.report.findings where finding.severity == .error {
-      for line in finding.lines(ReportForm()) {
+      for line in output.redaction.finding(finding).lines(ReportForm()) {
         output.remark(line)
       }
     }

@@ -22,7 +22,7 @@ extension Command {
       Times and users cannot be shown: for most requests the log has neither.
       """,
     arguments: [.dataDirectory, .userKey],
-    options: [.keyPrefix, limit, walDirectory, .writeOut],
+    options: [.keyPrefix, limit, .logDirectory, .writeOut, .redact],
     examples: [
       Example("mvcc history demo.etcd /registry/pods/ns1/obj-22", "what happened to a pod"),
       Example("mvcc history demo.etcd --prefix / --limit 50 -w table", "the last 50 changes"),
@@ -32,11 +32,6 @@ extension Command {
 }
 
 private let limit = Option.number("limit", "COUNT", "show the newest COUNT revisions; 0 for all")
-private let walDirectory = Option.text(
-  "wal-dir",
-  "DIR",
-  "directory of the log, if etcd runs with --wal-dir"
-)
 
 private func history(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   var rows = try openRows(arguments)
@@ -45,8 +40,15 @@ private func history(_ arguments: ParsedArguments, _ output: Output) throws -> E
     arguments.keyInterval,
     limit: try arguments.integer(limit) ?? 0
   )
-  let history = try query.run(on: &rows, &log, progress: output.progress)
-  let compacted = try compactedChanges(history, query, arguments, output)
+  var history = try query.run(on: &rows, &log, progress: output.progress)
+  var compacted = try compactedChanges(history, query, arguments, output)
+  // Values are redacted when they are printed, because their sizes are shown, too.
+  for place in history.revisions.indices {
+    history.revisions[place].key = output.redaction.key(history.revisions[place].key)
+  }
+  for place in compacted.indices {
+    compacted[place].pair.key = output.redaction.key(compacted[place].pair.key)
+  }
   switch arguments.writeOut {
   case .simple: try showLines(history, compacted, &rows, arguments, output)
   case .table: try showTable(history, compacted, &rows, arguments, output)
@@ -67,38 +69,47 @@ private func compactedChanges(
   _ output: Output
 ) throws -> [LoggedChange] {
   guard history.compactRevision > 0 else { return [] }
+  let known = Set(history.revisions.map(\.at))
+  return try loggedChanges(of: query.interval, through: history.compactRevision, arguments, output)
+    .filter { !known.contains($0.at) }
+}
+
+/// Replays the log up to a revision, and returns the changes of some keys.
+func loggedChanges(
+  of interval: KeyInterval,
+  through revision: Int64,
+  _ arguments: ParsedArguments,
+  _ output: Output
+) throws -> [LoggedChange] {
   let disk = DiskFileSystem()
-  let changes: [LoggedChange]
   do {
-    changes = try ReplayedState.changes(
-      of: query.interval,
-      through: history.compactRevision,
+    return try ReplayedState.changes(
+      of: interval,
+      through: revision,
       in: DataDirLayout(
         arguments.one(.dataDirectory),
-        walDirectory: arguments.text(walDirectory),
+        walDirectory: arguments.text(.logDirectory),
         on: disk
       ),
       disk,
       progress: output.progress
     )
   } catch let error as ReplayError {
-    output.remark("revisions that were compacted are not listed: \(error.message)")
+    output.remark("the log cannot be replayed, so revisions may be missing: \(error.message)")
     return []
   }
-  let known = Set(history.revisions.map(\.at))
-  return changes.filter { !known.contains($0.at) }
 }
 
 /// Opens the log that belongs to the database; nil if the path has none.
-private func openLog(_ arguments: ParsedArguments) throws -> LogEntries? {
+func openLog(_ arguments: ParsedArguments) throws -> LogEntries? {
   let disk = DiskFileSystem()
-  var path = arguments.text(walDirectory)
+  var path = arguments.text(.logDirectory)
   if path == nil { path = try DataDirLayout(arguments.one(.dataDirectory), on: disk).wal?.path }
   guard let path else { return nil }
   do {
     return LogEntries(try WALDirectory(fileSystem: disk, path: path), in: disk)
   } catch {
-    guard case .notFound = error, arguments.text(walDirectory) == nil else { throw error }
+    guard case .notFound = error, arguments.text(.logDirectory) == nil else { throw error }
     return nil
   }
 }
@@ -121,7 +132,7 @@ private func showLines(
       text += " version \(change.version), create \(change.createRevision)"
       if let lease = change.leaseText { text += ", lease \(lease)" }
       text += ", \(value.count == 1 ? "1 byte" : "\(value.count) bytes")"
-      let shown = shortValueText(value, limit: 64)
+      let shown = shortValueText(output.redaction.value(value), limit: 64)
       if !shown.isEmpty { text += ": \(shown)" }
     }
     let maker = change.entry.map { "entry \($0.index), term \($0.term)" }
@@ -131,7 +142,7 @@ private func showLines(
   }
   for pending in history.pending {
     output.line(
-      "not yet in the database: \(pending.request)"
+      "not yet in the database: \(output.redaction.describe(pending.payload))"
         + " (entry \(pending.entry.index), term \(pending.entry.term))"
     )
   }
@@ -157,13 +168,13 @@ private func showTable(
       isPut ? "\(change.version)" : "", isPut ? "\(change.createRevision)" : "",
       change.leaseText ?? "", isPut ? "\(value.count)" : "",
       change.entry.map { "\($0.index)" } ?? "", change.entry.map { "\($0.term)" } ?? "",
-      shortValueText(value, limit: 48),
+      shortValueText(output.redaction.value(value), limit: 48),
     ])
   }
   for pending in history.pending {
     table.append([
       "", "pending", "", "", "", "", "", "\(pending.entry.index)", "\(pending.entry.term)",
-      pending.request,
+      output.redaction.describe(pending.payload),
     ])
   }
   table.write(to: output)
@@ -190,8 +201,9 @@ private func showJSON(
       if !change.at.isTombstone {
         writer.field("create_revision", change.pair.createRevision)
         writer.field("version", change.pair.version)
-        writer.base64("value", change.pair.value)
-        writer.kubernetes(change.pair.value)
+        let value = output.redaction.value(change.pair.value)
+        writer.base64("value", value)
+        writer.kubernetes(value)
         if change.pair.lease != 0 { writer.field("lease", change.pair.lease) }
       }
       writer.field("index", change.index)
@@ -204,7 +216,7 @@ private func showJSON(
       writer.base64("key", revision.key)
       writer.field("text", printable(revision.key, limit: .max))
       if !revision.at.isTombstone {
-        let value = try rows.keyValue(at: revision.place)?.value ?? []
+        let value = output.redaction.value(try rows.keyValue(at: revision.place)?.value ?? [])
         writer.field("create_revision", revision.createRevision)
         writer.field("version", revision.version)
         writer.base64("value", value)
@@ -217,7 +229,7 @@ private func showJSON(
     writer.objects("pending", history.pending) { writer, pending in
       writer.field("index", pending.entry.index)
       writer.field("term", pending.entry.term)
-      writer.field("request", pending.request)
+      writer.field("request", output.redaction.describe(pending.payload))
     }
     writer.field("unknown", history.unknown)
     writer.endObject()

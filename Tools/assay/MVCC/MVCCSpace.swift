@@ -15,7 +15,7 @@ extension Command {
       file smaller.
       """,
     arguments: [.dataDirectory],
-    options: [depth, prefix, separator, top, keys, .writeOut],
+    options: [depth, prefix, separator, top, keys, .writeOut, .redact],
     examples: [
       Example("mvcc space demo.etcd", "which prefixes are the largest"),
       Example("mvcc space demo.etcd --prefix /registry/pods/ --depth 1", "pods by namespace"),
@@ -49,12 +49,13 @@ private func space(_ arguments: ParsedArguments, _ output: Output) throws -> Exi
   if let number = try arguments.integer(depth) { grouping.depth = number }
   let shown = try arguments.integer(top) ?? 20
   var rows = try openRows(arguments)
-  let survey = try SpaceSurvey(
+  var survey = try SpaceSurvey(
     of: &rows,
     by: grouping,
     keyCountMax: arguments.has(keys) ? shown : 0,
     progress: output.progress
   )
+  survey.redact(output.redaction)
   switch arguments.writeOut {
   case .simple, .table:
     for line in survey.file.lines { output.line(line) }

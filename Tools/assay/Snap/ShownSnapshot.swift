@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import EtcdMessages
 internal import SchemaFormat
 internal import SnapFormat
@@ -13,12 +14,14 @@ struct ShownSnapshot {
   /// The v2 store; nil if it does not decode.
   let store: V2Store?
   /// Why the v2 store does not decode.
-  let fault: V2StoreError?
+  let fault: String?
   /// Whether every node is listed.
   let listsNodes: Bool
+  private let redaction: Redaction
 
   /// Decodes the content of a snapshot.
-  init(file: String, _ snapshot: RaftSnapshot, listsNodes: Bool) {
+  init(file: String, _ snapshot: RaftSnapshot, listsNodes: Bool, _ redaction: Redaction) {
+    self.redaction = redaction
     self.file = file
     self.listsNodes = listsNodes
     metadata = snapshot.metadata
@@ -28,7 +31,7 @@ struct ShownSnapshot {
       fault = nil
     } catch {
       store = nil
-      fault = error
+      fault = redaction.message(error.message)
     }
   }
 
@@ -52,7 +55,7 @@ struct ShownSnapshot {
     for (name, ids) in memberLists {
       rows.append((name, ids.map { hexadecimal($0) }.joined(separator: " ")))
     }
-    if let fault { rows.append(("v2 store", fault.message)) }
+    if let fault { rows.append(("v2 store", fault)) }
     if let store { rows += self.rows(store) }
     return rows
   }
@@ -72,7 +75,7 @@ struct ShownSnapshot {
       ("v2 nodes", "\(store.nodes.count)"), ("v2 index", "\(store.currentIndex)"),
       ("v2 events", "\(store.eventCount)"), ("v2 client keys", "\(store.customLeafCount)"),
     ]
-    if listsNodes { rows += store.nodes.map { ("node", line($0)) } }
+    if listsNodes { rows += store.nodes.map { ("node", line(redaction.node($0))) } }
     return rows
   }
 
@@ -94,7 +97,7 @@ struct ShownSnapshot {
     writer.beginObject()
     for (name, ids) in memberLists { writer.strings(name, ids.map { hexadecimal($0) }) }
     writer.endObject()
-    writer.field("fault", fault?.message)
+    writer.field("fault", fault)
     if let store { write(store, to: &writer) }
     writer.endObject()
   }
@@ -117,7 +120,7 @@ struct ShownSnapshot {
     writer.field("events", store.eventCount)
     writer.field("clientKeys", store.customLeafCount)
     writer.endObject()
-    if listsNodes { write(store.nodes, to: &writer) }
+    if listsNodes { write(store.nodes.map(redaction.node), to: &writer) }
   }
 
   private func write(_ nodes: [V2Node], to writer: inout JSONWriter) {

@@ -20,18 +20,13 @@ extension Command {
       back up the one that is ahead.
       """,
     arguments: [.dataDirectory, backupFile],
-    options: [walDirectory, acceptLoss],
+    options: [.logDirectory, acceptLoss],
     examples: [Example("snap backup demo.etcd new.db", "a backup without a running etcd")],
     run: backUp
   )
 }
 
 private let backupFile = Argument("FILE", "the backup to write; must not exist", count: .optional)
-private let walDirectory = Option.text(
-  "wal-dir",
-  "DIR",
-  "directory of the log, if etcd runs with --wal-dir"
-)
 private let acceptLoss = Option.flag("accept-loss", "write the backup even if writes are missing")
 
 private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
@@ -39,7 +34,7 @@ private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> Ex
   do {
     let source = try CheckedDatabase(
       arguments.one(.dataDirectory),
-      walDirectory: arguments.text(walDirectory),
+      walDirectory: arguments.text(.logDirectory),
       on: disk,
       runner: ThreadRunner(),
       progress: output.progress

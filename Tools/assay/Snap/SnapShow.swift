@@ -16,7 +16,7 @@ extension Command {
       the keys of the v2 store. If PATH is a directory, the newest valid file is shown.
       """,
     arguments: [path],
-    options: [.writeOut, nodes],
+    options: [.writeOut, nodes, .redact],
     examples: [
       Example("snap show demo.etcd", "membership at the newest snapshot"),
       Example("snap show --nodes FILE.snap", "every node of the v2 store"),
@@ -39,7 +39,7 @@ private func show(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
   let shown: ShownSnapshot
   do throws(SnapFileError) {
     let snapshot = try SnapFile(decoding: bytes.rawSpan).snapshot
-    shown = ShownSnapshot(file: file, snapshot, listsNodes: arguments.has(nodes))
+    shown = ShownSnapshot(file: file, snapshot, listsNodes: arguments.has(nodes), output.redaction)
   } catch {
     guard file.hasSuffix(".snap") else {
       throw UnreadableInput("\(file): not a .snap file: \(error.message)")

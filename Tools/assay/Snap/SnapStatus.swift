@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import SystemIO
 
 extension Command {
@@ -13,7 +14,7 @@ extension Command {
       an error, the exit status is 4.
       """,
     arguments: [.databasePath],
-    options: [.writeOut],
+    options: [.writeOut, .redact],
     examples: [Example("snap status backup.db -w json", "the same object as etcdutl prints")],
     run: showStatus
   )
@@ -51,7 +52,7 @@ private func showStatus(_ arguments: ParsedArguments, _ output: Output) throws -
     output.line(cells(status).joined(separator: ", "))
   }
   for finding in status.report.findings {
-    for line in finding.lines(ReportForm()) {
+    for line in output.redaction.finding(finding).lines(ReportForm()) {
       output.remark(line)
     }
   }

@@ -19,7 +19,7 @@ extension Command {
       JSON object.
       """,
     arguments: [dumpedPath],
-    options: [.writeOut, indexOption, termOption, typeOption, kindOption, keyOption, prefixOption],
+    options: [.writeOut, indexOption, termOption, typeOption, kindOption, keyOption, prefixOption, .redact],
     examples: [
       Example("wal dump demo.etcd --index 100..120", "a few entries"),
       Example("wal dump demo.etcd --kind put,txn --prefix /registry/pods/", "who wrote pods"),
@@ -78,7 +78,7 @@ private func dump(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
     window in
     switch step {
     case .record(let record):
-      let decoded = LogRecord(record, in: window)
+      let decoded = LogRecord(record, in: window, redaction: output.redaction)
       if filter.matches(decoded) { printer.show(decoded, of: segment) }
     case .damage(let damage): printer.show(damage, of: segment)
     case .skipped(let range): printer.show(skipped: range, of: segment)

@@ -30,7 +30,7 @@ extension Command {
       remain, and 8 if PATH cannot be read.
       """,
     arguments: [path],
-    options: [outputDirectory, inPlace, walDirectory],
+    options: [outputDirectory, inPlace, .logDirectory],
     examples: [
       Example("wal repair demo.etcd", "shows what a repair would do"),
       Example("wal repair demo.etcd --output repaired.etcd", "writes a repaired copy"),
@@ -46,11 +46,6 @@ private let outputDirectory = Option.text(
   "write the repaired directory here; must not exist"
 )
 private let inPlace = Option.flag("in-place", "repair PATH itself, after saving the old segments")
-private let walDirectory = Option.text(
-  "wal-dir",
-  "DIR",
-  "directory of the log, if etcd runs with --wal-dir"
-)
 
 private func repairLog(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let target = arguments.text(outputDirectory)
@@ -61,7 +56,7 @@ private func repairLog(_ arguments: ParsedArguments, _ output: Output) throws ->
   let plan = try WALRepairPlan(
     disk,
     path: arguments.one(path),
-    walDirectory: arguments.text(walDirectory),
+    walDirectory: arguments.text(.logDirectory),
     runner: ThreadRunner(),
     progress: output.progress
   )

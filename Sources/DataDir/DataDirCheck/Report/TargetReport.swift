@@ -118,7 +118,7 @@ package struct TargetReport: Sendable {
   }
 
   /// Changes each finding, but not their order.
-  mutating func revise(_ change: (inout Finding) -> Void) {
+  package mutating func revise(_ change: (inout Finding) -> Void) {
     for position in findings.indices { change(&findings[position]) }
   }
 

@@ -27,7 +27,7 @@ package struct LogRecord: Sendable {
   /// Decodes a record from a window of the segment.
   ///
   /// If the data do not decode, the description says so.
-  package init(_ record: DecodedRecord, in window: RawSpan) {
+  package init(_ record: DecodedRecord, in window: RawSpan, redaction: Redaction = .off) {
     offset = record.offset
     frameByteCount = record.frameByteCount
     kind = record.kind
@@ -36,13 +36,13 @@ package struct LogRecord: Sendable {
     description = ""
     let data = window.extracting(record.data ?? 0..<0)
     do throws(ProtoError) {
-      try decode(data)
+      try decode(data, redaction)
     } catch {
       description = "does not decode: \(error.description)"
     }
   }
 
-  private mutating func decode(_ data: RawSpan) throws(ProtoError) {
+  private mutating func decode(_ data: RawSpan, _ redaction: Redaction) throws(ProtoError) {
     switch kind {
     case .metadata:
       let metadata = try MemberMetadata(decoding: data)
@@ -57,7 +57,7 @@ package struct LogRecord: Sendable {
         type: entry.type
       )
       self.payload = payload
-      description = payload.describe()
+      description = redaction.describe(payload)
     case .state:
       let state = try HardState(decoding: data)
       term = state.term

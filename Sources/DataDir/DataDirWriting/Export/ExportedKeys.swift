@@ -99,13 +99,13 @@ package struct ExportedKeys {
     var originals: [[UInt8]: Key] = [:]
     copy.keys = keys.map { key in
       var redacted = key
-      redacted.bytes = Redaction.key(key.bytes)
+      redacted.bytes = Redaction.on.key(key.bytes)
       originals[redacted.bytes] = key
       return redacted
     }.ordered { $0.bytes.lexicographicallyPrecedes($1.bytes) }
     let names = originals
     copy.read = { [read] key in
-      try names[key.bytes].flatMap { try read($0) }.map(Redaction.pair)
+      try names[key.bytes].flatMap { try read($0) }.map(Redaction.on.pair)
     }
     copy.readBuckets = { [readBuckets] in
       try readBuckets().filter { bucket, _ in ![.auth, .authRoles, .authUsers].contains(bucket) }

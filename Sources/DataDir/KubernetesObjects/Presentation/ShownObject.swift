@@ -12,13 +12,14 @@ package struct ShownObject: Equatable, Sendable {
   ///
   /// - Parameters:
   ///   - object: The object as it is stored.
-  ///   - modRevision: Revision of its last change.
+  ///   - modRevision: Revision of its last change; nil to leave `resourceVersion` out.
   ///   - hasManagedFields: Whether it keeps `managedFields`, which are hidden by default.
-  package init(_ object: JSONValue, modRevision: Int64, hasManagedFields: Bool = false) {
+  package init(_ object: JSONValue, modRevision: Int64?, hasManagedFields: Bool = false) {
     json = object.asServed().changing("metadata") { metadata in
       metadata.removeAll { member in
         member.name == "resourceVersion" || (member.name == "managedFields" && !hasManagedFields)
       }
+      guard let modRevision else { return }
       let version = JSONValue.string(String(modRevision))
       metadata.append(JSONMember(name: "resourceVersion", value: version))
     }

@@ -4,12 +4,15 @@ package enum SelectionError: Error, Equatable, Sendable {
   case unknownKind(String)
   /// There is no object with this kind and name.
   case notFound(String)
+  /// Several namespaces have an object with this kind and name.
+  case ambiguous(String)
 
   /// One-line error message.
   package var message: String {
     switch self {
     case .unknownKind(let word): "there is no kind '\(word)' in this cluster"
     case .notFound(let word): "there is no object '\(word)'"
+    case .ambiguous(let word): "several namespaces have '\(word)'; choose one with --namespace"
     }
   }
 }
@@ -35,6 +38,27 @@ extension ObjectCatalog {
       if named.isEmpty { throw SelectionError.notFound(String(word)) }
       return named
     }
+  }
+
+  /// Returns the key that an object has, or that it had if it was deleted.
+  ///
+  /// As in kubectl, the namespace is ignored for a cluster-scoped kind.
+  ///
+  /// - Throws: ``SelectionError``, and what reading a value throws.
+  /// - Complexity: O(*n*) in the keys
+  package func key(kind word: String, name: String, in namespace: String?) throws -> [UInt8] {
+    // The definition of a custom resource may be deleted, too. Its full name still gives the path.
+    let names = word.split(separator: ".", maxSplits: 1)
+    let deleted = names.count == 2 ? ResourceKind(path: "\(names[1])/\(names[0])") : nil
+    guard let kind = try kind(called: word) ?? deleted else { throw SelectionError.unknownKind(word) }
+    let all = entries(of: [kind]).map(\.key)
+    let named = all.filter { $0.name == name && $0.isIn(namespace) }
+    guard named.count <= 1 else { throw SelectionError.ambiguous("\(word)/\(name)") }
+    let isClusterScoped = !all.isEmpty && all.allSatisfy { $0.namespace == nil }
+    guard !isClusterScoped, let scope = named.first?.namespace ?? namespace else {
+      return prefix + Array("\(kind.path)/\(name)".utf8)
+    }
+    return prefix + Array("\(kind.path)/\(scope)/\(name)".utf8)
   }
 }
 

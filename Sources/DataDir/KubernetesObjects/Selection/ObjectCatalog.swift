@@ -17,7 +17,8 @@ package struct ObjectCatalog {
 
   private let keys: [[UInt8]]
   private let read: Reader
-  private let prefix: [UInt8]
+  /// Prefix of all keys, with the slash at its end.
+  let prefix: [UInt8]
 
   /// Creates a catalog.
   ///

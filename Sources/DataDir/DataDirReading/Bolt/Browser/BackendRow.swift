@@ -23,10 +23,12 @@ package struct BackendRow: Equatable, Sendable {
   ///   - key: Key bytes; they may be damaged.
   ///   - value: Value bytes; they may be damaged.
   ///   - bucket: Name of the top-level bucket; pairs of unknown buckets are shown as bytes.
-  package init(key: RawSpan, value: RawSpan, bucket: String) {
-    keyText = Self.keyText(key, bucket: bucket)
+  ///   - redaction: Whether keys and values of clients become digests.
+  package init(key: RawSpan, value: RawSpan, bucket: String, redaction: Redaction = .off) {
+    keyText = Self.keyText(key, bucket: bucket, redaction: redaction)
     fields = []
     failure = nil
+    defer { fields = redaction.fields(fields, bucket: bucket) }
     guard let known = Bucket(rawValue: bucket) else {
       fields = [Self.bytesField("value", value)]
       return
@@ -74,7 +76,8 @@ package struct BackendRow: Equatable, Sendable {
   /// The key of a bucket as text.
   ///
   /// - Complexity: O(*n*) in the bytes shown
-  package static func keyText(_ key: RawSpan, bucket: String) -> String {
+  package static func keyText(
+_ key: RawSpan, bucket: String, redaction: Redaction = .off) -> String {
     do {
       switch Bucket(rawValue: bucket) {
       case .key: return try RevisionKey(parsing: key).description
@@ -84,9 +87,9 @@ package struct BackendRow: Equatable, Sendable {
         let alarm = try AlarmMember(decoding: key)
         return "\(hexadecimal(alarm.memberID)) \(alarm.alarm)"
       case .meta, .lease, .cluster, .members, .membersRemoved, .auth, .authUsers, .authRoles, nil:
-        return printable(key)
+        return redaction.name(key, bucket: bucket)
       }
-    } catch { return printable(key) }
+    } catch { return redaction.name(key, bucket: bucket) }
   }
 
   /// Whether bytes are a valid key of bucket `key`.
@@ -98,15 +101,15 @@ package struct BackendRow: Equatable, Sendable {
   }
 
   /// A row of bucket `key` in one line: user key, version, size and Kubernetes object.
-  package static func rowSummary(_ value: RawSpan) -> String {
+  package static func rowSummary(_ value: RawSpan, redaction: Redaction) -> String {
     do throws(ProtoError) {
       let view = try KeyValueView(decoding: value)
-      var text = "\(printable(value.extracting(view.key))) version \(view.version)"
+      var text = "\(printable(redaction.key(value.array(view.key)))) version \(view.version)"
       text += ", \(view.value.count) bytes"
       if view.lease != 0 {
         text += ", lease \(hexadecimal(UInt64(bitPattern: view.lease), digits: 16))"
       }
-      guard let object = KubernetesObject(recognizing: value.extracting(view.value)) else {
+      guard redaction == .off, let object = KubernetesObject(recognizing: value.extracting(view.value)) else {
         return text
       }
       let names = [object.namespace, object.name].compactMap { $0 }.joined(separator: "/")

@@ -146,13 +146,13 @@ extension BoltPageDump {
   private func keyText(_ range: Range<Int>) -> String {
     let key = bytes.rawSpan.extracting(range)
     let isRevision = BackendRow.isRevisionKey(key)
-    return BackendRow.keyText(key, bucket: isRevision ? "key" : "")
+    return BackendRow.keyText(key, bucket: isRevision ? "key" : "", redaction: redaction)
   }
 
   /// The decoded item, by its inline bucket or by the form of its key.
   private func row(key: Range<Int>, value: Range<Int>, bucket: String?) -> BackendRow {
     let key = bytes.rawSpan.extracting(key)
     let shape = BackendRow.isRevisionKey(key) ? "key" : ""
-    return BackendRow(key: key, value: bytes.rawSpan.extracting(value), bucket: bucket ?? shape)
+    return BackendRow(key: key, value: bytes.rawSpan.extracting(value), bucket: bucket ?? shape, redaction: redaction)
   }
 }

@@ -15,9 +15,12 @@ package struct BoltPageDump: Sendable {
   package internal(set) var members: [JSONMember] = []
   /// Damage of the page.
   package internal(set) var damage: [BoltDamage] = []
+  /// Whether keys and values become digests.
+  let redaction: Redaction
 
   /// Takes a page apart.
-  init(_ page: BoltPage, offset: Int, damage: [BoltDamage]) {
+  init(_ page: BoltPage, offset: Int, damage: [BoltDamage], redaction: Redaction = .off) {
+    self.redaction = redaction
     id = page.id
     self.offset = offset
     bytes = page.bytes
@@ -40,22 +43,37 @@ package struct BoltPageDump: Sendable {
         )
       )
     }
+    guard redaction == .on, !self.damage.isEmpty, id.rawValue > 1 else { return }
+    // On a damaged page or an overflow page, any field may be a part of a value.
+    hexdump = AnnotatedHexdump()
+    members = []
+    for place in self.damage.indices {
+      self.damage[place].observed = redaction.message(self.damage[place].observed)
+    }
   }
 
-  /// The annotated bytes, with their offsets in the file.
+  /// The annotated bytes, with their offsets in the file; if redacted, the annotations alone.
   package func lines(fieldByteCountMax: Int) -> [String] {
-    hexdump.lines(of: bytes.rawSpan, base: offset, fieldByteCountMax: fieldByteCountMax)
+    guard redaction == .on else {
+      return hexdump.lines(of: bytes.rawSpan, base: offset, fieldByteCountMax: fieldByteCountMax)
+    }
+    return hexdump.fields.ordered { $0.range.lowerBound < $1.range.lowerBound }.map { field in
+      let place = hexadecimal(UInt64(offset + field.range.lowerBound), digits: 8)
+      return "\(place)  \(field.name): \(field.meaning)"
+    }
   }
 }
 
 extension BoltBrowser {
   /// Takes a page apart.
   ///
-  /// - Parameter id: A page of the file, whether it is in use or not.
+  /// - Parameters:
+  ///   - id: A page of the file, whether it is in use or not.
+  ///   - redaction: Whether keys and values become digests.
   /// - Returns: Its fields, also if they are damaged.
   /// - Throws: ``BoltBrowserError/noSuchPage(_:path:pageCount:)`` past the end of the file, or
   ///   `FileError` if the file cannot be read.
-  package func dump(_ id: PageID) throws -> BoltPageDump {
+  package func dump(_ id: PageID, redaction: Redaction = .off) throws -> BoltPageDump {
     guard id.rawValue < UInt64(filePageCount),
       let offset = id.byteOffset(pageByteCount: pageByteCount)
     else { throw BoltBrowserError.noSuchPage(id, path: path, pageCount: filePageCount) }
@@ -71,7 +89,7 @@ extension BoltBrowser {
       dump.keepFirstDamage()
       return dump
     }
-    return BoltPageDump(page, offset: offset, damage: damage)
+    return BoltPageDump(page, offset: offset, damage: damage, redaction: redaction)
   }
 }
 

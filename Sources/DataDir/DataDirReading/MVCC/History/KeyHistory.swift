@@ -28,8 +28,8 @@ package struct KeyRevision: Equatable, Sendable {
 package struct PendingEntry: Equatable, Sendable {
   /// The entry.
   package var entry: RevisionMaker
-  /// Description of its request.
-  package var request: String
+  /// Its request.
+  package var payload: EntryPayload
 }
 
 /// All revisions of some keys that the database and the log still have.
@@ -121,7 +121,7 @@ package struct HistoryQuery: Sendable {
     try log?.forEach(progress: progress) { entry, payload in
       guard entry.index > consistentIndex else { return alignment.take(entry, payload) }
       if case .request(let request) = payload, touch.touches(request) {
-        pending.append(PendingEntry(entry: entry, request: payload.describe()))
+        pending.append(PendingEntry(entry: entry, payload: payload))
       }
       return true
     }

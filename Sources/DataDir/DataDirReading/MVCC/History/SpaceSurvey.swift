@@ -148,6 +148,14 @@ package struct SpaceSurvey: Sendable {
     self = survey
   }
 
+  /// Redacts the prefixes and keys.
+  package mutating func redact(_ redaction: Redaction) {
+    for place in groups.indices { groups[place].name = redaction.key(groups[place].name) }
+    for place in largestKeys.indices {
+      largestKeys[place].name = redaction.key(largestKeys[place].name)
+    }
+  }
+
   private mutating func take(_ row: StreamedRow, _ key: RawSpan) {
     guard KeyInterval.prefix(grouping.prefix).contains(key) else { return }
     let name = key.array()

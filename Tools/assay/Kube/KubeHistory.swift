@@ -1,0 +1,182 @@
+internal import ByteCoding
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+internal import KubernetesObjects
+internal import Replay
+internal import SchemaFormat
+internal import SystemIO
+
+extension Command {
+  /// `assay kube history`: the versions of an object as YAML diffs.
+  static let kubeHistory = Command(
+    "history",
+    "shows how an object changed from version to version",
+    discussion: """
+      Prints the oldest version that is left, and then each change as a unified diff of the
+      YAML. For a deleted object, give --namespace; the diff of its deletion is its last state.
+
+      A backup has the versions since the last compaction. A data directory has more:
+
+        from the log        compacted or not applied yet; a replay of the log produces it
+        from a request      compacted, and the beginning of the log is purged. It is inferred
+                            from the revisions that the API server's transactions expected,
+                            so a write that etcd refused, as under a NOSPACE alarm, can be
+                            shown in place of the one that succeeded.
+
+      --show-managed-fields shows which client changed a field, and when.
+      """,
+    arguments: [object, .dataDirectory],
+    options: [.namespace, limit, context, .managedFields, .logDirectory, .redact, format],
+    examples: [
+      Example("kube history deploy/web cluster.db -n shop --limit 2", "the last two changes")
+    ],
+    run: history
+  )
+}
+
+private let object = Argument("OBJECT", "kind/name, such as configmap/settings")
+private let limit = Option.number("limit", "COUNT", "show the newest COUNT versions; 0 for all")
+private let context = Option.number(
+  "unified",
+  "COUNT",
+  shorthand: "U",
+  "lines of context around a change (default: 3)"
+)
+private let format = Option.choice(
+  "format",
+  ["diff", "yaml"],
+  shorthand: "o",
+  "print changes, or whole versions (default: diff)"
+)
+
+private func history(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
+  let word = arguments.one(object)
+  let parts = word.split(separator: "/", maxSplits: 1).map(String.init)
+  guard parts.count == 2 else { throw UsageError("'\(word)' is not of the form kind/name") }
+  let contextCount = try arguments.integer(context) ?? 3
+  let shownCount = try arguments.integer(limit) ?? 0
+  let cluster = try ClusterObjects(arguments.one(.dataDirectory), arguments, output)
+  let key = try cluster.catalog.key(kind: parts[0], name: parts[1], in: arguments.text(.namespace))
+  let versions = try versions(of: key, arguments, output)
+  guard !versions.isEmpty else {
+    let hint = arguments.has(.namespace) ? "" : "; if it was deleted, give --namespace"
+    throw UnreadableInput("there is no version of '\(word)'" + hint)
+  }
+  var reader = VersionReader(output.redaction, hasManagedFields: arguments.has(.managedFields))
+  let first = shownCount > 0 ? max(versions.count - shownCount, 0) : 0
+  var before = first > 0 ? reader.lines(of: versions[first - 1]) : []
+  for place in first..<versions.count where !output.isClosed {
+    let after = reader.lines(of: versions[place])
+    let isWhole = arguments.text(format) == "yaml"
+    if place > first { output.line(isWhole ? "---" : "") }
+    output.line(output.painted(versions[place].heading(isOldest: place == 0), .yellow))
+    if isWhole {
+      for line in after { output.line(line) }
+    } else if versions[place].value != nil || !before.isEmpty {
+      output.show(LineDiff(from: before, to: after).unified(contextCount: contextCount))
+    }
+    before = after
+  }
+  return reader.isDamaged ? .errorsFound : cluster.status
+}
+
+/// Collects the versions of a key from the rows, a replay and the requests, the oldest first.
+private func versions(
+  of key: [UInt8],
+  _ arguments: ParsedArguments,
+  _ output: Output
+) throws -> [ObjectVersion] {
+  var found: [Revision: ObjectVersion] = [:]
+  for change in try loggedChanges(of: .key(key), through: .max, arguments, output) {
+    found[change.at.revision] = ObjectVersion(
+      change.at.isTombstone ? nil : change.pair.value,
+      isCreation: change.pair.version == 1,
+      revision: change.at.revision.main,
+      index: change.index,
+      source: .log
+    )
+  }
+  var rows = try openRows(arguments)
+  try rows.forEach(progress: output.progress) { row, bytes in
+    guard bytes.extracting(row.view.key).isEqual(to: key.rawSpan) else { return true }
+    found[row.at.revision] = ObjectVersion(
+      row.at.isTombstone ? nil : bytes.array(row.view.value),
+      isCreation: row.view.version == 1,
+      revision: row.main,
+      source: .database
+    )
+    return true
+  }
+  let known = found.keys.ordered { $0 < $1 }.compactMap { found[$0] }
+  guard rows.compactRevision > 0, var log = try openLog(arguments) else { return known }
+  var requests = RequestedVersions(of: key)
+  try log.forEach(progress: output.progress) { entry, payload in
+    requests.take(payload, index: entry.index)
+    return true
+  }
+  if log.isDamaged { output.remark("a part of the log cannot be read, so versions may be missing") }
+  return requests.versions(before: known.first) + known
+}
+
+/// Converts versions to lines of YAML.
+private struct VersionReader {
+  /// Whether a version could not be decoded.
+  private(set) var isDamaged = false
+  private let redaction: Redaction
+  private let hasManagedFields: Bool
+
+  init(_ redaction: Redaction, hasManagedFields: Bool) {
+    self.redaction = redaction
+    self.hasManagedFields = hasManagedFields
+  }
+
+  /// Returns no lines for a deletion, and one comment for a value that cannot be shown.
+  mutating func lines(of version: ObjectVersion) -> [String] {
+    guard let value = version.value else { return [] }
+    let reason: String
+    do throws(ObjectError) {
+      switch try StoredObject(decoding: value.rawSpan) {
+      case .object(let object):
+        let shown = ShownObject(object, modRevision: nil, hasManagedFields: hasManagedFields)
+        let text = YAMLWriter.document(redaction.object(shown.json)).dropLast()
+        let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        return lines.map { String(decoding: $0, as: UTF8.self) }
+      case .encrypted(let provider): reason = "encrypted by \(printable(Array(provider.utf8)))"
+      case .other: reason = "not a Kubernetes object"
+      }
+    } catch {
+      reason = "damaged: \(error.message)"
+      isDamaged = true
+    }
+    let digest = printable(Redaction.on.value(value))
+    return ["# \(reason); \(counted(value.count, "byte")), digest \(digest)"]
+  }
+}
+
+extension ObjectVersion {
+  /// Returns a comment such as `# revision 12: changed (from the log, entry 15)`.
+  fileprivate func heading(isOldest: Bool) -> String {
+    var action = isOldest ? "oldest version that is left" : "changed"
+    if isCreation { action = "created" }
+    if value == nil { action = "deleted" }
+    let text = "# revision \(revision?.description ?? "unknown"): \(action)"
+    guard let index else { return text }
+    return "\(text) (from \(source == .log ? "the log" : "a request"), entry \(index))"
+  }
+}
+
+extension Output {
+  /// Writes the lines of a diff.
+  fileprivate func show(_ diff: [String]) {
+    if diff.isEmpty { line("# no change in the fields that are shown") }
+    for text in diff {
+      switch text.unicodeScalars.first {
+      case "+": line(painted(text, .green))
+      case "-": line(painted(text, .red))
+      case "@": line(painted(text, .cyan))
+      case _: line(text)
+      }
+    }
+  }
+}
