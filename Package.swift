@@ -116,6 +116,7 @@ let package = Package(
     module("DataDir/DataDirReading", formats),
     module("DataDir/DataDirCheck", formats + ["DataDirReading"]),
     module("DataDir/Explaining", formats + ["DataDirCheck"]),
+    module("DataDir/ReportDrawing", formats + directory),
     module("DataDir/Replay", engines + directory),
     module("DataDir/DataDirWriting", member + directory + ["Replay"]),
     module("DataDir/KubernetesObjects", cores + ["DataDirReading"]),
@@ -133,7 +134,7 @@ let package = Package(
       member + directory + [
         "DataDirRepair", "DataDirWriting", "DataDriven", "EtcdSimulation", "Explaining",
         "KubernetesObjects", "Linearizability", "PropertyTesting", "RaftInteraction", "Replay",
-        "Simulation", "SystemIO", "CStartup",
+        "ReportDrawing", "Simulation", "SystemIO", "CStartup",
       ]
     ),
     tool(
@@ -218,7 +219,11 @@ let package = Package(
       member + directory + ["DamageRecipes", "DataDirWriting", "Replay", "SystemIO"]
     ),
     tests("Explaining", ["DataDirCheck", "Explaining"]),
-    tests("KubernetesObjects", cores + ["KubernetesObjects", "PropertyTesting", "SystemIO"]),
+    tests(
+      "KubernetesObjects",
+      cores + ["DamageRecipes", "KubernetesObjects", "PropertyTesting", "SystemIO"]
+    ),
+    tests("ReportDrawing", formats + directory + ["DamageRecipes", "ReportDrawing"]),
     tests("Replay", engines + directory + ["DamageRecipes", "Replay", "SystemIO"]),
     tests("PropertyTesting", system + ["PropertyTesting"]),
     tests("TestedPrograms", ["assay", "laws", "ToolDriver"]),
@@ -234,7 +239,7 @@ let package = Package(
     tests("Fuzz", ["FuzzEngine"]),
     tests("Property", ["PropertyTesting", "StorageLaws"]),
     tests("StateProperty", ["PropertyTesting", "StateLaws", "StorageLaws"]),
-    tests("CLI", ["assay", "ToolDriver"], exclude: ["Transcripts"]),
+    tests("CLI", formats + ["assay", "DamageRecipes", "ToolDriver"], exclude: ["Transcripts"]),
     tests(
       "Parity",
       member + directory + [

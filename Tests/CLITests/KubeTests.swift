@@ -91,6 +91,6 @@ struct KubeTests {
     let redacted = try Tool.assay("verify", copy, "-w", "json", "--redact")
     #expect(report.status == 4 && report.output.contains("/registry/pods"))
     #expect(redacted.status == 4 && !redacted.output.contains("registry"))
-    #expect(redacted.output.contains("\"key\":\"#"))
+    #expect(redacted.output.contains(/"key":"(\/[0-9a-f]{16}){3}"/))
   }
 }

@@ -41,6 +41,16 @@ package final class Scratch: Sendable {
     try Data(bytes).write(to: URL(fileURLWithPath: path(name)))
   }
 
+  /// Writes files by their relative paths to a new folder in it, and returns that folder's path.
+  package func write(_ files: [String: [UInt8]], below folder: String) throws -> String {
+    for (name, bytes) in files {
+      let parent = URL(fileURLWithPath: path("\(folder)/\(name)")).deletingLastPathComponent()
+      try FileManager.default.createDirectory(at: parent, withIntermediateDirectories: true)
+      try write(bytes, to: "\(folder)/\(name)")
+    }
+    return path(folder)
+  }
+
   /// Gives or takes the right to write to everything below a name.
   package func setPermissions(_ name: String, writable: Bool) throws {
     let names = FileManager.default.enumerator(atPath: path(name))?.allObjects ?? []

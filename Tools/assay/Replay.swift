@@ -45,7 +45,6 @@ extension Command {
   )
 }
 
-
 private func replayLog(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let path = arguments.one(.dataDirectory)
   var report = try Replayer(DiskFileSystem(), runner: ThreadRunner(), progress: output.progress)

@@ -29,7 +29,8 @@
 /// `output.isClosed` in long loops. It throws ``UsageError`` (exit 16), ``UnreadableInput`` or a
 /// `FileError` (exit 8), and returns ``ExitStatus/errorsFound`` for damage. Declare the `check` of
 /// a group with `Command.check` in `Reporting.swift`: that shows the report and handles
-/// `--fail-on`.
+/// `--fail-on`. A verb that prints keys or values lists `.redact` among its options, and passes
+/// them through `output.redaction`.
 ///
 /// Options are `private` constants of the verb's file; shared ones are declared in
 /// `CommandLine/Option.swift` or in the folder of the group. Examples use a directory `demo.etcd`
@@ -53,8 +54,8 @@ extension Command {
         assay explain < etcd.log      what the errors in a log mean, and what to do
       """,
     [
-      verify, repair, diff, wal, snap.orCalled("snapshot"), database, export, bolt, mvcc, cluster,
-      kube, replay, explain,
+      verify, repair, preflight, diff, wal, snap.orCalled("snapshot"), database, export, bolt, mvcc,
+      cluster, kube, replay, explain,
       raft,
       quorum, confchange, keyindex, simulate, recordedHistories,
       completion,

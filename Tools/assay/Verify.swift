@@ -1,7 +1,9 @@
 internal import DataDirCheck
 internal import DataDirReading
+internal import DataDirWriting
 internal import Environment
 internal import Replay
+internal import ReportDrawing
 internal import SystemIO
 
 extension Command {
@@ -24,18 +26,22 @@ extension Command {
       together, whether their logs and rows are the same, and which one would lose the least.
       The commands that bring the cluster back are printed last.
 
+      --html also writes the report as one self-contained page, with a map of the database's
+      pages, a timeline of the log, the space by prefix, and the members side by side.
+
       With --redact, digests stand in the place of keys, and of all texts that may hold a part
       of a key or value. The same key has the same digest in the reports of all members.
 
       Exits with 0 if no error was found, 4 if errors were found, 8 if PATH cannot be read.
       """,
     arguments: [.verifiedPaths],
-    options: [.writeOut, .failOn, .listAll, noReplay, .redact, .logDirectory],
+    options: [.writeOut, .failOn, .listAll, noReplay, html, .redact, .logDirectory],
     examples: [
       Example("verify demo.etcd", "whether the member has errors"),
       Example("verify -w json backup.db", "a check of a backup, as JSON for scripts"),
       Example("verify --fail-on warning demo.etcd", "exits with 4 on warnings, too"),
       Example("verify demo.etcd backup.db", "checks both, and compares them"),
+      Example("verify demo.etcd --html report.html", "the report with figures, for a browser"),
     ],
     run: verifyPaths
   )
@@ -50,15 +56,18 @@ extension Argument {
   )
 }
 
-
+private let html = Option.text("html", "FILE", "also write a page for a browser; must not exist")
 private let noReplay = Option.flag(
   "no-replay",
   "do not compare the rows with the log"
 )
 
 private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  // A --wal-dir that does not exist is an error before anything is checked.
+  // A wrong --wal-dir or --html is an error before anything is checked.
   if let directory = arguments.text(.logDirectory) { _ = try DiskFileSystem().list(directory) }
+  if let path = arguments.text(html), try DiskFileSystem().exists(path) {
+    throw FileError.alreadyExists(path: path)
+  }
   let verifier = Verifier(
     DiskFileSystem(),
     runner: ThreadRunner(),
@@ -86,28 +95,31 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
     runner: ThreadRunner(),
     progress: output.progress
   ).compare(reports)
-  if arguments.has(.redact) {
-    reports = reports.map(\.redacted)
-    comparison = comparison?.redacted
-  }
+  reports = reports.map(output.redaction.report)
+  comparison = comparison.map(output.redaction.comparison)
   // Paths that could be read are reported even if others could not.
-  guard let last = failures.popLast() else {
-    return output.show(
+  var status = ExitStatus.unreadable
+  if !reports.isEmpty {
+    status = output.show(
       reports,
       comparison: comparison,
       arguments.writeOut,
       failOn: arguments.failOn,
       listsAll: arguments.has(.listAll)
     )
-  }
-  if !reports.isEmpty {
-    _ = output.show(
-      reports,
-      comparison: comparison,
-      arguments.writeOut,
-      listsAll: arguments.has(.listAll)
-    )
+    if let path = arguments.text(html) {
+      try write(ReportPage(reports, comparison: comparison, failures: failures), to: path, output)
+    }
   }
   for failure in failures { output.remark("assay verify: \(failure)") }
-  throw UnreadableInput(last)
+  return failures.isEmpty ? status : .unreadable
+}
+
+private func write(_ page: ReportPage, to path: String, _ output: Output) throws {
+  let disk = DiskFileSystem()
+  let bytes = try page.bytes(reading: disk, redaction: output.redaction, progress: output.progress)
+  var file = try TextFile(path, on: disk)
+  try file.append(bytes)
+  try file.finish()
+  output.remark("wrote \(path)")
 }

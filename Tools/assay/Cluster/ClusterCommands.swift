@@ -91,7 +91,8 @@ extension Command {
       fields: ["user", "hasPassword", "roles"],
       rows: records.users.map { user in
         [
-          .string(printable(redaction.key(user.name))), .bool(!user.password.isEmpty), list(user.roles.map(redaction.path)),
+          .string(printable(redaction.key(user.name))), .bool(!user.password.isEmpty),
+          list(user.roles.map(redaction.path)),
         ]
       },
       remark: records.isAuthEnabled ? nil : "authentication is off"

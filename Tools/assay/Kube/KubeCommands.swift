@@ -28,9 +28,9 @@ extension Option {
   )
   /// `--show-managed-fields`, as in kubectl.
   static let managedFields = Option.flag(
-  "show-managed-fields",
-  "keep metadata.managedFields, as in kubectl"
-)
+    "show-managed-fields",
+    "keep metadata.managedFields, as in kubectl"
+  )
   /// `--revision` of the verbs about objects.
   static let objectRevision = Option.number("revision", "N", "the objects as of this revision")
 }

@@ -27,7 +27,8 @@ extension Command {
       """,
     arguments: [resource, path],
     options: [
-      .namespace, allNamespaces, format, all, outputPath, .objectRevision, .managedFields, .logDirectory, .redact,
+      .namespace, allNamespaces, format, all, outputPath, .objectRevision, .managedFields,
+      .logDirectory, .redact,
     ],
     examples: [
       Example("kube get deployments cluster.db -n shop", "which Deployments a namespace has"),

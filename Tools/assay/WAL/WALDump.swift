@@ -19,7 +19,9 @@ extension Command {
       JSON object.
       """,
     arguments: [dumpedPath],
-    options: [.writeOut, indexOption, termOption, typeOption, kindOption, keyOption, prefixOption, .redact],
+    options: [
+      .writeOut, indexOption, termOption, typeOption, kindOption, keyOption, prefixOption, .redact,
+    ],
     examples: [
       Example("wal dump demo.etcd --index 100..120", "a few entries"),
       Example("wal dump demo.etcd --kind put,txn --prefix /registry/pods/", "who wrote pods"),

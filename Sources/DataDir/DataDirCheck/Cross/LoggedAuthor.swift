@@ -38,7 +38,7 @@ package struct LoggedAuthor: Equatable, Sendable {
 
 extension EntryPayload {
   /// The cluster version that the entry sets; nil if it sets none.
-  fileprivate var clusterVersion: String? {
+  var clusterVersion: String? {
     switch self {
     case .v2(let request): request.clusterVersion
     case .request(let request):

@@ -42,7 +42,8 @@ extension MembersReport {
     return names.joined(separator: ", ") + cluster
   }
 
-  private var rowText: String? {
+  /// How far the rows agree; nil if they were not compared.
+  package var rowText: String? {
     guard let commonRevision else { return nil }
     if let firstDivergence {
       return "they differ from revision \(firstDivergence.revision) on, key \(firstDivergence.key)"
@@ -84,7 +85,7 @@ extension MemberStanding {
   }
 
   /// The standing in the JSON report.
-  var word: String {
+  package var word: String {
     switch self {
     case .voter: "voter"
     case .learner: "learner"

@@ -27,7 +27,7 @@ extension Finding {
   }
 
   /// What can be done if no command is known.
-  var repairText: String {
+  package var repairText: String {
     if problem.isOne(of: [.backupSize, .backupDigest]) {
       return "fetch the backup again, or take another one"
     }

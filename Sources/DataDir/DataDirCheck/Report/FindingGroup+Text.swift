@@ -66,3 +66,14 @@ extension FindingGroup {
     return form.wrap("\(text): \(list) (--all lists them)", after: Finding.margin)
   }
 }
+
+extension [FindingGroup] {
+  /// The number of causes by severity, such as `1 error, 2 warnings`, or `clean`.
+  package var verdictText: String {
+    let parts = [Severity.error, .warning, .notice].compactMap { severity in
+      let count = filter { $0.first.severity == severity }.reduce(0) { $0 + $1.count }
+      return count == 0 ? nil : counted(count, severity.rawValue)
+    }
+    return parts.isEmpty ? "clean" : parts.joined(separator: ", ")
+  }
+}

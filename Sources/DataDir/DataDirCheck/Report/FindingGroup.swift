@@ -7,6 +7,9 @@ package struct FindingGroup: Sendable {
   /// What follows from them.
   package var consequences: [Finding] = []
 
+  /// Creates a group without consequences.
+  package init(causes: [Finding]) { self.causes = causes }
+
   /// The first of the causes.
   package var first: Finding { causes[0] }
   /// Number of causes, including those that were only counted.

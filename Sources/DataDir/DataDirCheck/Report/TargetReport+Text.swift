@@ -86,12 +86,8 @@ extension TargetReport {
   /// Where no command helps with this directory alone, it is the one that says what else can help.
   package func lastLine(_ form: ReportForm) -> String {
     let groups = groups
-    let parts = [Severity.error, .warning, .notice].compactMap { severity in
-      let count = groups.filter { $0.first.severity == severity }.reduce(0) { $0 + $1.count }
-      return count == 0 ? nil : counted(count, severity.rawValue)
-    }
     let worst = groups.first?.first.severity
-    let verdict = form.paint(parts.isEmpty ? "clean" : parts.joined(separator: ", "), worst)
+    let verdict = form.paint(groups.verdictText, worst)
     if let next = groups.lazy.compactMap(\.steps.first).first {
       return "\(verdict); next: \(next.command)"
     }

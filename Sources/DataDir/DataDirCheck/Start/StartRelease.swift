@@ -39,7 +39,7 @@ struct StartRelease: Equatable, Sendable {
     /// First patch release of each range with the same behavior.
     fileprivate var firstPatches: [Int] {
       switch self {
-      case .v3_4: [0, 21, 24]
+      case .v3_4: [0, 21, 24, 31]
       case .v3_5: [0, 3, 5, 7, 8, 12, 26]
       case .v2_3, .v3_6, .v3_7, .v3_8: [0]
       }

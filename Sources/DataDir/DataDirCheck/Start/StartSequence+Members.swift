@@ -42,6 +42,12 @@ extension StartSequence {
       }
     }
     try checkDowngrade(members.clusterVersion)
+    if release.trustsDatabase, let backend = parts.backend,
+      backend.learnerCount(correctedBy: snapshot?.membership) > 1
+    {
+      assumptions.append("--max-learners 1")
+      throw .refuses("membership: too many learner members in cluster")
+    }
     members.electors = members.voters
     let commit = max(log.state.commit, log.start.index)
     for entry in parts.wal?.keptEntries ?? []
@@ -96,27 +102,15 @@ extension StartSequence {
   /// Fails if the server is older than the cluster version, or if a downgrade to another version is
   /// active.
   private func checkDowngrade(_ version: SemanticVersion?) throws(StartEnd) {
-    if let target = try storedDowngrade(), release.line == .v3_5,
-      target != StartRelease.Line.v3_5.version
-    {
+    let target = release.line >= .v3_5 ? try parts.backend?.downgradeTarget() : nil
+    if let target, release.line == .v3_5 {
+      // The target of a downgrade accepts any cluster version.
+      if target == release.line.version { return }
       throw .refuses("server version is not allowed to join when downgrade is enabled")
     }
     guard let version, release.line.version < version else { return }
     let message = "server version is lower than determined cluster version"
     throw release.line < .v3_6 ? .refuses(message) : .panics(message)
-  }
-
-  private func storedDowngrade() throws(StartEnd) -> SemanticVersion? {
-    guard release.line >= .v3_5, let pair = parts.backend?.cluster(.downgrade) else { return nil }
-    let record: DowngradeRecord
-    do throws(RecordError) {
-      record = try DowngradeRecord(parsing: pair.value.rawSpan)
-    } catch { throw .panics("failed to unmarshal downgrade information") }
-    guard record.enabled, !record.targetVersion.isEmpty else { return nil }
-    guard let target = SemanticVersion(record.targetVersion) else {
-      throw .panics("version")
-    }
-    return target
   }
 
   // MARK: What the log says
@@ -139,7 +133,7 @@ extension StartSequence {
     case .v2(let request): try apply(request, to: &members)
     case .request(let request):
       if case .v2(let request) = request.request { return try apply(request, to: &members) }
-      // 3.4 does not know this request and ignores it.
+      // 3.4 does not know this request, and skips it if the database has applied it.
       guard release.line > .v3_4, case .clusterVersionSet(let set) = request.request else { return }
       try agree(on: set.ver, &members)
     case .empty: return
@@ -192,6 +186,28 @@ extension StartSequence {
 }
 
 extension BackendFacts {
+  /// Returns the target of the downgrade that is enabled; nil if there is none.
+  func downgradeTarget() throws(StartEnd) -> SemanticVersion? {
+    guard let pair = cluster(.downgrade) else { return nil }
+    let record: DowngradeRecord
+    do throws(RecordError) {
+      record = try DowngradeRecord(parsing: pair.value.rawSpan)
+    } catch { throw .panics("failed to unmarshal downgrade information") }
+    guard record.enabled, !record.targetVersion.isEmpty else { return nil }
+    guard let target = SemanticVersion(record.targetVersion) else {
+      throw .panics("version")
+    }
+    return target
+  }
+
+  /// Counts the learners, after 3.6 has promoted those that are voters in the v2 store.
+  ///
+  /// > Source: upstream `server/etcdserver/bootstrap.go`, `Finalize`, in release-3.6.
+  func learnerCount(correctedBy store: V2Membership?) -> Int {
+    let voters = Set((store?.members ?? []).filter { !$0.isLearner }.map(\.id))
+    return memberRows.count { $0.isLearner && !voters.contains($0.id) }
+  }
+
   /// Rows of bucket `members` that can be read.
   var memberRows: [MemberRecord] {
     pairs(.members).compactMap { pair in

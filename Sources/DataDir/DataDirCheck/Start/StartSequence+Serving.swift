@@ -17,6 +17,13 @@ extension StartSequence {
       throw .panics("detected disallowed v2 WAL for stage --v2-deprecation=write-only")
     }
     if release.line >= .v3_7, hasV2Request(log) { throw .panics("unmarshal should never fail") }
+    if release.line == .v3_4 {
+      let applied = parts.backend?.consistentIndex ?? 0
+      for entry in parts.wal?.keptEntries ?? [] where entry.index > applied {
+        let isUnknown = entry.payload.kind.isUnknown(to3_4Patch: release.patches.lowerBound)
+        if isUnknown, isApplied(entry.index, log) { throw .panics("not implemented") }
+      }
+    }
     for finding in findings where finding.isOne(of: [.payloadUndecodable, .contextUndecodable]) {
       guard let index = finding.place.index, isApplied(index, log) else { continue }
       throw .panics(
@@ -60,7 +67,7 @@ extension StartSequence {
     guard !members.electors.isEmpty else { return .noVoter }
     assumePeers(members.voters, owner)
     if release.trustsDatabase, !members.known.contains(owner) {
-      return .panics("failed to update; member unknown")
+      return .unknownMember
     }
     if let version = members.clusterVersion, version.major < 3, release.line >= .v3_5 {
       return .lacks("does not serve API v3: the cluster version stays \(version)")
@@ -152,5 +159,15 @@ extension StartSequence {
       return .lacks("lacks the old log, and forms a new cluster")
     }
     return .lacks(what)
+  }
+}
+
+extension RequestKind {
+  /// Whether a patch release of 3.4 panics when it applies the request, which came with 3.5.
+  ///
+  /// > Source: upstream `etcdserver/apply.go`, `Apply`, in release-3.4.
+  func isUnknown(to3_4Patch patch: Int) -> Bool {
+    [.clusterVersionSet, .clusterMemberAttrSet, .downgradeInfoSet].contains(self)
+      || (self == .authStatus && patch < 31)
   }
 }

@@ -151,7 +151,7 @@ package struct WALReport: Sendable {
   package var hardState: HardState?
   /// Snapshot records in file order.
   package var snapshots: [LoggedSnapshot] = []
-  /// ConfChange entries, cluster-version, member-attribute, downgrade, v2, auth and alarm entries, by index.
+  /// Entries about membership, versions, downgrades, auth, alarms and compactions, by index.
   package var keptEntries: [LoggedEntry] = []
   /// Places of clients' v2 requests; there can be millions, so the requests are not kept.
   package var clientV2Requests: [ClientV2Request] = []

@@ -27,7 +27,10 @@ extension Redaction {
       case ("object", _): return nil
       case ("name", _) where bucket == Bucket.members.rawValue: return field
       case ("roles", .array(let roles)):
-        return JSONMember(name: name, value: .array(roles.map { .string(path($0.stringValue ?? "")) }))
+        return JSONMember(
+          name: name,
+          value: .array(roles.map { .string(path($0.stringValue ?? "")) })
+        )
       case ("permissions", .array(let permissions)):
         let redacted = permissions.map { self.fields($0.objectValue ?? [], bucket: bucket) }
         return JSONMember(name: name, value: .array(redacted.map(JSONValue.object)))

@@ -6,16 +6,17 @@ extension RequestKind {
     self == .put || self == .deleteRange || self == .txn || self == .leaseRevoke
   }
 
-  /// Whether the cross checks need the whole request: membership, versions, auth, alarms and v2.
+  /// Whether a report keeps the request: membership, versions, auth, alarms, compactions and v2.
   package var isKept: Bool {
     switch self {
     case .v2, .alarm, .authEnable, .authDisable, .authUserAdd, .authUserDelete,
       .authUserChangePassword, .authUserGrantRole, .authUserRevokeRole, .authRoleAdd,
       .authRoleDelete, .authRoleGrantPermission, .authRoleRevokePermission, .clusterVersionSet,
-      .clusterMemberAttrSet, .downgradeInfoSet, .confChange, .confChangeV2:
+      .clusterMemberAttrSet, .downgradeInfoSet, .confChange, .confChangeV2, .compaction,
+      .authStatus:
       true
-    case .range, .put, .deleteRange, .txn, .compaction, .leaseGrant, .leaseRevoke,
-      .leaseCheckpoint, .authenticate, .authStatus, .authUserGet, .authUserList, .authRoleList,
+    case .range, .put, .deleteRange, .txn, .leaseGrant, .leaseRevoke,
+      .leaseCheckpoint, .authenticate, .authUserGet, .authUserList, .authRoleList,
       .authRoleGet, .downgradeVersionTest, .unknown, .empty:
       false
     }

@@ -50,7 +50,9 @@ extension ObjectCatalog {
     // The definition of a custom resource may be deleted, too. Its full name still gives the path.
     let names = word.split(separator: ".", maxSplits: 1)
     let deleted = names.count == 2 ? ResourceKind(path: "\(names[1])/\(names[0])") : nil
-    guard let kind = try kind(called: word) ?? deleted else { throw SelectionError.unknownKind(word) }
+    guard let kind = try kind(called: word) ?? deleted else {
+      throw SelectionError.unknownKind(word)
+    }
     let all = entries(of: [kind]).map(\.key)
     let named = all.filter { $0.name == name && $0.isIn(namespace) }
     guard named.count <= 1 else { throw SelectionError.ambiguous("\(word)/\(name)") }

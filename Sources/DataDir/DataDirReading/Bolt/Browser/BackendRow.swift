@@ -77,7 +77,10 @@ package struct BackendRow: Equatable, Sendable {
   ///
   /// - Complexity: O(*n*) in the bytes shown
   package static func keyText(
-_ key: RawSpan, bucket: String, redaction: Redaction = .off) -> String {
+    _ key: RawSpan,
+    bucket: String,
+    redaction: Redaction = .off
+  ) -> String {
     do {
       switch Bucket(rawValue: bucket) {
       case .key: return try RevisionKey(parsing: key).description
@@ -109,7 +112,9 @@ _ key: RawSpan, bucket: String, redaction: Redaction = .off) -> String {
       if view.lease != 0 {
         text += ", lease \(hexadecimal(UInt64(bitPattern: view.lease), digits: 16))"
       }
-      guard redaction == .off, let object = KubernetesObject(recognizing: value.extracting(view.value)) else {
+      guard redaction == .off,
+        let object = KubernetesObject(recognizing: value.extracting(view.value))
+      else {
         return text
       }
       let names = [object.namespace, object.name].compactMap { $0 }.joined(separator: "/")

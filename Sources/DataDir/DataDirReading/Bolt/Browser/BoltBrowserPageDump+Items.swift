@@ -153,6 +153,11 @@ extension BoltPageDump {
   private func row(key: Range<Int>, value: Range<Int>, bucket: String?) -> BackendRow {
     let key = bytes.rawSpan.extracting(key)
     let shape = BackendRow.isRevisionKey(key) ? "key" : ""
-    return BackendRow(key: key, value: bytes.rawSpan.extracting(value), bucket: bucket ?? shape, redaction: redaction)
+    return BackendRow(
+      key: key,
+      value: bytes.rawSpan.extracting(value),
+      bucket: bucket ?? shape,
+      redaction: redaction
+    )
   }
 }

@@ -25,7 +25,8 @@ package struct SpaceCount: Equatable, Sendable {
   /// Bytes of the rows that a compaction at the current revision would remove.
   package var supersededByteCount: Int { byteCount - liveByteCount }
 
-  fileprivate mutating func add(_ key: SpaceCount) {
+  /// Adds the counts of other keys.
+  package mutating func add(_ key: SpaceCount) {
     keyCount += key.keyCount
     liveKeyCount += key.liveKeyCount
     rowCount += key.rowCount
