@@ -97,10 +97,12 @@ struct VerdictTests {
     #expect(report.count(.error) == 0, "\(report.lines)")
   }
 
-  /// The cluster version goes down first; the storage version follows after a snapshot.
-  @Test func `a 3-6 member that is being downgraded is one of 3-6`() throws {
+  /// The cluster version goes down first; what a start reads says 3.6 until the next snapshot.
+  @Test(arguments: [["3.6.0", "3.5.0"], ["3.5.0"]])
+  func `a 3-6 member that is being downgraded is one of 3-6`(logged: [String]) throws {
     var image = MemberImage()
-    for version in ["3.6.0", "3.5.0"] {
+    if logged.count == 1 { image.agree(on: "3.6.0") }
+    for version in logged {
       let request = V2Request.with {
         ($0.id, $0.method, $0.path, $0.val) = (7, "PUT", V2Path.version, version)
       }

@@ -64,6 +64,7 @@ package struct Verifier<Runner: WorkRunner> {
     // An empty log is not compared with the other parts; a finding already reports it.
     let log = wal.flatMap { $0.segments.isEmpty ? nil : $0 }
     let snap = try checkSnapshots(layout, wal: log, backend: walk?.facts, &report)
+    walk?.facts.author?.read(snap?.loaded)
     report.join(walk, log, snap)
     parts.database = walk.map { .read($0.facts) } ?? parts.database
     parts.rowSums = walk?.rowSums ?? []

@@ -8,11 +8,10 @@ internal import SnapFormat
 /// keep the `term` of 3.5, and 3.5 keeps the storage version of 3.6. The cluster version in the log
 /// shows which release wrote last.
 package struct LoggedAuthor: Equatable, Sendable {
-  /// The last cluster version in the log, or a higher one behind the last snapshot; nil if no entry
-  /// sets one.
+  /// The last cluster version in the log, or a higher one that a start meets; nil if there is none.
   ///
-  /// A server applies the entries behind its snapshot at every start, and stops at a cluster version
-  /// above its own. During a downgrade the last version in the log is below that of the servers.
+  /// At every start a server loads a snapshot and applies the entries behind it, and it stops at a
+  /// cluster version above its own. During a downgrade the last version is below that of the servers.
   package var clusterVersion: SemanticVersion?
   /// Term of the last entry that the database contains; nil if the log does not hold it.
   package var term: UInt64?
@@ -33,6 +32,14 @@ package struct LoggedAuthor: Equatable, Sendable {
     let snapshot = wal.snapshots.last { $0.snapshot.index == consistentIndex }?.snapshot
     term = wal.term(at: consistentIndex) ?? snapshot?.term
     isRestore = snapshot?.term == 1 && wal.lastIndex == consistentIndex
+  }
+
+  /// Takes the cluster version in the snapshot that a server loads into account.
+  mutating func read(_ loaded: LoadedSnapshot?) {
+    guard let version = (loaded?.membership?.version).flatMap({ SemanticVersion($0) }) else {
+      return
+    }
+    clusterVersion = max(clusterVersion ?? version, version)
   }
 }
 
