@@ -126,7 +126,10 @@ let package = Package(
     module("Harness/Linearizability", formats),
     module("Harness/RaftInteraction", cores + ["DataDriven"]),
     module("Harness/Simulation", cores + ["PropertyTesting"]),
-    module("Harness/EtcdSimulation", member + directory + ["EtcdMember", "PropertyTesting"]),
+    module(
+      "Harness/EtcdSimulation",
+      member + directory + ["EtcdMember", "Linearizability", "PropertyTesting", "Replay"]
+    ),
 
     tool(
       "assay",

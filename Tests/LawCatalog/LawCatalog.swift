@@ -21,7 +21,10 @@ package enum LawCatalog {
     suite("cluster state", "cluster", cluster), suite("v2 store", "v2", storeV2),
     suite("state machine", "apply", apply),
     suite("replay", "replay", ["rows": ReplayLaws.rows()]),
-    suite("cluster under faults", "etcd", ["survival": EtcdClusterLaws.survival()]),
+    LawSuite(
+      "cluster under faults",
+      ClusterFocus.allCases.map { LawSuite.Member("etcd \($0)", EtcdClusterLaws.survival($0)) }
+    ),
     suite("linearizability", "histories", histories),
   ]
 

@@ -22,7 +22,11 @@ struct InMemoryFaults: Sendable {
   private(set) var changeCount = 0
   /// Number of changes before the one during which the power fails; nil if none is planned.
   private var changesLeft: Int?
-  private var isOff = false
+  private(set) var isOff = false
+  /// Whether a planned error was thrown.
+  private(set) var hasFailed = false
+  /// Whether the next sync reports success without making anything durable.
+  var losesNextSync = false
 
   mutating func plan(
     _ operation: InMemoryFileSystem.Operation,
@@ -34,9 +38,12 @@ struct InMemoryFaults: Sendable {
 
   mutating func planPowerOff(after count: Int) { changesLeft = count }
 
+  /// Cancels the faults that have not happened yet.
+  mutating func cancel() { (planned, changesLeft, losesNextSync) = ([:], nil, false) }
+
   /// Switches the power on and cancels a planned power failure.
   mutating func restorePower() {
-    isOff = false
+    (isOff, hasFailed) = (false, false)
     changesLeft = nil
   }
 
@@ -64,6 +71,7 @@ struct InMemoryFaults: Sendable {
     let due = calls.first { $0.remaining == 0 }
     calls.removeAll { $0.remaining == 0 }
     planned[operation] = calls.isEmpty ? nil : calls
+    if due != nil { hasFailed = true }
     return due.map { .fails($0.error) } ?? .proceeds
   }
 }

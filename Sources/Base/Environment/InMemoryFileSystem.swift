@@ -202,6 +202,28 @@ extension InMemoryFileSystem {
     tree.withLock { $0.faults.planPowerOff(after: count - 1) }
   }
 
+  /// Makes the next sync report success, although its changes never become durable.
+  package func loseNextSync() { tree.withLock { $0.faults.losesNextSync = true } }
+
+  /// Cancels the planned faults that have not happened yet.
+  package func cancelFaults() { tree.withLock { $0.faults.cancel() } }
+
+  /// Whether a planned power failure has happened.
+  package var hasLostPower: Bool { tree.withLock { $0.faults.isOff } }
+
+  /// Whether a planned error was thrown since the last crash.
+  package var hasFailed: Bool { tree.withLock { $0.faults.hasFailed } }
+
+  /// Returns a copy of the file system as the next process finds it after this one was killed.
+  ///
+  /// All changes are visible, but those that were not synced can still be lost in a crash.
+  package func afterKill() -> InMemoryFileSystem {
+    var copy = tree.withLock { $0 }
+    copy.locks.releaseAll()
+    copy.faults.restorePower()
+    return InMemoryFileSystem(copy)
+  }
+
   /// Simulates a power failure that loses all changes that are not durable.
   package func crash() { crash { $0.answerCount - 1 } }
 

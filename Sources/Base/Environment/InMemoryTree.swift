@@ -59,6 +59,9 @@ struct InMemoryTree: Sendable {
     _ body: (inout InMemoryTree) throws(FileError) -> Void
   ) throws(FileError) {
     switch faults.outcome(of: .sync, path) {
+    case .proceeds where faults.losesNextSync:
+      faults.losesNextSync = false
+      ifRefused(&self)
     case .proceeds: try body(&self)
     case .fails(let error):
       ifRefused(&self)

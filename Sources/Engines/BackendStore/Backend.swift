@@ -53,6 +53,8 @@ package final class Backend {
   private(set) var database: SharedDatabase
   /// The error that stopped the backend, if any.
   private var end: BackendError?
+  /// Whether the backend is open, and no error has stopped it.
+  package var isRunning: Bool { end == nil }
 
   /// Number of commits since the backend was opened.
   package private(set) var commitCount = 0

@@ -122,6 +122,8 @@ package enum ClientError: Error, Equatable, Sendable {
   case badLeaderTransferee
   /// The cluster cannot be downgraded in this way now.
   case downgradeRefused(DowngradeError)
+  /// The database could not be copied, for this reason; it is unchanged.
+  case defragmentationFailed(String)
   /// The member has stopped because of this error.
   case failed(MemberError)
 
@@ -155,6 +157,7 @@ package enum ClientError: Error, Equatable, Sendable {
     case .notSupportedForLearner: "etcdserver: rpc not supported for learner"
     case .badLeaderTransferee: "etcdserver: bad leader transferee"
     case .downgradeRefused(let error): error.text
+    case .defragmentationFailed(let reason): reason
     case .failed(let error): error.message
     }
   }

@@ -247,11 +247,7 @@ extension TxnRequest {
   /// > Source: `isTxnSerializable` in `server/etcdserver/txn`.
   var isSerializable: Bool {
     (success + failure).allSatisfy { operation in
-      switch operation.request {
-      case .range(let range): range.serializable
-      case .txn(let txn): txn.isSerializable
-      default: false
-      }
+      if case .range(let range) = operation.request { range.serializable } else { false }
     }
   }
 }

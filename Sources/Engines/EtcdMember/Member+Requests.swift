@@ -18,6 +18,8 @@ struct WaitingCall {
   var start: Instant
   /// The login, if the entry creates a token.
   var login: CheckedLogin?
+  /// Revision of a physical compaction, which is answered only when its rows are deleted.
+  var physicalCompaction: Int64?
 }
 
 /// Request ids in the order in which their clients stop waiting; all wait equally long.
@@ -102,6 +104,9 @@ extension Member {
       throw .refused(.kv(error))
     }
     try propose(Entry(proposing: data), requestID, call)
+    if case .compaction(let compaction) = request, compaction.physical {
+      waiting[requestID]?.physicalCompaction = compaction.revision
+    }
     return requestID
   }
 
@@ -191,6 +196,9 @@ extension Member {
     case .answered(.auth(.authenticate(let response))):
       if let login = waiting.login { finish(login, response, call) }
     case .answered(let response):
+      if let revision = waiting.physicalCompaction {
+        return physicalCompactions.append((call, revision, response))
+      }
       var header = header
       if let revision = response.revision { header.revision = revision }
       answer(call, .success(ClientAnswer(header: header, body: .applied(response))))
@@ -257,6 +265,8 @@ extension Member {
     passwords = [:]
     for delayed in delayedRequests { answer(delayed.call, .failure(error)) }
     delayedRequests = []
+    for compaction in physicalCompactions { answer(compaction.call, .failure(error)) }
+    physicalCompactions = []
     if let transfer { answer(transfer.call, .failure(error)) }
     transfer = nil
     // Those of the next round, too.
@@ -283,16 +293,10 @@ extension Applied.Response {
 }
 
 extension TxnRequest {
-  /// Whether no operation of either branch changes anything.
+  /// Whether all operations of both branches are ranges; a nested transaction counts as a write.
   ///
-  /// > Source: `isTxnReadonly` in `server/etcdserver/txn`.
+  /// > Source: wire.md §4.4; `IsTxnReadonly` in `server/etcdserver/txn`.
   var isReadOnly: Bool {
-    (success + failure).allSatisfy { operation in
-      switch operation.request {
-      case .range: true
-      case .txn(let txn): txn.isReadOnly
-      default: false
-      }
-    }
+    (success + failure).allSatisfy { if case .range = $0.request { true } else { false } }
   }
 }

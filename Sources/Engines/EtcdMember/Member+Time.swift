@@ -54,6 +54,17 @@ extension Member {
     effects.append(.happened(.compactionFinished(revision: machine.store.compactRevision)))
   }
 
+  /// Answers the physical compactions that have finished, after making their deletions durable.
+  ///
+  /// > Source: features.md KV-12; wire.md §4.5.
+  func answerPhysicalCompactions() throws(MemberError) {
+    while let first = physicalCompactions.first, machine.store.hasCompacted(at: first.revision) {
+      try withState { () throws(ApplyError) in try machine.commit() }
+      physicalCompactions.removeFirst()
+      answer(first.call, .applied(first.response))
+    }
+  }
+
   /// Commits the database.
   private func commit() throws(MemberError) {
     try withState { () throws(ApplyError) in
@@ -136,11 +147,14 @@ extension Member {
   }
 
   /// Writes the database anew without its free pages; nothing else happens meanwhile.
+  ///
+  /// If the copy cannot be written, as on a full disk, the member continues with the old file.
   func defragment(_ call: CallID) throws(ClientError) {
     do throws(BackendError) {
       try machine.backend.defragment()
     } catch {
-      throw .failed(.state(.backend(error)))
+      guard machine.backend.isRunning else { throw .failed(.state(.backend(error))) }
+      throw .defragmentationFailed(error.message)
     }
     answer(call, .done)
   }

@@ -86,6 +86,9 @@ package final class Member {
   /// Clients that wait to renew a lease that has expired or has a checkpoint.
   var renewals: [RenewalID: (call: CallID, lease: LeaseID)] = [:]
 
+  /// Clients that wait until a compaction has deleted its rows, in the order of the revisions.
+  var physicalCompactions: [(call: CallID, revision: Int64, response: Applied.Response)] = []
+
   /// Members that are connected, and since when.
   var connections: [UInt64: Instant] = [:]
   /// A client that waits for a transfer of leadership.
@@ -148,7 +151,7 @@ package final class Member {
     requestIDs = RequestIDs(memberID: parts.memberID, now: now)
     timers = Timers(options, now)
     compactor = Compactor(options.autoCompaction, now)
-    watches = WatchableStore(revision: parts.machine.revision)
+    watches = WatchableStore(options: options.watch, revision: parts.machine.revision)
     nextProgress = now.adding(milliseconds: options.watchProgressMilliseconds)
     followChanges()
     try checkClusterVersion(since: nil)
@@ -247,6 +250,7 @@ package final class Member {
     do throws(MemberError) {
       try body()
       try work()
+      try answerPhysicalCompactions()
       timers.run(.compaction, while: machine.store.isCompacting, now)
     } catch {
       stop(after: error)
@@ -271,6 +275,8 @@ extension Member {
   package var leader: UInt64 { node.raft.lead }
   /// Term, vote, role and log of the raft node.
   package var summary: RaftSummary { node.raft.summary }
+  /// Number of applied entries that are kept in memory for followers.
+  package var retainedEntryCount: Int { Int(machine.appliedIndex) + 1 - Int(node.raft.firstIndex) }
   /// The members of the cluster, as of the last applied entry.
   package var cluster: RaftCluster { machine.cluster }
 

@@ -3,7 +3,7 @@ package import BackendStore
 package import ClusterState
 package import SchemaFormat
 internal import WALFormat
-internal import WatchCore
+package import WatchCore
 
 /// Settings of a member, with etcd's defaults.
 ///
@@ -77,6 +77,8 @@ package struct MemberOptions: Sendable {
   package var segmentByteCount = SegmentEncoder.segmentByteCount
   /// Time between progress notifications to watchers.
   package var watchProgressMilliseconds = WatchOptions.progressMilliseconds
+  /// Limits for watchers and their streams.
+  package var watch = WatchOptions()
   /// Options of the backend.
   package var backend = BackendOptions()
   /// Hashes passwords.

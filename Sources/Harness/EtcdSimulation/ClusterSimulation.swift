@@ -1,59 +1,22 @@
+internal import Environment
+package import EtcdMessages
 internal import PropertyTesting
 
-/// What happened in a simulated cluster.
-package struct ClusterCounts: Equatable, Sendable {
-  /// Requests that were answered.
-  package var answers = 0
-  /// Requests that were refused.
-  package var refusals = 0
-  /// Requests without an answer.
-  package var losses = 0
-  /// Changes of keys, each with its revision.
-  package var revisions = 0
-  /// Losses of power.
-  package var crashes = 0
-  /// Snapshots that were sent to a member.
-  package var snapshots = 0
-  /// Members that joined.
-  package var joins = 0
-  /// Simulated seconds.
-  package var seconds = 0
-
-  /// Creates counts of nothing.
-  package init() {}
-
-  /// The counts with their names, as reports show them.
-  package var rows: [(name: String, count: Int)] {
-    [
-      ("requests answered", answers), ("requests refused", refusals),
-      ("requests without answer", losses), ("revisions", revisions), ("power failures", crashes),
-      ("snapshots sent", snapshots), ("members joined", joins), ("simulated seconds", seconds),
-    ]
-  }
-
-  /// Adds the counts of another run.
-  package static func += (left: inout Self, right: Self) {
-    left.answers += right.answers
-    left.refusals += right.refusals
-    left.losses += right.losses
-    left.revisions += right.revisions
-    left.crashes += right.crashes
-    left.snapshots += right.snapshots
-    left.joins += right.joins
-    left.seconds += right.seconds
-  }
-}
-
 /// The result of simulating a cluster.
-package struct ClusterRun: Sendable {
+package struct ClusterRun: Equatable, Sendable {
   /// The seed.
   package var seed: UInt64
   /// The settings, which follow from the seed.
   package var settings: String
   /// What happened.
   package var counts: ClusterCounts
-  /// The promise that was broken, with the evidence; nil if all were kept.
-  package var fault: String?
+  /// The law that was broken, with the evidence; nil if all held.
+  package var failure: String?
+
+  /// Creates a result.
+  package init(seed: UInt64, settings: String, counts: ClusterCounts, failure: String?) {
+    (self.seed, self.settings, self.counts, self.failure) = (seed, settings, counts, failure)
+  }
 }
 
 /// Simulations of whole clusters under faults; each run is a function of its seed.
@@ -62,57 +25,127 @@ package struct ClusterSimulation: Equatable, Sendable {
   package var memberCount: Int?
   /// Time with faults, in simulated seconds.
   package var seconds: Int
+  /// What the scenarios make likely; nil if the seed decides.
+  package var focus: ClusterFocus?
 
-  /// Highest number of founding members.
+  /// Highest number of members.
   package static let memberCountMax = 7
-  /// Number of the random case that is run for each seed: the first case of full length.
-  private static let caseNumber = 48
+  /// Longest time with faults in seconds; many short runs find more than a long one.
+  package static let secondsMax = 3_600
+  /// Number of the random case that is run for each seed; case 0 would be the empty scenario.
+  private static let caseNumber = 1
 
   /// Creates a simulation.
-  package init(memberCount: Int? = nil, seconds: Int) {
-    self.memberCount = memberCount
-    self.seconds = seconds
+  package init(memberCount: Int? = nil, seconds: Int, focus: ClusterFocus? = nil) {
+    (self.memberCount, self.seconds, self.focus) = (memberCount, seconds, focus)
   }
 
   /// Runs the cluster of a seed through its faults and until it has recovered.
   package func run(seed: UInt64) -> ClusterRun {
-    let choices = Choices(seed: seed, case: Self.caseNumber)
-    let settings = settings(choices)
-    var run = ClusterRun(seed: seed, settings: "\(settings)", counts: ClusterCounts())
-    do {
-      let cluster = try EtcdCluster(settings, choices)
-      defer { run.counts = cluster.counts }
-      try cluster.keepPromises()
-    } catch {
-      run.fault = "\(error)"
-    }
-    return run
+    let scenario = scenario(seed: seed)
+    let (counts, failure, _) = scenario.run(isTraced: false)
+    return ClusterRun(
+      seed: seed,
+      settings: "\(scenario.settings)",
+      counts: counts,
+      failure: failure
+    )
   }
 
-  /// Repeats a run that broke a promise, makes it as short as possible, and tells what happens in it.
+  /// Returns what happens in the run of a seed; one that breaks a law is shrunk first.
   ///
   /// - Parameters:
-  ///   - run: A run of this simulation with a fault.
+  ///   - seed: The seed.
   ///   - isOutOfTime: Whether to stop shrinking; asked before each run.
-  /// - Returns: What happens, line by line; empty if the fault does not come again.
-  package func story(of run: ClusterRun, isOutOfTime: @escaping () -> Bool) -> [String] {
-    let law = Law("a cluster keeps its promises") { choices in
-      try EtcdCluster(settings(choices), choices).keepPromises()
-    }
-    let found = law.search(
-      seed: run.seed,
-      case: Self.caseNumber,
-      shrinkRuns: .max,
-      isOutOfTime: isOutOfTime
-    )
-    return found.map { $0.notes + [$0.message] } ?? []
+  /// - Returns: The events of the run, or of the smallest one found that breaks a law.
+  package func trace(seed: UInt64, isOutOfTime: @escaping () -> Bool) -> ClusterTrace {
+    let found = law("a cluster keeps its laws", cases: 1, reaching: [])
+      .search(seed: seed, case: Self.caseNumber, shrinkRuns: .max, isOutOfTime: isOutOfTime)
+    let shrunk = found.map { scenario(Choices(replaying: $0.choices)) }
+    return (shrunk ?? scenario(seed: seed)).run(isTraced: true).trace
   }
 
-  private func settings(_ choices: Choices) -> ClusterSettings {
-    var settings = ClusterSettings(choices)
-    if let memberCount { settings.memberCount = memberCount }
-    settings.milliseconds = Int64(seconds) * 1_000
-    choices.note("\(settings)")
-    return settings
+  /// Returns the simulation as a law whose cases must reach some states.
+  func law(_ statement: String, cases: Int, reaching: [ClusterCount]) -> Law {
+    Law(statement, cases: cases, reaching: reaching.map(\.rawValue)) { choices in
+      let scenario = scenario(choices)
+      let (counts, failure, _) = scenario.run(isTraced: false)
+      for kind in reaching { choices.sometimes(kind.rawValue, if: counts[kind] > 0) }
+      guard let failure else { return }
+      choices.note(scenario.run(isTraced: true).trace.story.joined(separator: "\n"))
+      throw Falsified(failure)
+    }
+  }
+
+  private func scenario(seed: UInt64) -> Scenario {
+    scenario(Choices(seed: seed, case: Self.caseNumber))
+  }
+
+  private func scenario(_ choices: Choices) -> Scenario {
+    let focus =
+      focus ?? choices.weighted(ClusterFocus.allCases.map { ($0 == .survival ? 6 : 1, $0) })
+    var scenario = Scenario(focus, seconds: seconds, choices)
+    if let memberCount { scenario.settings.memberCount = memberCount }
+    return scenario
+  }
+}
+
+extension Scenario {
+  /// Runs the scenario; the trace is empty unless it is asked for.
+  fileprivate func run(isTraced: Bool) -> (
+    counts: ClusterCounts, failure: String?, trace: ClusterTrace
+  ) {
+    var cluster: EtcdCluster?
+    var failure: String?
+    do {
+      cluster = try EtcdCluster(self, isTraced: isTraced)
+      try cluster?.runToEnd()
+    } catch {
+      failure = "\(error)"
+    }
+    var trace = cluster?.trace ?? ClusterTrace(settings: "\(settings)")
+    if let cluster, isTraced { trace.finish(cluster.calls.all, failure: failure, at: cluster.now) }
+    return (cluster?.counts ?? ClusterCounts(), failure, trace)
+  }
+}
+
+// MARK: - Disks for real servers
+
+/// What a cluster leaves when all its machines lose power.
+package struct CrashedCluster: Sendable {
+  /// The files of each member's data directory, by their paths in it.
+  package var directories: [[String: [UInt8]]]
+  /// The newest revision that any member had applied; no later one was acknowledged.
+  package var revision: Int64
+  /// All key-value pairs at that revision, in key order.
+  package var pairs: [KeyValue]
+}
+
+extension ClusterSimulation {
+  /// Runs a 3.5 cluster through its faults, and then cuts each member's power during some write.
+  ///
+  /// The membership does not change, and authentication stays off.
+  ///
+  /// - Parameters:
+  ///   - seed: The seed.
+  ///   - peerURLs: One URL for each of the members `m1`, `m2` and so on.
+  /// - Returns: The disks, and what servers that start on them must serve.
+  /// - Throws: An error if a URL is invalid or a law is broken.
+  package func crash(seed: UInt64, peerURLs: [String]) throws -> CrashedCluster {
+    var scenario = scenario(seed: seed)
+    scenario.settings.peerURLs = peerURLs
+    scenario.settings.release = ClusterSettings.release35
+    (scenario.settings.changesMembers, scenario.settings.hasUsers) = (false, false)
+    scenario.steps.removeAll { if case .fault(.damage) = $0.action { true } else { false } }
+    let cluster = try EtcdCluster(scenario)
+    try cluster.run(until: scenario.end * 3 / 4)
+    cluster.restartsMembers = false
+    for host in cluster.hosts { host.files.losePower(at: host.dice.int(in: 1...20)) }
+    try cluster.run(until: scenario.end)
+    return CrashedCluster(
+      directories: cluster.hosts.map { $0.crashedDisk().files },
+      revision: cluster.keys.last,
+      pairs: cluster.keys.pairs(at: cluster.keys.last)
+    )
   }
 }

@@ -1,14 +1,14 @@
 /// A random number generator that depends on a seed only.
 ///
 /// > Source: Steele, Lea and Flood, “Fast splittable pseudorandom number generators”, 2014.
-struct SplitMix64: Sendable {
+package struct SplitMix64: Sendable {
   private var state: UInt64
 
   /// Creates the generator of a seed.
   init(seed: UInt64) { state = seed }
 
   /// Creates the generator of one case of a run; different cases get unrelated numbers.
-  init(seed: UInt64, case number: Int) {
+  package init(seed: UInt64, case number: Int) {
     state =
       Self.mixed(seed) ^ Self.mixed(UInt64(truncatingIfNeeded: number) &+ 0x632b_e59b_d9b4_e019)
   }
@@ -20,7 +20,7 @@ struct SplitMix64: Sendable {
   }
 
   /// Draws a value of `0...maximum`; the bias is below 2⁻³² for maxima below 2³².
-  mutating func next(upTo maximum: UInt64) -> UInt64 {
+  package mutating func next(upTo maximum: UInt64) -> UInt64 {
     let bits = next()
     return maximum == .max ? bits : bits.multipliedFullWidth(by: maximum + 1).high
   }

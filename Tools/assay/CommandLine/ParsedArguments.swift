@@ -14,6 +14,13 @@ struct ParsedArguments: Sendable {
   /// Whether an option was given.
   func has(_ option: Option) -> Bool { values[option.name] != nil }
 
+  /// Throws if one of some options was given, because they do not go with another option or word.
+  func refuse(_ options: [Option], with other: String) throws(UsageError) {
+    for option in options where has(option) {
+      throw UsageError("option '--\(option.name)' cannot be used with \(other)")
+    }
+  }
+
   /// The value of an option; nil if it was not given.
   func text(_ option: Option) -> String? { values[option.name]?.last }
 

@@ -42,9 +42,7 @@ struct ExplorationPlan {
   ///
   /// - Throws: ``UsageError``
   init(_ arguments: ParsedArguments) throws(UsageError) {
-    for option in SimulationPlan.randomOptions where arguments.has(option) {
-      throw UsageError("option '--\(option.name)' cannot be used with --exhaustive")
-    }
+    try arguments.refuse(SimulationPlan.randomOptions, with: "--exhaustive")
     let names = arguments.texts(Self.world)
     for name in names where NamedWorld(rawValue: name) == nil {
       let nearest = nearestSpelling(of: name, in: NamedWorld.allCases.map(\.rawValue))

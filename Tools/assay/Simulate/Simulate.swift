@@ -25,15 +25,17 @@ extension Command {
       can happen is tried, and each state is visited once. The worlds:
       \(ExplorationPlan.worldNames).
 
-      With --cluster, whole members run, with their logs, databases and snapshots on disks
-      that lose power. Clients put, delete, read, compact, and hold leases; members come and
-      go. What any client was told must be true, in one order for all: nothing acknowledged
-      is lost, no read is out of date, no lease expires early. In the end the cluster must
-      serve again, all members must have the same data, and `verify` must find no damage.
+      With --cluster, whole members run on simulated disks, clocks and networks. Clients use
+      keys, watches, leases, locks and permissions, and change the membership. Machines crash
+      at any write, pause, and are cut off; disks are slow, full or damaged. All answers must
+      be linearizable, watches must keep etcd's guarantees, and `verify` must be right about
+      each disk. At the end the cluster must serve again, with the same data at all members.
+
+      To spread many seeds over machines, give each the same options and its own --shard.
+      `assay simulate merge FILE...` joins what they print; it exits with 8 if runs are missing.
       """,
-    options: [SimulationPlan.raft, ClusterPlan.cluster, ClusterPlan.seconds]
-      + SimulationPlan.options + ExplorationPlan.options
-      + [.writeOut],
+    arguments: [shardFiles],
+    options: simulationOptions + [.writeOut],
     examples: [
       Example(
         "simulate --raft --nodes 5 --seed 7 --steps 300",
@@ -42,17 +44,30 @@ extension Command {
       Example("simulate --raft --nodes 3 --seed 22 --steps 4 --chart", "message by message"),
       Example("simulate --raft --nodes 5 --seeds '0..<9' --steps 200", "many groups"),
       Example("simulate --raft --seed 7 --steps 300 --html run.html", "a picture of a run"),
-      Example("simulate --cluster --seeds '0..<9'", "whole clusters with clients"),
+      Example("simulate --cluster --seeds '0..<4'", "whole clusters with clients"),
+      Example("simulate --cluster --seconds 2 --html run.html", "members, disks and clients"),
+      Example("simulate --cluster --seeds '0..<8' --shard 3/8", "one part of a large run"),
       Example("simulate --raft --exhaustive --depth 6", "everything that can happen in six steps"),
     ],
     run: simulateGroups
   )
 }
 
+private let shardFiles = Argument("merge FILE", "join the results of shards", count: .any)
+
+private let simulationOptions =
+  [SimulationPlan.raft] + ClusterPlan.options + SimulationPlan.options + ExplorationPlan.options
+
 private func simulateGroups(
   _ arguments: ParsedArguments,
   _ output: Output
 ) throws -> ExitStatus {
+  if case let words = arguments.all(shardFiles), let verb = words.first {
+    guard verb == "merge" else { throw UsageError("unexpected argument '\(verb)'") }
+    guard words.count > 1 else { throw UsageError("merge needs the files that the shards wrote") }
+    try arguments.refuse(simulationOptions, with: "merge")
+    return try mergeShards(Array(words.dropFirst()), arguments, output)
+  }
   let isCluster = arguments.has(ClusterPlan.cluster)
   if isCluster, arguments.has(SimulationPlan.raft) {
     throw UsageError("--raft and --cluster cannot be used together")
@@ -61,7 +76,9 @@ private func simulateGroups(
     throw UsageError("option --raft or --cluster is missing; it says what to simulate")
   }
   if isCluster { return try simulateClusters(arguments, output) }
-  if arguments.has(ClusterPlan.seconds) { throw UsageError("option '--seconds' needs --cluster") }
+  for option in ClusterPlan.options where arguments.has(option) {
+    throw UsageError("option '--\(option.name)' needs --cluster")
+  }
   if arguments.has(ExplorationPlan.exhaustive) { return try explore(arguments, output) }
   for option in ExplorationPlan.options where arguments.has(option) {
     throw UsageError("option '--\(option.name)' needs --exhaustive")

@@ -73,15 +73,15 @@ extension SimulationPlan {
   /// Options that cannot be used with `--exhaustive`.
   static let randomOptions = [nodes, seed, seeds, steps, untilFailure, chart]
 
-  /// Options that only `--raft` has.
-  static let raftOptions = [steps, chart, html, trace]
+  /// Options that cannot be used with `--shard`.
+  static let interactiveOptions = [untilFailure, chart, html, trace]
 
   /// `--raft`, which selects this mode.
   static let raft = Option.flag("raft", "simulate raft groups")
   private static let nodes = Option.number("nodes", "N", "members (default: the seed decides)")
   private static let seed = Option.number("seed", "N", "seed of the first run (default: 1)")
   private static let seeds = Option.text("seeds", "A..<B", "one run per seed; quote the range")
-  private static let steps = Option.number("steps", "M", "steps of each run (default: 1000)")
+  static let steps = Option.number("steps", "M", "steps of each run (default: 1000)")
   private static let untilFailure = Option.flag(
     "until-failure",
     "run one seed after the other until a law is broken"

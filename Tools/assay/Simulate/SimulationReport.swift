@@ -15,12 +15,10 @@ struct SimulationReport {
   /// The run that is shown: the first that broke a law, or a single one.
   private(set) var shown: RaftRun?
 
-  /// Greatest number of failed runs that are listed.
-  private static let namedCountMax = 20
   /// Greatest number of rows of a chart on a terminal.
   private static let rowMax = 400
   /// Time limit for shrinking.
-  private static let shrinkDurationMax = Duration.seconds(60)
+  static let shrinkDurationMax = Duration.seconds(60)
 
   /// Creates a report without runs.
   init(_ plan: SimulationPlan) { self.plan = plan }
@@ -50,24 +48,9 @@ struct SimulationReport {
   /// Writes the report; at the end shrinks and draws the first run that broke a law.
   mutating func show(on output: Output, isTable: Bool) {
     output.line(plan.headline(ofRuns: runCount, shown))
-    if isTable {
-      var table = TextTable([.left("HAPPENED"), .right("COUNT")])
-      for row in statistics.rows { table.append([row.name, String(row.count)]) }
-      table.write(to: output)
-    } else {
-      for (name, count) in statistics.rows {
-        let text = grouped(count)
-        let padding = max(34 - name.count - text.count, 1)
-        output.line("  \(name)\(String(repeating: " ", count: padding))\(text)")
-      }
-    }
-    output.line(verdict(output))
-    for run in failures.prefix(Self.namedCountMax) where runCount > 1 {
-      output.line("  seed \(run.seed)  \(run.verdict.map { "\($0)" } ?? "")")
-    }
-    if failures.count > Self.namedCountMax {
-      output.line("  … \(grouped(failures.count - Self.namedCountMax)) more")
-    }
+    output.show(counts: statistics.rows, isTable: isTable)
+    let broken = failures.map { run in (run.seed, run.verdict.map { "\($0)" } ?? "") }
+    output.show(failures: broken, ofRuns: runCount)
     output.flush()
     shrink()
     if let shown, plan.drawsChart || shown.verdict != nil,
@@ -82,15 +65,6 @@ struct SimulationReport {
   /// The command line that repeats the shown run.
   private var replay: String { plan.replay(seed: shown?.seed ?? plan.firstSeed) }
 
-  private func verdict(_ output: Output) -> String {
-    guard !failures.isEmpty else { return output.painted("every law held", .green) }
-    let text =
-      runCount == 1
-      ? "a law was broken"
-      : "\(grouped(failures.count)) of \(grouped(runCount)) runs broke a law"
-    return output.painted(text, .red)
-  }
-
   // MARK: JSON
 
   /// Writes the report as an object.
@@ -100,10 +74,7 @@ struct SimulationReport {
     writer.field("steps", plan.simulation.stepCount)
     writer.field("firstSeed", plan.firstSeed)
     writer.field("runs", runCount)
-    writer.key("statistics")
-    writer.beginObject()
-    for (name, count) in statistics.rows { writer.field(Self.camelCased(name), count) }
-    writer.endObject()
+    writer.statistics(statistics.rows)
     writer.objects("failures", failures) { writer, run in
       writer.field("seed", run.seed)
       writer.field("law", run.verdict?.law.rawValue)
@@ -146,7 +117,41 @@ extension SimulationPlan {
   }
 }
 
+extension Output {
+  /// Writes how often things happened in a simulation.
+  func show(counts: [(name: String, count: Int)], isTable: Bool) {
+    if isTable {
+      var table = TextTable([.left("HAPPENED"), .right("COUNT")])
+      for row in counts { table.append([row.name, String(row.count)]) }
+      return table.write(to: self)
+    }
+    let width = counts.reduce(34) { max($0, $1.name.count + 1 + grouped($1.count).count) }
+    for (name, count) in counts {
+      let text = grouped(count)
+      line("  \(name)\(String(repeating: " ", count: width - name.count - text.count))\(text)")
+    }
+  }
+
+  /// Writes the verdict of a simulation and, of several runs, the first that broke a law.
+  func show(failures: [(seed: UInt64, text: String)], ofRuns runCount: Int) {
+    guard !failures.isEmpty else { return line(painted("every law held", .green)) }
+    guard runCount > 1 else { return line(painted("a law was broken", .red)) }
+    line(painted("\(grouped(failures.count)) of \(grouped(runCount)) runs broke a law", .red))
+    let listed = failures.prefix(20)
+    for (seed, text) in listed { line("  seed \(seed)  \(text)") }
+    if failures.count > listed.count { line("  … \(grouped(failures.count - listed.count)) more") }
+  }
+}
+
 extension JSONWriter {
+  /// Writes how often things happened in a simulation, as the field `statistics`.
+  mutating func statistics(_ counts: [(name: String, count: Int)]) {
+    key("statistics")
+    beginObject()
+    for (name, count) in counts { field(SimulationReport.camelCased(name), count) }
+    endObject()
+  }
+
   /// Begins the report of a simulation with the fields that all of them have.
   mutating func beginSimulation(of subject: String, isClean: Bool) {
     beginObject()

@@ -8,7 +8,7 @@ extension Chart {
   ///
   /// - Complexity: O(*rows*)
   package var page: [UInt8] {
-    var page = Array(Self.opening(title: Self.escaped(title)).utf8)
+    var page = Array(Self.opening(title: escapedHTML(title)).utf8)
     page += Array(pageStyle.utf8)
     page += Array(body.utf8)
     page += json
@@ -35,13 +35,13 @@ extension Chart {
   }
 
   private var body: String {
-    let facts = Self.escaped(facts.joined(separator: " · "))
+    let facts = escapedHTML(facts.joined(separator: " · "))
     return """
       </style>
       </head>
       <body>
       <header>
-      <div class="title"><h1>\(Self.escaped(title))</h1><span class="facts">\(facts)</span>
+      <div class="title"><h1>\(escapedHTML(title))</h1><span class="facts">\(facts)</span>
       <button class="button" id="scheme" title="dark or light">◐ <kbd>d</kbd></button></div>
       <div class="verdict" id="verdict"></div>
       <div class="tools"><span id="kinds"></span>
@@ -62,20 +62,6 @@ extension Chart {
       <noscript>The picture is drawn by a script, which this browser does not run.</noscript>
       <script type="application/json" id="run">
       """
-  }
-
-  private static func escaped(_ text: String) -> String {
-    var escaped = ""
-    for character in text {
-      switch character {
-      case "&": escaped += "&amp;"
-      case "<": escaped += "&lt;"
-      case ">": escaped += "&gt;"
-      case "\"": escaped += "&quot;"
-      default: escaped.append(character)
-      }
-    }
-    return escaped
   }
 }
 

@@ -1,10 +1,8 @@
-internal import LeaseCore
-
 /// What will happen, by time; events of the same time keep their order.
 struct EventQueue<Event> {
   /// The place of an event; small, because a heap copies its items often.
   private struct Item {
-    var time: Instant
+    var time: Int
     var number: UInt64
     var slot: Int
 
@@ -19,10 +17,10 @@ struct EventQueue<Event> {
   private var lastNumber: UInt64 = 0
 
   /// Time of the next event.
-  var nextTime: Instant? { heap.first?.time }
+  var nextTime: Int? { heap.first?.time }
 
   /// Adds an event.
-  mutating func add(_ event: Event, at time: Instant) {
+  mutating func add(_ event: Event, at time: Int) {
     lastNumber += 1
     let slot = freeSlots.popLast() ?? events.count
     if slot == events.count { events.append(event) } else { events[slot] = event }
@@ -35,7 +33,7 @@ struct EventQueue<Event> {
   }
 
   /// Removes and returns the next event.
-  mutating func next() -> (time: Instant, event: Event)? {
+  mutating func next() -> (time: Int, event: Event)? {
     guard let first = heap.first, let event = events[first.slot].take() else { return nil }
     freeSlots.append(first.slot)
     heap.swapAt(0, heap.count - 1)

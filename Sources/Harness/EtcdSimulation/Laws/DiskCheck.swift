@@ -1,0 +1,90 @@
+internal import Applying
+internal import DataDirCheck
+internal import DataDirReading
+internal import Environment
+internal import EtcdMember
+internal import MVCCStore
+internal import RaftCore
+internal import Replay
+
+/// Checks the verdicts of `assay verify` on disks whose history is known.
+struct DiskCheck {
+  private let host: Host
+
+  init(_ host: Host) { self.host = host }
+
+  /// Requires that a disk without storage faults has no errors; false if it has no log yet.
+  func requireSound(_ disk: InMemoryFileSystem) throws -> Bool {
+    guard try disk.exists("/member/wal") else { return false }
+    // A server whose member was removed rightly does not start.
+    let errors = try report(on: disk).findings.filter {
+      $0.severity == .error && !$0.observed.contains("permanently removed")
+    }
+    try ClusterLaw.soundDisks.require(
+      errors.isEmpty,
+      "verify says of \(host.name): \(errors.map(Self.text).joined(separator: "; "))"
+    )
+    return true
+  }
+
+  /// Requires a finding about a damaged disk, as far as the atlas of ``DiskDamage`` does.
+  ///
+  /// - Parameters:
+  ///   - damaged: The damaged disk.
+  ///   - path: The damaged file; nil after a lost sync.
+  ///   - damage: Description of the damage.
+  ///   - intact: The disk without the damage.
+  /// - Returns: What came of the damage.
+  /// - Throws: ``BrokenClusterLaw``
+  func requireReport(
+    on damaged: InMemoryFileSystem,
+    at path: String?,
+    _ damage: String,
+    intact: InMemoryFileSystem
+  ) throws -> ClusterCount {
+    let known = try report(on: intact).findings.map(Self.text)
+    let report = try report(on: damaged)
+    if report.findings.contains(where: { $0.severity != .notice && !known.contains(Self.text($0)) })
+    {
+      return .reportedDamage
+    }
+    let expected = try state(afterStartOn: intact)
+    let consequence: String
+    do {
+      let found = try state(afterStartOn: damaged)
+      if found == expected { return .harmlessDamage }
+      if path == nil || path == DiskDamage.databasePath && !report.unproven.isEmpty {
+        return .unprovableDamage
+      }
+      consequence = "starts with \(found), not with \(expected)"
+    } catch let error as MemberError {
+      consequence = "does not start: \(error.message)"
+    }
+    throw BrokenClusterLaw(
+      law: .damageFound,
+      evidence:
+        "the disk of \(host.name) \(damage); verify is silent, but the member \(consequence)"
+    )
+  }
+
+  private func report(on disk: InMemoryFileSystem) throws -> TargetReport {
+    var report = try Verifier(disk, runner: SerialRunner(), keepsRowSums: true).verify("")
+    try ReplayAudit(disk).run(on: &report)
+    return report
+  }
+
+  private static func text(_ finding: Finding) -> String {
+    "\(finding.problem.id) \(finding.observed), expected \(finding.expected)"
+  }
+
+  /// Starts a member on a disk, and describes what it remembers.
+  private func state(afterStartOn disk: InMemoryFileSystem) throws -> String {
+    let member = try Member(in: disk, "", host.options, now: host.clock.instant(at: 0))
+    let (raft, machine) = (member.summary, member.machine)
+    let text =
+      "term \(raft.term), vote \(raft.vote), last entry \(raft.lastIndex), "
+      + "revision \(machine.revision), hash \(try machine.hashKV())"
+    try machine.close()
+    return text
+  }
+}
