@@ -59,6 +59,7 @@ struct KubeTests {
     #expect(text.contains("replicas: 5") && !text.contains("status:") && !text.contains("uid:"))
     let files = FileManager.default
     #expect(files.fileExists(atPath: folder + "/_cluster/namespaces/shop.yaml"))
+    #expect(!files.fileExists(atPath: folder + "/kube-system/configmaps"))
     #expect(!files.fileExists(atPath: folder + "/shop/replicasets.apps/web-868f87df74.yaml"))
   }
 

@@ -40,7 +40,9 @@ package struct UpgradeRecipe: Sendable, CustomStringConvertible {
       Self("healthy", from: "3.4", to: "3.6", "skipped-release warning"),
       Self("healthy", from: "3.5", to: "3.4", "cluster-version error"),
       Self("healthy", from: "3.6", to: "3.5", "cluster-version error", "storage-version warning"),
-      Self("healthy", from: "3.7", to: "3.6", "cluster-version error", "storage-version error"),
+      Self("healthy", from: "3.7", to: "3.6", "cluster-version error", "storage-version error") {
+        $0.takeSnapshot()
+      },
       Self("downgrade enabled", from: "3.6", to: "3.5", "storage-version warning") {
         $0.enableDowngrade(to: "3.5.0")
       },
@@ -85,6 +87,11 @@ package struct UpgradeRecipe: Sendable, CustomStringConvertible {
       Self("zombie", from: "3.4", to: "3.5", "zombie-member notice") { $0.set(member(2)) },
       Self("own row missing", from: "3.5", to: "3.6", "wrong-member error") {
         $0.remove("members", "1a")
+      },
+      Self("row of a learner missing", from: "3.5", to: "3.6", "wrong-member error") {
+        $0.addLearners([2], promotes: false)
+        $0.putV2(V2Path.members + "/2/attributes", #"{"name":"m2"}"#)
+        $0.remove("members", "2")
       },
       Self("one learner", from: "3.5", to: "3.6") { $0.addLearners([2], promotes: false) },
       Self("two learners", from: "3.5", to: "3.6", "too-many-learners error") {

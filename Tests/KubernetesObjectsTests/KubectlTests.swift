@@ -65,6 +65,18 @@ struct KubectlTests {
     }
   }
 
+  @Test func `the filter of a selection passes all its objects, and not all others`() throws {
+    for (kind, _) in cluster.printed {
+      guard let filter = SelectionFilter(kind) else { continue }
+      let keys = cluster.pairs.map { Array("/other".utf8) + $0.key }.filter {
+        filter.passes($0.rawSpan)
+      }
+      let found = try ObjectCatalog(keys) { _ in [] }.entries(selectedBy: kind, in: nil)
+      #expect(try found.map(\.key) == cluster.catalog.entries(selectedBy: kind, in: nil).map(\.key))
+      #expect(keys.count < cluster.pairs.count)
+    }
+  }
+
   @Test func `the protobuf made from the JSON form of each object is the stored one`() throws {
     var kinds: Set<String> = []
     for entry in cluster.catalog.entries() {

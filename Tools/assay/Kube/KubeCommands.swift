@@ -43,14 +43,19 @@ struct ClusterObjects {
   let catalog: ObjectCatalog
 
   /// Reads the keys of a member or backup; prints to stderr which rows could not be read.
-  init(_ path: String, _ arguments: ParsedArguments, _ output: Output) throws {
+  ///
+  /// With a selection, the catalog may lack the objects of other kinds.
+  init(_ path: String, for selection: String? = nil, _ arguments: ParsedArguments, _ output: Output)
+    throws
+  {
     var moment = LogMoment.end
     if let revision = try arguments.integer(.objectRevision) {
       if revision == 0 { throw UsageError("--revision must be at least 1") }
       moment = .revision(Int64(revision))
     }
-    let keys = try ExportQuery(path, .all, at: moment, walDirectory: arguments.text(.logDirectory))
-      .run(on: DiskFileSystem(), progress: output.progress)
+    var query = ExportQuery(path, .all, at: moment, walDirectory: arguments.text(.logDirectory))
+    if let selection, let filter = SelectionFilter(selection) { query.isWanted = filter.passes }
+    let keys = try query.run(on: DiskFileSystem(), progress: output.progress)
     for line in keys.damage { output.remark(line) }
     self.keys = keys
     catalog = ObjectCatalog(keys.keys.map(\.bytes)) { try keys.pair(of: keys.keys[$0]).value }

@@ -62,8 +62,8 @@ private func get(_ arguments: ParsedArguments, _ output: Output) throws -> ExitS
   if arguments.has(all) { return try writeAll(arguments, output) }
   if arguments.has(outputPath) { throw UsageError("--output needs --all") }
   if arguments.one(path).isEmpty { throw UsageError("missing argument PATH") }
-  let cluster = try ClusterObjects(arguments.one(path), arguments, output)
   let selection = arguments.one(resource)
+  let cluster = try ClusterObjects(arguments.one(path), for: selection, arguments, output)
   let entries = try cluster.catalog.entries(selectedBy: selection, in: arguments.text(.namespace))
   switch arguments.text(format) {
   case "yaml", "json":

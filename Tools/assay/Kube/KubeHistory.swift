@@ -29,7 +29,7 @@ extension Command {
     arguments: [object, .dataDirectory],
     options: [.namespace, limit, context, .managedFields, .logDirectory, .redact, format],
     examples: [
-      Example("kube history deploy/web cluster.db -n shop --limit 2", "the last two changes")
+      Example("kube history deploy/web cluster.db -n shop --limit 1", "the last change")
     ],
     run: history
   )
@@ -56,7 +56,7 @@ private func history(_ arguments: ParsedArguments, _ output: Output) throws -> E
   guard parts.count == 2 else { throw UsageError("'\(word)' is not of the form kind/name") }
   let contextCount = try arguments.integer(context) ?? 3
   let shownCount = try arguments.integer(limit) ?? 0
-  let cluster = try ClusterObjects(arguments.one(.dataDirectory), arguments, output)
+  let cluster = try ClusterObjects(arguments.one(.dataDirectory), for: word, arguments, output)
   let key = try cluster.catalog.key(kind: parts[0], name: parts[1], in: arguments.text(.namespace))
   let versions = try versions(of: key, arguments, output)
   guard !versions.isEmpty else {

@@ -101,7 +101,7 @@ extension EntryPayload {
   /// The name and the client URLs that an entry publishes.
   ///
   /// > Source: `server/etcdserver/server.go`, `publishV3` and `publish`; formats.md §3.3.
-  fileprivate var publishedRecord: MemberRecord? {
+  var publishedRecord: MemberRecord? {
     switch self {
     case .v2(let request): return request.publishedRecord
     case .request(let request):

@@ -24,7 +24,9 @@ extension ObstacleSearch {
       }
     }
     let store = target.minor == 6 ? parts.snap?.loaded?.membership : nil
-    let isRefused = target.minor >= 6 && backend.learnerCount(correctedBy: store) > 1
+    let isRefused =
+      target.minor >= 6 && !forecast.outcome.isServing
+      && backend.learnerCount(correctedBy: store) > 1
     var found: [Obstacle] = []
     if !learners.isEmpty { found.append(staleLearners(learners, isRefused: isRefused)) }
     if learners.isEmpty, isRefused { found.append(tooManyLearners) }
@@ -69,7 +71,10 @@ extension ObstacleSearch {
 
   private func differentMembers(_ ids: [String]) -> Obstacle {
     var obstacle = wrongRows("wrong-member", "members that the database lacks or has wrong", ids)
-    if forecast.outcome == .unknownMember { obstacle.severity = .error }
+    if forecast.outcome == StartEnd.unknownMember.outcome { obstacle.severity = .error }
+    if target.minor >= 6 {
+      obstacle.consequence += ", and panics when a missing one publishes its name"
+    }
     obstacle.references = ["etcd#13348"]
     return obstacle
   }

@@ -39,9 +39,10 @@ struct ObstacleSearch {
       finding.severity > .notice && !finding.isOne(of: [.membersDiffer, .memberZombie])
     }
     guard stopsStart || cause != nil else { return nil }
+    let isError = stopsStart || (forecast.severity != nil && cause?.severity == .error)
     return Obstacle(
       id: "damage",
-      severity: stopsStart ? .error : .warning,
+      severity: isError ? .error : .warning,
       observed: cause.map { "\($0.problem.title) (\($0.problem.id))" } ?? "the start fails",
       consequence: stopsStart ? forecast.text : "this does not come from the change of release",
       remedy: "see what is wrong and how to repair it",
@@ -107,7 +108,7 @@ extension ObstacleSearch {
     guard target.minor == 4 else { return obstacle }
     obstacle.remedy =
       "from 3.5, start 3.4.32 or later with --next-cluster-version-compatible; for an older 3.4, "
-      + "restore a backup with its etcdctl"
+      + "restore a backup from before the upgrade"
     obstacle.command = nil
     obstacle.references = ["etcd#15878", "etcd#17330"]
     return obstacle
@@ -169,7 +170,7 @@ extension ObstacleSearch {
         : "3.7 does not read the v2 store, so this content is lost",
       remedy: "delete the v2 keys, directories, users and roles under 3.5 with --enable-v2, then "
         + snapshotRemedy(under: "3.5") + ". To drop them instead, start 3.6.13 or later with "
-        + "--v2-deprecation write-only-skip-check. This lists them:",
+        + "--v2-deprecation write-only-skip-check. This command lists them:",
       command: "assay snap show --nodes \(shellWord(report.path))",
       references: ["etcd#20351", "etcd#21850"]
     )

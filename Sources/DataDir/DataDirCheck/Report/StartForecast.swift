@@ -25,9 +25,6 @@ package struct StartForecast: Equatable, Sendable {
         + "names a voter"
     )
 
-    /// The server panics because a member that publishes its name is not in the database.
-    static let unknownMember = Outcome.panics("failed to update; member unknown")
-
     /// Whether the server answers requests at all.
     package var isServing: Bool {
       switch self {

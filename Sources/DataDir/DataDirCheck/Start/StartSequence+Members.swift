@@ -24,7 +24,7 @@ struct StartMembers: Equatable {
 /// > `ValidateConfigurationChange`; `server/etcdserver/version/downgrade.go`.
 extension StartSequence {
   /// Recovers the members, then applies the changes in the log.
-  func recoverMembers(
+  mutating func recoverMembers(
     _ snapshot: Snapshot?,
     _ log: ServerLog,
     consistentIndex: UInt64
@@ -42,7 +42,11 @@ extension StartSequence {
       }
     }
     try checkDowngrade(members.clusterVersion)
-    if release.trustsDatabase, let backend = parts.backend,
+    // The rows are not known if the database is damaged, or if a received one replaces it.
+    let usesRows =
+      release.trustsDatabase && parts.backend?.isWhole == true
+      && parts.backend?.consistentIndex == consistentIndex
+    if usesRows, let backend = parts.backend,
       backend.learnerCount(correctedBy: snapshot?.membership) > 1
     {
       assumptions.append("--max-learners 1")
@@ -53,6 +57,11 @@ extension StartSequence {
     for entry in parts.wal?.keptEntries ?? []
     where entry.index > log.start.index && entry.index <= log.lastIndex {
       try apply(entry, to: &members, isStored: entry.index <= consistentIndex)
+      if usesRows, let id = entry.payload.publishedRecord?.id, !members.known.contains(id),
+        !members.removed.contains(id)
+      {
+        throw .unknownMember
+      }
       if entry.index <= commit { members.electors = members.voters }
     }
     return members

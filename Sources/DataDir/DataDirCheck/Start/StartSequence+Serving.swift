@@ -67,7 +67,7 @@ extension StartSequence {
     guard !members.electors.isEmpty else { return .noVoter }
     assumePeers(members.voters, owner)
     if release.trustsDatabase, !members.known.contains(owner) {
-      return .unknownMember
+      return StartEnd.unknownMember.outcome
     }
     if let version = members.clusterVersion, version.major < 3, release.line >= .v3_5 {
       return .lacks("does not serve API v3: the cluster version stays \(version)")

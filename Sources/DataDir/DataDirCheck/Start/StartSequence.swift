@@ -92,6 +92,9 @@ enum StartEnd: Error, Equatable, Sendable {
   /// The server hangs without a message, because of `over`.
   case hangs(over: String)
 
+  /// A member that publishes its name is not in the database.
+  static let unknownMember = StartEnd.panics("failed to update; member unknown")
+
   /// The same end as an outcome in a forecast.
   var outcome: StartForecast.Outcome {
     switch self {

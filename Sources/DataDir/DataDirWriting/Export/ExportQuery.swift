@@ -5,6 +5,8 @@ package import Replay
 
 /// Finds the keys of a member at a moment: in its database if that has them, or else by its log.
 package struct ExportQuery {
+  /// Narrows the keys further than an interval can; the others cost no memory.
+  package var isWanted: (RawSpan) -> Bool = { _ in true }
   private let path: String
   private let interval: KeyInterval
   private let moment: LogMoment
@@ -40,7 +42,7 @@ package struct ExportQuery {
     let layout = try DataDirLayout(path, walDirectory: walDirectory, on: files)
     func replayed() throws -> ExportedKeys {
       let state = try ReplayedState.at(moment, of: layout, in: files, progress: progress)
-      return ExportedKeys(state, interval)
+      return ExportedKeys(state, interval, where: isWanted)
     }
     switch moment {
     case .index, .beforeDeletion: return try replayed()
@@ -50,13 +52,32 @@ package struct ExportQuery {
       } catch let error as RangeError {
         do { return try replayed() } catch ReplayError.noLog { throw error }
       }
-    case .end:
-      let found = try stored(at: nil, files, progress)
-      let index = found.consistentIndex ?? 0
-      let later = try DatabaseContinuation(layout, after: index, in: files, progress: progress)
-      // Entries cannot be applied to a database with missing rows.
-      return later.entries != nil && found.damage.isEmpty ? try replayed() : found
+    case .end: return try latest(layout, files, progress)
     }
+  }
+
+  /// Reads the last state, with one pass over the database unless that is damaged.
+  private func latest(
+    _ layout: DataDirLayout,
+    _ files: any FileSystem,
+    _ progress: any ProgressSink
+  ) throws -> ExportedKeys {
+    let rows = try RowStream(BoltBrowser(opening: path, acceptsOtherPrograms: false, in: files))
+    let index = rows.consistentIndex ?? 0
+    let later = try DatabaseContinuation(layout, after: index, in: files, progress: progress)
+    guard later.entries != nil, rows.damage.isEmpty else {
+      return try stored(at: nil, files, progress)
+    }
+    // Entries cannot be applied to a database with missing rows.
+    do {
+      let state = try ReplayedState.at(.end, of: layout, in: files, progress: progress)
+      if !state.lacksRows { return ExportedKeys(state, interval, where: isWanted) }
+    } catch {
+      let found = try stored(at: nil, files, progress)
+      if found.damage.isEmpty { throw error }
+      return found
+    }
+    return try stored(at: nil, files, progress)
   }
 
   private func stored(
@@ -64,6 +85,13 @@ package struct ExportQuery {
     _ files: any FileSystem,
     _ progress: any ProgressSink
   ) throws -> ExportedKeys {
-    try ExportedKeys(ofDatabase: path, interval, at: revision, in: files, progress: progress)
+    try ExportedKeys(
+      ofDatabase: path,
+      interval,
+      where: isWanted,
+      at: revision,
+      in: files,
+      progress: progress
+    )
   }
 }

@@ -19,8 +19,6 @@ package struct ExportedKeys {
 
   /// The current revision at that moment.
   package private(set) var revision: Int64
-  /// Raft index of the last entry that a database contains; nil if it is unknown.
-  private(set) var consistentIndex: UInt64?
   /// The keys, in order.
   package private(set) var keys: [Key]
   /// Rows of the database that could not be read, one line each.
@@ -33,6 +31,7 @@ package struct ExportedKeys {
   /// - Parameters:
   ///   - path: A database, a backup or a data directory.
   ///   - interval: Which keys.
+  ///   - isWanted: Narrows the keys further.
   ///   - asked: Main revision to read at; nil for the current one.
   ///   - files: File system of the path.
   ///   - progress: Receives the number of bytes read.
@@ -42,6 +41,7 @@ package struct ExportedKeys {
   package init(
     ofDatabase path: String,
     _ interval: KeyInterval,
+    where isWanted: (RawSpan) -> Bool = { _ in true },
     at asked: Int64? = nil,
     in files: any FileSystem,
     progress: any ProgressSink
@@ -52,7 +52,7 @@ package struct ExportedKeys {
     try rows.forEach(progress: progress) { row, value in
       guard row.main <= asked ?? .max else { return true }
       let key = value.extracting(row.view.key)
-      guard interval.contains(key) else { return true }
+      guard interval.contains(key), isWanted(key) else { return true }
       let bytes = key.array()
       found[bytes] =
         row.at.isTombstone ? nil : Key(bytes: bytes, modified: row.at.revision, place: row.place)
@@ -68,9 +68,8 @@ package struct ExportedKeys {
         current: current
       )
     }
-    keys = found.values.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
+    keys = found.values.sorted { $0.bytes.rawSpan.compare($1.bytes.rawSpan) < 0 }
     damage = rows.damage.map(\.line)
-    consistentIndex = rows.consistentIndex
     read = { key in
       guard let place = key.place else { return nil }
       return try rows.keyValue(at: place)
@@ -82,10 +81,16 @@ package struct ExportedKeys {
   }
 
   /// Takes the keys of a replayed state.
-  package init(_ state: ReplayedState, _ interval: KeyInterval) {
+  package init(
+    _ state: ReplayedState,
+    _ interval: KeyInterval,
+    where isWanted: (RawSpan) -> Bool = { _ in true }
+  ) {
     revision = state.revision
     var found: [Key] = []
-    state.forEachKey(in: interval) { found.append(Key(bytes: $0, modified: $1, place: nil)) }
+    state.forEachKey(in: interval) { key, modified in
+      if isWanted(key.rawSpan) { found.append(Key(bytes: key, modified: modified, place: nil)) }
+    }
     keys = found
     read = { try state.pair(of: $0.bytes) }
     readBuckets = { try state.buckets() }

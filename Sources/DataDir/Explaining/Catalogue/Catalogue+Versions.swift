@@ -29,8 +29,10 @@ extension Catalogue {
           ["etcdctl --endpoints ENDPOINT downgrade enable 3.5"]
         ),
         Advice(
-          "From 3.5 to 3.4 there is no way back in place: restore a backup from before the upgrade "
-            + "with 3.4's own `etcdctl`.",
+          "From 3.5, start 3.4.32 or later with `--next-cluster-version-compatible`."
+        ),
+        Advice(
+          "For an older 3.4, restore a backup from before the upgrade with its own `etcdctl`.",
           loses: "everything written after the backup"
         ),
       ]

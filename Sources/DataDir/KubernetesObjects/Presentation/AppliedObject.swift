@@ -75,7 +75,7 @@ extension AppliedObject {
       "Lease",
       "LeaseCandidate", "Node", "ResourceSlice", "StorageVersion", "VolumeAttachment":
       return true
-    case "ConfigMap": return name == "kube-root-ca.crt"
+    case "ConfigMap": return configMapsOfCluster.contains(name)
     case "Namespace": return name == "default" || name.hasPrefix("kube-")
     case "PriorityClass": return name.hasPrefix("system-")
     case "Secret": return object["type"]?.stringValue == "kubernetes.io/service-account-token"
@@ -85,6 +85,10 @@ extension AppliedObject {
     }
   }
 
+  private static let configMapsOfCluster: Set = [
+    "extension-apiserver-authentication", "kube-apiserver-legacy-service-account-token-tracking",
+    "kube-root-ca.crt",
+  ]
   private static let updateMarks: Set = [
     "apf.kubernetes.io/autoupdate-spec", "rbac.authorization.kubernetes.io/autoupdate",
   ]

@@ -1,3 +1,5 @@
+internal import ByteCoding
+
 /// Why objects cannot be selected.
 package enum SelectionError: Error, Equatable, Sendable {
   /// No kind has this name.
@@ -61,6 +63,32 @@ extension ObjectCatalog {
       return prefix + Array("\(kind.path)/\(name)".utf8)
     }
     return prefix + Array("\(kind.path)/\(scope)/\(name)".utf8)
+  }
+}
+
+/// Tells which keys a catalog needs for a selection, before the prefix of the keys is known.
+package struct SelectionFilter {
+  /// The paths of the kinds between slashes.
+  private var paths: [[UInt8]] = []
+
+  /// Creates the filter for a text such as `deployments,secret/db`; nil if all keys are needed.
+  package init?(_ text: String) {
+    // Namespaces show the prefix, and leases the time.
+    for word in "\(text),namespaces,leases".split(separator: ",") {
+      let name = String(word.prefix { $0 != "/" })
+      guard let kind = ResourceKind.builtIn.first(where: { $0.isCalled(name) }) else { return nil }
+      paths.append(Array("/\(kind.path)/".utf8))
+    }
+  }
+
+  /// Whether a key has one of the paths anywhere.
+  package func passes(_ key: RawSpan) -> Bool {
+    for start in 0..<key.byteCount where key.byte(at: start) == UInt8(ascii: "/") {
+      for path in paths where path.count <= key.byteCount - start {
+        if key.extracting(start..<start + path.count).isEqual(to: path.rawSpan) { return true }
+      }
+    }
+    return false
   }
 }
 

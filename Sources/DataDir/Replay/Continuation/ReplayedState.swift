@@ -51,6 +51,8 @@ package final class ReplayedState {
   package var index: UInt64 { machine.appliedIndex }
   /// The current revision.
   package var revision: Int64 { machine.revision }
+  /// Whether rows of the database that the replay began with could not be read.
+  package var lacksRows: Bool { rows.lacksRows }
 
   private let directory: LoggedDirectory
   private let rows: ReplayedRows

@@ -41,6 +41,8 @@ final class ReplayedRows: RowStorage {
   var wanted: Set<RevisionKey> = []
   /// The encoded bytes of the wanted rows that were written.
   private(set) var originals: [RevisionKey: Original] = [:]
+  /// Whether rows of the database could not be read.
+  private(set) var lacksRows = false
 
   private let log: EntryLog
   /// Database with the rows from before the first entry; nil if there were none.
@@ -77,8 +79,10 @@ final class ReplayedRows: RowStorage {
         records.append(Record(sum: sum, place: .none, lease: row.view.lease))
         return true
       }
+      lacksRows = !stream.damage.isEmpty
     } catch {
       // Unreadable rows are left out; the report has an error about them.
+      lacksRows = true
     }
     if let failure { throw failure }
   }
