@@ -81,7 +81,7 @@ private let commands: String = {
 
 private func runScript(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let path = arguments.one(file)
-  let lines = try ScriptSource(arguments.one(script))
+  let input = try CommandFile(arguments.one(script))
   let options = try options(arguments)
   let fillPercent = try share(arguments.text(fillPercent))
   guard try arguments.has(create) || DiskFileSystem().exists(path) else {
@@ -99,10 +99,7 @@ private func runScript(_ arguments: ParsedArguments, _ output: Output) throws ->
   } catch {
     throw UnreadableInput(opening(path, error))
   }
-  while let line = lines.next(), !output.isClosed {
-    runner.take(line)
-    if lines.isInteractive { output.flush() }
-  }
+  try input.run(on: output) { runner.take(String(decoding: $1, as: UTF8.self)) }
   runner.finish()
   return switch runner.outcome {
   case .clean: .clean
@@ -143,30 +140,5 @@ private func opening(_ path: String, _ error: BoltStoreError) -> String {
   case .invalidDatabase:
     "\(path): not a bolt database; give the script after it, or on standard input"
   default: "\(path): \(error.message)"
-  }
-}
-
-/// Reads the lines of a script from a file or from standard input.
-private final class ScriptSource {
-  /// Whether the lines may come from a person who waits for each answer.
-  let isInteractive: Bool
-  private var text: [UInt8]?
-  private var start = 0
-
-  /// Opens a script; an empty path or `-` means standard input.
-  init(_ path: String) throws(FileError) {
-    isInteractive = path.isEmpty || path == "-"
-    if !isInteractive {
-      text = try DiskFileSystem().contents(of: path, byteCountMax: 1 << 30)
-    }
-  }
-
-  /// Returns the next line without its line end; nil at the end.
-  func next() -> String? {
-    guard let text else { return readLine() }
-    guard start < text.count else { return nil }
-    let end = text[start...].firstIndex(of: UInt8(ascii: "\n")) ?? text.count
-    defer { start = end + 1 }
-    return String(decoding: text[start..<end], as: UTF8.self)
   }
 }

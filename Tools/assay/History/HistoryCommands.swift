@@ -72,7 +72,7 @@ private func checkHistories(
   var isUnreadable = false
   for path in arguments.all(files) {
     if output.isClosed { break }
-    let bytes = try scriptBytes(path)
+    let bytes = try CommandFile(path).contents()
     let start = clock.now
     do throws(HistoryError) {
       let history = try RecordedHistory(parsing: bytes)

@@ -53,18 +53,11 @@ private func runScript(_ arguments: ParsedArguments, _ output: Output) throws ->
   let path = arguments.one(script)
   var transcript = KeyIndexTranscript(rules: rules)
   var status = ExitStatus.clean
-  var lines = try scriptBytes(path).split(
-    separator: UInt8(ascii: "\n"),
-    omittingEmptySubsequences: false
-  )
-  // The line end of the last line does not start another line.
-  if lines.last?.isEmpty == true { lines.removeLast() }
-  for (number, line) in lines.enumerated() {
-    if output.isClosed { break }
+  try CommandFile(path).run(on: output) { number, line in
     let answer = transcript.answer(line)
     output.line(answer.line)
-    guard let complaint = answer.complaint else { continue }
-    output.remark("\(path):\(number + 1): \(complaint)")
+    guard let complaint = answer.complaint else { return }
+    output.remark("\(path):\(number): \(complaint)")
     status = .errorsFound
   }
   return status

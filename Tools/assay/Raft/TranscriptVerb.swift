@@ -28,7 +28,7 @@ extension Command {
       examples: [example]
     ) { arguments, output in
       let path = arguments.one(transcript)
-      let text = String(decoding: try scriptBytes(path), as: UTF8.self)
+      let text = String(decoding: try CommandFile(path).contents(), as: UTF8.self)
       let file: DirectiveFile
       do throws(DirectiveFault) {
         file = try DirectiveFile(parsing: text, takesBareLines: takesBareLines)
@@ -44,11 +44,3 @@ extension Command {
 }
 
 private let transcript = Argument("FILE", "file of commands and answers; - for standard input")
-
-/// Reads the script of a verb `exec` from a file; `-` means standard input.
-func scriptBytes(_ path: String) throws -> [UInt8] {
-  let byteCountMax = 64 << 20
-  return path == "-"
-    ? try StandardInput.contents(byteCountMax: byteCountMax)
-    : try DiskFileSystem().contents(of: path, byteCountMax: byteCountMax)
-}
