@@ -228,7 +228,7 @@ let package = Package(
     tests("DataDriven", ["DataDriven"]),
     tests("Linearizability", formats + ["Linearizability"]),
     tests("RaftInteraction", ["DataDriven", "RaftInteraction"]),
-    tests("Simulation", cores + ["LawCatalog", "PropertyTesting", "Simulation"]),
+    tests("Simulation", cores + ["LawCatalog", "PropertyTesting", "Simulation", "StateLaws"]),
     tests("EtcdSimulation", ["EtcdSimulation", "LawCatalog", "PropertyTesting"]),
     tests(
       "Server",

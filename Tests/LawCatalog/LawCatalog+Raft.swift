@@ -1,10 +1,13 @@
 internal import PropertyTesting
 internal import RaftCore
 internal import Simulation
+internal import StateLaws
 
 extension LawCatalog {
   /// Laws of raft groups; most have settings that make one kind of trouble likely.
   static let raft: KeyValuePairs = [
+    "follower": ReplicationLaws.follower(),
+    "pair": ReplicationLaws.pair(),
     "steps": RaftLaws.survival(),
     "strides": RaftLaws.survival(by: .strides),
     "stability": RaftLaws.stability(),

@@ -114,6 +114,7 @@ package enum LawCatalog {
   private static let auth: KeyValuePairs = [
     "log": AuthLaws.log(),
     "permissions": AuthLaws.permissions(),
+    "readsAndWrites": AuthLaws.readsAndWrites(),
     "intervals": AuthLaws.intervals(),
     "snapshots": AuthLaws.snapshots(),
     "tokens": AuthLaws.tokens(),
@@ -138,6 +139,7 @@ package enum LawCatalog {
     "bytes": ApplyLaws.bytes(),
     "crashes": ApplyLaws.crashes(),
     "leaseCrashes": ApplyLaws.leaseCrashes(),
+    "leaseRows": ApplyLaws.leaseRows(),
     "appliers": ApplyLaws.appliers(),
     "quota": ApplyLaws.quota(),
     "storeV2": ApplyLaws.storeV2(),

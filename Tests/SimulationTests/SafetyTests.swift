@@ -1,6 +1,7 @@
 internal import PropertyTesting
 internal import RaftCore
 internal import Simulation
+internal import StateLaws
 import Testing
 
 @Suite
@@ -23,6 +24,14 @@ struct `raft safety and liveness` {
 
   @Test func `a member that joins a healthy group has the whole log without a timeout`() throws {
     try RaftLaws.joining().check()
+  }
+
+  @Test func `a follower stores and applies what any succession of leaders sends`() throws {
+    try ReplicationLaws.follower().check()
+  }
+
+  @Test func `a leader repairs any log of a follower`() throws {
+    try ReplicationLaws.pair().check()
   }
 
   @Test func `a quorum is more than half of each set of voters`() throws {

@@ -7,13 +7,15 @@ import SchemaFormat
 /// Laws of the auth store.
 package enum AuthLaws {
   /// All laws.
-  package static let all: [Law] = [log(), permissions(), intervals(), snapshots(), tokens()]
+  package static let all: [Law] = [
+    log(), permissions(), readsAndWrites(), intervals(), snapshots(), tokens(),
+  ]
 
   /// Returns the law that the auth state follows from the log and is fully stored in its rows.
   package static func log() -> Law {
     Law(
       "auth is a function of the log, and its rows hold all of it",
-      cases: 300,
+      cases: 900,
       reaching: ["a member started anew", "root is held", "auth went off"]
     ) { choices in
       let run = try AuthRun(choices)
@@ -42,7 +44,7 @@ package enum AuthLaws {
   package static func permissions() -> Law {
     Law(
       "a request is let pass exactly if every key it touches is allowed",
-      cases: 400,
+      cases: 1_200,
       reaching: ["denied", "asked at an old revision"]
     ) { choices in
       let run = try AuthRun(choices)
@@ -60,11 +62,40 @@ package enum AuthLaws {
     }
   }
 
+  /// Returns the law that read and write permissions are checked separately, for every part of a request.
+  ///
+  /// The user has one of the two for all keys, so that the first check of a request cannot hide a
+  /// mistake in the second.
+  package static func readsAndWrites() -> Law {
+    Law(
+      "a request that reads and writes needs both permissions for all its keys",
+      cases: 1_200,
+      reaching: ["denied"]
+    ) { choices in
+      let run = try AuthRun(choices)
+      try run.seed()
+      try run.apply(.authEnable(AuthEnableRequest()))
+      func grant(_ type: Int32, _ range: (key: [UInt8], end: [UInt8])) throws {
+        let permission = AuthPermission.with {
+          ($0.key, $0.rangeEnd, $0.permType) = (range.key, range.end, .init(rawValue: type))
+        }
+        try run.apply(.authRoleGrantPermission(.with { ($0.name, $0.perm) = ("r", permission) }))
+      }
+      let everywhere: Int32 = choices.bool() ? 0 : 1
+      try grant(everywhere, ([1], [0]))
+      try choices.steps(1...4) { _ in
+        try grant(1 - everywhere, run.neighbor())
+        let info = AuthInfo(username: "al", revision: run.model.revision)
+        for _ in 0..<8 { try run.probe(run.touching(depth: 0), info) }
+      }
+    }
+  }
+
   /// Returns the law that several permissions together allow exactly the keys that they cover.
   package static func intervals() -> Law {
     Law(
       "permissions together allow a range exactly if they allow every key of it",
-      cases: 300,
+      cases: 900,
       reaching: ["allowed by two permissions together", "denied"]
     ) { choices in
       let run = try AuthRun(choices)
@@ -94,7 +125,7 @@ package enum AuthLaws {
   package static func snapshots() -> Law {
     Law(
       "a member that takes a snapshot over refuses and allows what its sender does",
-      cases: 300,
+      cases: 900,
       reaching: ["permissions differed before"]
     ) { choices in
       let run = try AuthRun(choices)
@@ -121,7 +152,7 @@ package enum AuthLaws {
   package static func tokens() -> Law {
     Law(
       "a token stands for its user until it is unused for its time, or the user changes",
-      cases: 300,
+      cases: 900,
       reaching: ["a token died of age", "a token was kept alive", "a token died with its user"]
     ) { choices in
       let run = try AuthRun(choices)
@@ -193,7 +224,7 @@ extension AuthRun {
   }
 
   /// Draws a request that accesses keys.
-  private func touching(depth: Int) -> InternalRaftRequest.Request {
+  fileprivate func touching(depth: Int) -> InternalRaftRequest.Request {
     let (key, end) = edge()
     switch choices.int(in: 0...(depth < 2 ? 5 : 3)) {
     case 0: return .range(.with { ($0.key, $0.rangeEnd) = (key, end) })
@@ -209,7 +240,9 @@ extension AuthRun {
     default:
       return .txn(
         .with {
-          $0.compare = choices.array(count: 0...1) { _ in .with { $0.key = key } }
+          $0.compare = choices.array(count: 0...1) { _ in
+            .with { ($0.key, $0.rangeEnd) = (key, end) }
+          }
           $0.success = choices.array(count: 0...2) { _ in operation(depth) }
           $0.failure = choices.array(count: 0...2) { _ in operation(depth) }
         }

@@ -11,7 +11,7 @@ extension ClusterLaws {
   package static func versions() -> Law {
     Law(
       "the cluster speaks what its oldest server speaks, and goes down by one minor if asked",
-      cases: 500,
+      cases: 1_500,
       reaching: ["raised", "lowered", "a server is silent", "a downgrade may begin"]
     ) { choices in
       var cluster = RaftCluster()
@@ -87,7 +87,7 @@ extension ClusterLaws {
   package static func readiness() -> Law {
     Law(
       "a change of members is let pass if more than half of the voters after it have started",
-      cases: 200,
+      cases: 600,
       reaching: ["refused", "let pass"]
     ) { choices in
       let started = choices.int(in: 0...5)

@@ -13,7 +13,7 @@ package enum ClusterLaws {
   package static func membership() -> Law {
     Law(
       "members are those raft has, and the rows and the v2 store say the same",
-      cases: 400,
+      cases: 1_200,
       reaching: ["refused", "promoted", "a learner moved"]
     ) { choices in
       let run = ClusterRun(choices)
@@ -33,7 +33,7 @@ package enum ClusterLaws {
   package static func alarms() -> Law {
     Law(
       "an alarm is on from its first raising until it is taken away, and has one row",
-      cases: 300,
+      cases: 900,
       reaching: ["raised again", "two members alarmed"]
     ) { choices in
       var store = AlarmStore()
@@ -77,7 +77,7 @@ package enum ClusterLaws {
   package static func quota() -> Law {
     Law(
       "a request costs its dearest path, and fits if the sum stays below the quota",
-      cases: 300,
+      cases: 900,
       reaching: ["just fits", "just does not", "nested"]
     ) { choices in
       let limit: Int64 = 1 << 20

@@ -43,6 +43,8 @@ struct LeaseClock {
   }
 
   private static let interval: Int64 = 5
+  /// The leases of this case; with few of them, each has a long history.
+  private let ids: ArraySlice<LeaseID>
   private var lessor: Lessor
   private let options: LeaseOptions
   private var table: [LeaseID: Entry] = [:]
@@ -59,6 +61,7 @@ struct LeaseClock {
     options.checkpointBatchCountMax = 2
     options.checkpointRate = 4
     self.options = options
+    ids = LeaseLaws.ids.prefix(choices.element(of: [1, 2, 5]))
     lessor = Lessor(options: options)
     lessor.persistsCheckpoints = true
   }
@@ -78,7 +81,7 @@ struct LeaseClock {
     case .revoke: try revoke(choices)
     case .attach, .detach: try move(choices, isAttaching: action == .attach)
     case .checkpoint:
-      checkpoint(choices.element(of: LeaseLaws.ids), choices.int(in: 0...9), choices)
+      checkpoint(choices.element(of: ids), max(0, choices.int(in: 0...12) - 3), choices)
     case .propose: try propose(choices)
     case .demote: try demote(choices)
     case .restart: try restart(choices)
@@ -87,7 +90,7 @@ struct LeaseClock {
   }
 
   private mutating func grant(_ choices: Choices) throws {
-    let id = choices.element(of: LeaseLaws.ids)
+    let id = choices.element(of: ids)
     let ttl = Int64(choices.int(in: 0...12))
     choices.note("grant \(id) for \(ttl) s")
     let row = try? lessor.grant(id, ttl: ttl, now: instant)
@@ -138,10 +141,7 @@ struct LeaseClock {
 
   private mutating func demote(_ choices: Choices) throws {
     choices.note("demote")
-    // The next answers of the lessor show whether it was demoted.
-    let waiting = takeWaiting()
-    let found = lessor.demote()
-    try choices.hold(found == waiting || !found.isEmpty || waiting.isEmpty, "renewals hang")
+    try choices.equal(lessor.demote(), takeWaiting(), "renewals that waited")
     forgetTime()
   }
 
@@ -175,7 +175,7 @@ struct LeaseClock {
   }
 
   private mutating func renew(_ choices: Choices) throws {
-    let id = choices.element(of: LeaseLaws.ids)
+    let id = choices.element(of: ids)
     renewalCount += 1
     let renewal = RenewalID(rawValue: renewalCount)
     choices.note("renew \(id) at \(now)")
@@ -213,7 +213,7 @@ struct LeaseClock {
   }
 
   private mutating func revoke(_ choices: Choices) throws {
-    let id = choices.element(of: LeaseLaws.ids)
+    let id = choices.element(of: ids)
     choices.note("revoke \(id)")
     let found = try? lessor.revoke(id)
     let entry = table.removeValue(forKey: id)
@@ -226,7 +226,7 @@ struct LeaseClock {
 
   private mutating func move(_ choices: Choices, isAttaching: Bool) throws {
     let key = choices.element(of: LeaseLaws.keys)
-    let id = choices.element(of: LeaseLaws.ids)
+    let id = choices.element(of: ids)
     choices.note("\(isAttaching ? "attach" : "detach") \(key) \(id)")
     let isDone: Bool
     do throws(LeaseError) {

@@ -34,7 +34,7 @@ package enum LeaseLaws {
   package static func clock() -> Law {
     Law(
       "a lessor names, renews and keeps leases as a clock and a table of them do",
-      cases: 400,
+      cases: 2_000,
       reaching: [
         "named again", "checkpoint due", "renewal waits", "renewal of a checkpointed lease",
       ]
@@ -43,7 +43,7 @@ package enum LeaseLaws {
       let actions = choices.swarm(LeaseClock.Action.allCases, atLeast: 8).map {
         (weight: $0.weight, value: $0)
       }
-      try choices.steps(1...40) { _ in
+      try choices.steps(1...80) { _ in
         try world.step(choices.weighted(actions), choices)
         try world.check(choices)
       }
@@ -183,8 +183,8 @@ package enum LeaseLaws {
     Law("a queue of deadlines is sorted, wherever they move", cases: 300) { choices in
       var queue = ExpiryQueue()
       var table: [LeaseID: Instant] = [:]
-      try choices.steps(1...40) { _ in
-        let id = LeaseID(Int64(choices.int(in: 1...12)))
+      try choices.steps(1...120) { _ in
+        let id = LeaseID(Int64(choices.int(in: 1...24)))
         if choices.chance(1, in: 4) {
           choices.note("remove \(id)")
           queue.remove(id)
@@ -195,6 +195,7 @@ package enum LeaseLaws {
           queue.update(id, to: time)
           table[id] = time
         }
+        try queue.checkInvariants()
         let first = table.min { $0.value != $1.value ? $0.value < $1.value : $0.key < $1.key }
         try choices.equal(queue.first?.id, first?.key, "the lease that is due first")
         try choices.equal(queue.count, table.count, "leases in the queue")

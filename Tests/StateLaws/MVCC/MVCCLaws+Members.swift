@@ -12,7 +12,7 @@ extension MVCCLaws {
   package static func members() -> Law {
     Law(
       "members that apply one log agree on HashKV at every revision",
-      cases: 120,
+      cases: 360,
       reaching: ["compacted at different speeds", "a member crashed", "a hash is of a compaction"]
     ) { choices in
       let members = try (0..<2).map { number in
@@ -103,7 +103,7 @@ extension MVCCLaws {
   package static func durability() -> Law {
     Law(
       "a start finds what the log up to its consistent index says, wherever the power went",
-      cases: 300,
+      cases: 900,
       reaching: [
         "the power went in a step", "a commit came before the entry's effects",
         "a compaction was taken up", "crashed between two batches",

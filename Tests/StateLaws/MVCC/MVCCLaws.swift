@@ -28,7 +28,7 @@ package enum MVCCLaws {
   package static func history() -> Law {
     Law(
       "a store answers as a map of all history does",
-      cases: 200,
+      cases: 600,
       reaching: [
         "a key was deleted and put in one revision", "a transaction was refused",
         "a compaction was under way", "a read outlived a write",

@@ -29,7 +29,7 @@ package enum WatchLaws {
   package static func guarantees() -> Law {
     Law(
       "watchers are told what the list of all events says, once, in order and whole",
-      cases: 400,
+      cases: 1_200,
       reaching: [
         "victim", "compacted", "restored with watchers", "resumed", "fragments",
         "a stream broke between fragments", "progress of all",
@@ -52,7 +52,7 @@ package enum WatchLaws {
   package static func store() -> Law {
     Law(
       "what watchers are told from the rows of a database is what its transactions did",
-      cases: 200,
+      cases: 600,
       reaching: ["from the compact revision on", "told from history"]
     ) { choices in
       let world = try StoreWatchWorld(choices)
@@ -67,7 +67,7 @@ package enum WatchLaws {
 
   /// Returns the law that the interval tree finds the same ranges as a list (W-11).
   package static func tree() -> Law {
-    Law("a key is found in the ranges it lies in, however they came and went", cases: 120) {
+    Law("a key is found in the ranges it lies in, however they came and went", cases: 360) {
       choices in
       var tree = IntervalTree<Int>()
       var list: [[[UInt8]?]: Int] = [:]

@@ -24,6 +24,10 @@ struct `state machine` {
     try ApplyLaws.quota().check()
   }
 
+  @Test func `the rows of leases are those of a table, at each cluster version`() throws {
+    try ApplyLaws.leaseRows().check()
+  }
+
   @Test func `the v2 store is a function of the log`() throws {
     try ApplyLaws.storeV2().check()
   }

@@ -20,6 +20,10 @@ struct `auth` {
     try AuthLaws.snapshots().check()
   }
 
+  @Test func `a request that reads and writes needs both permissions for all its keys`() throws {
+    try AuthLaws.readsAndWrites().check()
+  }
+
   @Test func `a token lives as long as it is used`() throws {
     try AuthLaws.tokens().check()
   }
