@@ -69,7 +69,7 @@ struct EngineBench {
     try measure("engine commit of one put", Self.commitCount) {
       try putScattered(end..<(end + Self.commitCount), 1)
     }
-    let order = Dice.shuffled(rowCount, seed: 4)
+    let order = RandomNumbers.shuffled(rowCount, seed: 4)
     try get(order)
     try scan(rowCount + small)
     try measure("engine delete random, batches of 10000", rowCount) { try delete(order) }
@@ -86,7 +86,7 @@ struct EngineBench {
 
   /// Sets the key to a fixed pseudorandom value, so that successive rows are far apart.
   private static func setScattered(_ row: Int, in key: inout [UInt8]) {
-    var dice = Dice(seed: UInt64(row))
+    var dice = RandomNumbers(seed: UInt64(row))
     set(dice.next(), in: &key, at: 0)
     set(UInt64(row), in: &key, at: 8)
   }

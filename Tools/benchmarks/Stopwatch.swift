@@ -21,7 +21,7 @@ func measure(_ name: String, _ count: Int, _ body: () throws -> UInt64) rethrows
 /// A random number generator that gives the same numbers as in the Go program.
 ///
 /// > Source: SplitMix64, by Steele, Lea and Flood, “Fast splittable pseudorandom number generators”.
-struct Dice {
+struct RandomNumbers {
   private var state: UInt64
 
   /// Creates the generator of a seed.
@@ -38,7 +38,7 @@ struct Dice {
 
   /// Returns the numbers below `count` in a random order.
   static func shuffled(_ count: Int, seed: UInt64) -> [Int] {
-    var dice = Dice(seed: seed)
+    var dice = RandomNumbers(seed: seed)
     var order = Array(0..<count)
     for place in stride(from: count - 1, to: 0, by: -1) {
       order.swapAt(place, Int(dice.next() % UInt64(place + 1)))

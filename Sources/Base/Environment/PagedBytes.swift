@@ -1,13 +1,14 @@
 /// The content of a file, split into pieces; copies share the memory of unchanged pieces.
 ///
 /// Ranges that were never written are holes. They read as zeros and take almost no memory, so a
-/// test can use a file of terabytes. An empty piece is a hole, and so is an empty block.
+/// test can use a file of terabytes. An empty piece is a hole, and so are the pieces after the last
+/// one that a block has.
 ///
 /// - Invariant: there are just enough blocks for the bytes, and all bytes past the end are zero.
 struct PagedBytes: Equatable, Sendable {
   /// Length of a piece in bytes.
   static let pieceByteCount = 4096
-  /// Number of pieces in a block.
+  /// Greatest number of pieces in a block.
   static let blockPieceCount = 1024
   private static let blockByteCount = pieceByteCount * blockPieceCount
 
@@ -68,7 +69,7 @@ struct PagedBytes: Equatable, Sendable {
       let part = rest.prefix(Self.pieceByteCount - start)
       let block = place / Self.blockByteCount
       let piece = place / Self.pieceByteCount % Self.blockPieceCount
-      if blocks[block].isEmpty { blocks[block] = Self.hole }
+      while blocks[block].count <= piece { blocks[block].append([]) }
       if part.count == Self.pieceByteCount {
         blocks[block][piece] = Array(part)
       } else {
@@ -92,11 +93,10 @@ struct PagedBytes: Equatable, Sendable {
   }
 
   private static let zeros = [UInt8](repeating: 0, count: pieceByteCount)
-  private static let hole = [[UInt8]](repeating: [], count: blockPieceCount)
 
   private func piece(_ number: Int) -> [UInt8] {
     let block = blocks[number / Self.blockPieceCount]
-    return block.isEmpty ? [] : block[number % Self.blockPieceCount]
+    return number % Self.blockPieceCount < block.count ? block[number % Self.blockPieceCount] : []
   }
 
   /// Clears the last block from an offset on.
@@ -106,11 +106,11 @@ struct PagedBytes: Equatable, Sendable {
     var piece = size / Self.pieceByteCount % Self.blockPieceCount
     let used = size % Self.pieceByteCount
     if used > 0 {
-      if !blocks[last][piece].isEmpty {
+      if piece < blocks[last].count, !blocks[last][piece].isEmpty {
         blocks[last][piece].replaceSubrange(used..., with: Self.zeros.dropFirst(used))
       }
       piece += 1
     }
-    for number in piece..<Self.blockPieceCount { blocks[last][number] = [] }
+    blocks[last].removeLast(max(0, blocks[last].count - piece))
   }
 }

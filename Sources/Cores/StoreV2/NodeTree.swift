@@ -1,7 +1,7 @@
 internal import SnapFormat
 
 /// Id of a node in a tree; valid until the node is removed.
-struct NodeID: Hashable, Sendable {
+struct V2NodeID: Hashable, Sendable {
   var slot: Int
 }
 
@@ -10,13 +10,13 @@ struct NodeID: Hashable, Sendable {
 /// > Source: formats.md §3.3; upstream `etcdserver/api/v2store/node.go`, `node`.
 struct TreeNode: Sendable {
   var name: ByteText
-  var parent: NodeID?
+  var parent: V2NodeID?
   var createdIndex: UInt64
   var modifiedIndex: UInt64
   var expireTime: V2Time?
   /// Value of a file; nil for a directory.
   var value: String?
-  var children: [ByteText: NodeID] = [:]
+  var children: [ByteText: V2NodeID] = [:]
 
   var isDirectory: Bool { value == nil }
 }
@@ -28,7 +28,7 @@ struct NodeTree: Sendable {
   private var nodes: [TreeNode]
   private var free: [Int] = []
 
-  static let root = NodeID(slot: 0)
+  static let root = V2NodeID(slot: 0)
 
   /// Creates a tree with only the root.
   init() {
@@ -38,31 +38,31 @@ struct NodeTree: Sendable {
   /// Number of nodes.
   var count: Int { nodes.count - free.count }
 
-  subscript(id: NodeID) -> TreeNode {
+  subscript(id: V2NodeID) -> TreeNode {
     get { nodes[id.slot] }
     _modify { yield &nodes[id.slot] }
   }
 
   /// The child with a name; nil if there is none.
-  func child(of parent: NodeID, _ name: ByteText) -> NodeID? {
+  func child(of parent: V2NodeID, _ name: ByteText) -> V2NodeID? {
     nodes[parent.slot].children[name]
   }
 
   /// The children of a node, sorted by the bytes of their names.
   ///
   /// - Complexity: O(*n* log *n*)
-  func children(of parent: NodeID) -> [NodeID] {
+  func children(of parent: V2NodeID) -> [V2NodeID] {
     nodes[parent.slot].children.sorted { $0.key < $1.key }.map(\.value)
   }
 
   /// Adds a node to a directory that has no child with this name.
   mutating func add(
     _ name: ByteText,
-    to parent: NodeID,
+    to parent: V2NodeID,
     value: String?,
     index: UInt64,
     expireTime: V2Time? = nil
-  ) -> NodeID {
+  ) -> V2NodeID {
     precondition(nodes[parent.slot].isDirectory, "\(path(of: parent)) is a file")
     precondition(child(of: parent, name) == nil, "\(name.text) already exists")
     let node = TreeNode(
@@ -73,12 +73,12 @@ struct NodeTree: Sendable {
       expireTime: expireTime,
       value: value
     )
-    let id: NodeID
+    let id: V2NodeID
     if let slot = free.popLast() {
-      id = NodeID(slot: slot)
+      id = V2NodeID(slot: slot)
       nodes[slot] = node
     } else {
-      id = NodeID(slot: nodes.count)
+      id = V2NodeID(slot: nodes.count)
       nodes.append(node)
     }
     nodes[parent.slot].children[name] = id
@@ -91,7 +91,7 @@ struct NodeTree: Sendable {
   /// in a deep tree.
   ///
   /// - Complexity: O(*n*) in the bytes of the path
-  func path(of id: NodeID) -> String {
+  func path(of id: V2NodeID) -> String {
     var names: [ByteText] = []
     var next = id
     while let parent = nodes[next.slot].parent {
@@ -104,7 +104,7 @@ struct NodeTree: Sendable {
   /// Removes a node and everything below it, and returns the removed ids, children first.
   ///
   /// - Complexity: O(*n* log *n*) in the removed nodes
-  mutating func remove(_ top: NodeID) -> [NodeID] {
+  mutating func remove(_ top: V2NodeID) -> [V2NodeID] {
     precondition(top != Self.root, "the root is never removed")
     let removed = descendants(of: top).reversed().map(\.id)
     if let parent = nodes[top.slot].parent {
@@ -126,11 +126,11 @@ struct NodeTree: Sendable {
   /// - Returns: The nodes, each with its depth below `top`.
   /// - Complexity: O(*n* log *n*)
   func descendants(
-    of top: NodeID,
+    of top: V2NodeID,
     depthMax: Int = .max,
     where includes: (TreeNode) -> Bool = { _ in true }
-  ) -> [(depth: Int, id: NodeID)] {
-    var result: [(depth: Int, id: NodeID)] = []
+  ) -> [(depth: Int, id: V2NodeID)] {
+    var result: [(depth: Int, id: V2NodeID)] = []
     var pending = [(depth: 0, id: top)]
     while let next = pending.popLast() {
       result.append(next)

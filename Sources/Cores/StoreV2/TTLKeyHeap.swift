@@ -11,18 +11,18 @@ struct TTLKeyHeap: Sendable {
   struct Entry: Sendable {
     var time: V2Time
     var path: String
-    var node: NodeID
+    var node: V2NodeID
   }
 
   private(set) var entries: [Entry] = []
-  private var positions: [NodeID: Int] = [:]
+  private var positions: [V2NodeID: Int] = [:]
 
   var isEmpty: Bool { entries.isEmpty }
   var count: Int { entries.count }
   var first: Entry? { entries.first }
 
   /// Adds a node, or changes its expiration time.
-  mutating func set(_ node: NodeID, path: String, time: V2Time) {
+  mutating func set(_ node: V2NodeID, path: String, time: V2Time) {
     remove(node)
     entries.append(Entry(time: time, path: path, node: node))
     positions[node] = entries.count - 1
@@ -30,7 +30,7 @@ struct TTLKeyHeap: Sendable {
   }
 
   /// Removes a node if it is in the heap.
-  mutating func remove(_ node: NodeID) {
+  mutating func remove(_ node: V2NodeID) {
     guard let position = positions.removeValue(forKey: node) else { return }
     let last = entries.removeLast()
     guard position < entries.count else { return }

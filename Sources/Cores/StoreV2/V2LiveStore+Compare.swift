@@ -60,7 +60,7 @@ extension V2LiveStore {
 
   /// - Throws: ``V2Error`` 102 for a directory, 101 if the file does not match.
   private func check(
-    _ id: NodeID,
+    _ id: V2NodeID,
     _ path: String,
     _ comparison: Comparison
   ) throws(V2Error) {

@@ -117,7 +117,7 @@ extension NodeTree {
   /// Creates a tree from a list of nodes, parents before children.
   fileprivate init(_ nodes: [V2Node]) throws(V2RecoveryError) {
     self.init()
-    var branch: [NodeID] = []
+    var branch: [V2NodeID] = []
     for node in nodes {
       let expireTime = try node.expireTime.map { text throws(V2RecoveryError) in
         guard let time = V2Time(parsing: text) else { throw .time(text) }

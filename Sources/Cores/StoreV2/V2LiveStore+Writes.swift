@@ -213,7 +213,7 @@ extension V2LiveStore {
   private mutating func makeDirectories(
     _ components: [ByteText],
     index: UInt64
-  ) throws(V2Error) -> NodeID {
+  ) throws(V2Error) -> V2NodeID {
     var current = NodeTree.root
     for name in components {
       guard let next = tree.child(of: current, name) else {
@@ -231,7 +231,7 @@ extension V2LiveStore {
   /// Changes an existing node.
   mutating func rewrite(
     _ action: V2Event.Action,
-    _ id: NodeID,
+    _ id: V2NodeID,
     value: String,
     _ ttl: V2TTLOptions,
     _ now: V2Time
@@ -252,7 +252,7 @@ extension V2LiveStore {
   }
 
   /// Removes a node and everything below it, and notifies the watchers of all these paths.
-  mutating func remove(_ action: V2Event.Action, _ id: NodeID, _ now: V2Time) -> V2Event {
+  mutating func remove(_ action: V2Event.Action, _ id: V2NodeID, _ now: V2Time) -> V2Event {
     let previous = view(id, at: now)
     currentIndex += 1
     var node = NodeExtern(
@@ -274,7 +274,7 @@ extension V2LiveStore {
   }
 
   /// Sets or clears the expiration of a node.
-  private mutating func setExpireTime(_ time: V2Time?, of id: NodeID) {
+  private mutating func setExpireTime(_ time: V2Time?, of id: V2NodeID) {
     tree[id].expireTime = time?.inZone(minutes: rules.zoneMinutes)
     guard let time else { return expirations.remove(id) }
     expirations.set(id, path: tree.path(of: id), time: time)

@@ -70,7 +70,7 @@ package struct V2LiveStore: Sendable {
   ///
   /// - Throws: ``V2Error`` 100 with the first missing path, or 104 with the path of a parent that
   ///   is a file.
-  func find(_ path: String) throws(V2Error) -> NodeID {
+  func find(_ path: String) throws(V2Error) -> V2NodeID {
     var current = NodeTree.root
     for name in V2Path.components(of: path) {
       let parent = tree[current]
@@ -87,7 +87,7 @@ package struct V2LiveStore: Sendable {
   }
 
   /// Returns a node as events contain it.
-  func view(_ id: NodeID, at now: V2Time) -> NodeExtern {
+  func view(_ id: V2NodeID, at now: V2Time) -> NodeExtern {
     let node = tree[id]
     var view = NodeExtern(
       key: tree.path(of: id),

@@ -1,5 +1,6 @@
 internal import Applying
 internal import BackendStore
+internal import BoltStore
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
@@ -108,7 +109,9 @@ final class ReplayRun {
     rows = ReplayedRows(context.log, base: base)
     report = ReplayReport(path: context.path, firstIndex: firstIndex)
     do throws(ApplyError) {
-      let options = context.options(candidate)
+      var options = context.options(candidate)
+      // The database has only the small buckets. With a server's map it would start at 16 MiB.
+      options.backend.storage.initialMapByteCount = 0
       machine = try StateMachine(in: files, path: "db", options, storage: rows)
     } catch {
       throw ReplayError.failed(path: context.path, index: firstIndex &- 1, error)

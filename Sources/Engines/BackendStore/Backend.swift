@@ -92,6 +92,13 @@ package final class Backend {
     try beginBatch()
   }
 
+  // Open transactions and their database refer to each other. Without this, a backend that an error
+  // has stopped would never free its memory.
+  deinit {
+    batch.transaction?.rollback()
+    sharedRead.buckets.transaction.rollback()
+  }
+
   static func openDatabase(
     _ path: String,
     in files: any WritableFileSystem,

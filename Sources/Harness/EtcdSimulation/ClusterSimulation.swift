@@ -59,8 +59,18 @@ package struct ClusterSimulation: Equatable, Sendable {
   ///   - isOutOfTime: Whether to stop shrinking; asked before each run.
   /// - Returns: The events of the run, or of the smallest one found that breaks a law.
   package func trace(seed: UInt64, isOutOfTime: @escaping () -> Bool) -> ClusterTrace {
-    let found = law("a cluster keeps its laws", cases: 1, reaching: [])
-      .search(seed: seed, case: Self.caseNumber, shrinkRuns: .max, isOutOfTime: isOutOfTime)
+    // A smaller run must break the same law, whose name begins the failure.
+    let name = run(seed: seed).failure?.prefix { $0 != ":" }
+    let law = Law("a cluster keeps its laws") { choices in
+      guard let name, let failure = scenario(choices).run(isTraced: false).failure else { return }
+      try choices.hold(!failure.hasPrefix(name), failure)
+    }
+    let found = law.search(
+      seed: seed,
+      case: Self.caseNumber,
+      shrinkRuns: .max,
+      isOutOfTime: isOutOfTime
+    )
     let shrunk = found.map { scenario(Choices(replaying: $0.choices)) }
     return (shrunk ?? scenario(seed: seed)).run(isTraced: true).trace
   }
@@ -134,7 +144,7 @@ extension ClusterSimulation {
   package func crash(seed: UInt64, peerURLs: [String]) throws -> CrashedCluster {
     var scenario = scenario(seed: seed)
     scenario.settings.peerURLs = peerURLs
-    scenario.settings.release = ClusterSettings.release35
+    scenario.settings.release = ScenarioSettings.release35
     (scenario.settings.changesMembers, scenario.settings.hasUsers) = (false, false)
     scenario.steps.removeAll { if case .fault(.damage) = $0.action { true } else { false } }
     let cluster = try EtcdCluster(scenario)

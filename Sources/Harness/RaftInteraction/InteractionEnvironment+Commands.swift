@@ -89,8 +89,8 @@ extension InteractionEnvironment {
 
   /// Sets the lowest level of events that are printed.
   mutating func setLevel(_ name: String) throws(CommandError) {
-    guard let position = Output.levelNames.firstIndex(of: name.uppercased()) else {
-      let names = Output.levelNames.joined(separator: " ")
+    guard let position = CommandOutput.levelNames.firstIndex(of: name.uppercased()) else {
+      let names = CommandOutput.levelNames.joined(separator: " ")
       throw CommandError("log levels must be either of [\(names)]")
     }
     output.level = LogLevel(rawValue: UInt8(position))

@@ -43,7 +43,7 @@ package struct InteractionEnvironment {
   /// Messages in transit, in the order they were sent.
   var messages: [Message] = []
   /// Output of the current command.
-  var output = Output()
+  var output = CommandOutput()
 
   /// Creates an environment without nodes.
   package init() {}

@@ -51,7 +51,7 @@ extension Referee {
     let voters = node.raft.tracker.config.voters
     try checkLaw(
       .committedIsDurable,
-      Membership.isQuorum(of: voters) { members[Int($0) - 1].disk.has(id) },
+      GroupMembership.isQuorum(of: voters) { members[Int($0) - 1].disk.has(id) },
       "leader \(node.id) commits \(id.index) of term \(id.term), which is not durable on any "
         + "quorum of \(voters)"
     )
@@ -149,7 +149,7 @@ extension Referee {
     let next = before.applying(change)
     try checkLaw(
       .oneMembership,
-      Membership(config) == next,
+      GroupMembership(config) == next,
       "member \(id) has \(config) after the change at \(index), which leads to \(next)"
     )
     guard let last = memberships.last, last.index < index else { return }
@@ -158,7 +158,7 @@ extension Referee {
   }
 
   /// Returns the membership after an index.
-  func membership(at index: UInt64) -> Membership {
+  func membership(at index: UInt64) -> GroupMembership {
     (memberships.last { $0.index <= index } ?? memberships[0]).membership
   }
 }

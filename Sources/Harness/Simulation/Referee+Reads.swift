@@ -29,7 +29,7 @@ extension Referee {
     guard member.config.readOnlyOption == .leaseBased else { return }
     let mayRead = member.inspect { node in
       node.raft.state != .leader
-        || Membership.isQuorum(of: node.raft.tracker.config.voters) { $0 == node.id }
+        || GroupMembership.isQuorum(of: node.raft.tracker.config.voters) { $0 == node.id }
     }
     if mayRead { return }
     // The leader checks once per election timeout whether it heard from a quorum, and steps down at
@@ -50,7 +50,7 @@ extension Referee {
     if member.ticksSinceQuorum <= tickMax { return }
     let isAllowed = member.inspect { node in
       node.raft.state != .leader
-        || Membership.isQuorum(of: node.raft.tracker.config.voters) { $0 == node.id }
+        || GroupMembership.isQuorum(of: node.raft.tracker.config.voters) { $0 == node.id }
     }
     try checkLaw(
       .stepsDown,
@@ -66,7 +66,7 @@ extension Referee {
     // The last check was at least an election timeout ago.
     let first = member.tickCount - member.config.electionTick + 1
     let heard = member.contacts.indices.filter { member.contacts[$0] >= first }.map(UInt64.init)
-    let membership = member.inspect { Membership($0.raft.tracker.config) }
+    let membership = member.inspect { GroupMembership($0.raft.tracker.config) }
     try checkLaw(
       .leadsOn,
       !membership.isQuorum { $0 == member.id || heard.contains($0) },

@@ -83,7 +83,7 @@ extension Referee {
     } else if !tallies[position].granted.contains(answer.from) {
       tallies[position].rejected.insert(answer.from)
     }
-    let (tally, members) = (tallies[position], Membership(node.raft.tracker.config))
+    let (tally, members) = (tallies[position], GroupMembership(node.raft.tracker.config))
     if members.isQuorum(tally.granted.contains) { return .role(.leader) }
     return .role(members.isQuorum { !tally.rejected.contains($0) } ? .candidate : .follower)
   }
@@ -266,7 +266,7 @@ extension Referee {
       for index in all.map(\.match) where index > now.committed {
         let isCommitted =
           node.raft.term(at: index) == now.term
-          && Membership.isQuorum(of: config.voters) { id in
+          && GroupMembership.isQuorum(of: config.voters) { id in
             all.contains { $0.id == id && $0.match >= index }
           }
         try checkLaw(

@@ -23,7 +23,7 @@ struct Referee {
   /// Digest of the application after each index.
   var digests: [UInt64?] = [0, 0]
   /// Memberships with the index of the change that led to them, in ascending order.
-  var memberships: [(index: UInt64, membership: Membership)]
+  var memberships: [(index: UInt64, membership: GroupMembership)]
   /// The votes that each member has received as a candidate, by position.
   var tallies: [Tally]
   /// Unanswered appends between members, at position `from * count + to`.
@@ -61,7 +61,7 @@ struct Referee {
 
   /// Creates a referee for a number of members, of which the first are voters.
   init(memberCount: Int, voterCount: Int) {
-    let voters = Membership(voters: Set((1...voterCount).map(UInt64.init)))
+    let voters = GroupMembership(voters: Set((1...voterCount).map(UInt64.init)))
     memberships = [(Self.founding.index, voters)]
     tallies = Array(repeating: Tally(term: 0), count: memberCount)
     summaries = Array(repeating: nil, count: memberCount)
@@ -191,7 +191,7 @@ struct Referee {
     let position = leaders.lastIndex { $0.term <= now.term }.map { $0 + 1 } ?? 0
     leaders.insert((now.term, node.id), at: position)
     electionCount += 1
-    let voters = Membership(node.raft.tracker.config)
+    let voters = GroupMembership(node.raft.tracker.config)
     try checkLaw(
       .electedByQuorum,
       voters.isQuorum { vote(of: $0, in: now.term) == node.id },

@@ -196,8 +196,8 @@ extension SimulatedCluster {
   /// being forwarded when they were chosen.
   private var needsAbsentMembers: Bool { !isQuorum(members.indices.filter { isPresent[$0] }) }
 
-  func membership(of position: Int) -> Membership {
-    Membership(members[position].node.raft.tracker.config)
+  func membership(of position: Int) -> GroupMembership {
+    GroupMembership(members[position].node.raft.tracker.config)
   }
 
   /// Whether a member is back, and leads.

@@ -175,7 +175,7 @@ extension SimulatedCluster {
     let membership = referee.membership(at: snapshot.index)
     try checkLaw(
       .oneMembership,
-      Membership(snapshot.confState) == membership,
+      GroupMembership(snapshot.confState) == membership,
       "member \(position + 1) restores \(describe(snapshot)), which must contain \(membership)"
     )
     try referee.check(position, of: members)
@@ -218,13 +218,13 @@ extension SimulatedCluster {
     let config = members[position].node.raft.tracker.config
     // Raft treats new members as recently active and starts replication to them again.
     members[position].heardOfQuorum()
-    for id in Membership(config).ids where known[of: id] == nil {
+    for id in GroupMembership(config).ids where known[of: id] == nil {
       members[position].noteContact(with: id)
     }
     try checkLaw(
       .stepsDownOnRemoval,
       !settings.config.stepDownOnRemoval || members[position].summary.state != .leader
-        || Membership(config).hasVote(members[position].id),
+        || GroupMembership(config).hasVote(members[position].id),
       "leader \(members[position].id) leads on in \(config)"
     )
     referee.clearWindows(of: position)
@@ -269,7 +269,8 @@ extension SimulatedCluster {
     let membership = referee.membership(at: max(member.application.index, Referee.founding.index))
     try checkLaw(
       .oneMembership,
-      member.application.index == 0 || Membership(member.node.raft.tracker.config) == membership,
+      member.application.index == 0
+        || GroupMembership(member.node.raft.tracker.config) == membership,
       "member \(member.id) starts with \(member.node.raft.tracker.config), not \(membership)"
     )
     try referee.check(position, of: members)

@@ -257,7 +257,7 @@ package struct SimulatedCluster: ~Copyable {
       member.noteContact(with: message.from)
       if !member.heardOf.contains(message.from) { member.heardOf.append(message.from) }
       let (id, heardOf) = (node.id, member.heardOf)
-      return Membership.isQuorum(of: node.raft.tracker.config.voters) {
+      return GroupMembership.isQuorum(of: node.raft.tracker.config.voters) {
         $0 == id || heardOf.contains($0)
       }
     }

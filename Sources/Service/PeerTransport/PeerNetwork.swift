@@ -21,7 +21,7 @@ package final class PeerNetwork: PeerLink {
   private let client: HTTPClient
   /// Sends snapshots, whose receiver answers when its disk has stored them.
   private let snapshots: HTTPClient
-  private var peers: [UInt64: Peer] = [:]
+  private var peers: [UInt64: RemotePeer] = [:]
   private var timer: TimerID?
   private var isClosed = false
 
@@ -86,7 +86,7 @@ package final class PeerNetwork: PeerLink {
         peer.move(to: urls)
       } else {
         peers.removeValue(forKey: member.id)?.close()
-        peers[member.id] = Peer(member.id, urls, isMember: true, self)
+        peers[member.id] = RemotePeer(member.id, urls, isMember: true, self)
       }
     }
     connectionsChanged()
@@ -95,7 +95,7 @@ package final class PeerNetwork: PeerLink {
   // MARK: Connections
 
   /// The other member with an id.
-  func peer(_ id: UInt64) -> Peer? { peers[id] }
+  func peer(_ id: UInt64) -> RemotePeer? { peers[id] }
 
   /// Number of senders outside the cluster's member list that this member connects to.
   private static var nonMemberCountMax: Int { 16 }
@@ -108,7 +108,7 @@ package final class PeerNetwork: PeerLink {
       !runner.member.cluster.isRemoved(id),
       peers.values.count(where: { !$0.isMember }) < Self.nonMemberCountMax
     else { return }
-    peers[id] = Peer(id, urls, isMember: false, self)
+    peers[id] = RemotePeer(id, urls, isMember: false, self)
   }
 
   /// Hands messages of other members to the member.
@@ -172,14 +172,14 @@ package final class PeerNetwork: PeerLink {
     _ path: String,
     _ fields: [HTTPField] = [],
     _ body: [UInt8] = [],
-    _ done: @escaping (Reply) -> Void
+    _ done: @escaping (PeerResponse) -> Void
   ) {
-    guard let address = ServerAddress(peerURL: url) else { return done(Reply()) }
+    guard let address = ServerAddress(peerURL: url) else { return done(PeerResponse()) }
     client.send(head(method, path, fields), to: address, body: body, ReplyCollector(done))
   }
 
   /// Opens a stream that the other member writes; nil if the URL is not valid.
-  func openStream(_ kind: StreamKind, to peer: Peer, _ handler: any HTTPResponseHandler)
+  func openStream(_ kind: StreamKind, to peer: RemotePeer, _ handler: any HTTPResponseHandler)
     -> HTTPCall?
   {
     guard let address = ServerAddress(peerURL: peer.url) else { return nil }
@@ -189,7 +189,7 @@ package final class PeerNetwork: PeerLink {
   }
 
   /// Begins to send a snapshot; nil if the URL is not valid.
-  func openSnapshot(to peer: Peer, _ handler: any HTTPResponseHandler) -> HTTPCall? {
+  func openSnapshot(to peer: RemotePeer, _ handler: any HTTPResponseHandler) -> HTTPCall? {
     guard let address = ServerAddress(peerURL: peer.url) else { return nil }
     let type = HTTPField("content-type", "application/octet-stream")
     return snapshots.open(head("POST", "/raft/snapshot", [type]), to: address, handler)

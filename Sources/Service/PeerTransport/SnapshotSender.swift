@@ -12,13 +12,14 @@ internal import SystemIO
 final class SnapshotSender: HTTPResponseHandler {
   private let message: Message
   private let database: BackendSnapshot
-  private let peer: Peer
+  private let peer: RemotePeer
   private let network: PeerNetwork
   private var call: HTTPCall?
   private var status = 0
   private var isEnded = false
 
-  init(_ message: Message, _ database: BackendSnapshot, _ peer: Peer, _ network: PeerNetwork) {
+  init(_ message: Message, _ database: BackendSnapshot, _ peer: RemotePeer, _ network: PeerNetwork)
+  {
     (self.message, self.database, self.peer, self.network) = (message, database, peer, network)
   }
 

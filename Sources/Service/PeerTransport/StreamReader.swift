@@ -9,7 +9,7 @@ internal import SystemIO
 /// > etcd.
 final class StreamReader: HTTPResponseHandler {
   private let kind: StreamKind
-  private unowned let peer: Peer
+  private unowned let peer: RemotePeer
   private unowned let network: PeerNetwork
   private var call: HTTPCall?
   private var decoder: MessageStreamDecoder
@@ -21,7 +21,7 @@ final class StreamReader: HTTPResponseHandler {
   /// Whether messages can arrive.
   private(set) var isOpen = false
 
-  init(_ kind: StreamKind, _ peer: Peer, _ network: PeerNetwork) {
+  init(_ kind: StreamKind, _ peer: RemotePeer, _ network: PeerNetwork) {
     (self.kind, self.peer, self.network) = (kind, peer, network)
     decoder = MessageStreamDecoder(kind, from: peer.id, to: network.options.id)
   }

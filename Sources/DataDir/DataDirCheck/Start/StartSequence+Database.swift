@@ -44,7 +44,7 @@ extension StartSequence {
   /// Returns the snapshot of the newest usable file, or since 3.7 of the last snapshot record in
   /// the log.
   func chooseSnapshot(_ traces: [SegmentTrace]) throws(StartEnd) -> Snapshot? {
-    let records = try ServerLog.committedSnapshots(in: traces, release)
+    let records = try LogAtStart.committedSnapshots(in: traces, release)
     guard release.readsSnapshotFiles else {
       return records.last.map {
         Snapshot(index: $0.index, term: $0.term, confState: $0.confState)

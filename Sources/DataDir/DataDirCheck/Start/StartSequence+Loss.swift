@@ -4,7 +4,7 @@ internal import SchemaFormat
 /// Data that is missing or wrong after the server has started.
 extension StartSequence {
   /// Returns what the server does wrong, as a clause that follows "the server"; nil if nothing.
-  func lostContent(_ log: ServerLog, consistentIndex: UInt64) -> String? {
+  func lostContent(_ log: LogAtStart, consistentIndex: UInt64) -> String? {
     guard release.line > .v2_3 else { return nil }
     if parts.backend == nil, log.start.index == 0, isRestored {
       return "lacks the rows of the backup that the member was restored from: no entry made them"
@@ -38,7 +38,7 @@ extension StartSequence {
   }
 
   /// Index after which the server applies entries whose rows already exist; nil if it does not.
-  private func repeatedFrom(_ log: ServerLog, _ index: UInt64) -> UInt64? {
+  private func repeatedFrom(_ log: LogAtStart, _ index: UInt64) -> UInt64? {
     guard let backend = parts.backend, backend.rowCount > 0, index < log.lastIndex else {
       return nil
     }

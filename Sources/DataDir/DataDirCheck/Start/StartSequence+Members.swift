@@ -26,7 +26,7 @@ extension StartSequence {
   /// Recovers the members, then applies the changes in the log.
   func recoverMembers(
     _ snapshot: Snapshot?,
-    _ log: ServerLog,
+    _ log: LogAtStart,
     consistentIndex: UInt64
   ) throws(StartEnd) -> StartMembers {
     var members = StartMembers()

@@ -10,7 +10,7 @@ extension StartSequence {
   ///
   /// > Source: upstream `server/etcdserver/apply_v2.go` in 3.6, `v2ToV3Request`; in 3.7
   /// > `server/etcdserver/apply/apply.go`.
-  func applyEntries(_ log: ServerLog) throws(StartEnd) {
+  func applyEntries(_ log: LogAtStart) throws(StartEnd) {
     if release.line == .v3_6,
       parts.wal?.clientV2Requests.contains(where: { isApplied($0.index, log) }) == true
     {
@@ -28,7 +28,7 @@ extension StartSequence {
   /// Whether the log holds a v2 request that this start applies.
   ///
   /// 3.7 cannot decode v2 requests. Servers up to 3.5 write one at each start, to publish their name.
-  private func hasV2Request(_ log: ServerLog) -> Bool {
+  private func hasV2Request(_ log: LogAtStart) -> Bool {
     guard let wal = parts.wal else { return false }
     return wal.clientV2Requests.contains { isApplied($0.index, log) }
       || wal.keptEntries.contains { entry in
@@ -36,13 +36,13 @@ extension StartSequence {
       }
   }
 
-  private func isApplied(_ index: UInt64, _ log: ServerLog) -> Bool {
+  private func isApplied(_ index: UInt64, _ log: LogAtStart) -> Bool {
     index > log.start.index && index <= log.lastIndex
   }
 
   /// Returns the outcome after raft, members and rows have been recovered.
   mutating func serve(
-    _ log: ServerLog,
+    _ log: LogAtStart,
     _ members: StartMembers,
     owner: UInt64,
     consistentIndex: UInt64
@@ -98,7 +98,7 @@ extension StartSequence {
 
   /// Returns the outcome if there are other members, which send the entries that this one has lost.
   private func sharedLog(
-    _ log: ServerLog,
+    _ log: LogAtStart,
     consistentIndex: UInt64
   ) -> StartForecast.Outcome {
     guard consistentIndex > log.lastIndex else { return .servesAll }

@@ -42,8 +42,8 @@ struct StartSequence {
       let snapshot = try chooseSnapshot(traces)
       let index = try recoverDatabase(snapshot)
       try validateSchema()
-      let start = ServerLog.Start(index: snapshot?.index ?? 0, term: snapshot?.term ?? 0)
-      let log = try ServerLog(traces, from: start, release)
+      let start = LogAtStart.Start(index: snapshot?.index ?? 0, term: snapshot?.term ?? 0)
+      let log = try LogAtStart(traces, from: start, release)
       // 3.7 needs a snapshot record; the empty one at the beginning of every log is enough.
       if release.line >= .v3_7, snapshot == nil { throw .panics("invalid memory address") }
       let owner = try restartRaft(log)
@@ -65,7 +65,7 @@ struct StartSequence {
   /// Starts raft, for which the member's id and the hard state must fit the entries.
   ///
   /// - Returns: The member's id.
-  private func restartRaft(_ log: ServerLog) throws(StartEnd) -> UInt64 {
+  private func restartRaft(_ log: LogAtStart) throws(StartEnd) -> UInt64 {
     let bytes = log.metadata ?? []
     let metadata: MemberMetadata
     do throws(ProtoError) {

@@ -47,9 +47,10 @@ package struct ExportedDatabase<Runner: WorkRunner> {
     let others = (buckets[.meta] ?? []).filter { row in !marks.contains { $0.key == row.key } }
     buckets[.meta] = others + marks
     progress.begin("export", total: rows.count, in: .things("keys"))
-    try RowBatch.writeDatabase(file.path, PageSize.byteCountDefault, on: fileSystem) { database in
+    try PendingRows.writeDatabase(file.path, PageSize.byteCountDefault, on: fileSystem) {
+      database in
       for bucket in Bucket.allCases {
-        var batch = RowBatch(database, Array(bucket.rawValue.utf8))
+        var batch = PendingRows(database, Array(bucket.rawValue.utf8))
         if bucket == .key {
           for row in rows {
             let value = try keys.pair(of: row).encoded(as: .gogo)

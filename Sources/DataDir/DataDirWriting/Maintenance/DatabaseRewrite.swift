@@ -26,7 +26,7 @@ struct DatabaseRewrite {
   func write(_ source: String, to target: String) throws {
     let browser = try BoltBrowser(file: try fileSystem.open(source), path: source)
     progress.begin("rewrite", totalByteCount: browser.fileByteCount)
-    try RowBatch.writeDatabase(target, browser.pageByteCount, on: fileSystem) { database in
+    try PendingRows.writeDatabase(target, browser.pageByteCount, on: fileSystem) { database in
       for name in try names(browser) { try copy(name, from: browser, to: database) }
     }
   }
@@ -40,7 +40,7 @@ struct DatabaseRewrite {
 
   private func copy(_ name: [UInt8], from browser: BoltBrowser, to database: Database) throws {
     let known = SchemaFormat.Bucket(rawValue: String(decoding: name, as: UTF8.self))
-    var batch = RowBatch(database, name)
+    var batch = PendingRows(database, name)
     try batch.flush()
     if let known, known != .key, let rows = buckets[known] {
       for row in rows { try batch.put(row.key, row.value) }

@@ -1,7 +1,7 @@
 internal import BoltFormat
 
 /// Result of a search for a key.
-struct Place {
+struct SearchResult {
   /// The leaf, as a node if it has one.
   let leaf: PageNode
   /// Position of the first item whose key is not below the key; the number of items if there is
@@ -49,7 +49,7 @@ extension Bucket {
   /// Searches for a key, first in nodes and then in the pages below them.
   ///
   /// - Complexity: O(log *n*)
-  func search(_ key: Bytes) throws(BoltStoreError) -> Place {
+  func search(_ key: Bytes) throws(BoltStoreError) -> SearchResult {
     var searchPath = SearchPath()
     var page: Page
     if let rootNode {
@@ -57,7 +57,12 @@ extension Bucket {
       while true {
         if node.isLeaf {
           let (index, isExact) = node.lowerBound(key)
-          return Place(leaf: .node(node), index: index, isExact: isExact, searchPath: searchPath)
+          return SearchResult(
+            leaf: .node(node),
+            index: index,
+            isExact: isExact,
+            searchPath: searchPath
+          )
         }
         let index = try node.childIndex(key)
         try searchPath.append(index, on: node.pageID)
@@ -79,11 +84,11 @@ extension Bucket {
       page = try transaction.page(try page.inode(at: index).child)
     }
     let (index, isExact) = try page.lowerBound(key)
-    return Place(leaf: .page(page), index: index, isExact: isExact, searchPath: searchPath)
+    return SearchResult(leaf: .page(page), index: index, isExact: isExact, searchPath: searchPath)
   }
 
   /// Creates nodes for all pages on the path of a search, and returns that of the leaf.
-  func touch(_ place: Place) throws(BoltStoreError) -> Node {
+  func touch(_ place: SearchResult) throws(BoltStoreError) -> Node {
     if case .node(let node) = place.leaf { return node }
     var node = try materializeRoot()
     for level in 0..<place.searchPath.count {
@@ -94,12 +99,12 @@ extension Bucket {
 
   /// Writes an item at the position that a search found.
   @inline(__always)
-  func put(_ inode: Inode, at place: Place) throws(BoltStoreError) {
+  func put(_ inode: Inode, at place: SearchResult) throws(BoltStoreError) {
     try touch(place).put(inode, at: place.index, replacing: place.isExact)
   }
 
   /// Deletes the item at the position that a search found.
-  func delete(at place: Place) throws(BoltStoreError) {
+  func delete(at place: SearchResult) throws(BoltStoreError) {
     let node = try touch(place)
     node.inodes.remove(at: place.index)
     node.isUnbalanced = true

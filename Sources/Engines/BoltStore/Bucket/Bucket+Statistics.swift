@@ -11,7 +11,7 @@ extension Bucket {
   /// > Source: bbolt `bucket.go`, `Stats`.
   package func statistics() throws(BoltStoreError) -> BucketStatistics {
     try requireOpen()
-    var seen = PageSet(count: transaction.filePageCount)
+    var seen = PageBitmap(count: transaction.filePageCount)
     var frames = [StatisticsFrame()]
     try count(self, in: &frames[0], &seen)
     while true {
@@ -48,7 +48,7 @@ extension Bucket {
   private func count(
     _ bucket: Bucket,
     in frame: inout StatisticsFrame,
-    _ seen: inout PageSet
+    _ seen: inout PageBitmap
   ) throws(BoltStoreError) {
     frame.own.bucketCount = 1
     if let page = bucket.inlinePage {

@@ -44,8 +44,8 @@ extension Database {
 struct BoltCheck {
   private let transaction: Transaction
   private(set) var findings: [BoltFinding] = []
-  private var reached: PageSet
-  private var freed: PageSet
+  private var reached: PageBitmap
+  private var freed: PageBitmap
   /// Number of pages below the high-water mark.
   private let pageCount: UInt64
   /// The free pages, if they must not come from the transaction.
@@ -58,8 +58,8 @@ struct BoltCheck {
     // A high-water mark past the end of the file is damage; do not count those pages one by one.
     let inFile = UInt64(transaction.memory.byteCount / transaction.pageByteCount)
     let bound = Int(min(pageCount, inFile &+ 1))
-    reached = PageSet(count: bound)
-    freed = PageSet(count: bound)
+    reached = PageBitmap(count: bound)
+    freed = PageBitmap(count: bound)
   }
 
   mutating func run() {

@@ -74,8 +74,8 @@ extension Transaction {
   ///
   /// - Throws: ``BoltStoreError/pageReachedTwice(page:)``, or other damage found.
   /// - Complexity: O(*n*) in the items of all pages, without recursion.
-  func reachedPages() throws(BoltStoreError) -> PageSet {
-    var reached = PageSet(count: filePageCount)
+  func reachedPages() throws(BoltStoreError) -> PageBitmap {
+    var reached = PageBitmap(count: filePageCount)
     var pending = [meta.root]
     while let id = pending.popLast() {
       let page = try self.page(id)
@@ -111,7 +111,7 @@ extension Transaction {
 }
 
 /// A set of page ids below a bound.
-struct PageSet {
+struct PageBitmap {
   private var words: [UInt64]
   private let count: Int
 

@@ -5,7 +5,7 @@ extension ScriptRunner {
   /// - Throws: The error of the database.
   func answer(
     to command: ScriptCommand,
-    _ transcript: Transcript
+    _ transcript: AnswerWriter
   ) throws(BoltStoreError) -> String? {
     switch command {
     case .change(let change): return try make(change)
@@ -179,7 +179,7 @@ extension ScriptRunner {
 
   // MARK: Checking
 
-  private func check(_ transcript: Transcript) throws(BoltStoreError) -> String? {
+  private func check(_ transcript: AnswerWriter) throws(BoltStoreError) -> String? {
     // An open write transaction changes the freelist in memory, so check only the file.
     let findings =
       writer == nil

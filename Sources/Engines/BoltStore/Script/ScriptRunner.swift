@@ -85,7 +85,7 @@ package final class ScriptRunner {
     }
     do throws(ScriptError) {
       let command = try ScriptCommand(parsing: text)
-      run(command, Transcript(command: String(text), write: write))
+      run(command, AnswerWriter(command: String(text), write: write))
     } catch {
       outcome = max(outcome, .errorsFound)
       write("\(text) => error: line \(lineNumber): \(error.message)")
@@ -109,7 +109,7 @@ package final class ScriptRunner {
     }
   }
 
-  private func run(_ command: ScriptCommand, _ transcript: Transcript) {
+  private func run(_ command: ScriptCommand, _ transcript: AnswerWriter) {
     do throws(BoltStoreError) {
       if let answer = try answer(to: command, transcript) { transcript.answer(answer) }
     } catch {
@@ -137,7 +137,7 @@ package final class ScriptRunner {
 }
 
 /// Writes the answer to one command.
-struct Transcript {
+struct AnswerWriter {
   private let command: String
   private let write: (String) -> Void
   private final class State { var hasLines = false }
@@ -211,7 +211,7 @@ extension ScriptRunner {
   /// - Complexity: O(*n*) in the items, without recursion
   func showContents(
     of transaction: Transaction,
-    _ transcript: Transcript
+    _ transcript: AnswerWriter
   ) throws(BoltStoreError) {
     var cursors = [try transaction.cursor()]
     var path: ScriptCommand.BucketPath = []

@@ -30,9 +30,12 @@ extension EtcdCluster {
     guard let host = someHost(dice, prefersLeader: needsLeader), host.member != nil else { return }
     let value = Array("v\(calls.all.count)".utf8)
     let random = RandomRequests(dice: dice, revision: keys.last, lease: client.lease, value: value)
-    func send(_ request: ClientRequest, _ purpose: Call.Purpose = .plain) {
+    func send(_ request: ClientRequest, _ purpose: ClientCall.Purpose = .plain) {
       ask(host, request, purpose, by: client)
     }
+    // The first key is never deleted. Without any key, etcd's HashKV depends on how far a compaction
+    // has got, and its corruption checks raise false alarms; see `HashKVScope`.
+    if keys.last == 1 { return send(.request(.put(.with { $0.key = Array("first".utf8) }))) }
     switch activity {
     case .put: send(.request(.put(random.put())))
     case .delete: send(.request(.deleteRange(random.delete())))
@@ -82,7 +85,7 @@ extension EtcdCluster {
   func ask(
     _ host: Host,
     _ request: ClientRequest,
-    _ purpose: Call.Purpose,
+    _ purpose: ClientCall.Purpose,
     by client: Client? = nil
   ) {
     guard host.member != nil else { return }
@@ -121,7 +124,7 @@ extension EtcdCluster {
     }
   }
 
-  private func succeeded(_ call: Call, _ answer: ClientAnswer, _ client: Client, _ host: Host)
+  private func succeeded(_ call: ClientCall, _ answer: ClientAnswer, _ client: Client, _ host: Host)
     throws
   {
     switch (call.request, answer.body) {

@@ -85,7 +85,7 @@ extension EtcdCluster {
   }
 
   /// A request that a process has not answered although it still runs.
-  private var waitingCall: Call? {
+  private var waitingCall: ClientCall? {
     calls.all.first { $0.result == nil && hosts[$0.host].process == $0.process }
   }
 

@@ -68,7 +68,7 @@ final class EtcdCluster {
   var restartsMembers = true
 
   /// All changes of keys that any member has applied.
-  var keys = KeyHistory()
+  var keys = ChangeHistory()
   /// All requests, with their answers.
   var calls = CallHistory()
   var leases = LeaseLives()
@@ -76,7 +76,7 @@ final class EtcdCluster {
   /// What has happened, for people; nil if it is not wanted.
   var trace: ClusterTrace?
 
-  var settings: ClusterSettings { scenario.settings }
+  var settings: ScenarioSettings { scenario.settings }
 
   /// Prepares a cluster; nothing happens before ``run(until:)``.
   init(_ scenario: Scenario, isTraced: Bool = false) throws {
@@ -289,6 +289,8 @@ extension EtcdCluster {
 
   /// Checks that `assay verify` finds no error on the disk of a host.
   func verify(_ host: Host) throws {
-    if try DiskCheck(host).requireSound(host.files.afterKill()) { counts.add(.verifiedDisks) }
+    // Replays take most of the time, so only some crashes get one; the final disks all do.
+    let replays = isHealthy || host.dice.oneIn(4)
+    if try DiskCheck(host).requireSound(replays: replays) { counts.add(.verifiedDisks) }
   }
 }

@@ -1,4 +1,3 @@
-internal import Applying
 internal import BackendStore
 internal import Environment
 internal import EtcdMember
@@ -42,7 +41,7 @@ final class Host {
   static func name(at position: Int) -> String { "m\(position + 1)" }
   static func url(at position: Int) -> String { "http://\(name(at: position)):2380" }
 
-  init(at position: Int, id: UInt64, _ start: MemberOptions.Start, _ settings: ClusterSettings) {
+  init(at position: Int, id: UInt64, _ start: MemberOptions.Start, _ settings: ScenarioSettings) {
     (self.position, self.id) = (position, id)
     options = settings.options(start, name: Self.name(at: position))
     dice = Dice(seed: settings.seed, stream: position)
@@ -59,9 +58,8 @@ final class Host {
 
   /// Ends the process; the next one finds the given disk.
   func end(leaving disk: InMemoryFileSystem) {
-    // Closing frees the memory of the database. Its files are no longer used, so errors do no harm.
+    // An open snapshot would keep the database in memory; an error no longer matters.
     for transfer in transfers { _ = Result { try transfer.end() } }
-    _ = Result { try member?.machine.close() }
     process += 1
     files = disk
     files.cancelFaults()

@@ -15,7 +15,7 @@ struct OperatorState {
   var leaving: [UInt64] = []
   let dice: Dice
 
-  init(_ settings: ClusterSettings) {
+  init(_ settings: ScenarioSettings) {
     authSetup = settings.hasUsers ? Guest.setup : []
     dice = Dice(seed: settings.seed, stream: -1)
   }
@@ -29,7 +29,7 @@ extension EtcdCluster {
   func operate() throws {
     queue.add(.operate, at: now + 500)
     for member in hosts.compactMap(\.member)
-    where member.machine.appliedIndex > operatorState.membership.index && member.isPublished {
+    where member.machine.appliedIndex > operatorState.membership.index {
       operatorState.membership = (member.cluster, member.machine.appliedIndex)
     }
     let cluster = operatorState.membership.cluster

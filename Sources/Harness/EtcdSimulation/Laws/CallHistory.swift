@@ -7,7 +7,7 @@ internal import Linearizability
 internal import ProtoWire
 
 /// A request, and what came of it.
-struct Call {
+struct ClientCall {
   /// Why it was sent.
   enum Purpose { case plain, lock, guest, administration, probe }
   /// Simulated milliseconds, and the position in the order of all events.
@@ -35,10 +35,10 @@ struct Call {
 
 /// All requests of a run, in the order in which they were sent.
 struct CallHistory {
-  private(set) var all: [Call] = []
+  private(set) var all: [ClientCall] = []
   private var lastTick = 0
 
-  subscript(number: Int) -> Call { all[number] }
+  subscript(number: Int) -> ClientCall { all[number] }
 
   /// Returns a new, higher number; it orders the events of one millisecond.
   mutating func tick() -> Int {
@@ -49,14 +49,14 @@ struct CallHistory {
   /// Adds a request and returns its number.
   mutating func add(
     _ request: ClientRequest,
-    _ purpose: Call.Purpose,
+    _ purpose: ClientCall.Purpose,
     client: Int?,
     to host: Host,
     at time: Int
   ) -> Int {
     let sent = (time, tick())
     all.append(
-      Call(
+      ClientCall(
         request: request,
         purpose: purpose,
         client: client,
@@ -80,7 +80,7 @@ struct CallHistory {
   }
 
   /// Checks that one order of the requests explains all answers, and all that the members store.
-  func requireLinearizable(with keys: KeyHistory) throws {
+  func requireLinearizable(with keys: ChangeHistory) throws {
     let calls = all.filter { $0.action != nil }
     // What the members store at a revision enters the history as a read of all keys.
     let everything = RangeRequest.with { ($0.key, $0.rangeEnd, $0.serializable) = ([0], [0], true) }
@@ -114,7 +114,7 @@ struct CallHistory {
   }
 }
 
-extension Call {
+extension ClientCall {
   /// The call as an operation on keys; nil if it is none. A grant stands for the lease's expiry.
   fileprivate var action: KeySpaceCheck.Action? {
     guard !isRefused, case .request(let asked) = request else { return nil }
@@ -150,7 +150,7 @@ extension Call {
   }
 }
 
-extension Call: CustomStringConvertible {
+extension ClientCall: CustomStringConvertible {
   var lane: ClusterTrace.Lane { client.map { .client($0) } ?? .administrator }
 
   var description: String { "\(ClusterTrace.text(of: sent.time)) \(lane.name) \(text)" }

@@ -13,13 +13,20 @@ struct DiskCheck {
 
   init(_ host: Host) { self.host = host }
 
-  /// Requires that a disk without storage faults has no errors; false if it has no log yet.
-  func requireSound(_ disk: InMemoryFileSystem) throws -> Bool {
+  /// Requires that the disk, which had no storage faults, has no errors.
+  ///
+  /// - Parameter replays: Whether the rows are compared with a replay of the log, too.
+  /// - Returns: False if there is no log yet, and so nothing to verify.
+  /// - Throws: ``BrokenClusterLaw``
+  func requireSound(replays: Bool) throws -> Bool {
+    let disk = host.files.afterKill()
     guard try disk.exists("/member/wal") else { return false }
-    // A server whose member was removed rightly does not start.
-    let errors = try report(on: disk).findings.filter {
+    // Two errors are right: a removed member does not start, and one that has just joined knows no
+    // voter.
+    var errors = try report(on: disk, replays: replays).findings.filter {
       $0.severity == .error && !$0.observed.contains("permanently removed")
     }
+    if case .join = host.options.start { errors.removeAll { $0.problem == .noVoter } }
     try ClusterLaw.soundDisks.require(
       errors.isEmpty,
       "verify says of \(host.name): \(errors.map(Self.text).joined(separator: "; "))"
@@ -67,9 +74,9 @@ struct DiskCheck {
     )
   }
 
-  private func report(on disk: InMemoryFileSystem) throws -> TargetReport {
-    var report = try Verifier(disk, runner: SerialRunner(), keepsRowSums: true).verify("")
-    try ReplayAudit(disk).run(on: &report)
+  private func report(on disk: InMemoryFileSystem, replays: Bool = true) throws -> TargetReport {
+    var report = try Verifier(disk, runner: SerialRunner(), keepsRowSums: replays).verify("")
+    if replays { try ReplayAudit(disk).run(on: &report) }
     return report
   }
 

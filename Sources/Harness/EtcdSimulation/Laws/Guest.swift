@@ -48,7 +48,7 @@ enum Guest {
   }
 
   /// Checks an answer that the guest has just got; returns what there is to count.
-  static func check(_ call: Call, in calls: CallHistory) throws -> ClusterCount? {
+  static func check(_ call: ClientCall, in calls: CallHistory) throws -> ClusterCount? {
     if case .request(.authenticate(let login)) = call.request {
       let isRight = login.password == name
       try ClusterLaw.permissions.require(isRight || call.answer == nil, "a wrong password logs in")
@@ -56,7 +56,7 @@ enum Guest {
     }
     let isPermitted = call.answer != nil
     guard isPermitted || call.error == .refused(.auth(.permissionDenied)) else { return nil }
-    func changes(isGrant: Bool) -> [Call] {
+    func changes(isGrant: Bool) -> [ClientCall] {
       let request = ClientRequest.request(permissionChange(isGrant: isGrant))
       return calls.all.filter { $0.request == request && !$0.isRefused }
     }

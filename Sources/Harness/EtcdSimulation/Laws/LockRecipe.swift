@@ -61,7 +61,7 @@ struct LockRecipe {
   }
 
   /// Checks that the fencing tokens in the protected key never decrease.
-  static func requireFencing(_ history: KeyHistory) throws {
+  static func requireFencing(_ history: ChangeHistory) throws {
     var newest = 0
     for event in history.changes.lazy.flatMap(\.events) where event.kv?.key == resource {
       let token = Int(String(decoding: event.kv?.value ?? [], as: UTF8.self)) ?? 0

@@ -32,7 +32,7 @@ struct WatchCheck: CustomStringConvertible {
   }
 
   /// Checks the next response, whose fragments have been joined.
-  mutating func receive(_ response: WatchResponse, _ history: KeyHistory) throws {
+  mutating func receive(_ response: WatchResponse, _ history: ChangeHistory) throws {
     let revision = response.header?.revision ?? 0
     if response.canceled {
       try ClusterLaw.reliable.require(
@@ -57,7 +57,8 @@ struct WatchCheck: CustomStringConvertible {
     }
   }
 
-  private mutating func receive(_ events: [Event], of revision: Int64, _ history: KeyHistory) throws
+  private mutating func receive(_ events: [Event], of revision: Int64, _ history: ChangeHistory)
+    throws
   {
     let order: ClusterLaw =
       revision == lastEvent ? .unique : revision <= bookmark ? .bookmarkable : .ordered
@@ -82,11 +83,11 @@ struct WatchCheck: CustomStringConvertible {
   }
 
   /// Returns the first revision up to a limit whose events the watcher is still owed.
-  func firstMissing(through last: Int64, _ history: KeyHistory) -> Int64? {
+  func firstMissing(through last: Int64, _ history: ChangeHistory) -> Int64? {
     stride(from: next, through: last, by: 1).first { !events(at: $0, history).isEmpty }
   }
 
-  private func events(at revision: Int64, _ history: KeyHistory) -> [Event] {
+  private func events(at revision: Int64, _ history: ChangeHistory) -> [Event] {
     history.events(at: revision).filter {
       interval.contains($0.kv?.key ?? [])
         && !request.filters.contains($0.type == .put ? .noPut : .noDelete)

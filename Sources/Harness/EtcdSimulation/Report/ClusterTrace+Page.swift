@@ -42,7 +42,7 @@ extension ClusterTrace {
   private var lanes: [Lane] {
     let used = Set(items.map(\.lane))
     let hosts = (0..<EtcdCluster.hostCountMax).flatMap { [Lane.member($0), .disk($0)] }
-    let clients = (0..<ClusterSettings.clientCountMax).map(Lane.client)
+    let clients = (0..<ScenarioSettings.clientCountMax).map(Lane.client)
     return ([.network] + hosts + clients + [.administrator]).filter(used.contains)
   }
 

@@ -81,7 +81,7 @@ package struct ClusterTrace: Sendable {
   }
 
   /// Adds the requests and the verdict, and puts everything in the order of time.
-  mutating func finish(_ calls: [Call], failure: String?, at time: Int) {
+  mutating func finish(_ calls: [ClientCall], failure: String?, at time: Int) {
     (self.failure, end) = (failure, time)
     for current in states.values { items[current].end = time }
     states = [:]

@@ -30,7 +30,7 @@ enum DiskDamage: CaseIterable {
   static let databasePath = "member/snap/db"
 
   /// Whether a cluster survives the loss of one disk.
-  static func isSurvivable(_ settings: ClusterSettings) -> Bool {
+  static func isSurvivable(_ settings: ScenarioSettings) -> Bool {
     settings.memberCount >= 3 && !settings.changesMembers
   }
 

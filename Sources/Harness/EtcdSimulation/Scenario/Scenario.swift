@@ -19,7 +19,7 @@ struct Scenario {
     case fault(Fault)
   }
 
-  var settings: ClusterSettings
+  var settings: ScenarioSettings
   /// The steps, in no particular order.
   var steps: [Step] = []
 
@@ -31,7 +31,7 @@ struct Scenario {
 
   /// Draws a scenario with faults for about as many seconds as given.
   init(_ focus: ClusterFocus, seconds: Int, _ choices: Choices) {
-    settings = ClusterSettings(focus, choices)
+    settings = ScenarioSettings(focus, choices)
     var activities = Activity.usualWeights
     var faults = Fault.usualWeights
     if let weights = focus.weights {

@@ -11,13 +11,13 @@ extension Method {
       "/v3/watch",
       of: WatchResponse.self,
       isBidirectional: true,
-      open: WatchStream.init
+      open: WatchCall.init
     )
   ]
 }
 
 /// A watch stream; a client that reads slowly delays only its own events.
-final class WatchStream: StreamHandler {
+final class WatchCall: StreamHandler {
   private let call: Call
   private var session: WatchSession?
 

@@ -4,7 +4,7 @@ internal import Environment
 internal import Replay
 
 /// Rows of a bucket in a new database that wait for the next commit; put them in order.
-struct RowBatch {
+struct PendingRows {
   /// Number of rows of a commit.
   private static let rowCountMax = 10_000
   /// Number of bytes of a commit.
@@ -39,7 +39,7 @@ struct RowBatch {
   }
 }
 
-extension RowBatch {
+extension PendingRows {
   /// Creates a database, lets a body fill it, and makes it durable.
   ///
   /// - Throws: ``MemberFilesError/database(_:)``, `FileError` and the errors of the body.

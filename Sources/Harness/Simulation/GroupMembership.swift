@@ -6,7 +6,7 @@ internal import RaftCore
 /// The laws use it to decide what a quorum is and where a membership change must lead.
 ///
 /// > Source: Ongaro, "Consensus: Bridging Theory and Practice", §4.3; raft-interaction.md §6.
-struct Membership: Equatable {
+struct GroupMembership: Equatable {
   /// Voters; in a joint configuration, those of the new one.
   private(set) var voters: Set<UInt64>
   /// Voters of the old configuration during a joint change; otherwise empty.
@@ -70,7 +70,7 @@ struct Membership: Equatable {
   /// Whether every quorum shares a member with every quorum of another membership.
   ///
   /// - Complexity: O(2^*n*) in the number of voters
-  func overlaps(_ other: Membership) -> Bool {
+  func overlaps(_ other: GroupMembership) -> Bool {
     let all = voters.union(outgoing).union(other.voters).union(other.outgoing).sorted()
     // They do not overlap if a set is a quorum of one, and its complement one of the other.
     return (0..<1 << all.count).allSatisfy { bits in
@@ -82,7 +82,7 @@ struct Membership: Equatable {
   // MARK: Changes
 
   /// Returns the membership after a change; the same one if the change is not allowed.
-  func applying(_ change: ConfChangeV2) -> Membership {
+  func applying(_ change: ConfChangeV2) -> GroupMembership {
     var next = self
     if change.changes.isEmpty, change.transition == .auto {
       next.learners.formUnion(learnersNext)
@@ -115,7 +115,7 @@ struct Membership: Equatable {
   }
 }
 
-extension Membership: CustomStringConvertible {
+extension GroupMembership: CustomStringConvertible {
   var description: String {
     func list(_ ids: Set<UInt64>) -> String { ids.sorted().map(String.init).joined(separator: " ") }
     var text = "voters " + list(voters)

@@ -1,7 +1,7 @@
 internal import RaftCore
 
 /// The output of a command: its own text and the events of the nodes, in order.
-struct Output {
+struct CommandOutput {
   /// Lowest level of events that are printed; nil to print nothing.
   var level: LogLevel? = .debug
   private(set) var text = ""

@@ -16,7 +16,7 @@ internal import SystemIO
 /// Until the other member has opened its streams, messages to it are sent as single requests.
 ///
 /// > Source: wire.md §11.5; `server/etcdserver/api/rafthttp/peer.go`, in etcd.
-final class Peer {
+final class RemotePeer {
   let id: UInt64
   /// URLs of the member; the next one is tried when one does not answer.
   private var urls: [String]
@@ -131,10 +131,10 @@ final class Peer {
 final class StreamWriter: HTTPExchangeHandler {
   private let exchange: HTTPExchange
   private let kind: StreamKind
-  private weak var peer: Peer?
+  private weak var peer: RemotePeer?
   private var encoder: MessageStreamEncoder
 
-  init(_ exchange: HTTPExchange, _ kind: StreamKind, _ peer: Peer, _ format: MessageFormat) {
+  init(_ exchange: HTTPExchange, _ kind: StreamKind, _ peer: RemotePeer, _ format: MessageFormat) {
     (self.exchange, self.kind, self.peer) = (exchange, kind, peer)
     encoder = MessageStreamEncoder(kind, format)
   }

@@ -8,7 +8,7 @@ internal import SchemaFormat
 internal import WatchCore
 
 /// Settings of a simulated cluster.
-struct ClusterSettings: CustomStringConvertible {
+struct ScenarioSettings: CustomStringConvertible {
   /// Peer URLs of the founding members.
   var peerURLs: [String] = []
   var clientCount: Int

@@ -1,7 +1,7 @@
 internal import Networking
 
 /// The whole response to a request; status 0 if there is none or it is too long.
-struct Reply {
+struct PeerResponse {
   var status = 0
   var fields: [HTTPField] = []
   var body: [UInt8] = []
@@ -12,11 +12,11 @@ final class ReplyCollector: HTTPResponseHandler {
   /// Longest answer that is read, in bytes.
   private static let byteCountMax = 64 << 20
 
-  private var reply = Reply()
+  private var reply = PeerResponse()
   private var isTooLong = false
-  private let done: (Reply) -> Void
+  private let done: (PeerResponse) -> Void
 
-  init(_ done: @escaping (Reply) -> Void) { self.done = done }
+  init(_ done: @escaping (PeerResponse) -> Void) { self.done = done }
 
   func responded(_ status: Int, _ fields: [HTTPField]) {
     (reply.status, reply.fields) = (status, fields)
@@ -27,5 +27,5 @@ final class ReplyCollector: HTTPResponseHandler {
     if !isTooLong { reply.body += bytes }
   }
 
-  func ended(_ error: NetworkError?) { done(error == nil && !isTooLong ? reply : Reply()) }
+  func ended(_ error: NetworkError?) { done(error == nil && !isTooLong ? reply : PeerResponse()) }
 }

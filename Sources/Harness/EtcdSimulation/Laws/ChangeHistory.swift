@@ -7,7 +7,7 @@ internal import WatchCore
 ///
 /// The first member that applies a revision defines it, and all others must agree. ``CallHistory``
 /// checks that the requests of the clients explain these changes.
-struct KeyHistory {
+struct ChangeHistory {
   /// What happened at one revision.
   struct Change {
     var events: [Event]

@@ -5,7 +5,7 @@ internal import WALFormat
 ///
 /// > Source: upstream `server/storage/wal/wal.go`, `ValidSnapshotEntries`, `openAtIndex`, `ReadAll`,
 /// > and `wal.Repair`.
-struct ServerLog: Equatable, Sendable {
+struct LogAtStart: Equatable, Sendable {
   /// Snapshot from which reading starts; all zero if there is none.
   struct Start: Equatable, Sendable {
     /// Index of the last entry in the snapshot.
