@@ -25,7 +25,8 @@ package struct SpaceCount: Equatable, Sendable {
   /// Bytes of the rows that a compaction at the current revision would remove.
   package var supersededByteCount: Int { byteCount - liveByteCount }
 
-  fileprivate mutating func add(_ key: SpaceCount) {
+  /// Adds the counts of other keys.
+  package mutating func add(_ key: SpaceCount) {
     keyCount += key.keyCount
     liveKeyCount += key.liveKeyCount
     rowCount += key.rowCount
@@ -146,6 +147,14 @@ package struct SpaceSurvey: Sendable {
     survey.file = try Self.fileSpace(rows, rowByteCount: byteCount)
     survey.finish(keyCountMax: keyCountMax)
     self = survey
+  }
+
+  /// Redacts the prefixes and keys.
+  package mutating func redact(_ redaction: Redaction) {
+    for place in groups.indices { groups[place].name = redaction.key(groups[place].name) }
+    for place in largestKeys.indices {
+      largestKeys[place].name = redaction.key(largestKeys[place].name)
+    }
   }
 
   private mutating func take(_ row: StreamedRow, _ key: RawSpan) {
