@@ -246,7 +246,8 @@ let package = Package(
     tests(
       "Parity",
       member + directory + [
-        "assay", "DamageRecipes", "DataDirRepair", "EtcdMember", "Explaining", "FuzzEngine",
+        "assay", "DamageRecipes", "DataDirRepair", "EtcdMember", "EtcdSimulation", "Explaining",
+        "FuzzEngine",
         "MemberDriver", "PropertyTesting", "Replay", "SystemIO", "ToolDriver",
       ]
     ),

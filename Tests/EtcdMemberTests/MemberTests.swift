@@ -39,6 +39,26 @@ struct MemberTests {
     #expect(lone.member.cluster.members.map(\.name) == ["default"])
   }
 
+  @Test func `a transaction goes through the log unless all its operations are ranges`() throws {
+    let lone = try LoneMember(in: InMemoryFileSystem(), "")
+    let read = TxnRequest.with { $0.success = [RequestOp(.range(.with { $0.key = [1] }))] }
+    let index = lone.member.machine.appliedIndex
+    _ = try lone.ask(.request(.txn(read)))
+    #expect(lone.member.machine.appliedIndex == index)
+    _ = try lone.ask(.request(.txn(.with { $0.failure = [RequestOp(.txn(read))] })))
+    #expect(lone.member.machine.appliedIndex == index + 1)
+  }
+
+  @Test func `by default a request may have 1.5 MiB and take seven seconds`() throws {
+    let lone = try LoneMember(in: InMemoryFileSystem(), "")
+    try lone.put("k", String(repeating: "v", count: 1_572_800))
+    let error = #expect(throws: ClientError.self) {
+      try lone.put("k", String(repeating: "v", count: 1_572_864))
+    }
+    #expect(error?.message == "etcdserver: request is too large")
+    #expect(lone.member.options.requestMilliseconds == 7_000)
+  }
+
   @Test func `a lease that nobody renews takes its keys with it`() throws {
     let lone = try LoneMember(in: InMemoryFileSystem(), "")
     guard

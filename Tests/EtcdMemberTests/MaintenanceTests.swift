@@ -1,0 +1,64 @@
+internal import Applying
+internal import BackendStore
+internal import Environment
+internal import EtcdMember
+internal import EtcdMessages
+internal import MVCCStore
+internal import MemberDriver
+internal import ProtoWire
+internal import SchemaFormat
+internal import Testing
+
+@Suite
+struct MaintenanceTests {
+  @Test func `a physical compaction is answered when its rows are gone`() throws {
+    let lone = try LoneMember(in: InMemoryFileSystem(), "") { $0.compactionRowCount = 2 }
+    for number in 0..<20 { try lone.put("k", "\(number)") }
+    let logical = lone.send(.request(.compaction(.with { $0.revision = 10 })))
+    #expect(try lone.answer(to: logical)?.get() != nil)
+    let physical = lone.send(
+      .request(.compaction(.with { ($0.revision, $0.physical) = (21, true) }))
+    )
+    for _ in 0..<100 where try lone.member.machine.backend.rows(in: .key).count > 1 {
+      #expect(lone.answer(to: physical) == nil)
+      lone.pass(10)
+    }
+    lone.pass(20)
+    #expect(try lone.answer(to: physical)?.get().header.revision == 21)
+  }
+
+  @Test func `a member goes on if its disk is too full for a defragmentation`() throws {
+    let files = InMemoryFileSystem()
+    let lone = try LoneMember(in: files, "")
+    files.fail(.create, with: .failed(path: "db.tmp", operation: "create", reason: "no space"))
+    let error = #expect(throws: ClientError.self) { try lone.ask(.defragment) }
+    #expect(error?.message.contains("no space") == true)
+    try lone.put("k", "v")
+    #expect(try lone.ask(.defragment) == .done)
+  }
+
+  @Test func `a member stops at the first error of its log`() throws {
+    let files = InMemoryFileSystem()
+    let lone = try LoneMember(in: files, "")
+    files.fail(.sync, with: .failed(path: "wal", operation: "sync", reason: "input/output error"))
+    #expect(throws: ClientError.self) { try lone.put("k", "v") }
+    #expect(lone.member.end?.message.contains("input/output error") == true)
+  }
+
+  @Test(arguments: [true, false])
+  func `a member does not start on a database that is missing or older than its snapshot`(
+    isMissing: Bool
+  ) throws {
+    let files = InMemoryFileSystem()
+    let lone = try LoneMember(in: files, "") { $0.snapshotCount = 10 }
+    let old = files.files["member/snap/db"]
+    for number in 0..<30 { try lone.put("k", "\(number)") }
+    try lone.member.stop()
+    var left = files.files
+    left["member/snap/db"] = isMissing ? nil : old
+    let error = #expect(throws: MemberError.self) {
+      try LoneMember(in: InMemoryFileSystem(left), "")
+    }
+    #expect(error?.message.hasPrefix("failed to find database snapshot file") == true)
+  }
+}
