@@ -49,12 +49,13 @@ struct FailingSimulationTests {
     #expect(chart(of: second.output) == chart(of: run.output))
   }
 
-  @Test func `a cluster that breaks a law is shrunk to the requests that matter, and drawn`() throws {
+  @Test func `a cluster that breaks a law is shrunk to the requests that matter, and drawn`() throws
+  {
     let scratch = try Scratch()
     let words = ["simulate", "--cluster", "--nodes", "1", "--seconds", "2", "--seeds", "0..<8"]
     let run = try simulate(words + ["--html", scratch.path("html")], under: "etcd leasesLiveOn")
     #expect(run.status == 4)
-    #expect(1...4 ~= run.output.split(separator: "\n").count { $0.contains(/ c\d asks /) })
+    #expect(1...4 ~= run.output.split(separator: "\n").count { $0.contains(/c\d asks/) })
     #expect(try scratch.text("html").contains("A law was broken"))
   }
 
