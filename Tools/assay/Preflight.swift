@@ -78,7 +78,7 @@ private func showLines(_ results: [Preflight], _ target: TargetRelease, _ output
   for result in results {
     if results.count > 1 { output.line("\(result.path):") }
     for line in result.lines(output.form()) { output.line(line) }
-    if results.count > 1 { output.line() }
+    if results.count > 1 { output.line("") }
   }
   guard results.count > 1 else { return }
   let count = results.count(where: \.isReady)

@@ -82,6 +82,7 @@ package struct ReportPage {
     let worst = groups.first?.first
     let style = failures.isEmpty ? worst?.severity.rawValue ?? "clean" : "error"
     var title = groups.verdictText + (worst.map { ": \($0.problem.title)" } ?? "")
+    if groups.count > 1 { title += ", and more" }
     if !failures.isEmpty { title = "\(counted(failures.count, "path")) could not be read" }
     var html: Markup =
       "<header class='\(style)'><code>assay verify \(paths)</code><h1>\(title)</h1>"

@@ -45,7 +45,7 @@ struct Timeline {
       }
     }
     if let index = report.facts.consistentIndex {
-      let first = min(log.firstIndex ?? index, index)
+      let first = min(segments.first?.first ?? index, index)
       applied = [Item(first: first, last: index, style: "free", text: "applied up to \(index)")]
     }
     lanes = [("segments", segments), ("terms", Self.terms(log)), ("database", applied)]
@@ -67,6 +67,11 @@ struct Timeline {
   private static func terms(_ log: WALReport) -> [Item] {
     let runs = log.termRuns
     var items: [Item] = []
+    if let first = log.segments.first?.entryIndexes?.lowerBound, let valid = log.firstIndex,
+      first < valid
+    {
+      items.append(Item(first: first, last: valid - 1, style: "unreached", text: "before a gap"))
+    }
     for (place, run) in runs.enumerated() {
       let last = place + 1 < runs.count ? runs[place + 1].firstIndex &- 1 : log.lastIndex
       let style = place.isMultiple(of: 2) ? "overflow" : "leaf"
@@ -86,7 +91,8 @@ struct Timeline {
       guard finding.severity > .notice,
         let index = finding.place.index ?? log?.index(near: finding.place)
       else { return nil }
-      let style = finding.severity == .error ? "damaged" : "affected"
+      // A finding about the database names an entry that is intact itself.
+      let style = [.wal, .members].contains(finding.problem.layer) ? "damaged" : "affected"
       return Item(
         first: index,
         style: style,

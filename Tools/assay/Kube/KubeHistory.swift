@@ -29,7 +29,7 @@ extension Command {
     arguments: [object, .dataDirectory],
     options: [.namespace, limit, context, .managedFields, .logDirectory, .redact, format],
     examples: [
-      Example("kube history deploy/web cluster.db -n shop --limit 2", "the last two changes")
+      Example("kube history deploy/web cluster.db -n shop --limit 1", "the last change")
     ],
     run: history
   )

@@ -24,7 +24,7 @@ struct StartMembers: Equatable {
 /// > `ValidateConfigurationChange`; `server/etcdserver/version/downgrade.go`.
 extension StartSequence {
   /// Recovers the members, then applies the changes in the log.
-  func recoverMembers(
+  mutating func recoverMembers(
     _ snapshot: Snapshot?,
     _ log: LogAtStart,
     consistentIndex: UInt64

@@ -102,7 +102,7 @@ extension Redaction {
       .clusterMemberAttrSet, .downgradeInfoSet:
       request.describe()
     // The other requests name users, roles or the keys of a permission.
-    case _: "\(InternalRaftRequest(request).kind.rawValue) \(message(request.describe()))"
+    case _: "\(request.kind.rawValue) \(message(request.describe()))"
     }
   }
 

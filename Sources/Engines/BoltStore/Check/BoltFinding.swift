@@ -8,7 +8,7 @@ internal import ByteCoding
 /// > Source: formats.md §5.14; bbolt `tx_check.go`.
 package indirect enum BoltFinding: Equatable, Sendable {
   /// Position of a key.
-  package struct SearchResult: Equatable, Sendable {
+  package struct Place: Equatable, Sendable {
     /// The page; for a separator the child page, as upstream prints it.
     package var page: PageID
     /// Whether the key is on a leaf page.
@@ -38,11 +38,11 @@ package indirect enum BoltFinding: Equatable, Sendable {
   /// A page in use is neither a branch nor a leaf page.
   case invalidType(PageID, PageFlags, stack: [PageID])
   /// The first key of a page is below the page's separator.
-  case firstKeyBelowSeparator(SearchResult, key: [UInt8], separator: [UInt8])
+  case firstKeyBelowSeparator(Place, key: [UInt8], separator: [UInt8])
   /// A key is not above the key before it.
-  case keyNotAscending(SearchResult, key: [UInt8], previous: [UInt8])
+  case keyNotAscending(Place, key: [UInt8], previous: [UInt8])
   /// A key is not below the next separator in an ancestor.
-  case keyNotBelowNext(SearchResult, key: [UInt8], next: [UInt8])
+  case keyNotBelowNext(Place, key: [UInt8], next: [UInt8])
   /// A page is neither in use nor free.
   case unreachableUnfreed(PageID)
   /// A page cannot be read; upstream panics here.
@@ -73,7 +73,7 @@ package indirect enum BoltFinding: Equatable, Sendable {
     }
   }
 
-  private static func text(_ place: SearchResult, _ key: [UInt8]) -> String {
+  private static func text(_ place: Place, _ key: [UInt8]) -> String {
     "key[\(place.index)]=(hex)\(text(key)) on \(place.isLeaf ? "leaf" : "branch") page(\(place.page))"
   }
 

@@ -40,17 +40,17 @@ extension Bucket {
 /// The pages of one bucket.
 private struct PageListing {
   /// A bucket and its root page.
-  struct SearchResult {
+  struct Place {
     var path: ScriptCommand.BucketPath
     var root: Page
   }
 
-  private let place: SearchResult
+  private let place: Place
   private let snapshot: Transaction
   private var depth = 0
   private var pageCount = 0
 
-  init(_ place: SearchResult, in snapshot: Transaction) {
+  init(_ place: Place, in snapshot: Transaction) {
     self.place = place
     self.snapshot = snapshot
   }
@@ -81,8 +81,8 @@ private struct PageListing {
   /// Writes one line for each page, depth first.
   ///
   /// - Returns: The nested buckets, in key order.
-  func show(_ write: (String) -> Void) throws(BoltStoreError) -> [SearchResult] {
-    var inside: [SearchResult] = []
+  func show(_ write: (String) -> Void) throws(BoltStoreError) -> [Place] {
+    var inside: [Place] = []
     var pending = [(page: place.root, level: 1)]
     while let (page, level) = pending.popLast() {
       var keys: [String] = []
@@ -93,7 +93,7 @@ private struct PageListing {
         if !page.isLeaf {
           children.append((try snapshot.page(inode.child), level + 1))
         } else if inode.isBucket {
-          inside.append(SearchResult(path: place.path + [key], root: try root(of: inode)))
+          inside.append(Place(path: place.path + [key], root: try root(of: inode)))
         }
         keys.append(
           page.isLeaf && inode.isBucket ? ScriptText.item(key, nil) : ScriptText.word(key)
