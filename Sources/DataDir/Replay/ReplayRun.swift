@@ -21,7 +21,7 @@ package struct FinishedReplay {
   var report: ReplayReport
   /// The replay; nil if it was given up to free memory.
   private(set) var run: ReplayRun?
-  private var lastBuckets: [Bucket: [StoredRow]] = [:]
+  private var lastBuckets: [SchemaFormat.Bucket: [StoredRow]] = [:]
 
   init(
     _ context: ReplayContext,
@@ -63,7 +63,9 @@ package struct FinishedReplay {
   }
 
   /// Returns the rows of all buckets but `key`, as of the last entry.
-  func smallBuckets() throws -> [Bucket: [StoredRow]] { try run?.smallBuckets() ?? lastBuckets }
+  func smallBuckets() throws -> [SchemaFormat.Bucket: [StoredRow]] {
+    try run?.smallBuckets() ?? lastBuckets
+  }
 }
 
 /// One replay under one set of rules.
@@ -152,7 +154,7 @@ final class ReplayRun {
   }
 
   /// Returns the rows of all buckets but `key`, as of the last entry.
-  func smallBuckets() throws -> [Bucket: [StoredRow]] {
+  func smallBuckets() throws -> [SchemaFormat.Bucket: [StoredRow]] {
     try machine.commit()
     return try StoredDatabase(try files.open("db"), path: "db", name: "db").buckets
   }

@@ -26,7 +26,9 @@ struct DiskCheck {
     var errors = try report(on: disk, replays: replays).findings.filter {
       $0.severity == .error && !$0.observed.contains("permanently removed")
     }
-    if case .join = host.options.start { errors.removeAll { $0.problem == .noVoter } }
+    if case .join = host.options.start {
+      errors.removeAll { $0.problem.title == Problem.noVoter.title }
+    }
     try ClusterLaw.soundDisks.require(
       errors.isEmpty,
       "verify says of \(host.name): \(errors.map(Self.text).joined(separator: "; "))"
