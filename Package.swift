@@ -233,7 +233,7 @@ let package = Package(
     tests("DataDriven", ["DataDriven"]),
     tests("Linearizability", formats + ["Linearizability"]),
     tests("RaftInteraction", ["DataDriven", "RaftInteraction"]),
-    tests("Simulation", cores + ["LawCatalog", "PropertyTesting", "Simulation"]),
+    tests("Simulation", cores + ["LawCatalog", "PropertyTesting", "Simulation", "StateLaws"]),
     tests("EtcdSimulation", ["EtcdSimulation", "LawCatalog", "PropertyTesting"]),
     tests(
       "Server",
@@ -246,7 +246,8 @@ let package = Package(
     tests(
       "Parity",
       member + directory + [
-        "assay", "DamageRecipes", "DataDirRepair", "EtcdMember", "Explaining", "FuzzEngine",
+        "assay", "DamageRecipes", "DataDirRepair", "EtcdMember", "EtcdSimulation", "Explaining",
+        "FuzzEngine",
         "MemberDriver", "PropertyTesting", "Replay", "SystemIO", "ToolDriver",
       ]
     ),

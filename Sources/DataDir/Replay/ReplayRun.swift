@@ -1,5 +1,6 @@
 internal import Applying
 internal import BackendStore
+internal import BoltStore
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
@@ -20,7 +21,7 @@ package struct FinishedReplay {
   var report: ReplayReport
   /// The replay; nil if it was given up to free memory.
   private(set) var run: ReplayRun?
-  private var lastBuckets: [Bucket: [StoredRow]] = [:]
+  private var lastBuckets: [SchemaFormat.Bucket: [StoredRow]] = [:]
 
   init(
     _ context: ReplayContext,
@@ -62,7 +63,9 @@ package struct FinishedReplay {
   }
 
   /// Returns the rows of all buckets but `key`, as of the last entry.
-  func smallBuckets() throws -> [Bucket: [StoredRow]] { try run?.smallBuckets() ?? lastBuckets }
+  func smallBuckets() throws -> [SchemaFormat.Bucket: [StoredRow]] {
+    try run?.smallBuckets() ?? lastBuckets
+  }
 }
 
 /// One replay under one set of rules.
@@ -108,7 +111,9 @@ final class ReplayRun {
     rows = ReplayedRows(context.log, base: base)
     report = ReplayReport(path: context.path, firstIndex: firstIndex)
     do throws(ApplyError) {
-      let options = context.options(candidate)
+      var options = context.options(candidate)
+      // The database has only the small buckets. With a server's map it would start at 16 MiB.
+      options.backend.storage.initialMapByteCount = 0
       machine = try StateMachine(in: files, path: "db", options, storage: rows)
     } catch {
       throw ReplayError.failed(path: context.path, index: firstIndex &- 1, error)
@@ -149,7 +154,7 @@ final class ReplayRun {
   }
 
   /// Returns the rows of all buckets but `key`, as of the last entry.
-  func smallBuckets() throws -> [Bucket: [StoredRow]] {
+  func smallBuckets() throws -> [SchemaFormat.Bucket: [StoredRow]] {
     try machine.commit()
     return try StoredDatabase(try files.open("db"), path: "db", name: "db").buckets
   }

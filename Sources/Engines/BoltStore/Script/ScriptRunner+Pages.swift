@@ -8,7 +8,7 @@ extension ScriptRunner {
   /// tree structure therefore get the same lines.
   func showPages(
     of path: ScriptCommand.BucketPath,
-    _ transcript: Transcript
+    _ transcript: AnswerWriter
   ) throws(BoltStoreError) {
     try database.view { (snapshot) throws(BoltStoreError) in
       var pending: [PageListing.Place]
