@@ -33,6 +33,12 @@ struct HostileObjectTests {
     }
   }
 
+  @Test func `the empty clusterName that old API servers store is not shown`() throws {
+    let object = field(1, field(1, Array("web".utf8)) + field(15, []))
+    let found = try read(encoder.enveloped(object, apiVersion: "v1", kind: "ConfigMap"))
+    #expect(found["metadata"]?.objectValue?.map(\.name) == ["name"])
+  }
+
   @Test func `a field with another wire type is shown by its number`() throws {
     let found = try read(encoder.enveloped([0x10, 5], apiVersion: "v1", kind: "ConfigMap"))
     #expect(found["unknown(2)"] == .number("5"))

@@ -39,6 +39,8 @@ struct ObjectEncoder {
       switch field.form {
       case .value:
         if field.type == .bytes, json == .null { continue }
+        // Servers since 1.25 do not have this field.
+        if field.name == "clusterName", json == .null { continue }
         // Servers before 1.37 do not have such a field.
         if field.isHiddenIfZero, json == .null, case .message = field.type { continue }
         try write(json, field.type, field.number, to: &writer)

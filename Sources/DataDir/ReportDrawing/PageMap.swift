@@ -89,7 +89,15 @@ struct PageMap {
     html.add("<canvas role='img' aria-label='Map of the pages' data-columns='\(columns)' ")
     html.add("data-rows='\(rows)' data-size='\(pageByteCount)' data-runs='\(runs)'>")
     html.add("The map needs JavaScript.</canvas>")
-    for run in damaged.prefix(Self.ringCountMax) {
+    var ringed: [Int] = []
+    for run in damaged where ringed.count < Self.ringCountMax {
+      // A ring also encloses the next hundredth of its row.
+      if let last = ringed.last,
+        run.lowerBound - last < min(columns / 100, columns - last % columns)
+      {
+        continue
+      }
+      ringed.append(run.lowerBound)
       let x = (Double(run.lowerBound % columns) + 0.5) / Double(columns)
       let y = (Double(run.lowerBound / columns) + 0.5) / Double(rows)
       html.add("<b class='ring' style='left:\(percent: x);top:\(percent: y)'></b>")

@@ -14,7 +14,7 @@ extension ObjectSchema {
       subresource
     ObjectMeta: name generateName namespace selfLink uid resourceVersion generation:int
       creationTimestamp?:Time deletionTimestamp*Time deletionGracePeriodSeconds*int labels{}
-      annotations{} ownerReferences[]OwnerReference finalizers[]
+      annotations{} ownerReferences[]OwnerReference finalizers[] clusterName
       17=managedFields[]ManagedFieldsEntry
     OwnerReference: kind! 3=name! uid! apiVersion! controller*bool blockOwnerDeletion*bool
     @networking.k8s.io/v1
