@@ -8,6 +8,7 @@ extension LawCatalog {
   static let raft: KeyValuePairs = [
     "follower": ReplicationLaws.follower(),
     "pair": ReplicationLaws.pair(),
+    "readQuorums": ReadQuorumLaws.release(),
     "steps": RaftLaws.survival(),
     "strides": RaftLaws.survival(by: .strides),
     "stability": RaftLaws.stability(),

@@ -34,6 +34,10 @@ struct `raft safety and liveness` {
     try ReplicationLaws.pair().check()
   }
 
+  @Test func `a read is released exactly when a quorum has answered a later heartbeat`() throws {
+    try ReadQuorumLaws.release().check()
+  }
+
   @Test func `a quorum is more than half of each set of voters`() throws {
     try RaftLaws.quorums().check()
   }

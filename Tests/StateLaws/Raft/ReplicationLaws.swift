@@ -298,18 +298,8 @@ private struct PairRun {
 
   private mutating func work() throws {
     for place in nodes.indices {
-      for _ in 0..<100 {
-        guard nodes[place].hasReady else { break }
-        let ready = nodes[place].ready()
-        for step in nodes[place].steps(for: ready) {
-          switch step {
-          case .send(let messages): sent += messages.filter { $0.to != 3 && $0.type != .vote }
-          case .persist(let write): try nodes[place].store(write)
-          case .advance: nodes[place].advance()
-          case .sync, .restore, .apply: break
-          }
-        }
-      }
+      let messages = try nodes[place].finishWork().flatMap(\.messages)
+      sent += messages.filter { $0.to != 3 && $0.type != .vote }
       try nodes[place].raft.checkInvariants()
     }
     let (leader, follower) = (nodes[0].raft, nodes[1].raft)
@@ -333,5 +323,20 @@ private struct PairRun {
     }
     try choices.equal(nodes[1].raft.lastID, nodes[0].raft.lastID, "last entry of the follower")
     try choices.equal(nodes[1].raft.committed, nodes[0].raft.lastIndex, "its commit index")
+  }
+}
+
+extension RawNode {
+  /// Stores all that the node has to store, and returns each `Ready`; nothing is sent or applied.
+  mutating func finishWork() throws -> [Ready] {
+    var done: [Ready] = []
+    while hasReady {
+      guard done.count < 100 else { throw Falsified("the work of member \(id) never ends") }
+      let ready = ready()
+      for case .persist(let write) in steps(for: ready) { try store(write) }
+      advance()
+      done.append(ready)
+    }
+    return done
   }
 }
