@@ -198,7 +198,7 @@ let package = Package(
     tests("Applying", engines),
     tests("WALStore", member + directory + ["DamageRecipes", "SystemIO"]),
     tests("SnapStore", member + ["DamageRecipes"]),
-    tests("EtcdMember", member + ["EtcdMember", "MemberDriver"]),
+    tests("EtcdMember", member + directory + ["EtcdMember", "MemberDriver", "Replay"]),
     tests("PeerTransport", running + ["MemberRunning", "PeerTransport", "ToolDriver"]),
     tests("Cryptography", ["Cryptography", "Networking", "ToolDriver"]),
     tests("SystemIO", system),

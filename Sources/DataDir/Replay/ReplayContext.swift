@@ -83,6 +83,11 @@ struct ReplayContext {
       candidates = [Candidate(1, 5), upgraded, Candidate(18, 5), Candidate(33, 5)]
     default: candidates = [Candidate(0, minor)]
     }
+    if stored?.buckets[.authUsers]?.isEmpty == false {
+      // These patch releases refuse transactions that earlier ones allowed; see `ApplyRules.auth`.
+      let patches = [4: [42], 5: [28], 6: [9, 11]][minor] ?? []
+      candidates += patches.map { Candidate($0, minor) }
+    }
     if let shortest = leases.map(\.ttl).min(), shortest > 2, var slow = candidates.first {
       slow.minTTL = shortest
       candidates.append(slow)

@@ -6,6 +6,8 @@ extension LogHistory {
   mutating func take(_ state: HardState, at offset: Int) {
     let wasAfterDamage = isAfterDamage
     if report.entries.take(commit: state.commit) == .begin {
+      // The leader's snapshot has replaced entries, and they were counted.
+      report.hasOverwrites = true
       parts.append((report.keptEntries.count, report.clientV2Requests.count))
     }
     if let before = report.hardState,

@@ -55,6 +55,11 @@ extension EtcdCluster {
   // MARK: Messages
 
   func send(_ message: Message, from sender: Host) {
+    if message.type == .appResp || message.type == .voteResp, !message.reject,
+      (message.term, message.index) > sender.promised
+    {
+      sender.promised = (message.term, message.index)
+    }
     guard let receiver = peer(message.to, of: sender) else {
       sender.member?.messageLost(to: message.to)
       return
@@ -63,18 +68,22 @@ extension EtcdCluster {
     if receiver.member?.cluster.isRemoved(sender.id) == true {
       return schedule(.refusal, on: sender, after: 2)
     }
-    deliver(.message(message), from: sender, to: receiver)
+    deliver(message, from: sender, to: receiver)
     // A forwarded request that arrives twice would be two requests; etcd never sends one again.
     let isRequest = message.type == .prop || message.type == .readIndex
     guard now < network.duplicationEnd, !isRequest, sender.dice.oneIn(6) else { return }
     counts.add(.duplicatedMessages)
-    deliver(.message(message), from: sender, to: receiver)
+    deliver(message, from: sender, to: receiver)
   }
 
-  private func deliver(_ event: HostEvent, from sender: Host, to receiver: Host) {
+  private func deliver(_ message: Message, from sender: Host, to receiver: Host) {
     let isLate = now < network.delayEnd && sender.dice.oneIn(4)
     if isLate { counts.add(.delayedMessages) }
-    schedule(event, on: receiver, after: sender.dice.int(in: isLate ? 10...1_500 : 1...4))
+    schedule(
+      .message(message),
+      on: receiver,
+      after: sender.dice.int(in: isLate ? 10...1_500 : 1...4)
+    )
   }
 
   /// Returns the hashes of the members that a host reaches and that have the revision.
@@ -93,7 +102,7 @@ extension EtcdCluster {
   /// Reads a snapshot, which has been open while its member went on, and sends it.
   func transfer(_ message: Message, _ snapshot: BackendSnapshot, from sender: Host) {
     sender.transfers.removeAll { $0 === snapshot }
-    var receiver = peer(message.to, of: sender)
+    var receiver = !isHealthy && sender.dice.oneIn(8) ? nil : peer(message.to, of: sender)
     var database: [UInt8] = []
     do throws(BackendError) {
       while case let piece = try snapshot.next(), !piece.isEmpty { database += piece }
@@ -102,14 +111,23 @@ extension EtcdCluster {
       receiver = nil
     }
     sender.member?.snapshotSent(to: message.to, isReceived: receiver != nil)
-    guard let receiver else { return }
+    guard let receiver else { return counts.add(.failedTransfers) }
     let index = message.snapshot?.index ?? 0
     note(.snapshotsSent, .member(sender.position), "sends snapshot \(index) to \(receiver.name)")
-    deliver(.snapshot(message, database: database), from: sender, to: receiver)
+    // While a slow one is under way, the leader may send the next.
+    let delay = !isHealthy && sender.dice.oneIn(3) ? sender.dice.int(in: 100...600) : 2
+    schedule(.snapshot(message, database: database), on: receiver, after: delay)
   }
 
   /// Saves the database of a snapshot, and then hands its message to the member.
-  func receive(_ message: Message, _ database: [UInt8], at member: Member) {
+  func receive(_ message: Message, _ database: [UInt8], on host: Host) {
+    guard let member = host.member else { return }
+    if !isHealthy {
+      // A whole database keeps the disk busy.
+      host.slowUntil = max(host.slowUntil, now + 1)
+      if host.failsAtNextSnapshot { host.files.losePower(at: host.dice.int(in: 1...24)) }
+      host.failsAtNextSnapshot = false
+    }
     do throws(SnapError) {
       var received = try member.receiveDatabase(index: message.snapshot?.index ?? 0)
       try received.append(database.rawSpan)

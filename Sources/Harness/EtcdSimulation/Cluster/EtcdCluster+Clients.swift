@@ -26,7 +26,8 @@ extension EtcdCluster {
   /// Lets some client do something at some member.
   func perform(_ activity: Activity, _ dice: Dice) throws {
     let client = dice.element(of: clients)
-    let needsLeader = [.lease, .moveLeader, .membership].contains(activity)
+    let needsLeader =
+      activity == .lease || activity == .moveLeader || activity == .membership && dice.oneIn(2)
     guard let host = someHost(dice, prefersLeader: needsLeader), host.member != nil else { return }
     let value = Array("v\(calls.all.count)".utf8)
     let random = RandomRequests(dice: dice, revision: keys.last, lease: client.lease, value: value)
@@ -134,6 +135,7 @@ extension EtcdCluster {
       leases.grant(lease.id, ttl: lease.ttl, index: index, sentAt: call.sent.time)
     case (.keepAlive(let lease), .renewed(let ttl)):
       guard ttl > 0 else { return client.lease = 0 }
+      guard answer.header.raftTerm >= leaderTerm else { return counts.add(.staleRenewals) }
       counts.add(.renewals)
       try leases.renew(lease.rawValue, sentAt: call.sent.time)
     case (.request(.txn(let txn)), .applied(.txn(let response))) where call.purpose == .lock:

@@ -9,6 +9,7 @@ extension EtcdCluster {
     switch fault {
     case .powerFailure: try stop(host, .powerFailure)
     case .interruptedWrite: host.files.losePower(at: dice.int(in: 1...40))
+    case .interruptedSnapshot: host.failsAtNextSnapshot = true
     case .blackout:
       counts.add(.blackouts)
       for host in hosts { try stop(host, .powerFailure) }

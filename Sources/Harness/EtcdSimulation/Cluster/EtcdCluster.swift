@@ -72,6 +72,8 @@ final class EtcdCluster {
   /// All requests, with their answers.
   var calls = CallHistory()
   var leases = LeaseLives()
+  /// The highest term that has had a leader.
+  private(set) var leaderTerm: UInt64 = 0
   var counts = ClusterCounts()
   /// What has happened, for people; nil if it is not wanted.
   var trace: ClusterTrace?
@@ -140,7 +142,7 @@ final class EtcdCluster {
     switch event {
     case .message(let message): member.receive(message)
     case .transfer(let message, let snapshot): transfer(message, snapshot, from: host)
-    case .snapshot(let message, let database): receive(message, database, at: member)
+    case .snapshot(let message, let database): receive(message, database, on: host)
     case .request(let call, let user):
       member.handle(calls[call].request, CallID(UInt64(call)), user)
     case .sync(let sync): member.syncEnded(sync.run())
@@ -186,11 +188,15 @@ final class EtcdCluster {
       schedule(.sync(sync), on: host, after: duration)
     case .password(let work): schedule(.password(work), on: host, after: 50)
     case .askHashes(let inquiry): schedule(.hashes(inquiry), on: host, after: 20)
-    case .happened(.leaderChanged(host.id, _)): counts.add(.elections)
+    case .happened(.leaderChanged(host.id, let term)):
+      counts.add(.elections)
+      leaderTerm = max(leaderTerm, term)
     case .happened(.snapshotSaved(let index)):
       note(.snapshotsSaved, .disk(host.position), "saves snapshot \(index)")
     case .happened(.compactionFinished(let revision)):
       note(.compactions, .disk(host.position), "finishes compaction \(revision)")
+      // What the compaction has left is read again.
+      host.checked = nil
     case .happened, .membersChanged, .stopped: break
     }
   }
@@ -231,6 +237,13 @@ extension EtcdCluster {
     } catch {
       counts.add(.failedStarts)
       return try stopped(host, by: error)
+    }
+    if let raft = host.member?.summary {
+      try ClusterLaw.durability.require(
+        (raft.term, raft.lastIndex) >= host.promised,
+        "\(host.name) had confirmed \(host.promised), but starts in term \(raft.term) with last "
+          + "entry \(raft.lastIndex)"
+      )
     }
     if host.member?.machine.store.isCompacting == true { counts.add(.resumedCompactions) }
     updateConnections()

@@ -16,6 +16,8 @@ final class Host {
   var slowUntil = 0
   /// Whether a sync is about to fail or has failed; the page cache cannot be trusted after that.
   var needsReboot = false
+  /// Whether the power fails while the member receives or installs its next snapshot.
+  var failsAtNextSnapshot = false
   /// The damage that the disk will show when the member stops.
   var damage: DiskDamage?
 
@@ -33,6 +35,8 @@ final class Host {
   var alarm: Int?
   /// Snapshots that the member is sending.
   var transfers: [BackendSnapshot] = []
+  /// The highest term in which the member has voted or confirmed entries, and the last such entry.
+  var promised: (term: UInt64, index: UInt64) = (0, 0)
   /// What the process had applied when it was last checked.
   var checked: (index: UInt64, revision: Int64)?
 

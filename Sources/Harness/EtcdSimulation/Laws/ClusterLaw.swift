@@ -2,7 +2,7 @@
 enum ClusterLaw: String {
   /// All answers about keys fit one order, which respects the order in real time.
   case linearizability = "Linearizability"
-  /// What any member has applied is there in the end, at all members.
+  /// A member remembers what it has confirmed; what any has applied is there in the end, at all.
   case durability = "Durability"
   /// All members make the same changes at each revision, and end with the same state.
   case agreement = "Agreement"
@@ -21,6 +21,9 @@ enum ClusterLaw: String {
   /// A progress notification comes after all events up to its revision, and before all later ones.
   case bookmarkable = "Bookmarkable"
   /// A lease lives for its TTL after its last confirmed renewal.
+  ///
+  /// Renewals do not go through the log. As in etcd, a leader that is cut off confirms them until it
+  /// steps down, although its successor never hears of them. These are counted, and promise nothing.
   case leasesLast = "Leases last"
   /// A lease that nobody renews expires, and its keys are deleted.
   case leasesExpire = "Leases expire"

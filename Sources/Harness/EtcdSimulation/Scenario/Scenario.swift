@@ -87,6 +87,8 @@ enum Fault {
   case powerFailure
   /// The same in the middle of one of the next writes, syncs or renames.
   case interruptedWrite
+  /// The same while the member receives or installs its next snapshot.
+  case interruptedSnapshot
   /// All machines lose power at once.
   case blackout
   /// A process is killed; the operating system still has what was not synced.
@@ -113,7 +115,7 @@ enum Fault {
   static let usualWeights: [(weight: Int, value: Self)] = [
     (3, .powerFailure), (4, .interruptedWrite), (1, .blackout), (2, .kill), (1, .restart),
     (3, .pause), (5, .partition), (3, .unreliableNetwork), (2, .slowDisk), (1, .failedSync),
-    (1, .fullDisk), (2, .clock), (1, .damage),
+    (1, .fullDisk), (2, .clock), (1, .damage), (2, .interruptedSnapshot),
   ]
 }
 
@@ -146,7 +148,10 @@ package enum ClusterFocus: String, CaseIterable, Sendable {
     case .snapshots:
       (
         [(20, .put), (6, .range), (20, .auth), (4, .lease), (2, .compact), (1, .defragment)],
-        [(4, .partition), (2, .slowDisk), (3, .interruptedWrite), (1, .unreliableNetwork)]
+        [
+          (4, .partition), (2, .slowDisk), (3, .interruptedWrite), (3, .interruptedSnapshot),
+          (2, .unreliableNetwork),
+        ]
       )
     case .watches:
       (

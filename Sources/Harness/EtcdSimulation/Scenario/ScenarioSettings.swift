@@ -33,7 +33,7 @@ struct ScenarioSettings: CustomStringConvertible {
 
   /// Draws random settings.
   init(_ focus: ClusterFocus, _ choices: Choices) {
-    let lags = focus == .snapshots || focus == .watches
+    let lags = focus == .snapshots || focus == .watches || focus == .members && choices.bool()
     clientCount = choices.element(of: 1...Self.clientCountMax)
     release = choices.element(of: [Self.release35, Self.release36])
     snapshotCount = choices.element(of: lags ? [10, 3] : [1_000, 100, 10])

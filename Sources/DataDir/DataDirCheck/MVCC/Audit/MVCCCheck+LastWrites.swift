@@ -52,6 +52,12 @@ extension MVCCCheck {
   private func isCertain(_ put: RecentPut, _ wal: WALReport) -> Bool {
     let isRoot = put.user == Array(AuthKey.rootName.utf8)
     guard isRoot || (put.user.isEmpty && !mayAuthenticate(wal)) else { return false }
+    if let first = wal.firstIndex, first > 1 {
+      // The alarm, or the auth change, may have been in entries that the log no longer has.
+      let mayHaveAlarm =
+        !backend.pairs(.alarm).isEmpty || wal.keptEntries.contains { $0.payload.kind == .alarm }
+      if mayHaveAlarm || isRoot && put.index - first < Self.flightEntryCountMax { return false }
+    }
     return !wal.keptEntries.contains { entry in
       guard entry.index <= put.index else { return false }
       switch entry.payload.kind {

@@ -1,0 +1,52 @@
+internal import DataDirCheck
+internal import Environment
+internal import EtcdMember
+internal import EtcdMessages
+internal import MemberDriver
+internal import ProtoWire
+internal import Replay
+internal import SchemaFormat
+internal import Testing
+
+/// Entries that a member has refused leave no rows, and `verify` must not miss them.
+@Suite
+struct RefusedEntryTests {
+  private let files = InMemoryFileSystem()
+
+  private func errors(after lone: LoneMember) throws -> [String] {
+    try lone.member.stop()
+    var report = try Verifier(files, runner: SerialRunner(), keepsRowSums: true).verify("")
+    try ReplayAudit(files).run(on: &report)
+    return report.findings.filter { $0.severity == .error }.map(\.problem.id)
+  }
+
+  @Test(arguments: [0, 9, 11])
+  func `verify knows which patch releases of 3.6 check the permissions of nested transactions`(
+    patch: Int
+  ) throws {
+    let release = SemanticVersion(major: 3, minor: 6, patch: patch)
+    let lone = try LoneMember(in: files, "") { $0.release = release }
+    lone.member.learnVersions([release])
+    try lone.enableAuth(users: ["guest"])
+    let put = TxnRequest.with { $0.success = [RequestOp(.put(.with { $0.key = [1] }))] }
+    let nested = TxnRequest.with { $0.success = [RequestOp(.txn(put))] }
+    let answer = try? lone.ask(.request(.txn(nested)), Credentials(commonName: "guest"))
+    #expect((answer == nil) == (patch >= 9))
+    #expect(try errors(after: lone) == [])
+  }
+
+  @Test func `puts are not missed if the log has lost the alarm that refused them`() throws {
+    let lone = try LoneMember(in: files, "") {
+      ($0.segmentByteCount, $0.snapshotCount, $0.keptFileCount) = (4 << 10, 10, 1)
+    }
+    for _ in 0..<50 { try lone.put("k", "v") }
+    _ = try lone.ask(
+      .request(
+        .alarm(.with { ($0.action, $0.alarm, $0.memberID) = (.activate, .noSpace, lone.member.id) })
+      )
+    )
+    for _ in 0..<200 { #expect(throws: ClientError.self) { try lone.put("refused", "v") } }
+    lone.pass(6_000)
+    #expect(try !errors(after: lone).contains("M10"))
+  }
+}
