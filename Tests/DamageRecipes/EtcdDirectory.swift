@@ -73,14 +73,18 @@ package struct EtcdDirectory: Sendable {
       change.nodeID = EtcdImage.memberID
       change.context = member.encoded
     }
-    let version = ClusterVersionSetRequest.with { $0.ver = version }
+    // 3.4 knows only the v2 form of this request.
+    let agreement =
+      version.hasPrefix("3.4")
+      ? MemberImage.request(version: version)
+      : encoded(.clusterVersionSet(.with { $0.ver = version }))
     let lease = LeaseGrantRequest.with { lease in
       lease.id = EtcdImage.leaseID
       lease.ttl = 60
     }
     let founding: [(type: EntryType, term: UInt64, data: [UInt8]?)] = [
       (.confChange, 1, change.encoded(as: .gogo)), (.normal, 2, nil),
-      (.normal, 2, encoded(.clusterVersionSet(version))),
+      (.normal, 2, agreement),
       (.normal, 2, encoded(.leaseGrant(lease))),
     ]
     let requests = history.log.map { step in

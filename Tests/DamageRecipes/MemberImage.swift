@@ -143,7 +143,7 @@ package struct MemberImage: Sendable {
   }
 
   /// The request that sets the cluster version.
-  fileprivate static func request(version: String) -> [UInt8] {
+  static func request(version: String) -> [UInt8] {
     V2Request.with {
       $0.id = 7
       $0.method = "PUT"

@@ -71,6 +71,9 @@ package struct UpgradeRecipe: Sendable, CustomStringConvertible {
       Self("auth status", from: "3.4", to: "3.4.23", "newer-requests error") {
         $0.commit(.authStatus(AuthStatusRequest()), isApplied: false)
       },
+      Self("cluster version set", from: "3.4", to: "3.4", "newer-requests error") {
+        $0.commit(.clusterVersionSet(.with { $0.ver = "3.4.0" }), isApplied: false)
+      },
       Self("applied auth status", from: "3.4", to: "3.4.23") {
         $0.commit(.authStatus(AuthStatusRequest()), isApplied: true)
       },

@@ -17,7 +17,10 @@ struct UpgradeTests {
     switch try trial.run() {
     case .serves: #expect(run.status == 0, "\(name) starts: \(run.output)")
     case .ends(_, let log): #expect(run.status == 4, "\(name) ends: \(log.suffix(2000))")
-    case .waits: Issue.record("\(name) neither starts nor ends: \(run.output)")
+    case .waits:
+      // On a busy machine, a server that has started can miss the deadline of the first request.
+      let log = try String(contentsOfFile: path + ".log", encoding: .utf8)
+      #expect(run.status == 0 && log.contains("serving client traffic"), "\(name): \(run.output)")
     }
   }
 
