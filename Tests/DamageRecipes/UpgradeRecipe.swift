@@ -172,7 +172,7 @@ extension MemberImage {
   }
 
   /// Adds learners; a promotion reaches only the log and the ConfState, as in 3.5.1 to 3.5.19.
-  fileprivate mutating func addLearners(_ ids: [UInt64], promotes: Bool) {
+  package mutating func addLearners(_ ids: [UInt64], promotes: Bool) {
     var state = ConfState(voters: [0x1a])
     for id in ids {
       set(member(id, isLearner: true))

@@ -29,6 +29,14 @@ struct PreflightTests {
     }
   }
 
+  @Test func `a member that already runs 3-6 with two learners is healthy`() throws {
+    var image = MemberImage(aloneUnder: "3.6")
+    image.addLearners([2, 3], promotes: false)
+    let report = try verified(image.files(), "")
+    #expect(report.findings.isEmpty)
+    #expect(report.relevantStart.map(\.assumptions) == [["--max-learners 2"]])
+  }
+
   @Test func `a database alone has no preflight`() throws {
     let report = try verified(["db": MemberImage().database()], "db")
     #expect(try preflight(report, to: "3.6") == nil)

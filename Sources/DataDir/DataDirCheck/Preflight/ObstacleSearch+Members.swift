@@ -25,7 +25,7 @@ extension ObstacleSearch {
     }
     let store = target.minor == 6 ? parts.snap?.loaded?.membership : nil
     let isRefused =
-      target.minor >= 6 && !forecast.outcome.isServing
+      target.minor >= 6 && !forecast.outcome.isServing && !backend.isAuthoritative
       && backend.learnerCount(correctedBy: store) > 1
     var found: [Obstacle] = []
     if !learners.isEmpty { found.append(staleLearners(learners, isRefused: isRefused)) }

@@ -36,7 +36,8 @@ struct ObstacleSearch {
   /// Returns what `verify` reports apart from the change of release.
   private func damage(stopsStart: Bool) -> Obstacle? {
     let cause = report.groups.map(\.first).first { finding in
-      finding.severity > .notice && !finding.isOne(of: [.membersDiffer, .memberZombie])
+      finding.severity > .notice
+        && !finding.isOne(of: [.membersDiffer, .memberZombie, .startFails])
     }
     guard stopsStart || cause != nil else { return nil }
     let isError = stopsStart || (forecast.severity != nil && cause?.severity == .error)

@@ -46,12 +46,7 @@ extension StartSequence {
     let usesRows =
       release.trustsDatabase && parts.backend?.isWhole == true
       && parts.backend?.consistentIndex == consistentIndex
-    if usesRows, let backend = parts.backend,
-      backend.learnerCount(correctedBy: snapshot?.membership) > 1
-    {
-      assumptions.append("--max-learners 1")
-      throw .refuses("membership: too many learner members in cluster")
-    }
+    if usesRows { try checkLearners(snapshot) }
     members.electors = members.voters
     let commit = max(log.state.commit, log.start.index)
     for entry in parts.wal?.keptEntries ?? []
@@ -65,6 +60,17 @@ extension StartSequence {
       if entry.index <= commit { members.electors = members.voters }
     }
     return members
+  }
+
+  /// Fails if the database has more learners than a server allows by default.
+  private mutating func checkLearners(_ snapshot: Snapshot?) throws(StartEnd) {
+    guard let backend = parts.backend else { return }
+    let count = backend.learnerCount(correctedBy: snapshot?.membership)
+    guard count > 1 else { return }
+    // If 3.6 or later has run with these learners, its flags allow them.
+    assumptions.append("--max-learners \(backend.isAuthoritative ? count : 1)")
+    if backend.isAuthoritative { return }
+    throw .refuses("membership: too many learner members in cluster")
   }
 
   private func take(_ store: V2Membership?, _ members: inout StartMembers) throws(StartEnd) {
