@@ -53,6 +53,17 @@ struct WALScanTests {
     #expect(findings.map(\.severity.rawValue) == [recipe.severity], "\(findings)")
   }
 
+  @Test(arguments: [2, 3])
+  func `a snapshot of another term overwrites the puts after it`(term: UInt64) throws {
+    var log = LogBuilder()
+    log.join()
+    for _ in 0..<4 { log.proposePut(byteCount: 1) }
+    log.term = term
+    log.snapshot(at: 3)
+    log.state(commit: 3)
+    #expect(try scan(log.files(), consistentIndex: 3).hasOverwrites == (term == 3))
+  }
+
   @Test func `the recipes produce every id of the log`() {
     #expect(Set(WALRecipes.all.map(\.findingID)) == Set((1...11).map { "W\($0)" }))
   }

@@ -2,6 +2,7 @@ internal import Applying
 internal import BackendStore
 internal import ByteCoding
 internal import ClusterState
+internal import Environment
 internal import EtcdMember
 internal import EtcdMessages
 internal import LeaseCore
