@@ -6,6 +6,7 @@ internal import StateLaws
 extension LawCatalog {
   /// Laws of raft groups; most have settings that make one kind of trouble likely.
   static let raft: KeyValuePairs = [
+    "contact": ReadQuorumLaws.contact(),
     "follower": ReplicationLaws.follower(),
     "pair": ReplicationLaws.pair(),
     "readQuorums": ReadQuorumLaws.release(),

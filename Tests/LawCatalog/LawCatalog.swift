@@ -100,6 +100,7 @@ package enum LawCatalog {
   private static let watch: KeyValuePairs = [
     "guarantees": WatchLaws.guarantees(),
     "store": WatchLaws.store(),
+    "ids": WatchLaws.ids(),
     "tree": WatchLaws.tree(),
   ]
 
@@ -139,6 +140,7 @@ package enum LawCatalog {
     "bytes": ApplyLaws.bytes(),
     "crashes": ApplyLaws.crashes(),
     "leaseCrashes": ApplyLaws.leaseCrashes(),
+    "fastPath": ApplyLaws.fastPath(),
     "leaseRows": ApplyLaws.leaseRows(),
     "appliers": ApplyLaws.appliers(),
     "quota": ApplyLaws.quota(),

@@ -38,6 +38,10 @@ struct `raft safety and liveness` {
     try ReadQuorumLaws.release().check()
   }
 
+  @Test func `a leader stays exactly as long as it hears a quorum`() throws {
+    try ReadQuorumLaws.contact().check()
+  }
+
   @Test func `a quorum is more than half of each set of voters`() throws {
     try RaftLaws.quorums().check()
   }

@@ -77,7 +77,9 @@ extension ApplyLaws {
         guard choices.chance(1, in: 4) else { return }
         choices.note("restart")
         try member.machine.commit()
+        let before = try ApplySummary(member.machine)
         try member.crash { $0.answerCount - 1 }
+        try compare(choices, before, ApplySummary(member.machine))
       }
     }
   }

@@ -1,6 +1,8 @@
 import Applying
 import Environment
+import EtcdMessages
 package import PropertyTesting
+import ProtoWire
 
 /// Laws of the state machine.
 package enum ApplyLaws {
@@ -37,6 +39,25 @@ package enum ApplyLaws {
         if choices.bool() { try other.machine.finishCompactions() }
         if choices.chance(1, in: 3) { try other.machine.commit() }
         try compare(choices, ApplySummary(one.machine), ApplySummary(other.machine))
+      }
+    }
+  }
+
+  /// Returns the law that the fast path for entries without a waiting client has the usual effect.
+  package static func fastPath() -> Law {
+    Law("a simple transaction does the same whether or not a client waits for it", cases: 200) {
+      choices in
+      var settings = ApplySettings()
+      let answered = try ApplyMember(rules, settings)
+      settings.isAnswered = false
+      let unanswered = try ApplyMember(rules, settings)
+      try choices.steps(1...20) { step in
+        let txn = choices.simpleTxn(answered.machine.revision)
+        let data = InternalRaftRequest(.txn(txn), header: RequestHeader()).encoded(as: .gogo)
+        let entry = MadeEntry(term: 1, index: UInt64(step + 1), data: data)
+        choices.note("\(entry)")
+        _ = (try answered.apply(entry), try unanswered.apply(entry))
+        try compare(choices, ApplySummary(answered.machine), ApplySummary(unanswered.machine))
       }
     }
   }

@@ -37,10 +37,17 @@ struct ApplySummary: Equatable, CustomStringConvertible {
   var hashKV: UInt32
   /// Rows of all buckets except `key` and `meta`.
   var buckets: [String: [BackendStore.Row]] = [:]
+  /// What is in memory, and must come back from the rows at a start.
+  var memory: String
 
   init(_ machine: StateMachine) throws {
     revision = machine.revision
     compactRevision = machine.compactRevision
+    let cluster = machine.cluster
+    memory =
+      "members \(cluster.members.map(\.id)), removed \(cluster.removed.sorted()), "
+      + "\(machine.leaseCount) leases, \(machine.alarms.alarms.count) alarms, "
+      + "auth revision \(machine.authRevision ?? 0)"
     // Without any key, upstream's HashKV includes old rows that the compaction has not reached yet,
     // so members differ for a while. HashKVScope keeps this behavior.
     let isEmpty = try machine.store.view.range(.all).count == 0
@@ -55,7 +62,7 @@ struct ApplySummary: Equatable, CustomStringConvertible {
       (buckets[name] ?? []).map { "\(name) \(printable($0.key)) = \(printable($0.value))" }
     }
     let state = "revision \(revision), compacted at \(compactRevision), hash \(hashKV)"
-    return ([state] + rows).joined(separator: "; ")
+    return ([state, memory] + rows).joined(separator: "; ")
   }
 }
 

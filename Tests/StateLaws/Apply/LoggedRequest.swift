@@ -110,6 +110,36 @@ extension Choices {
     }
   }
 
+  /// Draws a transaction as Kubernetes sends them: conditions on numbers, one operation a branch.
+  func simpleTxn(_ revision: Int64) -> TxnRequest {
+    let keys: [[UInt8]] = [[0x61], [0x62]]
+    func branch(_ value: UInt8) -> [RequestOp] {
+      let key = element(of: keys)
+      switch weighted([(4, 0), (1, 1), (1, 2)]) {
+      case 0: return [RequestOp(.put(.with { ($0.key, $0.value) = (key, [value]) }))]
+      case 1:
+        return [RequestOp(.deleteRange(.with { ($0.key, $0.rangeEnd) = (key, bool() ? [0] : []) }))]
+      default: return [RequestOp(.range(.with { $0.key = key }))]
+      }
+    }
+    var txn = TxnRequest()
+    txn.compare = array(count: 0...2) { _ in
+      var compare = Compare()
+      let number = element(of: 0...revision)
+      (compare.key, compare.result) = (
+        element(of: keys), CompareResult(rawValue: element(of: 0...3))
+      )
+      switch element(of: 0...2) {
+      case 0: (compare.target, compare.targetUnion) = (.version, .version(number % 4))
+      case 1: (compare.target, compare.targetUnion) = (.create, .createRevision(number))
+      default: (compare.target, compare.targetUnion) = (.mod, .modRevision(number))
+      }
+      return compare
+    }
+    (txn.success, txn.failure) = (branch(1), branch(0))
+    return txn
+  }
+
   private func keyRequest(_ revision: Int64) -> InternalRaftRequest.Request {
     switch weighted([(6, 0), (2, 1), (4, 2), (1, 3)]) {
     case 0: .put(putRequest())

@@ -100,7 +100,25 @@ extension ClusterLaws {
         )
       }
       choices.note("\(started) of \(started + waiting) voters have started")
-      let cluster = RaftCluster(members: members)
+      let learners = (0..<choices.int(in: 0...3)).map {
+        MemberRecord(
+          id: UInt64(20 + $0),
+          peerURLs: [],
+          isLearner: true,
+          name: choices.bool() ? "l" : ""
+        )
+      }
+      choices.note("\(learners.count) learners")
+      let cluster = RaftCluster(members: members + learners)
+      let (match, last) = (
+        UInt64(choices.element(of: 15...21)), UInt64(choices.element(of: 19...21))
+      )
+      let isReady = RaftCluster.isLearnerReady(match: match, leaderMatch: last)
+      try choices.equal(
+        isReady,
+        10 * match >= 9 * last,
+        "a learner with \(match) of \(last) entries"
+      )
       let voters = started + waiting
       let mayAdd = 2 * started > voters + 1 || (started == 1 && voters == 1)
       choices.sometimes(mayAdd ? "let pass" : "refused")

@@ -187,6 +187,13 @@ struct LeaseClock {
     }
     try choices.equal(found, expected(renewal, of: id, choices), "renewal of \(id)")
     if case .success(.proposed) = found, choices.bool() { checkpoint(id, 0, choices) }
+    guard let waiting = table[id]?.waiting, !waiting.isEmpty, choices.chance(1, in: 3) else {
+      return
+    }
+    let gone = choices.element(of: waiting)
+    choices.note("the caller of renewal \(gone.rawValue) leaves")
+    lessor.cancel(gone, of: id)
+    table[id]?.waiting.removeAll { $0 == gone }
   }
 
   private mutating func expected(

@@ -2,7 +2,7 @@ internal import EtcdMessages
 package import PropertyTesting
 internal import RaftCore
 
-/// Laws of a leader's reads, with scripted followers.
+/// Laws of a leader's quorum for reads, with scripted followers.
 package enum ReadQuorumLaws {
   /// Returns the law that a read is released exactly when a quorum has answered a later heartbeat.
   package static func release() -> Law {
@@ -13,6 +13,15 @@ package enum ReadQuorumLaws {
     ) { choices in
       var run = try ReadRun(choices)
       try choices.steps(1...30) { _ in try run.step() }
+    }
+  }
+
+  /// Returns the law on which reads by lease rely: a leader that hears no quorum steps down.
+  package static func contact() -> Law {
+    Law("a leader stays exactly as long as it hears a quorum in each election timeout", cases: 500)
+    { choices in
+      var run = try ReadRun(choices, checksQuorum: true)
+      try choices.steps(1...3) { _ in try run.passElectionTimeout() }
     }
   }
 }
@@ -29,12 +38,14 @@ private struct ReadRun {
   /// For each member, the number of reads that it has confirmed.
   private var confirmed: [UInt64: Int] = [1: .max]
 
-  init(_ choices: Choices) throws {
+  init(_ choices: Choices, checksQuorum: Bool = false) throws {
     self.choices = choices
     members = ConfState(voters: [1] + choices.swarm([2, 3, 4], atLeast: 0), learners: [6])
     if choices.bool() { members.votersOutgoing = choices.swarm([1, 2, 4, 5]) }
     choices.note("voters \(members.voters), outgoing \(members.votersOutgoing)")
-    node = try RawNode(Config(id: 1), MemoryStorage(confState: members))
+    var config = Config(id: 1)
+    config.checkQuorum = checksQuorum
+    node = try RawNode(config, MemoryStorage(confState: members))
     node.campaign()
     try work()
     for type in [MessageType.voteResp, .appResp] {
@@ -43,6 +54,24 @@ private struct ReadRun {
         try work()
       }
     }
+    // In the first timeout, the leader has heard everybody.
+    for _ in 0..<config.electionTick where checksQuorum { node.tick() }
+  }
+
+  /// Lets some members answer a heartbeat, and the time pass until the leader checks its quorum.
+  mutating func passElectionTimeout() throws {
+    guard node.raft.state == .leader else { return }
+    let heard = choices.swarm(
+      (members.voters + members.votersOutgoing + [6]).filter { $0 != 1 },
+      atLeast: 0
+    )
+    choices.note("the leader hears \(heard)")
+    for id in heard { try node.step(Message(.heartbeatResp, to: 1, from: id, term: 1)) }
+    for _ in 0..<node.raft.config.electionTick { node.tick() }
+    let isQuorum = [members.voters, members.votersOutgoing].allSatisfy { voters in
+      voters.isEmpty || 2 * voters.count { $0 == 1 || heard.contains($0) } > voters.count
+    }
+    try choices.equal(node.raft.state, isQuorum ? .leader : .follower, "role")
   }
 
   mutating func step() throws {

@@ -1,4 +1,6 @@
+import EtcdMessages
 package import PropertyTesting
+import ProtoWire
 import WatchCore
 
 /// Laws of the watchers.
@@ -20,7 +22,7 @@ import WatchCore
 /// | W-9 W-14 W-19 periods, ids, revocations | `WatchTests`; the caller of the store |
 package enum WatchLaws {
   /// All laws.
-  package static let all: [Law] = [guarantees(), store(), tree()]
+  package static let all: [Law] = [guarantees(), store(), ids(), tree()]
 
   /// Returns the law that watchers receive exactly the events they asked for.
   ///
@@ -62,6 +64,37 @@ package enum WatchLaws {
       ]
       try choices.steps(1...30) { _ in try world.step(choices.weighted(actions), choices) }
       try world.finish(choices)
+    }
+  }
+
+  /// Returns the law that the watchers of a stream have different ids (W-9).
+  package static func ids() -> Law {
+    Law("a watcher gets the id that it asks for, or else the next free one", cases: 500) {
+      choices in
+      var store = WatchableStore(revision: 1)
+      let stream = store.openStream()
+      var (used, next): (Set<Int64>, Int64) = ([], 0)
+      try choices.steps(1...20) { _ in
+        let id = choices.bool() ? Int64(choices.element(of: 1...5)) : 0
+        var isAnswered = true
+        if choices.chance(1, in: 5) {
+          choices.note("cancel \(id)")
+          isAnswered = used.remove(id) != nil
+          try choices.equal(
+            store.cancel(WatchID(id), on: stream),
+            isAnswered,
+            "whether it was there"
+          )
+        } else {
+          choices.note("create \(id)")
+          let wanted = id == 0 ? (next...).first { !used.contains($0) } ?? 0 : id
+          if id == 0 { next = wanted + 1 }
+          let found = store.create(.with { ($0.key, $0.watchID) = ([1], id) }, on: stream)
+          try choices.equal(found?.rawValue, used.insert(wanted).inserted ? wanted : nil, "its id")
+        }
+        try choices.equal(store.takeReadyStreams(), isAnswered ? [stream] : [], "streams to read")
+        try store.checkInvariants()
+      }
     }
   }
 

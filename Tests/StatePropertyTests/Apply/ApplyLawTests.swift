@@ -28,6 +28,10 @@ struct `state machine` {
     try ApplyLaws.leaseRows().check()
   }
 
+  @Test func `a simple transaction does the same whether or not a client waits`() throws {
+    try ApplyLaws.fastPath().check()
+  }
+
   @Test func `the v2 store is a function of the log`() throws {
     try ApplyLaws.storeV2().check()
   }

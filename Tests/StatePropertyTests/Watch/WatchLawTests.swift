@@ -12,6 +12,10 @@ struct `watch` {
     try WatchLaws.store().check()
   }
 
+  @Test func `the watchers of a stream have different ids`() throws {
+    try WatchLaws.ids().check()
+  }
+
   @Test func `a key is found in the ranges it lies in`() throws {
     try WatchLaws.tree().check()
   }

@@ -21,7 +21,17 @@ extension KeyIndexLaws {
       "an index of many keys holds them in order, whatever is put in and taken out",
       cases: 200
     ) { choices in
-      try run(choices, keyCount: 80, changeCountMax: 30, steps: 1...24)
+      guard choices.chance(1, in: 4) else {
+        return try run(choices, keyCount: 80, changeCountMax: 30, steps: 1...24)
+      }
+      // Inner nodes borrow and merge only if a deep tree loses many keys.
+      var machine = TreeIndexMachine(choices, keyCount: 80, changeCountMax: 60)
+      for _ in 0..<6 { try machine.step(.put, choices) }
+      try choices.steps(1...8) { _ in
+        for action in [TreeIndexMachine.Action.delete, .compact, .compact] {
+          try machine.step(action, choices)
+        }
+      }
     }
   }
 
