@@ -123,6 +123,13 @@ struct SnapshotterTests {
     #expect(names() == ["0000000000000020.snap.db", "db"])
   }
 
+  @Test func `the snapshot that a start needs is kept, however many newer files there are`() throws
+  {
+    for index in 1...7 as ClosedRange<UInt64> { try store.save(try snapshot(index)) }
+    #expect(try store.purge(keeping: 2, and: 3).count == 4)
+    #expect(names().contains { $0.hasSuffix("3.snap") })
+  }
+
   @Test func `only the newest snapshots and databases are kept`() throws {
     for index in 1...7 as ClosedRange<UInt64> {
       try store.save(try snapshot(index))

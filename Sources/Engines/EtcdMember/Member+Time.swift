@@ -79,7 +79,7 @@ extension Member {
   /// > Source: features.md ES-8, ES-9; `purgeFile`.
   private func keepHouse() throws(MemberError) {
     _ = try withSnapshots { () throws(SnapError) in
-      try snapshots.purge(keeping: options.keptFileCount)
+      try snapshots.purge(keeping: options.keptFileCount, and: durableSnapshotIndex)
     }
     _ = try withLog { () throws(WALError) in
       try WAL.purge(directory + "/member/wal", keeping: options.keptFileCount, in: files)

@@ -80,7 +80,6 @@ extension Member {
       )
     }
     snapshotIndex = metadata.index
-    snapshotToRelease = metadata.index
   }
 
   /// Asks for the next sync of the log; without one, everything saved is durable.
@@ -88,11 +87,11 @@ extension Member {
     let next = try withLog { () throws(WALError) in try log.nextSync() }
     isSyncing = next != nil
     if let next { return effects.append(.sync(next)) }
-    guard let index = snapshotToRelease else { return }
-    snapshotToRelease = nil
-    log.release(to: index)
+    guard durableSnapshotIndex < snapshotIndex else { return }
+    durableSnapshotIndex = snapshotIndex
+    log.release(to: snapshotIndex)
     _ = try withSnapshots { () throws(SnapError) in
-      try snapshots.releaseDatabases(before: index)
+      try snapshots.releaseDatabases(before: snapshotIndex)
     }
   }
 

@@ -96,8 +96,8 @@ package final class Member {
 
   /// Last entry in the newest snapshot.
   var snapshotIndex: UInt64
-  /// A snapshot whose record in the log is not durable yet.
-  var snapshotToRelease: UInt64?
+  /// Last entry in the newest snapshot whose record in the log is durable.
+  var durableSnapshotIndex: UInt64
   /// Whether to take a snapshot as soon as possible, because the cluster is being downgraded.
   var needsSnapshot = false
   /// Checks that wait for hashes of other members, by the id of the inquiry.
@@ -147,7 +147,7 @@ package final class Member {
     snapshots = parts.snapshots
     machine = parts.machine
     confState = parts.node.raft.tracker.config.confState
-    snapshotIndex = parts.snapshotIndex
+    (snapshotIndex, durableSnapshotIndex) = (parts.snapshotIndex, parts.snapshotIndex)
     requestIDs = RequestIDs(memberID: parts.memberID, now: now)
     timers = Timers(options, now)
     compactor = Compactor(options.autoCompaction, now)

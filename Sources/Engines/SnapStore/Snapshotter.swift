@@ -170,14 +170,28 @@ extension Snapshotter {
   ///
   /// A server calls this every 30 seconds, by default with 5; 0 keeps all.
   ///
+  /// - Parameters:
+  ///   - count: Number of files of each kind that stay.
+  ///   - needed: Index of the snapshot that a start after a crash would load; it stays in any case.
+  /// - Returns: Names of the removed files.
+  /// - Throws: ``SnapError/file(_:)``.
+  ///
+  /// > Deviation: upstream only counts files. Those without a durable record in the log could then
+  /// > push out the last one that has such a record.
+  ///
   /// > Source: formats.md §2.9; features.md ES-9; `purgeFile` in `server/etcdserver`.
   @discardableResult
-  package func purge(keeping count: Int) throws(SnapError) -> [String] {
+  package func purge(keeping count: Int, and needed: UInt64? = nil) throws(SnapError) -> [String] {
     guard count > 0 else { return [] }
     let old =
       try names(suffix: Self.snapshotSuffix).dropLast(count)
       + names(suffix: Self.databaseSuffix).dropLast(count)
-    return try remove { old.contains($0) }
+    return try remove { name in
+      switch SnapName(name) {
+      case .snapshot(_, needed), .databaseSnapshot(needed): false
+      case _: old.contains(name)
+      }
+    }
   }
 
   /// Removes files, oldest first, and returns their names.
