@@ -92,6 +92,7 @@ package enum LawCatalog {
 
   private static let mvcc: KeyValuePairs = [
     "history": MVCCLaws.history(),
+    "limits": MVCCLaws.limits(),
     "validation": MVCCLaws.validation(),
     "members": MVCCLaws.members(),
     "durability": MVCCLaws.durability(),

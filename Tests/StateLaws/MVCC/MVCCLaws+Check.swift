@@ -39,6 +39,34 @@ extension MVCCLaws {
     }
   }
 
+  /// Returns the law that nested transactions share one limit on their operations (KV-2).
+  package static func limits() -> Law {
+    Law(
+      "a transaction is accepted exactly if the sizes of its levels fit the limit together",
+      cases: 500
+    ) { choices in
+      let read = RequestOp(.range(.with { $0.key = [1] }))
+      var request = TxnRequest()
+      var total = 0
+      try choices.steps(1...4) { _ in
+        let (comparisons, reads, others) = (
+          choices.int(in: 0...3), choices.int(in: 0...2), choices.int(in: 0...3)
+        )
+        let nesting = [RequestOp(.txn(request))] + repeatElement(read, count: reads)
+        let other = Array(repeating: read, count: others)
+        request.compare = Array(repeating: .with { $0.key = [1] }, count: comparisons)
+        (request.success, request.failure) = choices.bool() ? (other, nesting) : (nesting, other)
+        total += max(comparisons, 1 + reads, others)
+        choices.note(request.describe())
+        var check = RequestCheck(rules: rules)
+        check.operationCountMax = total
+        try check.check(request)
+        check.operationCountMax = total - 1
+        try choices.hold((try? check.check(request)) == nil, "a limit of \(total - 1) accepts it")
+      }
+    }
+  }
+
   /// A put of a key, or a deletion of a range.
   private struct Write {
     var key: [UInt8]

@@ -54,11 +54,9 @@ extension Choices {
     if chance(1, in: 3) { request.lease = weighted([(4, 1), (2, 2), (1, 3)]) }
     request.prevKV = chance(1, in: 4)
     guard chance(1, in: 4) else { return request }
-    if bool() {
-      (request.ignoreValue, request.value) = (true, [])
-    } else {
-      (request.ignoreLease, request.lease) = (true, 0)
-    }
+    let ignored = element(of: 0...2)
+    if ignored != 1 { (request.ignoreValue, request.value) = (true, []) }
+    if ignored != 0 { (request.ignoreLease, request.lease) = (true, 0) }
     return request
   }
 

@@ -48,14 +48,25 @@ private struct ReadRun {
     node = try RawNode(config, MemoryStorage(confState: members))
     node.campaign()
     try work()
-    for type in [MessageType.voteResp, .appResp] {
-      for id in members.voters + members.votersOutgoing where id != 1 {
-        try node.step(Message(type, to: 1, from: id, term: 1, index: 1))
-        try work()
-      }
-    }
+    try answerAsAllVoters(.voteResp)
+    // This read has to wait for the first commit of the term.
+    if choices.bool() { read() }
+    try answerAsAllVoters(.appResp)
     // In the first timeout, the leader has heard everybody.
     for _ in 0..<config.electionTick where checksQuorum { node.tick() }
+  }
+
+  private mutating func answerAsAllVoters(_ type: MessageType) throws {
+    for id in members.voters + members.votersOutgoing where id != 1 {
+      try node.step(Message(type, to: 1, from: id, term: 1, index: node.raft.lastIndex))
+      try work()
+    }
+  }
+
+  private mutating func read() {
+    choices.note("read \(readCount)")
+    node.readIndex([UInt8(readCount)])
+    readCount += 1
   }
 
   /// Lets some members answer a heartbeat, and the time pass until the leader checks its quorum.
@@ -76,9 +87,11 @@ private struct ReadRun {
 
   mutating func step() throws {
     if heartbeats.isEmpty || choices.chance(1, in: 4) {
-      choices.note("read \(readCount)")
-      node.readIndex([UInt8(readCount)])
-      readCount += 1
+      read()
+    } else if choices.chance(1, in: 8) {
+      choices.note("commit an entry")
+      try node.propose([0])
+      try answerAsAllVoters(.appResp)
     } else if choices.chance(1, in: 8) {
       choices.note("tick")
       node.tick()

@@ -12,6 +12,10 @@ struct `MVCC store` {
     try MVCCLaws.validation().check()
   }
 
+  @Test func `nested transactions share one limit on their operations`() throws {
+    try MVCCLaws.limits().check()
+  }
+
   @Test func `members that apply one log agree on HashKV`() throws {
     try MVCCLaws.members().check()
   }
