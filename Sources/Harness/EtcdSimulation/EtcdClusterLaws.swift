@@ -1,6 +1,6 @@
 package import PropertyTesting
 
-/// Laws of whole clusters. Each checks every ``ClusterLaw``, in scenarios of its own kind.
+/// Laws of whole clusters; each checks every ``ClusterLaw``, in scenarios of its own kind.
 package enum EtcdClusterLaws {
   /// Returns the law that a cluster keeps its promises to clients, and recovers.
   package static func survival(_ focus: ClusterFocus = .survival) -> Law {

@@ -77,7 +77,7 @@ extension EtcdCluster {
     host.files.fail(operation, at: isFrequent ? dice.int(in: 1...15) : 1, with: error)
   }
 
-  /// Changes a clock. A server's clock is monotonic, so it goes back only between two processes.
+  /// Changes a clock; a server's clock is monotonic, so it goes back only between two processes.
   private func disturbClock(of host: Host, _ dice: Dice) {
     let lane = ClusterTrace.Lane.member(host.position)
     if host.member == nil {

@@ -115,7 +115,7 @@ struct CallHistory {
 }
 
 extension ClientCall {
-  /// The call as an operation on keys; nil if it is none. A grant stands for the lease's expiry.
+  /// The call as an operation on keys; a grant stands for the expiry of its lease.
   fileprivate var action: KeySpaceCheck.Action? {
     guard !isRefused, case .request(let asked) = request else { return nil }
     let request: KeySpaceRequest
