@@ -23,10 +23,17 @@ final class PeerCluster {
   private let release: Release
 
   /// Describes a cluster in a folder; nothing runs yet.
-  init(_ release: Release, in folder: String, names: [String] = ["m1", "m2", "m3"]) {
+  init(
+    _ release: Release,
+    in folder: String,
+    names: [String] = ["m1", "m2", "m3"],
+    firstPort: Int? = nil
+  ) {
     self.release = release
     self.folder = folder
-    members = names.map { Member(name: $0, port: Peer.takePorts()) }
+    members = names.enumerated().map { place, name in
+      Member(name: name, port: firstPort.map { $0 + 2 * place } ?? Peer.takePorts())
+    }
   }
 
   deinit { kill() }

@@ -12,7 +12,8 @@ struct SimulatedClusterTests {
     throws
   {
     let scratch = try Scratch()
-    let servers = PeerCluster(.v3_5, in: scratch.path)
+    // Member ids follow from the URLs, so only fixed ports let a seed repeat its run.
+    let servers = PeerCluster(.v3_5, in: scratch.path, firstPort: 24_680)
     defer { servers.kill() }
     let focus: ClusterFocus = [.crashes, .snapshots, .survival][seed % 3]
     let crashed = try ClusterSimulation(seconds: 8, focus: focus)
@@ -20,7 +21,11 @@ struct SimulatedClusterTests {
     for (member, files) in zip(servers.members, crashed.directories) {
       _ = try scratch.write(files, below: member.name)
     }
-    try servers.start(0, 1, 2)
+    do {
+      try servers.start(0, 1, 2, options: ["--log-outputs", scratch.path("log")])
+    } catch {
+      throw PeerError(description: "\(error): \(try scratch.text("log").prefix(1_000))")
+    }
     let expected = crashed.pairs.map {
       [
         Data($0.key).base64EncodedString(), Data($0.value).base64EncodedString(),

@@ -26,6 +26,33 @@ struct FaultTests {
     #expect(try stage.open().contents.entries.map(\.index) == [1])
   }
 
+  @Test(arguments: [1, 100_000])
+  func `what a start finds after a kill at any write survives a power failure`(
+    segmentByteCount: Int
+  ) throws {
+    for count in 1...30 {
+      let stage = try Stage(segmentByteCount: segmentByteCount)
+      stage.files.losePower(at: count)
+      while !stage.files.hasLostPower {
+        _ = try? stage.save()
+        try? stage.log.sync()
+      }
+      for appends in [false, true] {
+        let files = stage.files.afterKill()
+        let log = try WAL.open(stage.log.path, in: files).log
+        if appends {
+          try log.save(nil, [Entry(term: 1, index: log.lastIndex + 1, data: nil)])
+          try log.sync()
+        }
+        files.crash()
+        #expect(
+          try WAL.open(stage.log.path, in: files).log.lastIndex == log.lastIndex,
+          "write \(count)"
+        )
+      }
+    }
+  }
+
   @Test func `a disk that is full for the next segment loses nothing`() throws {
     for count in 1...4 {
       for operation in [InMemoryFileSystem.Operation.create, .truncate, .write, .rename] {

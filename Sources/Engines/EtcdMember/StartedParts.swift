@@ -55,12 +55,11 @@ struct MemberStart {
   func run() throws(MemberError) -> StartedParts {
     let snap = path + "/snap"
     do throws(FileError) {
-      // Their names must be durable before anything in them counts.
-      for (parent, directory) in [(directory, path), (path, snap)]
-      where try !files.exists(directory) {
-        try files.createDirectory(directory)
-        try files.syncDirectory(parent)
+      for folder in [path, snap] where try !files.exists(folder) {
+        try files.createDirectory(folder)
       }
+      // All names must be durable before they count, also those that a killed process has left.
+      for folder in [directory, path, snap] { try files.syncDirectory(folder) }
     } catch {
       throw .file(error)
     }

@@ -64,7 +64,9 @@ extension WAL {
     }
     let end = reader.offset
     let file = try withFiles { () throws(FileError) in
-      try openTail(list.paths[last], clearedFrom: end, in: files)
+      // A process that was killed may not have synced the name of its last segment.
+      try files.syncDirectory(path)
+      return try openTail(list.paths[last], clearedFrom: end, in: files)
     }
     let parts = Parts(
       metadata: contents.metadata,
@@ -80,7 +82,8 @@ extension WAL {
   /// Opens the last segment, and replaces everything behind its records by zeros.
   ///
   /// > Deviation: upstream does not sync this. After a crash, the old bytes might then follow records
-  /// > that were synced since.
+  /// > that were synced since. And records that a killed process had not synced would be confirmed,
+  /// > although a crash can still lose them.
   private static func openTail(
     _ path: String,
     clearedFrom end: Int,
@@ -91,8 +94,8 @@ extension WAL {
     if end < byteCount {
       try file.truncate(to: end)
       try file.allocate(byteCount: byteCount)
-      try file.sync()
     }
+    try file.sync()
     return file
   }
 }

@@ -134,7 +134,8 @@ package struct CrashedCluster: Sendable {
 extension ClusterSimulation {
   /// Runs a 3.5 cluster through its faults, and then cuts each member's power during some write.
   ///
-  /// The membership does not change, and authentication stays off.
+  /// The membership does not change, and authentication stays off. Transactions do not read at past
+  /// revisions: etcd 3.5.1 would apply those that were refused as compacted (etcd#18667).
   ///
   /// - Parameters:
   ///   - seed: The seed.
@@ -146,6 +147,7 @@ extension ClusterSimulation {
     scenario.settings.peerURLs = peerURLs
     scenario.settings.release = ScenarioSettings.release35
     (scenario.settings.changesMembers, scenario.settings.hasUsers) = (false, false)
+    scenario.settings.hasPastReadsInTxns = false
     scenario.steps.removeAll { if case .fault(.damage) = $0.action { true } else { false } }
     let cluster = try EtcdCluster(scenario)
     try cluster.run(until: scenario.end * 3 / 4)

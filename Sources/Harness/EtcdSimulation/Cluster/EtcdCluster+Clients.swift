@@ -30,7 +30,13 @@ extension EtcdCluster {
       activity == .lease || activity == .moveLeader || activity == .membership && dice.oneIn(2)
     guard let host = someHost(dice, prefersLeader: needsLeader), host.member != nil else { return }
     let value = Array("v\(calls.all.count)".utf8)
-    let random = RandomRequests(dice: dice, revision: keys.last, lease: client.lease, value: value)
+    let random = RandomRequests(
+      dice: dice,
+      revision: keys.last,
+      lease: client.lease,
+      value: value,
+      hasPastReadsInTxns: settings.hasPastReadsInTxns
+    )
     func send(_ request: ClientRequest, _ purpose: ClientCall.Purpose = .plain) {
       ask(host, request, purpose, by: client)
     }

@@ -257,7 +257,7 @@ extension EtcdCluster {
     let reason = error?.message ?? "the power is off"
     if host.files.hasLostPower {
       note(.interruptedWrites, .disk(host.position), "is interrupted: \(reason)")
-      return try stop(host, .powerFailure)
+      return try stop(host, host.dice.oneIn(3) ? .killed : .powerFailure)
     }
     try ClusterLaw.keepsRunning.require(host.files.hasFailed, "\(host.name) stops: \(reason)")
     note(.diskErrors, .disk(host.position), "fails: \(reason)")

@@ -44,7 +44,7 @@ enum ClusterCount: String, CaseIterable {
   case orderlyStops = "orderly stops"
   case kills = "processes killed"
   case powerFailures = "power failures"
-  case interruptedWrites = "power failures during a write"
+  case interruptedWrites = "crashes during a write"
   case blackouts = "power failures of all at once"
   case failedStarts = "faults during a start"
   case slowDisks = "slow disks"

@@ -10,6 +10,8 @@ struct RandomRequests {
   let lease: Int64
   /// A value that no other request puts.
   let value: [UInt8]
+  /// Whether transactions may read at past revisions.
+  let hasPastReadsInTxns: Bool
 
   private static let keys = (0..<5).map { Array("k\($0)".utf8) }
 
@@ -43,11 +45,11 @@ struct RandomRequests {
     return delete
   }
 
-  func range() -> RangeRequest {
+  func range(mayBePast: Bool = true) -> RangeRequest {
     var range = RangeRequest()
     (range.key, range.rangeEnd) = interval()
     range.serializable = dice.oneIn(5)
-    if dice.oneIn(5) { range.revision = recentRevision() }
+    if mayBePast, dice.oneIn(5) { range.revision = recentRevision() }
     guard dice.oneIn(3) else { return range }
     range.limit = Int64(dice.int(in: 0...3))
     range.sortOrder = SortOrder(rawValue: Int32(dice.int(in: 0...2)))
@@ -74,7 +76,7 @@ struct RandomRequests {
     while let key = rest.popFirst() {
       switch dice.int(in: 0...11) {
       case 0, 1: operations.append(RequestOp(.put(put(key))))
-      case 2, 3: operations.append(RequestOp(.range(range())))
+      case 2, 3: operations.append(RequestOp(.range(range(mayBePast: hasPastReadsInTxns))))
       case 4: operations.append(RequestOp(.deleteRange(delete(key))))
       case 5: return operations + [RequestOp(.txn(txn(on: rest)))]
       default: break

@@ -85,7 +85,7 @@ enum Activity {
 enum Fault {
   /// A machine loses power, and with it any part of what was not synced, sector by sector.
   case powerFailure
-  /// The same in the middle of one of the next writes, syncs or renames.
+  /// The same, or a kill of the process, in the middle of one of the next writes, syncs or renames.
   case interruptedWrite
   /// The same while the member receives or installs its next snapshot.
   case interruptedSnapshot

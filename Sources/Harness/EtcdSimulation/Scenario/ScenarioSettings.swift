@@ -24,6 +24,8 @@ struct ScenarioSettings: CustomStringConvertible {
   var hasUsers: Bool
   /// Whether batches, buffers and log segments are so small that a short run fills them.
   var hasSmallLimits: Bool
+  /// Whether transactions may read at past revisions, which can be compacted.
+  var hasPastReadsInTxns = true
   /// Seed of latencies, election timeouts, and of what survives a crash.
   var seed: UInt64
 
