@@ -15,6 +15,7 @@ extension Member {
   /// > Source: features.md RN-1 to RN-7, ES-10; `raftNode.start` and `applyAll`.
   func work() throws(MemberError) {
     while !isSyncing, end == nil, !isCheckingAtStart {
+      if let write = writeAfterSnapshot.take() { try append(write) }
       if let step = steps?.next() {
         try carryOut(step)
         continue
@@ -59,9 +60,11 @@ extension Member {
   ///
   /// > Source: features.md RN-5.
   private func persist(_ write: StorageWrite) throws(MemberError) {
-    if let snapshot = write.snapshot { try save(snapshot.value) }
-    if !write.isEmpty {
-      try withLog { () throws(WALError) in try log.save(write.hardState, write.entries) }
+    if let snapshot = write.snapshot {
+      writeAfterSnapshot = write
+      try save(snapshot.value)
+    } else {
+      try append(write)
     }
     do throws(StorageError) {
       try node.store(write)
@@ -70,7 +73,16 @@ extension Member {
     }
   }
 
+  private func append(_ write: StorageWrite) throws(MemberError) {
+    if !write.isEmpty {
+      try withLog { () throws(WALError) in try log.save(write.hardState, write.entries) }
+    }
+  }
+
   /// Saves a snapshot, then its record in the log, with which it counts.
+  ///
+  /// As in etcd, the record is synced before another one is written. Readers rely on this to tell a
+  /// torn write from corruption.
   func save(_ snapshot: RaftSnapshot) throws(MemberError) {
     let metadata = snapshot.metadata
     try withSnapshots { () throws(SnapError) in try snapshots.save(snapshot) }
@@ -80,6 +92,7 @@ extension Member {
       )
     }
     snapshotIndex = metadata.index
+    try syncLog()
   }
 
   /// Asks for the next sync of the log; without one, everything saved is durable.
@@ -87,7 +100,8 @@ extension Member {
     let next = try withLog { () throws(WALError) in try log.nextSync() }
     isSyncing = next != nil
     if let next { return effects.append(.sync(next)) }
-    guard durableSnapshotIndex < snapshotIndex else { return }
+    // A snapshot from the leader counts only with the commit index that follows it.
+    guard writeAfterSnapshot == nil, durableSnapshotIndex < snapshotIndex else { return }
     durableSnapshotIndex = snapshotIndex
     log.release(to: snapshotIndex)
     _ = try withSnapshots { () throws(SnapError) in

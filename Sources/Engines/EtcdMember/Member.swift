@@ -52,6 +52,8 @@ package final class Member {
 
   /// What is left to do for the current `Ready`.
   var steps: ReadySteps?
+  /// Hard state and entries that wait until the record of their snapshot is durable.
+  var writeAfterSnapshot: StorageWrite?
   /// Whether a sync of the log is under way; nothing else is handed out meanwhile.
   var isSyncing = false
   var effects: [MemberEffect] = []

@@ -42,10 +42,7 @@ extension StartSequence {
       }
     }
     try checkDowngrade(members.clusterVersion)
-    // The rows are not known if the database is damaged, or if a received one replaces it.
-    let usesRows =
-      release.trustsDatabase && parts.backend?.isWhole == true
-      && parts.backend?.consistentIndex == consistentIndex
+    let usesRows = usesMemberRows(at: consistentIndex)
     if usesRows { try checkLearners(snapshot) }
     members.electors = members.voters
     let commit = max(log.state.commit, log.start.index)
@@ -60,6 +57,14 @@ extension StartSequence {
       if entry.index <= commit { members.electors = members.voters }
     }
     return members
+  }
+
+  /// Whether the server takes its members from the rows that were read.
+  ///
+  /// The rows are not known if the database is damaged, or if a received one replaces it.
+  func usesMemberRows(at consistentIndex: UInt64) -> Bool {
+    release.trustsDatabase && parts.backend?.isWhole == true
+      && parts.backend?.consistentIndex == consistentIndex
   }
 
   /// Fails if the database has more learners than a server allows by default.

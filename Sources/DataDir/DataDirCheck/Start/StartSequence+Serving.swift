@@ -66,7 +66,10 @@ extension StartSequence {
     }
     guard !members.electors.isEmpty else { return .noVoter }
     assumePeers(members.voters, owner)
-    if release.trustsDatabase, !members.known.contains(owner) {
+    // A new member that is still catching up gets its row before it publishes its name.
+    if usesMemberRows(at: consistentIndex), members.voters.contains(owner),
+      !members.known.contains(owner)
+    {
       return StartEnd.unknownMember.outcome
     }
     if let version = members.clusterVersion, version.major < 3, release.line >= .v3_5 {
