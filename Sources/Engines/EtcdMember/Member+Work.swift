@@ -15,7 +15,10 @@ extension Member {
   /// > Source: features.md RN-1 to RN-7, ES-10; `raftNode.start` and `applyAll`.
   func work() throws(MemberError) {
     while !isSyncing, end == nil, !isCheckingAtStart {
-      if let write = writeAfterSnapshot.take() { try append(write) }
+      if let write = writeAfterSnapshot.take() {
+        try append(write)
+        log.requireSync()
+      }
       if let step = steps?.next() {
         try carryOut(step)
         continue
@@ -36,7 +39,12 @@ extension Member {
     case .sync: try syncLog()
     case .restore(let snapshot): try restore(snapshot)
     case .apply(let entries): try apply(entries)
-    case .advance: node.advance()
+    case .advance:
+      node.advance()
+      // Only now does raft count the entries as applied, so that they may be compacted.
+      guard needsSnapshot else { return }
+      needsSnapshot = false
+      try takeSnapshot()
     }
   }
 
@@ -147,7 +155,7 @@ extension Member {
 // MARK: - Applying
 
 extension Member {
-  /// Applies committed entries, answers the clients that wait for them, and takes a snapshot if one
+  /// Applies committed entries, answers the clients that wait for them, and notes whether a snapshot
   /// is due.
   ///
   /// > Source: features.md ES-10 to ES-16; `applyEntries`, `apply`.
@@ -158,10 +166,7 @@ extension Member {
     }
     try answerReads()
     try admitDelayed()
-    if needsSnapshot || machine.appliedIndex > snapshotIndex + options.snapshotCount {
-      needsSnapshot = false
-      try takeSnapshot()
-    }
+    if machine.appliedIndex > snapshotIndex + options.snapshotCount { needsSnapshot = true }
   }
 
   private func apply(_ entry: Entry) throws(MemberError) {

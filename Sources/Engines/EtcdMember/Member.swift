@@ -100,7 +100,7 @@ package final class Member {
   var snapshotIndex: UInt64
   /// Last entry in the newest snapshot whose record in the log is durable.
   var durableSnapshotIndex: UInt64
-  /// Whether to take a snapshot as soon as possible, because the cluster is being downgraded.
+  /// Whether to take a snapshot after this `Ready`: enough was applied, or a downgrade needs one.
   var needsSnapshot = false
   /// Checks that wait for hashes of other members, by the id of the inquiry.
   var corruptionChecks: [UInt64: CorruptionCheck] = [:]
