@@ -136,7 +136,7 @@ package struct ReportPage {
       let cells = columns.map { $0[row] ?? "–" }
       html.add("<tr><th>\(name)</th>")
       for cell in cells {
-        // The first two rows differ by nature.
+        // Name and id, the first two rows, always differ between members.
         let isRare = row >= 2 && cells.count(where: { $0 == cell }) * 2 <= cells.count
         html.add(isRare ? "<td><mark>\(cell)</mark></td>" : "<td>\(cell)</td>")
       }

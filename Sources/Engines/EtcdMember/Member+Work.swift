@@ -108,7 +108,7 @@ extension Member {
     let next = try withLog { () throws(WALError) in try log.nextSync() }
     isSyncing = next != nil
     if let next { return effects.append(.sync(next)) }
-    // A snapshot from the leader counts only with the commit index that follows it.
+    // A snapshot from the leader is valid only when the commit index after it is durable.
     guard writeAfterSnapshot == nil, durableSnapshotIndex < snapshotIndex else { return }
     durableSnapshotIndex = snapshotIndex
     log.release(to: snapshotIndex)

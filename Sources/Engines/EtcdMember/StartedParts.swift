@@ -58,7 +58,7 @@ struct MemberStart {
       for folder in [path, snap] where try !files.exists(folder) {
         try files.createDirectory(folder)
       }
-      // All names must be durable before they count, also those that a killed process has left.
+      // Makes all directory entries durable, including those that a killed process did not sync.
       for folder in [directory, path, snap] { try files.syncDirectory(folder) }
     } catch {
       throw .file(error)

@@ -11,7 +11,7 @@ struct ObstacleSearch {
   let report: TargetReport
   let parts: DirectoryParts
   let target: TargetRelease
-  /// How the start of the target release ends.
+  /// The predicted result of starting the target release on this directory.
   let forecast: StartForecast
 
   /// Returns the obstacles; one of them is an error if the forecast is bad.

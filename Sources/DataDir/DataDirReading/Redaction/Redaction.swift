@@ -12,7 +12,7 @@ package enum Redaction: Sendable {
   /// Digests are shown instead of keys and values.
   case on
 
-  /// Number of bytes of the SHA-256 that a digest shows.
+  /// Length of a digest in bytes; it is a prefix of the SHA-256.
   private static let digestByteCount = 8
 
   /// Returns a value, or its digest such as `9f86d081884c7d65`; an empty value stays empty.

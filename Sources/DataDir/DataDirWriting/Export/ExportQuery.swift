@@ -5,7 +5,7 @@ package import Replay
 
 /// Finds the keys of a member at a moment: in its database if that has them, or else by its log.
 package struct ExportQuery {
-  /// Narrows the keys further than an interval can; the others cost no memory.
+  /// Filter for the keys of the interval; rejected keys are not kept in memory.
   package var isWanted: (RawSpan) -> Bool = { _ in true }
   private let path: String
   private let interval: KeyInterval
@@ -56,7 +56,7 @@ package struct ExportQuery {
     }
   }
 
-  /// Reads the last state, with one pass over the database unless that is damaged.
+  /// Reads the latest state; an undamaged database is read only once.
   private func latest(
     _ layout: DataDirLayout,
     _ files: any FileSystem,

@@ -31,7 +31,7 @@ package struct ExportedKeys {
   /// - Parameters:
   ///   - path: A database, a backup or a data directory.
   ///   - interval: Which keys.
-  ///   - isWanted: Narrows the keys further.
+  ///   - isWanted: Filter for the keys of the interval.
   ///   - asked: Main revision to read at; nil for the current one.
   ///   - files: File system of the path.
   ///   - progress: Receives the number of bytes read.

@@ -36,7 +36,7 @@ package struct LineDiff {
     for line in new { lines.append(("+", line)) }
   }
 
-  /// Chooses the change that gets further in the old text.
+  /// Chooses a removal or an insertion, whichever consumes more lines of the old text.
   private static func step(after round: [Int], _ removals: Int) -> (start: Int, isRemoval: Bool) {
     let removed = removals > 0 ? round[removals - 1] + 1 : -1
     let added = removals < round.count ? round[removals] : -1

@@ -110,7 +110,7 @@ package struct RequestedVersions {
     return Array(versions[..<(versions.lastIndex { $0.value == known.value } ?? 0)])
   }
 
-  /// Returns the attempt that created the object between two versions; nil if all failed.
+  /// Returns the create request that succeeded between two versions; nil if all failed.
   private func creation(
     among attempts: [ObjectVersion],
     after last: ObjectVersion?,

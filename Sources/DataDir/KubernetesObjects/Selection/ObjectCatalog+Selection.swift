@@ -73,7 +73,7 @@ package struct SelectionFilter {
 
   /// Creates the filter for a text such as `deployments,secret/db`; nil if all keys are needed.
   package init?(_ text: String) {
-    // Namespaces show the prefix, and leases the time.
+    // Namespaces are needed to find the key prefix, and leases to estimate the current time.
     for word in "\(text),namespaces,leases".split(separator: ",") {
       let name = String(word.prefix { $0 != "/" })
       guard let kind = ResourceKind.builtIn.first(where: { $0.isCalled(name) }) else { return nil }

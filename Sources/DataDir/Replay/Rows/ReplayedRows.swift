@@ -41,7 +41,7 @@ final class ReplayedRows: RowStorage {
   var wanted: Set<RevisionKey> = []
   /// The encoded bytes of the wanted rows that were written.
   private(set) var originals: [RevisionKey: Original] = [:]
-  /// Whether rows of the database could not be read.
+  /// Whether some rows of the database are unreadable.
   private(set) var lacksRows = false
 
   private let log: EntryLog

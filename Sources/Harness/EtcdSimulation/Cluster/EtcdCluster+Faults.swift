@@ -98,7 +98,7 @@ extension EtcdCluster {
 
   // MARK: Damage
 
-  /// Dooms the disk of a host, as far as the atlas of ``DiskDamage`` allows.
+  /// Schedules damage to the disk of a host, if the atlas of ``DiskDamage`` allows it.
   private func damage(_ host: Host, _ dice: Dice) {
     guard DiskDamage.isSurvivable(settings), hosts.allSatisfy({ $0.damage == nil }),
       host.member?.isPublished == true

@@ -5,7 +5,7 @@ internal import EtcdMessages
 internal import ProtoWire
 internal import SchemaFormat
 
-/// What the person who runs the cluster has in hand.
+/// State of the simulated operator, who manages members and enables authentication.
 struct OperatorState {
   /// The requests that remain to enable authentication.
   var authSetup: [InternalRaftRequest.Request]

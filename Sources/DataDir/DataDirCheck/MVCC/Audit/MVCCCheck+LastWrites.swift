@@ -53,7 +53,7 @@ extension MVCCCheck {
     let isRoot = put.user == Array(AuthKey.rootName.utf8)
     guard isRoot || (put.user.isEmpty && !mayAuthenticate(wal)) else { return false }
     if let first = wal.firstIndex, first > 1 {
-      // The alarm, or the auth change, may have been in entries that the log no longer has.
+      // A purged entry may have raised an alarm or changed permissions, so that the put failed.
       let mayHaveAlarm =
         !backend.pairs(.alarm).isEmpty || wal.keptEntries.contains { $0.payload.kind == .alarm }
       if mayHaveAlarm || isRoot && put.index - first < Self.flightEntryCountMax { return false }
