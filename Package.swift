@@ -112,6 +112,12 @@ let package = Package(
     module("Service/MemberRunning", running),
     module("Service/PeerTransport", running + ["MemberRunning"]),
     module("Service/ClientAPI", running + ["MemberRunning", "Monitoring"]),
+    .target(
+      name: "CResolver",
+      path: "Sources/Service/CResolver",
+      linkerSettings: [.linkedLibrary("resolv")]
+    ),
+    module("Service/Discovery", ["CResolver"]),
 
     module("DataDir/DataDirReading", formats),
     module("DataDir/DataDirCheck", formats + ["DataDirReading"]),
