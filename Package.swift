@@ -65,13 +65,17 @@ let engines = cores + ["BoltStore", "BackendStore", "MVCCStore", "Applying"]
 let member = engines + ["WALStore", "SnapStore"]
 let system = base + ["SystemIO"]
 /// With the member itself and its sockets.
-let running = member + ["EtcdMember", "SystemIO", "Networking"]
+let running = member + ["EtcdMember", "GRPCFormat", "SystemIO", "Networking"]
+let messages = base + ["ProtoWire", "EtcdMessages", "GRPCFormat"]
+/// What a program needs to call servers.
+let client = messages + ["ClientEngine", "SystemIO", "Networking", "ClientTransport"]
 let directory: [Target.Dependency] = ["DataDirReading", "DataDirCheck"]
 
 let package = Package(
   name: "assay",
   products: [
     .executable(name: "assay", targets: ["assay"]),
+    .library(name: "ClientV3", targets: ["ClientV3"]),
     .library(name: "PropertyTesting", targets: ["PropertyTesting"]),
   ],
   targets: [
@@ -85,6 +89,7 @@ let package = Package(
     module("Formats/WALFormat", base + ["ProtoWire", "EtcdMessages"]),
     module("Formats/SnapFormat", base + ["ProtoWire", "EtcdMessages", "SchemaFormat"]),
     module("Formats/BoltFormat", base),
+    module("Formats/GRPCFormat", ["EtcdMessages"]),
 
     module("Cores/KeyIndexing", formats),
     module("Cores/RaftCore", formats),
@@ -101,6 +106,7 @@ let package = Package(
     module("Engines/WALStore", formats),
     module("Engines/SnapStore", formats),
     module("Engines/EtcdMember", member),
+    module("Engines/ClientEngine", messages),
 
     .target(name: "CStartup", path: "Sources/Service/CStartup"),
     .target(name: "CSystemCalls", path: "Sources/Service/CSystemCalls"),
@@ -108,6 +114,8 @@ let package = Package(
     module("Service/Monitoring", system),
     .target(name: "CLibraries", path: "Sources/Service/CLibraries"),
     module("Service/Networking", system + ["CLibraries", "CSystemCalls"], lifetimes),
+    module("Service/ClientTransport", messages + ["ClientEngine", "Networking"]),
+    module("Service/ClientV3", client),
     module("Service/Cryptography", cores + ["CLibraries"]),
     module("Service/MemberRunning", running),
     module("Service/PeerTransport", running + ["MemberRunning"]),

@@ -1,5 +1,6 @@
 import ByteCoding
 import EtcdMessages
+import GRPCFormat
 import ProtoWire
 import Testing
 

@@ -2,6 +2,7 @@ import Applying
 import ClientAPI
 import EtcdMember
 import EtcdMessages
+import GRPCFormat
 import MVCCStore
 import MemberRunning
 import ProtoWire

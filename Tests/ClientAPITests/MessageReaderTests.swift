@@ -1,4 +1,5 @@
 import EtcdMessages
+import GRPCFormat
 import Testing
 
 @testable import ClientAPI
@@ -69,7 +70,7 @@ struct MessageReaderTests {
     ]
   )
   func `timeouts are read in all units`(text: String, milliseconds: Int64?) {
-    #expect(CallContext.milliseconds(ofTimeout: text) == milliseconds)
+    #expect(RPCTimeout.milliseconds(of: text) == milliseconds)
   }
 
   @Test func `a text travels percent-encoded`() {

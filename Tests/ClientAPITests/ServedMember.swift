@@ -5,6 +5,7 @@ import ClusterState
 import Environment
 import EtcdMember
 import EtcdMessages
+import GRPCFormat
 import MemberRunning
 import ProtoWire
 import SchemaFormat

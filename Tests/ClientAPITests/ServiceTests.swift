@@ -2,6 +2,7 @@ import ByteCoding
 import ClientAPI
 import EtcdMember
 import EtcdMessages
+import GRPCFormat
 import MemberRunning
 import ProtoWire
 import Testing

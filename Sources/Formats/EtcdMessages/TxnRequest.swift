@@ -165,3 +165,13 @@ package struct TxnRequest: ProtoMessage {
     ]
   )
 }
+
+extension Compare {
+  /// Compares the create revision of a key; 0 means that the key does not exist.
+  package static func isCreated(_ key: [UInt8], at revision: Int64) -> Compare {
+    .with {
+      ($0.key, $0.target, $0.result) = (key, .create, .equal)
+      $0.targetUnion = .createRevision(revision)
+    }
+  }
+}

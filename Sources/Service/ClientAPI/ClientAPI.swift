@@ -1,6 +1,7 @@
 internal import ClusterState
 internal import EtcdMember
 internal import EtcdMessages
+internal import GRPCFormat
 package import MemberRunning
 package import Monitoring
 package import Networking
@@ -99,11 +100,8 @@ package final class ClientAPI {
 
   /// Answers a request of a client.
   package func handle(_ exchange: HTTPExchange, at listener: ClientListener = ClientListener()) {
-    let isCall =
-      exchange.request.version == .http2
-      && exchange.request["content-type"]?.hasPrefix("application/grpc") == true
     switch listener.content {
-    case .everything where isCall, .calls: answerCall(exchange)
+    case .everything where exchange.isCall, .calls: answerCall(exchange)
     case .everything, .http, .metrics: answerHTTP(exchange, at: listener)
     }
   }
@@ -123,7 +121,7 @@ package final class ClientAPI {
   private func answerCall(_ exchange: HTTPExchange) {
     let path = exchange.request.path
     guard let method = Method.byPath[path], method.since <= release.minor else {
-      return GRPCCall.refuse(exchange, .unknownMethod(path))
+      return exchange.finishCall(.unknownMethod(path))
     }
     let call = GRPCCall(self, method, exchange)
     exchange.handler = call

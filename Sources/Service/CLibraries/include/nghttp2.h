@@ -1,4 +1,4 @@
-// HTTP/2 as a state machine over bytes: the part of libnghttp2 that a server needs.
+// HTTP/2 as a state machine over bytes: the part of libnghttp2 that servers and clients need.
 
 #pragma once
 
@@ -62,7 +62,10 @@ typedef int (*nghttp2_on_stream_close_callback)(nghttp2_session *session, int32_
 enum {
   NGHTTP2_FRAME_DATA = 0,
   NGHTTP2_FRAME_HEADERS = 1,
+  NGHTTP2_FRAME_SETTINGS = 4,
+  NGHTTP2_FRAME_GOAWAY = 7,
   NGHTTP2_FLAG_END_STREAM = 1,
+  NGHTTP2_SETTINGS_ENABLE_PUSH = 2,
   NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS = 3,
   NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE = 4,
   NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE = 6,
@@ -104,6 +107,21 @@ enum {
     (nghttp2_session * _Nullable *_Nonnull session, const nghttp2_session_callbacks *callbacks,    \
      void *user_data, const nghttp2_option *option),                                               \
     (session, callbacks, user_data, option))                                                       \
+  F(int, nghttp2_session_client_new2,                                                              \
+    (nghttp2_session * _Nullable *_Nonnull session, const nghttp2_session_callbacks *callbacks,    \
+     void *user_data, const nghttp2_option *option),                                               \
+    (session, callbacks, user_data, option))                                                       \
+  F(int32_t, nghttp2_submit_request,                                                               \
+    (nghttp2_session * session, const void *_Nullable priority, const nghttp2_nv *fields,          \
+     size_t count, const nghttp2_data_provider *provider, void *_Nullable user_data),              \
+    (session, priority, fields, count, provider, user_data))                                       \
+  F(int, nghttp2_submit_ping,                                                                      \
+    (nghttp2_session * session, uint8_t flags, const uint8_t *_Nullable data),                     \
+    (session, flags, data))                                                                        \
+  F(int, nghttp2_session_consume_stream,                                                           \
+    (nghttp2_session * session, int32_t stream_id, size_t size), (session, stream_id, size))       \
+  F(uint32_t, nghttp2_session_get_remote_settings, (nghttp2_session * session, int32_t id),        \
+    (session, id))                                                                                 \
   F(void, nghttp2_session_del, (nghttp2_session * session), (session))                             \
   F(ssize_t, nghttp2_session_mem_recv,                                                             \
     (nghttp2_session * session, const uint8_t *bytes, size_t length), (session, bytes, length))    \

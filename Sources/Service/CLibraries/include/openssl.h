@@ -96,6 +96,9 @@ static const uint64_t SSL_OP_NO_RENEGOTIATION = 1 << 30;
   F(int, SSL_CTX_set_cipher_list, (SSL_CTX * context, const char *list), (context, list))          \
   F(int, SSL_CTX_set_ciphersuites, (SSL_CTX * context, const char *list), (context, list))         \
   F(const char *_Nonnull, OPENSSL_cipher_name, (const char *standard_name), (standard_name))       \
+  F(int, SSL_set_alpn_protos, (SSL * ssl, const uint8_t *names, unsigned int length),              \
+    (ssl, names, length))                                                                          \
+  F(X509 *_Nullable, SSL_CTX_get0_certificate, (const SSL_CTX *context), (context))                \
   F(void, SSL_CTX_set_alpn_select_cb,                                                              \
     (SSL_CTX * context, SSL_alpn_select_callback callback, void *_Nullable argument),              \
     (context, callback, argument))                                                                 \

@@ -1,5 +1,6 @@
 internal import EtcdMember
 internal import EtcdMessages
+internal import GRPCFormat
 internal import Networking
 internal import ProtoWire
 

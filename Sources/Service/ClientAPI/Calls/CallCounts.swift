@@ -1,4 +1,5 @@
 internal import EtcdMessages
+internal import GRPCFormat
 internal import Monitoring
 
 /// Counters of calls by method and status, for metrics.
@@ -106,13 +107,5 @@ extension Method {
     case .serverStream: "server_stream"
     case .bidirectionalStream: "bidi_stream"
     }
-  }
-}
-
-extension StatusCode {
-  /// The name of the code, as gRPC writes it.
-  fileprivate var name: String {
-    let name = "\(self)"
-    return name.prefix(1).uppercased() + name.dropFirst()
   }
 }

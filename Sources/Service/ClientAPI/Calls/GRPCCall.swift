@@ -1,6 +1,7 @@
 internal import EtcdMember
 internal import EtcdMessages
-internal import Networking
+package import GRPCFormat
+package import Networking
 internal import ProtoWire
 
 /// A call over gRPC.
@@ -9,7 +10,6 @@ internal import ProtoWire
 final class GRPCCall: Call, HTTPExchangeHandler {
   private let exchange: HTTPExchange
   private var reader: MessageReader
-  private var hasResponded = false
 
   init(_ api: ClientAPI, _ method: Method, _ exchange: HTTPExchange) {
     self.exchange = exchange
@@ -48,46 +48,36 @@ final class GRPCCall: Call, HTTPExchangeHandler {
   override func resumeRequests() { exchange.resume() }
 
   override func write(_ response: some ProtoMessage) {
-    if !hasResponded { exchange.respond(200, Self.fields) }
-    hasResponded = true
-    let frame = response.framed
+    let frame = response.encoded(as: .google).framed
     api.callCounts.sentByteCount += UInt64(frame.count)
-    exchange.write(frame)
+    exchange.write(frame: frame)
   }
 
-  override func finish(_ error: RPCError?) {
-    let trailers = error?.trailers ?? Self.success
-    if hasResponded {
-      exchange.finish(trailers)
-    } else {
-      exchange.respond(200, Self.fields + trailers)
-      exchange.finish()
-    }
-  }
-
-  private static let fields = [HTTPField("content-type", "application/grpc")]
-  private static let success = [HTTPField("grpc-status", "0")]
-
-  /// Answers a call to a method that does not exist.
-  static func refuse(_ exchange: HTTPExchange, _ error: RPCError) {
-    exchange.respond(200, fields + error.trailers)
-    exchange.finish()
-  }
+  override func finish(_ error: RPCError?) { exchange.finishCall(error) }
 }
 
-extension ProtoMessage {
-  /// The encoded message with its length prefix.
-  fileprivate var framed: [UInt8] {
-    let message = encoded(as: .google)
-    var frame: [UInt8] = []
-    frame.reserveCapacity(MessageReader.prefixByteCount + message.count)
-    frame.append(0)
-    for shift in stride(from: 24, through: 0, by: -8) {
-      frame.append(UInt8(truncatingIfNeeded: message.count >> shift))
-    }
-    frame.append(contentsOf: message)
-    return frame
+extension HTTPExchange {
+  /// Whether the request is a call of gRPC.
+  package var isCall: Bool {
+    request.version == .http2 && request["content-type"]?.hasPrefix("application/grpc") == true
   }
+
+  /// Sends a message that has its length prefix.
+  package func write(frame: [UInt8]) {
+    if !hasResponded { respond(200, Self.callFields) }
+    write(frame)
+  }
+
+  /// Ends a call, successfully or with an error.
+  package func finishCall(_ error: RPCError?) {
+    let trailers = error?.trailers ?? Self.success
+    if hasResponded { return finish(trailers) }
+    respond(200, Self.callFields + trailers)
+    finish()
+  }
+
+  private static let callFields = [HTTPField("content-type", "application/grpc")]
+  private static let success = [HTTPField("grpc-status", "0")]
 }
 
 extension RPCError {
@@ -97,25 +87,5 @@ extension RPCError {
       HTTPField("grpc-status", String(code.rawValue)),
       HTTPField("grpc-message", message.percentEncoded),
     ]
-  }
-}
-
-extension String {
-  /// The text with everything but printable ASCII, and the percent sign, written as `%XX`.
-  ///
-  /// > Source: `doc/PROTOCOL-HTTP2.md`, "Percent-Encoded", in grpc/grpc.
-  var percentEncoded: String {
-    func isPlain(_ byte: UInt8) -> Bool { (0x20...0x7e).contains(byte) && byte != 0x25 }
-    if utf8.allSatisfy(isPlain) { return self }
-    let digits = Array("0123456789ABCDEF".utf8)
-    var bytes: [UInt8] = []
-    for byte in utf8 {
-      if isPlain(byte) {
-        bytes.append(byte)
-      } else {
-        bytes += [0x25, digits[Int(byte >> 4)], digits[Int(byte & 15)]]
-      }
-    }
-    return String(decoding: bytes, as: UTF8.self)
   }
 }

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import GRPCFormat
 internal import ProtoWire
 
 /// A method of a service, whether it is called over gRPC or as JSON.

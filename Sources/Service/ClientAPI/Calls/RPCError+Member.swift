@@ -3,6 +3,7 @@ internal import AuthCore
 internal import ClusterState
 package import EtcdMember
 internal import EtcdMessages
+package import GRPCFormat
 internal import LeaseCore
 internal import MVCCStore
 package import SchemaFormat
@@ -33,6 +34,12 @@ extension RPCError {
     }
   }
 
+  /// Creates an error with the code `FailedPrecondition`, which was `Unavailable` up to 3.5.
+  private init(unavailableBefore36 message: String, _ release: SemanticVersion) {
+    let isExact = release >= SemanticVersion(major: 3, minor: 6)
+    self.init(isExact ? .failedPrecondition : .unavailable, message)
+  }
+
   private init(_ error: DowngradeError, _ release: SemanticVersion) {
     switch error {
     case .wrongVersionFormat, .invalidTargetVersion: self.init(.invalidArgument, error.text)
@@ -54,7 +61,7 @@ extension RPCError {
 
   private init(_ error: LeaseError) {
     switch error {
-    case .leaseNotFound: self.init(.notFound, "etcdserver: requested lease not found")
+    case .leaseNotFound: self.init(.notFound, Self.leaseNotFound.message)
     case .leaseExists: self.init(.failedPrecondition, "etcdserver: lease already exists")
     case .ttlTooLarge: self.init(.outOfRange, "etcdserver: too large lease TTL")
     case .notPrimary, .malformedRow: self.init(.unknown, error.description)

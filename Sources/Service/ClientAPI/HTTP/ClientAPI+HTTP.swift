@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import EtcdMember
 internal import EtcdMessages
+internal import GRPCFormat
 internal import MemberRunning
 internal import Networking
 internal import RaftCore

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import EtcdMember
 internal import EtcdMessages
+internal import GRPCFormat
 internal import Networking
 internal import ProtoWire
 internal import SchemaFormat
@@ -109,11 +110,6 @@ final class GatewayCall: Call, HTTPExchangeHandler {
 }
 
 extension RPCError {
-  static func tooLarge(byteCount: Int, byteCountMax: Int) -> RPCError {
-    let text = "grpc: received message larger than max (\(byteCount) vs. \(byteCountMax))"
-    return RPCError(.resourceExhausted, text)
-  }
-
   /// The HTTP status for the code.
   ///
   /// > Source: wire.md §2, Status codes.

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import EtcdMessages
+internal import GRPCFormat
 internal import ProtoWire
 
 extension MessageJSON {

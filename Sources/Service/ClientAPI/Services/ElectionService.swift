@@ -1,4 +1,5 @@
 internal import EtcdMessages
+internal import GRPCFormat
 internal import ProtoWire
 
 // Elections, implemented with keys.

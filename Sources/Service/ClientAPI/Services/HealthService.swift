@@ -1,4 +1,5 @@
 internal import EtcdMessages
+internal import GRPCFormat
 internal import ProtoWire
 
 // Health checks of gRPC, for load balancers.

@@ -1,6 +1,7 @@
 internal import Applying
 internal import EtcdMember
 internal import EtcdMessages
+internal import GRPCFormat
 internal import LeaseCore
 internal import MemberRunning
 internal import ProtoWire

@@ -1,5 +1,6 @@
 internal import Applying
 internal import EtcdMessages
+internal import GRPCFormat
 internal import ProtoWire
 
 // Locks, implemented with keys.

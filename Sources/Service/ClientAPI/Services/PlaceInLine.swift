@@ -85,13 +85,3 @@ final class PlaceInLine {
     api.runner.call(.request(.deleteRange(delete)), client.call.context.credentials) { _ in }
   }
 }
-
-extension Compare {
-  /// Compares the create revision of a key; 0 means that the key does not exist.
-  static func isCreated(_ key: [UInt8], at revision: Int64) -> Compare {
-    .with {
-      ($0.key, $0.target, $0.result) = (key, .create, .equal)
-      $0.targetUnion = .createRevision(revision)
-    }
-  }
-}

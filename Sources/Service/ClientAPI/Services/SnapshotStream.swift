@@ -2,6 +2,7 @@ internal import BackendStore
 internal import ByteCoding
 internal import EtcdMember
 internal import EtcdMessages
+internal import GRPCFormat
 internal import MemberRunning
 internal import ProtoWire
 internal import SchemaFormat

@@ -156,7 +156,7 @@ private struct HTTP1ResponseWriter {
   }
 
   /// Writes what there is, but no more of the body than one round's bytes.
-  mutating func write(_ response: inout HTTPResponseQueue, to output: inout [UInt8]) {
+  mutating func write(_ response: inout HTTPOutput, to output: inout [UInt8]) {
     if framing == nil, let head = response.head {
       framing = writeHead(head, response, to: &output)
     } else if owesContinue {
@@ -179,7 +179,7 @@ private struct HTTP1ResponseWriter {
 
   private mutating func writeHead(
     _ head: HTTPResponseHead,
-    _ response: HTTPResponseQueue,
+    _ response: HTTPOutput,
     to output: inout [UInt8]
   ) -> Framing {
     output.append(text: "HTTP/1.1 \(head.status) \(HTTPStatus.reason(head.status))\r\n")

@@ -108,9 +108,7 @@ final class HTTP2Connection: ConnectionHandler, HTTPExchangeCarrier {
   }
 }
 
-// What the session tells while it reads and writes frames.
-extension HTTP2Connection {
-  /// The header fields or trailers of a request begin.
+extension HTTP2Connection: HTTP2SessionOwner {
   func headBegan() { head.begin() }
 
   func fieldArrived(_ name: RawSpan, _ value: RawSpan) {
@@ -140,35 +138,23 @@ extension HTTP2Connection {
     exchange.receive(bytes)
   }
 
-  func requestEnded(_ stream: Int32) { exchanges[stream]?.receiveEnd() }
+  func receivedEnd(_ stream: Int32) { exchanges[stream]?.receiveEnd() }
 
-  /// The last frame of a response was sent.
-  func responseEnded(_ stream: Int32) {
+  func sentEnd(_ stream: Int32) {
     // The rest of the request is not needed; without a reset, the stream would stay open for it.
     guard let exchange = exchanges[stream], !exchange.isRequestComplete else { return }
     session.reset(stream, .noError)
   }
 
-  func streamClosed(_ stream: Int32) {
+  func streamClosed(_ stream: Int32, code: UInt32) {
     guard let exchange = exchanges.removeValue(forKey: stream) else { return }
     exchange.close(isComplete: exchange.response.isFinished && exchange.response.body.isEmpty)
   }
 
-  /// Lends the response whose body is to be sent; nil if the stream is over.
-  func withResponse<Value>(
-    _ stream: Int32,
-    _ body: (inout HTTPResponseQueue) -> Value
-  ) -> Value? {
-    guard let exchange = exchanges[stream] else { return nil }
-    return body(&exchange.response)
+  func withOutput(_ stream: Int32, _ body: (inout HTTPOutput) -> Void) {
+    if let exchange = exchanges[stream] { body(&exchange.response) }
   }
 
-  /// Sends trailers after the body of a response.
-  func sendTrailers(_ stream: Int32, _ trailers: [HTTPField]) {
-    session.sendTrailers(stream, trailers)
-  }
-
-  /// All output of an unfinished response was sent.
   func bodySent(_ stream: Int32) {
     guard let exchange = exchanges[stream] else { return }
     exchange.stream.isWaiting = true

@@ -20,7 +20,7 @@ struct HTTP2RequestHead {
   /// Bytes that each field counts in addition to its name and value.
   ///
   /// > Source: RFC 9113 §6.5.2, `SETTINGS_MAX_HEADER_LIST_SIZE`.
-  private static var fieldByteCount: Int { 32 }
+  static var fieldByteCount: Int { 32 }
 
   /// Begins the next head.
   mutating func begin() {

@@ -1,12 +1,39 @@
 internal import ByteCoding
 internal import CLibraries
 
+/// One end of an HTTP/2 connection, which its session calls while it reads and writes frames.
+protocol HTTP2SessionOwner: AnyObject {
+  /// Header fields or trailers begin; those of two streams never interleave.
+  func headBegan()
+  func fieldArrived(_ name: RawSpan, _ value: RawSpan)
+  func headEnded(_ stream: Int32)
+  func bodyArrived(_ stream: Int32, _ bytes: [UInt8])
+  /// The last frame of a stream was received.
+  func receivedEnd(_ stream: Int32)
+  /// The last frame of a stream was sent.
+  func sentEnd(_ stream: Int32)
+  func streamClosed(_ stream: Int32, code: UInt32)
+  /// Lends the output of a stream, unless the stream is over.
+  func withOutput(_ stream: Int32, _ body: (inout HTTPOutput) -> Void)
+  /// All output of an unfinished stream was sent.
+  func bodySent(_ stream: Int32)
+  /// The peer has sent or confirmed settings.
+  func settingsArrived()
+  /// The peer accepts no more streams.
+  func goAwayArrived()
+}
+
+extension HTTP2SessionOwner {
+  func sentEnd(_ stream: Int32) {}
+  func settingsArrived() {}
+  func goAwayArrived() {}
+}
+
 /// The state machine of libnghttp2 for one connection: bytes in, bytes out.
-///
-/// It calls methods of the ``HTTP2Connection`` while it reads or writes.
 @safe final class HTTP2Session {
   private var session: OpaquePointer?
   private var fields = HTTP2Fields()
+  private unowned(unsafe) var owner: (any HTTP2SessionOwner)?
 
   deinit { if let session = unsafe session { unsafe nghttp2_session_del(session) } }
 
@@ -19,34 +46,41 @@ internal import CLibraries
   /// - Throws: ``NetworkError/missingLibrary(name:package:)``
   static func openLibrary() throws(NetworkError) { try opened.get() }
 
-  /// Starts the session; `connection` must live as long as the session is used.
+  /// Starts the session of a server; `owner` must live as long as the session is used.
   ///
   /// - Throws: ``NetworkError/closed`` without memory.
-  func start(_ connection: HTTP2Connection, _ options: HTTPServerOptions) throws(NetworkError) {
-    let user = unsafe Unmanaged.passUnretained(connection).toOpaque()
+  func start(_ owner: any HTTP2SessionOwner, _ options: HTTPServerOptions) throws(NetworkError) {
+    let user = unsafe Unmanaged.passUnretained(self).toOpaque()
     unsafe nghttp2_session_server_new2(&session, Self.callbacks, user, Self.sessionOptions)
+    let streams = (NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, Int(options.maxConcurrentStreams))
+    try start(
+      owner,
+      [streams, (NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, options.headerByteCountMax)]
+    )
+  }
+
+  /// Starts the session of a client; `owner` must live as long as the session is used.
+  ///
+  /// - Throws: ``NetworkError/closed`` without memory.
+  func startClient(_ owner: any HTTP2SessionOwner) throws(NetworkError) {
+    let user = unsafe Unmanaged.passUnretained(self).toOpaque()
+    unsafe nghttp2_session_client_new2(&session, Self.callbacks, user, Self.sessionOptions)
+    try start(owner, [(NGHTTP2_SETTINGS_ENABLE_PUSH, 0)])
+  }
+
+  private func start(_ owner: any HTTP2SessionOwner, _ values: [(Int, Int)]) throws(NetworkError) {
     guard let session = unsafe session else { throw .closed }
-    let settings = [
-      nghttp2_settings_entry(
-        settings_id: Int32(NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS),
-        value: options.maxConcurrentStreams
-      ),
-      nghttp2_settings_entry(
-        settings_id: Int32(NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE),
-        value: UInt32(clamping: options.headerByteCountMax)
-      ),
-      nghttp2_settings_entry(
-        settings_id: Int32(NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE),
-        value: UInt32(Self.streamWindow)
-      ),
-    ]
+    unsafe self.owner = owner
+    let settings = (values + [(NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, Int(Self.streamWindow))]).map {
+      nghttp2_settings_entry(settings_id: Int32($0), value: UInt32(clamping: $1))
+    }
     unsafe nghttp2_submit_settings(session, 0, settings, settings.count)
     unsafe nghttp2_session_set_local_window_size(session, 0, 0, Self.connectionWindow)
   }
 
   /// Reads frames.
   ///
-  /// - Throws: ``NetworkError/invalidMessage(_:)`` if the client violates the protocol.
+  /// - Throws: ``NetworkError/invalidMessage(_:)`` if the peer violates the protocol.
   func receive(_ bytes: RawSpan) throws(NetworkError) {
     guard let session = unsafe session else { return }
     let count = unsafe bytes.withUnsafeBytes { bytes in
@@ -88,6 +122,40 @@ internal import CLibraries
     }
   }
 
+  /// Begins a request with a body; returns its stream, or nil if no stream numbers are left.
+  func request(_ head: [HTTPField]) -> Int32? {
+    guard let session = unsafe session else { return nil }
+    var provider = unsafe nghttp2_data_provider()
+    unsafe provider.read_callback = Self.readBody
+    var stream: Int32 = -1
+    unsafe fields.with(status: nil, head) { list, count in
+      stream = unsafe nghttp2_submit_request(session, nil, list, count, &provider, nil)
+    }
+    return stream > 0 ? stream : nil
+  }
+
+  /// Number of streams that the peer allows at once.
+  var streamCountMax: Int {
+    guard let session = unsafe session else { return 0 }
+    let setting = Int32(NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS)
+    return Int(unsafe nghttp2_session_get_remote_settings(session, setting))
+  }
+
+  /// Asks the peer for a sign of life.
+  func ping() { if let session = unsafe session { unsafe nghttp2_submit_ping(session, 0, nil) } }
+
+  /// Updates the flow-control window of the connection alone.
+  func consumeConnection(byteCount: Int) {
+    guard let session = unsafe session else { return }
+    unsafe nghttp2_session_consume_connection(session, byteCount)
+  }
+
+  /// Updates the flow-control window of a stream alone.
+  func consumeStream(_ stream: Int32, byteCount: Int) {
+    guard let session = unsafe session else { return }
+    unsafe nghttp2_session_consume_stream(session, stream, byteCount)
+  }
+
   /// Continues with a body that had nothing to send.
   func resume(_ stream: Int32) {
     if let session = unsafe session { unsafe nghttp2_session_resume_data(session, stream) }
@@ -112,7 +180,7 @@ internal import CLibraries
   }
 
   /// Sends fields after the body.
-  func sendTrailers(_ stream: Int32, _ trailers: [HTTPField]) {
+  private func sendTrailers(_ stream: Int32, _ trailers: [HTTPField]) {
     guard let session = unsafe session else { return }
     unsafe fields.with(status: nil, trailers) { list, count in
       unsafe nghttp2_submit_trailer(session, stream, list, count)
@@ -145,7 +213,7 @@ extension HTTP2Session {
     unsafe nghttp2_session_callbacks_new(&callbacks)
     guard let callbacks = unsafe callbacks else { preconditionFailure("no memory for HTTP/2") }
     unsafe nghttp2_session_callbacks_set_on_begin_headers_callback(callbacks) { _, _, user in
-      unsafe connection(user).headBegan()
+      unsafe owner(user)?.headBegan()
       return 0
     }
     unsafe nghttp2_session_callbacks_set_on_header_callback(callbacks) {
@@ -159,28 +227,24 @@ extension HTTP2Session {
       user in
       let name = unsafe UnsafeRawBufferPointer(start: name, count: nameCount)
       let value = unsafe UnsafeRawBufferPointer(start: value, count: valueCount)
-      unsafe connection(user).fieldArrived(name.bytes, value.bytes)
+      unsafe owner(user)?.fieldArrived(name.bytes, value.bytes)
       return 0
     }
     unsafe nghttp2_session_callbacks_set_on_frame_recv_callback(callbacks) { _, frame, user in
       let frame = unsafe frame.pointee
-      guard frame.type <= UInt8(NGHTTP2_FRAME_HEADERS) else { return 0 }
-      let connection = unsafe connection(user)
-      if frame.type == UInt8(NGHTTP2_FRAME_HEADERS) {
-        connection.headEnded(frame.stream_id)
+      let owner = unsafe owner(user)
+      switch Int(frame.type) {
+      case NGHTTP2_FRAME_HEADERS: owner?.headEnded(frame.stream_id)
+      case NGHTTP2_FRAME_SETTINGS: owner?.settingsArrived()
+      case NGHTTP2_FRAME_GOAWAY: owner?.goAwayArrived()
+      default: break
       }
-      if frame.flags & UInt8(NGHTTP2_FLAG_END_STREAM) != 0 {
-        connection.requestEnded(frame.stream_id)
-      }
+      if frame.endsStream { owner?.receivedEnd(frame.stream_id) }
       return 0
     }
     unsafe nghttp2_session_callbacks_set_on_frame_send_callback(callbacks) { _, frame, user in
       let frame = unsafe frame.pointee
-      if frame.type <= UInt8(NGHTTP2_FRAME_HEADERS),
-        frame.flags & UInt8(NGHTTP2_FLAG_END_STREAM) != 0
-      {
-        unsafe connection(user).responseEnded(frame.stream_id)
-      }
+      if frame.endsStream { unsafe owner(user)?.sentEnd(frame.stream_id) }
       return 0
     }
     unsafe nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks) {
@@ -191,21 +255,25 @@ extension HTTP2Session {
       count,
       user in
       let body = unsafe [UInt8](UnsafeBufferPointer(start: bytes, count: count))
-      unsafe connection(user).bodyArrived(stream, body)
+      unsafe owner(user)?.bodyArrived(stream, body)
       return 0
     }
-    unsafe nghttp2_session_callbacks_set_on_stream_close_callback(callbacks) { _, stream, _, user in
-      unsafe connection(user).streamClosed(stream)
+    unsafe nghttp2_session_callbacks_set_on_stream_close_callback(callbacks) { _, id, code, user in
+      unsafe owner(user)?.streamClosed(id, code: code)
       return 0
     }
     return unsafe callbacks
   }()
 
-  private static func connection(_ user: UnsafeMutableRawPointer) -> HTTP2Connection {
-    unsafe Unmanaged<HTTP2Connection>.fromOpaque(user).takeUnretainedValue()
+  private static func session(_ user: UnsafeMutableRawPointer) -> HTTP2Session {
+    unsafe Unmanaged<HTTP2Session>.fromOpaque(user).takeUnretainedValue()
   }
 
-  /// Copies the next piece of a response's body into a frame.
+  private static func owner(_ user: UnsafeMutableRawPointer) -> (any HTTP2SessionOwner)? {
+    unsafe session(user).owner
+  }
+
+  /// Copies the next piece of a body into a frame.
   private static let readBody: nghttp2_data_source_read_callback = {
     _,
     stream,
@@ -214,14 +282,11 @@ extension HTTP2Session {
     flags,
     _,
     user in
-    let connection = unsafe connection(user)
-    let read = connection.withResponse(stream) { response -> (Int, [HTTPField]?) in
-      let count = min(count, response.body.count)
-      unsafe response.body.removeFirst(
-        to: UnsafeMutableRawBufferPointer(start: buffer, count: count)
-      )
-      let isEnd = response.isFinished && response.body.isEmpty
-      return (count, isEnd ? response.trailers : nil)
+    var read: (Int, [HTTPField]?)?
+    unsafe owner(user)?.withOutput(stream) { output in
+      let count = min(count, output.body.count)
+      unsafe output.body.removeFirst(to: UnsafeMutableRawBufferPointer(start: buffer, count: count))
+      read = (count, output.isFinished && output.body.isEmpty ? output.trailers : nil)
     }
     guard let (count, trailers) = read else {
       return Int(NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE)
@@ -230,12 +295,18 @@ extension HTTP2Session {
       unsafe flags.pointee |= UInt32(NGHTTP2_DATA_FLAG_EOF)
       if !trailers.isEmpty {
         unsafe flags.pointee |= UInt32(NGHTTP2_DATA_FLAG_NO_END_STREAM)
-        connection.sendTrailers(stream, trailers)
+        unsafe session(user).sendTrailers(stream, trailers)
       }
     } else if count == 0 {
-      connection.bodySent(stream)
+      unsafe owner(user)?.bodySent(stream)
       return Int(NGHTTP2_ERR_DEFERRED)
     }
     return count
+  }
+}
+
+extension nghttp2_frame_hd {
+  fileprivate var endsStream: Bool {
+    type <= UInt8(NGHTTP2_FRAME_HEADERS) && flags & UInt8(NGHTTP2_FLAG_END_STREAM) != 0
   }
 }

@@ -15,7 +15,7 @@ package final class HTTPExchange {
   /// Its stream on an HTTP/2 connection.
   var stream: HTTP2Stream
   /// Output that was not sent yet.
-  var response = HTTPResponseQueue()
+  var response = HTTPOutput()
   private var incoming = IncomingBody()
 
   init(
@@ -36,6 +36,9 @@ package final class HTTPExchange {
     response.head = HTTPResponseHead(status: status, fields: fields)
     carrier?.produced(self)
   }
+
+  /// Whether the response has begun.
+  package var hasResponded: Bool { response.head != nil }
 
   /// Sends a piece of the response's body.
   package func write(_ bytes: [UInt8]) {
@@ -117,8 +120,8 @@ struct HTTPResponseHead {
   var fields: [HTTPField]
 }
 
-/// The part of a response that was not sent yet.
-struct HTTPResponseQueue {
+/// The part of a response or a request that was not sent yet.
+struct HTTPOutput {
   var head: HTTPResponseHead?
   var body = ByteQueue()
   var trailers: [HTTPField] = []

@@ -63,13 +63,8 @@ package final class HTTPServer {
     lookups = HostLookups(loop)
     credentials = try address.isSecure ? Self.credentials(options, address) : nil
     try HTTP2Session.openLibrary()
-    let descriptor = try Socket.listen(Self.socketAddress(address), name: address.description)
-    if case .host(let host, port: 0) = address.place,
-      case .host(_, let port) = Socket.localAddress(descriptor).place
-    {
-      self.address.place = .host(host, port: port)
-    }
-    listener = try Listener(loop, descriptor) { [self] in accept($0, from: $1) }
+    let listener = try Listener(loop, address) { [self] in accept($0, from: $1) }
+    (self.listener, self.address) = (listener, listener.address)
   }
 
   /// Stops accepting connections and streams; open requests can finish.
@@ -113,75 +108,4 @@ package final class HTTPServer {
     }
     return try TLSCredentials(tls, isServer: true)
   }
-
-  /// Looks up where to listen; of several addresses that a name has, the first of IP version 4.
-  private static func socketAddress(
-    _ address: ServerAddress
-  ) throws(NetworkError) -> SocketAddress {
-    switch address.place {
-    case .host(let host, let port):
-      let found = try SocketAddress.lookUp(host, port: port).get()
-      return found.first(where: \.isVersion4) ?? found[0]
-    case .path(let path):
-      guard let place = SocketAddress(path: path) else {
-        throw .invalidAddress(address.description)
-      }
-      // A killed server leaves its socket file, and `bind` would fail.
-      Socket.removeFile(path)
-      return place
-    }
-  }
-}
-
-/// Accepts the connections of one listening socket.
-private final class Listener: EventSource {
-  private let loop: EventLoop
-  private let descriptor: Int32
-  private let accept: (Int32, String) -> Void
-  private var isOpen = true
-
-  /// Connections that are accepted before others are served.
-  private static let batchCount = 64
-  /// How long to wait when descriptors or memory have run out.
-  private static let pauseMilliseconds: Int64 = 100
-
-  init(
-    _ loop: EventLoop,
-    _ descriptor: Int32,
-    _ accept: @escaping (Int32, String) -> Void
-  ) throws(NetworkError) {
-    self.loop = loop
-    self.descriptor = descriptor
-    self.accept = accept
-    try loop.watch(descriptor, .read, self)
-  }
-
-  func close() {
-    guard isOpen else { return }
-    isOpen = false
-    loop.unwatch(descriptor)
-    Socket.close(descriptor)
-  }
-
-  func ready(_ readiness: Readiness) {
-    for _ in 0..<Self.batchCount {
-      let (outcome, address) = Socket.accept(descriptor)
-      switch outcome {
-      case .done(let connection):
-        accept(Int32(connection), ServerAddress(address.place).authority)
-        if !isOpen { return }
-      case .notNow: return
-      case .exhausted, .failed: return pause()
-      }
-    }
-  }
-
-  private func pause() {
-    loop.update(descriptor, [])
-    loop.after(milliseconds: Self.pauseMilliseconds) { [self] in
-      if isOpen { loop.update(descriptor, .read) }
-    }
-  }
-
-  func flush() {}
 }

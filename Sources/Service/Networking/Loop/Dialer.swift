@@ -150,6 +150,7 @@ final class HostLookups {
     guard waiting[question]?.count == 1 else { return }
     let answers = answers
     let thread = SystemThread { answers.send(Answer(question: question, found: lookUp())) }
+    thread?.detach()
     if thread == nil {
       let error = NetworkError.unknownHost(question, reason: "no thread")
       answers.send(Answer(question: question, found: .failure(error)))

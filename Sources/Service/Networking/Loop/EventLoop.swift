@@ -55,6 +55,9 @@ package final class EventLoop {
   /// Makes ``run()`` return after the current iteration.
   package func stop() { isStopped = true }
 
+  /// Drops all timers, mailboxes and posted work, which may refer to the loop, so that it is freed.
+  package func dropWork() { (timers, deferred, mailboxes, unflushed) = (TimerQueue(), [], [:], []) }
+
   /// Runs `work` on this thread after the current event.
   package func post(_ work: @escaping () -> Void) { deferred.append(work) }
 

@@ -12,6 +12,8 @@ package enum NetworkError: Error, Equatable, Sendable {
   case timedOut(operation: String)
   /// The peer closed the connection.
   case closed
+  /// The peer reset a stream of HTTP/2 with this error code.
+  case reset(code: UInt32)
   /// The peer violated the protocol.
   case invalidMessage(String)
   /// A TLS error, such as a certificate that one side refused.
@@ -29,6 +31,7 @@ extension NetworkError: CustomStringConvertible {
     case .failed(let operation, let address, let reason): "\(operation) \(address): \(reason)"
     case .timedOut(let operation): "\(operation): i/o timeout"
     case .closed: "connection closed"
+    case .reset(let code): "stream reset with error code \(code)"
     case .invalidMessage(let what): "malformed HTTP message: \(what)"
     case .tls(let reason): reason
     case .cancelled: "request canceled"

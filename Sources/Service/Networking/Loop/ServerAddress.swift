@@ -43,13 +43,26 @@ package struct ServerAddress: Hashable, Sendable {
     }
   }
 
+  /// Parses a URL, or `host:port`, for which `isSecure` tells whether it uses TLS.
+  ///
+  /// - Throws: ``NetworkError/invalidAddress(_:)``
+  package init(endpoint: String, isSecure: Bool) throws(NetworkError) {
+    if endpoint.contains("://") {
+      try self.init(parsing: endpoint)
+    } else if let place = Self.place(in: endpoint[...], defaultPort: nil) {
+      self.init(place, isSecure: isSecure)
+    } else {
+      throw .invalidAddress(endpoint)
+    }
+  }
+
   /// The host in text such as `host:port`, without the brackets around an IP address of version 6.
   static func host(in authority: String) -> String {
     if case .host(let host, _)? = place(in: authority[...], defaultPort: 0) { return host }
     return authority
   }
 
-  private static func place(in authority: Substring, defaultPort: UInt16) -> Place? {
+  private static func place(in authority: Substring, defaultPort: UInt16?) -> Place? {
     var host = authority
     var port: UInt16? = defaultPort
     // An address of IP version 6 is in brackets, since it has colons itself.

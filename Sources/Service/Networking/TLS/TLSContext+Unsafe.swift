@@ -43,6 +43,11 @@ internal import Glibc
   /// Begins a session; nil without memory.
   func makeSession() -> OpaquePointer? { unsafe SSL_new(context) }
 
+  /// The names in the own certificate; nil without one.
+  var names: CertificateNames? {
+    unsafe SSL_CTX_get0_certificate(context).map { unsafe Certificate.names($0) }
+  }
+
   private func loadCertificate() throws(NetworkError) {
     guard let certificate = options.certificateFile, let key = options.keyFile else { return }
     guard unsafe SSL_CTX_use_certificate_chain_file(context, certificate) == 1 else {

@@ -34,6 +34,13 @@ package struct TLSOptions: Equatable, Sendable {
 
   /// Creates options without certificates.
   package init() {}
+
+  /// Reads the names in ``certificateFile``; nil without one.
+  ///
+  /// - Throws: ``NetworkError`` if a file cannot be used.
+  package func certificateNames() throws(NetworkError) -> CertificateNames? {
+    try TLSContext(self, isServer: false).names
+  }
 }
 
 /// A version of TLS.

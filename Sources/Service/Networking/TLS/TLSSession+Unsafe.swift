@@ -53,6 +53,12 @@ internal import CLibraries
     unsafe SSL_ctrl(session, SSL_CTRL_SET_TLSEXT_HOSTNAME, 0, &name)
   }
 
+  /// Asks the server for HTTP/2, before the handshake.
+  func offerHTTP2() {
+    let names = [2] + Array("h2".utf8)
+    unsafe SSL_set_alpn_protos(session, names, UInt32(names.count))
+  }
+
   /// The host that a client asked for; empty without one.
   var serverName: String {
     unsafe SSL_get_servername(session, 0).map { unsafe String(cString: $0) } ?? ""

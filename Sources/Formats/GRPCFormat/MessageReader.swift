@@ -9,27 +9,28 @@ internal import EtcdMessages
 ///      0 or 1       of the message, big-endian
 ///
 /// > Source: `doc/PROTOCOL-HTTP2.md`, "Length-Prefixed-Message", in grpc/grpc.
-struct MessageReader {
+package struct MessageReader {
   /// Received bytes; ``next()`` returns ranges in them.
-  private(set) var bytes: [UInt8] = []
+  package private(set) var bytes: [UInt8] = []
   private var offset = 0
   private let byteCountMax: Int
-  /// Compression of the client's messages, from `grpc-encoding`.
+  /// Compression of the messages, from `grpc-encoding`.
   private let encoding: String
 
   /// Size of the length prefix.
-  static let prefixByteCount = 5
+  package static let prefixByteCount = 5
 
-  init(byteCountMax: Int, encoding: String? = nil) {
+  /// Creates a reader of messages of at most `byteCountMax` bytes.
+  package init(byteCountMax: Int, encoding: String? = nil) {
     self.byteCountMax = byteCountMax
     self.encoding = encoding ?? "identity"
   }
 
   /// Whether part of a message was received.
-  var isInsideMessage: Bool { offset < bytes.count }
+  package var isInsideMessage: Bool { offset < bytes.count }
 
   /// Adds bytes that were received.
-  mutating func append(_ received: [UInt8]) {
+  package mutating func append(_ received: [UInt8]) {
     if offset == bytes.count {
       (bytes, offset) = (received, 0)
     } else {
@@ -42,7 +43,7 @@ struct MessageReader {
   /// Returns the range of the next message in ``bytes``; nil until it is complete.
   ///
   /// - Throws: ``RPCError`` if the message is too large or compressed.
-  mutating func next() throws(RPCError) -> Range<Int>? {
+  package mutating func next() throws(RPCError) -> Range<Int>? {
     guard bytes.count - offset >= Self.prefixByteCount else { return nil }
     var length = 0
     for byte in bytes[(offset + 1)..<(offset + 5)] { length = length << 8 | Int(byte) }
@@ -67,5 +68,19 @@ struct MessageReader {
       .unimplemented,
       "grpc: Decompressor is not installed for grpc-encoding \"\(encoding)\""
     )
+  }
+}
+
+extension [UInt8] {
+  /// The message with its length prefix, as ``MessageReader`` reads it.
+  package var framed: [UInt8] {
+    var frame: [UInt8] = []
+    frame.reserveCapacity(MessageReader.prefixByteCount + count)
+    frame.append(0)
+    for shift in stride(from: 24, through: 0, by: -8) {
+      frame.append(UInt8(truncatingIfNeeded: count >> shift))
+    }
+    frame.append(contentsOf: self)
+    return frame
   }
 }

@@ -1,0 +1,78 @@
+/// Accepts the connections of one listening socket.
+final class Listener: EventSource {
+  /// Where it listens; the actual port if port 0 was requested.
+  private(set) var address: ServerAddress
+  private let loop: EventLoop
+  private let descriptor: Int32
+  private let accept: (Int32, String) -> Void
+  private var isOpen = true
+
+  /// Connections that are accepted before others are served.
+  private static let batchCount = 64
+  /// How long to wait when descriptors or memory have run out.
+  private static let pauseMilliseconds: Int64 = 100
+
+  init(
+    _ loop: EventLoop,
+    _ address: ServerAddress,
+    _ accept: @escaping (Int32, String) -> Void
+  ) throws(NetworkError) {
+    self.loop = loop
+    self.address = address
+    self.accept = accept
+    descriptor = try Socket.listen(Self.socketAddress(address), name: address.description)
+    if case .host(let host, port: 0) = address.place,
+      case .host(_, let port) = Socket.localAddress(descriptor).place
+    {
+      self.address.place = .host(host, port: port)
+    }
+    try loop.watch(descriptor, .read, self)
+  }
+
+  func close() {
+    guard isOpen else { return }
+    isOpen = false
+    loop.unwatch(descriptor)
+    Socket.close(descriptor)
+  }
+
+  func ready(_ readiness: Readiness) {
+    for _ in 0..<Self.batchCount {
+      let (outcome, address) = Socket.accept(descriptor)
+      switch outcome {
+      case .done(let connection):
+        accept(Int32(connection), ServerAddress(address.place).authority)
+        if !isOpen { return }
+      case .notNow: return
+      case .exhausted, .failed: return pause()
+      }
+    }
+  }
+
+  private func pause() {
+    loop.update(descriptor, [])
+    loop.after(milliseconds: Self.pauseMilliseconds) { [self] in
+      if isOpen { loop.update(descriptor, .read) }
+    }
+  }
+
+  func flush() {}
+
+  /// Looks up where to listen; of several addresses that a name has, the first of IP version 4.
+  private static func socketAddress(
+    _ address: ServerAddress
+  ) throws(NetworkError) -> SocketAddress {
+    switch address.place {
+    case .host(let host, let port):
+      let found = try SocketAddress.lookUp(host, port: port).get()
+      return found.first(where: \.isVersion4) ?? found[0]
+    case .path(let path):
+      guard let place = SocketAddress(path: path) else {
+        throw .invalidAddress(address.description)
+      }
+      // A killed server leaves its socket file, and `bind` would fail.
+      Socket.removeFile(path)
+      return place
+    }
+  }
+}
