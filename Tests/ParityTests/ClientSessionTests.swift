@@ -67,6 +67,25 @@ struct ClientSessionTests {
     ctl --user=root:pw auth disable; ctl get a
     """
 
+  private static let administration = """
+    ctl user add u:a; echo b | ctl user passwd u --interactive=false; ctl user add n --no-password
+    ctl role add r; ctl role grant-permission r read a --prefix; ctl role list
+    ctl user grant-role u r; ctl user get u --detail; ctl user revoke-role u r
+    ctl user revoke-role u r
+    ctl role revoke-permission r a --prefix; ctl role delete r; ctl user delete u
+    ctl role delete r; ctl user delete u; ctl auth status
+    ctl lease grant 100; ctl lease list
+    ctl put a 1; ctl endpoint hashkv --cluster; ctl endpoint status --cluster | cut -d, -f1-3,5,6
+    D=$(mktemp -d); cd $D; ctl snapshot save s; ctl snapshot status s | cut -d, -f2; \
+    ctl snapshot restore s 2>/dev/null; ls default.etcd/member; rm -r $D
+    ctl member add l --learner --peer-urls=http://127.0.0.1:1 | grep -c ETCD_
+    ctl member add k --learner --peer-urls=http://127.0.0.1:2
+    M=$(ctl member list | grep unstarted | cut -d, -f1); ctl member promote $M; \
+    ctl member remove $M | tr -s ' '; ctl member remove $M
+    ctl member update $(ctl member list | cut -d, -f1) --peer-urls=http://127.0.0.1:3 | tr -s ' '
+    ctl move-leader $(ctl member list | cut -d, -f1)
+    """
+
   private static let json = """
     post kv/put '{"key":"Zm9v","value":"YmFy"}'
     post kv/range '{"key":"Zm9v","range_end":"Zm9w","sort_order":"DESCEND","limit":"10"}'
@@ -84,7 +103,7 @@ struct ClientSessionTests {
     curl -s -w '%{http_code}' -X PUT $URL/version
     """
 
-  @Test(arguments: Release.allCases, [keys, leases, users, json])
+  @Test(arguments: Release.allCases, [keys, leases, users, administration, json])
   func `a session prints the same with both servers`(release: Release, session: String) throws {
     let scratch = try Scratch()
     var answers: [[String]] = []

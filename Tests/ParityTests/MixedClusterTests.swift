@@ -68,7 +68,7 @@ struct MixedClusterTests {
       for place in 0..<3 {
         cluster.kill(place)
         try putAgainAndAgain("\(program)/\(place)", cluster, (place + 1) % 3)
-        // More than a snapshot apart, so that the member gets one from the leader.
+        // Enough for the others to save a snapshot; `MixedServerTests` makes them send one.
         for number in 0..<120 {
           try cluster.control((place + 1) % 3, "put", "\(program)/\(place)", "\(number)")
         }

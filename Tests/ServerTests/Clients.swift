@@ -1,70 +1,93 @@
 import ByteCoding
 import EtcdMessages
+import Foundation
 import Linearizability
 import Networking
 import ProtoWire
+import TestSupport
+import Testing
+import ToolDriver
 
 @testable import ClientAPI
 
-/// Clients that read and write a few keys through all members, and what they saw.
+/// Clients that read and write a few keys, two at each member, and what they saw.
 final class Clients {
   /// The history, in the order in which the requests ended or were given up.
-  private(set) var history: [KeySpaceCheck.Action] = []
-  /// Number of requests that were answered.
-  private(set) var answeredCount = 0
+  private var history: [KeySpaceCheck.Action] = []
+  /// Number of writes that each member has confirmed.
+  private(set) var writeCounts: [Int]
 
-  private let loop: EventLoop
+  private unowned let cluster: ServerCluster
   private let client: HTTPClient
-  private let urls: [String]
-  private var generator: any RandomNumberGenerator
+  private let addresses: [ServerAddress]
+  private var generator = SeededGenerator(seed: 1)
   private var clock = 0
   private var processCount = 0
+  private var pendingCount = 0
   private var isStopped = false
 
-  init(_ loop: EventLoop, _ urls: [String], _ generator: some RandomNumberGenerator) {
-    (self.loop, self.urls, self.generator) = (loop, urls, generator)
+  /// Starts the clients, each of which waits for an answer before it asks again.
+  init(_ cluster: ServerCluster) throws {
+    self.cluster = cluster
+    addresses = try cluster.members.map { try ServerAddress(parsing: $0.clientURL) }
+    writeCounts = addresses.map { _ in 0 }
     var options = HTTPClientOptions()
-    (options.connectMilliseconds, options.silenceMilliseconds) = (500, 2_000)
-    client = HTTPClient(loop, options)
+    options.silenceMilliseconds = 2_000
+    client = HTTPClient(cluster.loop, options)
+    for place in addresses.indices { for _ in 0..<2 { startClient(at: place) } }
   }
 
-  /// Starts a number of clients, each of which waits for an answer before it asks again.
-  func start(_ count: Int) { for _ in 0..<count { goOn() } }
+  /// Waits until each member has confirmed more writes, except one that cannot.
+  func write(_ count: Int = 20, without absent: Int? = nil) throws {
+    let before = writeCounts
+    try cluster.wait("members confirm \(count) writes after \(before)") {
+      before.indices.allSatisfy { $0 == absent || writeCounts[$0] >= before[$0] + count }
+    }
+  }
 
-  /// Lets the clients end with their current requests.
-  func stop() { isStopped = true }
+  /// Stops clients and members, and checks the history, and that the files are sound and agree.
+  func finish() throws {
+    isStopped = true
+    try cluster.wait("all requests have ended") { pendingCount == 0 }
+    client.closeKept()
+    #expect(KeySpaceCheck().verdict(on: history) == .linearizable)
+    // After a linearizable read, a member has every confirmed write.
+    for place in addresses.indices { try cluster.call(place, "kv/range", #"{"key":"AA=="}"#) }
+    for place in addresses.indices { cluster.signal(place, SIGKILL) }
+    let run = try Tool.assay(["verify"] + cluster.members.map(\.directory))
+    #expect(run.status == 0, "\(run.output)\(run.errors)")
+  }
 
-  private func goOn() {
-    guard !isStopped else { return }
+  private func startClient(at place: Int) {
     processCount += 1
-    ask(as: processCount)
+    ask(as: processCount, at: place)
   }
 
-  private func ask(as process: Int) {
+  private func ask(as process: Int, at place: Int) {
     guard !isStopped else { return }
     let request = nextRequest()
     clock += 1
+    pendingCount += 1
     let start = clock
     let (path, body) = request.encoded
-    let url = urls[Int.random(in: urls.indices, using: &generator)]
-    guard let address = try? ServerAddress(parsing: url) else { return }
-    let handler = Answer { [self] status, body in
+    let handler = CollectedAnswer { [self] response in
       clock += 1
-      if status == 200, let answer = request.answer(body) {
-        answeredCount += 1
+      pendingCount -= 1
+      if response.status == 200, let answer = request.answer(response.body) {
+        if request.isWrite { writeCounts[place] += 1 }
         history.append(
           .init(process: process, request: request, answer: answer, start: start, end: clock)
         )
-        return ask(as: process)
+        return ask(as: process, at: place)
       }
-      // Nobody knows whether a write took effect, now or later; the client starts anew.
-      if case .range = request {
-      } else {
+      // Nobody knows whether a write that was sent takes effect; the client starts anew.
+      let wasSent = if case .failed("dial", _, _) = response.error { false } else { true }
+      if request.isWrite, wasSent {
         history.append(.init(process: process, request: request, start: start))
       }
-      loop.after(milliseconds: 50) { [self] in goOn() }
+      cluster.loop.after(milliseconds: 100) { [self] in startClient(at: place) }
     }
-    client.send(HTTPRequest("POST", path), to: address, body: body, handler)
+    client.send(HTTPRequest("POST", path), to: addresses[place], body: body, handler)
   }
 
   private func nextRequest() -> KeySpaceRequest {
@@ -89,6 +112,8 @@ final class Clients {
 }
 
 extension KeySpaceRequest {
+  fileprivate var isWrite: Bool { if case .range = self { false } else { true } }
+
   /// Path and body of the request at the JSON gateway.
   fileprivate var encoded: (path: String, body: [UInt8]) {
     func json(_ message: some ProtoMessage) -> [UInt8] {
@@ -119,17 +144,4 @@ extension KeySpaceRequest {
     case .revoke: nil
     }
   }
-}
-
-/// Collects the answer to a request; status 0 if there is none.
-private final class Answer: HTTPResponseHandler {
-  private let done: (Int, [UInt8]) -> Void
-  private var status = 0
-  private var body: [UInt8] = []
-
-  init(_ done: @escaping (Int, [UInt8]) -> Void) { self.done = done }
-
-  func responded(_ status: Int, _ fields: [HTTPField]) { self.status = status }
-  func received(_ bytes: [UInt8]) { body += bytes }
-  func ended(_ error: NetworkError?) { done(error == nil ? status : 0, body) }
 }
