@@ -162,4 +162,38 @@ struct PasswordTests {
     let lone = try member { $0.signedTokens = SignedTokens(signer: Checksums(hasKey: false)) }
     #expect(throws: ClientError.refused(.auth(.verifyOnly))) { try lone.ask(login("secret")) }
   }
+
+  @Test func `a token outlives a snapshot from the leader, unless its password has changed`() throws
+  {
+    let group = try MemberGroup(3) {
+      ($0.hasher, $0.snapshotCount, $0.catchUpEntryCount) = (Backwards(), 5, 1)
+    }
+    let (leader, follower) = (try #require(group.leader), try #require(group.follower))
+    @discardableResult
+    func ask(_ request: InternalRaftRequest.Request) throws -> ClientAnswer.Body {
+      try group.ask(leader, .request(request), root)
+    }
+    let names = ["root", "ann", "bob"]
+    for name in names { try ask(.authUserAdd(.with { ($0.name, $0.password) = (name, "p") })) }
+    try ask(.authUserGrantRole(.with { ($0.user, $0.role) = ("root", "root") }))
+    try ask(.authEnable(AuthEnableRequest()))
+    let tokens = try names.map { name -> String? in
+      let answer = try ask(
+        .authenticate(.with { ($0.name, $0.password, $0.simpleToken) = (name, "p", name) })
+      )
+      guard case .applied(.auth(.authenticate(let response))) = answer else { return nil }
+      return response.token
+    }
+    let before = group.members[follower]?.machine
+    group.setCut(follower, true)
+    try ask(.authUserChangePassword(.with { ($0.name, $0.password) = ("ann", "q") }))
+    try ask(.authUserDelete(.with { $0.name = "bob" }))
+    for _ in 0..<20 { try ask(.put(.with { $0.key = [1] })) }
+    group.setCut(follower, false)
+    group.pass(2_000)
+    let machine = try #require(group.members[follower]?.machine)
+    #expect(machine !== before)
+    let users = tokens.map { try? machine.identify(token: $0, commonName: nil)?.username }
+    #expect(users == ["root", nil, nil])
+  }
 }

@@ -37,7 +37,8 @@ struct RefusedEntryTests {
 
   @Test func `puts are not missed if the log has lost the alarm that refused them`() throws {
     let lone = try LoneMember(in: files, "") {
-      ($0.segmentByteCount, $0.snapshotCount, $0.keptFileCount) = (4 << 10, 10, 1)
+      ($0.segmentByteCount, $0.snapshotCount) = (4 << 10, 10)
+      ($0.keptSnapshotCount, $0.keptSegmentCount) = (1, 1)
     }
     for _ in 0..<50 { try lone.put("k", "v") }
     _ = try lone.ask(

@@ -1,3 +1,5 @@
+internal import BackendStore
+internal import ByteCoding
 internal import ClusterState
 package import Environment
 package import EtcdMember
@@ -146,7 +148,9 @@ package final class MemberGroup {
     switch effect {
     case .sync(let sync): member.syncEnded(sync.run())
     case .send(let message): messages.append((message, position))
-    case .sendSnapshot(let message, _): member.snapshotSent(to: message.to, isReceived: false)
+    case .sendSnapshot(let message, let database):
+      let isReceived = (try? transfer(database, with: message, from: position)) ?? false
+      member.snapshotSent(to: message.to, isReceived: isReceived)
     case .password(let work): member.passwordComputed(work.run())
     case .askHashes(let inquiry):
       member.hashesReceived(hashes(inquiry, from: position), to: inquiry)
@@ -154,6 +158,24 @@ package final class MemberGroup {
     case .happened, .membersChanged: break
     case .stopped: members[position] = nil
     }
+  }
+
+  /// Sends a snapshot with its database; returns false if the receiver cannot be reached.
+  private func transfer(_ database: BackendSnapshot, with message: Message, from sender: Int) throws
+    -> Bool
+  {
+    defer { try? database.end() }
+    guard let position = members.firstIndex(where: { $0?.id == message.to }),
+      cut.isDisjoint(with: [sender, position]), let receiver = members[position],
+      let index = message.snapshot?.index
+    else { return false }
+    var file = try receiver.receiveDatabase(index: index)
+    while case let piece = try database.next(byteCountMax: 1 << 20), !piece.isEmpty {
+      try file.append(piece.rawSpan)
+    }
+    try file.finish()
+    messages.append((message, sender))
+    return true
   }
 
   /// What the members answer that a member can reach.

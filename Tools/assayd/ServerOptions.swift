@@ -172,7 +172,7 @@ struct ServerOptions {
       let count = settings.number("snapshot-count")
       $0.snapshotCount = count > 0 ? UInt64(count) : release.minor >= 6 ? 10_000 : 100_000
       $0.catchUpEntryCount = UInt64(max(0, settings.number("snapshot-catchup-entries")))
-      $0.keptFileCount = Int(settings.number("max-snapshots"))
+      $0.keptSnapshotCount = Int(settings.number("max-snapshots"))
       $0.requestByteCountMax = Int(settings.number("max-request-bytes"))
       $0.operationCountMax = Int(settings.number("max-txn-ops"))
       $0.backend.batchLimit = Int(settings.number("backend-batch-limit"))

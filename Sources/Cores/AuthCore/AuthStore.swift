@@ -58,6 +58,16 @@ package struct AuthStore: Equatable, Sendable {
     if isEnabled, !tokens.isEnabled { tokens.enable() }
     if !isEnabled { tokens.disable() }
   }
+
+  /// Takes over the tokens of the store that this one replaces after a snapshot.
+  ///
+  /// > Deviation: upstream also keeps the tokens of users who were deleted or got a new password
+  /// > in the entries that the snapshot skips.
+  package mutating func keepTokens(of replaced: AuthStore) {
+    guard isEnabled, replaced.isEnabled else { return }
+    tokens = replaced.tokens
+    tokens.keepUsers { [users] in users[$0]?.password == replaced.users[$0]?.password }
+  }
 }
 
 /// A row in an auth bucket that cannot be decoded.

@@ -60,6 +60,11 @@ package struct SimpleTokens: Equatable, Sendable {
   /// Removes all tokens of a user.
   mutating func invalidate(user: [UInt8]) { tokens = tokens.filter { $0.value.user != user } }
 
+  /// Removes the tokens of all users that do not meet a condition.
+  mutating func keepUsers(where isKept: ([UInt8]) -> Bool) {
+    tokens = tokens.filter { isKept($0.value.user) }
+  }
+
   /// Returns the raft index that created a token; nil if the text is not a valid token.
   package static func index(of token: String) -> UInt64? {
     let parts = token.split(separator: ".", omittingEmptySubsequences: false)

@@ -1,6 +1,6 @@
 internal import SchemaFormat
 
-/// An error of the v2 store.
+/// An error of the v2 store or the v2 API.
 ///
 /// > Source: features.md V2-5; upstream `etcdserver/api/v2error/error.go`.
 package struct V2Error: Error, Equatable, Sendable {
@@ -20,6 +20,24 @@ package struct V2Error: Error, Equatable, Sendable {
     case rootReadOnly = 107
     /// The directory still has children.
     case directoryNotEmpty = 108
+    /// The client has no permission.
+    case unauthorized = 110
+    /// `prevValue` is empty.
+    case prevValueRequired = 201
+    /// `ttl` is not a number.
+    case invalidTTL = 202
+    /// An index is not a number.
+    case invalidIndex = 203
+    /// Another parameter is not valid.
+    case invalidField = 209
+    /// The parameters cannot be decoded.
+    case invalidForm = 210
+    /// A refresh has a value.
+    case refreshWithValue = 211
+    /// A refresh has no TTL.
+    case refreshWithoutTTL = 212
+    /// The member could not carry out the request, for example in time.
+    case raftInternal = 300
     /// The event history no longer contains the index.
     case eventIndexCleared = 401
 
@@ -33,6 +51,15 @@ package struct V2Error: Error, Equatable, Sendable {
       case .nodeExists: "Key already exists"
       case .rootReadOnly: "Root is read only"
       case .directoryNotEmpty: "Directory not empty"
+      case .unauthorized: "The request requires user authentication"
+      case .prevValueRequired: "PrevValue is Required in POST form"
+      case .invalidTTL: "The given TTL in POST form is not a number"
+      case .invalidIndex: "The given index in POST form is not a number"
+      case .invalidField: "Invalid field"
+      case .invalidForm: "Invalid POST form"
+      case .refreshWithValue: "Value provided on refresh"
+      case .refreshWithoutTTL: "A TTL must be provided on refresh"
+      case .raftInternal: "Raft Internal Error"
       case .eventIndexCleared: "The event in requested index is outdated and cleared"
       }
     }
@@ -43,7 +70,11 @@ package struct V2Error: Error, Equatable, Sendable {
       case .keyNotFound: 404
       case .notFile, .directoryNotEmpty: 403
       case .testFailed, .nodeExists: 412
-      case .notDirectory, .rootReadOnly, .eventIndexCleared: 400
+      case .unauthorized: 401
+      case .raftInternal: 500
+      case .notDirectory, .rootReadOnly, .eventIndexCleared, .prevValueRequired, .invalidTTL,
+        .invalidIndex, .invalidField, .invalidForm, .refreshWithValue, .refreshWithoutTTL:
+        400
       }
     }
   }
@@ -56,7 +87,7 @@ package struct V2Error: Error, Equatable, Sendable {
   package var index: UInt64
 
   /// Creates an error.
-  package init(_ code: Code, cause: String, index: UInt64) {
+  package init(_ code: Code, cause: String, index: UInt64 = 0) {
     self.code = code
     self.cause = cause
     self.index = index

@@ -98,11 +98,14 @@ extension V2LiveStore {
       guard !tree[id].isDirectory || value.isEmpty else {
         throw V2Error(.notFile, cause: path, index: currentIndex)
       }
+      guard !tree[id].isDirectory || rules.updatesDirectories else {
+        throw V2Error(.raftInternal, cause: "nodePath \(path) : Not a file ()")
+      }
       let event = rewrite(.update, id, value: value, ttl, now)
       stats.updateSuccess += 1
       return event
     } catch {
-      let isCounted = error.code != .rootReadOnly && error.code != .notFile
+      let isCounted = ![.rootReadOnly, .notFile, .raftInternal].contains(error.code)
       fail(isCounted ? \.updateFail : \.updateSuccess)
       throw error
     }

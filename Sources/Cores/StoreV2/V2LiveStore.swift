@@ -15,7 +15,7 @@ internal import SnapFormat
 /// > `etcdserver/api/v2store/store.go`.
 package struct V2LiveStore: Sendable {
   /// Limits and time zone.
-  package let rules: V2Rules
+  package var rules: V2Rules
   /// Top-level directories, which are read-only like the root.
   package let namespaces: [String]
   /// Index of the last write.
@@ -169,6 +169,17 @@ extension V2LiveStore {
 
   /// Removes and returns the pending events of a watcher, oldest first.
   package mutating func takeEvents(of id: V2WatcherID) -> [V2Event] { hub.takeEvents(of: id) }
+
+  /// Number of watchers that were ever added, and of those that are active.
+  package var watcherCounts: (added: UInt64, active: Int) { (hub.nextID, hub.activeCount) }
+
+  /// Returns the watchers that got an event or ended since the last call.
+  package mutating func takeChangedWatchers() -> [V2WatcherID] { hub.takeChanged() }
+
+  /// Takes over the watchers of the store that this one replaces, and ends them.
+  ///
+  /// > Deviation: upstream keeps them active, so they miss the changes in the snapshot silently.
+  package mutating func endWatchers(of replaced: V2LiveStore) { hub.endWatchers(of: replaced.hub) }
 
   /// Removes a watcher.
   package mutating func removeWatcher(_ id: V2WatcherID) { hub.remove(id) }

@@ -4,6 +4,8 @@ package struct V2Rules: Sendable {
   package var historyCapacity = 1000
   /// Maximum number of pending events of a watcher before it is removed.
   package var watcherCapacity = 100
+  /// Whether an update can change the TTL of a directory; every release 3.5 refuses that.
+  package var updatesDirectories = true
   /// Server's time zone, in minutes east of UTC; saved expirations use it.
   package var zoneMinutes: Int64 = 0
 

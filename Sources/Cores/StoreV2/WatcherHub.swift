@@ -39,7 +39,9 @@ struct WatcherHub: Sendable {
   private var watchers: [V2WatcherID: V2Watcher] = [:]
   /// Active watchers of each path, in order of creation.
   private var lists: [ByteText: [V2WatcherID]] = [:]
-  private var nextID: UInt64 = 0
+  private(set) var nextID: UInt64 = 0
+  /// Watchers that got an event or ended since ``takeChanged()``.
+  private var changed: Set<V2WatcherID> = []
 
   init(history: EventHistory) { self.history = history }
 
@@ -93,8 +95,22 @@ struct WatcherHub: Sendable {
     return events
   }
 
+  /// Returns the watchers that got an event or ended since the last call.
+  mutating func takeChanged() -> [V2WatcherID] {
+    defer { changed = [] }
+    return changed.sorted()
+  }
+
+  /// Takes over the watchers of another hub, and ends them.
+  mutating func endWatchers(of other: WatcherHub) {
+    (watchers, lists, nextID) = (other.watchers, [:], other.nextID)
+    changed = Set(watchers.keys)
+    for id in changed.sorted() { watchers[id]?.isActive = false }
+  }
+
   /// Removes a watcher.
   mutating func remove(_ id: V2WatcherID) {
+    changed.remove(id)
     guard let watcher = watchers.removeValue(forKey: id), watcher.isActive else { return }
     let key = ByteText(watcher.key)
     lists[key]?.removeAll { $0 == id }
@@ -150,6 +166,7 @@ struct WatcherHub: Sendable {
       watcher.isActive = false
     }
     watchers[id] = watcher
+    changed.insert(id)
     return !watcher.isActive
   }
 

@@ -24,6 +24,8 @@ package struct ApplyOptions: Sendable {
   package var backend = BackendOptions()
   /// Hashes the plain passwords that logs of 3.4 contain.
   package var hasher: any PasswordHasher & Sendable = NoPasswordHasher()
+  /// Maximum number of learners.
+  package var learnerCountMax = 1
   /// Lifetime of a simple token after its last use.
   package var tokenMilliseconds: Int64 = 300_000
   /// Database size from which puts and lease grants are answered with "no space"; nil for no limit.
@@ -31,4 +33,11 @@ package struct ApplyOptions: Sendable {
 
   /// Creates the options with etcd's defaults and without a quota.
   package init() {}
+
+  /// The rules for membership changes.
+  var cluster: ClusterRules {
+    var cluster = rules.cluster
+    cluster.learnerCountMax = learnerCountMax
+    return cluster
+  }
 }

@@ -78,6 +78,9 @@ package struct ApplyRules: Hashable, Sendable {
   /// the others.
   package var hasV2Store: Bool { !isAtLeast(6) }
 
+  /// Whether a v2 update can change the TTL of a directory.
+  package var updatesV2Directories: Bool { !isAtLeast(5) }
+
   /// Whether raising an alarm replaces the whole applier chain, including auth, until a restart.
   ///
   /// Disarming the last alarm of one type then also removes the appliers of the other type.

@@ -4,6 +4,7 @@ package import EtcdMessages
 internal import LeaseCore
 internal import MVCCStore
 internal import SchemaFormat
+package import StoreV2
 
 // What a member answers without an entry of the log.
 extension StateMachine {
@@ -52,6 +53,25 @@ extension StateMachine {
 
   /// Deletes expired simple tokens.
   package func expireTokens() { auth.expireTokens(now: now.milliseconds &* 1_000_000) }
+
+  /// Lends the v2 store for reads and watchers, which do not go through the log.
+  ///
+  /// - Precondition: The emulated release has a v2 store.
+  package func withStoreV2<Value, Failure>(
+    _ body: (inout V2LiveStore) throws(Failure) -> Value
+  ) throws(Failure) -> Value {
+    guard var store = storeV2.take() else {
+      preconditionFailure("release \(rules.version) has no v2 store")
+    }
+    defer { storeV2 = store }
+    return try body(&store)
+  }
+
+  /// Takes over tokens and v2 watchers from the state machine that a snapshot has replaced.
+  package func takeClients(of replaced: StateMachine) {
+    auth.keepTokens(of: replaced.auth)
+    if let store = replaced.storeV2 { storeV2?.endWatchers(of: store) }
+  }
 
   /// Whether a member is a learner.
   package func isLearner(_ id: UInt64) -> Bool { cluster.member(id)?.isLearner ?? false }

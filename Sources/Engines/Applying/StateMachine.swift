@@ -107,7 +107,7 @@ package final class StateMachine {
     storageVersion = try Self.storageVersion(in: backend)
     auth = try Self.authStore(in: backend, options)
     if let snapshot = options.snapshot, options.rules.hasV2Store {
-      cluster = RaftCluster(snapshot.store.nodes.membership, options.rules.cluster)
+      cluster = RaftCluster(snapshot.store.nodes.membership, options.cluster)
       storeV2 = snapshot.store
       memoryIndex = snapshot.index
     } else {
@@ -115,6 +115,7 @@ package final class StateMachine {
       storeV2 = options.rules.hasV2Store ? V2LiveStore() : nil
       memoryIndex = index.position.index
     }
+    storeV2?.rules.updatesDirectories = options.rules.updatesV2Directories
     alarms = try Self.alarms(in: backend)
     confState = try ConfStateTracker(cluster.confState)
     chain = ApplierChain(alarms)
@@ -157,7 +158,7 @@ package final class StateMachine {
   ) throws(ApplyError) -> RaftCluster {
     let stored = try rows(of: [.members, .membersRemoved, .cluster], in: backend)
     do throws(ClusterRowError) {
-      return try RaftCluster(rules: options.rules.cluster, stored: stored)
+      return try RaftCluster(rules: options.cluster, stored: stored)
     } catch {
       throw .undecodable("bucket \(error.bucket.rawValue): \(error.reason)")
     }

@@ -21,7 +21,7 @@ extension ClientRequest {
   func access(in rules: ApplyRules) -> Access {
     let isHardened = rules.isSince((4, 42), (5, 28), (6, 9))
     switch self {
-    case .request(.authenticate): return .open
+    case .request(.authenticate), .request(.v2): return .open
     case .request(.alarm(let alarm)):
       guard isHardened else { return .atApply }
       let isOpenToUsers = rules.isSince((4, 43), (5, 29), (6, 10))

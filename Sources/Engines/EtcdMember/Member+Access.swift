@@ -61,6 +61,7 @@ extension Member {
     case .request(.range(let range)): try read(.range(range), call, user)
     case .request(.txn(let txn)) where txn.isReadOnly: try read(.txn(txn), call, user)
     case .request(.authenticate(let login)): try read(.login(login), call, nil)
+    case .request(.v2(let request)): try proposeV2(request, call)
     case .request(let request):
       if hashPassword(in: request, call, user) { return }
       try propose(checked(request), call, user)

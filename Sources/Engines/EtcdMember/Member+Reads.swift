@@ -217,7 +217,9 @@ extension Member {
     _ request: InternalRaftRequest.Request,
     by user: AuthInfo?
   ) throws(MemberError) {
+    observer?.workBegan()
     let result = try withState { () throws(ApplyError) in try machine.read(request, by: user) }
+    observer?.workEnded(.read(result))
     switch result {
     case .success(let response):
       readAllowance -= response.keyCount

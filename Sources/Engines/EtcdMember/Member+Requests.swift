@@ -113,7 +113,7 @@ extension Member {
   /// Number of committed entries that may wait to be applied; more refuse new proposals.
   ///
   /// > Source: `maxGapBetweenApplyAndCommitIndex`.
-  private static var backlogMax: UInt64 { 5_000 }
+  static var backlogMax: UInt64 { 5_000 }
 
   private func encoded(
     _ request: InternalRaftRequest.Request,

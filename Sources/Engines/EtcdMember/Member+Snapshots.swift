@@ -119,7 +119,9 @@ extension Member {
       try snapshots.installDatabase(index: snapshot.index)
     }
     let start = MemberStart(files: files, directory: directory, options: options, now: now)
+    let replaced = machine
     machine = try start.machine(of: id, from: snapshot.value)
+    machine.takeClients(of: replaced)
     confState = snapshot.confState
     watches.restore(revision: machine.revision)
     followChanges()

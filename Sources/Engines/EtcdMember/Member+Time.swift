@@ -28,6 +28,7 @@ extension Member {
       case .leases:
         machine.expireTokens()
         checkLeases()
+        proposeSync()
       case .housekeeping: try keepHouse()
       case .corruption: try beginPeriodicCheck()
       case .compactions: beginCompactionCheck()
@@ -45,11 +46,13 @@ extension Member {
   /// > Source: features.md CMP-3; wire.md §18.
   private func compact() throws(MemberError) {
     guard machine.store.isCompacting else { return }
+    observer?.workBegan()
     try withState { () throws(ApplyError) in
       var pace = CompactionPace()
       pace.rowCountMax = options.compactionRowCount
       do throws(KVError) { try machine.store.compactBatch(pace) } catch { throw .store(error) }
     }
+    observer?.workEnded(.compactionStep(isLast: !machine.store.isCompacting))
     if machine.store.isCompacting { return }
     effects.append(.happened(.compactionFinished(revision: machine.store.compactRevision)))
   }
@@ -79,10 +82,10 @@ extension Member {
   /// > Source: features.md ES-8, ES-9; `purgeFile`.
   private func keepHouse() throws(MemberError) {
     _ = try withSnapshots { () throws(SnapError) in
-      try snapshots.purge(keeping: options.keptFileCount, and: durableSnapshotIndex)
+      try snapshots.purge(keeping: options.keptSnapshotCount, and: durableSnapshotIndex)
     }
     _ = try withLog { () throws(WALError) in
-      try WAL.purge(directory + "/member/wal", keeping: options.keptFileCount, in: files)
+      try WAL.purge(options.logPath(in: directory), keeping: options.keptSegmentCount, in: files)
     }
     publish()
     try updateStorageVersion()

@@ -93,7 +93,9 @@ extension Member {
   /// torn write from corruption.
   func save(_ snapshot: RaftSnapshot) throws(MemberError) {
     let metadata = snapshot.metadata
+    observer?.workBegan()
     try withSnapshots { () throws(SnapError) in try snapshots.save(snapshot) }
+    observer?.workEnded(.snapshot)
     try withLog { () throws(WALError) in
       try log.save(
         WALSnapshot(index: metadata.index, term: metadata.term, confState: metadata.confState)
@@ -172,9 +174,11 @@ extension Member {
   private func apply(_ entry: Entry) throws(MemberError) {
     let data = entry.data ?? []
     let version = machine.cluster.version
+    observer?.workBegan()
     let applied = try withState { () throws(ApplyError) in
       try machine.apply(EntryView(entry), data.rawSpan, isAnswered: !waiting.isEmpty)
     }
+    observer?.workEnded(.entry(applied))
     try checkClusterVersion(since: version)
     if entry.isConfChange { try changeMembers(entry, applied) }
     if data.isEmpty, isLeader {
@@ -202,6 +206,9 @@ extension Member {
       throw .raft(error)
     } catch {
       throw .state(.undecodable("\(error)"))
+    }
+    if isLeader, case .answered(.membership(.promoted)) = applied.outcome {
+      counts.promotedLearners += 1
     }
     effects.append(.membersChanged)
   }

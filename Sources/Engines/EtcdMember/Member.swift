@@ -70,6 +70,8 @@ package final class Member {
   var requestIDs: RequestIDs
   /// Counters since the start, for metrics.
   package internal(set) var counts = MemberCounts()
+  /// Measures the work of the member, for metrics.
+  package var observer: (any MemberObserver)?
   /// Clients that wait for an entry to be applied, by request id.
   var waiting: [UInt64: WaitingCall] = [:]
   /// Request ids of these clients in the order of their deadlines.
@@ -158,7 +160,7 @@ package final class Member {
     followChanges()
     try checkClusterVersion(since: nil)
     try beginCheckAtStart()
-    if confState.voters == [id] {
+    if options.advancesElectionTicks, confState.voters == [id] {
       for _ in 1..<options.electionTicks { node.tick() }
     }
     try work()

@@ -12,6 +12,8 @@ package struct MemberCounts: Equatable, Sendable {
   package var failedReadIndexes: UInt64 = 0
   /// Read indexes that had to be asked for again.
   package var slowReadIndexes: UInt64 = 0
+  /// Learners that were promoted while this member led.
+  package var promotedLearners: UInt64 = 0
   /// Leases granted.
   package var grantedLeases: UInt64 = 0
   /// Leases revoked.

@@ -43,14 +43,24 @@ package struct MemberOptions: Sendable {
   package var electionTicks = 10
   /// Whether a member checks that it could win before it campaigns.
   package var preVote = true
+  /// Whether the only voter of a cluster campaigns early after a restart.
+  package var advancesElectionTicks = true
   /// Seed of the election timeouts.
   package var electionSeed: UInt64 = 0
   /// Number of applied entries after which a snapshot is taken.
   package var snapshotCount: UInt64 = 100_000
   /// Number of entries before a snapshot that stay in memory, for followers that lag behind.
   package var catchUpEntryCount: UInt64 = 5_000
-  /// Number of snapshots and of log segments that are kept; 0 for all.
-  package var keptFileCount = 5
+  /// Number of snapshots that are kept; 0 for all.
+  package var keptSnapshotCount = 5
+  /// Number of log segments that are kept; 0 for all.
+  package var keptSegmentCount = 5
+  /// Directory of the log; nil for `member/wal` in the data directory.
+  package var logDirectory: String?
+  /// Time between two commits of the database.
+  package var commitMilliseconds: Int64 = 100
+  /// Maximum number of learners; must be the same on all members.
+  package var learnerCountMax = 1
   /// Maximum size of a request in bytes.
   package var requestByteCountMax = 3 << 19
   /// Maximum number of operations in a transaction.
@@ -73,6 +83,8 @@ package struct MemberOptions: Sendable {
   package var compactionMilliseconds: Int64 = 10
   /// Whether the leader records the remaining time of leases.
   package var checkpointsLeases = false
+  /// Whether these records reach the database before the cluster version is 3.6.
+  package var persistsCheckpoints = true
   /// Size of a log segment in bytes.
   package var segmentByteCount = SegmentEncoder.segmentByteCount
   /// Time between progress notifications to watchers.
@@ -93,6 +105,9 @@ package struct MemberOptions: Sendable {
     self.start = start
     change(&self)
   }
+
+  /// Returns the directory of the log.
+  func logPath(in dataDirectory: String) -> String { logDirectory ?? dataDirectory + "/member/wal" }
 
   /// Election timeout in milliseconds.
   var electionMilliseconds: Int64 { Int64(electionTicks) * heartbeatMilliseconds }

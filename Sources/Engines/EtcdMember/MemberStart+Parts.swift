@@ -137,7 +137,8 @@ extension MemberOptions {
       heartbeatMilliseconds: heartbeatMilliseconds
     )
     applying.lease.checkpoints = checkpointsLeases
-    applying.persistsCheckpoints = checkpointsLeases
+    applying.persistsCheckpoints = checkpointsLeases && persistsCheckpoints
+    applying.learnerCountMax = learnerCountMax
     applying.backend = backend
     applying.hasher = hasher
     applying.tokenMilliseconds = tokenMilliseconds

@@ -42,6 +42,7 @@ struct MemberStart {
   /// The directory with everything that belongs to the member.
   var path: String { directory + "/member" }
 
+  private var logPath: String { options.logPath(in: directory) }
   private var release: WALRelease { options.logRelease }
 
   private var logOptions: WALOptions {
@@ -71,7 +72,7 @@ struct MemberStart {
     }
     let hasLog: Bool
     do throws(WALError) {
-      hasLog = try WAL.exists(path + "/wal", in: files)
+      hasLog = try WAL.exists(logPath, in: files)
     } catch {
       throw .log(error)
     }
@@ -106,7 +107,7 @@ struct MemberStart {
     let log: WAL
     do throws(WALError) {
       log = try WAL.create(
-        path + "/wal",
+        logPath,
         metadata: metadata.encoded(as: release.generation),
         in: files,
         logOptions
@@ -133,7 +134,7 @@ struct MemberStart {
     var contents: WALContents
     do throws(WALError) {
       (log, contents) = try WAL.open(
-        path + "/wal",
+        logPath,
         after: WALSnapshot(index: position.index, term: position.term),
         in: files,
         logOptions
@@ -172,7 +173,7 @@ struct MemberStart {
   private func newestSnapshot(_ snapshots: Snapshotter) throws(MemberError) -> RaftSnapshot? {
     let records: [WALSnapshot]
     do throws(WALError) {
-      records = try WAL.validSnapshots(path + "/wal", in: files, logOptions)
+      records = try WAL.validSnapshots(logPath, in: files, logOptions)
     } catch {
       throw .log(error)
     }

@@ -15,7 +15,7 @@ struct Timers {
     case commit
     /// The next step of a compaction; runs only while there is one.
     case compaction
-    /// Leases that have expired.
+    /// Leases, tokens and v2 keys that have expired.
     case leases
     /// Old files, the member's name, and automatic compaction.
     case housekeeping
@@ -33,7 +33,8 @@ struct Timers {
     intervals = Purpose.allCases.map { task in
       switch task {
       case .tick: options.heartbeatMilliseconds
-      case .clients, .commit: 100
+      case .clients: 100
+      case .commit: options.commitMilliseconds
       case .compaction: options.compactionMilliseconds
       case .leases: 500
       case .housekeeping: 5_000

@@ -76,7 +76,7 @@ struct ScenarioSettings: CustomStringConvertible {
       $0.hasher = BackwardsHasher()
       $0.snapshotCount = snapshotCount
       $0.catchUpEntryCount = catchUpEntryCount
-      $0.keptFileCount = 3
+      ($0.keptSnapshotCount, $0.keptSegmentCount) = (3, 3)
       $0.corruptionCheckMilliseconds = 7_000
       $0.compactionCheckMilliseconds = 3_000
       $0.watchProgressMilliseconds = 700
