@@ -118,7 +118,7 @@ let package = Package(
     module("Service/ClientV3", client),
     module("Service/Cryptography", cores + ["CLibraries"]),
     module("Service/MemberRunning", running),
-    module("Service/PeerTransport", running + ["MemberRunning"]),
+    module("Service/PeerTransport", running + ["MemberRunning", "Monitoring"]),
     module("Service/ClientAPI", running + ["MemberRunning", "Monitoring"]),
     .target(
       name: "CResolver",

@@ -30,6 +30,8 @@ package final class MemberRunner {
   package var onEvent: ((MemberEvent) -> Void)?
   /// Called once, when the cluster has a version and the member has published its name.
   package var onReady: (() -> Void)?
+  /// Called whenever the member may have applied entries.
+  package var onProgress: (() -> Void)?
 
   private let loop: EventLoop
   private let clock: WallClock
@@ -180,6 +182,7 @@ package final class MemberRunner {
         for effect in effects { carryOut(effect) }
       }
       sendWatchResponses()
+      onProgress?()
     } while member.hasEffects
     if member.isPublished, member.cluster.version != nil, let onReady {
       self.onReady = nil

@@ -19,6 +19,12 @@ package struct Histogram: Equatable, Sendable {
     counts = Array(repeating: 0, count: count + 1)
   }
 
+  /// Creates an empty histogram with ascending limits.
+  package init(limits: [Double]) {
+    self.limits = limits
+    counts = Array(repeating: 0, count: limits.count + 1)
+  }
+
   /// Counts a value.
   package mutating func add(_ value: Double) {
     counts[limits.firstIndex { value <= $0 } ?? limits.count] += 1

@@ -8,14 +8,26 @@ package struct MeasuredFileSystem: WritableFileSystem {
   /// The times.
   package let times = DiskTimes()
   private let files: any WritableFileSystem
+  private let logDirectory: String?
+  private let syncs: Bool
 
   /// Measures another file system.
-  package init(_ files: any WritableFileSystem) { self.files = files }
+  ///
+  /// - Parameters:
+  ///   - files: The other file system.
+  ///   - logDirectory: Directory of the log, if its name is not `wal`.
+  ///   - syncs: Whether files are synced; false for `--unsafe-no-fsync`.
+  package init(_ files: any WritableFileSystem, logDirectory: String? = nil, syncs: Bool = true) {
+    (self.files, self.logDirectory, self.syncs) = (files, logDirectory, syncs)
+  }
 
   private func measured(_ file: any WritableFile, _ path: String) -> any WritableFile {
+    let file = syncs ? file : UnsyncedFile(file: file)
     let name = path.split(separator: "/").last ?? ""
     if name == "db" { return MeasuredDatabase(file, times) }
-    if path.contains("/wal/") { return MeasuredFile(file, times, syncs: \.logSyncs, isLog: true) }
+    if path.contains((logDirectory ?? "/wal") + "/") {
+      return MeasuredFile(file, times, syncs: \.logSyncs, isLog: true)
+    }
     if name.contains(".snap.db") { return MeasuredFile(file, times, syncs: \.databaseSyncs) }
     if name.contains(".snap") { return MeasuredFile(file, times, syncs: \.snapshotSyncs) }
     return file
@@ -71,6 +83,24 @@ extension MeasuredFileSystem {
   package func lock(_ path: String, _ mode: LockMode) throws(FileError) -> any FileLock {
     try files.lock(path, mode)
   }
+}
+
+/// A file whose syncs do nothing.
+private struct UnsyncedFile: WritableFile {
+  let file: any WritableFile
+
+  func write(_ bytes: [UInt8], at offset: Int) throws(FileError) {
+    try file.write(bytes, at: offset)
+  }
+
+  func write(_ bytes: RawSpan, at offset: Int) throws(FileError) {
+    try file.write(bytes, at: offset)
+  }
+
+  func truncate(to byteCount: Int) throws(FileError) { try file.truncate(to: byteCount) }
+  func allocate(byteCount: Int) throws(FileError) { try file.allocate(byteCount: byteCount) }
+  func sync() {}
+  func syncData() {}
 }
 
 /// A file whose syncs are measured, and its writes if it belongs to the log.

@@ -36,14 +36,20 @@ package struct MetricsText: Sendable {
   /// Writes a histogram.
   package mutating func histogram(_ name: String, _ help: String, _ histogram: Histogram) {
     begin(name, help, "histogram")
+    lines(name, [:], histogram)
+  }
+
+  /// Writes the values of a histogram for one set of labels.
+  package mutating func lines(_ name: String, _ labels: Labels, _ histogram: Histogram) {
     var count: UInt64 = 0
     for (index, added) in histogram.counts.enumerated() {
       count += added
       let isLast = index == histogram.limits.count
-      line("\(name)_bucket", ["le": isLast ? "+Inf" : "\(histogram.limits[index])"], String(count))
+      let limit = (key: "le", value: isLast ? "+Inf" : "\(histogram.limits[index])")
+      write("\(name)_bucket", Array(labels) + [limit], String(count))
     }
-    line("\(name)_sum", [:], "\(histogram.sum)")
-    line("\(name)_count", [:], String(count))
+    line("\(name)_sum", labels, "\(histogram.sum)")
+    line("\(name)_count", labels, String(count))
   }
 
   /// Begins a metric of which ``line(_:_:_:)`` writes the values.
@@ -53,6 +59,10 @@ package struct MetricsText: Sendable {
 
   /// Writes one value of a metric.
   package mutating func line(_ name: String, _ labels: Labels, _ value: String) {
+    write(name, Array(labels), value)
+  }
+
+  private mutating func write(_ name: String, _ labels: [Labels.Element], _ value: String) {
     write(name)
     for (index, label) in labels.enumerated() {
       write(index == 0 ? "{" : ",")

@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import ClusterState
 internal import EtcdMember
 internal import MemberRunning
+internal import Monitoring
 package import Networking
 internal import RaftCore
 internal import SchemaFormat
@@ -104,6 +105,7 @@ extension PeerNetwork {
       guard message.to == options.id else {
         return refuse(exchange, "cannot process message to mismatch member")
       }
+      peer(message.from)?.link.received.byteCount += body.count
       receive([message])
       answerDone(exchange)
     } catch {

@@ -2,8 +2,10 @@ package import BackendStore
 internal import ByteCoding
 internal import ClusterState
 internal import EtcdMember
+internal import EtcdMessages
 internal import LeaseCore
 package import MemberRunning
+package import Monitoring
 package import Networking
 package import RaftCore
 internal import SchemaFormat
@@ -13,6 +15,8 @@ package import SystemIO
 ///
 /// > Source: wire.md §11 and §12; `server/etcdserver/api/rafthttp`, in etcd.
 package final class PeerNetwork: PeerLink {
+  /// Counters of the messages, for metrics.
+  package let traffic = PeerTraffic()
   let options: PeerOptions
   let format: MessageFormat
   unowned let runner: MemberRunner
@@ -43,12 +47,13 @@ package final class PeerNetwork: PeerLink {
     (self.runner, self.options, self.loop, self.log) = (runner, options, loop, log)
     snapshots = HTTPClient(loop, requests)
     var bounded = requests
-    bounded.silenceMilliseconds = PeerOptions.silenceMilliseconds
+    bounded.silenceMilliseconds = max(options.readMilliseconds, PeerOptions.silenceMilliseconds)
     client = HTTPClient(loop, bounded)
     format = MessageFormat(options.release)
     runner.peers = self
     membersChanged()
     sendHeartbeats()
+    probePeers()
     watchVersions()
   }
 
@@ -113,6 +118,9 @@ package final class PeerNetwork: PeerLink {
 
   /// Hands messages of other members to the member.
   func receive(_ messages: [Message]) {
+    for message in messages where message.type == .app {
+      traffic.receivedAppends.add(byteCount: message.dataByteCount, now: loop.now)
+    }
     runner.tell { member in
       for message in messages { member.receive(message) }
     }
@@ -145,6 +153,20 @@ package final class PeerNetwork: PeerLink {
     }
   }
 
+  /// Measures the round-trip time to each member every 4 seconds.
+  ///
+  /// > Source: wire.md §11.6.
+  private func probePeers() {
+    guard !isClosed else { return }
+    for peer in peers.values where peer.activeSince != nil {
+      let watch = Stopwatch()
+      request("GET", peer.url, "/raft/probing") { [link = peer.link] reply in
+        if reply.status == 200 { link.roundTrips.add(watch.seconds) }
+      }
+    }
+    loop.after(milliseconds: 4_000) { [weak self] in self?.probePeers() }
+  }
+
   /// Asks the members for their releases at regular times, while this member leads.
   ///
   /// > Source: wire.md §17; `monitorVersions` in `server/etcdserver/server.go`.
@@ -172,9 +194,9 @@ package final class PeerNetwork: PeerLink {
     _ path: String,
     _ fields: [HTTPField] = [],
     _ body: [UInt8] = [],
-    _ done: @escaping (PeerResponse) -> Void
+    _ done: @escaping (HTTPReply) -> Void
   ) {
-    guard let address = ServerAddress(peerURL: url) else { return done(PeerResponse()) }
+    guard let address = ServerAddress(peerURL: url) else { return done(HTTPReply()) }
     client.send(head(method, path, fields), to: address, body: body, ReplyCollector(done))
   }
 

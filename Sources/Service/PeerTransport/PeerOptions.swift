@@ -10,6 +10,8 @@ package struct PeerOptions: Sendable {
   package var release: SemanticVersion
   /// The URLs under which the others reach this member.
   package var urls: [String]
+  /// Time limit for the next bytes from another member; at least 5 seconds are allowed.
+  package var readMilliseconds = silenceMilliseconds
 
   /// Creates options.
   package init(id: UInt64, clusterID: UInt64, release: SemanticVersion, urls: [String]) {

@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import EtcdMember
 internal import EtcdMessages
 internal import MemberRunning
+internal import Monitoring
 internal import Networking
 internal import RaftCore
 internal import SystemIO
@@ -33,9 +34,14 @@ final class RemotePeer {
   private var postCount = 0
   /// When the connection came up; nil while there is none.
   private(set) var activeSince: Int64?
+  /// Counters of the messages, for metrics.
+  let link = PeerTraffic.Link()
+  /// Term and time of the last heartbeat of raft.
+  private var lastHeartbeat: (term: UInt64, time: Int64)?
 
   init(_ id: UInt64, _ urls: [String], isMember: Bool, _ network: PeerNetwork) {
     (self.id, self.urls, self.isMember, self.network) = (id, urls, isMember, network)
+    network.traffic.links[id] = link
     readers = StreamKind.allCases.map { StreamReader($0, self, network) }
     for reader in readers { reader.open() }
   }
@@ -61,6 +67,8 @@ final class RemotePeer {
     let isActive = readers.contains { $0.isOpen }
     guard isActive != (activeSince != nil) else { return }
     activeSince = isActive ? network.loop.now : nil
+    link.isActive = isActive
+    if !isActive { link.disconnectionCount += 1 }
     network.log(
       isActive ? .info : .warn,
       isActive ? "peer became active" : "peer became inactive (message send to peer failed)",
@@ -74,6 +82,7 @@ final class RemotePeer {
     for reader in readers { reader.close() }
     for writer in writers.values { writer.close() }
     writers = [:]
+    network.traffic.links[id] = nil
   }
 
   // MARK: Sending
@@ -93,9 +102,37 @@ final class RemotePeer {
   ///
   /// > Source: wire.md §11.5; `pick`.
   func send(_ message: Message) {
+    count(message)
     let writer = message.type == .app ? writers[.append] ?? writers[.message] : writers[.message]
     guard let writer else { return post(message) }
-    if !writer.send(message) { network.runner.tell { $0.messageLost(to: message.to) } }
+    let watch = Stopwatch()
+    guard let byteCount = writer.send(message) else { return lost(message) }
+    sent(message, byteCount: byteCount, watch)
+  }
+
+  private func count(_ message: Message) {
+    let now = network.loop.now
+    if message.type == .app {
+      network.traffic.sentAppends.add(byteCount: message.dataByteCount, now: now)
+    } else if message.type == .heartbeat {
+      if let last = lastHeartbeat, last.term == message.term,
+        now - last.time > 2 * network.runner.member.options.heartbeatMilliseconds
+      {
+        network.traffic.lateHeartbeatCount += 1
+      }
+      lastHeartbeat = (message.term, now)
+    }
+  }
+
+  private func sent(_ message: Message, byteCount: Int, _ watch: Stopwatch) {
+    link.sent.byteCount += byteCount
+    if message.type == .app { link.appendLatency.add(watch.seconds * 1_000) }
+  }
+
+  private func lost(_ message: Message) {
+    link.sent.failureCount += 1
+    if message.type == .app { link.lostAppendCount += 1 }
+    network.runner.tell { $0.messageLost(to: message.to) }
   }
 
   /// Tells the other member that the streams work.
@@ -107,21 +144,19 @@ final class RemotePeer {
   private static var postCountMax: Int { 64 }
 
   private func post(_ message: Message) {
-    guard postCount < Self.postCountMax else {
-      return network.runner.tell { $0.messageLost(to: message.to) }
-    }
+    guard postCount < Self.postCountMax else { return lost(message) }
     postCount += 1
     let body = network.format.encode(message)
-    let url = url
+    let (url, watch) = (url, Stopwatch())
     network.request("POST", url, "/raft", [], body) { [weak self] reply in
       guard let self else { return }
       postCount -= 1
       switch reply.status {
-      case 204: break
+      case 204: sent(message, byteCount: body.count, watch)
       case 403: network.toldOfRemoval(by: id)
       default:
         unreachable(url)
-        network.runner.tell { $0.messageLost(to: message.to) }
+        lost(message)
       }
     }
   }
@@ -139,13 +174,13 @@ final class StreamWriter: HTTPExchangeHandler {
     encoder = MessageStreamEncoder(kind, format)
   }
 
-  /// Sends a message; returns false if too much waits already.
-  func send(_ message: Message) -> Bool {
-    guard exchange.unsentByteCount <= PeerOptions.unsentByteCountMax else { return false }
+  /// Sends a message and returns its size; nil if too much waits already.
+  func send(_ message: Message) -> Int? {
+    guard exchange.unsentByteCount <= PeerOptions.unsentByteCountMax else { return nil }
     var bytes: [UInt8] = []
     encoder.write(message, to: &bytes)
     exchange.write(bytes)
-    return true
+    return bytes.count
   }
 
   func sendHeartbeat() {
@@ -158,4 +193,9 @@ final class StreamWriter: HTTPExchangeHandler {
 
   func ended() {}
   func cancelled() { peer?.closed(self, kind) }
+}
+
+extension Message {
+  /// Size of the data of all entries.
+  var dataByteCount: Int { entries.reduce(0) { $0 + ($1.data?.count ?? 0) } }
 }

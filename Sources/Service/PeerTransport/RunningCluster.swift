@@ -33,7 +33,7 @@ package struct RunningCluster: Equatable, Sendable {
     client.send(HTTPRequest("GET", "/members"), to: address, collector)
   }
 
-  private init?(_ reply: PeerResponse) {
+  private init?(_ reply: HTTPReply) {
     guard reply.status == 200, let id = reply.fields[PeerHeader.cluster].flatMap(parseHexID),
       let list = JSONValue(received: reply.body)?.arrayValue
     else { return nil }

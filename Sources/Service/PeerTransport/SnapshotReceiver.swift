@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import EtcdMember
 internal import MemberRunning
+internal import Monitoring
 internal import Networking
 internal import RaftCore
 internal import SnapStore
@@ -21,6 +22,9 @@ final class SnapshotReceiver: HTTPExchangeHandler {
   private var message: Message?
   private var file: DatabaseFile?
   private var waitingByteCount = 0
+  private let watch = Stopwatch()
+  /// Counters of the sender, until the transfer ends.
+  private var link: PeerTraffic.Link?
   /// Receives the progress of the thread that writes the database.
   private var news: Mailbox<DatabaseFile.News>?
 
@@ -38,6 +42,8 @@ final class SnapshotReceiver: HTTPExchangeHandler {
         return refuse(400, "wrong raft message type")
       }
       message = new
+      link = network.peer(new.from)?.link
+      link?.received.beginSnapshot()
       let rest = Array(head[end...])
       head = []
       network.log(
@@ -82,6 +88,7 @@ final class SnapshotReceiver: HTTPExchangeHandler {
   private func write(_ bytes: [UInt8]) {
     guard let file, !bytes.isEmpty else { return }
     waitingByteCount += bytes.count
+    link?.received.byteCount += bytes.count
     if waitingByteCount > Self.waitingByteCountMax { exchange.pause() }
     file.append(bytes)
   }
@@ -106,6 +113,8 @@ final class SnapshotReceiver: HTTPExchangeHandler {
         "incoming-snapshot-index": .number("\(message.snapshot?.index ?? 0)"),
       ]
     )
+    link.take()?.received.endSnapshot(seconds: watch.seconds)
+    network.traffic.savedDatabases.add(watch.seconds)
     network.receive([message])
     network.answerDone(exchange)
     close()
@@ -126,6 +135,7 @@ final class SnapshotReceiver: HTTPExchangeHandler {
   }
 
   private func close() {
+    link.take()?.received.endSnapshot(seconds: nil)
     if let news { network.loop.close(news) }
     news = nil
   }

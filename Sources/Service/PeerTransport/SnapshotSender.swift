@@ -2,6 +2,7 @@ internal import BackendStore
 internal import ByteCoding
 internal import EtcdMember
 internal import MemberRunning
+internal import Monitoring
 internal import Networking
 internal import RaftCore
 internal import SystemIO
@@ -16,6 +17,7 @@ final class SnapshotSender: HTTPResponseHandler {
   private let network: PeerNetwork
   private var call: HTTPCall?
   private var status = 0
+  private let watch = Stopwatch()
   private var isEnded = false
 
   init(_ message: Message, _ database: BackendSnapshot, _ peer: RemotePeer, _ network: PeerNetwork)
@@ -33,6 +35,7 @@ final class SnapshotSender: HTTPResponseHandler {
         "bytes": .number("\(database.byteCount)"),
       ]
     )
+    peer.link.sent.beginSnapshot()
     call = network.openSnapshot(to: peer, self)
     guard let call else { return finish(false) }
     var head: [UInt8] = []
@@ -51,6 +54,7 @@ final class SnapshotSender: HTTPResponseHandler {
           return call.finish()
         }
         call.write(piece)
+        peer.link.sent.byteCount += piece.count
       }
     } catch {
       network.log(
@@ -80,6 +84,7 @@ final class SnapshotSender: HTTPResponseHandler {
   private func finish(_ isReceived: Bool) {
     endReading()
     call = nil
+    peer.link.sent.endSnapshot(seconds: isReceived ? watch.seconds : nil)
     if isReceived {
       network.log(.info, "sent database snapshot", ["remote-peer-id": .string(peer.id.idText)])
     } else {

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import Monitoring
 internal import Networking
 internal import RaftCore
 internal import SystemIO
@@ -66,10 +67,12 @@ final class StreamReader: HTTPResponseHandler {
 
   func received(_ bytes: [UInt8]) {
     guard isOpen else { return }
+    peer.link.received.byteCount += bytes.count
     do throws(PeerError) {
       let messages = try decoder.read(bytes)
       if !messages.isEmpty { network.receive(messages) }
     } catch {
+      peer.link.received.failureCount += 1
       network.log(
         .warn,
         "lost TCP streaming connection with remote peer",

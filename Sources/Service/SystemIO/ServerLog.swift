@@ -40,6 +40,10 @@ package struct ServerLog: Sendable {
 
   /// Lines below this level are left out.
   package var level: Level
+  /// Whether lines are columns with tabs between them, instead of JSON.
+  package var isConsoleFormat = false
+  /// Files that get each line, besides the streams.
+  package var files: [LogFile] = []
   private let streams: [StandardStream]
 
   /// Creates a log.
@@ -65,17 +69,24 @@ package struct ServerLog: Sendable {
     guard level >= self.level else { return }
     var writer = JSONWriter()
     writer.beginObject()
-    writer.field("level", level.name)
-    writer.field("ts", Self.time())
-    writer.field("caller", "\(file):\(line)")
-    writer.field("msg", message)
+    var bytes: [UInt8] = []
+    if isConsoleFormat {
+      bytes += "\(Self.time())\t\(level.name)\t\(file):\(line)\t\(message)\t".utf8
+    } else {
+      writer.field("level", level.name)
+      writer.field("ts", Self.time())
+      writer.field("caller", "\(file):\(line)")
+      writer.field("msg", message)
+    }
     for (name, value) in fields {
       writer.key(name)
       writer.value(value)
     }
     writer.endObject()
+    bytes += writer.bytes + [UInt8(ascii: "\n")]
     // A log that nobody can read any more must not stop the server.
-    for stream in streams { _ = stream.write(writer.bytes + [UInt8(ascii: "\n")]) }
+    for stream in streams { _ = stream.write(bytes) }
+    for file in files { file.append(bytes) }
   }
 
   /// The current time in UTC, with microseconds.

@@ -57,6 +57,13 @@ package enum ThisProcess {
     return kill(id, 0) == 0 || errno == EPERM
   }
 
+  /// Keeps each page that the process touches in memory; returns the reason if that is refused.
+  package static func lockMemory() -> String? {
+    let onFault: Int32 = 4  // `MCL_ONFAULT`
+    if mlockall(MCL_CURRENT | MCL_FUTURE | onFault) == 0 { return nil }
+    return unsafe String(cString: strerror(errno))
+  }
+
   /// Exits the process.
   package static func exit(_ status: Int32) -> Never { Glibc.exit(status) }
 }

@@ -259,7 +259,8 @@ package enum HTTPStatus {
   package static func reason(_ status: Int) -> String { reasons[status] ?? "" }
 
   private static let reasons = [
-    100: "Continue", 200: "OK", 204: "No Content", 301: "Moved Permanently", 304: "Not Modified",
+    100: "Continue", 200: "OK", 201: "Created", 204: "No Content",
+    301: "Moved Permanently", 304: "Not Modified",
     307: "Temporary Redirect", 400: "Bad Request", 401: "Unauthorized", 403: "Forbidden",
     404: "Not Found", 405: "Method Not Allowed", 408: "Request Timeout", 409: "Conflict",
     410: "Gone", 412: "Precondition Failed", 413: "Request Entity Too Large",

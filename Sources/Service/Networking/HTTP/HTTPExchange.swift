@@ -67,6 +67,9 @@ package final class HTTPExchange {
   /// Number of bytes that were written and not sent yet.
   package var unsentByteCount: Int { response.body.count }
 
+  /// Whether the client still waits for the response, or for a part of it.
+  package var isOpen: Bool { carrier != nil }
+
   /// Stops receiving the request's body, which makes the client wait.
   package func pause() {
     incoming.isPaused = true

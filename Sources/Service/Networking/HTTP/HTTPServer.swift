@@ -14,6 +14,10 @@ package struct HTTPServerOptions: Sendable {
   package var greetingMilliseconds: Int64 = 120_000
   /// Time limit for the client to accept more bytes; nil for no limit.
   package var stallMilliseconds: Int64?
+  /// Whether other sockets may listen on the same port.
+  package var sharesPort = false
+  /// Idle time after which TCP probes a client, and the time limit for its answer; nil for never.
+  package var keepAliveSeconds: (idle: Int64, limit: Int64)?
 
   /// Creates the default options.
   package init() {}
@@ -63,7 +67,7 @@ package final class HTTPServer {
     lookups = HostLookups(loop)
     credentials = try address.isSecure ? Self.credentials(options, address) : nil
     try HTTP2Session.openLibrary()
-    let listener = try Listener(loop, address) { [self] in accept($0, from: $1) }
+    let listener = try Listener(loop, address, options) { [self] in accept($0, from: $1) }
     (self.listener, self.address) = (listener, listener.address)
   }
 

@@ -15,12 +15,13 @@ final class Listener: EventSource {
   init(
     _ loop: EventLoop,
     _ address: ServerAddress,
+    _ options: HTTPServerOptions = HTTPServerOptions(),
     _ accept: @escaping (Int32, String) -> Void
   ) throws(NetworkError) {
     self.loop = loop
     self.address = address
     self.accept = accept
-    descriptor = try Socket.listen(Self.socketAddress(address), name: address.description)
+    descriptor = try Socket.listen(Self.socketAddress(address), options, name: address.description)
     if case .host(let host, port: 0) = address.place,
       case .host(_, let port) = Socket.localAddress(descriptor).place
     {

@@ -77,6 +77,13 @@ package struct ServerAddress: Hashable, Sendable {
     return .host(String(host), port: port)
   }
 
+  /// Looks up the IP addresses of the host, and blocks; returns none if the host is unknown.
+  package func resolvedPlaces() -> [Place] {
+    guard case .host(let host, let port) = place else { return [place] }
+    guard case .success(let found) = SocketAddress.lookUp(host, port: port) else { return [] }
+    return found.map(\.place)
+  }
+
   /// Host and port as in a URL or a `host` field.
   package var authority: String {
     switch place {

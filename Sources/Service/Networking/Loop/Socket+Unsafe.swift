@@ -173,11 +173,27 @@ enum Socket {
   /// Opens a socket that listens.
   ///
   /// - Throws: ``NetworkError/failed(operation:address:reason:)``, for example if the port is taken.
-  static func listen(_ address: SocketAddress, name: String) throws(NetworkError) -> Int32 {
+  static func listen(
+    _ address: SocketAddress,
+    _ options: HTTPServerOptions = HTTPServerOptions(),
+    name: String
+  ) throws(NetworkError) -> Int32 {
     let descriptor = try open(address.family)
-    var one: Int32 = 1
-    let size = socklen_t(MemoryLayout<Int32>.size)
-    unsafe setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &one, size)
+    func set(_ level: Int32, _ option: Int32, _ value: Int64) {
+      // Linux refuses times outside this range.
+      var value = Int32(min(max(value, 1), 32_767))
+      unsafe setsockopt(descriptor, level, option, &value, socklen_t(MemoryLayout<Int32>.size))
+    }
+    set(SOL_SOCKET, SO_REUSEADDR, 1)
+    if options.sharesPort { set(SOL_SOCKET, SO_REUSEPORT, 1) }
+    if let (idle, limit) = options.keepAliveSeconds {
+      // Accepted connections inherit these options.
+      let probeCount: Int64 = 4
+      set(SOL_SOCKET, SO_KEEPALIVE, 1)
+      set(Int32(IPPROTO_TCP), TCP_KEEPIDLE, idle)
+      set(Int32(IPPROTO_TCP), TCP_KEEPINTVL, limit / probeCount)
+      set(Int32(IPPROTO_TCP), TCP_KEEPCNT, probeCount)
+    }
     let isBound = unsafe address.with { unsafe bind(descriptor, $0, $1) } == 0
     guard isBound, Glibc.listen(descriptor, 1024) == 0 else {
       let error = NetworkError.lastFailure("listen", name)

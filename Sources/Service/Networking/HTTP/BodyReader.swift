@@ -1,22 +1,24 @@
-internal import Networking
-
 /// Collects the whole body of a request.
-final class BodyReader: HTTPExchangeHandler {
+package final class BodyReader: HTTPExchangeHandler {
   private let exchange: HTTPExchange
   private let byteCountMax: Int
   private let done: ([UInt8]) -> Void
   private var body: [UInt8] = []
 
   /// Creates a reader that cancels the exchange if the body is longer than `byteCountMax`.
-  init(_ exchange: HTTPExchange, byteCountMax: Int = 1 << 20, _ done: @escaping ([UInt8]) -> Void) {
+  package init(
+    _ exchange: HTTPExchange,
+    byteCountMax: Int = 1 << 20,
+    _ done: @escaping ([UInt8]) -> Void
+  ) {
     (self.exchange, self.byteCountMax, self.done) = (exchange, byteCountMax, done)
   }
 
-  func received(_ bytes: [UInt8]) {
+  package func received(_ bytes: [UInt8]) {
     guard body.count + bytes.count <= byteCountMax else { return exchange.cancel() }
     body += bytes
   }
 
-  func ended() { done(body) }
-  func cancelled() {}
+  package func ended() { done(body) }
+  package func cancelled() {}
 }
