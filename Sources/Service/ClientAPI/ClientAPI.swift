@@ -18,6 +18,10 @@ package struct ClientAPIOptions: Sendable {
   /// Maximum number of concurrent JSON calls; `--max-concurrent-streams`.
   package var jsonCallCountMax = Int(UInt32.max)
 
+  /// Whether the methods can be called with JSON; `--enable-grpc-gateway`.
+  package var hasGateway = true
+  /// Whether the durations of calls are measured; `--metrics extensive`.
+  package var measuresCalls = false
   /// Duration from which a call is logged as slow.
   package var slowMilliseconds: Int64 = 300
 
@@ -58,6 +62,8 @@ package struct ClientListener: Sendable {
 package final class ClientAPI {
   /// Called with the path and duration of each slow unary call.
   package var onSlowCall: ((_ path: String, _ milliseconds: Int64) -> Void)?
+  /// Answers the requests below `/v2/`, with header fields for the response; nil without that API.
+  package var serveV2: ((HTTPExchange, [HTTPField]) -> Void)?
 
   let loop: EventLoop
   let runner: MemberRunner
@@ -66,15 +72,21 @@ package final class ClientAPI {
   var calls = OpenCalls()
   /// Calls with JSON.
   let gateway: GatewayQueue
+  /// Descriptors of the methods of the emulated release, for reflection.
+  lazy var protoFiles = ProtoFiles(Method.all.filter { $0.since <= release.minor })
   /// Functions that write further metrics.
   var metricsSources: [(inout MetricsText) -> Void] = []
   /// Counters for metrics.
   var callCounts = CallCounts()
   var maintenanceTimes = MaintenanceTimes()
   var healthCounts: (successes: UInt64, failures: UInt64) = (0, 0)
+  /// Results of the checks of `/livez` and `/readyz`.
+  var probeCounts = ProbeCounts()
   var metricsRequestCount: UInt64 = 0
   /// Number of keys when the store was opened; nil until the first request for metrics.
   var firstKeyCount: Int?
+  /// The store that was counted; a snapshot replaces it.
+  weak var countedStore: AnyObject?
   /// Number of consecutive election timeouts without a leader.
   private var leaderlessCount = 0
 

@@ -3,6 +3,7 @@ internal import EtcdMessages
 internal import GRPCFormat
 internal import Networking
 internal import ProtoWire
+internal import SystemIO
 
 /// The metadata of a call.
 struct CallContext {
@@ -34,6 +35,8 @@ class Call {
   private var hasRequest = false
   /// When the call began, by the event loop's clock.
   private var start: Int64 = 0
+  /// Runs since the call began, if calls are measured.
+  private var watch: Stopwatch?
 
   init(_ api: ClientAPI, _ method: Method, _ context: CallContext) {
     (self.api, self.method, self.context) = (api, method, context)
@@ -45,6 +48,7 @@ class Call {
   final func open() {
     isOpen = true
     start = api.loop.now
+    if api.options.measuresCalls { watch = Stopwatch() }
     api.calls.add(self)
     api.callCounts.started(self)
     if let refusal = api.refusal(of: self) { return end(refusal) }
@@ -117,6 +121,7 @@ class Call {
     isOpen = false
     api.calls.remove(self)
     api.callCounts.ended(method, error?.code)
+    if let watch { api.callCounts.measured(method, seconds: watch.seconds) }
     let milliseconds = api.loop.now - start
     if !method.isStream, milliseconds >= api.options.slowMilliseconds {
       api.onSlowCall?(method.path, milliseconds)

@@ -13,6 +13,7 @@ struct CallCounts {
     var sent: UInt64 = 0
     /// Ended calls by status code; 0 for success.
     var ended = [UInt64](repeating: 0, count: 17)
+    var durations = Histogram(limits: [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10])
   }
 
   private var methods = Array(repeating: Counts(), count: Method.all.count)
@@ -45,7 +46,17 @@ struct CallCounts {
     methods[method.number].ended[code?.rawValue ?? 0] += 1
   }
 
+  mutating func measured(_ method: Method, seconds: Double) {
+    methods[method.number].durations.add(seconds)
+  }
+
   // MARK: Text
+
+  func writeDurations(to text: inout MetricsText) {
+    let name = "grpc_server_handling_seconds"
+    text.begin(name, "Durations of calls.", "histogram")
+    for method in Method.all { text.lines(name, method.labels, methods[method.number].durations) }
+  }
 
   func write(to text: inout MetricsText) {
     write("started", "Total number of calls begun", to: &text) { $0.started }
@@ -91,15 +102,16 @@ struct CallCounts {
     let name = "grpc_server_\(name)_total"
     text.begin(name, help + ".", "counter")
     for method in Method.all {
-      let labels: MetricsText.Labels = [
-        "grpc_method": method.name, "grpc_service": method.service, "grpc_type": method.type,
-      ]
-      text.line(name, labels, String(value(methods[method.number])))
+      text.line(name, method.labels, String(value(methods[method.number])))
     }
   }
 }
 
 extension Method {
+  fileprivate var labels: MetricsText.Labels {
+    ["grpc_method": name, "grpc_service": service, "grpc_type": type]
+  }
+
   /// The kind of method, as metrics name it.
   fileprivate var type: String {
     switch kind {

@@ -28,6 +28,8 @@ extension Method {
     + service("v3lockpb.Lock", lock)
     + service("v3electionpb.Election", election)
     + service("grpc.health.v1.Health", health)
+    + service("grpc.reflection.v1.ServerReflection", reflection)
+    + service("grpc.reflection.v1alpha.ServerReflection", reflection)
 
   private static func service(_ name: String, _ methods: [Method]) -> [Method] {
     methods.map { method in

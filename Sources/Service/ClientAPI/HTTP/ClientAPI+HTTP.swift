@@ -31,7 +31,10 @@ extension ClientAPI {
       get(exchange, type: "application/json") { runner.member.versions }
     case _ where request.path.hasPrefix("/livez") || request.path.hasPrefix("/readyz"):
       probe(exchange)
-    case _ where request.path.hasPrefix("/v3") && listener.content != .metrics:
+    case _ where request.path.hasPrefix("/v2/") && listener.content != .metrics && serveV2 != nil:
+      serveV2?(exchange, crossOriginFields(exchange))
+    case _
+    where request.path.hasPrefix("/v3") && listener.content != .metrics && options.hasGateway:
       answerJSON(exchange)
     default: answer(exchange, 404, "404 page not found\n")
     }

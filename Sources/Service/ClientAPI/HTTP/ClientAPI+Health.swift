@@ -4,6 +4,7 @@ internal import ClusterState
 internal import EtcdMember
 internal import EtcdMessages
 internal import MemberRunning
+internal import Monitoring
 internal import Networking
 internal import ProtoWire
 internal import SchemaFormat
@@ -90,7 +91,10 @@ extension ClientAPI {
     let query = Query(exchange.request.query)
     let excluded = query.values("exclude")
     checks.removeAll { excluded.contains($0.rawValue) }
-    run(checks[...], []) { [self] lines in
+    run(checks[...], []) { [self, checks] lines in
+      for (check, line) in zip(checks, lines) {
+        probeCounts.add(String(parts[1]), check.rawValue, isHealthy: line.hasPrefix("[+]"))
+      }
       let isHealthy = lines.allSatisfy { $0.hasPrefix("[+]") }
       let details = isHealthy && query.values("verbose").isEmpty ? [] : lines
       let text = (details + (isHealthy ? ["ok"] : [])).map { $0 + "\n" }.joined()
@@ -122,6 +126,32 @@ extension ClientAPI {
       next(isCorrupt ? "alarm activated: CORRUPT" : nil)
     case .nonLearner:
       next(member.cluster.member(member.id)?.isLearner == true ? "not supported for learner" : nil)
+    }
+  }
+}
+
+/// Counters of the checks of `/livez` and `/readyz`, for metrics.
+struct ProbeCounts {
+  private var checks: [(probe: String, name: String, isHealthy: Bool, good: Int, bad: Int)] = []
+
+  mutating func add(_ probe: String, _ name: String, isHealthy: Bool) {
+    let position = checks.firstIndex { $0.probe == probe && $0.name == name } ?? checks.count
+    if position == checks.count { checks.append((probe, name, isHealthy, 0, 0)) }
+    checks[position].isHealthy = isHealthy
+    if isHealthy { checks[position].good += 1 } else { checks[position].bad += 1 }
+  }
+
+  func write(to text: inout MetricsText) {
+    let (last, total) = ("etcd_server_healthcheck", "etcd_server_healthchecks_total")
+    text.begin(last, "Whether a check succeeded the last time.", "gauge")
+    for check in checks {
+      text.line(last, ["name": check.name, "type": check.probe], check.isHealthy ? "1" : "0")
+    }
+    text.begin(total, "Number of checks by result.", "counter")
+    for check in checks {
+      for (status, count) in [("error", check.bad), ("success", check.good)] where count > 0 {
+        text.line(total, ["name": check.name, "status": status, "type": check.probe], "\(count)")
+      }
     }
   }
 }

@@ -12,6 +12,7 @@ internal import MemberRunning
 internal import Monitoring
 internal import RaftCore
 internal import SchemaFormat
+internal import StoreV2
 internal import SystemIO
 
 // Metrics of a member.
@@ -27,6 +28,10 @@ extension ClientAPI {
     writeStorage(to: &text)
     maintenanceTimes.write(to: &text)
     callCounts.write(to: &text)
+    if options.measuresCalls { callCounts.writeDurations(to: &text) }
+    probeCounts.write(to: &text)
+    writeCluster(to: &text)
+    writeStoreV2(to: &text)
     writeWhatNeverHappens(to: &text)
     for write in metricsSources { write(&text) }
     // Without /proc, the metrics of the process are left out.
@@ -71,6 +76,7 @@ extension ClientAPI {
     let isLearner = member.cluster.member(member.id)?.isLearner == true
     text.flag(server + "is_learner", "Whether this member is a learner.", isLearner)
     text.counter(server + "leader_changes_seen_total", "Changes of leader.", counts.leaderChanges)
+    text.counter(server + "learner_promote_successes", "Promotions.", counts.promotedLearners)
     let committed = member.summary.committed
     text.gauge(server + "proposals_committed_total", "Last committed entry.", committed)
     let applied = member.machine.appliedIndex
@@ -98,13 +104,20 @@ extension ClientAPI {
   private func writeKeys(to text: inout MetricsText) {
     let store = runner.member.machine.store
     let (counts, debugging) = (store.counts, "etcd_debugging_mvcc_")
-    text.counter("etcd_mvcc_put_total", "Number of puts.", counts.puts)
-    text.counter("etcd_mvcc_delete_total", "Number of deletions.", counts.deletions)
-    text.counter("etcd_mvcc_range_total", "Number of ranges.", counts.ranges)
-    text.counter("etcd_mvcc_txn_total", "Number of transactions.", counts.transactions)
+    // Each of these has a second name up to some release.
+    for (name, help, count, lastMinor) in [
+      ("put_total", "Number of puts.", counts.puts, 4),
+      ("delete_total", "Number of deletions.", counts.deletions, 4),
+      ("range_total", "Number of ranges.", counts.ranges, 5),
+      ("txn_total", "Number of transactions.", counts.transactions, 4),
+    ] {
+      text.counter("etcd_mvcc_" + name, help, count)
+      if release.minor <= lastMinor { text.counter(debugging + name, help, count) }
+    }
     text.gauge(debugging + "current_revision", "Current revision.", store.currentRevision)
     text.gauge(debugging + "compact_revision", "Compact revision.", store.compactRevision)
     let difference = Int(counts.createdKeys) - Int(counts.deletedKeys)
+    if countedStore !== store { (countedStore, firstKeyCount) = (store, nil) }
     let first =
       firstKeyCount ?? store.index.countRevisions(.all, at: store.currentRevision) - difference
     firstKeyCount = first
@@ -126,18 +139,53 @@ extension ClientAPI {
     text.gauge(debugging + "watch_stream_total", "Number of streams of watchers.", streams)
   }
 
+  private func writeCluster(to text: inout MetricsText) {
+    let (peers, alarms) = ("etcd_network_known_peers", "etcd_debugging_server_alarms")
+    text.begin(peers, "Members of the cluster.", "gauge")
+    for peer in runner.member.cluster.members {
+      text.line(peers, ["Local": String(runner.member.id, radix: 16), "Remote": peer.idText], "1")
+    }
+    text.begin(alarms, "Active alarms.", "gauge")
+    for alarm in runner.member.machine.alarms.alarms {
+      let id = String(alarm.memberID, radix: 16)
+      text.line(alarms, ["alarm_type": "\(alarm.alarm)", "server_id": id], "1")
+    }
+  }
+
+  /// Writes the counters of the v2 store; unlike etcd's, they include those of the last snapshot.
+  private func writeStoreV2(to text: inout MetricsText) {
+    let (store, prefix) = (runner.member.machine.storeV2, "etcd_debugging_store_")
+    let watchers = store?.watcherCounts ?? (added: 0, active: 0)
+    text.counter(prefix + "expires_total", "Expired v2 keys.", store?.stats.expireCount ?? 0)
+    text.counter(prefix + "watch_requests_total", "Added v2 watchers.", watchers.added)
+    text.gauge(prefix + "watchers", "Active v2 watchers.", watchers.active)
+    guard let stats = store?.stats else { return }
+    let reads = [("get", stats.getsSuccess, stats.getsFail)]
+    let writes = [
+      ("compareAndDelete", stats.compareAndDeleteSuccess, stats.compareAndDeleteFail),
+      ("compareAndSwap", stats.compareAndSwapSuccess, stats.compareAndSwapFail),
+      ("create", stats.createSuccess, stats.createFail),
+      ("delete", stats.deleteSuccess, stats.deleteFail), ("set", stats.setsSuccess, stats.setsFail),
+      ("update", stats.updateSuccess, stats.updateFail),
+    ]
+    for (kind, counts) in [("reads", reads), ("writes", writes)] {
+      let (all, failed) = ("\(prefix)\(kind)_total", "\(prefix)\(kind)_failed_total")
+      text.begin(all, "All \(kind) of the v2 store.", "counter")
+      for (action, good, bad) in counts { text.line(all, ["action": action], "\(good &+ bad)") }
+      text.begin(failed, "Failed \(kind) of the v2 store.", "counter")
+      for (action, _, bad) in counts { text.line(failed, ["action": action], "\(bad)") }
+    }
+  }
+
   /// Writes metrics that dashboards expect and that are always 0 here.
   ///
-  /// The member is not a proxy and has no v2 API. It serves no metrics while it applies a snapshot
-  /// or defragments its database.
+  /// The member is not a proxy. It serves no metrics while it applies a snapshot or defragments
+  /// its database.
   private func writeWhatNeverHappens(to text: inout MetricsText) {
     for name in ["cache_hits", "cache_keys", "cache_misses", "watchers_coalescing"] {
       text.gauge("etcd_grpc_proxy_\(name)_total", "Of a proxy; always 0.", 0)
     }
     text.counter("etcd_grpc_proxy_events_coalescing_total", "Of a proxy; always 0.", 0)
-    text.counter("etcd_debugging_store_expires_total", "Of the v2 API; always 0.", 0)
-    text.counter("etcd_debugging_store_watch_requests_total", "Of the v2 API; always 0.", 0)
-    text.gauge("etcd_debugging_store_watchers", "Of the v2 API; always 0.", 0)
     let applying = "etcd_server_snapshot_apply_in_progress_total"
     text.gauge(applying, "Whether a snapshot is being applied.", 0)
     text.gauge("etcd_disk_defrag_inflight", "Whether the database is being defragmented.", 0)
@@ -146,6 +194,10 @@ extension ClientAPI {
   private func writeStorage(to text: inout MetricsText) {
     let (backend, database) = (runner.member.machine.backend, "etcd_mvcc_db_total_size_in_")
     text.gauge(database + "bytes", "Size of the database.", backend.byteCount)
+    if release.minor == 4 {
+      let name = "etcd_debugging_mvcc_db_total_size_in_bytes"
+      text.gauge(name, "Size of the database.", backend.byteCount)
+    }
     text.gauge(database + "use_in_bytes", "Size of its pages in use.", backend.byteCountInUse)
     text.gauge(
       "etcd_server_quota_backend_bytes",

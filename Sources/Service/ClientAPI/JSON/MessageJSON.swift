@@ -84,7 +84,7 @@ struct MessageJSON: Sendable {
     return position
   }
 
-  private static func camelCase(_ name: String) -> String {
+  static func camelCase(_ name: String) -> String {
     let words = name.split(separator: "_")
     return words.dropFirst().reduce(into: String(words.first ?? "")) { name, word in
       name += word.prefix(1).uppercased() + word.dropFirst()
