@@ -120,12 +120,16 @@ let package = Package(
     module("Service/MemberRunning", running),
     module("Service/PeerTransport", running + ["MemberRunning", "Monitoring"]),
     module("Service/ClientAPI", running + ["MemberRunning", "Monitoring"]),
+    module("Service/ClientAPIV2", running + ["MemberRunning", "Monitoring"]),
     .target(
       name: "CResolver",
       path: "Sources/Service/CResolver",
       linkerSettings: [.linkedLibrary("resolv")]
     ),
-    module("Service/Discovery", ["CResolver"]),
+    module(
+      "Service/Discovery",
+      cores + ["ClientEngine", "CResolver", "GRPCFormat", "Networking", "SystemIO"]
+    ),
 
     module("DataDir/DataDirReading", formats),
     module("DataDir/DataDirCheck", formats + ["DataDirReading"]),
@@ -156,7 +160,11 @@ let package = Package(
     ),
     tool(
       "assayd",
-      running + ["ClientAPI", "Cryptography", "MemberRunning", "Monitoring", "PeerTransport"]
+      running + [
+        "ClientAPI", "ClientAPIV2", "ClientEngine", "ClientTransport", "Cryptography", "Discovery",
+        "MemberRunning", "Monitoring",
+        "PeerTransport",
+      ]
     ),
     tool(
       "benchmarks",
@@ -169,6 +177,7 @@ let package = Package(
 
     support("TestSupport", []),
     support("ToolDriver", ["TestSupport"]),
+    support("HTTPDriver", ["ByteCoding", "Networking"]),
     support("MemberDriver", member + ["EtcdMember"]),
     support("DamageRecipes", formats + directory),
     support(
@@ -217,6 +226,7 @@ let package = Package(
     tests("Cryptography", ["Cryptography", "Networking", "ToolDriver"]),
     tests("SystemIO", system),
     tests("ClientAPI", running + ["ClientAPI", "MemberRunning"]),
+    tests("Discovery", cores + ["Discovery"]),
     tests("Monitoring", system + ["Monitoring"]),
     tests("Networking", system + ["Networking"], exclude: ["Certificates"]),
     tests(
@@ -251,7 +261,10 @@ let package = Package(
     tests("EtcdSimulation", ["EtcdSimulation", "LawCatalog", "PropertyTesting"]),
     tests(
       "Server",
-      formats + ["assay", "assayd", "ClientAPI", "Linearizability", "Networking", "ToolDriver"]
+      running + [
+        "assay", "assayd", "ClientAPI", "Cryptography", "HTTPDriver", "Linearizability",
+        "ToolDriver",
+      ]
     ),
     tests("Fuzz", ["FuzzEngine"]),
     tests("Property", ["PropertyTesting", "StorageLaws"]),
@@ -261,7 +274,7 @@ let package = Package(
       "Parity",
       member + directory + [
         "assay", "DamageRecipes", "DataDirRepair", "EtcdMember", "EtcdSimulation", "Explaining",
-        "FuzzEngine",
+        "FuzzEngine", "HTTPDriver", "Networking",
         "MemberDriver", "PropertyTesting", "Replay", "SystemIO", "ToolDriver",
       ]
     ),

@@ -76,6 +76,7 @@ enum ConfigurationFile {
     case ("peer-transport-security", "allowed-cn"): "peer-cert-allowed-cn"
     case ("peer-transport-security", "allowed-hostname"): "peer-cert-allowed-hostname"
     case ("peer-transport-security", _): "peer-" + name
+    case ("client-transport-security", "allowed-hostname"): "client-cert-allowed-hostname"
     default: name
     }
   }

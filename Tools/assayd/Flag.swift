@@ -52,13 +52,17 @@ struct FlagGroup {
   let flags: [Flag]
 
   /// All groups, as the help shows them.
-  static let all = [member, clustering, security, auth, maintenance, monitoring, risky, ignored]
+  static let all = [
+    member, connections, clustering, discovery, v2, security, auth, maintenance, monitoring, risky,
+    ignored,
+  ]
 
   private static let member = FlagGroup(
     title: "Member",
     flags: [
       .text("name", "default", "Name of this member."),
       .text("data-dir", "", "Path to the data directory; ${name}.etcd if not given."),
+      .text("wal-dir", "", "Path to the write-ahead log, if it is not in the data directory."),
       .text("listen-peer-urls", "http://localhost:2380", "URLs to listen on for other members."),
       .text("listen-client-urls", "http://localhost:2379", "URLs to listen on for clients."),
       .text(
@@ -77,6 +81,10 @@ struct FlagGroup {
         "Size limit of the database; 0 means 2 GiB, a negative number no limit."
       ),
       .number("backend-batch-limit", 10_000, "Changes after which the database is committed."),
+      .duration("backend-batch-interval", "100ms", "Time after which the database is committed."),
+      .text("backend-bbolt-freelist-type", "map", "How free pages are found: `map` or `array`."),
+      .bool("memory-mlock", false, "Keep the pages of the database and of the server in memory."),
+      .number("max-wals", 5, "Segments of the log to keep; 0 for all."),
       .number("max-snapshots", 5, "Snapshot files to keep; 0 for all."),
       .number("max-request-bytes", 1_572_864, "Largest request in bytes."),
       .number("max-txn-ops", 128, "Largest number of operations in a transaction."),
@@ -84,6 +92,18 @@ struct FlagGroup {
       .duration("watch-progress-notify-interval", "10m0s", "Time between reports to watchers."),
       .text("config-file", "", "YAML or JSON file; all other flags are then ignored."),
       .text("etcd-version", "3.5.30", "Release of etcd that is emulated."),
+    ]
+  )
+
+  private static let connections = FlagGroup(
+    title: "Connections",
+    flags: [
+      .bool("enable-grpc-gateway", true, "Serve the gRPC methods as JSON below /v3."),
+      .duration("grpc-keepalive-interval", "2h0m0s", "Idle time before TCP probes a client."),
+      .duration("grpc-keepalive-timeout", "20s", "Time limit for the answer to these probes."),
+      .bool("socket-reuse-port", false, "Let other processes listen on the same ports."),
+      .duration("raft-read-timeout", "5s", "Time limit for reading from a member; at least 5s."),
+      .duration("raft-write-timeout", "5s", "Time limit for writing to a member; at least 5s."),
     ]
   )
 
@@ -105,6 +125,41 @@ struct FlagGroup {
         "Refuse membership changes that put the quorum at risk."
       ),
       .bool("pre-vote", true, "Ask whether an election could be won before calling it."),
+      .bool("initial-election-tick-advance", true, "Let a lone member lead soon after a restart."),
+      .number("max-learners", 1, "Largest number of learners; the same on all members."),
+    ]
+  )
+
+  private static let discovery = FlagGroup(
+    title: "Discovery",
+    flags: [
+      .text("discovery-srv", "", "DNS domain whose SRV records name the members."),
+      .text("discovery-srv-name", "", "Suffix of the service in these records."),
+      .text("discovery", "", "URL of a v2 discovery service."),
+      .text("discovery-proxy", "", "HTTP proxy for a v2 discovery service without TLS."),
+      .text("discovery-token", "", "Name of the cluster in a v3 discovery service."),
+      .text("discovery-endpoints", "", "Endpoints of that service, separated by commas."),
+      .duration("discovery-dial-timeout", "2s", "Time limit for connecting to it."),
+      .duration("discovery-request-timeout", "5s", "Time limit for a request to it."),
+      .duration("discovery-keepalive-time", "2s", "Silence before it is pinged; raised to 10s."),
+      .duration("discovery-keepalive-timeout", "6s", "Time limit for the answer to a ping."),
+      .bool("discovery-insecure-transport", true, "Connect without TLS if no file is given."),
+      .bool("discovery-insecure-skip-tls-verify", false, "Accept any certificate of the service."),
+      .text("discovery-cert", "", "Certificate with which this member calls the service."),
+      .text("discovery-key", "", "Key of that certificate."),
+      .text("discovery-cacert", "", "Authorities that the service must be certified by."),
+      .text("discovery-user", "", "User name at the service."),
+      .text("discovery-password", "", "Password of that user."),
+    ]
+  )
+
+  private static let v2 = FlagGroup(
+    title: "v2 API, up to release 3.5",
+    flags: [
+      .bool("enable-v2", false, "Serve the v2 API."),
+      .text("v2-deprecation", "not-yet", "`write-only` refuses the v2 API and stored v2 keys."),
+      .text("proxy", "off", "Must be `off`: there is no v2 proxy."),
+      .text("enable-v2v3", "", "Must be empty: v2 keys are not kept in the v3 store."),
     ]
   )
 
@@ -123,6 +178,7 @@ struct FlagGroup {
     } + [
       .text("peer-client-cert-file", "", "Certificate with which this member calls the others."),
       .text("peer-client-key-file", "", "Key of that certificate."),
+      .text("client-cert-allowed-hostname", "", "Host name that clients must have."),
       .text("peer-cert-allowed-cn", "", "Common name that the others must have."),
       .text("peer-cert-allowed-hostname", "", "Host name that the others must have."),
       .bool(
@@ -161,6 +217,7 @@ struct FlagGroup {
       .number("compaction-batch-limit", 1_000, "Rows that a compaction visits in one step."),
       .duration("compaction-sleep-interval", "10ms", "Time between two steps."),
       .bool("enable-lease-checkpoint", false, "Keep what is left of leases when leaders change."),
+      .bool("enable-lease-checkpoint-persist", false, "Keep that across restarts, too."),
       .bool(
         "initial-corrupt-check",
         false,
@@ -186,7 +243,14 @@ struct FlagGroup {
     title: "Logging and monitoring",
     flags: [
       .text("log-level", "info", "`debug`, `info`, `warn`, `error`, `panic` or `fatal`."),
-      .text("log-outputs", "default", "`stderr` or `stdout`, or both, separated by a comma."),
+      .text("log-outputs", "default", "`stderr`, `stdout` or files, separated by commas."),
+      .text("log-output", "default", "Name of --log-outputs in 3.4."),
+      .bool("debug", false, "Name of --log-level=debug in 3.4."),
+      .text("log-format", "json", "`json` or `console`."),
+      .bool("enable-log-rotation", false, "Begin a new log file when it is full."),
+      .text("log-rotation-config-json", "{}", "`maxsize` in MiB, `maxage` in days, `maxbackups`."),
+      .text("metrics", "basic", "`extensive` adds the durations of gRPC calls."),
+      .duration("warning-apply-duration", "100ms", "Time after which an entry or read is logged."),
       .text("listen-metrics-urls", "", "More URLs for /metrics and /health."),
       .duration("warning-unary-request-duration", "300ms", "Time after which a request is logged."),
       .bool("version", false, "Print the version and exit."),
@@ -197,29 +261,34 @@ struct FlagGroup {
   private static let risky = FlagGroup(
     title: "Unsafe",
     flags: [
-      .bool("force-new-cluster", false, "Go on as the only member of a new cluster.")
+      .bool("force-new-cluster", false, "Go on as the only member of a new cluster."),
+      .bool("unsafe-no-fsync", false, "Do not sync files; a power failure then loses data."),
     ]
   )
 
   private static let ignored = FlagGroup(
     title: "Accepted without effect",
     flags: [
-      .text("logger", "zap", nil), .text("log-format", "json", nil),
-      .bool("initial-election-tick-advance", true, nil),
-      .text("backend-bbolt-freelist-type", "map", nil),
-      .duration("backend-batch-interval", "0s", nil), .number("max-wals", 5, nil),
-      .bool("enable-grpc-gateway", true, nil), .bool("enable-pprof", false, nil),
-      .duration("grpc-keepalive-min-time", "5s", nil),
-      .duration("grpc-keepalive-interval", "2h0m0s", nil),
-      .duration("grpc-keepalive-timeout", "20s", nil), .bool("socket-reuse-port", false, nil),
-      .bool("socket-reuse-address", false, nil), .duration("raft-read-timeout", "5s", nil),
-      .duration("raft-write-timeout", "5s", nil), .text("metrics", "basic", nil),
-      .bool("enable-log-rotation", false, nil), .text("log-rotation-config-json", "", nil),
-      .text("v2-deprecation", "not-yet", nil), .text("discovery-fallback", "proxy", nil),
-      .bool("memory-mlock", false, nil), .duration("warning-apply-duration", "100ms", nil),
+      .text("logger", "zap", nil), .text("log-package-levels", "", nil),
+      .bool("enable-pprof", false, nil), .duration("grpc-keepalive-min-time", "5s", nil),
+      .bool("socket-reuse-address", true, nil), .text("discovery-fallback", "exit", nil),
       .duration("downgrade-check-time", "5s", nil),
       .bool("txn-mode-write-with-shared-buffer", true, nil),
+      .bool("stop-grpc-service-on-defrag", false, nil),
+      .bool("next-cluster-version-compatible", false, nil),
+      .text("client-cert-file", "", nil), .text("client-key-file", "", nil),
+      .bool("enable-distributed-tracing", false, nil),
     ]
+      + [
+        "distributed-tracing-address", "distributed-tracing-service-name",
+        "distributed-tracing-instance-id", "distributed-tracing-sampling-rate",
+        "proxy-failure-wait", "proxy-refresh-interval", "proxy-dial-timeout", "proxy-write-timeout",
+        "proxy-read-timeout", "cluster-active-size", "cluster-remove-delay",
+        "cluster-sync-interval",
+        "config", "max-result-buffer", "max-retry-attempts", "peer-heartbeat-interval",
+        "peer-election-timeout", "retry-interval", "test.coverprofile", "test.outputdir",
+      ].map { Flag.text($0, "", nil) }
+      + ["force", "snapshot", "v", "vv"].map { Flag.bool($0, false, nil) }
   )
 
   /// Finds a flag by its name, or by the `experimental-` name before 3.6.

@@ -16,7 +16,8 @@ enum Program {
       let options = try ServerOptions(settings)
       if settings.bool("help") { return show(help) }
       if settings.bool("version") { return show(version(options.release)) }
-      let log = ServerLog(options.logLevel, to: options.logStreams)
+      let log = try options.openLog()
+      for name in options.ignoredFlags { log(.warn, "flag has no effect", ["flag": .string(name)]) }
       for name in settings.unknownVariables {
         log(.warn, "unrecognized environment variable", ["environment-variable": .string(name)])
       }

@@ -1,5 +1,7 @@
+internal import Applying
 internal import ByteCoding
 internal import ClientAPI
+internal import ClientAPIV2
 internal import ClusterState
 internal import Environment
 internal import EtcdMember
@@ -8,7 +10,10 @@ internal import Monitoring
 internal import Networking
 internal import PeerTransport
 internal import SchemaFormat
+internal import SnapFormat
+internal import StoreV2
 internal import SystemIO
+internal import WALStore
 
 /// The server: one member with its listeners.
 ///
@@ -16,7 +21,7 @@ internal import SystemIO
 final class Server {
   private let options: ServerOptions
   private let log: ServerLog
-  private let files = MeasuredFileSystem(DiskFileSystem())
+  private let files: MeasuredFileSystem
   private var loop: EventLoop?
   private var runner: MemberRunner?
   private var network: PeerNetwork?
@@ -28,7 +33,14 @@ final class Server {
   private var peerTLS: TLSOptions?
   private var status: Int32 = 0
 
-  init(_ options: ServerOptions, _ log: ServerLog) { (self.options, self.log) = (options, log) }
+  init(_ options: ServerOptions, _ log: ServerLog) {
+    (self.options, self.log) = (options, log)
+    files = MeasuredFileSystem(
+      DiskFileSystem(),
+      logDirectory: options.logDirectory,
+      syncs: !options.settings.bool("unsafe-no-fsync")
+    )
+  }
 
   /// Serves until a signal comes or the member stops.
   ///
@@ -80,42 +92,34 @@ final class Server {
     let hasLog: Bool
     do {
       try makeDirectories()
-      hasLog = try files.exists(options.dataDirectory + "/member/wal")
+      hasLog = try WAL.exists(options.logDirectory, in: files)
+      requests.localAddress = try options.localAddress()
       peerTLS = try options.peerTLS()
       clientTLS = try options.clientTLS()
     } catch let error as FileError {
+      return fail(error.message)
+    } catch let error as Settings.Problem {
       return fail(error.message)
     } catch {
       return fail("\(error)")
     }
     requests.tls = options.outgoingTLS(peerTLS)
-    guard options.joinsCluster, !hasLog else {
-      return start(loop, requests, .found(options.initialCluster))
+    if options.settings.bool("memory-mlock"), let reason = ThisProcess.lockMemory() {
+      return fail("cannot lock memory: \(reason)")
     }
-    let others = options.initialCluster.members.flatMap { $0.peerURLs ?? [] }
-      .filter { !options.peerURLs.contains($0) }
-    RunningCluster.find(at: others, HTTPClient(loop, requests)) { [self] cluster in
-      guard let cluster else {
-        return fail(
-          "cannot fetch cluster info from peer urls: could not retrieve cluster "
-            + "information from the given URLs"
-        )
-      }
-      guard let own = cluster.member(at: options.peerURLs) else {
-        return fail("error validating peerURLs: member count is unequal")
-      }
-      start(
-        loop,
-        requests,
-        .join(memberID: own.id, members: cluster.members, clusterID: cluster.id)
-      )
-    }
+    if hasLog { return start(loop, requests, .found(options.initialCluster)) }
+    Bootstrap(options: options, loop: loop, requests: requests, log: log, fail: fail) {
+      [self, requests] in start(loop, requests, $0)
+    }.run()
   }
 
-  /// Creates the data directory, and the folders for self-signed certificates.
+  /// Creates the data directory, and the folders for the log and for self-signed certificates.
   private func makeDirectories() throws(FileError) {
-    let parts = options.dataDirectory.split(separator: "/", omittingEmptySubsequences: false)
-    var paths = parts.indices.map { parts[...$0].joined(separator: "/") }.filter { !$0.isEmpty }
+    func ancestry(_ path: String) -> [String] {
+      let parts = path.split(separator: "/", omittingEmptySubsequences: false)
+      return parts.indices.map { parts[...$0].joined(separator: "/") }.filter { !$0.isEmpty }
+    }
+    var paths = ancestry(options.dataDirectory) + ancestry(options.logDirectory).dropLast()
     let made = options.dataDirectory + "/fixtures"
     if options.settings.bool("auto-tls") { paths += [made, made + "/client"] }
     if options.settings.bool("peer-auto-tls") { paths += [made, made + "/peer"] }
@@ -134,16 +138,18 @@ final class Server {
         options.dataDirectory,
         options.member(start)
       )
+      try checkStoreV2(of: runner.member)
       self.runner = runner
       runner.onStop = { [self] error in memberStopped(error) }
       runner.onReady = { [self] in ready() }
       runner.onEvent = { [log] event in log.note(event, of: runner.member.id) }
-      let own = PeerOptions(
+      var own = PeerOptions(
         id: runner.member.id,
         clusterID: runner.member.clusterID,
         release: options.release,
         urls: options.peerURLs
       )
+      own.readMilliseconds = options.settings.milliseconds("raft-read-timeout")
       let network = PeerNetwork(runner, own, on: loop, requests, log)
       self.network = network
       log(
@@ -156,18 +162,7 @@ final class Server {
       )
       try listen(options.peerAddresses, "peer", loop, peerTLS) { network.serve($0) }
       defragment(runner)
-      let api = ClientAPI(on: loop, runner, options.clientAPI)
-      api.addMetrics { [files] in $0.write(files.times.current) }
-      api.onSlowCall = { [log] path, milliseconds in
-        log(
-          .warn,
-          "request stats",
-          [
-            "response type": .string(path), "time spent": .string("\(milliseconds)ms"),
-          ]
-        )
-      }
-      self.api = api
+      api = clientAPI(loop, runner, network.traffic)
     } catch let error as MemberError {
       fail(error.message)
     } catch let error as FileError {
@@ -177,6 +172,46 @@ final class Server {
     } catch {
       fail("\(error)")
     }
+  }
+
+  /// Creates what clients see, with the sources of its metrics.
+  private func clientAPI(_ loop: EventLoop, _ runner: MemberRunner, _ traffic: PeerTraffic)
+    -> ClientAPI
+  {
+    let api = ClientAPI(on: loop, runner, options.clientAPI)
+    api.addMetrics { [files] in $0.write(files.times.current) }
+    api.onSlowCall = { [log] path, milliseconds in
+      log(
+        .warn,
+        "request stats",
+        [
+          "response type": .string(path), "time spent": .string("\(milliseconds)ms"),
+        ]
+      )
+    }
+    let work = WorkTimes(slowMilliseconds: options.settings.positive("warning-apply-duration"), log)
+    runner.member.observer = work
+    api.addMetrics(work.write)
+    api.addMetrics { traffic.write(to: &$0, of: runner.member.id) }
+    if options.settings.bool("enable-v2") {
+      let usesNames = options.clientAPI.usesCertificateNames
+      let v2 = V2API(on: loop, runner, traffic, usesCertificateNames: usesNames)
+      api.serveV2 = v2.handle
+      api.addMetrics(v2.writeMetrics)
+    }
+    return api
+  }
+
+  /// Refuses v2 keys if `--v2-deprecation` says that there are none.
+  private func checkStoreV2(of member: Member) throws(Settings.Problem) {
+    let stage = options.settings["v2-deprecation"]
+    guard stage != "not-yet", stage != "write-only-skip-check",
+      let nodes = member.machine.storeV2?.nodes.nodes,
+      nodes.contains(where: { $0.path.hasPrefix(V2Path.keys + "/") })
+    else { return }
+    throw Settings.Problem(
+      message: "detected disallowed custom content in v2store for stage --v2-deprecation=\(stage)"
+    )
   }
 
   /// Defragments the database before the member serves clients, if that frees enough space.
@@ -214,7 +249,7 @@ final class Server {
     _ serve: @escaping (HTTPExchange) -> Void
   ) throws(NetworkError) {
     for address in addresses {
-      var httpOptions = HTTPServerOptions()
+      var httpOptions = options.listener(forPeers: purpose == "peer")
       httpOptions.tls = address.isSecure ? tls : nil
       // A client of a Unix socket has no address that its certificate could name.
       if case .path = address.place { httpOptions.tls?.checksClientAddress = false }
@@ -265,7 +300,11 @@ final class Server {
       try serve(options.httpAddresses, "client", .http)
       try serve(options.metricsAddresses, "metrics", .metrics)
     } catch {
-      fail("\(error)")
+      return fail("\(error)")
+    }
+    guard let socket = ThisProcess.environment("NOTIFY_SOCKET"), !socket.isEmpty else { return }
+    do { try Systemd.notifyReady(at: socket) } catch {
+      log(.error, "failed to notify systemd for readiness", ["error": .string("\(error)")])
     }
   }
 

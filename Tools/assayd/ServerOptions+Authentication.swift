@@ -7,7 +7,8 @@ internal import Cryptography
 extension ServerOptions {
   func passwordHasher() throws(Settings.Problem) -> BcryptHasher {
     do throws(CryptographyError) {
-      return try BcryptHasher(cost: Int(clamping: settings.number("bcrypt-cost")))
+      let cost = Int(settings.number("bcrypt-cost"))
+      return try BcryptHasher(cost: (4...31).contains(cost) ? cost : 10)
     } catch {
       throw Settings.Problem(message: error.message)
     }

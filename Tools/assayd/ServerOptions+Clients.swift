@@ -1,4 +1,5 @@
 internal import ClientAPI
+internal import Networking
 
 extension ServerOptions {
   /// Settings of the client API.
@@ -9,6 +10,22 @@ extension ServerOptions {
     options.hosts = settings.list("host-whitelist")
     options.jsonCallCountMax = Int(clamping: settings.number("max-concurrent-streams"))
     options.slowMilliseconds = settings.milliseconds("warning-unary-request-duration")
+    options.hasGateway = settings.bool("enable-grpc-gateway")
+    options.measuresCalls = settings["metrics"] == "extensive"
+    return options
+  }
+
+  /// Settings of a listener's sockets, without TLS.
+  func listener(forPeers: Bool) -> HTTPServerOptions {
+    var options = HTTPServerOptions()
+    options.sharesPort = settings.bool("socket-reuse-port")
+    let idle = settings.milliseconds("grpc-keepalive-interval")
+    let limit = settings.milliseconds("grpc-keepalive-timeout")
+    if forPeers {
+      options.stallMilliseconds = max(5_000, settings.milliseconds("raft-write-timeout"))
+    } else if idle > 0, limit > 0 {
+      options.keepAliveSeconds = (idle / 1_000, limit / 1_000)
+    }
     return options
   }
 }

@@ -9,7 +9,9 @@ extension ServerOptions {
   ///
   /// - Throws: ``NetworkError`` if no certificate can be made for `--auto-tls`.
   func clientTLS() throws(NetworkError) -> TLSOptions? {
-    try listenerTLS(prefix: "", revoked: "client-crl-file", hosts: clientAddresses)
+    var tls = try listenerTLS(prefix: "", revoked: "client-crl-file", hosts: clientAddresses)
+    tls?.allowedHostnames = settings.list("client-cert-allowed-hostname")
+    return tls
   }
 
   /// TLS settings for connections of other members; nil without a certificate.
@@ -31,6 +33,10 @@ extension ServerOptions {
       tls.keyFile = settings["peer-client-key-file"]
     }
     tls.revocationListFile = nil
+    // Anybody can get a public certificate for a host that a forged SRV record names.
+    if !settings["discovery-srv"].isEmpty, tls.trustedCAFile == nil {
+      tls.serverName = settings["discovery-srv"]
+    }
     tls.skipsVerification = settings.bool("peer-auto-tls") && settings["peer-cert-file"].isEmpty
     return tls
   }

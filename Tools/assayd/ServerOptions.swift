@@ -1,4 +1,5 @@
 internal import BackendStore
+internal import BoltStore
 internal import ByteCoding
 internal import ClusterState
 internal import EtcdMember
@@ -39,7 +40,7 @@ struct ServerOptions {
     guard let level = ServerLog.Level(name: settings["log-level"]) else {
       throw Settings.Problem(message: "unknown log level \"\(settings["log-level"])\"")
     }
-    logLevel = level
+    logLevel = settings.bool("debug") ? .debug : level
     name = settings["name"]
     dataDirectory = settings["data-dir"].isEmpty ? name + ".etcd" : settings["data-dir"]
     peerAddresses = try Self.addresses(settings, "listen-peer-urls")
@@ -55,6 +56,8 @@ struct ServerOptions {
     }
     try Self.checkTimes(settings)
     try Self.checkTLS(settings)
+    try Self.checkChoices(settings, release)
+    try Self.checkDiscovery(settings, release)
     let state = settings["initial-cluster-state"]
     guard state == "new" || state == "existing" else {
       throw Settings.Problem(message: "unexpected initial cluster state \"\(state)\"")
@@ -119,13 +122,39 @@ struct ServerOptions {
     }
   }
 
+  private static func checkChoices(_ settings: Settings, _ release: SemanticVersion) throws(Settings
+    .Problem)
+  {
+    let choices: KeyValuePairs = [
+      "backend-bbolt-freelist-type": ["map", "array"], "log-format": ["json", "console"],
+      "v2-deprecation": [
+        "not-yet", "write-only", "write-only-skip-check", "write-only-drop-data", "gone",
+      ],
+      "proxy": ["off"], "enable-v2v3": [""],
+    ]
+    for (flag, values) in choices where !values.contains(settings[flag]) {
+      throw Settings.Problem(message: "--\(flag) must be one of \(values)", status: 2)
+    }
+    guard settings.bool("enable-v2") else { return }
+    guard release.minor <= 5 else {
+      throw Settings.Problem(message: "--enable-v2 needs an --etcd-version up to 3.5", status: 2)
+    }
+    let stage = settings["v2-deprecation"]
+    guard stage == "not-yet" else {
+      throw Settings.Problem(
+        message: "--enable-v2 and --v2-deprecation=\(stage) are mutually exclusive"
+      )
+    }
+  }
+
   private static func checkTimes(_ settings: Settings) throws(Settings.Problem) {
     let heartbeat = settings.number("heartbeat-interval")
     let election = settings.number("election-timeout")
-    guard heartbeat > 0, election > 0 else {
-      throw Settings.Problem(
-        message: "--heartbeat-interval and --election-timeout must be positive"
-      )
+    for flag in ["heartbeat-interval", "election-timeout"] where settings.number(flag) == 0 {
+      throw Settings.Problem(message: "--\(flag) must be >0 (set to 0ms)")
+    }
+    guard settings.milliseconds("compact-hash-check-time") > 0 else {
+      throw Settings.Problem(message: "--compact-hash-check-time must be >0 (set to 0s)")
     }
     guard election / 5 >= heartbeat else {
       throw Settings.Problem(
@@ -146,11 +175,11 @@ struct ServerOptions {
     clientAddresses.contains { !$0.isSecure && $0.place == address.place }
   }
 
-  /// Where the log goes.
-  var logStreams: [StandardStream] {
-    let outputs = settings.list("log-outputs")
-    return outputs.contains("stdout")
-      ? outputs.contains("stderr") ? [.output, .error] : [.output] : [.error]
+  /// Directory of the write-ahead log.
+  var logDirectory: String {
+    var path = settings["wal-dir"]
+    while path.count > 1, path.hasSuffix("/") { path.removeLast() }
+    return path.isEmpty ? dataDirectory + "/member/wal" : path
   }
 
   /// Settings of the member.
@@ -167,24 +196,31 @@ struct ServerOptions {
       ($0.name, $0.clientURLs) = (name, clientURLs)
       $0.heartbeatMilliseconds = settings.number("heartbeat-interval")
       $0.electionTicks = Int(settings.number("election-timeout") / $0.heartbeatMilliseconds)
-      $0.preVote = settings.bool("pre-vote")
+      $0.preVote = settings.isSet("pre-vote") ? settings.bool("pre-vote") : release.minor >= 5
+      $0.advancesElectionTicks = settings.bool("initial-election-tick-advance")
+      $0.learnerCountMax = Int(settings.number("max-learners"))
+      $0.logDirectory = logDirectory
       $0.electionSeed = UInt64.random(in: .min ... .max)
       let count = settings.number("snapshot-count")
       $0.snapshotCount = count > 0 ? UInt64(count) : release.minor >= 6 ? 10_000 : 100_000
       $0.catchUpEntryCount = UInt64(max(0, settings.number("snapshot-catchup-entries")))
       $0.keptSnapshotCount = Int(settings.number("max-snapshots"))
+      $0.keptSegmentCount = Int(settings.number("max-wals"))
       $0.requestByteCountMax = Int(settings.number("max-request-bytes"))
       $0.operationCountMax = Int(settings.number("max-txn-ops"))
-      $0.backend.batchLimit = Int(settings.number("backend-batch-limit"))
+      $0.backend.batchLimit = Int(settings.positive("backend-batch-limit"))
+      $0.commitMilliseconds = settings.positive("backend-batch-interval")
+      if settings["backend-bbolt-freelist-type"] == "array" {
+        $0.backend.storage.freelistPolicy = .array
+      }
       $0.quota = Quota(quotaBackendBytes: settings.number("quota-backend-bytes"))
       $0.checksReconfiguration = settings.bool("strict-reconfig-check")
       $0.autoCompaction = compaction
       ($0.hasher, $0.signedTokens) = (hasher, tokens)
       $0.forcesNewCluster = settings.bool("force-new-cluster")
-      $0.compactionRowCount = max(1, Int(clamping: settings.number("compaction-batch-limit")))
-      let pause = settings.milliseconds("compaction-sleep-interval")
-      $0.compactionMilliseconds = pause > 0 ? pause : 10
-      $0.tokenMilliseconds = settings.number("auth-token-ttl") * 1_000
+      $0.compactionRowCount = Int(settings.positive("compaction-batch-limit"))
+      $0.compactionMilliseconds = settings.positive("compaction-sleep-interval")
+      $0.tokenMilliseconds = settings.positive("auth-token-ttl") * 1_000
       $0.checksCorruptionAtStart =
         gates["InitialCorruptCheck"] ?? settings.bool("initial-corrupt-check")
       $0.corruptionCheckMilliseconds = settings.milliseconds("corrupt-check-time")
@@ -192,9 +228,24 @@ struct ServerOptions {
         $0.compactionCheckMilliseconds = settings.milliseconds("compact-hash-check-time")
       }
       $0.checkpointsLeases = gates["LeaseCheckpoint"] ?? settings.bool("enable-lease-checkpoint")
-      let progress = settings.milliseconds("watch-progress-notify-interval")
+      $0.persistsCheckpoints =
+        gates["LeaseCheckpointPersist"] ?? settings.bool("enable-lease-checkpoint-persist")
+      let progress = settings.positive("watch-progress-notify-interval")
       $0.watchProgressMilliseconds = max(100, progress)
     }
+  }
+
+  /// The IP address that connections to other members come from; nil for the system's choice.
+  func localAddress() throws(Settings.Problem) -> String? {
+    guard try featureGates()["SetMemberLocalAddr"] == true else { return nil }
+    for url in peerURLs {
+      guard case .success(let address) = Result(catching: { try ServerAddress(parsing: url) }),
+        case .host(let host, _) = address.place, host.isIPAddress, !host.hasPrefix("127."),
+        !["0.0.0.0", "::", "::1"].contains(host)
+      else { continue }
+      return host
+    }
+    return nil
   }
 
   /// The features that `--feature-gates` switches on or off.

@@ -59,6 +59,12 @@ struct Settings {
   /// The value of a flag that is a time, in milliseconds.
   func milliseconds(_ name: String) -> Int64 { GoValue.milliseconds(self[name]) ?? 0 }
 
+  /// The value of a number, or of a time in milliseconds, for which 0 stands for the default.
+  func positive(_ name: String) -> Int64 {
+    let values = [self[name], FlagGroup.flag(named: name)?.initial ?? ""]
+    return values.compactMap { Int64($0) ?? GoValue.milliseconds($0) }.first { $0 > 0 } ?? 0
+  }
+
   /// The parts of a comma-separated value.
   func list(_ name: String) -> [String] { self[name].split(separator: ",").map(String.init) }
 

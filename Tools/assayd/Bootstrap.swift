@@ -1,0 +1,150 @@
+internal import ClientEngine
+internal import ClientTransport
+internal import ClusterState
+internal import Discovery
+internal import EtcdMember
+internal import Networking
+internal import PeerTransport
+internal import SchemaFormat
+internal import SystemIO
+
+/// Finds the cluster that a member without a log founds or joins.
+///
+/// > Source: features.md SRV-3, SRV-4; wire.md §16, Discovery.
+struct Bootstrap {
+  let options: ServerOptions
+  let loop: EventLoop
+  /// How other members are asked.
+  let requests: HTTPClientOptions
+  let log: ServerLog
+  let fail: (String) -> Void
+  let start: (MemberOptions.Start) -> Void
+
+  private var settings: Settings { options.settings }
+
+  /// Begins; in the end, `start` or `fail` is called once.
+  func run() {
+    do throws(DiscoveryError) {
+      if case let url = settings["discovery"], !url.isEmpty {
+        let service = try V2DiscoveryService(url, proxy: settings["discovery-proxy"], on: loop)
+        meet(at: service, token: url)
+      } else if case let token = settings["discovery-token"], !token.isEmpty {
+        let client = try discoveryClient()
+        meet(at: V3DiscoveryService(client, token: token), token: token, close: client.close)
+      } else if case let domain = settings["discovery-srv"], !domain.isEmpty {
+        let name = settings["discovery-srv-name"]
+        let records = try SRVRecord.servers(of: "etcd-server", name: name, domain: domain)
+        let cluster = try member(token: settings["initial-cluster-token"]).cluster(in: records)
+        // The lookups have blocked, so the loop must read its clock before a timer is set.
+        loop.post { enter(cluster) }
+      } else {
+        enter(options.initialCluster)
+      }
+    } catch {
+      fail(error.message)
+    }
+  }
+
+  private func discoveryClient() throws(DiscoveryError) -> ClientCore {
+    func file(_ flag: String) -> String? { settings[flag].isEmpty ? nil : settings[flag] }
+    var tls = TLSOptions()
+    (tls.certificateFile, tls.keyFile) = (file("discovery-cert"), file("discovery-key"))
+    tls.trustedCAFile = file("discovery-cacert")
+    tls.skipsVerification = settings.bool("discovery-insecure-skip-tls-verify")
+    var sockets = SocketOptions()
+    if tls != TLSOptions() || !settings.bool("discovery-insecure-transport") { sockets.tls = tls }
+    sockets.connectMilliseconds = settings.positive("discovery-dial-timeout")
+    // Go's gRPC has the same minimum; a server closes connections that ping too often.
+    sockets.pingMilliseconds = max(10_000, settings.milliseconds("discovery-keepalive-time"))
+    sockets.pingAnswerMilliseconds = settings.positive("discovery-keepalive-timeout")
+    var calls = ClientOptions()
+    calls.timeoutMilliseconds = settings.positive("discovery-request-timeout")
+    if !settings["discovery-user"].isEmpty {
+      calls.user = (settings["discovery-user"], settings["discovery-password"])
+    }
+    do throws(NetworkError) {
+      let endpoints = settings.list("discovery-endpoints")
+      for endpoint in endpoints { _ = try sockets.address(of: endpoint) }
+      return ClientCore(endpoints, on: try SocketNetwork(loop, sockets), calls)
+    } catch {
+      throw .refused("\(error)")
+    }
+  }
+
+  private func member(token: String) -> NewMember {
+    NewMember(name: options.name, peerURLs: options.peerURLs, token: token)
+  }
+
+  private func meet(
+    at service: any DiscoveryService,
+    token: String,
+    close: @escaping () -> Void = {}
+  ) {
+    guard !options.joinsCluster else {
+      return fail("discovery URL should not be set when joining existing initial cluster")
+    }
+    Rendezvous(of: member(token: token), at: service, on: loop, log) { result in
+      close()
+      switch result {
+      case .success(let cluster): enter(cluster)
+      case .failure(let error): fail(error.message)
+      }
+    }
+  }
+
+  /// Asks the other members whether the cluster runs already.
+  private func enter(_ cluster: InitialCluster) {
+    let own = cluster.member(named: options.name)
+    let others = cluster.members.filter { $0.id != own?.id }.flatMap { $0.peerURLs ?? [] }
+    var requests = requests
+    requests.connectMilliseconds = options.joinsCluster ? 10_000 : 1_000
+    requests.silenceMilliseconds = requests.connectMilliseconds
+    requests.keptConnectionCountMax = 0
+    RunningCluster.find(at: others, HTTPClient(loop, requests)) { running in
+      if options.joinsCluster { return join(running, listedAs: own?.peerURLs ?? []) }
+      // A member that has lost its log must not vote again under its old id.
+      if let known = running?.members.first(where: { $0.id == own?.id }), !known.clientURLs.isEmpty
+      {
+        return fail("member \(known.idText) has already been bootstrapped")
+      }
+      start(.found(cluster))
+    }
+  }
+
+  private func join(_ cluster: RunningCluster?, listedAs urls: [String]) {
+    guard let cluster else {
+      return fail(
+        "cannot fetch cluster info from peer urls: could not retrieve cluster "
+          + "information from the given URLs"
+      )
+    }
+    guard let own = cluster.member(at: options.peerURLs) ?? cluster.member(at: urls) else {
+      return fail("error validating peerURLs: member count is unequal")
+    }
+    start(.join(memberID: own.id, members: cluster.members, clusterID: cluster.id))
+  }
+}
+
+extension ServerOptions {
+  /// Checks that there is at most one way to find the cluster.
+  static func checkDiscovery(_ settings: Settings, _ release: SemanticVersion) throws(Settings
+    .Problem)
+  {
+    let ways = ["initial-cluster", "discovery", "discovery-endpoints", "discovery-srv"]
+    guard ways.count(where: { !settings[$0].isEmpty }) <= 1 else {
+      let service = release.minor >= 7 ? "discovery-endpoints" : "discovery"
+      throw Settings.Problem(
+        message: "multiple discovery or bootstrap flags are set. "
+          + #"Choose one of "initial-cluster", "\#(service)" or "discovery-srv""#
+      )
+    }
+    guard settings["discovery-token"].isEmpty == settings.list("discovery-endpoints").isEmpty else {
+      throw Settings.Problem(
+        message: "both --discovery-token and --discovery-endpoints must be set"
+      )
+    }
+    if !settings["discovery-proxy"].isEmpty, settings["discovery"].hasPrefix("https") {
+      throw Settings.Problem(message: "--discovery-proxy is not supported for a URL with TLS")
+    }
+  }
+}
