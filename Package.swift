@@ -106,7 +106,7 @@ let package = Package(
     module("Engines/WALStore", formats),
     module("Engines/SnapStore", formats),
     module("Engines/EtcdMember", member),
-    module("Engines/ClientEngine", messages),
+    module("Engines/ClientEngine", messages + ["WatchCore"]),
 
     .target(name: "CStartup", path: "Sources/Service/CStartup"),
     .target(name: "CSystemCalls", path: "Sources/Service/CSystemCalls"),
@@ -130,6 +130,7 @@ let package = Package(
       "Service/Discovery",
       cores + ["ClientEngine", "CResolver", "GRPCFormat", "Networking", "SystemIO"]
     ),
+    module("Service/Proxying", client + ["ClientAPI", "Monitoring", "WatchCore"]),
 
     module("DataDir/DataDirReading", formats),
     module("DataDir/DataDirCheck", formats + ["DataDirReading"]),
@@ -149,21 +150,29 @@ let package = Package(
       "Harness/EtcdSimulation",
       member + directory + ["EtcdMember", "Linearizability", "PropertyTesting", "Replay"]
     ),
+    module(
+      "Harness/Conformance",
+      client + [
+        "SchemaFormat", "BoltStore", "BackendStore", "MVCCStore", "Linearizability",
+        "PropertyTesting",
+      ]
+    ),
+    module("Harness/LoadGeneration", client),
 
     tool(
       "assay",
       member + directory + [
         "DataDirRepair", "DataDirWriting", "DataDriven", "EtcdSimulation", "Explaining",
         "KubernetesObjects", "Linearizability", "PropertyTesting", "RaftInteraction", "Replay",
-        "ReportDrawing", "Simulation", "SystemIO", "CStartup",
+        "ReportDrawing", "Simulation", "SystemIO", "CStartup", "GRPCFormat", "ClientEngine",
+        "Networking", "ClientTransport", "Conformance", "LoadGeneration",
       ]
     ),
     tool(
       "assayd",
       running + [
         "ClientAPI", "ClientAPIV2", "ClientEngine", "ClientTransport", "Cryptography", "Discovery",
-        "MemberRunning", "Monitoring",
-        "PeerTransport",
+        "MemberRunning", "Monitoring", "PeerTransport", "Proxying",
       ]
     ),
     tool(
@@ -179,6 +188,10 @@ let package = Package(
     support("ToolDriver", ["TestSupport"]),
     support("HTTPDriver", ["ByteCoding", "Networking"]),
     support("MemberDriver", member + ["EtcdMember"]),
+    support(
+      "ClientDriver",
+      running + ["ClientAPI", "ClientEngine", "MemberDriver", "PropertyTesting"]
+    ),
     support("DamageRecipes", formats + directory),
     support(
       "FuzzEngine",
@@ -208,6 +221,7 @@ let package = Package(
     tests("WALFormat", formats),
     tests("SnapFormat", formats),
     tests("BoltFormat", formats + ["SystemIO"]),
+    tests("GRPCFormat", messages),
     tests("KeyIndexing", cores),
     tests("RaftCore", cores),
     tests("LeaseCore", cores),
@@ -225,7 +239,12 @@ let package = Package(
     tests("PeerTransport", running + ["MemberRunning", "PeerTransport", "ToolDriver"]),
     tests("Cryptography", ["Cryptography", "Networking", "ToolDriver"]),
     tests("SystemIO", system),
-    tests("ClientAPI", running + ["ClientAPI", "MemberRunning"]),
+    tests("ClientAPI", running + ["ClientAPI", "MemberDriver", "MemberRunning"]),
+    tests(
+      "ClientEngine",
+      running + ["ClientDriver", "ClientEngine", "MemberDriver", "PropertyTesting"]
+    ),
+    tests("Proxying", client + ["ClientDriver", "PropertyTesting", "Proxying"]),
     tests("Discovery", cores + ["Discovery"]),
     tests("Monitoring", system + ["Monitoring"]),
     tests("Networking", system + ["Networking"], exclude: ["Certificates"]),
@@ -263,9 +282,11 @@ let package = Package(
       "Server",
       running + [
         "assay", "assayd", "ClientAPI", "Cryptography", "HTTPDriver", "Linearizability",
+        "ClientEngine", "ClientTransport", "ClientV3",
         "ToolDriver",
       ]
     ),
+    tests("LoadGeneration", ["LoadGeneration"]),
     tests("Fuzz", ["FuzzEngine"]),
     tests("Property", ["PropertyTesting", "StorageLaws"]),
     tests("StateProperty", ["PropertyTesting", "StateLaws", "StorageLaws"]),

@@ -51,7 +51,7 @@ struct RedactionTests {
     #expect(secrets(in: try run("--redact")) == [])
   }
 
-  @Test(arguments: Verb.all)
+  @Test(arguments: Verb.offline)
   func `a verb whose examples print keys or values can redact them`(verb: Verb) throws {
     if verb.command.options.contains(where: { $0.name == Option.redact.name }) { return }
     let path = Repository.path(

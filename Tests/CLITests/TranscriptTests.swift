@@ -20,7 +20,7 @@ struct TranscriptTests {
     ("raft/confchange/more_than_one_voter", "changes.txt"), ("keyindex/histories", "history.txt"),
   ]
 
-  @Test(arguments: Verb.all)
+  @Test(arguments: Verb.offline)
   func `the output of each verb matches its transcript`(verb: Verb) throws {
     let path = "\(Self.folder)/\(verb.words.joined(separator: "-")).txt"
     let expected = try transcript(of: verb)
@@ -36,7 +36,7 @@ struct TranscriptTests {
   @Test(.disabled(if: isRewriting, "transcripts are being written"))
   func `every transcript belongs to a verb`() throws {
     let names = try FileManager.default.contentsOfDirectory(atPath: Self.folder).sorted()
-    let verbs = Verb.all.map { $0.words.joined(separator: "-") + ".txt" }.sorted()
+    let verbs = Verb.offline.map { $0.words.joined(separator: "-") + ".txt" }.sorted()
     #expect(names == verbs)
   }
 

@@ -6,6 +6,7 @@ import Environment
 import EtcdMember
 import EtcdMessages
 import GRPCFormat
+import MemberDriver
 import MemberRunning
 import ProtoWire
 import SchemaFormat
@@ -183,10 +184,4 @@ final class TestCall: HTTPExchangeCarrier {
 /// Returns an encoded message behind its flag and length.
 func frame(_ message: [UInt8]) -> [UInt8] {
   [0] + (0..<4).map { UInt8(truncatingIfNeeded: message.count >> (24 - 8 * $0)) } + message
-}
-
-/// Keeps passwords as they are, which is quick.
-struct PlainHasher: PasswordHasher, Sendable {
-  func hash(of password: [UInt8]) -> [UInt8]? { password }
-  func matches(_ hash: [UInt8], password: [UInt8]) -> Bool { hash == password }
 }

@@ -1,3 +1,4 @@
+package import AuthCore
 internal import ClusterState
 package import Environment
 package import EtcdMember
@@ -117,4 +118,11 @@ package final class LoneMember {
       }
     }
   }
+}
+
+/// Keeps passwords as they are, which is quick.
+package struct PlainHasher: PasswordHasher, Sendable {
+  package init() {}
+  package func hash(of password: [UInt8]) -> [UInt8]? { password }
+  package func matches(_ hash: [UInt8], password: [UInt8]) -> Bool { hash == password }
 }

@@ -99,7 +99,7 @@ struct PartitionTests {
 }
 
 /// Folders with the programs of real releases, which `Tools/check peers` names.
-private let realReleases = ["ASSAY_ETCD_3_4", "ASSAY_ETCD_3_5"].compactMap {
+let realReleases = ["ASSAY_ETCD_3_4", "ASSAY_ETCD_3_5"].compactMap {
   ProcessInfo.processInfo.environment[$0]
 }
 

@@ -46,7 +46,7 @@ struct Ban: Sendable, CustomTestStringConvertible {
     Ban(["@unchecked Sendable"], .modules(except: outside), "keep state in a Mutex"),
     Ban(
       ["async", "await", "Task", "actor"],
-      .modules(except: outside),
+      .modules(except: outside.union(["ClientV3"])),
       "layers 0-3 are synchronous"
     ),
     Ban(

@@ -52,12 +52,14 @@ extension Command {
         assay verify DIR              what is wrong in a data directory, and what to do
         assay repair DIR              a copy of it on which etcd starts, and what that loses
         assay explain < etcd.log      what the errors in a log mean, and what to do
+
+      Only `conform` and `bench` call running servers.
       """,
     [
       verify, repair, preflight, diff, wal, snap.orCalled("snapshot"), database, export, bolt, mvcc,
       cluster, kube, replay, explain,
       raft,
-      quorum, confchange, keyindex, simulate, recordedHistories,
+      quorum, confchange, keyindex, simulate, recordedHistories, conform, bench,
       completion,
     ]
   )

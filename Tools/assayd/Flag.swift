@@ -10,6 +10,8 @@ struct Flag {
   enum Kind: Equatable {
     /// Any text.
     case text
+    /// Texts with commas between them; each use of the flag adds some.
+    case list
     /// `true` or `false`; the flag alone means `true`.
     case bool
     /// A whole number of a range.
@@ -26,6 +28,10 @@ struct Flag {
 
   static func text(_ name: String, _ initial: String, _ help: String?) -> Flag {
     Flag(name: name, kind: .text, initial: initial, help: help)
+  }
+
+  static func list(_ name: String, _ initial: String, _ help: String?) -> Flag {
+    Flag(name: name, kind: .list, initial: initial, help: help)
   }
 
   static func bool(_ name: String, _ initial: Bool, _ help: String?) -> Flag {
@@ -51,7 +57,15 @@ struct FlagGroup {
   let title: String
   let flags: [Flag]
 
-  /// All groups, as the help shows them.
+  /// Its lines in the help.
+  var help: [String] {
+    let lines = flags.flatMap {
+      ["  --\($0.name) '\($0.initial)'"] + ($0.help.map { ["    " + $0] } ?? [])
+    }
+    return ["\(title):"] + lines + [""]
+  }
+
+  /// All groups of the server, as the help shows them.
   static let all = [
     member, connections, clustering, discovery, v2, security, auth, maintenance, monitoring, risky,
     ignored,
@@ -292,8 +306,8 @@ struct FlagGroup {
   )
 
   /// Finds a flag by its name, or by the `experimental-` name before 3.6.
-  static func flag(named name: String) -> Flag? {
+  static func flag(named name: String, in groups: [FlagGroup] = all) -> Flag? {
     let late = name.hasPrefix("experimental-") ? String(name.dropFirst(13)) : name
-    return all.lazy.flatMap(\.flags).first { $0.name == name || $0.name == late }
+    return groups.lazy.flatMap(\.flags).first { $0.name == name || $0.name == late }
   }
 }

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import Environment
+internal import Networking
 internal import SchemaFormat
 internal import SystemIO
 
@@ -12,6 +13,9 @@ enum Program {
   ///   cannot read.
   static func run(_ words: [String]) -> Int32 {
     do throws(Settings.Problem) {
+      if let subcommand = Subcommand.all.first(where: { $0.name == words.first }) {
+        return try subcommand.run(Array(words.dropFirst()))
+      }
       let settings = try Settings(words, ThisProcess.environment, read: file)
       let options = try ServerOptions(settings)
       if settings.bool("help") { return show(help) }
@@ -38,7 +42,27 @@ enum Program {
     }
   }
 
-  private static func show(_ lines: [String]) -> Int32 {
+  /// Creates a directory and those above it, as far as they are missing.
+  static func createDirectories(_ path: some StringProtocol) throws(FileError) {
+    let (files, parts) = (
+      DiskFileSystem(), path.split(separator: "/", omittingEmptySubsequences: false)
+    )
+    for end in parts.indices {
+      let ancestor = parts[...end].joined(separator: "/")
+      if !ancestor.isEmpty, try !files.exists(ancestor) { try files.createDirectory(ancestor) }
+    }
+  }
+
+  /// Tells systemd that clients are served, if it has started this process.
+  static func notifySystemd(_ log: ServerLog) {
+    guard let socket = ThisProcess.environment("NOTIFY_SOCKET"), !socket.isEmpty else { return }
+    do { try Systemd.notifyReady(at: socket) } catch {
+      log(.error, "failed to notify systemd for readiness", ["error": .string("\(error)")])
+    }
+  }
+
+  /// Prints lines, and returns the exit status.
+  static func show(_ lines: [String]) -> Int32 {
     let text = lines.joined(separator: "\n") + "\n"
     return StandardStream.output.write(Array(text.utf8)) == .written ? 0 : 1
   }
@@ -49,18 +73,10 @@ enum Program {
   }
 
   private static var help: [String] {
-    var lines = [
+    let usage = [
       "Usage:", "", "  assayd [flags]", "    Starts a server that takes the place of etcd.", "",
       "  assayd --version", "    Prints the version of etcd that is emulated.", "",
     ]
-    for group in FlagGroup.all {
-      lines.append("\(group.title):")
-      for flag in group.flags {
-        lines.append("  --\(flag.name) '\(flag.initial)'")
-        if let help = flag.help { lines.append("    \(help)") }
-      }
-      lines.append("")
-    }
-    return lines
+    return usage + Subcommand.all.flatMap(\.usage) + FlagGroup.all.flatMap(\.help)
   }
 }

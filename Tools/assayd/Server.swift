@@ -115,15 +115,15 @@ final class Server {
 
   /// Creates the data directory, and the folders for the log and for self-signed certificates.
   private func makeDirectories() throws(FileError) {
-    func ancestry(_ path: String) -> [String] {
-      let parts = path.split(separator: "/", omittingEmptySubsequences: false)
-      return parts.indices.map { parts[...$0].joined(separator: "/") }.filter { !$0.isEmpty }
+    let (data, wal) = (options.dataDirectory, options.logDirectory)
+    try Program.createDirectories(data)
+    try Program.createDirectories(wal[..<(wal.lastIndex(of: "/") ?? wal.startIndex)])
+    if options.settings.bool("auto-tls") {
+      try Program.createDirectories(data + "/fixtures/client")
     }
-    var paths = ancestry(options.dataDirectory) + ancestry(options.logDirectory).dropLast()
-    let made = options.dataDirectory + "/fixtures"
-    if options.settings.bool("auto-tls") { paths += [made, made + "/client"] }
-    if options.settings.bool("peer-auto-tls") { paths += [made, made + "/peer"] }
-    for path in paths where try !files.exists(path) { try files.createDirectory(path) }
+    if options.settings.bool("peer-auto-tls") {
+      try Program.createDirectories(data + "/fixtures/peer")
+    }
   }
 
   private func start(
@@ -254,8 +254,6 @@ final class Server {
       // A client of a Unix socket has no address that its certificate could name.
       if case .path = address.place { httpOptions.tls?.checksClientAddress = false }
       httpOptions.servesPlainText = address.isSecure && options.servesPlainText(at: address)
-      let streams = options.settings.number("max-concurrent-streams")
-      httpOptions.maxConcurrentStreams = UInt32(clamping: streams)
       let server = try HTTPServer(loop, address, httpOptions, serve)
       server.rejected = { [log] connection in
         log(
@@ -302,10 +300,7 @@ final class Server {
     } catch {
       return fail("\(error)")
     }
-    guard let socket = ThisProcess.environment("NOTIFY_SOCKET"), !socket.isEmpty else { return }
-    do { try Systemd.notifyReady(at: socket) } catch {
-      log(.error, "failed to notify systemd for readiness", ["error": .string("\(error)")])
-    }
+    Program.notifySystemd(log)
   }
 
   /// Whether the host that clients ask for is written to standard error.
@@ -365,5 +360,5 @@ final class Server {
 
 extension JSONValue {
   /// An array of strings.
-  fileprivate static func strings(_ texts: [String]) -> JSONValue { .array(texts.map(string)) }
+  static func strings(_ texts: [String]) -> JSONValue { .array(texts.map(string)) }
 }

@@ -17,15 +17,25 @@ extension ServerOptions {
 
   /// Settings of a listener's sockets, without TLS.
   func listener(forPeers: Bool) -> HTTPServerOptions {
-    var options = HTTPServerOptions()
+    var options = settings.clientListener
     options.sharesPort = settings.bool("socket-reuse-port")
-    let idle = settings.milliseconds("grpc-keepalive-interval")
-    let limit = settings.milliseconds("grpc-keepalive-timeout")
     if forPeers {
       options.stallMilliseconds = max(5_000, settings.milliseconds("raft-write-timeout"))
-    } else if idle > 0, limit > 0 {
-      options.keepAliveSeconds = (idle / 1_000, limit / 1_000)
+      options.keepAliveSeconds = nil
     }
+    return options
+  }
+}
+
+extension Settings {
+  /// What the listeners of the server and of the proxy have in common.
+  var clientListener: HTTPServerOptions {
+    var options = HTTPServerOptions()
+    let (idle, limit) = (
+      milliseconds("grpc-keepalive-interval"), milliseconds("grpc-keepalive-timeout")
+    )
+    if idle > 0, limit > 0 { options.keepAliveSeconds = (idle / 1_000, limit / 1_000) }
+    options.maxConcurrentStreams = UInt32(clamping: number("max-concurrent-streams"))
     return options
   }
 }

@@ -8,7 +8,7 @@ extension ServerOptions {
   /// TLS settings for connections of clients; nil without a certificate.
   ///
   /// - Throws: ``NetworkError`` if no certificate can be made for `--auto-tls`.
-  func clientTLS() throws(NetworkError) -> TLSOptions? {
+  func clientTLS() throws -> TLSOptions? {
     var tls = try listenerTLS(prefix: "", revoked: "client-crl-file", hosts: clientAddresses)
     tls?.allowedHostnames = settings.list("client-cert-allowed-hostname")
     return tls
@@ -17,7 +17,7 @@ extension ServerOptions {
   /// TLS settings for connections of other members; nil without a certificate.
   ///
   /// - Throws: ``NetworkError`` if no certificate can be made for `--peer-auto-tls`.
-  func peerTLS() throws(NetworkError) -> TLSOptions? {
+  func peerTLS() throws -> TLSOptions? {
     var tls = try listenerTLS(prefix: "peer-", revoked: "peer-crl-file", hosts: peerAddresses)
     tls?.allowedCommonNames = settings.list("peer-cert-allowed-cn")
     tls?.allowedHostnames = settings.list("peer-cert-allowed-hostname")
@@ -45,20 +45,14 @@ extension ServerOptions {
     prefix: String,
     revoked: String,
     hosts: [ServerAddress]
-  ) throws(NetworkError) -> TLSOptions? {
-    func file(_ name: String) -> String? {
-      let path = settings[prefix + name]
-      return path.isEmpty ? nil : path
-    }
-    var tls = TLSOptions()
+  ) throws -> TLSOptions? {
+    func file(_ name: String) -> String? { settings.file(prefix + name) }
+    var tls = try settings.protocolTLS(suites: "cipher-suites")
     (tls.certificateFile, tls.keyFile) = (file("cert-file"), file("key-file"))
     tls.trustedCAFile = file("trusted-ca-file")
     tls.requiresClientCertificate = settings.bool(prefix + "client-cert-auth")
-    tls.revocationListFile = settings[revoked].isEmpty ? nil : settings[revoked]
+    tls.revocationListFile = settings.file(revoked)
     tls.checksClientAddress = true
-    tls.cipherSuites = settings.list("cipher-suites")
-    tls.minVersion = TLSVersion(name: settings["tls-min-version"]) ?? .v1_2
-    tls.maxVersion = TLSVersion(name: settings["tls-max-version"]) ?? .v1_3
     if tls.certificateFile == nil, settings.bool(prefix + "auto-tls") {
       let made = try SelfSignedCertificate(
         in: dataDirectory + "/fixtures/" + (prefix.isEmpty ? "client" : "peer"),
@@ -71,9 +65,34 @@ extension ServerOptions {
   }
 }
 
+extension Settings {
+  /// Returns TLS settings with the versions, and with the cipher suites of a flag.
+  func protocolTLS(suites: String) throws(Problem) -> TLSOptions {
+    func version(_ flag: String) throws(Problem) -> TLSVersion? {
+      if self[flag].isEmpty || TLSVersion(name: self[flag]) != nil {
+        return TLSVersion(name: self[flag])
+      }
+      throw Problem(message: "unexpected TLS version \"\(self[flag])\"")
+    }
+    var tls = TLSOptions()
+    tls.minVersion = try version("tls-min-version") ?? tls.minVersion
+    tls.maxVersion = try version("tls-max-version") ?? tls.maxVersion
+    tls.cipherSuites = list(suites)
+    guard tls.minVersion <= tls.maxVersion else {
+      throw Problem(
+        message: "min version \(tls.minVersion) is greater than max version \(tls.maxVersion)"
+      )
+    }
+    guard tls.minVersion < .v1_3 || tls.cipherSuites.isEmpty else {
+      throw Problem(message: "cipher suites cannot be configured when only TLS1.3 is enabled")
+    }
+    return tls
+  }
+}
+
 extension ServerAddress {
   /// The host that the certificate must be valid for.
-  fileprivate var host: String {
+  var host: String {
     switch place {
     case .host(let host, _): host
     case .path: "localhost"

@@ -94,22 +94,7 @@ struct ServerOptions {
   }
 
   private static func checkTLS(_ settings: Settings) throws(Settings.Problem) {
-    let versions = try ["tls-min-version", "tls-max-version"].map {
-      (flag) throws(Settings.Problem) in
-      let name = settings[flag]
-      guard name.isEmpty || TLSVersion(name: name) != nil else {
-        throw Settings.Problem(message: "unexpected TLS version \"\(name)\"")
-      }
-      return TLSVersion(name: name)
-    }
-    if let least = versions[0], let most = versions[1], least > most {
-      throw Settings.Problem(message: "min version \(least) is greater than max version \(most)")
-    }
-    if versions[0] == .v1_3, !settings["cipher-suites"].isEmpty {
-      throw Settings.Problem(
-        message: "cipher suites cannot be configured when only TLS1.3 is enabled"
-      )
-    }
+    _ = try settings.protocolTLS(suites: "cipher-suites")
     for flag in ["listen-client-urls", "listen-metrics-urls", "listen-client-http-urls"]
     where settings["cert-file"].isEmpty && !settings.bool("auto-tls")
       && settings.list(flag).contains(where: { $0.hasPrefix("https") })

@@ -2,6 +2,7 @@ internal import ByteCoding
 
 /// The values of all flags: from the command line and the environment, or from a file.
 struct Settings {
+  private var groups = FlagGroup.all
   private var values: [String: String] = [:]
   /// Environment variables that begin with `ETCD_` and belong to no flag.
   private(set) var unknownVariables: [String] = []
@@ -32,7 +33,7 @@ struct Settings {
     if !file.isEmpty {
       values = [:]
       for (name, value) in try ConfigurationFile.settings(in: try read(file)) {
-        guard let flag = FlagGroup.flag(named: name) else { continue }
+        guard let flag = FlagGroup.flag(named: name, in: groups) else { continue }
         // In a file, a time can also be a number of nanoseconds.
         let isBareTime = flag.kind == .duration && Int64(value) != nil
         try set(flag, isBareTime ? value + "ns" : value, "config file: \(name)")
@@ -40,10 +41,18 @@ struct Settings {
     }
   }
 
+  /// Reads the command line of a subcommand, which has flags of its own and no variables.
+  init(_ words: [String], of groups: [FlagGroup]) throws(Problem) {
+    self.groups = groups
+    try take(words[...])
+  }
+
   /// The value of a flag, or its default.
   subscript(name: String) -> String {
     if let value = values[name] { return value }
-    guard let flag = FlagGroup.flag(named: name) else { preconditionFailure("no flag \(name)") }
+    guard let flag = FlagGroup.flag(named: name, in: groups) else {
+      preconditionFailure("no flag \(name)")
+    }
     return flag.initial
   }
 
@@ -61,9 +70,12 @@ struct Settings {
 
   /// The value of a number, or of a time in milliseconds, for which 0 stands for the default.
   func positive(_ name: String) -> Int64 {
-    let values = [self[name], FlagGroup.flag(named: name)?.initial ?? ""]
+    let values = [self[name], FlagGroup.flag(named: name, in: groups)?.initial ?? ""]
     return values.compactMap { Int64($0) ?? GoValue.milliseconds($0) }.first { $0 > 0 } ?? 0
   }
+
+  /// The value of a flag that names a file; nil if it is empty.
+  func file(_ name: String) -> String? { self[name].isEmpty ? nil : self[name] }
 
   /// The parts of a comma-separated value.
   func list(_ name: String) -> [String] { self[name].split(separator: ",").map(String.init) }
@@ -79,7 +91,7 @@ struct Settings {
       let text = word.dropFirst(word.hasPrefix("--") ? 2 : 1)
       let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       let name = parts[0] == "h" ? "help" : String(parts[0])
-      guard let flag = FlagGroup.flag(named: name) else {
+      guard let flag = FlagGroup.flag(named: name, in: groups) else {
         throw Problem(message: "flag provided but not defined: -\(name)", status: 2)
       }
       if parts.count == 2 {
@@ -99,7 +111,8 @@ struct Settings {
   ) throws(Problem) {
     for (variable, value) in environment where variable.hasPrefix("ETCD_") && !value.isEmpty {
       let name = variable.dropFirst(5).lowercased().replacing("_", with: "-")
-      guard let flag = FlagGroup.flag(named: name), name != "version", name != "help" else {
+      guard let flag = FlagGroup.flag(named: name, in: groups), name != "version", name != "help"
+      else {
         if !Self.otherVariables.contains(variable) { unknownVariables.append(variable) }
         continue
       }
@@ -121,7 +134,7 @@ struct Settings {
   private mutating func set(_ flag: Flag, _ value: String, _ place: String) throws(Problem) {
     let isValid =
       switch flag.kind {
-      case .text: true
+      case .text, .list: true
       case .bool: GoValue.bool(value) != nil
       case .number(let range): Int64(value).map(range.contains) ?? false
       case .duration: GoValue.milliseconds(value) != nil
@@ -129,7 +142,8 @@ struct Settings {
     guard isValid else {
       throw Problem(message: "invalid value \"\(value)\" for \(place): parse error", status: 2)
     }
-    values[flag.name] = value
+    let earlier = flag.kind == .list ? values[flag.name].map { $0 + "," } : nil
+    values[flag.name] = (earlier ?? "") + value
   }
 }
 

@@ -20,11 +20,11 @@ package struct WatchCursor: Equatable, Sendable {
     guard !response.canceled, !response.fragment else { return }
     let revision = response.header?.revision ?? 0
     if let last = response.events.last?.kv?.modRevision {
-      nextRevision = max(nextRevision, last + 1)
+      nextRevision = max(nextRevision, last &+ 1)
     } else if !response.created {
-      nextRevision = max(nextRevision, revision + 1)
+      nextRevision = max(nextRevision, revision &+ 1)
     } else if nextRevision == 0 {
-      nextRevision = revision + 1
+      nextRevision = revision &+ 1
     }
   }
 }

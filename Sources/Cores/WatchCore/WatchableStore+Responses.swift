@@ -23,7 +23,7 @@ extension WatchableStore {
     response.header?.revision = revision
     if waiting.prevKV { try addPreviousPairs(to: &response, history) }
     if !response.events.isEmpty { noteEvents(waiting.id, stream) }
-    return waiting.isCut ? fragments(of: response) : [response]
+    return waiting.isCut ? response.fragments(byteCountMax: options.fragmentByteCount) : [response]
   }
 
   /// Skips the next progress notification, because the watcher received events.
@@ -43,26 +43,28 @@ extension WatchableStore {
       response.events[index].prevKV = try history.previousPair(of: event)
     }
   }
+}
 
-  /// Splits a response into fragments smaller than ``WatchOptions/fragmentByteCount``.
+extension WatchResponse {
+  /// Splits the response into fragments smaller than `byteCountMax`.
   ///
   /// A single larger event is not split.
   ///
   /// > Source: wire.md §5; upstream `server/etcdserver/api/v3rpc/watch.go`, `sendFragments`.
-  private func fragments(of response: WatchResponse) -> [WatchResponse] {
-    var empty = response
+  package func fragments(byteCountMax: Int) -> [WatchResponse] {
+    var empty = self
     empty.events = []
     empty.fragment = true
     let emptyByteCount = empty.encoded(as: .google).count
-    let sizes = response.events.map { Self.fieldByteCount($0.encoded(as: .google).count) }
+    let sizes = events.map { Self.fieldByteCount($0.encoded(as: .google).count) }
     // Without the field `fragment`, which takes two bytes.
     let total = emptyByteCount - 2 + sizes.reduce(0, +)
-    guard total >= options.fragmentByteCount, response.events.count > 1 else { return [response] }
+    guard total >= byteCountMax, events.count > 1 else { return [self] }
     var pieces: [WatchResponse] = []
     var piece = empty
     var byteCount = emptyByteCount
-    for (event, size) in zip(response.events, sizes) {
-      if !piece.events.isEmpty, byteCount + size >= options.fragmentByteCount {
+    for (event, size) in zip(events, sizes) {
+      if !piece.events.isEmpty, byteCount + size >= byteCountMax {
         pieces.append(piece)
         piece = empty
         byteCount = emptyByteCount

@@ -1,6 +1,7 @@
 package import EtcdMessages
 package import GRPCFormat
 internal import ProtoWire
+internal import WatchCore
 
 /// What a watch reports.
 package enum WatchNews: Equatable, Sendable {
@@ -40,8 +41,8 @@ private final class ResumingWatch: Pausable {
   private var backoff = Backoff()
   private var isPaused = false
   private var hasNewToken = false
-  /// All events up to this revision were reported; nil until the watch is created.
-  private var reported: Int64?
+  private var isCreated = false
+  private var cursor: WatchCursor
   /// The beginning of a response that comes in fragments.
   private var fragments: (events: [Event], byteCount: Int) = ([], 0)
 
@@ -53,6 +54,7 @@ private final class ResumingWatch: Pausable {
   ) {
     (self.client, self.caller, self.receive) = (client, caller, receive)
     self.request = client.options.namespace.entering(request)
+    cursor = WatchCursor(startRevision: request.startRevision)
     open()
   }
 
@@ -73,7 +75,9 @@ private final class ResumingWatch: Pausable {
     (create.progressNotify, create.fragment) = (true, true)
     // Many releases lose the deletions of the compacted revision without a word (etcd#18089). If
     // the watch resumes one revision early, they report the compaction instead.
-    if let reported { create.startRevision = max(reported, request.startRevision, 1) }
+    if cursor.nextRevision > max(1, request.startRevision) {
+      create.startRevision = cursor.nextRevision - 1
+    }
     fragments = ([], 0)
     // A member that is cut off from the leader ends the stream, and another one takes over.
     let options = CallOptions(.unlimited, as: caller, requiresLeader: true)
@@ -113,22 +117,23 @@ private final class ResumingWatch: Pausable {
     if response.fragment { return }
     let (header, events) = (response.header ?? ResponseHeader(), fragments.events)
     fragments = ([], 0)
+    let next = cursor.nextRevision
+    cursor.receive(
+      .with { ($0.header, $0.created, $0.events) = (header, response.created, events) }
+    )
     if response.created { created(header) }
-    guard let known = reported else { return }
-    let new = events.filter { $0.kv?.modRevision ?? 0 > known }
-    if let last = new.last?.kv {
-      reported = last.modRevision
-      receive?(.events(new, header))
-    } else if events.isEmpty, !response.created, header.revision >= known {
-      reported = header.revision
-      if request.progressNotify { receive?(.progress(header)) }
+    let new = events.filter { $0.kv?.modRevision ?? 0 >= next }
+    if !new.isEmpty { return receive?(.events(new, header)) ?? () }
+    // A member that lags behind reports a revision that the watch has passed.
+    if request.progressNotify, events.isEmpty, !response.created, header.revision &+ 1 >= next {
+      receive?(.progress(header))
     }
   }
 
   private func created(_ header: ResponseHeader) {
     (backoff, hasNewToken) = (Backoff(), false)
-    guard reported == nil else { return }
-    reported = request.startRevision == 0 ? header.revision : max(request.startRevision, 1) - 1
+    guard !isCreated else { return }
+    isCreated = true
     receive?(.created(header))
   }
 

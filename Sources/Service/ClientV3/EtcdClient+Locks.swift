@@ -87,6 +87,7 @@ public struct Leaders: AsyncSequence, AsyncIteratorProtocol, Sendable {
   /// Starts to follow the election.
   public func makeAsyncIterator() -> Leaders { Leaders(line: line.makeAsyncIterator()) }
 
+  /// Waits for another leader, or a new value.
   public mutating func next() async throws -> KeyValuePair? {
     while let update = try await line.next() {
       switch update {

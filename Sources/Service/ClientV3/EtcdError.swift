@@ -48,6 +48,7 @@ public struct EtcdError: Error, Equatable, Sendable, CustomStringConvertible {
   /// Whether a read or a watch needs a revision that is compacted.
   public var isCompacted: Bool { message == RPCError.compacted.message }
 
+  /// The message.
   public var description: String { message }
 
   init(_ code: Code, _ message: String) { (self.code, self.message) = (code, message) }

@@ -62,6 +62,7 @@ public struct KeyMirror: AsyncSequence, AsyncIteratorProtocol, Sendable {
   /// Starts to follow the keys.
   public func makeAsyncIterator() -> KeyMirror { KeyMirror(client: client, keys: keys) }
 
+  /// Waits for the next update.
   public mutating func next() async throws -> Update? {
     while true {
       do {

@@ -17,6 +17,7 @@ public struct Bytes: Hashable, Comparable, Sendable, ExpressibleByStringInterpol
   /// The bytes as text; invalid UTF-8 is replaced.
   public var description: String { String(decoding: array, as: UTF8.self) }
 
+  /// Compares byte by byte, which is the order of keys.
   public static func < (left: Bytes, right: Bytes) -> Bool {
     left.array.lexicographicallyPrecedes(right.array)
   }

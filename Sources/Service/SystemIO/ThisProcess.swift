@@ -44,6 +44,16 @@ package enum ThisProcess {
   /// The process id.
   package static var id: Int { Int(getpid()) }
 
+  /// The name of the machine; empty if it is unknown.
+  package static var hostName: String {
+    var name = [CChar](repeating: 0, count: 256)
+    _ = unsafe gethostname(&name, 255)
+    return String(
+      decoding: name.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) },
+      as: UTF8.self
+    )
+  }
+
   /// The most memory that the process has had at one time, in bytes.
   package static var peakMemoryByteCount: Int {
     var usage = rusage()

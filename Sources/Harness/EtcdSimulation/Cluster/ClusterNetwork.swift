@@ -7,6 +7,7 @@ internal import EtcdMember
 internal import EtcdMessages
 internal import LeaseCore
 internal import MVCCStore
+internal import PropertyTesting
 internal import ProtoWire
 internal import RaftCore
 internal import SnapStore

@@ -4,6 +4,7 @@ internal import EtcdMember
 internal import EtcdMessages
 internal import LeaseCore
 internal import MVCCStore
+internal import PropertyTesting
 internal import ProtoWire
 internal import SchemaFormat
 

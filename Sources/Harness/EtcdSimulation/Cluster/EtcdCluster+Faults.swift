@@ -1,5 +1,6 @@
 internal import Environment
 internal import EtcdMember
+internal import PropertyTesting
 
 extension EtcdCluster {
   /// Lets a fault strike some host; the leader's more often than others.

@@ -1,5 +1,6 @@
 internal import EtcdMember
 internal import EtcdMessages
+internal import PropertyTesting
 internal import ProtoWire
 internal import WatchCore
 

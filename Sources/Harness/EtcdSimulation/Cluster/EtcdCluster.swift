@@ -6,6 +6,7 @@ internal import EtcdMember
 internal import EtcdMessages
 internal import LeaseCore
 internal import MVCCStore
+internal import PropertyTesting
 internal import RaftCore
 internal import SchemaFormat
 internal import WALStore

@@ -2,6 +2,7 @@ internal import BackendStore
 internal import Environment
 internal import EtcdMember
 internal import LeaseCore
+internal import PropertyTesting
 
 /// A machine with a disk and a clock, on which a member runs from time to time.
 final class Host {

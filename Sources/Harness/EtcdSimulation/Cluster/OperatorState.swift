@@ -2,6 +2,7 @@ internal import Applying
 internal import ClusterState
 internal import EtcdMember
 internal import EtcdMessages
+internal import PropertyTesting
 internal import ProtoWire
 internal import SchemaFormat
 

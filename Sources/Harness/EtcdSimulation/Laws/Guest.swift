@@ -2,6 +2,7 @@ internal import Applying
 internal import AuthCore
 internal import EtcdMember
 internal import EtcdMessages
+internal import PropertyTesting
 internal import ProtoWire
 
 /// A user whose permission for one key is granted and revoked; all other requests are root's.

@@ -1,4 +1,5 @@
 internal import EtcdMessages
+internal import PropertyTesting
 internal import ProtoWire
 
 /// One client's part in a lock with fencing.

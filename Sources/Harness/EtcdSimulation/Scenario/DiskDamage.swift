@@ -1,4 +1,5 @@
 internal import Environment
+internal import PropertyTesting
 
 /// A storage fault that destroys data which a member believes to be durable.
 ///

@@ -1,4 +1,5 @@
 internal import EtcdMessages
+internal import PropertyTesting
 internal import ProtoWire
 
 /// Makes requests about a few keys, with any of their options.

@@ -42,7 +42,7 @@ package enum KeySpaceAnswer: Equatable, Sendable {
   }
 
   /// Whether the request made the revision of the header.
-  var isWrite: Bool {
+  package var isWrite: Bool {
     switch self {
     case .range, .revoked: false
     case .put: true

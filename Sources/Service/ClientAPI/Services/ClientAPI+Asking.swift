@@ -1,12 +1,12 @@
 internal import Applying
 internal import EtcdMember
-internal import EtcdMessages
+package import EtcdMessages
 internal import GRPCFormat
 internal import MemberRunning
-internal import ProtoWire
+package import ProtoWire
 
 /// A response with a header.
-protocol HeadedResponse: ProtoMessage {
+package protocol HeadedResponse: ProtoMessage {
   /// Header of the response.
   var header: ResponseHeader? { get set }
 }

@@ -39,9 +39,9 @@ package final class EventLoop {
     try poller.add(signal.descriptor, generation: 0, .read)
   }
 
-  /// Serves sockets, timers and mailboxes until ``stop()``.
-  package func run() {
-    while !isStopped {
+  /// Serves sockets, timers and mailboxes until ``stop()``, or until a condition holds.
+  package func run(until isDone: () -> Bool = { false }) {
+    while !isStopped, !isDone() {
       let count = poller.wait(milliseconds: timeout())
       now = Poller.monotonicMilliseconds()
       for index in 0..<count { deliver(poller.event(at: index)) }

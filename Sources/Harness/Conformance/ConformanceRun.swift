@@ -1,0 +1,192 @@
+internal import ClientEngine
+package import ClientTransport
+package import Environment
+internal import EtcdMessages
+internal import GRPCFormat
+internal import PropertyTesting
+internal import ProtoWire
+internal import SchemaFormat
+
+/// Settings of a conformance run.
+package struct ConformanceOptions: Sendable {
+  /// The beginning of the names of all keys, users and roles of the run; nothing else has it.
+  package var prefix: String
+  /// The laws to check.
+  package var laws = APILaw.allCases
+  /// Seed of the random requests.
+  package var seed: UInt64 = 1
+  /// Number of random scripts.
+  package var scriptCount = 60
+  /// Whether the run goes on if the cluster holds other keys or leases.
+  package var allowsOtherData = false
+  /// The server's `--max-txn-ops`.
+  package var operationCountMax = 128
+  /// The server's `--max-request-bytes`.
+  package var requestByteCountMax = 1_572_864
+  /// Time after which an event or an expiry counts as missing.
+  package var patienceMilliseconds: Int64 = 10_000
+
+  /// Creates the settings for a server with etcd's defaults.
+  package init(prefix: String) { self.prefix = prefix }
+}
+
+/// Holds a running cluster to the laws of etcd's API.
+///
+/// Random ``Script``s go to the server and to the reference implementation, and one that gets
+/// different answers is shrunk. The laws that scripts cannot reach have a ``Probe`` each.
+package final class ConformanceRun {
+  let runner: ClientRunner
+  let options: ConformanceOptions
+  /// One client for each endpoint.
+  let clients: [ClientCore]
+  /// Whether nobody else uses the cluster, so that revisions can be counted and compacted.
+  private(set) var isAlone = true
+  var report = ConformanceReport()
+  private var trialCount = 0
+
+  /// Prepares a run against the endpoints of a runner, which belong to one cluster.
+  package init(_ runner: ClientRunner, _ options: ConformanceOptions) {
+    (self.runner, self.options) = (runner, options)
+    clients = runner.connect(count: runner.endpoints.count)
+  }
+
+  /// Checks the laws, and removes all that it has created.
+  ///
+  /// - Throws: ``ConformanceError`` if an endpoint does not answer, or the cluster holds other data.
+  package func run(
+    _ progress: any ProgressSink = SilentProgress()
+  ) throws(ConformanceError) -> ConformanceReport {
+    try inspectCluster()
+    let probes = Probe.all.filter { options.laws.contains($0.law) }
+    let scriptCount = probes.count < Set(options.laws).count ? options.scriptCount : 0
+    progress.begin("checking", total: scriptCount + probes.count, in: .things("trials"))
+    do {
+      for number in 0..<scriptCount {
+        let script = Script(Dice(seed: options.seed, stream: number), compacts: isAlone)
+        try check(script, at: number % clients.count)
+        progress.advance(by: 1)
+      }
+      for (number, probe) in probes.enumerated() {
+        note(try trial(of: probe.law, at: number % clients.count, probe.body))
+        progress.advance(by: 1)
+      }
+    } catch {
+      report.interruption = error.message
+    }
+    for law in options.laws where report.outcomes[law] == nil {
+      let reason =
+        law == .compaction && !isAlone ? Trial.sharedCluster : "the run did not get to it"
+      report.outcomes[law] = .skipped(reason)
+    }
+    return report
+  }
+
+  private func inspectCluster() throws(ConformanceError) {
+    var clusters: Set<UInt64> = []
+    for (endpoint, client) in zip(runner.endpoints, clients) {
+      do {
+        let own = RangeRequest.with { $0.key = Array(options.prefix.utf8) }
+        clusters.insert(try runner.call(own, with: client).get().header?.clusterID ?? 0)
+      } catch {
+        throw ConformanceError(message: "\(endpoint): \(error.error.message)")
+      }
+      let status = runner.call(StatusRequest(), with: client)
+      let version = if case .success(let status) = status { status.version } else { "" }
+      report.versions.append(version.isEmpty ? "unknown" : version)
+    }
+    guard clusters.count == 1 else {
+      throw ConformanceError(message: "the endpoints belong to different clusters")
+    }
+    guard let data = otherData() else { return }
+    isAlone = false
+    guard options.allowsOtherData else {
+      throw ConformanceError(message: "\(data); add --allow-other-data to check it all the same")
+    }
+  }
+
+  /// Says what shows that others may use the cluster; nil if nothing does.
+  private func otherData() -> String? {
+    let first = RangeRequest.with {
+      ($0.key, $0.rangeEnd, $0.limit, $0.keysOnly) = ([0], [0], 1, true)
+    }
+    do {
+      let keys = try runner.call(first, with: clients[0]).get()
+      if keys.count > 0 || !keys.kvs.isEmpty { return "the cluster holds keys" }
+      let leases = try runner.call(LeaseLeasesRequest(), with: clients[0]).get().leases
+      return leases.isEmpty ? nil : "the cluster holds leases"
+    } catch {
+      return "cannot tell whether the cluster is empty (\(error.error.message))"
+    }
+  }
+
+  /// Runs a body below a new prefix, cleans up, and returns what it has shown of each law.
+  private func trial(
+    of law: APILaw,
+    at endpoint: Int,
+    _ body: (Trial) throws -> Void
+  ) throws(ConformanceError) -> [APILaw: ConformanceReport.Outcome] {
+    trialCount += 1
+    let trial = Trial(self, law, endpoint: endpoint, prefix: "\(options.prefix)/\(trialCount)")
+    defer { report.leftovers += trial.cleanUp() }
+    do { try body(trial) } catch let violation as LawViolation {
+      trial.outcomes[violation.law] = .broken(violation)
+    } catch let skip as NotApplicable {
+      trial.outcomes[law] = .skipped(skip.reason)
+    } catch {
+      throw error as? ConformanceError ?? ConformanceError(message: "\(error)")
+    }
+    return trial.outcomes
+  }
+
+  private func note(_ outcomes: [APILaw: ConformanceReport.Outcome]) {
+    let releases = report.versions.compactMap { SemanticVersion($0) }
+    for (law, outcome) in outcomes where options.laws.contains(law) {
+      switch (report.outcomes[law], outcome) {
+      case (_, .broken(let violation)):
+        let bug = releases.lazy.compactMap(law.knownBug).first
+        report.outcomes[law] = bug.map { .known(violation, bug: $0) } ?? outcome
+      case (.holds(let before), .holds(let count)):
+        report.outcomes[law] = .holds(checkCount: before + count)
+      case (let before, _): report.outcomes[law] = before ?? outcome
+      }
+    }
+  }
+
+  // MARK: Scripts
+
+  /// Patience while a script is shrunk, or once events are known to go missing.
+  private static let hastyMilliseconds: Int64 = 300
+  /// Time for shrinking one script.
+  private static let shrinkMilliseconds: Int64 = 60_000
+
+  private func check(_ script: Script, at endpoint: Int) throws(ConformanceError) {
+    func play(_ script: Script, isHasty: Bool) throws(ConformanceError)
+      -> [APILaw: ConformanceReport.Outcome]
+    {
+      try trial(of: .range, at: endpoint) { trial in
+        if isHasty { trial.patienceMilliseconds = Self.hastyMilliseconds }
+        try ScriptPlayer(trial).play(script)
+      }
+    }
+    let known = report.brokenLaws
+    func isNew(_ law: APILaw) -> Bool { options.laws.contains(law) && !known.contains(law) }
+    var outcomes = try play(script, isHasty: !known.isEmpty)
+    // Haste never decides that a law is broken.
+    if !known.isEmpty, outcomes.broken.map(isNew) == true {
+      outcomes = try play(script, isHasty: false)
+    }
+    note(outcomes.filter { isNew($0.key) })
+    guard let law = outcomes.broken, isNew(law) else { return }
+    let end = runner.now + Self.shrinkMilliseconds
+    let small = try script.shrunk { smaller throws(ConformanceError) in
+      runner.now < end ? try play(smaller, isHasty: true).broken == law : false
+    }
+    let confirmed = try play(small, isHasty: false)
+    if confirmed.broken == law { note(confirmed.filter { $0.key == law }) }
+  }
+}
+
+extension [APILaw: ConformanceReport.Outcome] {
+  /// The law at which a trial has ended; nil if all held.
+  fileprivate var broken: APILaw? { ConformanceReport(outcomes: self).brokenLaws.first }
+}
