@@ -80,6 +80,7 @@ let package = Package(
   ],
   targets: [
     .target(name: "CChecksum", path: "Sources/Base/CChecksum"),
+    .target(name: "CPrefetch", path: "Sources/Base/CPrefetch"),
     module("Base/ByteCoding", ["CChecksum"], lifetimes),
     module("Base/Environment", ["ByteCoding"]),
 
@@ -91,7 +92,7 @@ let package = Package(
     module("Formats/BoltFormat", base),
     module("Formats/GRPCFormat", ["EtcdMessages"]),
 
-    module("Cores/KeyIndexing", formats),
+    module("Cores/KeyIndexing", formats + ["CPrefetch"]),
     module("Cores/RaftCore", formats),
     module("Cores/LeaseCore", formats),
     module("Cores/AuthCore", formats),
@@ -99,7 +100,7 @@ let package = Package(
     module("Cores/StoreV2", formats),
     module("Cores/ClusterState", formats),
 
-    module("Engines/BoltStore", formats, lifetimes),
+    module("Engines/BoltStore", formats + ["CPrefetch"], lifetimes),
     module("Engines/BackendStore", formats + ["BoltStore"]),
     module("Engines/MVCCStore", cores + ["BoltStore", "BackendStore"]),
     module("Engines/Applying", cores + ["BackendStore", "MVCCStore"]),

@@ -50,6 +50,40 @@ struct CursorTests {
     }
   }
 
+  @Test(arguments: [0, 1, 5, 40], [false, true])
+  func `advancing ends where single moves end, on pages and on nodes`(
+    count: Int,
+    isChanged: Bool
+  ) throws {
+    try bench(count).update { bucket in
+      if isChanged {
+        for number in 10..<20 { try bucket.delete(key(10 * number)) }
+        _ = try bucket.createBucket(key(35))
+      }
+      for moveCount in 0...count + 1 {
+        var single = try bucket.cursor()
+        try single.first()
+        var cursor = single
+        var expected: [[UInt8]] = []
+        while single.isOnItem {
+          expected.append(single.key.array() + single.value.array())
+          if expected.count > moveCount { break }
+          try single.next()
+        }
+        var found: [[UInt8]] = []
+        let isOnItem = try cursor.advance { key, value in
+          found.append(key.array() + value.array())
+          return found.count <= moveCount
+        }
+        #expect(found == expected && isOnItem == single.isOnItem)
+        #expect(number(cursor) == number(single))
+        try cursor.previous()
+        try single.previous()
+        #expect(number(cursor) == number(single))
+      }
+    }
+  }
+
   @Test(arguments: [0, 1, 2, 3, 5, 17, 40])
   func `seek finds the first key that is not below`(count: Int) throws {
     let bench = try bench(count)

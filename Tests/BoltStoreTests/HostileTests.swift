@@ -34,6 +34,7 @@ struct HostileTests {
       let options = BoltOptions { $0.noFreelistSync = noFreelistSync }
       let database = try Database.open("db", in: files, options)
       _ = try database.checkInvariants()
+      try database.view { (transaction) throws(BoltStoreError) in try readRows(transaction) }
       try database.view { (transaction) throws(BoltStoreError) in try readAll(transaction) }
       try database.update { (transaction) throws(BoltStoreError) in
         let bucket = try transaction.createBucketIfNeeded(name)
@@ -49,6 +50,15 @@ struct HostileTests {
       return error
     }
     return nil
+  }
+
+  /// Looks up every key and scans forward; an error in one read does not prevent the others.
+  private func readRows(_ transaction: Transaction) throws(BoltStoreError) {
+    guard let bucket = try transaction.bucket(named: name) else { return }
+    for number in 0..<60 { _ = try? bucket.value(for: key(number)) }
+    var cursor = try bucket.cursor()
+    _ = try? cursor.first()
+    _ = try? cursor.advance { key, value in (key.array() + value.array()).count < .max }
   }
 
   private func readAll(_ transaction: Transaction) throws(BoltStoreError) {

@@ -70,8 +70,17 @@ struct EngineBench {
       try putScattered(end..<(end + Self.commitCount), 1)
     }
     let order = RandomNumbers.shuffled(rowCount, seed: 4)
-    try get(order)
-    try scan(rowCount + small)
+    try get("engine get", order, in: Self.random, keyByteCount: 16, Self.setScattered)
+    // The first scan includes the page faults with which the kernel maps the file.
+    try scan("engine first scan", rowCount + small)
+    try scan("engine scan of mapped pages", rowCount + small)
+    try get(
+      "engine get by revision",
+      order,
+      in: Self.sequential,
+      keyByteCount: 17,
+      Self.setRevision
+    )
     try measure("engine delete random, batches of 10000", rowCount) { try delete(order) }
     try database.close()
   }
@@ -134,15 +143,21 @@ struct EngineBench {
     return UInt64(rows.upperBound)
   }
 
-  private func get(_ order: [Int]) throws {
+  private func get(
+    _ title: String,
+    _ order: [Int],
+    in name: [UInt8],
+    keyByteCount: Int,
+    _ setKey: (Int, inout [UInt8]) -> Void
+  ) throws {
     let transaction = try database.beginRead()
     defer { transaction.rollback() }
-    guard let bucket = try transaction.bucket(named: Self.random) else { return }
-    var key = [UInt8](repeating: 0, count: 16)
-    try measure("engine get", order.count) {
+    guard let bucket = try transaction.bucket(named: name) else { return }
+    var key = [UInt8](repeating: 0, count: keyByteCount)
+    try measure(title, order.count) {
       var sum: UInt64 = 0
       for row in order {
-        Self.setScattered(row, in: &key)
+        setKey(row, &key)
         sum &+=
           try bucket.withValue(for: key.rawSpan) { (value) throws(BoltStoreError) in
             value.littleEndian(at: 0)
@@ -152,17 +167,16 @@ struct EngineBench {
     }
   }
 
-  private func scan(_ count: Int) throws {
+  private func scan(_ title: String, _ count: Int) throws {
     let transaction = try database.beginRead()
     defer { transaction.rollback() }
     guard var cursor = try transaction.bucket(named: Self.sequential)?.cursor() else { return }
-    try measure("engine scan", count) {
+    try measure(title, count) {
       var sum: UInt64 = 0
-      var isOnItem = try cursor.first()
-      while isOnItem {
-        let number: UInt64 = cursor.value.littleEndian(at: 0)
-        sum &+= UInt64(cursor.key.byteCount) &+ number
-        isOnItem = try cursor.next()
+      try cursor.first()
+      try cursor.advance { key, value in
+        sum &+= UInt64(key.byteCount) &+ value.littleEndian(at: 0)
+        return true
       }
       return sum
     }

@@ -51,9 +51,16 @@ struct BufferedRows {
         }
       }
       guard isOnRow else { return }
-      remaining -= 1
-      guard body(cursor.key, cursor.value) else { return }
-      isOnRow = try cursor.next() && isBelow(end, cursor.key)
+      // The rows before the next entry of the buffer are not overridden.
+      let bound = index < entries.endIndex ? key(of: entries[index]) : end
+      let boundBytes = bound ?? []
+      let (isBounded, boundKey) = (bound != nil, boundBytes.rawSpan)
+      try cursor.advance { key, value in
+        if isBounded, key.compare(boundKey) >= 0 { return false }
+        remaining = body(key, value) ? remaining - 1 : 0
+        return remaining > 0
+      }
+      isOnRow = cursor.isOnItem && isBelow(end, cursor.key)
     }
   }
 
@@ -63,6 +70,10 @@ struct BufferedRows {
     guard let end else { return buffer.entries[first...] }
     let past = buffer.firstIndex(notBelow: end.rawSpan)
     return buffer.entries[first..<max(first, past)]
+  }
+
+  private func key(of entry: BufferEntry) -> [UInt8] {
+    buffer.chunk(of: entry).rawSpan.array(entry.keyRange)
   }
 
   private func lend(_ entry: BufferEntry, _ body: (RawSpan, RawSpan) -> Bool) -> Bool {

@@ -38,6 +38,11 @@ package struct BoltOptions: Sendable {
   package var initialMapByteCount = 0
   /// Number of bytes by which a large file grows; upstream `AllocSize`.
   package var growthByteCount = 16 << 20
+  /// Maximum size of one write in bytes, unless a single page is larger.
+  ///
+  /// Linux caches each write as one folio, and visits all blocks of a folio when one of them is
+  /// written again. With writes of 256 KiB, a random put cost twice the kernel time.
+  package var writeByteCountMax = 16 << 10
   /// The bbolt release whose behavior is emulated.
   package var release = BoltRelease.v1_4
   /// Whether every commit checks the whole database before it writes the meta, and fails on damage.

@@ -1,3 +1,5 @@
+internal import CPrefetch
+
 /// Bulk memory operations on arrays, with bounds checks.
 extension Array where Element: BitwiseCopyable {
   /// Copies a range of elements to another place of the array; the two may overlap.
@@ -15,6 +17,14 @@ extension Array where Element: BitwiseCopyable {
       guard let base = elements.baseAddress else { return }
       unsafe (base + start).update(from: base + range.lowerBound, count: range.count)
     }
+  }
+}
+
+extension Span where Element: BitwiseCopyable {
+  /// Starts to load the elements into the processor's cache.
+  @inline(__always)
+  func prefetch() {
+    unsafe withUnsafeBytes { prefetch_bytes(UInt(bitPattern: $0.baseAddress), $0.count) }
   }
 }
 

@@ -124,6 +124,8 @@ extension KeyTreeNodes {
   @inline(__always)
   func candidates(for key: RawSpan, in id: NodeID) -> Range<Int> {
     let row = words.span.extracting(id.index &* Place.end..<(id.index &+ 1) &* Place.end)
+    // The search would wait for one cache line after the other.
+    row.prefetch()
     let count = Int(row[Place.count])
     let prefixCount = Int(row[Place.prefixCount])
     var offset = 0

@@ -12,7 +12,7 @@ extension Bucket {
     _ body: (RawSpan) throws(BoltStoreError) -> Result
   ) throws(BoltStoreError) -> Result? {
     try requireOpen()
-    guard let inode = try find(Bytes(borrowing: key)), !inode.isBucket else { return nil }
+    guard let inode = try lookUp(Bytes(borrowing: key)), !inode.isBucket else { return nil }
     return try body(inode.value.span)
   }
 
@@ -22,7 +22,7 @@ extension Bucket {
   /// - Throws: ``BoltStoreError/transactionClosed``, or the damage found.
   package func value(for key: [UInt8]) throws(BoltStoreError) -> [UInt8]? {
     try requireOpen()
-    guard let inode = try find(Bytes(borrowing: key.rawSpan)), !inode.isBucket else { return nil }
+    guard let inode = try lookUp(Bytes(borrowing: key.rawSpan)), !inode.isBucket else { return nil }
     return inode.value.array
   }
 

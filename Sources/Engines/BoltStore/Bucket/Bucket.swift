@@ -42,6 +42,8 @@ package final class Bucket {
   var isDeleted = false
   /// The inline value for the parent, once the bucket is known to be small enough.
   var storedInline: Bytes?
+  /// Number of branches above the leaf of the last lookup; tells the next one what to prefetch.
+  var leafDepth = 0
 
   /// Fill percent: how full pages are made in this transaction, from 0.1 to 1.
   ///

@@ -44,7 +44,7 @@ package struct Cursor {
   /// The item's value; empty if there is no item, or the item is a bucket.
   package var value: RawSpan {
     @_lifetime(borrow self)
-    get { path.isOnItem && !path.inode.isBucket ? path.inode.value.span : Bytes.none.span }
+    get { path.isOnItem ? path.inode.visibleValue.span : Bytes.none.span }
   }
 
   /// A copy of the item's key and value; nil without an item, and a nil value for a bucket.
@@ -72,6 +72,21 @@ extension Cursor {
   /// Moves to the next item and returns whether there is one.
   @discardableResult
   package mutating func next() throws(BoltStoreError) -> Bool { try moving().next() }
+
+  /// Calls a body with the current item, and moves to the next one as long as it returns true.
+  ///
+  /// This is faster than a loop with ``next()``.
+  ///
+  /// - Parameter body: Receives key and value; it must not end the transaction.
+  /// - Returns: Whether the cursor is on an item: the one for which the body returned false.
+  /// - Throws: ``BoltStoreError/transactionClosed``, or the damage found.
+  /// - Complexity: O(*n*) in the items
+  @discardableResult
+  package mutating func advance(
+    while body: (RawSpan, RawSpan) -> Bool
+  ) throws(BoltStoreError) -> Bool {
+    try moving().advance(while: body)
+  }
 
   /// Moves to the previous item and returns whether there is one.
   @discardableResult

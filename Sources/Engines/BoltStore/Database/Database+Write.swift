@@ -5,12 +5,6 @@ internal import Environment
 // MARK: - Writing a commit
 
 extension Database {
-  /// Maximum size of one write in bytes, unless a single page is larger.
-  ///
-  /// Linux caches each write as one folio, and visits all blocks of a folio when one of them is
-  /// written again. With writes of 256 KiB, a random put cost twice the kernel time.
-  private static let runByteCountMax = 1 << 14
-
   /// Extends the file if necessary, writes the pages and makes them durable.
   ///
   /// - Parameters:
@@ -45,7 +39,7 @@ extension Database {
     for page in pages {
       let offset = self.offset(of: page.id)
       if run.count > 0, offset == start + run.count, page.bytes.address == run.end,
-        run.count + page.bytes.count <= Self.runByteCountMax
+        run.count + page.bytes.count <= options.writeByteCountMax
       {
         run = Bytes(address: run.address, count: run.count + page.bytes.count)
         continue

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import CPrefetch
 
 /// Unowned bytes: a key, a value or a page.
 ///
@@ -32,6 +33,9 @@ struct Bytes {
       count: span.byteCount
     )
   }
+
+  /// Number of bytes that a processor loads into its cache at once.
+  static var cacheLineByteCount: Int { 64 }
 
   /// An empty value.
   static var none: Bytes { Bytes(address: 0, count: 0) }
@@ -93,23 +97,18 @@ struct Bytes {
   @inline(__always)
   func isEqual(to other: Bytes) -> Bool { count == other.count && compare(other) == 0 }
 
-  /// Reads one byte of every cache line up to an offset and returns their bitwise OR.
-  ///
-  /// This makes the processor load many cache lines in parallel. Reading item by item would wait
-  /// for each line in turn.
-  ///
-  /// - Complexity: O(*n*)
+  /// The first eight bytes as a big-endian number; zero if there are fewer.
   @inline(__always)
-  func firstBytes(upTo end: Int) -> UInt8 {
-    guard let start = unsafe UnsafeRawPointer(bitPattern: address) else { return 0 }
-    var sum: UInt8 = 0
-    var offset = 0
-    let end = Swift.min(count, end)
-    while offset < end {
-      sum |= unsafe start.load(fromByteOffset: offset, as: UInt8.self)
-      offset &+= 64
-    }
-    return sum
+  var firstWord: UInt64 { count < 8 ? 0 : load(0, as: UInt64.self).byteSwapped }
+
+  /// Starts to load some of the bytes into the processor's cache, and does not wait for them.
+  ///
+  /// Nothing is read, so the range need not be within the bytes.
+  ///
+  /// - Complexity: O(*n*) in `byteCount`
+  @inline(__always)
+  func prefetch(from offset: Int, byteCount: Int) {
+    prefetch_bytes(address &+ UInt(bitPattern: offset), byteCount)
   }
 
   /// Loads a little-endian integer.

@@ -44,6 +44,14 @@ extension Transaction {
     return (overflow, Bytes(address: address, count: byteCount))
   }
 
+  /// Returns the bytes of a page without reading them, to prefetch them; empty if there are none.
+  @inline(__always)
+  func uncheckedPage(_ id: PageID) -> Bytes {
+    let start = Int(truncatingIfNeeded: id.rawValue) &* pageByteCount
+    guard id.rawValue < pageLimit, start &+ pageByteCount <= file.count else { return .none }
+    return Bytes(address: file.address &+ UInt(bitPattern: start), count: pageByteCount)
+  }
+
   @inline(never)
   private func outOfBounds(_ id: PageID, overflow: UInt32) -> BoltStoreError {
     let pages = 2..<max(2, pageLimit)

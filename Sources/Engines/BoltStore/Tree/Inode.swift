@@ -56,6 +56,10 @@ struct Inode {
   @inline(__always)
   var value: Bytes { Bytes(address: UInt(payload), count: Int(valueCount)) }
 
+  /// The value that a cursor shows, which is empty for a bucket.
+  @inline(__always)
+  var visibleValue: Bytes { isBucket ? .none : value }
+
   /// The child page of a branch item.
   @inline(__always)
   var child: PageID { PageID(payload) }

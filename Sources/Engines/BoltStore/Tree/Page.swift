@@ -97,16 +97,13 @@ extension Page {
     return Inode(key: key, value: value, flags: bytes.load(entry))
   }
 
-  /// Reads one byte of every cache line with items, so that the processor caches them early.
-  ///
-  /// This saves a third of the time of a scan with values, if the pages are not in the processor's
-  /// caches.
+  /// Reads the child of a branch item; does not check the item's ranges.
   @inline(__always)
-  var firstBytes: UInt8 {
-    guard count > 0 else { return 0 }
-    let entry = PageLayout.headerByteCount &+ (count &- 1) &* PageLayout.elementByteCount
-    let position = Int(bytes.load(isLeaf ? entry &+ 4 : entry, as: UInt32.self))
-    return bytes.firstBytes(upTo: Swift.min(entry &+ position, 1 << 14))
+  func child(at index: Int) -> PageID {
+    assert(index >= 0 && index < count, "item \(index) of \(count)")
+    return PageID(
+      bytes.load(PageLayout.headerByteCount &+ index &* PageLayout.elementByteCount &+ 8)
+    )
   }
 
   /// Whether an item of a leaf is a bucket; does not check the item's ranges.
@@ -136,8 +133,54 @@ extension Page {
   /// - Complexity: O(log *n*)
   @inline(__always)
   func lowerBound(_ key: Bytes) throws(BoltStoreError) -> (index: Int, isExact: Bool) {
-    var low = 0
-    var high = count
+    try lowerBound(key, from: 0, to: count)
+  }
+
+  /// Does the same, but begins at an item, and goes on from there in steps that double.
+  ///
+  /// - Precondition: `guess` is nil or below `count`.
+  /// - Complexity: O(log *n*) in the distance from the guess
+  @inline(__always)
+  func lowerBound(
+    _ key: Bytes,
+    near guess: Int?
+  ) throws(BoltStoreError) -> (index: Int, isExact: Bool) {
+    var (low, high) = (0, count)
+    if var index = guess {
+      if !isLeaf { prefetchSeparators(near: index, keyByteCount: key.count) }
+      var step = 1
+      while low <= index, index < high {
+        let order = try self.key(at: index).compare(key)
+        if order == 0 { return (index, true) }
+        if order < 0 {
+          (low, index) = (index &+ 1, index &+ step)
+        } else {
+          (high, index) = (index, index &- step)
+        }
+        step &*= 2
+      }
+    }
+    return try lowerBound(key, from: low, to: high)
+  }
+
+  /// Prefetches the elements around a branch item, and their keys if all have the same length.
+  @inline(__always)
+  private func prefetchSeparators(near index: Int, keyByteCount: Int) {
+    let element = PageLayout.headerByteCount &+ index &* PageLayout.elementByteCount
+    let tableEnd = PageLayout.headerByteCount &+ count &* PageLayout.elementByteCount
+    let line = Bytes.cacheLineByteCount
+    bytes.prefetch(from: element &- line, byteCount: 3 * line)
+    bytes.prefetch(from: tableEnd &+ index &* keyByteCount &- line, byteCount: 3 * line)
+  }
+
+  /// Searches a range of the items by halving it.
+  @inline(__always)
+  private func lowerBound(
+    _ key: Bytes,
+    from start: Int,
+    to end: Int
+  ) throws(BoltStoreError) -> (index: Int, isExact: Bool) {
+    var (low, high) = (start, end)
     while low < high {
       let middle = (low &+ high) >> 1
       let order = try self.key(at: middle).compare(key)

@@ -16,6 +16,20 @@ final class Path {
     var index: Int
   }
 
+  /// Prefetches the next leaf, one piece for each item of the current one.
+  ///
+  /// A processor does not prefetch across pages by itself, and it stalls if it is asked for a whole
+  /// page at once.
+  private struct ReadAhead {
+    var leaf = Bytes.none
+    var pieceByteCount = 0
+
+    @inline(__always)
+    func prefetchPiece(_ index: Int) {
+      leaf.prefetch(from: index &* pieceByteCount, byteCount: pieceByteCount)
+    }
+  }
+
   /// The bucket of the cursor.
   let bucket: Bucket
   /// Whether the last move reached an item.
@@ -34,8 +48,8 @@ final class Path {
   /// Kept apart from ``node``: scans mostly read pages, and a page is copied without reference
   /// counting.
   private var page = Page.empty
-  /// Stores the result of ``Page/firstBytes``, which the compiler would otherwise remove.
-  private var readAhead: UInt8 = 0
+  /// The next leaf, once the cursor has moved forward from one leaf to another.
+  private var readAhead = ReadAhead()
   /// Index of the item on the leaf; the number of items if a search went past the last one.
   private var index = 0
   /// Number of moves to a next leaf since the last search, minus moves to a previous one.
@@ -78,6 +92,7 @@ final class Path {
     }
     self.index = index
     hasLeaf = true
+    readAhead = ReadAhead()
   }
 
   /// Resets the position, so that a failed search does not leave a partial path.
@@ -182,11 +197,36 @@ extension Path {
   /// > stays on one of them, and moving back returns the last item again.
   @inline(__always)
   func next() throws(BoltStoreError) -> Bool {
+    readAhead.prefetchPiece(index)
     if index &+ 1 < leafCount {
       index &+= 1
       return try arrive()
     }
     return hasLeaf ? try nextLeaf() : false
+  }
+
+  /// Calls a body with the current item and those after it; see ``Cursor/advance(while:)``.
+  func advance(while body: (RawSpan, RawSpan) -> Bool) throws(BoltStoreError) -> Bool {
+    while isOnItem {
+      guard body(inode.key.span, inode.visibleValue.span) else { return true }
+      // A page does not change, so the position is stored only when the loop ends.
+      let (page, readAhead) = (page, readAhead)
+      var position = index
+      isOnItem = false
+      while position &+ 1 < page.count {
+        readAhead.prefetchPiece(position)
+        position &+= 1
+        let item = try page.inode(at: position)
+        guard body(item.key.span, item.visibleValue.span) else {
+          index = position
+          return try arrive()
+        }
+      }
+      index = position
+      try bucket.requireOpen()
+      _ = try next()
+    }
+    return false
   }
 
   /// Moves to the previous item, or stays on the first one if there is none.
@@ -215,8 +255,21 @@ extension Path {
       }
       try enterLeaf(below: level, by: 1)
     } while leafCount == 0
-    readAhead |= page.firstBytes
+    beginReadAhead()
     return try arrive()
+  }
+
+  /// Prepares to prefetch the next leaf, and prefetches the header of the one after it.
+  @inline(__always)
+  private func beginReadAhead() {
+    guard page.count > 0, let step = steps.last, case .page(let branch) = step.branch,
+      step.index &+ 1 < branch.count
+    else { return }
+    let next = bucket.transaction.uncheckedPage(branch.child(at: step.index &+ 1))
+    readAhead = ReadAhead(leaf: next, pieceByteCount: next.count / page.count)
+    guard step.index &+ 2 < branch.count else { return }
+    bucket.transaction.uncheckedPage(branch.child(at: step.index &+ 2))
+      .prefetch(from: 0, byteCount: PageLayout.headerByteCount)
   }
 
   @inline(never)

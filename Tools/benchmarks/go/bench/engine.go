@@ -115,10 +115,19 @@ func benchEngine(count int, path string) {
 		}
 		return sum
 	})
-	view(db, "engine scan", count+small, func(tx *bolt.Tx) (sum uint64) {
+	scan := func(tx *bolt.Tx) (sum uint64) {
 		cursor := tx.Bucket(sequential).Cursor()
 		for key, value := cursor.First(); key != nil; key, value = cursor.Next() {
 			sum += uint64(len(key)) + binary.LittleEndian.Uint64(value)
+		}
+		return sum
+	}
+	view(db, "engine first scan", count+small, scan)
+	view(db, "engine scan of mapped pages", count+small, scan)
+	view(db, "engine get by revision", count, func(tx *bolt.Tx) (sum uint64) {
+		bucket := tx.Bucket(sequential)
+		for _, i := range order {
+			sum += binary.LittleEndian.Uint64(bucket.Get(revisionKey(i)))
 		}
 		return sum
 	})

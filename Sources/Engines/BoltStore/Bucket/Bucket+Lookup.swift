@@ -1,0 +1,73 @@
+internal import BoltFormat
+
+/// Where a key probably is on a page, estimated from the separators on both sides of the page.
+///
+/// A lookup in a large file spends its time waiting for memory, and each step of a binary search
+/// waits for two cache lines. The keys of etcd's rows are revisions, which are spread evenly, so an
+/// estimate is rarely off by more than a few items. A wrong estimate only costs time.
+private struct KeyEstimate {
+  /// The first eight bytes of the key, and of the separators; zero for one that is not known.
+  private let key: UInt64
+  private var lower: UInt64 = 0
+  private var upper: UInt64 = 0
+  /// The share of the page's items that come before the key, from 0 to 1; nil if it is not known.
+  private(set) var share: Double?
+
+  /// Creates the estimate for a root page, which has no separators around it.
+  @inline(__always)
+  init(_ key: Bytes) { self.key = key.firstWord }
+
+  /// Makes this the estimate for a child of a branch.
+  @inline(__always)
+  mutating func descend(to index: Int, of branch: Page) throws(BoltStoreError) {
+    lower = try branch.key(at: index).firstWord
+    if index &+ 1 < branch.count { upper = try branch.key(at: index &+ 1).firstWord }
+    share = lower <= key && key < upper ? Double(key &- lower) / Double(upper &- lower) : nil
+  }
+
+  /// Returns the index of the item that probably has the key; nil if it is not known.
+  @inline(__always)
+  func index(on page: Page) -> Int? {
+    guard let share, page.count > 0 else { return nil }
+    return min(Int(share * Double(page.count)), page.count &- 1)
+  }
+
+  /// Prefetches the start of a leaf's element table, and the half of the leaf that has the item.
+  ///
+  /// That half has the estimated place for any leaf that is at least half full.
+  @inline(__always)
+  func prefetch(leaf: Bytes) {
+    leaf.prefetch(from: 0, byteCount: leaf.count / 8)
+    guard let share else { return }
+    leaf.prefetch(from: Int(share * Double(leaf.count / 2)), byteCount: leaf.count / 2)
+  }
+}
+
+extension Bucket {
+  /// Finds an item by its key, to read it.
+  ///
+  /// - Complexity: O(log *n*)
+  func lookUp(_ key: Bytes) throws(BoltStoreError) -> Inode? {
+    guard rootNode == nil, inlinePage == nil else { return try find(key) }
+    var page = try transaction.page(header.root)
+    var estimate = KeyEstimate(key)
+    var depth = 0
+    while true {
+      let (index, isExact) = try page.lowerBound(key, near: estimate.index(on: page))
+      if page.isLeaf {
+        leafDepth = depth
+        return isExact ? try page.inode(at: index) : nil
+      }
+      guard page.count > 0 else { throw .emptyPage(page: page.id) }
+      depth &+= 1
+      guard depth < BoltLimits.treeDepthMax else {
+        throw .treeTooDeep(page: page.id, limit: BoltLimits.treeDepthMax)
+      }
+      let position = isExact ? index : max(index &- 1, 0)
+      let child = page.child(at: position)
+      try estimate.descend(to: position, of: page)
+      if depth == leafDepth { estimate.prefetch(leaf: transaction.uncheckedPage(child)) }
+      page = try transaction.page(child)
+    }
+  }
+}
