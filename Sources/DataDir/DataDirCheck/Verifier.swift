@@ -113,7 +113,7 @@ package struct Verifier<Runner: WorkRunner> {
     progress.begin("db", totalByteCount: database.byteCount)
     try walk.run(runner, progress: progress)
     report.covered.readByteCount += walk.readByteCount
-    let causes = [try walk.checkLaterCommits(), try walk.checkOtherMeta(runner)]
+    let causes = [try walk.checkLaterCommits(runner), try walk.checkOtherMeta(runner)]
     report.add(causes.compactMap { $0 })
     state = .read(walk.facts)
     return walk

@@ -12,27 +12,14 @@ extension BoltWalk {
   /// one later commit. Pages of more later commits prove that the meta pages are too old: the file
   /// was copied while a server wrote to it, or the disk lost newer meta pages.
   ///
+  /// - Parameter runner: Runs the work, possibly on several threads.
   /// - Returns: The finding; nil if the tree is not damaged, or if there is at most one later
   ///   commit.
   /// - Throws: `FileError` if the file cannot be read.
   /// - Complexity: O(*n*) in the size of the file
-  package func checkLaterCommits() throws(FileError) -> Finding? {
+  package func checkLaterCommits(_ runner: some WorkRunner) throws(FileError) -> Finding? {
     guard !isWhole else { return nil }
-    var indexes: Set<UInt64> = []
-    let size = database.pageByteCount
-    let pageCount = UInt64(database.byteCount / size)
-    for run in try database.storedPages([2..<max(2, pageCount)]) {
-      for start in stride(from: run.lowerBound, to: run.upperBound, by: 256) {
-        let pages = start..<min(start + 256, run.upperBound)
-        let bytes = try database.file.bytes(at: Int(start) * size, byteCount: pages.count * size)
-        for page in pages {
-          let offset = Int(page - start) * size
-          guard offset + size <= bytes.count else { break }
-          let index = Self.consistentIndex(onRoot: bytes.rawSpan.extracting(offset..<offset + size))
-          if let index { indexes.insert(index) }
-        }
-      }
-    }
+    let indexes = try rootIndexes(runner)
     let own = facts.consistentIndex
     let later = indexes.filter { $0 > own ?? .max }
     // If the root page now has rows, it was freed and used again, which takes two commits.
@@ -53,6 +40,37 @@ extension BoltWalk {
       )
     ]
     return finding
+  }
+
+  /// Returns the consistent indexes on all pages of the file that look like etcd's root page.
+  private func rootIndexes(_ runner: some WorkRunner) throws(FileError) -> Set<UInt64> {
+    let (file, size) = (database.file, database.pageByteCount)
+    let pageCount = UInt64(database.byteCount / size)
+    var pieces: [Range<UInt64>] = []
+    for run in try database.storedPages([2..<max(2, pageCount)]) {
+      for start in stride(from: run.lowerBound, to: run.upperBound, by: 256) {
+        pieces.append(start..<min(start + 256, run.upperBound))
+      }
+    }
+    var indexes: Set<UInt64> = []
+    var failure: FileError?
+    runner.inOrder(pieces.count) { [pieces] piece in
+      Result { () throws(FileError) -> [UInt64] in
+        let pages = pieces[piece]
+        let bytes = try file.bytes(at: Int(pages.lowerBound) * size, byteCount: pages.count * size)
+        return stride(from: size, through: bytes.count, by: size).compactMap { end in
+          Self.consistentIndex(onRoot: bytes.rawSpan.extracting(end - size..<end))
+        }
+      }
+    } consume: { result in
+      switch result {
+      case .success(let found): indexes.formUnion(found)
+      case .failure(let error): failure = error
+      }
+      return failure == nil
+    }
+    if let failure { throw failure }
+    return indexes
   }
 
   /// The consistent index on a page of etcd's root bucket; nil for any other page.

@@ -184,6 +184,9 @@ extension BoltWalk {
     }
     var options = options
     options.searchesOrphans = false
+    options.keepsRowSums = false
+    // Rows must decode in a whole tree. How they follow each other does not matter for that.
+    options.comparesRows = false
     var walk = BoltWalk(database, meta: other, options: options)
     try walk.run(runner, progress: SilentProgress())
     let place = Place(file: database.name, page: UInt64(1 - active))

@@ -61,7 +61,7 @@ extension BoltWalk {
 
   private func begin(_ bucket: PendingBucket) -> BucketWalk {
     var found = BucketWalk(summary: BucketSummary(path: bucket.path, depth: bucket.depth))
-    if wants(bucket).contains(.rows) {
+    if wants(bucket).contains(.rows), options.comparesRows {
       found.audit = RowAudit(
         file: database.name,
         finished: compactionMark("finishedCompactRev"),
@@ -164,6 +164,7 @@ extension BoltWalk {
     let room = BackendFacts.strayCountMax - facts.strayRows.count
     facts.strayRows += leaves.strayRows.prefix(room)
     for segment in leaves.segments { found.sum.add(segment) }
+    if !options.comparesRows { facts.rowCount += leaves.batch.rows.count }
     guard found.audit != nil else { return }
     var batch = leaves.batch
     batch.segments = leaves.segments

@@ -171,6 +171,8 @@ extension BoltWalk {
 package struct WalkOptions: Sendable {
   /// Whether the rows of bucket `key` are decoded and checked.
   package var auditsRows = false
+  /// Whether decoded rows are checked against those before them; needs `auditsRows`.
+  var comparesRows = true
   /// Whether a checksum of each row is kept; needs `auditsRows`.
   package var keepsRowSums = false
   /// Rows above this main revision are left out, as if they had not been written yet.
