@@ -77,6 +77,29 @@ struct ThreadRunnerTests {
     #expect(sums == (0..<20).map { $0 * ($0 + 1) / 2 })
   }
 
+  @Test(arguments: [1, 2], [0, 1, 500])
+  func `a pipe hands on all items in order`(workers: Int, count: Int) {
+    var items: [Int] = []
+    ThreadRunner(workerCount: workers).pipe { (send: (Int) -> Bool) in
+      for item in 0..<count where !send(item) { return }
+    } consume: { item in
+      items.append(item)
+      return true
+    }
+    #expect(items == Array(0..<count))
+  }
+
+  @Test(arguments: [1, 2])
+  func `an endless producer ends a few items after its consumer`(workers: Int) {
+    let sent = Counter()
+    ThreadRunner(workerCount: workers).pipe { (send: (Int) -> Bool) in
+      while send(sent.value) { sent.add(1) }
+    } consume: { item in
+      item < 100
+    }
+    #expect((100..<110).contains(sent.value))
+  }
+
   @Test func `there is at least one worker by default`() {
     #expect(ThreadRunner().workerCount >= 1)
     #expect(ThreadRunner(workerCount: -3).workerCount == 1)

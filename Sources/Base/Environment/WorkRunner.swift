@@ -17,6 +17,18 @@ package protocol WorkRunner: Sendable {
     _ work: @escaping @Sendable (Int) -> Result,
     consume: (Result) -> Bool
   )
+
+  /// Runs a producer, and calls `consume` with each item that it sends, in order.
+  ///
+  /// To limit memory, the producer is at most a few items ahead. It has ended when this returns.
+  ///
+  /// - Parameters:
+  ///   - produce: Sends the items; runs on any thread, and must end when `send` returns false.
+  ///   - consume: Receives the items on the calling thread; returns false to stop.
+  func pipe<Item: Sendable>(
+    _ produce: @escaping @Sendable (_ send: (Item) -> Bool) -> Void,
+    consume: (Item) -> Bool
+  )
 }
 
 /// Runs all tasks on the calling thread.
@@ -30,5 +42,12 @@ package struct SerialRunner: WorkRunner {
     consume: (Result) -> Bool
   ) {
     for piece in 0..<count where !consume(work(piece)) { return }
+  }
+
+  package func pipe<Item: Sendable>(
+    _ produce: @escaping @Sendable (_ send: (Item) -> Bool) -> Void,
+    consume: (Item) -> Bool
+  ) {
+    produce(consume)
   }
 }

@@ -11,10 +11,11 @@ package import SchemaFormat
 ///
 /// It begins empty, or with a database that the member received as a snapshot, and gets the rows that
 /// the server wrote, by the rules of the release that fits the old database best.
+///
+/// The log is applied twice. The first replay writes nothing, and tells what the database will hold.
+/// The second one gives the bytes of the rows, which another thread writes. Rows that a later entry
+/// compacts are never written.
 package struct DatabaseRebuild: Sendable {
-  /// Number of bytes of applied entries after which writeback of the database is started.
-  private static let writebackByteCount = 8 << 20
-
   private let context: ReplayContext
   private let candidate: ReplayContext.Candidate
   /// What the database will hold; compared with what can be read of the old one.
@@ -23,6 +24,8 @@ package struct DatabaseRebuild: Sendable {
   ///
   /// In 3.4 each member hashes the passwords itself, so the hashes come from the old database.
   private let smallBuckets: [SchemaFormat.Bucket: [StoredRow]]
+  /// Which rows it will have in bucket `key`.
+  private let remainingRows: RemainingRows
 
   /// Rebuilds the database to which a replay has led.
   init(_ replay: FinishedReplay) throws {
@@ -31,6 +34,7 @@ package struct DatabaseRebuild: Sendable {
     self.context = context
     candidate = replay.candidate
     report = replay.report
+    remainingRows = replay.remainingRows()
     var buckets = try replay.smallBuckets()
     for (place, user) in buckets[.authUsers, default: []].enumerated() {
       guard let old = context.stored?.buckets[.authUsers]?.first(where: { $0.key == user.key }),
@@ -93,38 +97,23 @@ package struct DatabaseRebuild: Sendable {
     to path: String,
     on fileSystem: any WritableFileSystem
   ) throws -> any WritableFile {
-    if case .database(let file, _) = context.base {
-      try copy(try context.files.open(file.path), to: try fileSystem.create(path))
-    }
-    var options = context.options(candidate)
-    // One sync at the end is enough, since an unfinished file is not used.
-    options.backend.storage.noSync = true
-    // Small batches need less memory, and cost little without syncs.
-    options.backend.batchLimit = 1000
-    let machine: StateMachine
-    do throws(ApplyError) {
-      machine = try StateMachine(in: fileSystem, path: path, options)
-    } catch {
-      throw ReplayError.failed(path: path, index: report.firstIndex &- 1, error)
-    }
-    let file: any WritableFile
     do {
-      file = try fileSystem.openForWriting(path)
-      try apply(to: machine, writing: file)
-      if candidate.rules.hashesAtApply {
-        try machine.backend.write { batch throws(BackendError) in
-          for user in smallBuckets[.authUsers, default: []] {
-            try batch.put(user.value, for: user.key, in: .authUsers)
-          }
-        }
+      let target = try RebuiltFile(path, on: fileSystem)
+      var outcome = Result<Void, any Error>.success(())
+      context.runner.pipe { (send: (Result<RebuiltFile.Part, any Error>) -> Bool) in
+        do { try replay { send(.success($0)) } } catch { _ = send(.failure(error)) }
+      } consume: { part in
+        outcome = Result { try target.write(try part.get()) }
+        return if case .success = outcome { true } else { false }
       }
-    } catch {
+      let closing = Result { try target.close() }
       // The first error tells more than that of closing.
-      _ = Result { try machine.close() }
-      throw error
+      try outcome.get()
+      try closing.get()
+      return target.file
+    } catch let error as BoltStoreError {
+      throw ReplayError.failed(path: path, index: lastIndex, .backend(.storage(error)))
     }
-    try machine.close()
-    return file
   }
 
   /// Returns whether a written database has the rows of the replay in all buckets but `key`.
@@ -150,38 +139,12 @@ package struct DatabaseRebuild: Sendable {
       }
   }
 
-  private func apply(to machine: StateMachine, writing file: any WritableFile) throws {
-    var failure: (any Error)?
-    var pendingByteCount = 0
-    let memoryBase = context.snapshot?.index ?? machine.appliedIndex
-    let isAsSurveyed = try context.log.forEach(of: context.survey, progress: context.progress) {
-      entry,
-      data,
-      _ in
-      guard entry.index > min(memoryBase, machine.appliedIndex) else { return true }
-      guard entry.index <= report.lastIndex else { return false }
-      do throws(ApplyError) {
-        _ = try machine.apply(entry, data, isAnswered: false)
-        try machine.finishCompactions()
-      } catch {
-        failure = ReplayError.failed(path: context.path, index: entry.index, error)
-        return false
-      }
-      pendingByteCount += data.byteCount
-      if pendingByteCount >= Self.writebackByteCount {
-        pendingByteCount = 0
-        file.startWriteback()
-      }
-      return true
-    }
-    if let failure { throw failure }
-    if !isAsSurveyed { throw UnexpectedEntries() }
-  }
-
-  private func copy(_ source: any ReadableFile, to target: any WritableFile) throws(FileError) {
-    let pieceByteCount = 1 << 20
-    for offset in stride(from: 0, to: source.byteCount, by: pieceByteCount) {
-      try target.write(try source.bytes(at: offset, byteCount: pieceByteCount), at: offset)
-    }
+  /// Applies the log, and hands on the parts of the database until `send` returns false.
+  private func replay(to send: (RebuiltFile.Part) -> Bool) throws {
+    let run = try ReplayRun(context, candidate)
+    guard try run.copy(remainingRows, through: lastIndex, to: { send(.rows($0)) }) else { return }
+    var buckets = try run.smallBuckets()
+    if candidate.rules.hashesAtApply { buckets[.authUsers] = smallBuckets[.authUsers] }
+    _ = send(.smallBuckets(buckets))
   }
 }

@@ -22,6 +22,7 @@ package struct FinishedReplay {
   /// The replay; nil if it was given up to free memory.
   private(set) var run: ReplayRun?
   private var lastBuckets: [SchemaFormat.Bucket: [StoredRow]] = [:]
+  private var lastRows: RemainingRows?
 
   init(
     _ context: ReplayContext,
@@ -38,6 +39,7 @@ package struct FinishedReplay {
   /// Frees most of the memory; the replay cannot proceed then.
   package mutating func giveUpRun() throws {
     lastBuckets = try smallBuckets()
+    if !context.endsWithDatabase { lastRows = remainingRows() }
     run = nil
     context.verified?.rowSums = []
   }
@@ -65,6 +67,16 @@ package struct FinishedReplay {
   /// Returns the rows of all buckets but `key`, as of the last entry.
   func smallBuckets() throws -> [SchemaFormat.Bucket: [StoredRow]] {
     try run?.smallBuckets() ?? lastBuckets
+  }
+
+  /// Returns which rows of bucket `key` are left after the last entry.
+  ///
+  /// - Precondition: If the replay was part of a check, it was not given up.
+  func remainingRows() -> RemainingRows {
+    guard let rows = run?.remainingRows() ?? lastRows else {
+      preconditionFailure("the replay of the check of \(context.path) was given up")
+    }
+    return rows
   }
 }
 
@@ -157,6 +169,44 @@ final class ReplayRun {
   func smallBuckets() throws -> [SchemaFormat.Bucket: [StoredRow]] {
     try machine.commit()
     return try StoredDatabase(try files.open("db"), path: "db", name: "db").buckets
+  }
+
+  /// Returns which rows of bucket `key` are left after the last entry.
+  func remainingRows() -> RemainingRows { rows.remaining(compactRevision: machine.compactRevision) }
+
+  /// Applies the entries up to an index, and hands on the rows that are left after them.
+  ///
+  /// - Parameters:
+  ///   - remaining: Which rows are left, as an earlier replay has found.
+  ///   - last: Index of the last entry to apply.
+  ///   - send: Receives the rows in revision order, in at least one call; returns false to stop.
+  /// - Returns: False if `send` has stopped the replay.
+  /// - Throws: ``ReplayError`` or `FileError`.
+  func copy(
+    _ remaining: RemainingRows,
+    through last: UInt64,
+    to send: (EncodedRows) -> Bool
+  ) throws -> Bool {
+    var wantsMore = true
+    func sendIfFull() -> Bool {
+      if rows.copies.isFull { wantsMore = send(rows.takeCopies()) }
+      return wantsMore
+    }
+    rows.select(remaining)
+    try rows.copyBase(while: sendIfFull)
+    guard wantsMore else { return false }
+    // The first database may be in the middle of a compaction.
+    try machine.finishCompactions()
+    try applyEntries(after: baseIndex, through: last) { entry, data, _ in
+      do throws(ApplyError) {
+        _ = try machine.apply(entry, data, isAnswered: false)
+        try machine.finishCompactions()
+      } catch {
+        throw ReplayError.failed(path: context.path, index: entry.index, error)
+      }
+      return sendIfFull()
+    }
+    return wantsMore && send(rows.takeCopies())
   }
 
   /// Applies the entries up to an index, and keeps the contents of some rows that they write.

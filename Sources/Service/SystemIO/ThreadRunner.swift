@@ -6,6 +6,9 @@ internal import Glibc
 /// Each call starts its own threads and waits for them before it returns, even if `consume` stops
 /// early. Calls can therefore be nested. At most two pieces per thread are in progress or waiting.
 package struct ThreadRunner: WorkRunner {
+  /// Maximum number of items that wait between a producer and its consumer.
+  private static let pipedCountMax = 8
+
   /// Maximum number of threads per call.
   package let workerCount: Int
 
@@ -33,5 +36,28 @@ package struct ThreadRunner: WorkRunner {
     for piece in 0..<count where !consume(window.take(piece)) { break }
     window.stop()
     for thread in threads { thread.join() }
+  }
+
+  package func pipe<Item: Sendable>(
+    _ produce: @escaping @Sendable (_ send: (Item) -> Bool) -> Void,
+    consume: (Item) -> Bool
+  ) {
+    guard workerCount > 1 else { return produce(consume) }
+    // Nil follows the last item.
+    let window = OrderedWindow<Item?>(pieceCount: .max, capacity: Self.pipedCountMax)
+    let thread = SystemThread {
+      func send(_ item: Item?) -> Bool {
+        guard let piece = window.claim() else { return false }
+        window.put(item, for: piece)
+        return true
+      }
+      produce(send)
+      _ = send(nil)
+    }
+    guard let thread else { return produce(consume) }
+    var piece = 0
+    while let item = window.take(piece), consume(item) { piece += 1 }
+    window.stop()
+    thread.join()
   }
 }

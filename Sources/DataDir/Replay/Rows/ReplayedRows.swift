@@ -41,6 +41,10 @@ final class ReplayedRows: RowStorage {
   var wanted: Set<RevisionKey> = []
   /// The encoded bytes of the wanted rows that were written.
   private(set) var originals: [RevisionKey: Original] = [:]
+  /// Rows that are copied for a new database; nil if none is written.
+  private var selection: RemainingRows?
+  /// The selected rows since ``takeCopies()``.
+  private(set) var copies = EncodedRows()
   /// Whether some rows of the database are unreadable.
   private(set) var lacksRows = false
 
@@ -109,6 +113,13 @@ final class ReplayedRows: RowStorage {
     let byteCount = key.byteCount + head.byteCount + value.byteCount + tail.byteCount
     let sum = RowSum(row, crc: crc, byteCount: byteCount)
     records.append(Record(sum: sum, place: place, lease: lease))
+    if selection?.advance(to: row.revision) == true {
+      copies.append(key: key) { bytes in
+        bytes.append(head)
+        bytes.append(value)
+        bytes.append(tail)
+      }
+    }
     if !wanted.isEmpty, wanted.contains(row) {
       originals[row] = Original(
         value: head.array() + value.array() + tail.array(),
@@ -162,6 +173,50 @@ final class ReplayedRows: RowStorage {
     let position = position(of: sum)
     guard position < records.count, records[position].sum.isOfRow(sum) else { return nil }
     return records[position]
+  }
+}
+
+// MARK: - Copying rows
+
+extension ReplayedRows {
+  /// Returns which rows the compactions up to a revision have left.
+  ///
+  /// - Complexity: O(*n*) in the rows up to that revision
+  func remaining(compactRevision: Int64) -> RemainingRows {
+    let older = records.prefix { $0.sum.main <= compactRevision }.map(\.sum.at.revision)
+    return RemainingRows(count: records.count, compactRevision: compactRevision, older: older[...])
+  }
+
+  /// Selects the rows to copy.
+  func select(_ rows: RemainingRows) {
+    selection = rows
+    // An array that grows needs its old memory, too, for a moment.
+    records.reserveCapacity(rows.count)
+  }
+
+  /// Removes and returns the copies of the selected rows.
+  func takeCopies() -> EncodedRows {
+    defer { copies = EncodedRows() }
+    return copies
+  }
+
+  /// Copies the selected rows from before the first entry.
+  ///
+  /// - Parameter proceed: Called after each row; returns false to stop.
+  /// - Throws: ``ReplayError/unreadableRows(path:)`` if their database is damaged; `FileError`.
+  /// - Complexity: O(*n*) in the bytes of that database
+  func copyBase(while proceed: () -> Bool) throws {
+    guard let base else { return }
+    let unreadable = ReplayError.unreadableRows(path: base.name)
+    guard !lacksRows, base.damage.isEmpty else { throw unreadable }
+    var stream = try RowStream(base.browser)
+    try stream.forEach(progress: SilentProgress()) { row, value in
+      guard selection?.advance(to: row.at.revision) == true else { return true }
+      let key = row.at.encoded
+      copies.append(key: key.rawSpan) { $0.append(value) }
+      return proceed()
+    }
+    guard stream.damage.isEmpty else { throw unreadable }
   }
 }
 
