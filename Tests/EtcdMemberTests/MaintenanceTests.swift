@@ -61,4 +61,16 @@ struct MaintenanceTests {
     }
     #expect(error?.message.hasPrefix("failed to find database snapshot file") == true)
   }
+
+  @Test func `a snapshot is reported every 30 seconds until it ends`() throws {
+    let lone = try LoneMember(in: InMemoryFileSystem(), "")
+    let snapshot = try lone.member.beginSnapshot()
+    lone.pass(70_000)
+    try snapshot.end()
+    lone.pass(70_000)
+    let times = lone.events.compactMap {
+      if case .slowTransfer(snapshot.byteCount, let time) = $0 { time } else { nil }
+    }
+    #expect(times == [30_000, 60_000])
+  }
 }

@@ -196,4 +196,18 @@ struct PasswordTests {
     let users = tokens.map { try? machine.identify(token: $0, commonName: nil)?.username }
     #expect(users == ["root", nil, nil])
   }
+
+  @Test func `passwords that wait for bcrypt take bounded memory`() throws {
+    let lone = try LoneMember(in: InMemoryFileSystem(), "")
+    lone.holdsPasswords = true
+    let password = String(repeating: "p", count: 1 << 20)
+    let request = ClientRequest.request(
+      .authUserAdd(.with { ($0.name, $0.password) = ("u", password) })
+    )
+    for _ in 0..<2 {
+      for _ in 0..<16 { #expect(lone.answer(to: lone.send(request)) == nil) }
+      #expect(lone.answer(to: lone.send(request)) == .failure(.tooManyRequests))
+      lone.computePasswords()
+    }
+  }
 }

@@ -19,6 +19,8 @@ package final class LoneMember {
   private var lastCall: UInt64 = 0
   /// Whether passwords are computed only by ``computePasswords()``.
   package var holdsPasswords = false
+  /// What the member has reported for the log of a server.
+  package private(set) var events: [MemberEvent] = []
   private var passwords: [PasswordWork] = []
 
   /// Starts the member, or founds its cluster if the directory is empty.
@@ -113,7 +115,8 @@ package final class LoneMember {
         case .password(let work):
           if holdsPasswords { passwords.append(work) } else { member.passwordComputed(work.run()) }
         case .answer(let call, let result): answers[call] = result
-        case .send, .sendSnapshot, .askHashes, .happened, .membersChanged, .stopped: break
+        case .happened(let event): events.append(event)
+        case .send, .sendSnapshot, .askHashes, .membersChanged, .stopped: break
         }
       }
     }

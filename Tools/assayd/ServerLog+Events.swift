@@ -22,6 +22,12 @@ extension ServerLog {
       self(.info, "saved snapshot to disk", ["snapshot-index": .number("\(index)")])
     case .compactionFinished(let revision):
       self(.info, "finished scheduled compaction", ["compact-revision": .number("\(revision)")])
+    case .slowTransfer(let byteCount, let time):
+      self(
+        .warn,
+        "snapshotting taking too long to transfer",
+        ["taking": .string("\(time)ms"), "bytes": .number("\(byteCount)")]
+      )
     case .compactionHashesChecked: self(.info, "finished compaction hash check")
     case .downgraded(let version):
       self(.info, "the cluster has been downgraded", ["cluster-version": .string(version)])

@@ -44,7 +44,8 @@ package final class BackendSnapshot {
   package let byteCount: Int
   /// Number of bytes returned so far.
   package private(set) var offset = 0
-  private var isEnded = false
+  /// Whether the snapshot was ended.
+  package private(set) var isEnded = false
 
   init(of backend: Backend, _ file: any ReadableFile) throws(BackendError) {
     self.backend = backend

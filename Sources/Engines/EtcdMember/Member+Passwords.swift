@@ -13,6 +13,11 @@ struct WaitingPassword {
   var user: AuthInfo?
   /// Auth revision at which the stored hash was read, for a login.
   var revision: UInt64 = 0
+
+  /// An estimate of the memory that the request and its call take.
+  var byteCount: Int {
+    4_096 + InternalRaftRequest(request, header: RequestHeader()).encoded(as: .gogo).count
+  }
 }
 
 /// A login whose password was right at some auth revision.
@@ -64,7 +69,14 @@ extension Member {
     return true
   }
 
+  /// Memory for clients that wait for bcrypt; anybody can send passwords faster than it works.
+  private static var passwordByteCountMax: Int { 16 << 20 }
+
   private func compute(_ kind: PasswordWork.Kind, _ password: String, for client: WaitingPassword) {
+    guard passwordByteCount < Self.passwordByteCountMax else {
+      return answer(client.call, .failure(.tooManyRequests))
+    }
+    passwordByteCount += client.byteCount
     let id = requestIDs.next()
     passwords[id] = client
     let bytes = Array(password.utf8)
@@ -77,6 +89,7 @@ extension Member {
   package func passwordComputed(_ result: PasswordResult) {
     handle { () throws(MemberError) in
       guard let client = passwords.removeValue(forKey: result.id) else { return }
+      passwordByteCount -= client.byteCount
       do throws(ClientError) {
         try propose(client, result.outcome)
       } catch {

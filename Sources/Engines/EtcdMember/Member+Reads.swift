@@ -198,8 +198,8 @@ extension Member {
     }
     guard let call = read.call else { return }
     switch read.query {
-    case .range(let range): try answer(call, .range(range), by: read.user)
-    case .txn(let txn): try answer(call, .txn(txn), by: read.user)
+    case .range(let range): try answer(call, .range(range), of: read)
+    case .txn(let txn): try answer(call, .txn(txn), of: read)
     case .members: answer(call, .members(machine.cluster.members, added: nil))
     case .login(let login):
       attempt(call) { () throws(ClientError) in try checkPassword(of: login, call) }
@@ -215,11 +215,13 @@ extension Member {
   private func answer(
     _ call: CallID,
     _ request: InternalRaftRequest.Request,
-    by user: AuthInfo?
+    of read: WaitingRead
   ) throws(MemberError) {
     observer?.workBegan()
-    let result = try withState { () throws(ApplyError) in try machine.read(request, by: user) }
+    let result = try withState { () throws(ApplyError) in try machine.read(request, by: read.user) }
     observer?.workEnded(.read(result))
+    let timeLeft = read.deadline.milliseconds(since: now)
+    observer?.clientWaited(milliseconds: options.requestMilliseconds - timeLeft)
     switch result {
     case .success(let response):
       readAllowance -= response.keyCount

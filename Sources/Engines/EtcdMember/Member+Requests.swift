@@ -1,6 +1,7 @@
 internal import Applying
 internal import AuthCore
 internal import BackendStore
+internal import BoltStore
 internal import ClusterState
 package import EtcdMessages
 internal import LeaseCore
@@ -96,6 +97,7 @@ extension Member {
     guard node.raft.summary.committed <= machine.appliedIndex + Self.backlogMax else {
       throw .tooManyRequests
     }
+    guard request.hasStorableName else { throw .refused(.kv(.requestTooLarge)) }
     let requestID = requestIDs.next()
     let data = encoded(request, requestID, user)
     do throws(KVRefusal) {
@@ -186,6 +188,7 @@ extension Member {
     if publication != 0, applied.requestID == publication { isPublished = true }
     guard let waiting = waiting.removeValue(forKey: applied.requestID), let call = waiting.call
     else { return }
+    observer?.clientWaited(milliseconds: now.milliseconds(since: waiting.start))
     switch applied.outcome {
     case .nothing: answer(call, .done)
     case .refused(let refusal): answer(call, .failure(.refused(refusal)))
@@ -262,7 +265,7 @@ extension Member {
     for id in passwords.keys.sorted() {
       if let client = passwords[id] { answer(client.call, .failure(error)) }
     }
-    passwords = [:]
+    (passwords, passwordByteCount) = ([:], 0)
     for delayed in delayedRequests { answer(delayed.call, .failure(error)) }
     delayedRequests = []
     for compaction in physicalCompactions { answer(compaction.call, .failure(error)) }
@@ -289,6 +292,19 @@ extension Applied.Response {
       default: nil
       }
     return header.map(\.revision)
+  }
+}
+
+extension InternalRaftRequest.Request {
+  /// Whether the name of a new user or role fits into a key of the database.
+  ///
+  /// > Deviation: etcd proposes a longer name, and every member stops when it applies the entry.
+  fileprivate var hasStorableName: Bool {
+    switch self {
+    case .authUserAdd(let user): user.name.utf8.count <= BoltLimits.keyByteCountMax
+    case .authRoleAdd(let role): role.name.utf8.count <= BoltLimits.keyByteCountMax
+    case _: true
+    }
   }
 }
 

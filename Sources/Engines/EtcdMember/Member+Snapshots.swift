@@ -11,6 +11,17 @@ package import SnapStore
 internal import StoreV2
 internal import WatchCore
 
+/// A snapshot of the database that is being sent.
+struct SnapshotTransfer {
+  let snapshot: BackendSnapshot
+  let start: Instant
+  /// When it was last reported as slow; at first its start.
+  var lastReport: Instant
+
+  /// Time between two reports: that of a transfer at 100 MiB/s, but at least 30 s.
+  var reportMilliseconds: Int64 { max(30_000, Int64(snapshot.byteCount >> 20) * 10) }
+}
+
 // Snapshots: to shorten the log, and to bring up a member that is too far behind.
 extension Member {
   /// Saves a snapshot of what is applied, and drops the entries that it makes unnecessary.
@@ -63,7 +74,7 @@ extension Member {
     var message = message
     message.snapshot = try currentSnapshot()
     do throws(BackendError) {
-      effects.append(.sendSnapshot(message, try machine.backend.beginSnapshot()))
+      effects.append(.sendSnapshot(message, try beginTransfer()))
     } catch {
       throw .state(.backend(error))
     }
@@ -83,7 +94,7 @@ extension Member {
     if let end { throw end }
     var snapshot: BackendSnapshot?
     handle { () throws(MemberError) in
-      do throws(BackendError) { snapshot = try machine.backend.beginSnapshot() } catch {
+      do throws(BackendError) { snapshot = try beginTransfer() } catch {
         throw .state(.backend(error))
       }
     }
@@ -96,6 +107,28 @@ extension Member {
     handle { () throws(MemberError) in
       sentSnapshotCount = max(0, sentSnapshotCount - 1)
       node.reportSnapshot(to: id, failed: !isReceived)
+    }
+  }
+
+  /// Begins a snapshot of the database, and notes when.
+  private func beginTransfer() throws(BackendError) -> BackendSnapshot {
+    let snapshot = try machine.backend.beginSnapshot()
+    transfers.append(SnapshotTransfer(snapshot: snapshot, start: now, lastReport: now))
+    return snapshot
+  }
+
+  /// Reports snapshots that stay open for long, because the database grows meanwhile.
+  ///
+  /// > Source: features.md SNAP-8.
+  func reportSlowTransfers() {
+    transfers.removeAll(where: \.snapshot.isEnded)
+    for (position, transfer) in transfers.enumerated()
+    where now.milliseconds(since: transfer.lastReport) >= transfer.reportMilliseconds {
+      transfers[position].lastReport = now
+      let time = now.milliseconds(since: transfer.start)
+      effects.append(
+        .happened(.slowTransfer(byteCount: transfer.snapshot.byteCount, milliseconds: time))
+      )
     }
   }
 

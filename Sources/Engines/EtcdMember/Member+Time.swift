@@ -22,6 +22,7 @@ extension Member {
         expireCalls()
         expireReads()
         reportProgress()
+        reportSlowTransfers()
         try syncWatchers()
       case .commit: try commit()
       case .compaction: try compact()

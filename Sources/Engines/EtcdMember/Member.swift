@@ -87,6 +87,8 @@ package final class Member {
   var delayedRequests: [DelayedRequest] = []
   /// Clients whose passwords are being hashed or compared, by id.
   var passwords: [UInt64: WaitingPassword] = [:]
+  /// Memory that these clients take, in bytes.
+  var passwordByteCount = 0
   /// Clients that wait to renew a lease that has expired or has a checkpoint.
   var renewals: [RenewalID: (call: CallID, lease: LeaseID)] = [:]
 
@@ -110,6 +112,8 @@ package final class Member {
   var checkedCompaction: Int64 = 0
   /// Snapshots that are on their way to a member.
   var sentSnapshotCount = 0
+  /// Snapshots of the database that are being read, for members and for clients.
+  var transfers: [SnapshotTransfer] = []
   /// Expired leases whose revocation was proposed and not applied, and until when to wait for it.
   var pendingRevocations: [LeaseID: Instant] = [:]
   /// Request id under which name and client URLs were last published.

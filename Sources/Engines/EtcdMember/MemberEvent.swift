@@ -8,6 +8,8 @@ package enum MemberEvent: Equatable, Sendable {
   case snapshotSaved(index: UInt64)
   /// A compaction has deleted all superseded rows.
   case compactionFinished(revision: Int64)
+  /// A snapshot of the database is still being sent to a member or a client.
+  case slowTransfer(byteCount: Int, milliseconds: Int64)
   /// No compaction is left whose hashes could be compared.
   case compactionHashesChecked
   /// All members run the target version of a downgrade.

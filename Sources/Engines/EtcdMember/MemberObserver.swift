@@ -8,6 +8,8 @@ package protocol MemberObserver: AnyObject {
   func workBegan()
   /// The piece of work that began last has ended.
   func workEnded(_ work: MemberWork)
+  /// A client has waited for the entry or read that ended last, for this long before it began.
+  func clientWaited(milliseconds: Int64)
 }
 
 /// A piece of work that is measured.

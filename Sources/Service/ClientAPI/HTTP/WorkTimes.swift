@@ -30,6 +30,13 @@ package final class WorkTimes: MemberObserver {
   /// Runs since the first step of the current compaction.
   private var compactionWatch: Stopwatch?
   private var lastCompactionSeconds: Int64 = 0
+  /// Index of the entry that was applied last, or nil for a read, and how long that took.
+  private var last: (index: UInt64?, seconds: Double) = (nil, 0)
+  /// Runs since the last trace.
+  private var traceWatch: Stopwatch?
+
+  /// Time from the arrival of a request to its answer, above which its steps are logged.
+  private static let traceMilliseconds: Int64 = 100
 
   /// Creates empty measurements; `slowMilliseconds` is `--warning-apply-duration`.
   package init(slowMilliseconds: Int64, _ log: ServerLog) {
@@ -50,10 +57,12 @@ package final class WorkTimes: MemberObserver {
       if case .answered(.leaseGrant(let lease)) = applied.outcome {
         leaseTTLs.add(Double(lease.ttl))
       }
-      warnIfSlow(seconds, "entry \(applied.index)")
+      last = (applied.index, seconds)
+      warnIfSlow(seconds)
     case .read(let result):
       if case .failure = result { reads.refused.add(seconds) } else { reads.succeeded.add(seconds) }
-      warnIfSlow(seconds, "read-only range")
+      last = (nil, seconds)
+      warnIfSlow(seconds)
     case .snapshot: snapshots.add(seconds)
     case .compactionStep(let isLast):
       compactionSteps.add(seconds * 1_000)
@@ -65,7 +74,34 @@ package final class WorkTimes: MemberObserver {
     }
   }
 
-  private func warnIfSlow(_ seconds: Double, _ request: @autoclosure () -> String) {
+  /// Logs the steps of a request that took long.
+  ///
+  /// > Deviation: A trace has two steps, and there is at most one in 100 ms. Requests that wait for
+  /// > the same sync are late for the same reason, and a line for each would delay the next ones.
+  ///
+  /// > Source: features.md ES-22.
+  package func clientWaited(milliseconds: Int64) {
+    let work = Int64(last.seconds * 1_000)
+    guard milliseconds + work > Self.traceMilliseconds else { return }
+    if let traceWatch, Int64(traceWatch.seconds * 1_000) < Self.traceMilliseconds { return }
+    traceWatch = Stopwatch()
+    let names =
+      last.index == nil
+      ? ["agreement among raft nodes before linearized reading", "range keys"]
+      : ["process raft request", "apply"]
+    let steps = zip(names, [milliseconds, work]).map {
+      JSONValue.string("'\($0)' (duration: \($1)ms)")
+    }
+    log(
+      .info,
+      "trace \(lastRequest)",
+      ["duration": .string("\(milliseconds + work)ms"), "steps": .array(steps)]
+    )
+  }
+
+  private var lastRequest: String { last.index.map { "entry \($0)" } ?? "read-only range" }
+
+  private func warnIfSlow(_ seconds: Double) {
     guard seconds * 1_000 > Double(slowMilliseconds) else { return }
     slowCount += 1
     log(
@@ -73,7 +109,7 @@ package final class WorkTimes: MemberObserver {
       "apply request took too long",
       [
         "took": .string("\(Int(seconds * 1_000))ms"),
-        "expected-duration": .string("\(slowMilliseconds)ms"), "request": .string(request()),
+        "expected-duration": .string("\(slowMilliseconds)ms"), "request": .string(lastRequest),
       ]
     )
   }

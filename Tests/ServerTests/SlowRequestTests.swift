@@ -1,0 +1,41 @@
+import Foundation
+import Networking
+import Testing
+
+@Suite(.serialized)
+struct SlowRequestTests {
+  @Test func `requests that wait for raft are traced`() throws {
+    let cluster = try ServerCluster(2)
+    try cluster.startAll()
+    for (method, step) in [("kv/put", "process raft request"), ("kv/range", "agreement among")] {
+      try cluster.wait("\(method) is traced") {
+        var isPaused = true
+        cluster.signal(1, SIGSTOP)
+        cluster.loop.after(milliseconds: 300) {
+          cluster.signal(1, SIGCONT)
+          isPaused = false
+        }
+        try cluster.call(0, method, #"{"key":"YQ=="}"#)
+        try cluster.wait("the pause is over") { !isPaused }
+        return try cluster.log(0).contains(step)
+      }
+    }
+  }
+
+  @Test func `a request that takes long to apply or to read is logged`() throws {
+    let cluster = try ServerCluster(1, options: ["--warning-apply-duration=1ms"])
+    try cluster.startAll()
+    // Each round has more keys to read, until that is slow on any machine.
+    let range =
+      #"{"request_range":{"key":"AA==","range_end":"AA==","limit":1,"sort_target":"VALUE"}}"#
+    let ranges = repeatElement(range, count: 100).joined(separator: ",")
+    var key = 10_000_000
+    try cluster.wait("an entry and a read are slow") {
+      key += 1
+      try cluster.call(0, "kv/txn", #"{"success":[{"request_put":{"key":"\#(key)"}},\#(ranges)]}"#)
+      try cluster.call(0, "kv/txn", #"{"success":[\#(ranges)]}"#)
+      let log = try cluster.log(0)
+      return log.contains(/took too long.*"entry \d+/) && log.contains(/took too long.*read-only/)
+    }
+  }
+}
