@@ -128,4 +128,18 @@ struct HostileClientTests {
       client = RawClient(loop, server.address, Array("GET / HTTP/1.0\r\n\r\n".utf8)) { _ in }
     }
   }
+
+  @Test(arguments: ["POST / HTTP/1.1\r\nho", "POST / HTTP/1.0\r\ncontent-length: 2\r\n\r\na"])
+  func `a request that stops halfway is cut off where that is asked for`(start: String) throws {
+    try onLoop { loop, end in
+      var options = HTTPServerOptions()
+      options.readMilliseconds = 50
+      let address = try ServerAddress(parsing: "http://127.0.0.1:0")
+      let server = try HTTPServer(loop, address, options) { _ in }
+      _ = RawClient(loop, server.address, Array(start.utf8)) { client in
+        #expect(client.isClosed && server.connectionCount == 0)
+        end()
+      }
+    }
+  }
 }

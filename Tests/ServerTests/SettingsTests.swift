@@ -123,4 +123,20 @@ struct SettingsTests {
       }
     }
   }
+
+  @Test func `a list in a file may have a line for each item`() throws {
+    let yaml = """
+      log-outputs:
+      - stderr
+      - "a:b"
+      client-transport-security:
+        allowed-cn:
+          - alice
+          - bob
+        auto-tls: true
+      """
+    let found = try settings("--config-file=f", file: yaml)
+    #expect(found.list("log-outputs") == ["stderr", "a:b"])
+    #expect(found.list("client-cert-allowed-cn") == ["alice", "bob"] && found.bool("auto-tls"))
+  }
 }

@@ -101,25 +101,48 @@ struct Bootstrap {
     requests.silenceMilliseconds = requests.connectMilliseconds
     requests.keptConnectionCountMax = 0
     RunningCluster.find(at: others, HTTPClient(loop, requests)) { running in
-      if options.joinsCluster { return join(running, listedAs: own?.peerURLs ?? []) }
+      if options.joinsCluster { return join(running, listed: cluster) }
       // A member that has lost its log must not vote again under its old id.
       if let known = running?.members.first(where: { $0.id == own?.id }), !known.clientURLs.isEmpty
       {
         return fail("member \(known.idText) has already been bootstrapped")
       }
+      if let url = own?.peerURLs?.first(where: { !isAdvertised($0) }) {
+        return fail(
+          "--initial-cluster has \(options.name)=\(url) but missing from "
+            + "--initial-advertise-peer-urls=\(options.peerURLs.joined(separator: ","))"
+        )
+      }
       start(.found(cluster))
     }
   }
 
-  private func join(_ cluster: RunningCluster?, listedAs urls: [String]) {
+  /// Whether a URL is one of the member's peer URLs, or has an address in common with one.
+  private func isAdvertised(_ url: String) -> Bool {
+    func places(_ url: String) -> [ServerAddress.Place] {
+      do throws(NetworkError) { return try ServerAddress(parsing: url).resolvedPlaces() } catch {
+        return []
+      }
+    }
+    if options.peerURLs.contains(url) { return true }
+    // In a new cluster, a name may not be in DNS yet.
+    let (listed, own) = (places(url), options.peerURLs.map(places))
+    return listed.isEmpty || own.contains { $0.isEmpty || $0.contains(where: listed.contains) }
+  }
+
+  private func join(_ cluster: RunningCluster?, listed: InitialCluster) {
     guard let cluster else {
       return fail(
         "cannot fetch cluster info from peer urls: could not retrieve cluster "
           + "information from the given URLs"
       )
     }
-    guard let own = cluster.member(at: options.peerURLs) ?? cluster.member(at: urls) else {
+    guard cluster.members.count == listed.members.count else {
       return fail("error validating peerURLs: member count is unequal")
+    }
+    let urls = listed.member(named: options.name)?.peerURLs ?? []
+    guard let own = cluster.member(at: options.peerURLs) ?? cluster.member(at: urls) else {
+      return fail("error validating peerURLs: no member has those of this one")
     }
     start(.join(memberID: own.id, members: cluster.members, clusterID: cluster.id))
   }

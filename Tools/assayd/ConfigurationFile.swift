@@ -2,7 +2,7 @@ internal import ByteCoding
 
 /// A configuration file: JSON, or the part of YAML that etcd's sample file uses.
 ///
-/// That is `name: value` on each line, comments, quoted texts, lists in brackets, and two groups of
+/// That is `name: value` on each line, comments, quoted texts, lists, and two groups of
 /// indented lines: `client-transport-security` and `peer-transport-security`.
 ///
 /// > Source: wire.md §20; `etcd.conf.yml.sample`, in etcd.
@@ -33,6 +33,11 @@ enum ConfigurationFile {
         }
         continue
       }
+      if text.hasPrefix("- "), let last = settings.popLast() {
+        let item = text.dropFirst().trimmed.unquoted
+        settings.append((last.name, last.value.isEmpty ? item : last.value + "," + item))
+        continue
+      }
       guard let colon = text.firstIndex(of: ":") else {
         throw Settings.Problem(message: "config file: line \(number + 1) is not `name: value`")
       }
@@ -46,7 +51,9 @@ enum ConfigurationFile {
           list = (flag(name, in: group), value)
         }
       } else if value.isEmpty, line.first?.isWhitespace != true {
+        // A group follows, or the items of a list.
         group = name
+        settings.append((name, ""))
       } else {
         settings.append((flag(name, in: group), value.unquoted))
       }
@@ -76,6 +83,7 @@ enum ConfigurationFile {
     case ("peer-transport-security", "allowed-cn"): "peer-cert-allowed-cn"
     case ("peer-transport-security", "allowed-hostname"): "peer-cert-allowed-hostname"
     case ("peer-transport-security", _): "peer-" + name
+    case ("client-transport-security", "allowed-cn"): "client-cert-allowed-cn"
     case ("client-transport-security", "allowed-hostname"): "client-cert-allowed-hostname"
     default: name
     }

@@ -190,6 +190,7 @@ struct FlagGroup {
         .bool(prefix + "auto-tls", false, "Make a certificate at the start."),
       ] as [Flag]
     } + [
+      .text("client-cert-allowed-cn", "", "Common name that clients must have."),
       .text("peer-client-cert-file", "", "Certificate with which this member calls the others."),
       .text("peer-client-key-file", "", "Key of that certificate."),
       .text("client-cert-allowed-hostname", "", "Host name that clients must have."),

@@ -26,7 +26,7 @@ final class Server {
   private var runner: MemberRunner?
   private var network: PeerNetwork?
   private var api: ClientAPI?
-  private var servers: [HTTPServer] = []
+  private var listeners: Listeners?
   /// Whether a signal has asked the server to stop.
   private var isStopping = false
   private var clientTLS: TLSOptions?
@@ -81,6 +81,7 @@ final class Server {
   private func fail(_ reason: String) {
     log(.fatal, "the server cannot start", ["error": .string(reason)])
     status = 1
+    listeners?.close()
     loop?.stop()
   }
 
@@ -91,6 +92,7 @@ final class Server {
     var requests = HTTPClientOptions()
     let hasLog: Bool
     do {
+      listeners = try Listeners(options, on: loop, log)
       try makeDirectories()
       hasLog = try WAL.exists(options.logDirectory, in: files)
       requests.localAddress = try options.localAddress()
@@ -160,9 +162,11 @@ final class Server {
           "cluster-id": .string(String(own.clusterID, radix: 16)),
         ]
       )
-      try listen(options.peerAddresses, "peer", loop, peerTLS) { network.serve($0) }
+      try listeners?.openForPeers(peerTLS, network.serve)
       defragment(runner)
-      api = clientAPI(loop, runner, network.traffic)
+      let api = clientAPI(loop, runner, network.traffic)
+      self.api = api
+      try listeners?.openForClients(clientTLS, api)
     } catch let error as MemberError {
       fail(error.message)
     } catch let error as FileError {
@@ -241,77 +245,11 @@ final class Server {
     }
   }
 
-  private func listen(
-    _ addresses: [ServerAddress],
-    _ purpose: String,
-    _ loop: EventLoop,
-    _ tls: TLSOptions?,
-    _ serve: @escaping (HTTPExchange) -> Void
-  ) throws(NetworkError) {
-    for address in addresses {
-      var httpOptions = options.listener(forPeers: purpose == "peer")
-      httpOptions.tls = address.isSecure ? tls : nil
-      // A client of a Unix socket has no address that its certificate could name.
-      if case .path = address.place { httpOptions.tls?.checksClientAddress = false }
-      httpOptions.servesPlainText = address.isSecure && options.servesPlainText(at: address)
-      let server = try HTTPServer(loop, address, httpOptions, serve)
-      server.rejected = { [log] connection in
-        log(
-          .warn,
-          "rejected connection on \(purpose) endpoint",
-          [
-            "remote-addr": .string(connection.address),
-            "server-name": .string(connection.serverName),
-            "error": .string("\(connection.error)"),
-          ]
-        )
-      }
-      servers.append(server)
-      log(.info, "serving \(purpose) traffic", ["address": .string("\(address)")])
-    }
-  }
-
   /// Starts to serve clients, after the member has joined its cluster.
   private func ready() {
-    guard let loop, let api else { return }
+    listeners?.acceptClients()
     log(.info, "ready to serve client requests")
-    do throws(NetworkError) {
-      func serve(
-        _ addresses: [ServerAddress],
-        _ purpose: String,
-        _ content: ClientListener.Content
-      ) throws(NetworkError) {
-        // One port can be given with both schemes; the secure server then takes plain text, too.
-        for address in addresses
-        where address.isSecure
-          || !addresses.contains(where: { $0.isSecure && $0.place == address.place })
-        {
-          let listener = ClientListener(content)
-          try listen([address], purpose, loop, clientTLS) { [showsHeaders] exchange in
-            if showsHeaders { Self.showAuthority(exchange.request.authority) }
-            api.handle(exchange, at: listener)
-          }
-        }
-      }
-      let hasHTTPAddresses = !options.httpAddresses.isEmpty
-      try serve(options.clientAddresses, "client", hasHTTPAddresses ? .calls : .everything)
-      try serve(options.httpAddresses, "client", .http)
-      try serve(options.metricsAddresses, "metrics", .metrics)
-    } catch {
-      return fail("\(error)")
-    }
     Program.notifySystemd(log)
-  }
-
-  /// Whether the host that clients ask for is written to standard error.
-  ///
-  /// > Source: drop-in.md §2, `GODEBUG`.
-  private let showsHeaders =
-    ThisProcess.environment("GODEBUG")?.contains("http2debug=2") ?? false
-
-  private static func showAuthority(_ authority: String) {
-    let field = #"http2: decoded hpack field header field ":authority" = "\#(authority)""#
-    _ = StandardStream.error.write(Array((field + "\n").utf8))
   }
 
   // MARK: End
@@ -349,7 +287,7 @@ final class Server {
   private func close() {
     api?.stop()
     network?.close()
-    for server in servers { server.close() }
+    listeners?.close()
     do throws(MemberError) { try runner?.stop() } catch {
       log(.warn, "failed to close the member", ["error": .string(error.message)])
     }

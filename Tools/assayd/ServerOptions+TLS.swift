@@ -10,6 +10,7 @@ extension ServerOptions {
   /// - Throws: ``NetworkError`` if no certificate can be made for `--auto-tls`.
   func clientTLS() throws -> TLSOptions? {
     var tls = try listenerTLS(prefix: "", revoked: "client-crl-file", hosts: clientAddresses)
+    tls?.allowedCommonNames = settings.list("client-cert-allowed-cn")
     tls?.allowedHostnames = settings.list("client-cert-allowed-hostname")
     return tls
   }
@@ -52,7 +53,6 @@ extension ServerOptions {
     tls.trustedCAFile = file("trusted-ca-file")
     tls.requiresClientCertificate = settings.bool(prefix + "client-cert-auth")
     tls.revocationListFile = settings.file(revoked)
-    tls.checksClientAddress = true
     if tls.certificateFile == nil, settings.bool(prefix + "auto-tls") {
       let made = try SelfSignedCertificate(
         in: dataDirectory + "/fixtures/" + (prefix.isEmpty ? "client" : "peer"),

@@ -45,15 +45,15 @@ package final class PeerNetwork: PeerLink {
     _ log: ServerLog
   ) {
     (self.runner, self.options, self.loop, self.log) = (runner, options, loop, log)
-    snapshots = HTTPClient(loop, requests)
     var bounded = requests
+    bounded.stallMilliseconds = PeerOptions.snapshotMilliseconds
+    snapshots = HTTPClient(loop, bounded)
     bounded.silenceMilliseconds = max(options.readMilliseconds, PeerOptions.silenceMilliseconds)
     client = HTTPClient(loop, bounded)
     format = MessageFormat(options.release)
     runner.peers = self
     membersChanged()
     sendHeartbeats()
-    probePeers()
     watchVersions()
   }
 
@@ -151,20 +151,6 @@ package final class PeerNetwork: PeerLink {
     timer = loop.after(milliseconds: PeerOptions.silenceMilliseconds / 3) { [weak self] in
       self?.sendHeartbeats()
     }
-  }
-
-  /// Measures the round-trip time to each member every 4 seconds.
-  ///
-  /// > Source: wire.md §11.6.
-  private func probePeers() {
-    guard !isClosed else { return }
-    for peer in peers.values where peer.activeSince != nil {
-      let watch = Stopwatch()
-      request("GET", peer.url, "/raft/probing") { [link = peer.link] reply in
-        if reply.status == 200 { link.roundTrips.add(watch.seconds) }
-      }
-    }
-    loop.after(milliseconds: 4_000) { [weak self] in self?.probePeers() }
   }
 
   /// Asks the members for their releases at regular times, while this member leads.

@@ -22,6 +22,10 @@ package struct PeerOptions: Sendable {
   ///
   /// > Source: wire.md §11.4, §11.5; `ConnReadTimeout`.
   static var silenceMilliseconds: Int64 { 5_000 }
+  /// Time limit for the receiver of a snapshot to accept more bytes, and at the end to answer.
+  ///
+  /// While a snapshot is under way, its sender keeps all later entries in memory.
+  static var snapshotMilliseconds: Int64 { 60_000 }
   /// Time before a broken stream is opened again.
   static var redialMilliseconds: Int64 { 100 }
   /// Bytes that may wait for a slow member; more messages are dropped.

@@ -34,6 +34,7 @@ final class RemotePeer {
   private var postCount = 0
   /// When the connection came up; nil while there is none.
   private(set) var activeSince: Int64?
+  private var prober: Prober?
   /// Counters of the messages, for metrics.
   let link = PeerTraffic.Link()
   /// Term and time of the last heartbeat of raft.
@@ -44,6 +45,7 @@ final class RemotePeer {
     network.traffic.links[id] = link
     readers = StreamKind.allCases.map { StreamReader($0, self, network) }
     for reader in readers { reader.open() }
+    if isMember { prober = Prober(self, network) }
   }
 
   /// The URL to use now.
@@ -82,6 +84,7 @@ final class RemotePeer {
     for reader in readers { reader.close() }
     for writer in writers.values { writer.close() }
     writers = [:]
+    prober = nil
     network.traffic.links[id] = nil
   }
 

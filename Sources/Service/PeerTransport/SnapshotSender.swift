@@ -51,6 +51,9 @@ final class SnapshotSender: HTTPResponseHandler {
         let piece = try database.next(byteCountMax: Self.pieceByteCount)
         guard !piece.isEmpty else {
           endReading()
+          network.loop.after(milliseconds: PeerOptions.snapshotMilliseconds) { [weak self] in
+            self?.call?.cancel()
+          }
           return call.finish()
         }
         call.write(piece)

@@ -74,6 +74,16 @@ package enum ThisProcess {
     return unsafe String(cString: strerror(errno))
   }
 
+  /// Raises the limit of open descriptors as far as the process may, and returns the limit.
+  package static func raiseDescriptorLimit() -> Int {
+    let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
+    var limit = rlimit()
+    _ = unsafe getrlimit(resource, &limit)
+    var raised = rlimit(rlim_cur: limit.rlim_max, rlim_max: limit.rlim_max)
+    let isRaised = unsafe setrlimit(resource, &raised) == 0
+    return Int(clamping: isRaised ? raised.rlim_cur : limit.rlim_cur)
+  }
+
   /// Exits the process.
   package static func exit(_ status: Int32) -> Never { Glibc.exit(status) }
 }

@@ -9,6 +9,8 @@ final class HTTP1Connection: ConnectionHandler, HTTPExchangeCarrier {
   private var isStopping = false
   private var isInputOver = false
   private var writer = HTTP1ResponseWriter()
+  private let readMilliseconds: Int64?
+  private var readTimer: TimerID?
 
   /// Bytes of the next requests that are read before the current one is answered.
   private static let waitingByteCountMax = 1 << 16
@@ -22,6 +24,7 @@ final class HTTP1Connection: ConnectionHandler, HTTPExchangeCarrier {
     self.connection = connection
     self.peer = peer
     self.handle = handle
+    readMilliseconds = options.readMilliseconds
     parser = HTTP1Parser(headByteCountMax: options.headerByteCountMax)
   }
 
@@ -40,6 +43,7 @@ final class HTTP1Connection: ConnectionHandler, HTTPExchangeCarrier {
   func closed(_ error: NetworkError) {
     exchange?.close(isComplete: false)
     exchange = nil
+    restartReadTimer()
   }
 
   /// Closes the connection after the current request, at once if there is none.
@@ -69,6 +73,16 @@ final class HTTP1Connection: ConnectionHandler, HTTPExchangeCarrier {
     connection.setReading(
       exchange?.isPaused != true && parser.waitingByteCount < Self.waitingByteCountMax
     )
+    restartReadTimer()
+  }
+
+  /// Limits the time for the next bytes, while a request is expected or incomplete.
+  private func restartReadTimer() {
+    if let timer = readTimer.take() { connection.loop.cancel(timer) }
+    guard let readMilliseconds, canRead else { return }
+    readTimer = connection.loop.after(milliseconds: readMilliseconds) { [connection] in
+      connection.close(.timedOut(operation: "read"))
+    }
   }
 
   private func begin(_ head: HTTP1Head) throws(HTTP1Error) {

@@ -14,6 +14,10 @@ package struct HTTPServerOptions: Sendable {
   package var greetingMilliseconds: Int64 = 120_000
   /// Time limit for the client to accept more bytes; nil for no limit.
   package var stallMilliseconds: Int64?
+  /// Time limit for the next bytes of an incomplete HTTP/1 request; nil for no limit.
+  package var readMilliseconds: Int64?
+  /// Number of open descriptors of the process from which new connections are refused.
+  package var descriptorCountMax = Int.max
   /// Whether other sockets may listen on the same port.
   package var sharesPort = false
   /// Idle time after which TCP probes a client, and the time limit for its answer; nil for never.
@@ -71,6 +75,9 @@ package final class HTTPServer {
     (self.listener, self.address) = (listener, listener.address)
   }
 
+  /// Lets new connections wait in the system's queue, or accepts them again.
+  package func setAccepting(_ accepts: Bool) { listener?.setAccepting(accepts) }
+
   /// Stops accepting connections and streams; open requests can finish.
   package func stop() {
     if listener != nil, case .path(let path) = address.place { Socket.removeFile(path) }
@@ -90,6 +97,11 @@ package final class HTTPServer {
 
   private func accept(_ descriptor: Int32, from address: String) {
     do throws(NetworkError) {
+      // The system hands out the lowest free number, so all lower ones are in use.
+      guard descriptor < options.descriptorCountMax else {
+        Socket.close(descriptor)
+        throw .failed(operation: "accept", address: address, reason: "too many open files")
+      }
       let connection = try Connection(loop, descriptor)
       connection.stallMilliseconds = options.stallMilliseconds
       let served = ServerConnection(connection, PeerIdentity(address: address), self)

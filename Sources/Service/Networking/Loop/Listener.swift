@@ -50,11 +50,13 @@ final class Listener: EventSource {
     }
   }
 
+  func setAccepting(_ accepts: Bool) {
+    if isOpen { loop.update(descriptor, accepts ? .read : []) }
+  }
+
   private func pause() {
-    loop.update(descriptor, [])
-    loop.after(milliseconds: Self.pauseMilliseconds) { [self] in
-      if isOpen { loop.update(descriptor, .read) }
-    }
+    setAccepting(false)
+    loop.after(milliseconds: Self.pauseMilliseconds) { [self] in setAccepting(true) }
   }
 
   func flush() {}

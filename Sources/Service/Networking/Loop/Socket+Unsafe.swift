@@ -195,7 +195,7 @@ enum Socket {
       set(Int32(IPPROTO_TCP), TCP_KEEPCNT, probeCount)
     }
     let isBound = unsafe address.with { unsafe bind(descriptor, $0, $1) } == 0
-    guard isBound, Glibc.listen(descriptor, 1024) == 0 else {
+    guard isBound, Glibc.listen(descriptor, SOMAXCONN) == 0 else {
       let error = NetworkError.lastFailure("listen", name)
       close(descriptor)
       throw error
