@@ -291,4 +291,21 @@ struct DatabaseTests {
     try again.close()
     withExtendedLifetime(scratch) {}
   }
+
+  @Test func `a reader keeps its map while a writer on the same thread outgrows it`() throws {
+    let scratch = ScratchFile()
+    let database = try Database.open(scratch.path, in: DiskFileSystem())
+    let values = [10, 100_000, 1_000_000].map { [UInt8](repeating: 7, count: $0) }
+    let readers = try values.map { value in
+      try database.update { (transaction) throws(BoltStoreError) in
+        try transaction.createBucketIfNeeded(name).put(value, for: key(1))
+      }
+      return try database.beginRead()
+    }
+    for (reader, value) in zip(readers, values) {
+      #expect(try reader.bucket(named: name)?.value(for: key(1)) == value)
+      reader.rollback()
+    }
+    try database.close()
+  }
 }
