@@ -20,7 +20,7 @@ package struct HTTPServerOptions: Sendable {
   package var descriptorCountMax = Int.max
   /// Whether other sockets may listen on the same port.
   package var sharesPort = false
-  /// Idle time after which TCP probes a client, and the time limit for its answer; nil for never.
+  /// Idle time after which TCP probes a client, at most 30, and the time limit for its answer.
   package var keepAliveSeconds: (idle: Int64, limit: Int64)?
 
   /// Creates the default options.

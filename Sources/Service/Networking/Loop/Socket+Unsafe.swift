@@ -186,11 +186,11 @@ enum Socket {
     }
     set(SOL_SOCKET, SO_REUSEADDR, 1)
     if options.sharesPort { set(SOL_SOCKET, SO_REUSEPORT, 1) }
+    // Accepted connections inherit the options of TCP.
+    sendAtOnce(descriptor)
     if let (idle, limit) = options.keepAliveSeconds {
-      // Accepted connections inherit these options.
       let probeCount: Int64 = 4
-      set(SOL_SOCKET, SO_KEEPALIVE, 1)
-      set(Int32(IPPROTO_TCP), TCP_KEEPIDLE, idle)
+      set(Int32(IPPROTO_TCP), TCP_KEEPIDLE, min(idle, Int64(probeSeconds)))
       set(Int32(IPPROTO_TCP), TCP_KEEPINTVL, limit / probeCount)
       set(Int32(IPPROTO_TCP), TCP_KEEPCNT, probeCount)
     }
@@ -210,7 +210,6 @@ enum Socket {
       connection = unsafe accept4(listener, address, &length, flags)
     }
     let outcome = Outcome(Int(connection), "accept")
-    if connection >= 0 { sendAtOnce(connection) }
     return (outcome, address)
   }
 
@@ -268,13 +267,16 @@ enum Socket {
     return descriptor
   }
 
+  /// Longest idle time before TCP probes the other end.
+  private static var probeSeconds: Int32 { 30 }
+
   /// Sets TCP_NODELAY, and keepalive to notice peers that have vanished.
   private static func sendAtOnce(_ descriptor: Int32) {
     var one: Int32 = 1
     let size = socklen_t(MemoryLayout<Int32>.size)
     unsafe setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY, &one, size)
     unsafe setsockopt(descriptor, SOL_SOCKET, SO_KEEPALIVE, &one, size)
-    var seconds: Int32 = 30
+    var seconds = probeSeconds
     unsafe setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_KEEPIDLE, &seconds, size)
     unsafe setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_KEEPINTVL, &seconds, size)
   }
