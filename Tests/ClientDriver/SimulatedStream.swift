@@ -127,7 +127,7 @@ final class SimulatedStream: RPCStream {
     case .renewed(let ttl): LeaseKeepAliveResponse.with { $0.ttl = ttl }
     case .members(let members, _):
       MemberListResponse.with {
-        $0.members = members.map { record in .with { $0.clientURLs = record.clientURLs ?? [] } }
+        $0.members = members.map { record in .with { $0.clientURLs = record.clientURLs } }
       }
     default: LeaseRevokeResponse()
     }

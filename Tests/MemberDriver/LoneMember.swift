@@ -1,4 +1,4 @@
-package import AuthCore
+internal import AuthCore
 internal import ClusterState
 package import Environment
 package import EtcdMember
