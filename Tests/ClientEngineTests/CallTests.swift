@@ -49,7 +49,7 @@ struct CallTests {
     }
     #expect(!failure.isUncertain && failure.error.message.hasSuffix("connection to m1 is broken"))
     let pauses = zip(network.dialTimes.dropFirst(), network.dialTimes).map { $0 - $1 }
-    #expect(pauses[0] < 100 && pauses.suffix(5).allSatisfy((2_000...2_500).contains))
+    #expect(pauses[0] < 100 && pauses.suffix(5).allSatisfy { 2_000...2_500 ~= $0 })
 
     network.after(milliseconds: 500) { network.isDown = false }
     try network.call(PutRequest("b"), client)

@@ -17,9 +17,8 @@ struct RangeCacheTests {
 
   @Test func `a write removes exactly the responses whose keys it touches`() {
     let keys: [[UInt8]] = [[1], [2], [3], [4]]
-    let ranges = keys.flatMap { key in
-      ([[], [0]] + keys.filter { $0[0] > key[0] }).map { (key, $0) }
-    }
+    var ranges: [([UInt8], [UInt8])] = []
+    for key in keys { ranges += [(key, []), (key, [0])] + keys[Int(key[0])...].map { (key, $0) } }
     for written in ranges.map(KeyInterval.init) {
       var cache = RangeCache()
       for (key, end) in ranges { cache.add(response, to: question(key, to: end), at: 0) }

@@ -5,12 +5,11 @@ import TestSupport
 import Testing
 
 /// The code of the tutorial, which keeps what it prints.
-private final class Tutorial: Sendable {
-  let output = Mutex<[String]>([])
+private struct Tutorial {
+  let keep: @Sendable (String) -> Void
 
   func print(_ items: Any...) {
-    let line = items.map { "\($0)" }.joined(separator: " ")
-    output.withLock { $0.append(line) }
+    keep(items.map { "\($0)" }.joined(separator: " "))
   }
 
   func useKeys(_ endpoint: String) async throws -> EtcdClient {
@@ -107,12 +106,14 @@ struct TutorialServerTests {
 
   @Test(arguments: serverPrograms)
   func `the client's tutorial prints what it says`(program: String) async throws {
-    let (cluster, tutorial) = (try ServerCluster.running(1, [program]), Tutorial())
+    let cluster = try ServerCluster.running(1, [program])
+    let output = Mutex<[String]>([])
+    let tutorial = Tutorial { line in output.withLock { $0.append(line) } }
     try await tutorial.coordinate(tutorial.useKeys(cluster.endpoints[0]))
     let promised = page.components(separatedBy: "// Prints \"").dropFirst().map {
       String($0.prefix { $0 != "\"" })
     }
-    #expect(tutorial.output.withLock { $0 } == promised)
+    #expect(output.withLock { $0 } == promised)
     extendLifetime(cluster)
   }
 }
