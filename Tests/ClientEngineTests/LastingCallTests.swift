@@ -88,7 +88,8 @@ struct LastingCallTests {
     network.pass(9_000) { isLost }
     #expect(isLost)
     try network.apply(.put(PutRequest("a", lease: lease)))
-    network.pass(1_500)
+    // The answer to one more renewal may have been lost.
+    network.pass(4_000)
     #expect(throws: ClientError.self) { try network.apply(.put(PutRequest("a", lease: lease))) }
   }
 

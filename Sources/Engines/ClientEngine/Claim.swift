@@ -34,8 +34,8 @@ private final class Claim: Cancellable {
   private var own = LeaderKey()
   private var isFirst = false
   private var receive: ((Result<LeaderKey, RPCError>) -> Void)?
-  private var renewal: (any Cancellable)?
-  /// The current call, pause or watch.
+  private var lease: (any Cancellable)?
+  /// The current call or watch.
   private var work: (any Cancellable)?
 
   private var prefix: [UInt8] { own.name + [UInt8(ascii: "/")] }
@@ -49,23 +49,17 @@ private final class Claim: Cancellable {
   ) {
     (self.client, self.value, self.receive) = (client, value, receive)
     own.name = name
-    repeating(LeaseGrantRequest.with { $0.ttl = ttl }) { [self] granted in
-      own.lease = granted.id
-      renewal = client.keepAlive(granted.id) { [self] result in
-        if case .failure(let error) = result { end(error) } else if own.key.isEmpty { enqueue() }
-      }
-    }
+    lease = client.holdLease(ttl: ttl, unlessFailed(enqueue))
   }
 
   func cancel() {
-    guard receive.take() != nil else { return }
+    receive = nil
     work.take()?.cancel()
-    renewal.take()?.cancel()
-    // If this fails, the lease expires.
-    if own.lease != 0 { client.call(LeaseRevokeRequest.with { $0.id = own.lease }) { _ in } }
+    lease.take()?.cancel()
   }
 
-  private func enqueue() {
+  private func enqueue(with lease: Int64) {
+    own.lease = lease
     own.key = prefix + String(UInt64(bitPattern: own.lease), radix: 16).utf8
     let put = PutRequest.with { ($0.key, $0.value, $0.lease) = (own.key, value, own.lease) }
     let read = RequestOp(.range(.with { $0.key = own.key }))
@@ -73,7 +67,7 @@ private final class Claim: Cancellable {
       $0.compare = [.isCreated(own.key, at: 0)]
       ($0.success, $0.failure) = ([RequestOp(.put(put)), read], [read])
     }
-    repeating(txn) { [self] response in
+    commit(txn) { [self] response in
       guard let pair = response.lastPair, pair.createRevision > 0 else { return end(.claimLost) }
       own.rev = pair.createRevision
       checkLine()
@@ -89,7 +83,7 @@ private final class Claim: Cancellable {
     let txn = TxnRequest.with {
       ($0.compare, $0.success) = ([.isCreated(own.key, at: own.rev)], [RequestOp(.range(before))])
     }
-    repeating(txn) { [self] response in
+    commit(txn) { [self] response in
       guard response.succeeded else { return end(.claimLost) }
       awaitDeletion(of: response.lastPair?.key ?? own.key, from: response.header?.revision ?? 0)
       guard response.lastPair == nil, !isFirst else { return }
@@ -113,18 +107,16 @@ private final class Claim: Cancellable {
     }
   }
 
-  /// Makes a call until a server answers or refuses it.
-  private func repeating<Request: RPCRequest>(
-    _ request: Request,
-    then next: @escaping (Request.Response) -> Void
-  ) {
-    work = client.call(request) { [self] result in
-      switch result {
-      case .success(let response): next(response)
-      case .failure(let failure) where failure.isTemporary:
-        work = client.network.after(milliseconds: 100) { self.repeating(request, then: next) }
-      case .failure(let failure): end(failure.error)
-      }
+  private func commit(_ txn: TxnRequest, then next: @escaping (TxnResponse) -> Void) {
+    work = client.insist(on: txn, unlessFailed(next))
+  }
+
+  /// Returns a closure that passes on a value, and ends the claim at an error.
+  private func unlessFailed<Value>(_ next: @escaping (Value) -> Void) -> (Result<Value, RPCError>)
+    -> Void
+  {
+    { result in
+      do throws(RPCError) { next(try result.get()) } catch { self.end(error) }
     }
   }
 

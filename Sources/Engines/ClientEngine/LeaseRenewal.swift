@@ -16,6 +16,47 @@ extension ClientCore {
   ) -> any Cancellable {
     LeaseRenewal(self, lease, receive)
   }
+
+  /// Creates a lease as soon as a server can, and keeps it alive.
+  ///
+  /// - Parameters:
+  ///   - ttl: Its TTL in seconds.
+  ///   - receive: Gets the ID once. An error, before or after that, means that the lease is lost.
+  /// - Returns: What revokes the lease.
+  package func holdLease(ttl: Int64, _ receive: @escaping (Result<Int64, RPCError>) -> Void)
+    -> any Cancellable
+  {
+    HeldLease(self, ttl: ttl, receive)
+  }
+}
+
+/// A lease from its grant to its revocation.
+private final class HeldLease: Cancellable {
+  private let client: ClientCore
+  private var id: Int64?
+  private var work: (any Cancellable)?
+
+  init(_ client: ClientCore, ttl: Int64, _ receive: @escaping (Result<Int64, RPCError>) -> Void) {
+    self.client = client
+    // If a grant happens twice, the other lease expires unused.
+    work = client.insist(on: LeaseGrantRequest.with { $0.ttl = ttl }) { [self] result in
+      guard case .success(let lease) = result else { return receive(result.map(\.id)) }
+      var isReported = false
+      id = lease.id
+      // Only after the first renewal is it known until when the lease is safe.
+      work = client.keepAlive(lease.id) { result in
+        if case .success = result, isReported { return }
+        isReported = true
+        receive(result.map { _ in lease.id })
+      }
+    }
+  }
+
+  func cancel() {
+    work.take()?.cancel()
+    // If this fails, the lease expires.
+    if let id = id.take() { client.call(LeaseRevokeRequest.with { $0.id = id }) { _ in } }
+  }
 }
 
 /// Keeps one lease alive.

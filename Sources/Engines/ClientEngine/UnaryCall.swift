@@ -87,3 +87,30 @@ final class UnaryCall: Cancellable {
     last?(result)
   }
 }
+
+extension ClientCore {
+  /// Makes a call until a server answers or refuses it; it must do no harm if it happens twice.
+  func insist<Request: RPCRequest>(
+    on request: Request,
+    _ done: @escaping (Result<Request.Response, RPCError>) -> Void
+  ) -> any Cancellable {
+    let work = ChangingWork()
+    func send() {
+      work.current = call(request) { [self] result in
+        guard case .failure(let failure) = result, failure.isTemporary else {
+          return done(result.mapError(\.error))
+        }
+        work.current = network.after(milliseconds: 100, send)
+      }
+    }
+    send()
+    return work
+  }
+}
+
+/// Calls and pauses in turn, which are canceled as one.
+private final class ChangingWork: Cancellable {
+  var current: (any Cancellable)?
+
+  func cancel() { current.take()?.cancel() }
+}

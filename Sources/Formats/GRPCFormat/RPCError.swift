@@ -32,6 +32,7 @@ extension RPCError {
   /// The server is stopping.
   package static let stopped = Self(.unavailable, "etcdserver: server stopped")
 
+  /// A message is longer than its receiver allows.
   package static func tooLarge(byteCount: Int, byteCountMax: Int) -> RPCError {
     let text = "grpc: received message larger than max (\(byteCount) vs. \(byteCountMax))"
     return RPCError(.resourceExhausted, text)

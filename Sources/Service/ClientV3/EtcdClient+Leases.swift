@@ -50,13 +50,19 @@ extension EtcdClient {
 
   /// Runs `body` with the ID of a new lease, which is kept alive meanwhile and revoked afterwards.
   ///
-  /// If the lease is lost, `body` is canceled, and this throws.
+  /// It waits for a server however long that takes. If the lease is lost, `body` is canceled, and
+  /// this throws.
   public func withLease<Value: Sendable>(
     ttl: Duration,
     _ body: @escaping @Sendable (Int64) async throws -> Value
   ) async throws -> Value {
-    let id = try await grantLease(ttl: ttl)
-    return try await run({ try await body(id) }, on: id, unless: { try await keepAlive(id) })
+    let lease = Feed<Int64>(on: thread) { core, sink in
+      core.holdLease(ttl: ttl.seconds) {
+        sink.pass($0.mapError { CallFailure($0, wasSent: false) })
+      }
+    }
+    let id = try await lease.value()
+    return try await run({ try await body(id) }, on: id, unless: { _ = try await lease.value() })
   }
 
   /// Runs `body` until it ends or `loss` throws, and then revokes a lease.
@@ -78,7 +84,8 @@ extension EtcdClient {
     }
     guardian.cancel()
     if case .failure(let error as EtcdError) = await guardian.result { throw error }
-    // In a task of its own, because this one may be canceled. If it fails, the lease expires.
+    // The end of the feed revokes the lease too, but this call waits until the keys are gone. It has
+    // a task of its own, because this one may be canceled.
     _ = await Task { try await revokeLease(lease) }.result
     return try result.get()
   }

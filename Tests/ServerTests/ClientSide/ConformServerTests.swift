@@ -70,14 +70,14 @@ struct ConformServerTests {
     #expect(refusal.status == 8 && refusal.errors.contains("--allow-other-data"))
     #expect(try await etcd.status().revision == 2)
 
-    let load = try Process.run(
-      URL(fileURLWithPath: Tool.path),
-      arguments: [
-        "bench", cluster.endpoints[0], "--workload=put", "--clients=1", "--seconds=600", "-w",
-        "table",
-      ]
-    )
-    defer { kill(load.processIdentifier, SIGKILL) }
+    let load = Process()
+    load.executableURL = URL(fileURLWithPath: Tool.path)
+    load.arguments = [
+      "bench", cluster.endpoints[0], "--workload=put", "--clients=1", "--seconds=900", short[1],
+    ]
+    (load.standardOutput, load.standardError) = (FileHandle.nullDevice, FileHandle.nullDevice)
+    try load.run()
+    defer { if load.isRunning { load.terminate() } }
     #expect(
       try Verdicts(cluster.endpoints + short + ["--allow-other-data"])["skipped"].contains(
         "compaction"
