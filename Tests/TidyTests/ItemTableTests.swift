@@ -38,6 +38,25 @@ struct ItemTableTests {
     expectNone(bare.map(String.init))
   }
 
+  @Test func `every item of the specification has a row`() throws {
+    let features = try String(
+      contentsOfFile: Repository.path("Sources/features.md"),
+      encoding: .utf8
+    )
+    let items = features.matches(of: /\n\*\*([A-Z][A-Z0-9]*-\d+)/).map { String($0.output.1) }
+    #expect(items.count > 300)
+    let cells = try Self.table().matches(of: /\n\|[^|]*\|([^|]*)/).map(\.output.1)
+    var listed: Set<String> = []
+    for match in cells.joined(separator: " ").matches(
+      of: /([A-Z][A-Z0-9]*-)(\d+)(?: to \w+-(\d+))?/
+    ) {
+      let (_, group, first, last) = match.output
+      let range = try #require(Int(first))...(try #require(Int(last ?? first)))
+      listed.formUnion(range.map { "\(group)\($0)" })
+    }
+    expectNone(items.filter { !listed.contains($0) })
+  }
+
   private static func table() throws -> String {
     let url = Repository.root.appendingPathComponent("Tests/README.md")
     let text = try String(contentsOf: url, encoding: .utf8)
