@@ -90,7 +90,7 @@ let package = Package(
     module("Formats/WALFormat", base + ["ProtoWire", "EtcdMessages"]),
     module("Formats/SnapFormat", base + ["ProtoWire", "EtcdMessages", "SchemaFormat"]),
     module("Formats/BoltFormat", base),
-    module("Formats/GRPCFormat", ["EtcdMessages"]),
+    module("Formats/GRPCFormat", ["ProtoWire", "EtcdMessages"]),
 
     module("Cores/KeyIndexing", formats + ["CPrefetch"]),
     module("Cores/RaftCore", formats),

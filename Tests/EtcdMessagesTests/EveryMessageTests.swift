@@ -31,6 +31,13 @@ struct EveryMessageTests {
       var bySchema = ProtoWriter(as: .google)
       message.writeBySchema(to: &bySchema)
       #expect(google == bySchema.bytes)
+      // Twice the bytes have each field again, which is then merged.
+      let twice = bytes + bytes
+      var (merged, reader) = (M(), ProtoReader(twice.rawSpan))
+      while !reader.isAtEnd {
+        try merged.readBySchema(reader.tag(twice.rawSpan), &reader, twice.rawSpan)
+      }
+      #expect(try M(decoding: twice.rawSpan) == merged)
       #expect(try M(decoding: google.rawSpan) == message)
       let gogo = message.encoded(as: .gogo)
       let again = try M(decoding: gogo.rawSpan)

@@ -14,16 +14,28 @@ extension WatchableStore {
     precondition(revision > currentRevision, "revision \(revision) after \(currentRevision)")
     currentRevision = revision
     guard synced.count > 0 else { return }
-    var batches: [WatcherSerial: EventBatch] = [:]
-    for event in events { add(event, for: synced, to: &batches) }
-    for serial in batches.keys.sorted() {
-      guard let batch = batches[serial], let watcher = watchers[serial] else { continue }
+    for (serial, batch) in batches(of: events) {
+      guard let watcher = watchers[serial], revision >= watcher.minRevision else { continue }
       watchers[serial]?.minRevision = revision + 1
       guard !send(batch.events, to: watcher, revision: revision) else { continue }
       synced.remove(serial, watcher.range)
       watchers[serial]?.minRevision = revision + 1
       makeVictim(serial, batch)
     }
+  }
+
+  /// Returns the events of one revision for each synced watcher of their keys, oldest watcher first.
+  private func batches(of events: [Event]) -> [(WatcherSerial, EventBatch)] {
+    guard events.count == 1, let key = events[0].kv?.key else {
+      var all: [WatcherSerial: EventBatch] = [:]
+      for event in events { add(event, for: synced, to: &all) }
+      return all.sorted { $0.key < $1.key }
+    }
+    // The watchers of a single event share one batch.
+    var (shared, serials) = (EventBatch(), [WatcherSerial]())
+    shared.append(events[0], options)
+    synced.watchers(of: key) { serials.append($0) }
+    return serials.sorted().map { ($0, shared) }
   }
 
   /// Moves to the revision of a snapshot; watchers then read missed events from history.
@@ -181,7 +193,7 @@ extension WatchableStore {
   /// If all events are filtered out, nothing is sent, because clients treat an empty response as
   /// progress.
   private mutating func send(_ events: [Event], to watcher: Watcher, revision: Int64) -> Bool {
-    let left = events.filter { !watcher.filters($0) }
+    let left = watcher.request.filters.isEmpty ? events : events.filter { !watcher.filters($0) }
     guard !left.isEmpty else { return true }
     return enqueue(watcher.id, on: watcher.stream, for: watcher.request) {
       $0.header = .with { $0.revision = revision }

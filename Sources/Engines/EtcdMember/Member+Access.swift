@@ -173,7 +173,7 @@ extension Member {
       delayed.index = machine.auth.index(ofToken: credentials.token) ?? 0
     }
     if request.isAboutLease, isLeader, machine.appliedIndex >= delayed.index {
-      delayed.index = node.raft.summary.committed
+      delayed.index = withNode { $0.raft.committed }
       delayed.deadline = now.adding(milliseconds: Self.leaseWaitMilliseconds)
       delayed.expiry = .timeoutWaitAppliedIndex
     }

@@ -1,11 +1,34 @@
 internal import Applying
 internal import AuthCore
 internal import EtcdMessages
-internal import LeaseCore
+package import LeaseCore
 internal import ProtoWire
 
 // Leases: only the leader lets them expire and renews them, without the log.
 extension Member {
+  /// Renews a lease at once, if no user must be checked and nothing must be waited for.
+  ///
+  /// Renewals are the most frequent request of many clusters, and this is much faster than a call
+  /// with its effects.
+  ///
+  /// - Returns: The TTL in seconds; nil if nothing was done, and ``ClientRequest/keepAlive(_:)`` is
+  ///   needed.
+  package func renewAtOnce(_ lease: LeaseID) -> Int64? {
+    guard end == nil, isLeader, !mayBeDeposed, !machine.auth.isEnabled,
+      withNode({ $0.raft.committed }) <= machine.appliedIndex
+    else { return nil }
+    let renewal = RenewalID(rawValue: requestIDs.next())
+    let result = Result { () throws(LeaseError) in
+      try machine.leases.lessor.renew(lease, for: renewal, now: now)
+    }
+    guard case .success(.renewed(let ttl)) = result else {
+      machine.leases.lessor.cancel(renewal, of: lease)
+      return nil
+    }
+    counts.renewedLeases += 1
+    return ttl
+  }
+
   /// Renews a lease.
   ///
   /// A member that did not run for a while first makes sure that it still leads. Otherwise the lease

@@ -94,7 +94,7 @@ extension Member {
       raiseNoSpace()
       throw .refused(.noSpace)
     }
-    guard node.raft.summary.committed <= machine.appliedIndex + Self.backlogMax else {
+    guard withNode({ $0.raft.committed }) <= machine.appliedIndex + Self.backlogMax else {
       throw .tooManyRequests
     }
     guard request.hasStorableName else { throw .refused(.kv(.requestTooLarge)) }
@@ -223,10 +223,9 @@ extension Member {
 
   /// Header of an answer, with the current revision.
   package var header: ResponseHeader {
-    .with {
-      ($0.clusterID, $0.memberID) = (clusterID, id)
-      ($0.raftTerm, $0.revision) = (node.raft.term, machine.revision)
-    }
+    var header = ResponseHeader(revision: machine.revision)
+    (header.clusterID, header.memberID, header.raftTerm) = (clusterID, id, node.raft.term)
+    return header
   }
 
   /// Ends the wait of clients whose time is over.

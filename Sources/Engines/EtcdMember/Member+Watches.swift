@@ -64,17 +64,13 @@ extension Member {
 
   /// Removes and returns the next response of a stream, in its fragments; nil if there is none now.
   package func nextWatchResponse(on stream: StreamID) -> [WatchResponse]? {
-    var responses: [WatchResponse]?
-    handle { () throws(MemberError) in
-      responses = try withState { () throws(ApplyError) in
-        do throws(KVError) {
-          return try watches.next(from: stream, header: header, machine.store.view)
-        } catch {
-          throw .store(error)
-        }
-      }
+    guard end == nil else { return nil }
+    do throws(KVError) {
+      return try watches.next(from: stream, header: header, machine.store.view)
+    } catch {
+      stop(after: .state(.store(error)))
+      return nil
     }
-    return responses
   }
 
   /// Sends progress notifications at regular intervals to the watchers that requested them.

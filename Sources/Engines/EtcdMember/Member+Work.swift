@@ -25,10 +25,9 @@ extension Member {
       }
       steps = nil
       noteRole()
-      guard node.hasReady else { break }
-      let ready = node.ready()
+      guard let ready = node.nextReady() else { break }
       try readsConfirmed(ready.readStates)
-      steps = node.steps(for: ready)
+      steps = withNode { $0.steps(for: ready) }
     }
   }
 
@@ -125,7 +124,7 @@ extension Member {
   ///
   /// > Source: features.md ES-2; `updateLeadership`.
   private func noteRole() {
-    let new = node.raft.softState
+    let new = SoftState(lead: leader, state: node.raft.state)
     guard new != role else { return }
     let old = role
     role = new

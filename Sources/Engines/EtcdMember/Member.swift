@@ -265,7 +265,7 @@ package final class Member {
     }
   }
 
-  private func stop(after error: MemberError) {
+  func stop(after error: MemberError) {
     answerAll(.failed(error))
     end = error
     effects.append(.stopped(error))
@@ -275,6 +275,13 @@ package final class Member {
 // MARK: - State
 
 extension Member {
+  /// Reads from raft's node where it lies.
+  ///
+  /// A plain read of a class's property copies the whole node before it calls into another module,
+  /// which took a tenth of the time of a request.
+  @inline(__always)
+  func withNode<Value>(_ read: (inout RawNode) -> Value) -> Value { read(&node) }
+
   /// Whether the member waits for a sync that it has asked for.
   package var isWaitingForSync: Bool { isSyncing }
   /// Whether this member leads.

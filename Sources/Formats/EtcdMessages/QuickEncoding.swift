@@ -66,6 +66,96 @@ extension WatchResponse {
   }
 }
 
+extension LeaseKeepAliveResponse {
+  package func write(to writer: inout ProtoWriter) {
+    if let header { writer.message(1, header) }
+    writer.scalar(2, id)
+    writer.scalar(3, ttl)
+    writer.raw(unknown.bytes)
+  }
+}
+
+extension ResponseOp {
+  package func write(to writer: inout ProtoWriter) {
+    switch response {
+    case .range(let inner): writer.message(1, inner)
+    case .put(let inner): writer.message(2, inner)
+    case .deleteRange(let inner): writer.message(3, inner)
+    case .txn(let inner): writer.message(4, inner)
+    case nil: break
+    }
+    writer.raw(unknown.bytes)
+  }
+}
+
+extension TxnResponse {
+  package func write(to writer: inout ProtoWriter) {
+    if let header { writer.message(1, header) }
+    writer.scalar(2, succeeded)
+    for response in responses { writer.message(3, response) }
+    writer.raw(unknown.bytes)
+  }
+}
+
+extension RangeRequest {
+  package func write(to writer: inout ProtoWriter) {
+    writer.scalar(1, key)
+    writer.scalar(2, rangeEnd)
+    writer.scalar(3, limit)
+    writer.scalar(4, revision)
+    writer.scalar(5, sortOrder.varint)
+    writer.scalar(6, sortTarget.varint)
+    writer.scalar(7, serializable)
+    writer.scalar(8, keysOnly)
+    writer.scalar(9, countOnly)
+    writer.scalar(10, minModRevision)
+    writer.scalar(11, maxModRevision)
+    writer.scalar(12, minCreateRevision)
+    writer.scalar(13, maxCreateRevision)
+    writer.raw(unknown.bytes)
+  }
+}
+
+extension Compare {
+  package func write(to writer: inout ProtoWriter) {
+    writer.scalar(1, result.varint)
+    writer.scalar(2, target.varint)
+    writer.scalar(3, key)
+    switch targetUnion {
+    case .version(let given): writer.field(4, given)
+    case .createRevision(let given): writer.field(5, given)
+    case .modRevision(let given): writer.field(6, given)
+    case .value(let given): writer.field(7, given)
+    case .lease(let given): writer.field(8, given)
+    case nil: break
+    }
+    writer.scalar(64, rangeEnd)
+    writer.raw(unknown.bytes)
+  }
+}
+
+extension RequestOp {
+  package func write(to writer: inout ProtoWriter) {
+    switch request {
+    case .range(let inner): writer.message(1, inner)
+    case .put(let inner): writer.message(2, inner)
+    case .deleteRange(let inner): writer.message(3, inner)
+    case .txn(let inner): writer.message(4, inner)
+    case nil: break
+    }
+    writer.raw(unknown.bytes)
+  }
+}
+
+extension TxnRequest {
+  package func write(to writer: inout ProtoWriter) {
+    for condition in compare { writer.message(1, condition) }
+    for operation in success { writer.message(2, operation) }
+    for operation in failure { writer.message(3, operation) }
+    writer.raw(unknown.bytes)
+  }
+}
+
 extension PutRequest {
   package func write(to writer: inout ProtoWriter) {
     writer.scalar(1, key)
@@ -89,11 +179,13 @@ extension RequestHeader {
 
 extension InternalRaftRequest {
   package func write(to writer: inout ProtoWriter) {
-    guard requests.count == 1, case .put(let put) = requests[0] else {
-      return writeBySchema(to: &writer)
+    guard requests.count == 1, id == 0 else { return writeBySchema(to: &writer) }
+    switch requests[0] {
+    case .put(let put): writer.message(4, put)
+    case .deleteRange(let delete): writer.message(5, delete)
+    case .txn(let txn): writer.message(6, txn)
+    default: return writeBySchema(to: &writer)
     }
-    writer.scalar(1, id)
-    writer.message(4, put)
     if let header { writer.message(100, header) }
     writer.raw(unknown.bytes)
   }

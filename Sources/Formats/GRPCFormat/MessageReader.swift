@@ -1,4 +1,5 @@
 internal import EtcdMessages
+package import ProtoWire
 
 /// Cuts the body of a gRPC call into messages.
 ///
@@ -73,14 +74,23 @@ package struct MessageReader {
 
 extension [UInt8] {
   /// The message with its length prefix, as ``MessageReader`` reads it.
-  package var framed: [UInt8] {
+  package var framed: [UInt8] { Self.frame(capacity: count) { $0.raw(self) } }
+
+  /// Writes a message behind its length prefix, without copying it.
+  fileprivate static func frame(capacity: Int, _ write: (inout ProtoWriter) -> Void) -> [UInt8] {
     var frame: [UInt8] = []
-    frame.reserveCapacity(MessageReader.prefixByteCount + count)
-    frame.append(0)
-    for shift in stride(from: 24, through: 0, by: -8) {
-      frame.append(UInt8(truncatingIfNeeded: count >> shift))
-    }
-    frame.append(contentsOf: self)
+    frame.reserveCapacity(MessageReader.prefixByteCount + capacity)
+    frame += repeatElement(0, count: MessageReader.prefixByteCount)
+    var writer = ProtoWriter(as: .google, after: consume frame)
+    write(&writer)
+    frame = writer.take()
+    let length = frame.count - MessageReader.prefixByteCount
+    for place in 1...4 { frame[place] = UInt8(truncatingIfNeeded: length >> (32 - 8 * place)) }
     return frame
   }
+}
+
+extension ProtoMessage {
+  /// The encoded message with its length prefix.
+  package var framed: [UInt8] { .frame(capacity: 400, write) }
 }

@@ -221,7 +221,7 @@ extension ProtoWriter {
   }
 
   /// Writes a tag and a value.
-  mutating func field<V: ProtoScalar>(_ number: Int32, _ value: V) {
+  package mutating func field<V: ProtoScalar>(_ number: Int32, _ value: V) {
     tag(number, V.wireType)
     value.write(to: &self)
   }
@@ -322,10 +322,7 @@ extension Field {
     Self(number: number, name: name, shape: .message(M.self), isRepeated: true) {
       (message, tag, reader, bytes) throws(ProtoError) in
       try tag.expect(.lengthDelimited)
-      var nested = try reader.nested(bytes)
-      var value = M()
-      try value.merge(&nested, bytes)
-      message[keyPath: path].append(value)
+      message[keyPath: path].append(try reader.message(bytes))
     } write: { message, writer in
       for value in message[keyPath: path] { writer.message(number, value) }
     }

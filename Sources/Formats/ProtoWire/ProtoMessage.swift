@@ -13,6 +13,9 @@ package protocol ProtoMessage: Equatable, Sendable {
   static var schema: MessageSchema<Self> { get }
   /// Encodes the message without a length prefix; by default, by its schema.
   func write(to writer: inout ProtoWriter)
+  /// Decodes the field whose tag was just read; by default, by the schema.
+  mutating func read(_ tag: ProtoTag, _ reader: inout ProtoReader, _ bytes: borrowing RawSpan)
+    throws(ProtoError)
 }
 
 extension ProtoMessage {
@@ -37,16 +40,29 @@ extension ProtoMessage {
     _ reader: inout ProtoReader,
     _ bytes: borrowing RawSpan
   ) throws(ProtoError) {
+    while !reader.isAtEnd { try read(reader.tag(bytes), &reader, bytes) }
+  }
+
+  package mutating func read(
+    _ tag: ProtoTag,
+    _ reader: inout ProtoReader,
+    _ bytes: borrowing RawSpan
+  ) throws(ProtoError) {
+    try readBySchema(tag, &reader, bytes)
+  }
+
+  /// Decodes a field by the schema, or keeps it as an unknown one.
+  package mutating func readBySchema(
+    _ tag: ProtoTag,
+    _ reader: inout ProtoReader,
+    _ bytes: borrowing RawSpan
+  ) throws(ProtoError) {
     let schema = Self.schema
-    while !reader.isAtEnd {
-      let tag = try reader.tag(bytes)
-      if let field = schema.field(tag.number) {
-        try field.read(&self, tag, &reader, bytes)
-      } else {
-        try reader.skip(tag, bytes)
-        unknown.append(bytes.array(tag.offset..<reader.offset))
-      }
+    if let index = schema.numbers.firstIndex(of: tag.number) {
+      return try schema.fields[index].read(&self, tag, &reader, bytes)
     }
+    try reader.skip(tag, bytes)
+    unknown.append(bytes.array(tag.offset..<reader.offset))
   }
 
   /// Encodes the message as etcd of a generation does: known fields by number, then unknown fields.
@@ -71,6 +87,8 @@ package struct MessageSchema<Message>: Sendable {
   package let name: String
   /// Fields in ascending order of their numbers.
   package let fields: [Field<Message>]
+  /// The numbers of the fields, which are much faster to search than the generic fields.
+  let numbers: [Int32]
 
   /// Creates a schema.
   ///
@@ -81,14 +99,18 @@ package struct MessageSchema<Message>: Sendable {
     }
     self.name = name
     self.fields = fields
+    numbers = fields.map(\.number)
   }
+}
 
-  /// Returns the field with a number; nil if the schema has no such field.
-  ///
-  /// - Complexity: O(1) if the numbers are 1, 2, 3 and so on; otherwise O(*n*) in the fields.
-  func field(_ number: Int32) -> Field<Message>? {
-    let index = Int(number) - 1
-    if index < fields.count, fields[index].number == number { return fields[index] }
-    return fields.first { $0.number == number }
+extension ProtoReader {
+  /// Decodes a nested message, from its length on.
+  package mutating func message<Message: ProtoMessage>(_ bytes: borrowing RawSpan)
+    throws(ProtoError) -> Message
+  {
+    var inner = try nested(bytes)
+    var message = Message()
+    try message.merge(&inner, bytes)
+    return message
   }
 }

@@ -8,7 +8,19 @@ package struct ProtoWriter: Sendable {
   package let generation: WireGeneration
 
   /// Creates an empty writer.
-  package init(as generation: WireGeneration) { self.generation = generation }
+  package init(as generation: WireGeneration) {
+    self.generation = generation
+    // An array that grows from nothing is allocated three times before it has this size.
+    bytes.reserveCapacity(56)
+  }
+
+  /// Creates a writer that appends to some bytes, and uses the room that they have.
+  package init(as generation: WireGeneration, after bytes: consuming [UInt8]) {
+    (self.generation, self.bytes) = (generation, bytes)
+  }
+
+  /// Removes and returns the bytes.
+  package mutating func take() -> [UInt8] { exchange(&bytes, with: []) }
 
   /// Writes a varint.
   package mutating func varint(_ value: UInt64) { bytes.appendVarint(value) }
@@ -25,7 +37,9 @@ package struct ProtoWriter: Sendable {
   }
 
   /// Writes bytes without a length.
-  package mutating func raw(_ value: [UInt8]) { bytes.append(contentsOf: value) }
+  package mutating func raw(_ value: [UInt8]) {
+    if !value.isEmpty { bytes.append(contentsOf: value) }
+  }
 
   /// Writes a nested message: tag, length, fields.
   package mutating func message(_ number: Int32, _ message: some ProtoMessage) {

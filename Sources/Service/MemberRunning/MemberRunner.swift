@@ -4,7 +4,7 @@ internal import ClusterState
 package import Environment
 package import EtcdMember
 package import EtcdMessages
-internal import LeaseCore
+package import LeaseCore
 package import Networking
 package import RaftCore
 internal import SystemIO
@@ -45,6 +45,8 @@ package final class MemberRunner {
   private var lastCall: UInt64 = 0
   private var alarm: (timer: TimerID, time: Instant)?
   private var sessions: [StreamID: WatchSession] = [:]
+  /// The time of the loop when the member last learned the time.
+  private var toldTime: Int64?
   private var isCarryingOut = false
 
   /// Starts a member on its data directory.
@@ -134,9 +136,15 @@ package final class MemberRunner {
 
   /// Tells the member of an event, and carries out what follows from it.
   package func tell(_ event: (Member) -> Void) {
-    member.pass(to: clock.now)
+    if exchange(&toldTime, with: loop.now) != loop.now { member.pass(to: clock.now) }
     event(member)
     carryOut()
+  }
+
+  /// Renews a lease without a call; see ``EtcdMember/Member/renewAtOnce(_:)``.
+  package func renewAtOnce(_ lease: LeaseID) -> Int64? {
+    if toldTime != loop.now { tell { _ in } }
+    return member.renewAtOnce(lease)
   }
 
   /// Opens a stream of watchers.
@@ -184,7 +192,7 @@ package final class MemberRunner {
       sendWatchResponses()
       onProgress?()
     } while member.hasEffects
-    if member.isPublished, member.cluster.version != nil, let onReady {
+    if let onReady, member.isPublished, member.cluster.version != nil {
       self.onReady = nil
       onReady()
     }

@@ -48,7 +48,7 @@ final class GRPCCall: Call, HTTPExchangeHandler {
   override func resumeRequests() { exchange.resume() }
 
   override func write(_ response: some ProtoMessage) {
-    let frame = response.encoded(as: .google).framed
+    let frame = response.framed
     api.callCounts.sentByteCount += UInt64(frame.count)
     exchange.write(frame: frame)
   }

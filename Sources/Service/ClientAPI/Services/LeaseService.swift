@@ -58,17 +58,24 @@ extension Method {
 extension LeaseGrantResponse: HeadedResponse {}
 extension LeaseRevokeResponse: HeadedResponse {}
 
-/// Renews leases, one after the other, as long as the client asks.
+/// Renews leases, one after the other, as long as the client asks and reads the answers.
 final class KeepAliveStream: StreamHandler {
   private let api: ClientAPI
   private let call: Call
-  private var waiting: [LeaseKeepAliveRequest] = []
+  private var waiting: ArraySlice<LeaseKeepAliveRequest> = []
   private var isAsking = false
   private var hasEnded = false
 
   init(_ api: ClientAPI, _ call: Call) { (self.api, self.call) = (api, call) }
 
   func received(_ request: LeaseKeepAliveRequest) {
+    if !isAsking, waiting.isEmpty, !call.isCongested,
+      let ttl = api.runner.renewAtOnce(LeaseID(request.id))
+    {
+      var response = LeaseKeepAliveResponse()
+      (response.header, response.id, response.ttl) = (api.runner.member.header, request.id, ttl)
+      return call.send(response)
+    }
     waiting.append(request)
     if waiting.count > 64 { call.pauseRequests() }
     renewNext()
@@ -79,10 +86,12 @@ final class KeepAliveStream: StreamHandler {
     renewNext()
   }
 
+  func drained() { renewNext() }
+
   func closed() { waiting = [] }
 
   private func renewNext() {
-    guard !isAsking else { return }
+    guard !isAsking, !call.isCongested else { return }
     guard !waiting.isEmpty else {
       if hasEnded { call.end() } else { call.resumeRequests() }
       return
