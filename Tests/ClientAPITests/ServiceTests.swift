@@ -83,6 +83,22 @@ struct ServiceTests {
     #expect(compaction.header?.memberID == header.memberID)
   }
 
+  @Test func `a client that renews without reading must wait, and gets all answers later`() throws {
+    let member = try ServedMember()
+    let grant = LeaseGrantRequest.with { ($0.id, $0.ttl) = (7, 3_600) }
+    let _: LeaseGrantResponse = try member.call("etcdserverpb.Lease/LeaseGrant", grant)
+    let stream = member.open("/etcdserverpb.Lease/LeaseKeepAlive")
+    stream.isReading = false
+    for _ in 0..<10_000 { stream.send(LeaseKeepAliveRequest.with { $0.id = 7 }) }
+    #expect(stream.isPaused)
+    stream.end()
+    try member.wait {
+      stream.read()
+      return stream.isFinished
+    }
+    #expect(try (stream.responses() as [LeaseKeepAliveResponse]).count == 10_000)
+  }
+
   @Test func `leases are granted, renewed and revoked`() throws {
     let member = try ServedMember()
     let granted: LeaseGrantResponse = try member.call(

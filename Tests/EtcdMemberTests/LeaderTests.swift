@@ -50,6 +50,35 @@ struct LeaderTests {
     }
   }
 
+  @Test func `a lease is renewed at once only where a call would need no check`() throws {
+    let group = try group()
+    let (leader, follower) = (try #require(group.leader), try #require(group.follower))
+    for _ in 0..<2 {
+      #expect(group.members[leader]?.renewAtOnce(LeaseID(7)) == 60)
+      group.pass(40_000)
+    }
+    #expect(try group.ask(leader, .leases) == .leases([LeaseID(7)]))
+    #expect(group.members[leader]?.renewAtOnce(LeaseID(8)) == nil)
+    #expect(group.members[follower]?.renewAtOnce(LeaseID(7)) == nil)
+    group.setPaused(leader, true)
+    group.pass(5_000)
+    group.setPaused(leader, false)
+    group.setCut(leader, true)
+    _ = try group.ask(leader, .status)
+    #expect(group.members[leader]?.isLeader == true)
+    #expect(group.members[leader]?.renewAtOnce(LeaseID(7)) == nil)
+
+    let lone = try MemberGroup(1) { $0.hasher = PlainHasher() }
+    let requests: [InternalRaftRequest.Request] = [
+      .leaseGrant(.with { ($0.id, $0.ttl) = (7, 60) }),
+      .authUserAdd(.with { ($0.name, $0.password) = ("root", "secret") }),
+      .authUserGrantRole(.with { ($0.user, $0.role) = ("root", "root") }),
+      .authEnable(AuthEnableRequest()),
+    ]
+    for request in requests { _ = try lone.ask(0, .request(request)) }
+    #expect(lone.members[0]?.renewAtOnce(LeaseID(7)) == nil)
+  }
+
   @Test func `a leader that did not run and still leads renews`() throws {
     let group = try group()
     let leader = try #require(group.leader)

@@ -3,6 +3,7 @@ internal import AuthCore
 internal import EtcdMessages
 package import LeaseCore
 internal import ProtoWire
+internal import RaftCore
 
 // Leases: only the leader lets them expire and renews them, without the log.
 extension Member {

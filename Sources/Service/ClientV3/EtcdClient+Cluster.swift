@@ -45,7 +45,9 @@ extension EtcdClient {
   ///
   /// - Throws: What `write` throws, or ``EtcdError`` if the backup is incomplete or its SHA-256 is
   ///   wrong. Keep the bytes only if nothing is thrown.
-  public func snapshot(to write: ([UInt8]) async throws -> Void) async throws {
+  public nonisolated(nonsending) func snapshot(
+    to write: nonisolated(nonsending) ([UInt8]) async throws -> Void
+  ) async throws {
     // A stream is not repeated, so find out first whether there is a server and a valid token.
     try await call(RangeRequest("\0", [.countOnly, .serializable]))
     let pieces = Feed<SnapshotResponse>(on: thread) { core, sink in

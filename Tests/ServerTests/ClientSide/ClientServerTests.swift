@@ -207,6 +207,24 @@ struct ClientServerTests {
     extendLifetime(cluster)
   }
 
+  @Test func `an atomic change reads one revision, and runs again after a conflict`() async throws {
+    let cluster = try ServerCluster.running()
+    let etcd = try await EtcdClient(cluster.endpoints)
+    try await etcd.put("a", "1")
+    var sums: [Bytes?] = []
+    try await etcd.atomically { keys in
+      let first = try await keys.value(of: "a")
+      if sums.isEmpty { try await etcd.put("b", "2") }
+      let second = try await keys.value(of: "b")
+      keys.put("sum", "\(first ?? "")+\(second ?? "")")
+      keys.delete("a")
+      sums.append(try await keys.value(of: "sum"))
+    }
+    #expect(sums == ["1+", "1+2"])
+    #expect(try await etcd.get(.all).pairs.map(\.value) == ["2", "1+2"])
+    extendLifetime(cluster)
+  }
+
   @Test func `a client without a server refuses wrong settings, and can be canceled and closed`()
     async throws
   {
