@@ -115,7 +115,7 @@ let package = Package(
     module("Service/Monitoring", system),
     .target(name: "CLibraries", path: "Sources/Service/CLibraries"),
     module("Service/Networking", system + ["CLibraries", "CSystemCalls"], lifetimes),
-    module("Service/ClientTransport", messages + ["ClientEngine", "Networking"]),
+    module("Service/ClientTransport", messages + ["ClientEngine", "SystemIO", "Networking"]),
     module("Service/ClientV3", client),
     module("Service/Cryptography", cores + ["CLibraries"]),
     module("Service/MemberRunning", running),

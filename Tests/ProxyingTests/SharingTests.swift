@@ -75,6 +75,22 @@ struct SharingTests {
     #expect(old.end == .compacted(4) && recent.end == nil && recent.revisions == [5, 6])
   }
 
+  @Test func `a watch from a compacted revision does not end a quiet one of the same key`() throws {
+    let network = try SimulatedNetwork(members: 1)
+    let broadcasts = WatchBroadcasts(network.client())
+    let (quiet, stale) = (Watcher(after: 1), Watcher(after: 0))
+    for watcher in [quiet, stale] { (watcher.request.key, watcher.request.rangeEnd) = ([0x71], []) }
+    broadcasts.add(quiet.receiver)
+    network.pass(200)
+    for _ in 2...5 { try network.apply(.put(PutRequest("other"))) }
+    try network.apply(.compaction(.with { $0.revision = 5 }))
+    broadcasts.add(stale.receiver)
+    network.pass(500)
+    try network.apply(.put(PutRequest("q")))
+    network.pass(200)
+    #expect(stale.end == .compacted(5) && quiet.revisions == [6])
+  }
+
   @Test func `clients that renew one lease share a renewal that was sent after they asked`() throws
   {
     let network = try SimulatedNetwork(members: 1)

@@ -42,7 +42,7 @@ package final class ClientCore {
     set { balancer.setEndpoints(newValue) }
   }
 
-  /// Closes the connections after their open calls; cancel watches and renewals first.
+  /// Closes the connections after their open calls; watches and renewals must be canceled too.
   package func close() {
     sync.take()?.cancel()
     login.cancel()

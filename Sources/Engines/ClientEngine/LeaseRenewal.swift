@@ -54,8 +54,10 @@ private final class HeldLease: Cancellable {
 
   func cancel() {
     work.take()?.cancel()
-    // If this fails, the lease expires.
-    if let id = id.take() { client.call(LeaseRevokeRequest.with { $0.id = id }) { _ in } }
+    // If this fails, or the client is closed, the lease expires.
+    if let id = id.take(), !client.endpoints.isEmpty {
+      client.call(LeaseRevokeRequest.with { $0.id = id }) { _ in }
+    }
   }
 }
 

@@ -16,7 +16,7 @@ package struct RPCMethod: Sendable {
   /// Its path, such as `/etcdserverpb.KV/Put`.
   package var path: String
   /// Whether it does no harm if a server carries out the request twice.
-  var isRepeatable: Bool
+  package var isRepeatable: Bool
   /// Whether the method takes a stream, which must stay open until the response has come.
   var isStream = false
 

@@ -17,8 +17,10 @@ package struct ConformanceOptions: Sendable {
   package var seed: UInt64 = 1
   /// Number of random scripts.
   package var scriptCount = 60
-  /// Whether the run goes on if the cluster holds other keys or leases.
+  /// Whether others may use the cluster, before or during the run.
   package var allowsOtherData = false
+  /// Whether the run may discard the history of the whole cluster.
+  package var allowsCompaction = false
   /// The server's `--max-txn-ops`.
   package var operationCountMax = 128
   /// The server's `--max-request-bytes`.
@@ -39,8 +41,8 @@ package final class ConformanceRun {
   let options: ConformanceOptions
   /// One client for each endpoint.
   let clients: [ClientCore]
-  /// Whether nobody else uses the cluster, so that revisions can be counted and compacted.
-  private(set) var isAlone = true
+  /// Whether compactions are checked: if that is allowed, or if the cluster has no history at all.
+  private(set) var compacts = false
   var report = ConformanceReport()
   private var trialCount = 0
 
@@ -49,6 +51,9 @@ package final class ConformanceRun {
     (self.runner, self.options) = (runner, options)
     clients = runner.connect(count: runner.endpoints.count)
   }
+
+  /// Whether nobody else uses the cluster, so that revisions can be counted.
+  var isAlone: Bool { !options.allowsOtherData }
 
   /// Checks the laws, and removes all that it has created.
   ///
@@ -62,7 +67,7 @@ package final class ConformanceRun {
     progress.begin("checking", total: scriptCount + probes.count, in: .things("trials"))
     do {
       for number in 0..<scriptCount {
-        let script = Script(Dice(seed: options.seed, stream: number), compacts: isAlone)
+        let script = Script(Dice(seed: options.seed, stream: number), compacts: compacts)
         try check(script, at: number % clients.count)
         progress.advance(by: 1)
       }
@@ -75,7 +80,7 @@ package final class ConformanceRun {
     }
     for law in options.laws where report.outcomes[law] == nil {
       let reason =
-        law == .compaction && !isAlone ? Trial.sharedCluster : "the run did not get to it"
+        law == .compaction && !compacts ? Trial.noCompaction : "the run did not get to it"
       report.outcomes[law] = .skipped(reason)
     }
     return report
@@ -86,7 +91,10 @@ package final class ConformanceRun {
     for (endpoint, client) in zip(runner.endpoints, clients) {
       do {
         let own = RangeRequest.with { $0.key = Array(options.prefix.utf8) }
-        clusters.insert(try runner.call(own, with: client).get().header?.clusterID ?? 0)
+        let header = try runner.call(own, with: client).get().header
+        clusters.insert(header?.clusterID ?? 0)
+        // Behind a namespace, a cluster can look empty and still hold the history of others.
+        compacts = options.allowsCompaction || isAlone && header?.revision == 1
       } catch {
         throw ConformanceError(message: "\(endpoint): \(error.error.message)")
       }
@@ -97,25 +105,28 @@ package final class ConformanceRun {
     guard clusters.count == 1 else {
       throw ConformanceError(message: "the endpoints belong to different clusters")
     }
-    guard let data = otherData() else { return }
-    isAlone = false
-    guard options.allowsOtherData else {
-      throw ConformanceError(message: "\(data); add --allow-other-data to check it all the same")
+    try requireNoOtherKeys("the cluster holds keys")
+    if isAlone, case .success(let list) = runner.call(LeaseLeasesRequest(), with: clients[0]),
+      !list.leases.isEmpty
+    {
+      throw ConformanceError(message: "the cluster holds leases" + Self.hint)
     }
   }
 
-  /// Says what shows that others may use the cluster; nil if nothing does.
-  private func otherData() -> String? {
-    let first = RangeRequest.with {
-      ($0.key, $0.rangeEnd, $0.limit, $0.keysOnly) = ([0], [0], 1, true)
-    }
-    do {
-      let keys = try runner.call(first, with: clients[0]).get()
-      if keys.count > 0 || !keys.kvs.isEmpty { return "the cluster holds keys" }
-      let leases = try runner.call(LeaseLeasesRequest(), with: clients[0]).get().leases
-      return leases.isEmpty ? nil : "the cluster holds leases"
-    } catch {
-      return "cannot tell whether the cluster is empty (\(error.error.message))"
+  private static let hint = "; add --allow-other-data to check it all the same"
+
+  /// Throws with a complaint if the run should be alone, but there is a key outside its prefix.
+  private func requireNoOtherKeys(_ complaint: String) throws(ConformanceError) {
+    let own = Array(options.prefix.utf8)
+    for (first, end) in [([0], own), (KeyInterval.end(ofPrefix: own), [0])] where isAlone {
+      let range = RangeRequest.with { ($0.key, $0.rangeEnd, $0.limit) = (first, end, 1) }
+      switch runner.call(range, with: clients[0]) {
+      case .success(let found) where found.kvs.allSatisfy({ $0.key.starts(with: own) }): continue
+      case .success: throw ConformanceError(message: complaint + Self.hint)
+      case .failure(let failure):
+        let problem = "cannot look for other keys: \(failure.error.message)"
+        throw ConformanceError(message: problem + (failure.isTemporary ? "" : Self.hint))
+      }
     }
   }
 
@@ -135,6 +146,7 @@ package final class ConformanceRun {
     } catch {
       throw error as? ConformanceError ?? ConformanceError(message: "\(error)")
     }
+    try requireNoOtherKeys("somebody else has written a key")
     return trial.outcomes
   }
 

@@ -8,7 +8,7 @@ internal import ProtoWire
 ///
 /// Its methods throw ``LawViolation`` for a wrong answer, and ``ConformanceError`` for none.
 final class Trial {
-  static let sharedCluster = "it needs a compaction, and the cluster holds other data"
+  static let noCompaction = "it discards the history of the whole cluster; --compact allows that"
 
   let run: ConformanceRun
   let client: ClientCore
@@ -150,14 +150,10 @@ final class Trial {
   /// Plans a request that removes something, if it still exists at the end.
   func removeLater(_ what: String, _ request: some RPCRequest) {
     removals.append { [run] in
-      var problem = ""
-      for client in run.clients {
-        guard case .failure(let failure) = run.runner.call(request, with: client),
-          !failure.error.message.hasSuffix("not found")
-        else { return nil }
-        problem = failure.error.message
+      do throws(CallFailure) { try run.runner.remove(request, with: run.clients) } catch {
+        return "\(what): \(error.error.message)"
       }
-      return "\(what): \(problem)"
+      return nil
     }
   }
 

@@ -69,18 +69,17 @@ package final class LoadGenerator {
 
   /// Removes the leases, and the keys unless they are to stay.
   package func cleanUp() throws(CallFailure) {
-    runner.isInterrupted = false
-    try prepare(
-      leases.count,
-      { [leases] index in LeaseRevokeRequest.with { $0.id = leases[index] } }
-    ) { _ in }
-    leases = []
-    guard !options.keepsKeys else { return }
     let prefix = Array(options.prefix.utf8)
     let all = DeleteRangeRequest.with {
       ($0.key, $0.rangeEnd) = (prefix, KeyInterval.end(ofPrefix: prefix))
     }
-    _ = try runner.call(all, with: connections[0]).get()
+    if !options.keepsKeys {
+      try runner.remove(all, with: Array(connections.prefix(runner.endpoints.count)))
+    }
+    runner.isInterrupted = false
+    let revocations = exchange(&leases, with: []).map { id in LeaseRevokeRequest.with { $0.id = id }
+    }
+    try prepare(revocations.count, { revocations[$0] }) { _ in }
   }
 
   // MARK: Requests

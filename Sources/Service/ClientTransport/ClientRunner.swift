@@ -2,6 +2,7 @@ package import ClientEngine
 internal import EtcdMessages
 internal import GRPCFormat
 package import Networking
+internal import SystemIO
 
 /// Runs clients for a program that has no event loop of its own, while the program waits.
 package final class ClientRunner {
@@ -35,9 +36,12 @@ package final class ClientRunner {
   /// Monotonic time in milliseconds, as of the last wait.
   package var now: Int64 { network.now }
 
-  /// Lets SIGINT and SIGTERM set ``isInterrupted`` instead of ending the process.
+  /// Lets the first SIGINT or SIGTERM set ``isInterrupted`` instead of ending the process.
   package func catchSignals() throws(NetworkError) {
-    try network.loop.onSignals(EventLoop.stopSignals) { [weak self] _ in self?.isInterrupted = true
+    var isFirst = true
+    try network.loop.onSignals(EventLoop.stopSignals) { [weak self] signal in
+      guard exchange(&isFirst, with: false) else { ThisProcess.exit(128 + signal) }
+      self?.isInterrupted = true
     }
   }
 
@@ -73,5 +77,17 @@ package final class ClientRunner {
     client.call(request, options) { result = $0 }
     finish { result != nil }
     return result ?? .failure(CallFailure(.canceled))
+  }
+
+  /// Removes something through any of some clients; it is no error if it is gone already.
+  ///
+  /// - Throws: The last ``CallFailure``, if no client succeeds.
+  package func remove(_ request: some RPCRequest, with clients: [ClientCore]) throws(CallFailure) {
+    for client in clients {
+      guard case .failure(let failure) = call(request, with: client),
+        !failure.error.message.hasSuffix("not found")
+      else { return }
+      if client === clients.last { throw failure }
+    }
   }
 }

@@ -24,14 +24,15 @@ final class ClientThread: Sendable {
       core = ClientCore(configuration.endpoints, on: network, configuration.clientOptions)
     }
 
-    /// Ends all work, and gives the servers a second to release the locks.
+    /// Ends all work, and gives the servers a second for the revocations that are under way.
     fileprivate func close(_ done: @escaping () -> Void) {
+      // First, so that no lock is passed on while its holder may still be at work.
+      core.close()
       for (work, abort) in running.values {
         work.cancel()
         abort()
       }
       running = [:]
-      core.close()
       stop(by: loop.now + 1_000, done)
     }
 

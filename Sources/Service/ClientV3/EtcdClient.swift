@@ -38,9 +38,10 @@ public struct EtcdClient: Sendable {
     }
   }
 
-  /// Ends all requests and watches, releases all locks, and closes the connections.
+  /// Ends all requests and watches, and closes the connections.
   ///
-  /// The same happens when neither the client nor anything that it returned is in use any more.
+  /// Closures that still hold a lock or a lease are canceled, and it expires after its TTL. A client
+  /// also closes when neither it nor anything that it returned is in use any more.
   public func close() async { await thread.close() }
 
   /// Replaces the endpoints by the client URLs of the voting members, and returns them.

@@ -40,6 +40,9 @@ package final class GRPCProxy {
   private let renewals: SharedRenewals
   private let leader: LeaderMonitor
 
+  /// A server may close a connection, which all clients share, because of a longer field.
+  private static let tokenByteCountMax = 16 << 10
+
   /// Creates a proxy that uses the endpoints and the namespace of a client.
   package init(_ client: ClientCore, _ options: ProxyOptions) {
     (self.client, self.options) = (client, options)
@@ -52,6 +55,9 @@ package final class GRPCProxy {
   /// Answers a call of gRPC.
   package func serve(call exchange: HTTPExchange) {
     let call = ProxiedCall(exchange, requestByteCountMax: client.options.requestByteCountMax)
+    if case .token(let token?) = call.options.caller, token.utf8.count > Self.tokenByteCountMax {
+      return call.end(RPCError(.unauthenticated, "etcdserver: invalid auth token"))
+    }
     switch exchange.request.path {
     case RangeRequest().method.path: call.receiveOne { self.read($0, call) }
     case PutRequest().method.path: write(call) { (put: PutRequest) in [.key(put.key)] }
@@ -87,7 +93,8 @@ package final class GRPCProxy {
 
   /// Answers a read from the cache if it is serializable, or else from the cluster.
   private func read(_ request: RangeRequest, _ call: ProxiedCall) {
-    let oldest = options.ordersSerializableReads ? broadcasts.knownRevision : 0
+    let known = broadcasts.knownRevision
+    let oldest = options.ordersSerializableReads ? known : 0
     let question = RangeCache.Question(request, call.options.caller)
     if request.serializable, let response = cache.response(to: question, at: client.network.now),
       response.revision >= oldest
@@ -101,7 +108,8 @@ package final class GRPCProxy {
         current.serializable = false
         return read(current, call)
       }
-      broadcasts.note(revision: response.revision)
+      broadcasts.note(current: response.revision, after: request.serializable ? 0 : known)
+      cache.forgetWrites(after: broadcasts.knownRevision)
       if clearings == cache.clearCount { cache.add(response, to: question, at: client.network.now) }
       call.end(with: result)
     }
@@ -127,6 +135,7 @@ package final class GRPCProxy {
   // MARK: Other calls
 
   private func forward<Request: RPCRequest>(_ call: ProxiedCall, _ request: Request.Type) {
+    if !Request().method.isRepeatable { call.onClose { self.cache.remove(.all) } }
     forward(call, request, Request.Response.self)
   }
 
@@ -150,7 +159,8 @@ package final class GRPCProxy {
   private func forwardUnread(_ call: ProxiedCall) {
     // An unknown method of another service might lead out of the namespace.
     let names = call.path.split(separator: "/", omittingEmptySubsequences: false)
-    guard names.count == 3, Self.keylessServices.contains(names[1]), names[2].allSatisfy(\.isLetter)
+    guard names.count == 3, Self.keylessServices.contains(names[1]), names[2].utf8.count <= 100,
+      names[2].allSatisfy(\.isLetter)
     else { return call.end(RPCError(.unimplemented, "unknown method \(call.path)")) }
     if names[1] == "etcdserverpb.Auth", names[2] != "Authenticate" {
       call.onClose { self.cache.remove(.all) }

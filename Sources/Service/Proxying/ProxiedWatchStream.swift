@@ -1,3 +1,4 @@
+internal import ClientAPI
 internal import ClientEngine
 internal import EtcdMessages
 internal import GRPCFormat
@@ -70,22 +71,34 @@ final class ProxiedWatchStream {
       return refuse("mvcc: duplicate watch ID provided on the WatchStream")
     }
     // A server checks the permissions for both branches, and reads nothing for the one not taken.
-    let range = RangeRequest.with { ($0.key, $0.rangeEnd, $0.serializable) = (key, end, true) }
-    let txn = TxnRequest.with { $0.failure = [RequestOp(.range(range))] }
-    call.work = client.call(txn, call.options) { [self] result in
+    let range = RangeRequest.with { ($0.key, $0.rangeEnd, $0.countOnly) = (key, end, true) }
+    create(request, after: TxnRequest.with { $0.failure = [RequestOp(.range(range))] }) { [self] in
+      // A full database refuses every transaction.
+      guard $0.code == .resourceExhausted else { return refuse($0.description) }
+      create(request, after: range) { self.refuse($0.description) }
+    }
+  }
+
+  private func create<Read: RPCRequest>(
+    _ request: WatchCreateRequest,
+    after read: Read,
+    refused: @escaping (RPCError) -> Void
+  ) where Read.Response: HeadedResponse {
+    call.work = client.call(read, call.options) { [self, known = broadcasts.knownRevision] result in
       call.work = nil
       switch result {
-      case .success(let response): create(request, response.header ?? ResponseHeader())
+      case .success(let response):
+        header = response.header ?? header
+        broadcasts.note(current: response.revision, after: known)
+        create(request)
       case .failure(let failure) where failure.isTemporary: call.end(failure.error)
-      case .failure(let failure): refuse(failure.error.description)
+      case .failure(let failure): refused(failure.error)
       }
       answerRequests()
     }
   }
 
-  private func create(_ request: WatchCreateRequest, _ current: ResponseHeader) {
-    header = current
-    broadcasts.note(revision: current.revision)
+  private func create(_ request: WatchCreateRequest) {
     var id = request.watchID
     if id == 0 {
       while watchers[nextID] != nil { nextID += 1 }
@@ -111,6 +124,10 @@ final class ProxiedWatchStream {
       send(.with { ($0.header, $0.events) = (header, events) }, to: id)
     case .progress(let header): send(.with { $0.header = header }, to: id)
     case .compacted(let revision): end(id, .with { $0.compactRevision = revision })
+    case .failed(let error)
+    where CallFailure(error).needsNewToken || error.code == .permissionDenied:
+      // The token has expired since the watch began. The client gets a new one, and resumes.
+      call.end(RPCError(.unavailable, "the watch cannot be resumed: \(error.message)"))
     case .failed(let error): end(id, .with { $0.cancelReason = error.description })
     }
   }

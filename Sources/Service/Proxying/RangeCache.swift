@@ -83,6 +83,13 @@ struct RangeCache {
 
   mutating func noteWrite(at revision: Int64) { writtenRevision = max(writtenRevision, revision) }
 
+  /// Starts over if the cluster has gone back to an earlier revision.
+  mutating func forgetWrites(after revision: Int64) {
+    guard revision < writtenRevision else { return }
+    writtenRevision = revision
+    remove(.all)
+  }
+
   /// Removes the responses that depend on some keys.
   ///
   /// - Complexity: O(cached ranges) for one key, else O(``count``)

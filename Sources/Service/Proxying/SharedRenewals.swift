@@ -62,8 +62,16 @@ final class SharedRenewals {
   private func renew(_ subject: Subject) {
     guard let batch = waiting.removeValue(forKey: subject), !batch.isEmpty else { return }
     waiting[subject] = []
-    let options = CallOptions(.milliseconds(5_000), as: subject.caller)
+    send(subject, for: batch, patience: 1_000)
+  }
+
+  /// A member that hangs must not use up the TTL, so the first attempts are short.
+  private func send(_ subject: Subject, for batch: [Done], patience: Int64) {
+    let options = CallOptions(.milliseconds(patience), as: subject.caller)
     client.call(LeaseKeepAliveRequest.with { $0.id = subject.lease }, options) { [self] result in
+      if case .failure(let failure) = result, failure.isTemporary, patience < 4_000 {
+        return send(subject, for: batch, patience: 2 * patience)
+      }
       for done in batch { done(result) }
       _ = client.network.after(milliseconds: Self.pauseMilliseconds) { self.renew(subject) }
     }

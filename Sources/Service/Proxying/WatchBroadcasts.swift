@@ -8,6 +8,9 @@ internal import ProtoWire
 /// - Invariant: A broadcast has sent no revision that one of its receivers still needs.
 ///
 /// > Source: features.md GP-5 to GP-9, GP-13.
+/// >
+/// > Deviation: Broadcasts merge only at equal revisions, at the latest with their next event. One
+/// > that is behind may still be ended by a compaction, and would take the other's watchers along.
 final class WatchBroadcasts {
   /// A watcher of a client.
   final class Receiver: Hashable {
@@ -42,7 +45,6 @@ final class WatchBroadcasts {
     /// It sends no more events up to this revision.
     var revision: Int64
     var receivers: Set<Receiver> = []
-    var hasResponse = false
     var watch: (any Cancellable)?
 
     init(_ range: WatchedRange, for first: Receiver) {
@@ -54,9 +56,6 @@ final class WatchBroadcasts {
     let key: [UInt8]
     let end: [UInt8]
   }
-
-  /// A broadcast with so many receivers does not wait for one that is behind.
-  private static let independentCount = 5
 
   /// The highest revision that the proxy has seen.
   private(set) var knownRevision: Int64 = 0
@@ -71,6 +70,13 @@ final class WatchBroadcasts {
   var savedWatchCount: Int { broadcasts.values.joined().reduce(0) { $0 + $1.receivers.count - 1 } }
 
   func note(revision: Int64) { knownRevision = max(knownRevision, revision) }
+
+  /// Notes the revision of a linearizable read that was sent when `earlier` was known.
+  ///
+  /// A lower one shows that the cluster was restored from a backup.
+  func note(current: Int64, after earlier: Int64) {
+    knownRevision = current < earlier ? current : max(knownRevision, current)
+  }
 
   /// Adds a watcher to the most advanced broadcast at which it misses nothing, or to a new one.
   func add(_ receiver: Receiver) {
@@ -108,13 +114,12 @@ final class WatchBroadcasts {
 
   private func handle(_ news: WatchNews, of broadcast: Broadcast) {
     switch news {
-    case .created: break
+    case .created: return
     case .events(let events, let header): send(events, header, to: broadcast)
     case .progress(let header): send([], header, to: broadcast)
     case .compacted(let revision): return end(broadcast, news) { $0.revision < revision }
     case .failed: return end(broadcast, news) { $0.caller == broadcast.caller }
     }
-    broadcast.hasResponse = true
     merge(with: broadcast)
   }
 
@@ -141,16 +146,13 @@ final class WatchBroadcasts {
     for receiver in receivers where concerning(receiver) { receiver.receive(news) }
   }
 
-  /// Joins a broadcast that has just had a response with the others of its range.
+  /// Gives a broadcast that has just had a response the receivers of those at the same revision.
   private func merge(with changed: Broadcast) {
     for other in broadcasts[changed.range, default: []]
-    where other !== changed && other.hasResponse && !changed.receivers.isEmpty {
-      let (behind, ahead) = other.revision < changed.revision ? (other, changed) : (changed, other)
-      guard ahead.revision == behind.revision || ahead.receivers.count < Self.independentCount
-      else { continue }
-      for receiver in ahead.receivers {
+    where other !== changed && other.revision == changed.revision && !changed.receivers.isEmpty {
+      for receiver in other.receivers {
         remove(receiver)
-        join(receiver, behind)
+        join(receiver, changed)
       }
     }
   }

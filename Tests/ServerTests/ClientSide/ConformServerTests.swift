@@ -78,6 +78,9 @@ struct ConformServerTests {
     (load.standardOutput, load.standardError) = (FileHandle.nullDevice, FileHandle.nullDevice)
     try load.run()
     defer { if load.isRunning { load.terminate() } }
+    try cluster.wait("the load has begun") {
+      try cluster.call(0, "maintenance/status").jsonValue("revision") != "2"
+    }
     #expect(
       try Verdicts(cluster.endpoints + short + ["--allow-other-data"])["skipped"].contains(
         "compaction"
@@ -85,6 +88,12 @@ struct ConformServerTests {
     )
     load.interrupt()
     try cluster.wait("the load has cleaned up") { !load.isRunning }
+    // Behind a namespace the cluster looks empty.
+    let proxy = try ProxyProcess(for: cluster, ["--namespace=n/"])
+    #expect(
+      try Verdicts([proxy.url, "--law=watch-oldest"] + short, status: 8)["skipped"].count == 1
+    )
+    extendLifetime(proxy)
     #expect(try await etcd.get(.all).pairs == etcd.get(.all, .revision(2)).pairs)
     extendLifetime(cluster)
   }

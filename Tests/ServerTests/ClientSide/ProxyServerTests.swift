@@ -132,6 +132,41 @@ struct ProxyServerTests {
     extendLifetime(proxy)
   }
 
+  @Test func `a watch goes on when its token has ended and its server restarts`() async throws {
+    let cluster = try ServerCluster.running()
+    let proxy = try ProxyProcess(for: cluster)
+    try await EtcdClient(cluster.endpoints).addRoot()
+    let root = try await EtcdClient([proxy.url]) { $0.user = ("root", "secret") }
+    let watch = try await root.watch("a")
+    try await root.setPassword("secret", ofUser: "root")
+    cluster.signal(0, SIGTERM)
+    try cluster.start(0)
+    _ = try await root.get("a")
+    #expect(try await root.put("a", "v").revision == watch.next()?.revision)
+    extendLifetime((cluster, proxy))
+  }
+
+  @Test(arguments: serverPrograms)
+  func `new watches work when the cluster has gone back in time, and when it is full`(
+    program: String
+  ) async throws {
+    let cluster = try ServerCluster.running(1, [program])
+    let proxy = try ProxyProcess(for: cluster)
+    let etcd = try await EtcdClient([proxy.url])
+    for _ in 0..<3 { try await etcd.put("a", "old") }
+    cluster.signal(0, SIGKILL)
+    try FileManager.default.removeItem(atPath: cluster.directory(0))
+    try cluster.start(0)
+    let watch = try await etcd.watch("a")
+    for _ in 0..<4 { try await etcd.put("a", "new") }
+    #expect(try await watch.next()?.changes.first?.revision == 2)
+
+    cluster.signal(0, SIGKILL)
+    try cluster.start(0, ["--quota-backend-bytes=1"])
+    #expect(try await etcd.watch(.all, .from(revision: 5)).next()?.revision == 5)
+    extendLifetime((cluster, proxy))
+  }
+
   @Test func `a gateway passes over a dead server, and carries large messages`() async throws {
     let cluster = try ServerCluster.running()
     let gateway = try ProxyProcess("gateway", for: cluster, ["--endpoints=127.0.0.1:1"])

@@ -68,12 +68,12 @@ private struct Tutorial {
       }
     }
 
-    let ada = campaign(as: "ada")
-    for try await leader in etcd.leaders(of: "scheduler") {
+    var machines = [campaign(as: "ada")]
+    for try await leader in etcd.leaders(of: "scheduler").prefix(2) {
       print(leader.value, "leads")
-      guard leader.value == "ada" else { break }
-      _ = campaign(as: "bob")
-      ada.cancel()
+      if leader.value == "ada" { machines.append(campaign(as: "bob")) }
+      machines[0].cancel()
+      _ = await machines.removeFirst().result
     }
     // Prints "ada leads"
     // Prints "bob leads"

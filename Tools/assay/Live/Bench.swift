@@ -106,7 +106,7 @@ private func measure(_ arguments: ParsedArguments, _ output: Output) throws -> E
   case .json: output.json { write(results, options, to: &$0) }
   }
   do { try generator.cleanUp() } catch {
-    throw UnreadableInput("cannot remove the keys below \(options.prefix): \(error.message)")
+    throw UnreadableInput("leases, or keys below \(options.prefix), are left: \(error.message)")
   }
   if options.keepsKeys { output.remark("the keys stay below \(options.prefix)") }
   try run.get()

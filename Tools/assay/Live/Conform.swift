@@ -14,14 +14,15 @@ extension Command {
       need etcdctl 3.6. Bugs of the etcd release that the server reports are listed as known.
 
       Only keys, users and roles below a new prefix are touched, and leases of its own. All are
-      removed afterwards, also after Ctrl-C. An empty cluster is also compacted. One that holds
-      keys or leases is refused without --allow-other-data, and never compacted.
+      removed afterwards, also after Ctrl-C. A cluster that holds keys or leases is refused without
+      --allow-other-data. A compaction concerns all keys, so its laws are checked only on a
+      cluster that was never written to, or with --compact.
 
-      Exits with 4 if a law is broken, and with 8 if the run cannot begin or end.
+      Exits with 4 if a law is broken, and with 8 if the run cannot begin or end, or checks nothing.
       Needs libnghttp2, and OpenSSL 3 for TLS.
       """,
     arguments: [.endpoints],
-    options: [otherData, law, seed, scripts, operationsMax, bytesMax, .ownPrefix]
+    options: [otherData, compact, law, seed, scripts, operationsMax, bytesMax, .ownPrefix]
       + Option.connection + [.writeOut],
     examples: [
       Example("conform 127.0.0.1:2379", "all laws"),
@@ -31,7 +32,8 @@ extension Command {
   )
 }
 
-private let otherData = Option.flag("allow-other-data", "go on if the cluster holds keys or leases")
+private let otherData = Option.flag("allow-other-data", "go on although others use the cluster")
+private let compact = Option.flag("compact", "allow compactions of the whole cluster")
 private let law = Option.text(
   "law",
   "NAME",
@@ -52,6 +54,7 @@ extension ConformanceError: DescribedError {}
 private func checkConformance(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   var options = ConformanceOptions(prefix: arguments.ownPrefix("assay-conform"))
   options.allowsOtherData = arguments.has(otherData)
+  options.allowsCompaction = arguments.has(compact)
   options.seed = arguments.number(seed) ?? options.seed
   options.scriptCount = try arguments.integer(scripts, in: 1...1_000_000) ?? options.scriptCount
   if let count = try arguments.integer(operationsMax, in: 8...100_000) {
@@ -75,7 +78,8 @@ private func checkConformance(_ arguments: ParsedArguments, _ output: Output) th
     report.show(runner.endpoints, on: output)
   }
   if !report.brokenLaws.isEmpty { return .errorsFound }
-  return report.interruption == nil && report.leftovers.isEmpty ? .clean : .unreadable
+  let hasVerdict = report.outcomes.values.contains { $0.label.word != "skipped" }
+  return hasVerdict && report.interruption == nil && report.leftovers.isEmpty ? .clean : .unreadable
 }
 
 extension ConformanceReport {

@@ -23,7 +23,7 @@ extension Subcommand {
       .text(
         "advertise-client-url",
         "127.0.0.1:23790",
-        "Address in the member list; empty for none."
+        "Address in the member list, if not --listen-addr; empty to list the cluster."
       ),
       .text("resolver-prefix", "", "Prefix below which the proxies of a group register."),
       .number("resolver-ttl", 0, "Seconds for which a registration outlives its proxy."),
@@ -124,7 +124,10 @@ private func startProxy(_ settings: Settings, _ loop: EventLoop, _ log: ServerLo
 extension Settings {
   fileprivate func proxyOptions() throws(Problem) -> ProxyOptions {
     var options = ProxyOptions()
-    (options.name, options.advertisedURL) = (ThisProcess.hostName, self["advertise-client-url"])
+    (options.name, options.advertisedURL) = (
+      ThisProcess.hostName,
+      self[isSet("advertise-client-url") ? "advertise-client-url" : "listen-addr"]
+    )
     (options.resolverPrefix, options.resolverTTL) = (
       self["resolver-prefix"], number("resolver-ttl")
     )
@@ -189,7 +192,8 @@ extension Settings {
       )
       (tls.certificateFile, tls.keyFile) = (made.certificateFile, made.keyFile)
     }
-    return [tls.certificateFile, tls.keyFile, tls.trustedCAFile].allSatisfy { $0 == nil }
+    return [tls.certificateFile, tls.keyFile, tls.trustedCAFile, tls.revocationListFile].allSatisfy
+    { $0 == nil }
       ? nil : tls
   }
 }

@@ -113,7 +113,7 @@ extension Trial {
 
   /// Puts and deletes a key, compacts at the deletion, and returns that revision.
   fileprivate func compactAtDeletion() throws -> Int64 {
-    guard run.isAlone else { throw NotApplicable(reason: Self.sharedCluster) }
+    guard run.compacts else { throw NotApplicable(reason: Self.noCompaction) }
     try begin()
     try put("a")
     let revision = try call(DeleteRangeRequest.with { $0.key = key("a") }).header?.revision ?? 0

@@ -47,12 +47,8 @@ extension Probe {
       return put
     }
     let future = try trial.begin() + 1_000_000_000
+    // Only a read, because a server that accepted a write would change a key outside the prefix.
     try refuse(RangeRequest(), .invalidArgument, "key is not provided")
-    // A server that accepts these would change a key outside the prefix.
-    if trial.run.isAlone {
-      try refuse(put { $0.key = [] }, .invalidArgument, "key is not provided")
-      try refuse(DeleteRangeRequest(), .invalidArgument, "key is not provided")
-    }
     try refuse(put { $0.ignoreValue = true }, .invalidArgument, "value is provided")
     try refuse(
       put { ($0.ignoreLease, $0.lease) = (true, 1) },
