@@ -22,7 +22,7 @@ extension WatchableStore {
     response.header = header
     response.header?.revision = revision
     if waiting.prevKV { try addPreviousPairs(to: &response, history) }
-    if !response.events.isEmpty { noteEvents(waiting.id, stream) }
+    if waiting.reportsProgress, !response.events.isEmpty { noteEvents(waiting.id, stream) }
     return waiting.isCut ? response.fragments(byteCountMax: options.fragmentByteCount) : [response]
   }
 

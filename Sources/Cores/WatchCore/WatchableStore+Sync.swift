@@ -225,6 +225,7 @@ extension WatchableStore {
       response: response,
       prevKV: request.prevKV,
       isCut: request.fragment,
+      reportsProgress: request.progressNotify,
       isControl: false
     )
     append(waiting, to: stream)

@@ -47,6 +47,8 @@ struct Waiting: Equatable, Sendable {
   var prevKV = false
   /// Whether the response may be split into fragments.
   var isCut = false
+  /// Whether its watcher gets progress notifications.
+  var reportsProgress = false
   /// Whether this responds to a request; then it is accepted even if the buffer is full.
   let isControl: Bool
 }

@@ -169,7 +169,7 @@ extension Member {
       deadline: now.adding(milliseconds: options.requestMilliseconds),
       expiry: .refused(.auth(.invalidAuthToken))
     )
-    if request.access(in: machine.rules) != .open {
+    if credentials.token != nil, request.access(in: machine.rules) != .open {
       delayed.index = machine.auth.index(ofToken: credentials.token) ?? 0
     }
     if request.isAboutLease, isLeader, machine.appliedIndex >= delayed.index {

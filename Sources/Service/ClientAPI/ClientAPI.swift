@@ -70,6 +70,8 @@ package final class ClientAPI {
   let options: ClientAPIOptions
   /// The calls that are being answered.
   var calls = OpenCalls()
+  /// The last watch response with its encoding; the watchers of a key get the same one in a row.
+  var lastBroadcast = (response: WatchResponse(), frame: WatchResponse().framed)
   /// Calls with JSON.
   let gateway: GatewayQueue
   /// Descriptors of the methods of the emulated release, for reflection.

@@ -232,8 +232,23 @@ package final class MemberRunner {
   }
 
   private func sendWatchResponses() {
-    for stream in member.takeReadyWatchStreams() { sessions[stream]?.send() }
+    let streams = member.takeReadyWatchStreams()
+    guard streams.count > Self.watchGroupCount else {
+      for stream in streams { sessions[stream]?.send() }
+      return
+    }
+    // The first watchers get their events while those of the others are encoded.
+    loop.post { [self] in
+      for (number, stream) in streams.enumerated() {
+        if number % Self.watchGroupCount == 0 { loop.flush() }
+        sessions[stream]?.send()
+      }
+      carryOut()
+    }
   }
+
+  /// Number of watch streams that are served between two writes to the sockets.
+  private static var watchGroupCount: Int { 32 }
 
   private func setAlarm() {
     // A member that has stopped has no timers any more.

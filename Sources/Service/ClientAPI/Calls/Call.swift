@@ -109,6 +109,13 @@ class Call {
     write(response)
   }
 
+  /// Sends a response that many other calls may get, too.
+  final func broadcast(_ response: WatchResponse) {
+    guard isOpen else { return }
+    api.callCounts.sent(method)
+    write(shared: response)
+  }
+
   /// Ends the call: successfully, or with an error.
   final func end(_ error: RPCError? = nil) {
     guard isOpen else { return }
@@ -149,6 +156,8 @@ class Call {
   func resumeRequests() {}
   /// Writes a response.
   func write(_ response: some ProtoMessage) {}
+  /// Writes a response whose encoding is worth keeping.
+  func write(shared response: WatchResponse) { write(response) }
   /// Writes the status.
   func finish(_ error: RPCError?) {}
   /// Called once when the call is over, before the status is written.

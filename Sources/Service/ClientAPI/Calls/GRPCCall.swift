@@ -47,8 +47,16 @@ final class GRPCCall: Call, HTTPExchangeHandler {
   override func pauseRequests() { exchange.pause() }
   override func resumeRequests() { exchange.resume() }
 
-  override func write(_ response: some ProtoMessage) {
+  override func write(_ response: some ProtoMessage) { write(frame: response.framed) }
+
+  override func write(shared response: WatchResponse) {
+    if response == api.lastBroadcast.response { return write(frame: api.lastBroadcast.frame) }
     let frame = response.framed
+    if frame.count <= api.requestByteCountMax { api.lastBroadcast = (response, frame) }
+    write(frame: frame)
+  }
+
+  private func write(frame: [UInt8]) {
     api.callCounts.sentByteCount += UInt64(frame.count)
     exchange.write(frame: frame)
   }

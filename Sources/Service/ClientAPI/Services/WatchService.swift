@@ -35,7 +35,7 @@ final class WatchCall: StreamHandler {
   private func send(_ responses: [WatchResponse]) {
     for response in responses {
       call.api.callCounts.eventCount += UInt64(response.events.count)
-      call.send(response)
+      call.broadcast(response)
     }
     if call.isCongested { session?.pause() }
   }

@@ -118,7 +118,8 @@ package final class EventLoop {
     for piece in work { piece() }
   }
 
-  private func flush() {
+  /// Sends the output so far; only timers and posted work may call this.
+  package func flush() {
     while let source = unflushed.popLast() { source.flush() }
   }
 }
