@@ -37,7 +37,10 @@ package final class MemberRunner {
   private let clock: WallClock
   private let disk = WorkerThread()
   /// Receives the results of syncs from the disk thread.
-  private var syncs: Mailbox<FileError?>?
+  private var syncs: Mailbox<TimedSync>?
+  /// A sync that waits for the end of the loop's iteration.
+  private var plannedSync: LogSync?
+  private var wasSyncQuick = false
   /// Hashes passwords; started with the first one.
   private var passwords: WorkerThread?
   private var passwordResults: Mailbox<PasswordResult>?
@@ -66,7 +69,7 @@ package final class MemberRunner {
     self.loop = loop
     clock = WallClock(loop)
     member = try Member(in: files, directory, options, now: clock.now)
-    syncs = loop.mailbox { [weak self] error in self?.tell { $0.syncEnded(error) } }
+    syncs = loop.mailbox { [weak self] sync in self?.syncEnded(sync) }
     passwordResults = loop.mailbox { [weak self] result in
       self?.tell { $0.passwordComputed(result) }
     }
@@ -172,7 +175,10 @@ package final class MemberRunner {
     alarm = nil
     disk.finish()
     passwords?.finish()
-    while member.isWaitingForSync, member.end == nil, let syncs { loop.receive(from: syncs) }
+    while member.isWaitingForSync, member.end == nil, let syncs {
+      if let sync = plannedSync.take() { runOnDiskThread(sync) }
+      loop.receive(from: syncs)
+    }
     try member.stop()
     carryOut()
   }
@@ -218,9 +224,28 @@ package final class MemberRunner {
     }
   }
 
+  /// Syncs the log: on the disk thread, or on this one if the disk is quick and nobody else waits.
+  ///
+  /// On such a disk, the two changes of thread take as long as the sync itself.
   private func run(_ sync: LogSync) {
+    guard wasSyncQuick, calls.count <= 1 else { return runOnDiskThread(sync) }
+    plannedSync = sync
+    loop.post { [self] in
+      // The other members write their logs meanwhile.
+      loop.flush()
+      guard let sync = plannedSync.take() else { return }
+      calls.count <= 1 ? syncEnded(TimedSync(sync)) : runOnDiskThread(sync)
+    }
+  }
+
+  private func runOnDiskThread(_ sync: LogSync) {
     guard let syncs else { return }
-    disk.run { syncs.send(sync.run()) }
+    disk.run { syncs.send(TimedSync(sync)) }
+  }
+
+  private func syncEnded(_ sync: TimedSync) {
+    wasSyncQuick = sync.isQuick
+    tell { $0.syncEnded(sync.error) }
   }
 
   /// Hashes or compares a password on its own thread, because bcrypt is slow.
@@ -264,6 +289,20 @@ package final class MemberRunner {
       self?.tell { _ in }
     }
     alarm = (timer, next)
+  }
+}
+
+/// The result of a sync.
+private struct TimedSync: Sendable {
+  let error: FileError?
+  /// Whether it took less than a millisecond, which is the step of the loop's clock.
+  let isQuick: Bool
+
+  /// Carries out a sync.
+  init(_ sync: LogSync) {
+    let watch = Stopwatch()
+    error = sync.run()
+    isQuick = watch.seconds < 0.001
   }
 }
 

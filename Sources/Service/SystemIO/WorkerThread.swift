@@ -32,10 +32,9 @@ internal import Glibc
   /// Without a thread, because the system could not create one, it is done at once.
   package func run(_ work: @escaping @Sendable () -> Void) {
     guard thread != nil else { return work() }
-    locked {
-      queue.append(work)
-      unsafe pthread_cond_signal(changed)
-    }
+    locked { queue.append(work) }
+    // Outside the lock, or the thread would wake up only to wait for it.
+    unsafe pthread_cond_signal(changed)
   }
 
   /// Waits until all work is done, and ends the thread.
