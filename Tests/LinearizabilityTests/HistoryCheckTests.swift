@@ -58,7 +58,7 @@ struct HistoryCheckTests {
 
 @Suite
 struct KeySpaceCheckTests {
-  private func verdict(_ lines: String) throws -> Verdict {
+  private func verdict(_ lines: String) throws -> HistoryVerdict {
     try RecordedHistory(parsing: Array(lines.utf8)).verdicts(initialValue: nil, workMax: 100_000)[0]
       .verdict
   }

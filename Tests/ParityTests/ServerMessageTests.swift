@@ -182,7 +182,7 @@ struct CatalogueWordTests {
   }
 }
 
-extension Message {
+extension KnownMessage {
   /// Whether a release lies between the first and the last that print it.
   fileprivate func isSaid(by release: String) -> Bool {
     let numbers = { (text: String) in text.split(separator: ".").compactMap { Int($0) } }

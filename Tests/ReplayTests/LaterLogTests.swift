@@ -47,7 +47,7 @@ extension RealDirectory {
 
 extension InMemoryFileSystem {
   /// Returns the rows of the database in revision order.
-  func rows() throws -> [Row] {
+  func rows() throws -> [ScannedRow] {
     var reader = RowReader(try DatabaseFile(try open("member/snap/db"), name: "db"))
     return try reader.reduce(into: [], SerialRunner(), progress: SilentProgress()) { rows, row, _ in
       rows.append(row)
@@ -55,7 +55,7 @@ extension InMemoryFileSystem {
   }
 
   /// Flips a bit near the end of a row; the bit is in the value if that is long enough.
-  func flipBit(of row: Row) throws {
+  func flipBit(of row: ScannedRow) throws {
     let database = try DatabaseFile(try open("member/snap/db"), name: "db")
     var damage: [BoltDamage] = []
     let browser = try BoltBrowser(file: database.file, path: database.name)

@@ -25,19 +25,20 @@ package final class InMemoryFileSystem: WritableFileSystem {
   private init(_ tree: InMemoryTree) { self.tree = Mutex(tree) }
 
   package func status(_ path: String) throws(FileError) -> FileStatus {
-    try look(.status, path) { tree throws(FileError) in tree.status(of: try tree.find(path)) }
+    try inspect(.status, path) { tree throws(FileError) in tree.status(of: try tree.find(path)) }
   }
 
   package func list(_ path: String) throws(FileError) -> [DirectoryEntry] {
-    try look(.list, path) { tree throws(FileError) in try tree.entries(of: path) }
+    try inspect(.list, path) { tree throws(FileError) in try tree.entries(of: path) }
   }
 
   package func details(_ path: String) throws(FileError) -> FileDetails? {
-    try look(.status, path) { tree throws(FileError) in tree.details(of: try tree.find(path)) }
+    try inspect(.status, path) { tree throws(FileError) in tree.details(of: try tree.find(path)) }
   }
 
   package func lockHolders(of path: String) throws(FileError) -> [LockHolder] {
-    try look(.status, path) { tree throws(FileError) in tree.locks.holders(of: try tree.find(path))
+    try inspect(.status, path) { tree throws(FileError) in
+      tree.locks.holders(of: try tree.find(path))
     }
   }
 
@@ -48,7 +49,7 @@ package final class InMemoryFileSystem: WritableFileSystem {
   }
 
   private func file(_ path: String) throws(FileError) -> InMemoryFile {
-    try look(.open, path) { tree throws(FileError) in
+    try inspect(.open, path) { tree throws(FileError) in
       let node = try tree.findFile(path)
       let byteCount = tree.status(of: node).byteCount
       return InMemoryFile(path: path, node: node, byteCount: byteCount, system: self)
@@ -89,7 +90,7 @@ package final class InMemoryFileSystem: WritableFileSystem {
 
   package func lock(_ path: String, _ mode: LockMode) throws(FileError) -> any FileLock {
     let token = try locked { tree throws(FileError) in
-      try tree.look(.lock, path) { _ in }
+      try tree.inspect(.lock, path) { _ in }
       return tree.locks.acquire(try tree.findFile(path), mode)
     }
     guard let token else { throw .locked(path: path) }
@@ -101,12 +102,12 @@ package final class InMemoryFileSystem: WritableFileSystem {
   // MARK: - Calls
 
   /// Runs a call that changes nothing.
-  fileprivate func look<Value: Sendable>(
+  fileprivate func inspect<Value: Sendable>(
     _ operation: Operation,
     _ path: String,
     _ body: (InMemoryTree) throws(FileError) -> Value
   ) throws(FileError) -> Value {
-    try locked { tree throws(FileError) in try tree.look(operation, path, body) }
+    try locked { tree throws(FileError) in try tree.inspect(operation, path, body) }
   }
 
   /// Runs a call that changes something.
@@ -277,7 +278,7 @@ private struct InMemoryFile: ReadableFile, WritableFile {
       offset >= 0 && start >= 0 && wanted >= 0 && start <= buffer.count - wanted,
       "\(wanted) bytes from \(start) do not fit a buffer of \(buffer.count)"
     )
-    let found = try system.look(.read, path) { tree in
+    let found = try system.inspect(.read, path) { tree in
       tree.bytes(of: node, at: offset, byteCount: wanted)
     }
     buffer.replaceSubrange(start..<(start + found.count), with: found)
@@ -285,7 +286,7 @@ private struct InMemoryFile: ReadableFile, WritableFile {
   }
 
   func nextData(from offset: Int) throws(FileError) -> Range<Int>? {
-    let found = try system.look(.read, path) { tree in tree.data(of: node, from: offset) }
+    let found = try system.inspect(.read, path) { tree in tree.data(of: node, from: offset) }
     return found.flatMap { $0.lowerBound < byteCount ? $0.clamped(to: 0..<byteCount) : nil }
   }
 
@@ -331,7 +332,7 @@ extension InMemoryFileSystem {
   package func forEachCrash(
     keepingAll keepsAll: Bool = true,
     differingBy count: Int = .max,
-    _ look: (InMemoryFileSystem) throws -> Void
+    _ inspect: (InMemoryFileSystem) throws -> Void
   ) rethrows {
     // Each element is a crash to try: the questions whose answers differ, with those answers.
     var pending: [[(question: Int, answer: Int)]] = [[]]
@@ -343,7 +344,7 @@ extension InMemoryFileSystem {
         let usual = keepsAll ? 0 : question.answerCount - 1
         return differences.first { $0.question == number }?.answer ?? usual
       }
-      try look(crashed)
+      try inspect(crashed)
       guard differences.count < count else { continue }
       // Add a difference only after the last one, so that no combination is tried twice.
       let next = differences.last.map { $0.question + 1 } ?? 0

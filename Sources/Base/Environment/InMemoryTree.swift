@@ -18,7 +18,7 @@ struct InMemoryTree: Sendable {
   var owners: [Int: (owner: UInt32, group: UInt32, permissions: UInt16)] = [:]
 
   /// Runs a call that changes nothing, or throws if a fault is planned for it.
-  mutating func look<Value>(
+  mutating func inspect<Value>(
     _ operation: InMemoryFileSystem.Operation,
     _ path: String,
     _ body: (InMemoryTree) throws(FileError) -> Value

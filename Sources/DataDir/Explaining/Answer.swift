@@ -29,11 +29,11 @@ package struct Answer: Sendable {
   /// The recognized subject.
   package let subject: Subject
   /// The recognized message; nil for a finding, and for a subject that was given by name.
-  package let message: Message?
+  package let message: KnownMessage?
   /// Whether the text is only similar to a known one.
   package let isGuess: Bool
   /// Highest level of the lines; nil if they have none.
-  package private(set) var level: LogLevel?
+  package private(set) var level: ServerLogLevel?
   /// Number of lines with this message.
   package private(set) var lineCount = 0
   /// Number of the first of these lines, from 1.
@@ -47,14 +47,14 @@ package struct Answer: Sendable {
   private static let byteCountMax = 512
 
   /// Creates an answer that no line belongs to yet.
-  package init(_ subject: Subject, message: Message? = nil, isGuess: Bool = false) {
+  package init(_ subject: Subject, message: KnownMessage? = nil, isGuess: Bool = false) {
     self.subject = subject
     self.message = message
     self.isGuess = isGuess
   }
 
   /// Adds a line with this message.
-  mutating func add(_ line: ArraySlice<UInt8>, number: Int, level: LogLevel?) {
+  mutating func add(_ line: ArraySlice<UInt8>, number: Int, level: ServerLogLevel?) {
     lineCount += 1
     if firstLine == 0 { firstLine = number }
     lastLine = number

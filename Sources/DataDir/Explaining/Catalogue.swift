@@ -7,7 +7,7 @@ package enum Catalogue {
     /// The text, with `…` for what varies.
     var text: String
     /// The message with this text; nil for the title of a finding.
-    var message: Message?
+    var message: KnownMessage?
     /// The explanation or finding that the text belongs to.
     var subject: Subject
 

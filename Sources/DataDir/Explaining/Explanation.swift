@@ -7,7 +7,7 @@ package struct Explanation: Sendable {
   /// How serious it is for the operator.
   package let severity: Severity
   /// Messages with this meaning, the best known first.
-  package let messages: [Message]
+  package let messages: [KnownMessage]
   /// What happened, in a few sentences.
   package let meaning: String
   /// Ids of the findings that `assay verify` reports in this case; may be empty.
@@ -23,7 +23,7 @@ package struct Explanation: Sendable {
   package init(
     _ id: String,
     _ severity: Severity,
-    _ messages: [Message],
+    _ messages: [KnownMessage],
     _ meaning: String,
     findings: [String] = [],
     check: String? = nil,

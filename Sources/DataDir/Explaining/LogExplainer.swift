@@ -86,7 +86,7 @@ package struct LogExplainer {
 
   private mutating func read(_ bytes: [UInt8], _ line: Range<Int>) {
     lineCount += 1
-    let level = LogLevel(bytes, line)
+    let level = ServerLogLevel(bytes, line)
     if !lastWords.isEmpty {
       // Lines of a stack trace have no level, except for panics in it. A line with a level belongs
       // to the log of the next start.
@@ -115,7 +115,7 @@ package struct LogExplainer {
   private mutating func judge(
     _ bytes: [UInt8],
     _ line: Range<Int>,
-    _ level: LogLevel?,
+    _ level: ServerLogLevel?,
     number: Int
   ) {
     guard let best = best(of: index.matches(in: bytes, line), level) else {
@@ -138,7 +138,7 @@ package struct LogExplainer {
   ///   because Go programs put the innermost error at the end.
   /// - In lines of level info or debug only the server's own messages are taken: such lines also
   ///   print settings and requests, which may contain any words.
-  private func best(of matches: [MessageIndex.Match], _ level: LogLevel?) -> Int? {
+  private func best(of matches: [MessageIndex.Match], _ level: ServerLogLevel?) -> Int? {
     let isCourse = level.map { $0 <= .info } ?? false
     let matches = matches.filter { !isCourse || texts[$0.message].message?.program == .server }
     let outermost = matches.filter { match in !matches.contains { $0.covers(match) } }

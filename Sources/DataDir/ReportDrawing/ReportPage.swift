@@ -56,7 +56,7 @@ package struct ReportPage {
       for group in report.groups { html.add(Self.markup(group)) }
       html.add(Self.facts(report))
       if let log = report.parts?.wal, !log.segments.isEmpty {
-        html.add("<h3>Write-ahead log</h3>\(Timeline(report, log).markup)")
+        html.add("<h3>Write-ahead log</h3>\(LogChart(report, log).markup)")
       }
       let figures = DatabaseFigures(report: report, redaction: redaction, progress: progress)
       html.add("\(try figures.markup(in: files))</section>\n")
@@ -148,7 +148,7 @@ package struct ReportPage {
     html.add(term: "rows", comparison?.rowText)
     html.add(term: "best source", comparison?.bestMember)
     for text in comparison?.unproven ?? [] { html.add(term: "unproven", text) }
-    html.add("</dl>\(Timeline(reports, comparison).markup)")
+    html.add("</dl>\(LogChart(reports, comparison).markup)")
     for group in comparisonGroups { html.add(Self.markup(group)) }
     html.add("</section>\n")
     return html

@@ -11,7 +11,7 @@ package struct HistoryCheck<Model: SequentialModel>: Sendable {
   /// An operation on the object.
   package typealias Action = Operation<Model.Request, Model.Answer>
 
-  /// Steps of the search after which the verdict is ``Verdict/undecided``; a second or a few.
+  /// Steps of the search after which the verdict is ``HistoryVerdict/undecided``; a second or a few.
   package static var defaultWorkMax: Int { 50_000_000 }
 
   private let workMax: Int
@@ -24,7 +24,7 @@ package struct HistoryCheck<Model: SequentialModel>: Sendable {
   /// - Parameter operations: The history, in any order.
   /// - Returns: The verdict, with an explanation if the history is not linearizable.
   /// - Complexity: O(answers × configurations of the operations that are pending at a time)
-  package func verdict(on operations: [Action]) -> Verdict {
+  package func verdict(on operations: [Action]) -> HistoryVerdict {
     let search = search(operations, workMax: workMax)
     switch search.outcome {
     case .found: return .linearizable

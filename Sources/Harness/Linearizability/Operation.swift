@@ -42,7 +42,7 @@ package struct Operation<Request: Sendable, Answer: Sendable>: Sendable {
 }
 
 /// What is known of a history.
-package enum Verdict: Equatable, Sendable {
+package enum HistoryVerdict: Equatable, Sendable {
   /// There is an order of the operations that explains every answer.
   case linearizable
   /// There is no such order; the contradiction tells why.

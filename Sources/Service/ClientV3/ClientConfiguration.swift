@@ -35,7 +35,7 @@ public struct ClientConfiguration: Sendable {
   /// The user; the client gets a token, and a new one whenever that has expired.
   public var user: (name: String, password: String)?
   /// A prefix for all keys, which the application does not see.
-  public var namespace: Bytes = ""
+  public var namespace: ByteString = ""
   /// Time in which a server must answer when the client is created; nil not to wait for one.
   public var dialTimeout: Duration? = .seconds(5)
   /// Time for a request with all its retries.

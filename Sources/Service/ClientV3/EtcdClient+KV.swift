@@ -5,7 +5,7 @@ internal import ProtoWire
 // > Source: features.md CL-6; wire.md §4.
 extension EtcdClient {
   /// Returns the value of a key; nil if there is no such key.
-  public func value(of key: Bytes) async throws -> Bytes? {
+  public func value(of key: ByteString) async throws -> ByteString? {
     try await get(.key(key)).pairs.first?.value
   }
 
@@ -16,7 +16,9 @@ extension EtcdClient {
 
   /// Sets the value of a key.
   @discardableResult
-  public func put(_ key: Bytes, _ value: Bytes, _ options: PutOption...) async throws -> PutResult {
+  public func put(_ key: ByteString, _ value: ByteString, _ options: PutOption...) async throws
+    -> PutResult
+  {
     PutResult(try await call(PutRequest(key, value, options)))
   }
 
@@ -139,7 +141,7 @@ extension RangeRequest {
 }
 
 extension PutRequest {
-  init(_ key: Bytes, _ value: Bytes, _ options: [PutOption]) {
+  init(_ key: ByteString, _ value: ByteString, _ options: [PutOption]) {
     self.init()
     (self.key, self.value) = (key.array, value.array)
     for option in options {

@@ -30,7 +30,7 @@ extension EtcdClient {
     return LeaseDetails(
       ttl: .seconds(lease.grantedTTL),
       remaining: .seconds(max(0, lease.ttl)),
-      keys: lease.keys.map { Bytes($0) }.sorted()
+      keys: lease.keys.map { ByteString($0) }.sorted()
     )
   }
 
@@ -98,5 +98,5 @@ public struct LeaseDetails: Equatable, Sendable {
   /// How long it lives from now on, in whole seconds.
   public let remaining: Duration
   /// The keys that are deleted with it.
-  public let keys: [Bytes]
+  public let keys: [ByteString]
 }

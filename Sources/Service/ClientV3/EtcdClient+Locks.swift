@@ -15,7 +15,7 @@ extension EtcdClient {
   /// - Returns: What `body` returns.
   /// - Throws: What `body` throws, or ``EtcdError`` if the lock was lost.
   public func withLock<Value: Sendable>(
-    _ name: Bytes,
+    _ name: ByteString,
     ttl: Duration = .seconds(60),
     _ body: @escaping @Sendable (Fence) async throws -> Value
   ) async throws -> Value {
@@ -26,8 +26,8 @@ extension EtcdClient {
   ///
   /// This is ``withLock(_:ttl:_:)`` with a value that others can see, such as the leader's address.
   public func withLeadership<Value: Sendable>(
-    of election: Bytes,
-    as value: Bytes,
+    of election: ByteString,
+    as value: ByteString,
     ttl: Duration = .seconds(60),
     _ body: @escaping @Sendable (Fence) async throws -> Value
   ) async throws -> Value {
@@ -35,7 +35,7 @@ extension EtcdClient {
       core.claim(election.array, value: value.array, ttl: ttl.seconds) { result in
         switch result {
         case .success(let own):
-          sink.yield(Fence(key: Bytes(own.key), revision: own.rev, lease: own.lease))
+          sink.yield(Fence(key: ByteString(own.key), revision: own.rev, lease: own.lease))
         case .failure(let error): sink.finish(EtcdError(error))
         }
       }
@@ -46,18 +46,20 @@ extension EtcdClient {
   }
 
   /// Changes the leader's value without a new election; throws if the leadership is lost.
-  public func proclaim(_ value: Bytes, _ fence: Fence) async throws {
+  public func proclaim(_ value: ByteString, _ fence: Fence) async throws {
     let txn = Txn(if: fence.isHeld).then(.put(fence.key, value, .keepsLease))
     guard try await commit(txn).succeeded else { throw EtcdError(RPCError.claimLost) }
   }
 
   /// Returns the key and value of the leader of an election; nil if nobody campaigns.
-  public func leader(of election: Bytes) async throws -> KeyValuePair? {
+  public func leader(of election: ByteString) async throws -> KeyValuePair? {
     try await get(.line(of: election), .sorted(by: .createRevision), .limit(1)).pairs.first
   }
 
   /// Follows an election.
-  public func leaders(of election: Bytes) -> Leaders { Leaders(line: mirror(.line(of: election))) }
+  public func leaders(of election: ByteString) -> Leaders {
+    Leaders(line: mirror(.line(of: election)))
+  }
 }
 
 /// The proof that a client holds a lock or leads an election.
@@ -66,7 +68,7 @@ extension EtcdClient {
 /// ``isHeld``, and let other systems refuse a ``revision`` below the highest that they have seen.
 public struct Fence: Equatable, Sendable {
   /// The holder's key.
-  public let key: Bytes
+  public let key: ByteString
   /// The fencing revision, which is higher than that of every earlier holder.
   public let revision: Int64
   /// ID of a lease that ends when the lock is released.
@@ -81,7 +83,7 @@ public struct Fence: Equatable, Sendable {
 /// Leaders that come and go between two updates of the underlying watch are left out.
 public struct Leaders: AsyncSequence, AsyncIteratorProtocol, Sendable {
   fileprivate var line: KeyMirror
-  fileprivate var candidates: [Bytes: KeyValuePair] = [:]
+  fileprivate var candidates: [ByteString: KeyValuePair] = [:]
   fileprivate var last: KeyValuePair?
 
   /// Starts to follow the election.
@@ -107,5 +109,7 @@ public struct Leaders: AsyncSequence, AsyncIteratorProtocol, Sendable {
 
 extension Keys {
   /// The keys of those who hold a lock or wait for it.
-  fileprivate static func line(of name: Bytes) -> Keys { .prefix(Bytes(name.array + "/".utf8)) }
+  fileprivate static func line(of name: ByteString) -> Keys {
+    .prefix(ByteString(name.array + "/".utf8))
+  }
 }

@@ -54,7 +54,7 @@ public struct WatchUpdate: Equatable, Sendable {
 /// A put or a deletion of a key.
 public struct WatchedChange: Equatable, Sendable {
   /// The key.
-  public let key: Bytes
+  public let key: ByteString
   /// The revision of the change.
   public let revision: Int64
   /// The new pair; nil if the key was deleted.

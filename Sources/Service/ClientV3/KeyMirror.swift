@@ -12,7 +12,7 @@ extension EtcdClient {
     for try await update in mirror(keys) {
       switch update {
       case .state(let pairs, _):
-        var old: [Bytes: Bytes] = [:]
+        var old: [ByteString: ByteString] = [:]
         for pair in try await destination.list(keys).pairs { old[pair.key] = pair.value }
         for pair in pairs where old.removeValue(forKey: pair.key) != pair.value {
           try await destination.put(pair.key, pair.value)

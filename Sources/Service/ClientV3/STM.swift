@@ -7,11 +7,11 @@ public struct STM: Sendable {
   fileprivate let client: EtcdClient
   /// The revision of the first read; 0 before it.
   fileprivate var revision: Int64 = 0
-  fileprivate var reads: [Bytes: KeyValuePair?] = [:]
-  fileprivate var writes: [Bytes: Bytes?] = [:]
+  fileprivate var reads: [ByteString: KeyValuePair?] = [:]
+  fileprivate var writes: [ByteString: ByteString?] = [:]
 
   /// Returns the value of a key; nil if there is no such key.
-  public mutating func value(of key: Bytes) async throws -> Bytes? {
+  public mutating func value(of key: ByteString) async throws -> ByteString? {
     if let written = writes[key] { return written }
     if let read = reads[key] { return read?.value }
     let result = try await client.get(.key(key), .revision(revision))
@@ -21,10 +21,10 @@ public struct STM: Sendable {
   }
 
   /// Sets the value of a key, if the attempt succeeds.
-  public mutating func put(_ key: Bytes, _ value: Bytes) { writes[key] = value }
+  public mutating func put(_ key: ByteString, _ value: ByteString) { writes[key] = value }
 
   /// Deletes a key, if the attempt succeeds.
-  public mutating func delete(_ key: Bytes) { writes.updateValue(nil, forKey: key) }
+  public mutating func delete(_ key: ByteString) { writes.updateValue(nil, forKey: key) }
 
   fileprivate var txn: Txn {
     Txn(if: reads.map { .modRevision(of: .key($0), .equal, $1?.modRevision ?? 0) })

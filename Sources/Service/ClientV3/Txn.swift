@@ -58,7 +58,7 @@ public struct TxnCondition: Sendable {
   }
 
   /// Compares the value.
-  public static func value(of keys: Keys, _ relation: Relation, _ value: Bytes) -> Self {
+  public static func value(of keys: Keys, _ relation: Relation, _ value: ByteString) -> Self {
     Self(keys, relation, .value, .value(value.array))
   }
   /// Compares the number of puts since the key was created.
@@ -93,7 +93,7 @@ public struct TxnOperation: Sendable {
     Self(request: .range(RangeRequest(keys, options)))
   }
   /// Sets the value of a key.
-  public static func put(_ key: Bytes, _ value: Bytes, _ options: PutOption...) -> Self {
+  public static func put(_ key: ByteString, _ value: ByteString, _ options: PutOption...) -> Self {
     Self(request: .put(PutRequest(key, value, options)))
   }
   /// Deletes keys.

@@ -15,7 +15,7 @@ struct ClientServerTests {
       ($0.namespace, $0.rejectsOldCluster) = ("n/", true)
     }
     let lease = try await etcd.grantLease(ttl: .seconds(3_600))
-    for (key, value) in [("b", "1"), ("a", "3"), ("c", "2")] as [(Bytes, Bytes)] {
+    for (key, value) in [("b", "1"), ("a", "3"), ("c", "2")] as [(ByteString, ByteString)] {
       try await etcd.put(key, value)
     }
     try await etcd.put("b", "", .keepsValue, .lease(lease))
@@ -62,7 +62,7 @@ struct ClientServerTests {
     let etcd = try await EtcdClient(cluster.endpoints) { $0.user = ("root", "secret") }
     try await etcd.addRoot()
     let watch = try await etcd.watch(.all, .returnsPrevious)
-    let value = Bytes(repeatElement(7, count: 40_000))
+    let value = ByteString(repeatElement(7, count: 40_000))
     for _ in 0..<60 { try await etcd.put("a", value) }
     cluster.signal(0, SIGKILL)
     try cluster.start(0)
@@ -211,7 +211,7 @@ struct ClientServerTests {
     let cluster = try ServerCluster.running()
     let etcd = try await EtcdClient(cluster.endpoints)
     try await etcd.put("a", "1")
-    var sums: [Bytes?] = []
+    var sums: [ByteString?] = []
     try await etcd.atomically { keys in
       let first = try await keys.value(of: "a")
       if sums.isEmpty { try await etcd.put("b", "2") }

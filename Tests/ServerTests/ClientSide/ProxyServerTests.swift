@@ -35,7 +35,7 @@ struct ProxyServerTests {
     let proxy = try ProxyProcess(for: cluster)
     let etcd = try await EtcdClient([proxy.url])
     let (slow, fast) = (try await etcd.watch("a"), try await etcd.watch("a"))
-    let value = Bytes([UInt8](repeating: 7, count: 200_000))
+    let value = ByteString([UInt8](repeating: 7, count: 200_000))
     for _ in 0..<50 { #expect(try await etcd.put("a", value).revision == fast.next()?.revision) }
     #expect(
       try cluster.get("/proxy/metrics", at: proxy.url).contains("watchers_coalescing_total 0\n")
@@ -172,7 +172,7 @@ struct ProxyServerTests {
     let gateway = try ProxyProcess("gateway", for: cluster, ["--endpoints=127.0.0.1:1"])
     for _ in 0..<4 { #expect(try cluster.get("/version", at: gateway.url).contains("etcdserver")) }
     let etcd = try await EtcdClient([gateway.address])
-    try await etcd.put("a", Bytes([UInt8](repeating: 7, count: 1 << 20)))
+    try await etcd.put("a", ByteString([UInt8](repeating: 7, count: 1 << 20)))
     try await etcd.snapshot { _ in }
     extendLifetime((cluster, gateway))
   }

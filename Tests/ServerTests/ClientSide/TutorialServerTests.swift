@@ -60,7 +60,7 @@ private struct Tutorial {
     print(try await etcd.commit(write).succeeded)
     // Prints "false"
 
-    func campaign(as name: Bytes) -> Task<Void, any Error> {
+    func campaign(as name: ByteString) -> Task<Void, any Error> {
       Task {
         try await etcd.withLeadership(of: "scheduler", as: name) { _ in
           while true { try await Task.sleep(for: .seconds(1)) }

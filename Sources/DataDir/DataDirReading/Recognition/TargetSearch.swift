@@ -45,7 +45,7 @@ struct TargetSearch {
           } else {
             pending.append((path, entries, folder.depth + 1))
           }
-        case .file where folder.depth <= 1: try look(at: path, entry.status.byteCount)
+        case .file where folder.depth <= 1: try inspect(at: path, entry.status.byteCount)
         case .file, .other: break
         }
       }
@@ -64,7 +64,7 @@ struct TargetSearch {
   }
 
   /// Adds a file to the backups if it is a database of etcd.
-  private mutating func look(at path: String, _ byteCount: Int) throws(FileError) {
+  private mutating func inspect(at path: String, _ byteCount: Int) throws(FileError) {
     guard byteCount >= 8192, openedCount < Self.openedCountMax else { return }
     openedCount += 1
     do {

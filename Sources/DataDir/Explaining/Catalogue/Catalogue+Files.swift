@@ -7,8 +7,8 @@ extension Catalogue {
       "disk-full",
       .error,
       [
-        Message("no space left on device", by: .system),
-        Message("disk quota exceeded", by: .system),
+        KnownMessage("no space left on device", by: .system),
+        KnownMessage("disk quota exceeded", by: .system),
       ],
       "The disk is full, or it has no inodes left. etcd stops at the next write to its log or "
         + "database. The data is kept. The last write may be torn; etcd repairs that at its next "
@@ -22,11 +22,11 @@ extension Catalogue {
       "disk-failing",
       .error,
       [
-        Message("input/output error", by: .system),
-        Message("read-only file system", by: .system),
-        Message("structure needs cleaning", by: .system),
-        Message("stale file handle", by: .system),
-        Message("transport endpoint is not connected", by: .system),
+        KnownMessage("input/output error", by: .system),
+        KnownMessage("read-only file system", by: .system),
+        KnownMessage("structure needs cleaning", by: .system),
+        KnownMessage("stale file handle", by: .system),
+        KnownMessage("transport endpoint is not connected", by: .system),
       ],
       "The disk or volume with the data directory is failing, or the system has made it read-only "
         + "after an error.",
@@ -42,12 +42,12 @@ extension Catalogue {
       "permission-denied",
       .error,
       [
-        Message("permission denied", by: .system),
-        Message("operation not permitted", by: .system),
-        Message("cannot access data directory", as: .context),
-        Message("cannot access member directory", as: .context),
-        Message("cannot write to member directory", as: .context),
-        Message("cannot write to WAL directory", as: .context),
+        KnownMessage("permission denied", by: .system),
+        KnownMessage("operation not permitted", by: .system),
+        KnownMessage("cannot access data directory", as: .context),
+        KnownMessage("cannot access member directory", as: .context),
+        KnownMessage("cannot write to member directory", as: .context),
+        KnownMessage("cannot write to WAL directory", as: .context),
       ],
       "etcd's user may not read or write its own files. Usually a restore or a copy was made as "
         + "root, so the files belong to root. SELinux and a read-only mount give the same message.",
@@ -58,8 +58,8 @@ extension Catalogue {
       "permission-wide",
       .notice,
       [
-        Message("check file permission", since: "3.3"),
-        Message("The recommended permission is", since: "3.3"),
+        KnownMessage("check file permission", since: "3.3"),
+        KnownMessage("The recommended permission is", since: "3.3"),
       ],
       "Other users can read the data directory, and with it every Secret. etcd runs anyway.",
       check: "ls -ld DIR",
@@ -69,8 +69,8 @@ extension Catalogue {
       "port-in-use",
       .error,
       [
-        Message("bind: address already in use", by: .system),
-        Message("bind: cannot assign requested address", by: .system),
+        KnownMessage("bind: address already in use", by: .system),
+        KnownMessage("bind: cannot assign requested address", by: .system),
       ],
       "The port that etcd should listen on is in use, usually by an etcd that still runs, or the "
         + "address does not belong to this machine any more.",
@@ -86,8 +86,8 @@ extension Catalogue {
       "files-open",
       .error,
       [
-        Message("too many open files", by: .system),
-        Message("file descriptor limit … of etcd process is too low"),
+        KnownMessage("too many open files", by: .system),
+        KnownMessage("file descriptor limit … of etcd process is too low"),
       ],
       "The process may not open more files or connections. Each client connection takes one.",
       check: "ulimit -n",
@@ -102,10 +102,10 @@ extension Catalogue {
       "memory-out",
       .error,
       [
-        Message("runtime: out of memory", by: .system),
-        Message("Out of memory: Killed process", by: .system),
-        Message("Memory cgroup out of memory", by: .system),
-        Message("OOMKilled", by: .kubernetes),
+        KnownMessage("runtime: out of memory", by: .system),
+        KnownMessage("Out of memory: Killed process", by: .system),
+        KnownMessage("Memory cgroup out of memory", by: .system),
+        KnownMessage("OOMKilled", by: .kubernetes),
       ],
       "etcd was killed because memory ran out. It maps the whole database and keeps an index of "
         + "all keys; requests that list many keys need even more. The data is not damaged.",
@@ -118,7 +118,7 @@ extension Catalogue {
     Explanation(
       "file-not-there",
       .error,
-      [Message("no such file or directory", by: .system)],
+      [KnownMessage("no such file or directory", by: .system)],
       "A file does not exist: a certificate, the configuration, or a part of the data directory. "
         + "The message says which.",
       advice: [

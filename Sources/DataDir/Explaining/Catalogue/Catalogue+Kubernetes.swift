@@ -7,14 +7,14 @@ extension Catalogue {
       "api-server-down",
       .error,
       [
-        Message(
+        KnownMessage(
           "The connection to the server … was refused - did you specify the right host or port?",
           by: .kubernetes
         ),
-        Message("Unable to connect to the server", by: .kubernetes, as: .context),
-        Message("failed to create storage backend", by: .kubernetes, as: .context),
-        Message("etcd failed: reason withheld", by: .kubernetes),
-        Message("[-]etcd failed", by: .kubernetes),
+        KnownMessage("Unable to connect to the server", by: .kubernetes, as: .context),
+        KnownMessage("failed to create storage backend", by: .kubernetes, as: .context),
+        KnownMessage("etcd failed: reason withheld", by: .kubernetes),
+        KnownMessage("[-]etcd failed", by: .kubernetes),
       ],
       "The API server does not run or does not answer. It exits when it cannot reach etcd, so look "
         + "for the cause in etcd's own log.",
@@ -30,9 +30,9 @@ extension Catalogue {
       "kubeadm-etcd",
       .error,
       [
-        Message("etcd cluster is not healthy", by: .kubernetes),
-        Message("error execution phase check-etcd", by: .kubernetes),
-        Message(
+        KnownMessage("etcd cluster is not healthy", by: .kubernetes),
+        KnownMessage("error execution phase check-etcd", by: .kubernetes),
+        KnownMessage(
           "error creating local etcd static pod manifest file",
           by: .kubernetes,
           as: .context
@@ -55,8 +55,8 @@ extension Catalogue {
       "k3s-member",
       .error,
       [
-        Message("this server is a not a member of the etcd cluster", by: .kubernetes),
-        Message("etcd cluster join failed", by: .kubernetes),
+        KnownMessage("this server is a not a member of the etcd cluster", by: .kubernetes),
+        KnownMessage("etcd cluster join failed", by: .kubernetes),
       ],
       "The server's address is not the one that etcd has for it: the machine got a new IP address, "
         + "or another server has the same name.",
@@ -75,10 +75,10 @@ extension Catalogue {
       "encryption-key",
       .error,
       [
-        Message("unable to transform key", by: .kubernetes),
-        Message("invalid padding on input", by: .kubernetes),
-        Message("no matching prefix found", by: .kubernetes),
-        Message("output array was not large enough for encryption", by: .kubernetes),
+        KnownMessage("unable to transform key", by: .kubernetes),
+        KnownMessage("invalid padding on input", by: .kubernetes),
+        KnownMessage("no matching prefix found", by: .kubernetes),
+        KnownMessage("output array was not large enough for encryption", by: .kubernetes),
       ],
       "The API server cannot decrypt an object: it was encrypted with a key that is not in the "
         + "current `EncryptionConfiguration`. That is no fault of etcd or its data. A backup of "

@@ -7,11 +7,11 @@ extension Catalogue {
       "log-checksum",
       .error,
       [
-        Message("walpb: crc mismatch"),
-        Message("wal: crc mismatch", through: "3.5"),
-        Message("read wal error (…) and cannot be repaired", through: "3.4", as: .context),
-        Message("failed to read WAL, cannot be repaired", since: "3.4", as: .context),
-        Message("WAL error (…) cannot be repaired", through: "3.4", as: .context),
+        KnownMessage("walpb: crc mismatch"),
+        KnownMessage("wal: crc mismatch", through: "3.5"),
+        KnownMessage("read wal error (…) and cannot be repaired", through: "3.4", as: .context),
+        KnownMessage("failed to read WAL, cannot be repaired", since: "3.4", as: .context),
+        KnownMessage("WAL error (…) cannot be repaired", through: "3.4", as: .context),
       ],
       "A record of the write-ahead log does not match its checksum: bytes changed on disk, or "
         + "records are missing. etcd refuses to start. Its own repair fixes only the end of the "
@@ -24,10 +24,10 @@ extension Catalogue {
       "log-torn",
       .error,
       [
-        Message("max entry size limit exceeded", since: "3.2"),
-        Message("unexpected EOF", by: .system, as: .context),
-        Message("failed to repair WAL", since: "3.4"),
-        Message("could not repair …, failed to", through: "3.4"),
+        KnownMessage("max entry size limit exceeded", since: "3.2"),
+        KnownMessage("unexpected EOF", by: .system, as: .context),
+        KnownMessage("failed to repair WAL", since: "3.4"),
+        KnownMessage("could not repair …, failed to", through: "3.4"),
       ],
       "A record of the log has an impossible length. After a power cut this is most often the last "
         + "write, which never finished: etcd repairs that by itself if it can, but older releases "
@@ -40,8 +40,8 @@ extension Catalogue {
       "log-repaired",
       .notice,
       [
-        Message("repaired WAL"),
-        Message("repaired WAL … max entry size limit exceeded", since: "3.5"),
+        KnownMessage("repaired WAL"),
+        KnownMessage("repaired WAL … max entry size limit exceeded", since: "3.5"),
       ],
       "The log ended in a write that never finished, as a crash or power cut leaves it. etcd cut "
         + "it off and kept the whole old file beside it as `*.broken`. Nothing acknowledged is "
@@ -54,9 +54,9 @@ extension Catalogue {
       "log-file-missing",
       .error,
       [
-        Message("wal: file not found"),
-        Message("wal: file not found which matches the snapshot index", since: "3.6"),
-        Message(
+        KnownMessage("wal: file not found"),
+        KnownMessage("wal: file not found which matches the snapshot index", since: "3.6"),
+        KnownMessage(
           "wal: file sequence numbers … do not increase continuously",
           since: "3.6"
         ),
@@ -77,7 +77,7 @@ extension Catalogue {
     Explanation(
       "log-entries-missing",
       .error,
-      [Message("wal: slice bounds out of range", since: "3.2")],
+      [KnownMessage("wal: slice bounds out of range", since: "3.2")],
       "Entries are missing between the snapshot that etcd starts from and the log, or within the "
         + "log. etcd refuses to start, as it cannot apply entries with a gap.",
       findings: ["W4", "S4", "W1", "W6"],
@@ -87,7 +87,7 @@ extension Catalogue {
     Explanation(
       "log-mixed",
       .error,
-      [Message("wal: conflicting metadata found")],
+      [KnownMessage("wal: conflicting metadata found")],
       "Files of the log have different member or cluster ids: the directory has files of two "
         + "members, or of one member from before and after it was replaced.",
       findings: ["W3"],
@@ -103,11 +103,11 @@ extension Catalogue {
       "log-snapshot-record",
       .error,
       [
-        Message("wal: snapshot not found"),
-        Message("wal: snapshot mismatch"),
-        Message("Saved (not-initial) snapshot is missing ConfState", since: "3.5"),
-        Message("snapshot is missing index", since: "3.7"),
-        Message("snapshot is missing term", since: "3.7"),
+        KnownMessage("wal: snapshot not found"),
+        KnownMessage("wal: snapshot mismatch"),
+        KnownMessage("Saved (not-initial) snapshot is missing ConfState", since: "3.5"),
+        KnownMessage("snapshot is missing index", since: "3.7"),
+        KnownMessage("snapshot is missing term", since: "3.7"),
       ],
       "The log's record of a snapshot is missing, or it disagrees with the snapshot: the `.snap` "
         + "files and the log come from different members or times.",
@@ -118,11 +118,11 @@ extension Catalogue {
       "log-record-unknown",
       .error,
       [
-        Message("unexpected block type"),
-        Message("failed to parse WAL file name", since: "3.4"),
-        Message("bad wal name"),
-        Message("failed to parse WAL name", since: "3.4"),
-        Message("parse correct name should never fail", through: "3.4"),
+        KnownMessage("unexpected block type"),
+        KnownMessage("failed to parse WAL file name", since: "3.4"),
+        KnownMessage("bad wal name"),
+        KnownMessage("failed to parse WAL name", since: "3.4"),
+        KnownMessage("parse correct name should never fail", through: "3.4"),
       ],
       "This etcd does not write such a file or record in the log directory: it is damaged, or it "
         + "comes from another program or a newer release.",
@@ -133,8 +133,8 @@ extension Catalogue {
       "log-foreign-file",
       .notice,
       [
-        Message("ignored file in WAL directory", since: "3.4"),
-        Message("ignored file … in wal", through: "3.4"),
+        KnownMessage("ignored file in WAL directory", since: "3.4"),
+        KnownMessage("ignored file … in wal", through: "3.4"),
       ],
       "A file in the log directory is not named like a segment. etcd leaves it alone. `*.tmp` is a "
         + "prepared segment and `*.broken` what a repair cut off; both are normal.",
@@ -145,15 +145,15 @@ extension Catalogue {
       "log-not-created",
       .error,
       [
-        Message("failed to create WAL", since: "3.4"),
-        Message("create wal error", through: "3.4"),
-        Message("failed to create a temporary WAL directory", since: "3.4"),
-        Message("failed to rename the temporary WAL directory", since: "3.4"),
-        Message("failed to preallocate an initial WAL file", since: "3.4"),
-        Message("failed to preallocate space when creating a new WAL", since: "3.4"),
-        Message("failed to allocate space when creating new wal file", through: "3.4"),
-        Message("failed to rename WAL during cleanup", since: "3.4"),
-        Message("failed to close WAL during", since: "3.4"),
+        KnownMessage("failed to create WAL", since: "3.4"),
+        KnownMessage("create wal error", through: "3.4"),
+        KnownMessage("failed to create a temporary WAL directory", since: "3.4"),
+        KnownMessage("failed to rename the temporary WAL directory", since: "3.4"),
+        KnownMessage("failed to preallocate an initial WAL file", since: "3.4"),
+        KnownMessage("failed to preallocate space when creating a new WAL", since: "3.4"),
+        KnownMessage("failed to allocate space when creating new wal file", through: "3.4"),
+        KnownMessage("failed to rename WAL during cleanup", since: "3.4"),
+        KnownMessage("failed to close WAL during", since: "3.4"),
       ],
       "etcd could not create a new log file, for which it reserves 64 MB at once. The reason is at "
         + "the end of the message: no space, no permission, or a file system that lacks what etcd "
@@ -166,16 +166,16 @@ extension Catalogue {
       "log-write-failed",
       .error,
       [
-        Message("failed to save Raft hard state and entries", since: "3.4"),
-        Message("failed to save hard state and entries", since: "3.4"),
-        Message("raft save state and entries error", through: "3.4.0"),
-        Message("failed to raft save state and entries", since: "3.3", through: "3.3"),
-        Message("failed to save state and entries error", since: "3.4", through: "3.4"),
-        Message("failed to sync Raft snapshot", since: "3.3"),
-        Message("failed to release Raft wal", since: "3.3"),
-        Message("failed to close Raft storage", since: "3.4"),
-        Message("raft close storage error", through: "3.4"),
-        Message("failed to release wal", since: "3.3"),
+        KnownMessage("failed to save Raft hard state and entries", since: "3.4"),
+        KnownMessage("failed to save hard state and entries", since: "3.4"),
+        KnownMessage("raft save state and entries error", through: "3.4.0"),
+        KnownMessage("failed to raft save state and entries", since: "3.3", through: "3.3"),
+        KnownMessage("failed to save state and entries error", since: "3.4", through: "3.4"),
+        KnownMessage("failed to sync Raft snapshot", since: "3.3"),
+        KnownMessage("failed to release Raft wal", since: "3.3"),
+        KnownMessage("failed to close Raft storage", since: "3.4"),
+        KnownMessage("raft close storage error", through: "3.4"),
+        KnownMessage("failed to release wal", since: "3.3"),
       ],
       "A write to the log failed, so etcd stopped: it must not acknowledge what it cannot store. "
         + "The reason is at the end of the message, such as `no space left on device` or an I/O "
@@ -194,8 +194,8 @@ extension Catalogue {
       "disk-slow",
       .warning,
       [
-        Message("slow fdatasync", since: "3.4"),
-        Message("sync duration of …, expected less than", since: "3.0", through: "3.4"),
+        KnownMessage("slow fdatasync", since: "3.4"),
+        KnownMessage("sync duration of …, expected less than", since: "3.0", through: "3.4"),
       ],
       "The disk took more than a second to make a write durable. Every write waits until a "
         + "majority of members has done that, and a leader that waits too long is replaced.",

@@ -6,7 +6,7 @@ extension Catalogue {
     Explanation(
       "member-already-bootstrapped",
       .error,
-      [Message("member … has already been bootstrapped")],
+      [KnownMessage("member … has already been bootstrapped")],
       "The data directory is empty, but the cluster already knows this member: its data was lost, "
         + "or the wrong directory is mounted. A member that has lost its log must not vote, so "
         + "etcd does not start.",
@@ -21,13 +21,13 @@ extension Catalogue {
       "member-removed",
       .error,
       [
-        Message("the member has been permanently removed from the cluster"),
-        Message("data-dir used by this member must be removed"),
-        Message("rejected Raft message from removed member", since: "3.4"),
-        Message("reject message from removed member", through: "3.4"),
-        Message("rejected stream from remote peer because it was removed", since: "3.4"),
-        Message("rejected the stream from peer … since it was removed", through: "3.4"),
-        Message("membership: ID removed", since: "3.0"),
+        KnownMessage("the member has been permanently removed from the cluster"),
+        KnownMessage("data-dir used by this member must be removed"),
+        KnownMessage("rejected Raft message from removed member", since: "3.4"),
+        KnownMessage("reject message from removed member", through: "3.4"),
+        KnownMessage("rejected stream from remote peer because it was removed", since: "3.4"),
+        KnownMessage("rejected the stream from peer … since it was removed", through: "3.4"),
+        KnownMessage("membership: ID removed", since: "3.0"),
       ],
       "This member was removed from the cluster, by an operator or by a tool such as kubeadm. Its "
         + "id can never come back; a new member at the same address gets another one.",
@@ -48,11 +48,14 @@ extension Catalogue {
       "cluster-id-mismatch",
       .error,
       [
-        Message("cluster ID mismatch"),
-        Message("request cluster ID mismatch"),
-        Message("request sent was ignored (cluster ID mismatch", through: "3.4"),
-        Message("request sent was ignored by remote peer due to cluster ID mismatch", since: "3.4"),
-        Message("request sent was ignored due to cluster ID mismatch", since: "3.5"),
+        KnownMessage("cluster ID mismatch"),
+        KnownMessage("request cluster ID mismatch"),
+        KnownMessage("request sent was ignored (cluster ID mismatch", through: "3.4"),
+        KnownMessage(
+          "request sent was ignored by remote peer due to cluster ID mismatch",
+          since: "3.4"
+        ),
+        KnownMessage("request sent was ignored due to cluster ID mismatch", since: "3.5"),
       ],
       "Two members that talk to each other belong to different clusters. Usually one of them was "
         + "started on an empty directory with `--initial-cluster-state new`, was restored with "
@@ -74,16 +77,16 @@ extension Catalogue {
       "member-unknown",
       .error,
       [
-        Message("failed to find local ID … in cluster", since: "3.4"),
-        Message("failed to find remote peer in cluster", since: "3.4"),
-        Message("failed to find member … in cluster", through: "3.4"),
-        Message("peer … failed to find local node", since: "3.1"),
-        Message("remote member … could not recognize local member", through: "2.3"),
-        Message("error sender not found"),
-        Message("ignored streaming request; ID mismatch", since: "3.4"),
-        Message("streaming request ignored (ID mismatch", through: "3.4"),
-        Message("rejected Raft message to mismatch member", since: "3.4"),
-        Message("rejected message to mismatch member", since: "3.4", through: "3.4"),
+        KnownMessage("failed to find local ID … in cluster", since: "3.4"),
+        KnownMessage("failed to find remote peer in cluster", since: "3.4"),
+        KnownMessage("failed to find member … in cluster", through: "3.4"),
+        KnownMessage("peer … failed to find local node", since: "3.1"),
+        KnownMessage("remote member … could not recognize local member", through: "2.3"),
+        KnownMessage("error sender not found"),
+        KnownMessage("ignored streaming request; ID mismatch", since: "3.4"),
+        KnownMessage("streaming request ignored (ID mismatch", through: "3.4"),
+        KnownMessage("rejected Raft message to mismatch member", since: "3.4"),
+        KnownMessage("rejected message to mismatch member", since: "3.4", through: "3.4"),
       ],
       "A member talks to one that does not know it under its id. It was removed and added again, "
         + "or its address now belongs to another member. Right after `member add` this passes by "
@@ -101,10 +104,10 @@ extension Catalogue {
       "join-members-differ",
       .error,
       [
-        Message("member count is unequal"),
-        Message("error validating peerURLs"),
-        Message("unmatched member while checking PeerURLs", through: "3.4.0"),
-        Message("PeerURLs: no match found for existing member", since: "3.4"),
+        KnownMessage("member count is unequal"),
+        KnownMessage("error validating peerURLs"),
+        KnownMessage("unmatched member while checking PeerURLs", through: "3.4.0"),
+        KnownMessage("PeerURLs: no match found for existing member", since: "3.4"),
       ],
       "The member joins a running cluster, and its `--initial-cluster` is not what that cluster "
         + "has: a member is missing or too many, or a peer URL is written in another way. The new "
@@ -122,11 +125,11 @@ extension Catalogue {
       "join-no-answer",
       .error,
       [
-        Message("cannot fetch cluster info from peer urls"),
-        Message("could not retrieve cluster information from the given URLs"),
-        Message("failed to get cluster response", since: "3.4"),
-        Message("could not get cluster response from", through: "3.4"),
-        Message("failed to get raft cluster member(s) from the given URLs", since: "3.1"),
+        KnownMessage("cannot fetch cluster info from peer urls"),
+        KnownMessage("could not retrieve cluster information from the given URLs"),
+        KnownMessage("failed to get cluster response", since: "3.4"),
+        KnownMessage("could not get cluster response from", through: "3.4"),
+        KnownMessage("failed to get raft cluster member(s) from the given URLs", since: "3.1"),
       ],
       "This member has no data yet and should join a running cluster, but none of the other "
         + "members answered at its peer URL.",
@@ -142,14 +145,18 @@ extension Catalogue {
       "reconfigure-refused",
       .warning,
       [
-        Message("etcdserver: re-configuration failed due to not enough started members"),
-        Message("etcdserver: unhealthy cluster", since: "3.0"),
-        Message("not enough started members, rejecting", since: "3.1", through: "3.4"),
-        Message("not healthy for reconfigure, rejecting member add", since: "3.1", through: "3.4"),
-        Message("reconfigure breaks active quorum", since: "3.1"),
-        Message("not enough healthy members", since: "3.4"),
-        Message("started member will be less than quorum", since: "3.4"),
-        Message(
+        KnownMessage("etcdserver: re-configuration failed due to not enough started members"),
+        KnownMessage("etcdserver: unhealthy cluster", since: "3.0"),
+        KnownMessage("not enough started members, rejecting", since: "3.1", through: "3.4"),
+        KnownMessage(
+          "not healthy for reconfigure, rejecting member add",
+          since: "3.1",
+          through: "3.4"
+        ),
+        KnownMessage("reconfigure breaks active quorum", since: "3.1"),
+        KnownMessage("not enough healthy members", since: "3.4"),
+        KnownMessage("started member will be less than quorum", since: "3.4"),
+        KnownMessage(
           "the number of started member … will be less than the quorum number",
           through: "3.4"
         ),
@@ -169,14 +176,14 @@ extension Catalogue {
       "learner",
       .warning,
       [
-        Message(
+        KnownMessage(
           "etcdserver: can only promote a learner member which is in sync with leader",
           since: "3.4"
         ),
-        Message("can only promote a learner member", since: "3.4"),
-        Message("too many learner members in cluster", since: "3.4"),
-        Message("etcdserver: rpc not supported for learner", since: "3.4"),
-        Message("rejecting promote learner: learner is not ready", since: "3.6"),
+        KnownMessage("can only promote a learner member", since: "3.4"),
+        KnownMessage("too many learner members in cluster", since: "3.4"),
+        KnownMessage("etcdserver: rpc not supported for learner", since: "3.4"),
+        KnownMessage("rejecting promote learner: learner is not ready", since: "3.6"),
       ],
       "A learner receives the log but does not vote, and it refuses most requests. It can be "
         + "promoted once it has caught up. A cluster takes one learner at a time.",
@@ -194,12 +201,12 @@ extension Catalogue {
       "member-exists",
       .warning,
       [
-        Message("etcdserver: Peer URLs already exists"),
-        Message("etcdserver: member ID already exist"),
-        Message("membership: peerURL exists", since: "3.0"),
-        Message("membership: ID exists", since: "3.0"),
-        Message("two member with same name found", since: "3.4"),
-        Message("two members with the given name", through: "3.4"),
+        KnownMessage("etcdserver: Peer URLs already exists"),
+        KnownMessage("etcdserver: member ID already exist"),
+        KnownMessage("membership: peerURL exists", since: "3.0"),
+        KnownMessage("membership: ID exists", since: "3.0"),
+        KnownMessage("two member with same name found", since: "3.4"),
+        KnownMessage("two members with the given name", through: "3.4"),
       ],
       "The cluster already has a member with that peer URL or id, often an old one at the same "
         + "address.",
@@ -215,30 +222,30 @@ extension Catalogue {
       "members-damaged",
       .error,
       [
-        Message("couldn't read members from backend", since: "3.5"),
-        Message("failed to parse member id from key", since: "3.5"),
-        Message("unexpected parse member id error", through: "3.4"),
-        Message(
+        KnownMessage("couldn't read members from backend", since: "3.5"),
+        KnownMessage("failed to parse member id from key", since: "3.5"),
+        KnownMessage("unexpected parse member id error", through: "3.4"),
+        KnownMessage(
           "unexpected number of keys when getting cluster version from backend",
           since: "3.5"
         ),
-        Message("failed to unmarshal downgrade information", since: "3.5"),
-        Message(
+        KnownMessage("failed to unmarshal downgrade information", since: "3.5"),
+        KnownMessage(
           "unexpected version format of the downgrade target version from backend",
           since: "3.5"
         ),
-        Message("failed to get members from store", since: "3.4"),
-        Message("failed to nodeToMember", since: "3.4"),
-        Message("failed to update; member unknown", since: "3.4"),
-        Message("error updating attributes of unknown member", through: "3.4"),
-        Message("member should always have some peer url", through: "3.5"),
-        Message("raftAttributes key doesn't exist"),
-        Message("failed to get removed members from store", since: "3.4"),
-        Message("failed to get cluster version from store", since: "3.4", through: "3.6"),
-        Message("when getting cluster version from store", through: "3.4"),
-        Message("failed to save member to", since: "3.5"),
-        Message("failed to delete member from", since: "3.5", through: "3.6"),
-        Message("failed to create removedMember", since: "3.6"),
+        KnownMessage("failed to get members from store", since: "3.4"),
+        KnownMessage("failed to nodeToMember", since: "3.4"),
+        KnownMessage("failed to update; member unknown", since: "3.4"),
+        KnownMessage("error updating attributes of unknown member", through: "3.4"),
+        KnownMessage("member should always have some peer url", through: "3.5"),
+        KnownMessage("raftAttributes key doesn't exist"),
+        KnownMessage("failed to get removed members from store", since: "3.4"),
+        KnownMessage("failed to get cluster version from store", since: "3.4", through: "3.6"),
+        KnownMessage("when getting cluster version from store", through: "3.4"),
+        KnownMessage("failed to save member to", since: "3.5"),
+        KnownMessage("failed to delete member from", since: "3.5", through: "3.6"),
+        KnownMessage("failed to create removedMember", since: "3.6"),
       ],
       "The database or the newest `.snap` file has a member, a cluster version or a downgrade that "
         + "cannot be decoded.",

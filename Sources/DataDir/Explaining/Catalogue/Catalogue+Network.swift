@@ -7,14 +7,14 @@ extension Catalogue {
       "peer-unreachable",
       .warning,
       [
-        Message("prober detected unhealthy status", since: "3.4"),
-        Message("health check for peer … could not connect", since: "3.1", through: "3.4"),
-        Message("failed to reach the peer URL", since: "3.4"),
-        Message("failed to reach the peerURL", through: "3.4"),
-        Message("peer … became inactive", since: "3.0"),
-        Message("lost TCP streaming connection with remote peer", since: "3.4"),
-        Message("lost the TCP streaming connection with peer", since: "3.0", through: "3.4"),
-        Message("the connection to peer … is unhealthy", through: "2.3"),
+        KnownMessage("prober detected unhealthy status", since: "3.4"),
+        KnownMessage("health check for peer … could not connect", since: "3.1", through: "3.4"),
+        KnownMessage("failed to reach the peer URL", since: "3.4"),
+        KnownMessage("failed to reach the peerURL", through: "3.4"),
+        KnownMessage("peer … became inactive", since: "3.0"),
+        KnownMessage("lost TCP streaming connection with remote peer", since: "3.4"),
+        KnownMessage("lost the TCP streaming connection with peer", since: "3.0", through: "3.4"),
+        KnownMessage("the connection to peer … is unhealthy", through: "2.3"),
       ],
       "This member does not reach another one. That is normal while the other one restarts. The "
         + "error in the message says why: nothing listens there, a firewall, a host name without "
@@ -31,9 +31,13 @@ extension Catalogue {
       "network-overloaded",
       .warning,
       [
-        Message("sending buffer is full"),
-        Message("receiving buffer is full"),
-        Message("closed an existing TCP streaming connection with", since: "3.0", through: "3.4"),
+        KnownMessage("sending buffer is full"),
+        KnownMessage("receiving buffer is full"),
+        KnownMessage(
+          "closed an existing TCP streaming connection with",
+          since: "3.0",
+          through: "3.4"
+        ),
       ],
       "Messages between members were dropped, because one side does not take them fast enough. "
         + "Raft sends them again. The other member or the network is too slow, or the member is "
@@ -44,8 +48,8 @@ extension Catalogue {
       "clock-drift",
       .warning,
       [
-        Message("prober found high clock drift", since: "3.4"),
-        Message("the clock difference against peer … is too high", through: "3.4"),
+        KnownMessage("prober found high clock drift", since: "3.4"),
+        KnownMessage("the clock difference against peer … is too high", through: "3.4"),
       ],
       "The clocks of two members differ by more than a second. etcd's consensus does not need "
         + "clocks; certificates, leases after a change of leader, and people who compare logs do.",
@@ -56,14 +60,19 @@ extension Catalogue {
       "connection-refused",
       .error,
       [
-        Message("connect: connection refused", by: .system),
-        Message("connection refused", by: .system),
-        Message("no route to host", by: .system),
-        Message("transport: Error while dialing", by: .tool, as: .context),
-        Message("etcdclient: no available endpoints", by: .tool),
-        Message("retrying of unary invoker failed", since: "3.3", by: .tool, as: .context),
-        Message("all SubConns are in TransientFailure", through: "3.5", by: .tool, as: .context),
-        Message("Unable to create storage backend", by: .kubernetes, as: .context),
+        KnownMessage("connect: connection refused", by: .system),
+        KnownMessage("connection refused", by: .system),
+        KnownMessage("no route to host", by: .system),
+        KnownMessage("transport: Error while dialing", by: .tool, as: .context),
+        KnownMessage("etcdclient: no available endpoints", by: .tool),
+        KnownMessage("retrying of unary invoker failed", since: "3.3", by: .tool, as: .context),
+        KnownMessage(
+          "all SubConns are in TransientFailure",
+          through: "3.5",
+          by: .tool,
+          as: .context
+        ),
+        KnownMessage("Unable to create storage backend", by: .kubernetes, as: .context),
       ],
       "Nothing listens at that address: etcd does not run there, or it listens on another one. "
         + "This message is from the program that tried to connect; the cause is in etcd's own log.",
@@ -82,9 +91,9 @@ extension Catalogue {
       "deadline-exceeded",
       .error,
       [
-        Message("context deadline exceeded", by: .tool),
-        Message("i/o timeout", by: .system),
-        Message("DeadlineExceeded", by: .tool),
+        KnownMessage("context deadline exceeded", by: .tool),
+        KnownMessage("i/o timeout", by: .system),
+        KnownMessage("DeadlineExceeded", by: .tool),
       ],
       "No answer came in time. Usually the member runs but has no leader, the endpoint or the port "
         + "is wrong, or a TLS port was used without certificates.",
@@ -100,12 +109,12 @@ extension Catalogue {
       "dns",
       .error,
       [
-        Message("no such host", by: .system),
-        Message("failed to resolve URL Host", since: "3.4"),
-        Message("failed resolving host", since: "3.1", through: "3.3"),
-        Message("error querying DNS SRV records"),
-        Message("failed to resolve during SRV discovery", since: "3.4"),
-        Message("server misbehaving", by: .system),
+        KnownMessage("no such host", by: .system),
+        KnownMessage("failed to resolve URL Host", since: "3.4"),
+        KnownMessage("failed resolving host", since: "3.1", through: "3.3"),
+        KnownMessage("error querying DNS SRV records"),
+        KnownMessage("failed to resolve during SRV discovery", since: "3.4"),
+        KnownMessage("server misbehaving", by: .system),
       ],
       "A host name in a URL has no address. In Kubernetes the name of a pod exists only while the "
         + "pod is ready, unless the Service has `publishNotReadyAddresses`.",

@@ -7,19 +7,24 @@ extension Catalogue {
       "request-timeout",
       .error,
       [
-        Message("etcdserver: request timed out"),
-        Message("etcdserver: request timed out, possibly due to previous leader failure"),
-        Message("etcdserver: request timed out, possibly due to connection lost"),
-        Message("etcdserver: request timed out, leader transfer took too long", since: "3.1"),
-        Message(
+        KnownMessage("etcdserver: request timed out"),
+        KnownMessage("etcdserver: request timed out, possibly due to previous leader failure"),
+        KnownMessage("etcdserver: request timed out, possibly due to connection lost"),
+        KnownMessage("etcdserver: request timed out, leader transfer took too long", since: "3.1"),
+        KnownMessage(
           "etcdserver: request timed out, waiting for the applied index took too long",
           since: "3.4"
         ),
-        Message("failed to publish local member to cluster through raft", since: "3.4"),
-        Message("publish error", through: "3.4"),
-        Message("serving /health false; Range fails", since: "3.5", as: .context),
-        Message("serving /health false; QGET fails", since: "3.5", through: "3.5", as: .context),
-        Message(
+        KnownMessage("failed to publish local member to cluster through raft", since: "3.4"),
+        KnownMessage("publish error", through: "3.4"),
+        KnownMessage("serving /health false; Range fails", since: "3.5", as: .context),
+        KnownMessage(
+          "serving /health false; QGET fails",
+          since: "3.5",
+          through: "3.5",
+          as: .context
+        ),
+        KnownMessage(
           "is unhealthy: failed to commit proposal",
           since: "3.0",
           by: .tool,
@@ -45,10 +50,10 @@ extension Catalogue {
       "leader-changed",
       .warning,
       [
-        Message("etcdserver: leader changed", since: "3.3"),
-        Message("etcdserver: not leader", since: "3.3"),
-        Message("leadership transfer failed", since: "3.4"),
-        Message("failed to transfer leadership", since: "3.1", through: "3.4"),
+        KnownMessage("etcdserver: leader changed", since: "3.3"),
+        KnownMessage("etcdserver: not leader", since: "3.3"),
+        KnownMessage("leadership transfer failed", since: "3.4"),
+        KnownMessage("failed to transfer leadership", since: "3.1", through: "3.4"),
       ],
       "Another member became leader while the request waited. Clients try again. The write may "
         + "have been made or not: read the key to find out. Many such lines mean that the leader "
@@ -60,11 +65,11 @@ extension Catalogue {
       "compacted",
       .notice,
       [
-        Message("mvcc: required revision has been compacted", since: "3.0"),
-        Message("storage: required revision has been compacted", through: "2.3"),
-        Message("too old resource version", by: .kubernetes),
-        Message("The resourceVersion for the provided watch is too old", by: .kubernetes),
-        Message("The provided continue parameter is too old", by: .kubernetes),
+        KnownMessage("mvcc: required revision has been compacted", since: "3.0"),
+        KnownMessage("storage: required revision has been compacted", through: "2.3"),
+        KnownMessage("too old resource version", by: .kubernetes),
+        KnownMessage("The resourceVersion for the provided watch is too old", by: .kubernetes),
+        KnownMessage("The provided continue parameter is too old", by: .kubernetes),
       ],
       "A client asked for a revision that has been compacted. That is normal: the client lists the "
         + "keys again and continues from there. Kubernetes compacts every five minutes.",
@@ -80,10 +85,10 @@ extension Catalogue {
       "future-revision",
       .warning,
       [
-        Message("mvcc: required revision is a future revision", since: "3.0"),
-        Message("storage: required revision is a future revision", through: "2.3"),
-        Message("Too large resource version", by: .kubernetes),
-        Message(
+        KnownMessage("mvcc: required revision is a future revision", since: "3.0"),
+        KnownMessage("storage: required revision is a future revision", through: "2.3"),
+        KnownMessage("Too large resource version", by: .kubernetes),
+        KnownMessage(
           "etcdclient: no cluster members have a revision higher than the previously received revision",
           since: "3.3",
           by: .tool
@@ -107,12 +112,16 @@ extension Catalogue {
       "request-too-large",
       .warning,
       [
-        Message("etcdserver: request is too large"),
-        Message("trying to send message larger than max", by: .tool),
-        Message("received message larger than max", by: .tool),
-        Message("etcdserver: too many operations in txn request"),
-        Message("exceeded recommended request limit", since: "3.4"),
-        Message("MaxRequestBytes … exceeds maximum recommended size", since: "3.2", through: "3.4"),
+        KnownMessage("etcdserver: request is too large"),
+        KnownMessage("trying to send message larger than max", by: .tool),
+        KnownMessage("received message larger than max", by: .tool),
+        KnownMessage("etcdserver: too many operations in txn request"),
+        KnownMessage("exceeded recommended request limit", since: "3.4"),
+        KnownMessage(
+          "MaxRequestBytes … exceeds maximum recommended size",
+          since: "3.2",
+          through: "3.4"
+        ),
       ],
       "A request is larger than etcd takes, 1.5 MB unless `--max-request-bytes` says otherwise, or "
         + "an answer is larger than the client takes. Nothing was written.",
@@ -127,7 +136,7 @@ extension Catalogue {
     Explanation(
       "too-many-requests",
       .warning,
-      [Message("etcdserver: too many requests", since: "3.1")],
+      [KnownMessage("etcdserver: too many requests", since: "3.1")],
       "The member still has to apply 5,000 committed entries, and accepts no more requests until "
         + "it has caught up. Its disk is too slow for the writes, or a very large request delays "
         + "it.",
@@ -137,17 +146,23 @@ extension Catalogue {
       "authentication",
       .warning,
       [
-        Message("etcdserver: user name is empty", since: "3.1"),
-        Message("etcdserver: authentication failed, invalid user ID or password", since: "3.0"),
-        Message("authentication failed, password was given for no password user", since: "3.4"),
-        Message("etcdserver: permission denied", since: "3.0"),
-        Message("etcdserver: invalid auth token", since: "3.0"),
-        Message("auth: invalid auth token", since: "3.1"),
-        Message("etcdserver: revision of auth store is old", since: "3.4"),
-        Message("auth: revision in header is old", since: "3.1"),
-        Message("etcdserver: authentication is not enabled", since: "3.1"),
-        Message("etcdserver: root user does not", since: "3.0"),
-        Message("failed to parse a JWT token", since: "3.4"),
+        KnownMessage("etcdserver: user name is empty", since: "3.1"),
+        KnownMessage(
+          "etcdserver: authentication failed, invalid user ID or password",
+          since: "3.0"
+        ),
+        KnownMessage(
+          "authentication failed, password was given for no password user",
+          since: "3.4"
+        ),
+        KnownMessage("etcdserver: permission denied", since: "3.0"),
+        KnownMessage("etcdserver: invalid auth token", since: "3.0"),
+        KnownMessage("auth: invalid auth token", since: "3.1"),
+        KnownMessage("etcdserver: revision of auth store is old", since: "3.4"),
+        KnownMessage("auth: revision in header is old", since: "3.1"),
+        KnownMessage("etcdserver: authentication is not enabled", since: "3.1"),
+        KnownMessage("etcdserver: root user does not", since: "3.0"),
+        KnownMessage("failed to parse a JWT token", since: "3.4"),
       ],
       "The cluster has users, and the client did not log in, used a wrong password, or may not "
         + "touch that key. Tokens end after five minutes without use and when users change; "
@@ -169,9 +184,9 @@ extension Catalogue {
       "lease-gone",
       .notice,
       [
-        Message("etcdserver: requested lease not found"),
-        Message("etcdserver: lease already exists"),
-        Message("etcdserver: too large lease TTL", since: "3.2"),
+        KnownMessage("etcdserver: requested lease not found"),
+        KnownMessage("etcdserver: lease already exists"),
+        KnownMessage("etcdserver: too large lease TTL", since: "3.2"),
       ],
       "The lease has expired, was revoked, or never existed. Its keys are deleted with it.",
       advice: [
@@ -182,12 +197,12 @@ extension Catalogue {
       "request-wrong",
       .notice,
       [
-        Message("etcdserver: key is not provided"),
-        Message("etcdserver: duplicate key given in txn request"),
-        Message("etcdserver: value is provided", since: "3.2"),
-        Message("etcdserver: lease is provided", since: "3.2"),
-        Message("etcdserver: member not found"),
-        Message("etcdserver: invalid sort option", since: "3.6"),
+        KnownMessage("etcdserver: key is not provided"),
+        KnownMessage("etcdserver: duplicate key given in txn request"),
+        KnownMessage("etcdserver: value is provided", since: "3.2"),
+        KnownMessage("etcdserver: lease is provided", since: "3.2"),
+        KnownMessage("etcdserver: member not found"),
+        KnownMessage("etcdserver: invalid sort option", since: "3.6"),
       ],
       "The request is invalid. Nothing was written. This is no sign of a problem in the cluster.",
       advice: [Advice("Correct the client.")]

@@ -7,18 +7,18 @@ extension Catalogue {
       "snapshot-database-missing",
       .error,
       [
-        Message("snap: snapshot file doesn't exist"),
-        Message("failed to find [SNAPSHOT-INDEX].snap.db", since: "3.4"),
-        Message("failed to find database snapshot file", since: "3.1"),
-        Message("database snapshot file path error", through: "3.3"),
-        Message("failed to recover v3 backend from snapshot", since: "3.4", as: .context),
-        Message(
+        KnownMessage("snap: snapshot file doesn't exist"),
+        KnownMessage("failed to find [SNAPSHOT-INDEX].snap.db", since: "3.4"),
+        KnownMessage("failed to find database snapshot file", since: "3.1"),
+        KnownMessage("database snapshot file path error", through: "3.3"),
+        KnownMessage("failed to recover v3 backend from snapshot", since: "3.4", as: .context),
+        KnownMessage(
           "recovering backend from snapshot error",
           since: "3.1",
           through: "3.4",
           as: .context
         ),
-        Message("failed to open snapshot backend", since: "3.4", as: .context),
+        KnownMessage("failed to open snapshot backend", since: "3.4", as: .context),
       ],
       "The database is older than the newest `.snap` file, or it is gone, and there is no "
         + "`.snap.db` to replace it. Often the file `db` was deleted, or copied back from an older "
@@ -31,7 +31,7 @@ extension Catalogue {
     Explanation(
       "database-behind-snapshot",
       .error,
-      [Message("database file (…) does not match with snapshot", since: "3.0")],
+      [KnownMessage("database file (…) does not match with snapshot", since: "3.0")],
       "The database has applied less than the snapshot that etcd starts from already covers. The "
         + "file `db` is a copy from an older time than the rest of the directory.",
       findings: ["S5"],
@@ -42,8 +42,8 @@ extension Catalogue {
       "index-never-saved",
       .warning,
       [
-        Message("consistent index was never saved", since: "3.4"),
-        Message("consistent index never saved", since: "3.0", through: "3.4"),
+        KnownMessage("consistent index was never saved", since: "3.4"),
+        KnownMessage("consistent index never saved", since: "3.0", through: "3.4"),
       ],
       "The database does not say how much of the log it has applied, so etcd applies the log "
         + "again. That is right for a new or a 2.x directory. A database that has rows gets them a "
@@ -55,17 +55,17 @@ extension Catalogue {
       "snapshot-file-damaged",
       .warning,
       [
-        Message("snap: crc mismatch"),
-        Message("snap: empty snapshot"),
-        Message("snap file is corrupt", since: "3.4"),
-        Message("corrupted snapshot file", through: "3.4"),
-        Message("unexpected empty snapshot", through: "3.4"),
-        Message("renamed to a broken snap file", since: "3.4"),
-        Message("cannot rename broken snapshot file", through: "3.4"),
-        Message("failed to unmarshal snappb.Snapshot", since: "3.4"),
-        Message("failed to unmarshal raftpb.Snapshot", since: "3.4"),
-        Message("failed to read empty snapshot", since: "3.4"),
-        Message("failed to read a snap file", since: "3.4"),
+        KnownMessage("snap: crc mismatch"),
+        KnownMessage("snap: empty snapshot"),
+        KnownMessage("snap file is corrupt", since: "3.4"),
+        KnownMessage("corrupted snapshot file", through: "3.4"),
+        KnownMessage("unexpected empty snapshot", through: "3.4"),
+        KnownMessage("renamed to a broken snap file", since: "3.4"),
+        KnownMessage("cannot rename broken snapshot file", through: "3.4"),
+        KnownMessage("failed to unmarshal snappb.Snapshot", since: "3.4"),
+        KnownMessage("failed to unmarshal raftpb.Snapshot", since: "3.4"),
+        KnownMessage("failed to read empty snapshot", since: "3.4"),
+        KnownMessage("failed to read a snap file", since: "3.4"),
       ],
       "A `.snap` file is damaged. etcd renames it to `.broken` and starts from an older snapshot, "
         + "which works while the log reaches back that far.",
@@ -80,8 +80,8 @@ extension Catalogue {
       "snapshot-none",
       .notice,
       [
-        Message("snap: no available snapshot"),
-        Message("No snapshot found. Recovering WAL from scratch!", since: "3.5"),
+        KnownMessage("snap: no available snapshot"),
+        KnownMessage("No snapshot found. Recovering WAL from scratch!", since: "3.5"),
       ],
       "There is no snapshot yet, so etcd reads the whole log. That is normal for a young member.",
       advice: [.nothing]
@@ -90,10 +90,10 @@ extension Catalogue {
       "snapshot-store-damaged",
       .error,
       [
-        Message("failed to recover from snapshot", since: "3.4", through: "3.6"),
-        Message("recovered store from snapshot error", through: "3.4"),
-        Message("failed to restore v2 store", since: "3.4", through: "3.6"),
-        Message("recovery store error", through: "3.4"),
+        KnownMessage("failed to recover from snapshot", since: "3.4", through: "3.6"),
+        KnownMessage("recovered store from snapshot error", through: "3.4"),
+        KnownMessage("failed to restore v2 store", since: "3.4", through: "3.6"),
+        KnownMessage("recovery store error", through: "3.4"),
       ],
       "The members and keys of the v2 store in the newest `.snap` file cannot be decoded, although "
         + "the file's checksum is right.",
@@ -109,12 +109,12 @@ extension Catalogue {
       "v2-content",
       .error,
       [
-        Message("illegal v2store content", since: "3.5", through: "3.6"),
-        Message("detected disallowed custom content in v2store", since: "3.5", through: "3.6"),
-        Message("detected disallowed v2 WAL for stage", since: "3.6", through: "3.6"),
-        Message("detected custom v2store content", since: "3.5", through: "3.6"),
-        Message("detected custom content in v2store", since: "3.5", through: "3.5"),
-        Message("detected custom v2 content in", since: "3.5", through: "3.5"),
+        KnownMessage("illegal v2store content", since: "3.5", through: "3.6"),
+        KnownMessage("detected disallowed custom content in v2store", since: "3.5", through: "3.6"),
+        KnownMessage("detected disallowed v2 WAL for stage", since: "3.6", through: "3.6"),
+        KnownMessage("detected custom v2store content", since: "3.5", through: "3.6"),
+        KnownMessage("detected custom content in v2store", since: "3.5", through: "3.5"),
+        KnownMessage("detected custom v2 content in", since: "3.5", through: "3.5"),
       ],
       "The directory still holds keys or requests of the v2 API, which 3.6 does not accept. "
         + "Requests count from the newest snapshot on, and updates of a member's own record count "
@@ -132,17 +132,17 @@ extension Catalogue {
       "snapshot-not-saved",
       .error,
       [
-        Message("failed to save Raft snapshot", since: "3.3"),
-        Message("raft save snapshot error", through: "3.4.0"),
-        Message("failed to create snapshot directory", since: "3.4"),
-        Message("create snapshot directory error", through: "3.4"),
-        Message("failed to create snapshot", since: "3.4"),
-        Message("unexpected create snapshot error", through: "3.4"),
-        Message("failed to save snapshot", since: "3.4"),
-        Message("save snapshot error", through: "3.4"),
-        Message("failed to write a snap file", since: "3.4"),
-        Message("failed to rename database snapshot file", since: "3.1"),
-        Message("rename snapshot file error", through: "3.3"),
+        KnownMessage("failed to save Raft snapshot", since: "3.3"),
+        KnownMessage("raft save snapshot error", through: "3.4.0"),
+        KnownMessage("failed to create snapshot directory", since: "3.4"),
+        KnownMessage("create snapshot directory error", through: "3.4"),
+        KnownMessage("failed to create snapshot", since: "3.4"),
+        KnownMessage("unexpected create snapshot error", through: "3.4"),
+        KnownMessage("failed to save snapshot", since: "3.4"),
+        KnownMessage("save snapshot error", through: "3.4"),
+        KnownMessage("failed to write a snap file", since: "3.4"),
+        KnownMessage("failed to rename database snapshot file", since: "3.1"),
+        KnownMessage("rename snapshot file error", through: "3.3"),
       ],
       "etcd could not write a snapshot, so it stopped. The reason is at the end of the message: no "
         + "space, no permission, or a failing disk.",
@@ -153,9 +153,9 @@ extension Catalogue {
       "purge-failed",
       .error,
       [
-        Message("failed to purge snap db file", since: "3.1"),
-        Message("failed to purge snap file"),
-        Message("failed to purge wal file"),
+        KnownMessage("failed to purge snap db file", since: "3.1"),
+        KnownMessage("failed to purge snap file"),
+        KnownMessage("failed to purge wal file"),
       ],
       "etcd could not delete an old file that it does not need any more, so it stopped. Something "
         + "changed the permissions of the directory, or the file system became read-only.",
@@ -166,17 +166,17 @@ extension Catalogue {
       "snapshot-transfer",
       .warning,
       [
-        Message("snapshotting taking too long to transfer", since: "3.4"),
-        Message(
+        KnownMessage("snapshotting taking too long to transfer", since: "3.4"),
+        KnownMessage(
           "snapshotting is taking more than … to finish transferring",
           since: "3.2",
           through: "3.4"
         ),
-        Message("failed to send database snapshot", since: "3.4"),
-        Message("database snapshot […] failed to be sent out", through: "3.4"),
-        Message("failed to write database snapshot out", since: "3.2", through: "3.4"),
-        Message("failed to save KV snapshot"),
-        Message("failed to receive from snapshot stream", since: "3.3"),
+        KnownMessage("failed to send database snapshot", since: "3.4"),
+        KnownMessage("database snapshot […] failed to be sent out", through: "3.4"),
+        KnownMessage("failed to write database snapshot out", since: "3.2", through: "3.4"),
+        KnownMessage("failed to save KV snapshot"),
+        KnownMessage("failed to receive from snapshot stream", since: "3.3"),
       ],
       "A whole database is on its way to a member or a client, and the transfer is slow or broke "
         + "off. A member that falls behind again meanwhile needs another one, and may never catch "
@@ -193,10 +193,10 @@ extension Catalogue {
       "snapshot-leftovers",
       .notice,
       [
-        Message("found orphaned defragmentation file; deleting", since: "3.2"),
-        Message("found orphaned .snap.db file; deleting", since: "3.3"),
-        Message("found unexpected non-snap file; skipping", since: "3.4"),
-        Message("skipped unexpected non snapshot file", through: "3.4"),
+        KnownMessage("found orphaned defragmentation file; deleting", since: "3.2"),
+        KnownMessage("found orphaned .snap.db file; deleting", since: "3.3"),
+        KnownMessage("found unexpected non-snap file; skipping", since: "3.4"),
+        KnownMessage("skipped unexpected non snapshot file", through: "3.4"),
       ],
       "An interrupted snapshot or defragmentation left a file behind. etcd deletes or ignores it.",
       findings: ["S7"],

@@ -7,14 +7,14 @@ extension Catalogue {
       "start-failed",
       .error,
       [
-        Message("discovery failed", as: .context),
-        Message("bootstrap failed", as: .context),
-        Message("failed to start etcd", since: "3.4", through: "3.5", as: .context),
-        Message("msg: failed to start", by: .system, as: .context),
-        Message("failed to open WAL", since: "3.4", as: .context),
-        Message("listener failed", since: "3.4", as: .context),
-        Message("setting up serving from embedded etcd failed.", since: "3.6", as: .context),
-        Message("open wal error", through: "3.4", as: .context),
+        KnownMessage("discovery failed", as: .context),
+        KnownMessage("bootstrap failed", as: .context),
+        KnownMessage("failed to start etcd", since: "3.4", through: "3.5", as: .context),
+        KnownMessage("msg: failed to start", by: .system, as: .context),
+        KnownMessage("failed to open WAL", since: "3.4", as: .context),
+        KnownMessage("listener failed", since: "3.4", as: .context),
+        KnownMessage("setting up serving from embedded etcd failed.", since: "3.6", as: .context),
+        KnownMessage("open wal error", through: "3.4", as: .context),
       ],
       "etcd did not start. This line says only that; the reason is in its field `error`, or in the "
         + "lines before it. `discovery failed` has nothing to do with discovery.",
@@ -29,8 +29,8 @@ extension Catalogue {
       "initial-cluster-name",
       .error,
       [
-        Message("couldn't find local name … in the initial cluster configuration"),
-        Message("cannot find local etcd member … in SRV records"),
+        KnownMessage("couldn't find local name … in the initial cluster configuration"),
+        KnownMessage("cannot find local etcd member … in SRV records"),
       ],
       "`--initial-cluster` does not list this member under the name in `--name`. Without `--name`, "
         + "the name is `default`.",
@@ -42,21 +42,21 @@ extension Catalogue {
       "initial-cluster-urls",
       .error,
       [
-        Message(
+        KnownMessage(
           "--initial-cluster has … but missing from --initial-advertise-peer-urls",
           since: "3.3"
         ),
-        Message(
+        KnownMessage(
           "--initial-advertise-peer-urls has … but missing from --initial-cluster",
           since: "3.3"
         ),
-        Message(
+        KnownMessage(
           "--initial-cluster must include … given --initial-advertise-peer-urls",
           through: "3.2"
         ),
-        Message("failed to resolve … to match --initial-cluster", since: "3.3"),
-        Message("initial cluster … has duplicate url"),
-        Message("discovery cluster … has duplicate url"),
+        KnownMessage("failed to resolve … to match --initial-cluster", since: "3.3"),
+        KnownMessage("initial cluster … has duplicate url"),
+        KnownMessage("discovery cluster … has duplicate url"),
       ],
       "The peer URLs of this member in `--initial-cluster` and in `--initial-advertise-peer-urls` "
         + "are not the same, or two members have the same URL. Host names are resolved first, so a "
@@ -69,12 +69,12 @@ extension Catalogue {
       "initial-cluster-missing",
       .error,
       [
-        Message("initial cluster unset and no discovery"),
-        Message("unsupported bootstrap config"),
-        Message("forgot to set --initial-cluster"),
-        Message("forgot to set --initial-advertise-peer-urls"),
-        Message("multiple discovery or bootstrap flags are set"),
-        Message("discovery URL should not be set when joining existing initial cluster"),
+        KnownMessage("initial cluster unset and no discovery"),
+        KnownMessage("unsupported bootstrap config"),
+        KnownMessage("forgot to set --initial-cluster"),
+        KnownMessage("forgot to set --initial-advertise-peer-urls"),
+        KnownMessage("multiple discovery or bootstrap flags are set"),
+        KnownMessage("discovery URL should not be set when joining existing initial cluster"),
       ],
       "The flags do not say which members the new cluster should have, or say it twice. On a "
         + "directory with data they are not needed, so the directory may be the wrong one, or "
@@ -95,18 +95,29 @@ extension Catalogue {
       "discovery",
       .error,
       [
-        Message("discovery: cluster is full"),
-        Message("discovery: size key not found"),
-        Message("discovery: token not found", through: "3.5"),
-        Message("discovery: found duplicate", through: "3.6"),
-        Message("discovery: too many retries"),
-        Message("failed to bootstrap; discovery token was already used", since: "3.4"),
-        Message("discovery token … was used, but failed to bootstrap the cluster", through: "3.4"),
-        Message("has previously registered with discovery service token", through: "3.4"),
-        Message("member has been registered with discovery service", since: "3.4", through: "3.6"),
-        Message("member with duplicated name has", through: "3.6"),
-        Message("failed to … discovery cluster"),
-        Message("discovery cluster is full, falling back to proxy", since: "3.4", through: "3.5"),
+        KnownMessage("discovery: cluster is full"),
+        KnownMessage("discovery: size key not found"),
+        KnownMessage("discovery: token not found", through: "3.5"),
+        KnownMessage("discovery: found duplicate", through: "3.6"),
+        KnownMessage("discovery: too many retries"),
+        KnownMessage("failed to bootstrap; discovery token was already used", since: "3.4"),
+        KnownMessage(
+          "discovery token … was used, but failed to bootstrap the cluster",
+          through: "3.4"
+        ),
+        KnownMessage("has previously registered with discovery service token", through: "3.4"),
+        KnownMessage(
+          "member has been registered with discovery service",
+          since: "3.4",
+          through: "3.6"
+        ),
+        KnownMessage("member with duplicated name has", through: "3.6"),
+        KnownMessage("failed to … discovery cluster"),
+        KnownMessage(
+          "discovery cluster is full, falling back to proxy",
+          since: "3.4",
+          through: "3.5"
+        ),
       ],
       "The member asked a discovery service for its cluster, and this failed: the token is used up "
         + "or unknown, or this member is already registered with it.",
@@ -121,29 +132,31 @@ extension Catalogue {
       "flag-wrong",
       .error,
       [
-        Message("error verifying flags", through: "3.4"),
-        Message("failed to verify flags", since: "3.4"),
-        Message("is not a valid flag"),
-        Message("flag provided but not defined", by: .system),
-        Message("--advertise-client-urls is required when --listen-client-urls is set explicitly"),
-        Message("should be at least as 5 times as"),
-        Message("is too long, and should be set less than"),
-        Message("expected IP in URL for binding", since: "3.0"),
-        Message("URL scheme must be http"),
-        Message("URL address does not have the form"),
-        Message("URL must not contain a path"),
-        Message(
+        KnownMessage("error verifying flags", through: "3.4"),
+        KnownMessage("failed to verify flags", since: "3.4"),
+        KnownMessage("is not a valid flag"),
+        KnownMessage("flag provided but not defined", by: .system),
+        KnownMessage(
+          "--advertise-client-urls is required when --listen-client-urls is set explicitly"
+        ),
+        KnownMessage("should be at least as 5 times as"),
+        KnownMessage("is too long, and should be set less than"),
+        KnownMessage("expected IP in URL for binding", since: "3.0"),
+        KnownMessage("URL scheme must be http"),
+        KnownMessage("URL address does not have the form"),
+        KnownMessage("URL must not contain a path"),
+        KnownMessage(
           "conflicting environment variable … is shadowed by corresponding command-line flag",
           since: "3.4"
         ),
-        Message("unexpected clusterState", since: "3.1"),
-        Message("unknown auto-compaction-mode", since: "3.3"),
-        Message("--enable-v2 and --v2-deprecation", since: "3.5", through: "3.5"),
-        Message("unknown logger option", since: "3.4"),
-        Message("--logger=capnslog is removed in v3.5", since: "3.5"),
-        Message("v2 http proxy has already been deprecated", since: "3.6"),
-        Message("unexpected error setting up", through: "3.5"),
-        Message("unknown log-output", since: "3.1", through: "3.4"),
+        KnownMessage("unexpected clusterState", since: "3.1"),
+        KnownMessage("unknown auto-compaction-mode", since: "3.3"),
+        KnownMessage("--enable-v2 and --v2-deprecation", since: "3.5", through: "3.5"),
+        KnownMessage("unknown logger option", since: "3.4"),
+        KnownMessage("--logger=capnslog is removed in v3.5", since: "3.5"),
+        KnownMessage("v2 http proxy has already been deprecated", since: "3.6"),
+        KnownMessage("unexpected error setting up", through: "3.5"),
+        KnownMessage("unknown log-output", since: "3.1", through: "3.4"),
       ],
       "A flag, a line of the configuration file or an `ETCD_…` variable is wrong, or this release "
         + "does not have it: 3.5 dropped `--logger=capnslog`, 3.6 `--enable-v2` and `--proxy`, 3.7 "
@@ -155,9 +168,9 @@ extension Catalogue {
       "data-dir-wrong",
       .error,
       [
-        Message("invalid datadir; both member and proxy directories exist"),
-        Message("failed to list data directory", since: "3.4"),
-        Message("error listing data dir", through: "3.4"),
+        KnownMessage("invalid datadir; both member and proxy directories exist"),
+        KnownMessage("failed to list data directory", since: "3.4"),
+        KnownMessage("error listing data dir", through: "3.4"),
       ],
       "`--data-dir` cannot be read, or it holds a `proxy` directory of 2.x beside `member`. etcd "
         + "does not start.",
@@ -168,8 +181,8 @@ extension Catalogue {
       "data-dir-stray",
       .notice,
       [
-        Message("found invalid file under data directory", since: "3.4"),
-        Message("found invalid file/dir … under data dir", through: "3.4"),
+        KnownMessage("found invalid file under data directory", since: "3.4"),
+        KnownMessage("found invalid file/dir … under data dir", through: "3.4"),
       ],
       "`--data-dir` holds something besides `member`. etcd ignores it.",
       check: "ls -la DIR",
@@ -178,7 +191,7 @@ extension Catalogue {
     Explanation(
       "environment-unknown",
       .notice,
-      [Message("unrecognized environment variable")],
+      [KnownMessage("unrecognized environment variable")],
       "A variable begins with `ETCD_`, and no flag has that name: a typing error, or a variable "
         + "that Kubernetes makes for a Service called `etcd`.",
       advice: [Advice("Correct the name if it was meant for etcd.")]
@@ -187,9 +200,9 @@ extension Catalogue {
       "platform",
       .error,
       [
-        Message("etcd on unsupported platform without ETCD_UNSUPPORTED_ARCH", through: "3.5"),
-        Message("Refusing to run etcd on unsupported architecture", since: "3.6"),
-        Message("running etcd on unsupported architecture"),
+        KnownMessage("etcd on unsupported platform without ETCD_UNSUPPORTED_ARCH", through: "3.5"),
+        KnownMessage("Refusing to run etcd on unsupported architecture", since: "3.6"),
+        KnownMessage("running etcd on unsupported architecture"),
       ],
       "etcd is not tested on this processor type, and starts only if you confirm that you know "
         + "this.",

@@ -7,8 +7,8 @@ extension Catalogue {
       "backup-without-digest",
       .warning,
       [
-        Message("snapshot missing hash but --skip-hash-check=false", since: "3.0", by: .tool),
-        Message("sha256 checksum not found", since: "3.3", by: .tool),
+        KnownMessage("snapshot missing hash but --skip-hash-check=false", since: "3.0", by: .tool),
+        KnownMessage("sha256 checksum not found", since: "3.3", by: .tool),
       ],
       "The file has no SHA-256 at its end, which `snapshot save` writes there. It is a plain copy "
         + "of `member/snap/db`, or a download that ended early.",
@@ -28,8 +28,8 @@ extension Catalogue {
       "backup-changed",
       .error,
       [
-        Message("expected sha256 …, got", since: "3.0", by: .tool),
-        Message("snapshot file integrity check failed", since: "3.1", by: .tool),
+        KnownMessage("expected sha256 …, got", since: "3.0", by: .tool),
+        KnownMessage("snapshot file integrity check failed", since: "3.1", by: .tool),
       ],
       "The backup is not what `snapshot save` wrote: bytes were lost or changed since then. A "
         + "transfer in text mode, or a compressed file that was only renamed, gives the same "
@@ -44,7 +44,7 @@ extension Catalogue {
     Explanation(
       "backup-needs-flag",
       .error,
-      [Message("lookup use-flag--force-new-cluster", by: .system)],
+      [KnownMessage("lookup use-flag--force-new-cluster", by: .system)],
       "The directory is a copy that `etcdctl backup` or `etcdutl backup` made. The member in such "
         + "a copy gets this special address, so that it never joins the old cluster by accident.",
       advice: [
@@ -58,9 +58,9 @@ extension Catalogue {
       "restore-target-exists",
       .warning,
       [
-        Message("data-dir … exists", since: "3.0", through: "3.4", by: .tool),
-        Message("data-dir … not empty or could not be read", since: "3.5", by: .tool),
-        Message("wal-dir … exists", since: "3.2", by: .tool),
+        KnownMessage("data-dir … exists", since: "3.0", through: "3.4", by: .tool),
+        KnownMessage("data-dir … not empty or could not be read", since: "3.5", by: .tool),
+        KnownMessage("wal-dir … exists", since: "3.2", by: .tool),
       ],
       "A restore writes a new directory, but this directory already exists. Nothing was changed.",
       advice: [
@@ -74,14 +74,14 @@ extension Catalogue {
       "restore-flags",
       .warning,
       [
-        Message("--mark-compacted required if --revision-bump > 0", since: "3.4", by: .tool),
-        Message(
+        KnownMessage("--mark-compacted required if --revision-bump > 0", since: "3.4", by: .tool),
+        KnownMessage(
           "snapshot must be requested to one selected node, not multiple",
           since: "3.2",
           by: .tool
         ),
-        Message("snapshot restore requires exactly one argument", since: "3.0", by: .tool),
-        Message("snapshot save expects one argument", since: "3.0", by: .tool),
+        KnownMessage("snapshot restore requires exactly one argument", since: "3.0", by: .tool),
+        KnownMessage("snapshot save expects one argument", since: "3.0", by: .tool),
       ],
       "The command line is incomplete. Nothing was changed.",
       advice: [
@@ -95,8 +95,12 @@ extension Catalogue {
       "api-version",
       .warning,
       [
-        Message("No help topic for", through: "3.5", by: .tool),
-        Message("client: etcd cluster is unavailable or misconfigured", through: "3.6", by: .tool),
+        KnownMessage("No help topic for", through: "3.5", by: .tool),
+        KnownMessage(
+          "client: etcd cluster is unavailable or misconfigured",
+          through: "3.6",
+          by: .tool
+        ),
       ],
       "`etcdctl` spoke the old v2 API, which is the default up to 3.3, and the command or the "
         + "cluster knows only v3.",

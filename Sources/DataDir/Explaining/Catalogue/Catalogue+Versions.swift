@@ -7,16 +7,16 @@ extension Catalogue {
       "server-too-old",
       .error,
       [
-        Message(
+        KnownMessage(
           "invalid downgrade; server version is lower than determined cluster version",
           since: "3.4"
         ),
-        Message("cluster cannot be downgraded (current version: …", through: "3.4"),
-        Message("invalid downgrade; (current version: …", since: "3.4", through: "3.4"),
-        Message("version … is not supported", since: "3.6"),
-        Message("Failed to validate schema", since: "3.6", as: .context),
-        Message("unsupported storage version", since: "3.4", through: "3.4"),
-        Message("detected unsupported data schema", since: "3.4", through: "3.4"),
+        KnownMessage("cluster cannot be downgraded (current version: …", through: "3.4"),
+        KnownMessage("invalid downgrade; (current version: …", since: "3.4", through: "3.4"),
+        KnownMessage("version … is not supported", since: "3.6"),
+        KnownMessage("Failed to validate schema", since: "3.6", as: .context),
+        KnownMessage("unsupported storage version", since: "3.4", through: "3.4"),
+        KnownMessage("detected unsupported data schema", since: "3.4", through: "3.4"),
       ],
       "This etcd is older than the version its cluster has agreed on. A release refuses data of a "
         + "newer minor release.",
@@ -41,16 +41,16 @@ extension Catalogue {
       "downgrade-under-way",
       .error,
       [
-        Message(
+        KnownMessage(
           "invalid downgrade; server version is not allowed to join when downgrade is enabled",
           since: "3.5",
           through: "3.5"
         ),
-        Message("etcdserver: cluster has a downgrade job in progress", since: "3.5"),
-        Message("etcdserver: invalid downgrade target version", since: "3.5"),
-        Message("etcdserver: no inflight downgrade job", since: "3.5"),
-        Message("etcdserver: wrong downgrade target version format", since: "3.5"),
-        Message("Cannot downgrade from", since: "3.6"),
+        KnownMessage("etcdserver: cluster has a downgrade job in progress", since: "3.5"),
+        KnownMessage("etcdserver: invalid downgrade target version", since: "3.5"),
+        KnownMessage("etcdserver: no inflight downgrade job", since: "3.5"),
+        KnownMessage("etcdserver: wrong downgrade target version format", since: "3.5"),
+        KnownMessage("Cannot downgrade from", since: "3.6"),
       ],
       "A downgrade of the cluster was requested or is in progress, and the versions do not allow "
         + "this step: only one minor release back is possible, and meanwhile no newer server may "
@@ -68,14 +68,14 @@ extension Catalogue {
       "schema-unknown",
       .warning,
       [
-        Message("Failed to detect schema version", since: "3.6"),
-        Message("cannot detect storage schema version", since: "3.6"),
-        Message("Failed to detect storage schema version", since: "3.6"),
-        Message("missing confstate information", since: "3.6", through: "3.6.4"),
-        Message("missing term information", since: "3.6"),
-        Message("failed to detect storage version", since: "3.6"),
-        Message("cannot create migration plan", since: "3.6"),
-        Message("cannot downgrade storage, WAL contains newer entries", since: "3.6"),
+        KnownMessage("Failed to detect schema version", since: "3.6"),
+        KnownMessage("cannot detect storage schema version", since: "3.6"),
+        KnownMessage("Failed to detect storage schema version", since: "3.6"),
+        KnownMessage("missing confstate information", since: "3.6", through: "3.6.4"),
+        KnownMessage("missing term information", since: "3.6"),
+        KnownMessage("failed to detect storage version", since: "3.6"),
+        KnownMessage("cannot create migration plan", since: "3.6"),
+        KnownMessage("cannot downgrade storage, WAL contains newer entries", since: "3.6"),
       ],
       "etcd 3.6 or later cannot tell yet which release the database belongs to, as 3.4 or an early "
         + "3.5 wrote it. It runs anyway, and stores the version once it has applied entries of its "
@@ -92,14 +92,20 @@ extension Catalogue {
       "versions-incompatible",
       .error,
       [
-        Message("incompatible with current running cluster", since: "3.0"),
-        Message("cluster version of remote member is not compatible", since: "3.4"),
-        Message("the running cluster version(…) is", through: "3.4"),
-        Message("request sent was ignored by peer … (server version incompatible)", through: "3.4"),
-        Message("request sent was ignored … due to server version incompatibility", since: "3.4"),
-        Message("request version incompatibility", through: "3.4"),
-        Message("remote version is too low"),
-        Message("local version is too low"),
+        KnownMessage("incompatible with current running cluster", since: "3.0"),
+        KnownMessage("cluster version of remote member is not compatible", since: "3.4"),
+        KnownMessage("the running cluster version(…) is", through: "3.4"),
+        KnownMessage(
+          "request sent was ignored by peer … (server version incompatible)",
+          through: "3.4"
+        ),
+        KnownMessage(
+          "request sent was ignored … due to server version incompatibility",
+          since: "3.4"
+        ),
+        KnownMessage("request version incompatibility", through: "3.4"),
+        KnownMessage("remote version is too low"),
+        KnownMessage("local version is too low"),
       ],
       "Two members are more than one minor release apart, so they do not talk to each other.",
       check: "etcdctl --endpoints ENDPOINT endpoint status --cluster -w table",
@@ -111,8 +117,8 @@ extension Catalogue {
       "not-capable",
       .error,
       [
-        Message("etcdserver: not capable", since: "3.0"),
-        Message("Not capable of accessing", through: "3.5"),
+        KnownMessage("etcdserver: not capable", since: "3.0"),
+        KnownMessage("Not capable of accessing", through: "3.5"),
       ],
       "The cluster's version does not allow this request yet. After an upgrade from 2.x, or on "
         + "such a directory, the members have not agreed on version 3.",
@@ -128,11 +134,11 @@ extension Catalogue {
       "version-differs",
       .notice,
       [
-        Message("leader found higher-versioned member", since: "3.4"),
-        Message("the local etcd version … is not up-to-date", through: "3.4"),
-        Message("remotes server has mismatching etcd version", since: "3.5"),
-        Message("failed to get version", since: "3.4"),
-        Message("cannot get the version of member", through: "3.4"),
+        KnownMessage("leader found higher-versioned member", since: "3.4"),
+        KnownMessage("the local etcd version … is not up-to-date", through: "3.4"),
+        KnownMessage("remotes server has mismatching etcd version", since: "3.5"),
+        KnownMessage("failed to get version", since: "3.4"),
+        KnownMessage("cannot get the version of member", through: "3.4"),
       ],
       "The members run different releases, or one of them did not answer when it was asked for its "
         + "own. That is normal during an upgrade.",

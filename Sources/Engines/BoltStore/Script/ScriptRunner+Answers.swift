@@ -10,7 +10,7 @@ extension ScriptRunner {
     switch command {
     case .change(let change): return try make(change)
     case .question(let question):
-      return try look { (transaction) throws(BoltStoreError) in
+      return try reading { (transaction) throws(BoltStoreError) in
         try self.answer(to: question, in: transaction)
       }
     case .commit: return try commit()
@@ -21,7 +21,7 @@ extension ScriptRunner {
     case .check: return try check(transcript)
     case .pages(let path): try showPages(of: path, transcript)
     case .dump:
-      try look { (transaction) throws(BoltStoreError) in
+      try reading { (transaction) throws(BoltStoreError) in
         try self.showContents(of: transaction, transcript)
       }
     }
@@ -99,7 +99,7 @@ extension ScriptRunner {
   // MARK: Reads
 
   /// Reads in the open write transaction, or else in a snapshot of the newest commit.
-  private func look<Result>(
+  private func reading<Result>(
     _ body: (Transaction) throws(BoltStoreError) -> Result
   ) throws(BoltStoreError) -> Result {
     if let writer { return try body(writer) }

@@ -28,7 +28,7 @@ package struct KeySpaceCheck: Sendable {
   /// Returns the verdict on a history.
   ///
   /// - Complexity: O(*n* log *n*), if few revisions lack an answer
-  package func verdict(on operations: [Action]) -> Verdict {
+  package func verdict(on operations: [Action]) -> HistoryVerdict {
     let timeline: Timeline
     do throws(Timeline.Disorder) {
       timeline = try Timeline(operations, firstRevision: firstRevision)

@@ -79,7 +79,7 @@ struct KeySpaceSearch {
   }
 
   /// Checks all answers.
-  mutating func run() -> Verdict {
+  mutating func run() -> HistoryVerdict {
     if timeline.writes.contains(nil), let contradiction = unexplainedVersion() {
       return .notLinearizable(contradiction)
     }
@@ -122,7 +122,7 @@ struct KeySpaceSearch {
     }
   }
 
-  private mutating func search(workMax: Int) -> Verdict {
+  private mutating func search(workMax: Int) -> HistoryVerdict {
     var place = 0
     var isRight = checkReads(at: place)
     while true {

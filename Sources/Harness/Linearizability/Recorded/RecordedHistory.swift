@@ -53,7 +53,7 @@ package struct RecordedHistory: Sendable {
     /// Positions of its operations in ``RecordedHistory/operations``.
     package var operations: [Int]
     /// The verdict; its positions are those of the whole history.
-    package var verdict: Verdict
+    package var verdict: HistoryVerdict
   }
 
   /// Checks each object of the history.
@@ -83,7 +83,7 @@ package struct RecordedHistory: Sendable {
     on positions: [Int],
     _ initialValue: String?,
     _ workMax: Int
-  ) -> Verdict {
+  ) -> HistoryVerdict {
     let verdict =
       switch operations[positions[0]].request {
       case .register:

@@ -9,9 +9,9 @@ package final class EventLoop {
   package private(set) var now = Poller.monotonicMilliseconds()
 
   /// Receive buffer, shared by all sockets of the loop.
-  let readBuffer = ReadBuffer(byteCount: 1 << 17)
+  let readBuffer = ReceiveBuffer(byteCount: 1 << 17)
   /// Buffer for one decrypted TLS record.
-  let plainBuffer = ReadBuffer(byteCount: 1 << 14)
+  let plainBuffer = ReceiveBuffer(byteCount: 1 << 14)
   /// Unused output buffers of connections.
   private var writeBuffers: [[UInt8]] = []
   private let poller: Poller

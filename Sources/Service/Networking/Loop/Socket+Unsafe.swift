@@ -114,7 +114,7 @@ struct SocketAddress {
 }
 
 /// Memory that bytes are received into.
-@safe final class ReadBuffer {
+@safe final class ReceiveBuffer {
   let memory: UnsafeMutableRawBufferPointer
 
   init(byteCount: Int) {
@@ -159,7 +159,7 @@ enum Socket {
 
   private static let flags = Int32(SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
 
-  static func receive(_ descriptor: Int32, into buffer: ReadBuffer) -> Outcome {
+  static func receive(_ descriptor: Int32, into buffer: ReceiveBuffer) -> Outcome {
     Outcome(unsafe recv(descriptor, buffer.memory.baseAddress, buffer.memory.count, 0), "read")
   }
 

@@ -98,7 +98,7 @@ internal import CLibraries
   ///
   /// - Returns: The number of bytes, 0 without any; nil once the other end has said its last.
   /// - Throws: ``NetworkError/tls(_:)`` if a record is not authentic.
-  func read(into buffer: ReadBuffer) throws(NetworkError) -> Int? {
+  func read(into buffer: ReceiveBuffer) throws(NetworkError) -> Int? {
     ERR_clear_error()
     let count =
       unsafe buffer.memory.baseAddress.map {

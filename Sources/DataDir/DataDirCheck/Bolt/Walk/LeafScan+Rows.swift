@@ -45,7 +45,7 @@ extension LeafScan {
     result.batch.keys.append(key)
     let range = element.key.lowerBound..<element.value.upperBound
     result.batch.rows.append(
-      Row(
+      ScannedRow(
         at: at,
         createRevision: view.createRevision,
         modRevision: view.modRevision,

@@ -39,7 +39,7 @@ package struct RowReader {
     into initial: Value,
     _ runner: some WorkRunner,
     progress: any ProgressSink,
-    _ body: (inout Value, Row, RawSpan) -> Void
+    _ body: (inout Value, ScannedRow, RawSpan) -> Void
   ) throws(FileError) -> Value {
     var value = initial
     guard let tree = try findTree() else {
@@ -97,7 +97,7 @@ package struct RowReader {
     _ value: inout Value,
     _ runner: some WorkRunner,
     _ progress: any ProgressSink,
-    _ body: (inout Value, Row, RawSpan) -> Void
+    _ body: (inout Value, ScannedRow, RawSpan) -> Void
   ) throws(FileError) -> Bool {
     var options = WalkOptions()
     options.copiesPairs = false
@@ -125,7 +125,7 @@ package struct RowReader {
   private mutating func take<Value>(
     _ leaves: LeafResult,
     _ value: inout Value,
-    _ body: (inout Value, Row, RawSpan) -> Void
+    _ body: (inout Value, ScannedRow, RawSpan) -> Void
   ) {
     if leaves.isDamaged || !leaves.findings.isEmpty { isWhole = false }
     let keys = leaves.batch.keys.rawSpan
@@ -138,7 +138,7 @@ package struct RowReader {
   }
 }
 
-extension Row {
+extension ScannedRow {
   /// Place of the row, to read it again.
   package var place: RowPlace { RowPlace(page: PageID(page), item: item) }
 }

@@ -43,7 +43,7 @@ package struct HashKV: Sendable {
   }
 
   /// Adds a row at or below the compact revision.
-  package mutating func add(oldRow row: Row, keyNumber: Int, ordinal: Int) {
+  package mutating func add(oldRow row: ScannedRow, keyNumber: Int, ordinal: Int) {
     oldRows.append(
       OldRow(
         keyNumber: UInt32(keyNumber),

@@ -3,7 +3,7 @@ internal import SchemaFormat
 
 extension RowAudit {
   /// M3, M4: the fields of a row are valid.
-  mutating func checkShape(_ row: Row, key: RawSpan) {
+  mutating func checkShape(_ row: ScannedRow, key: RawSpan) {
     if row.at.isTombstone {
       let isBare =
         row.createRevision == 0 && row.modRevision == 0 && row.version == 0 && row.lease == 0
@@ -40,7 +40,7 @@ extension RowAudit {
   }
 
   /// M8: the rows of each key are in ascending order, as the index requires.
-  mutating func checkRebuild(_ row: Row, key: RawSpan, after before: KeyState?) {
+  mutating func checkRebuild(_ row: ScannedRow, key: RawSpan, after before: KeyState?) {
     guard let before else { return }
     let last = Revision(main: before.main, sub: before.sub)
     guard row.at.revision <= last else { return }
@@ -54,7 +54,7 @@ extension RowAudit {
   }
 
   /// M3: each row follows from the previous row of its key.
-  mutating func checkChain(_ row: Row, key: RawSpan, after before: KeyState?) {
+  mutating func checkChain(_ row: ScannedRow, key: RawSpan, after before: KeyState?) {
     let live = before.flatMap { $0.isDeleted ? nil : $0 }
     if row.at.isTombstone {
       guard row.main > boundary, live == nil else { return }
@@ -86,7 +86,7 @@ extension RowAudit {
   }
 
   /// M3: above the compaction, each row has the next version of its key.
-  private mutating func checkNextVersion(_ row: Row, key: RawSpan, live: KeyState?) {
+  private mutating func checkNextVersion(_ row: ScannedRow, key: RawSpan, live: KeyState?) {
     let create = live?.createRevision ?? row.main
     // Versions come from the file: an overflow must not trap.
     let version = (live?.version ?? 0).addingReportingOverflow(1).partialValue
@@ -102,7 +102,7 @@ extension RowAudit {
   }
 
   /// M6: at or below the finished compaction, a key has at most its newest row.
-  mutating func checkCompaction(_ row: Row, key: RawSpan, after before: KeyState?) {
+  mutating func checkCompaction(_ row: ScannedRow, key: RawSpan, after before: KeyState?) {
     guard row.main <= finished else { return }
     if let before, before.main < finished {
       add(

@@ -2,7 +2,7 @@ internal import SchemaFormat
 
 extension RowAudit {
   /// M5: above the compaction, no revision is missing, and changes are numbered from zero.
-  mutating func checkNumbering(_ row: Row) {
+  mutating func checkNumbering(_ row: ScannedRow) {
     let at = row.at.revision
     defer { lastRevision = max(at, lastRevision ?? at) }
     guard at.main > boundary else {
@@ -49,7 +49,7 @@ extension RowAudit {
   }
 
   /// M5: two rows have the same revision.
-  private mutating func addDoubled(_ row: Row) {
+  private mutating func addDoubled(_ row: ScannedRow) {
     add(
       .changeNumbers,
       row,

@@ -90,7 +90,7 @@ package struct RowAudit {
   }
 
   /// Checks one row against those before it, and updates the state of its key.
-  private mutating func audit(_ row: Row, key: RawSpan) -> Int {
+  private mutating func audit(_ row: ScannedRow, key: RawSpan) -> Int {
     rowCount += 1
     checkNumbering(row)
     let known = table.number(of: key, hash: row.keyHash)
@@ -151,7 +151,7 @@ extension RowAudit {
   /// Adds a finding about a row, with its key.
   mutating func add(
     _ problem: Problem,
-    _ row: Row,
+    _ row: ScannedRow,
     key: RawSpan,
     observed: String,
     expected: String
@@ -162,7 +162,7 @@ extension RowAudit {
   /// Adds a finding about a row.
   mutating func add(
     _ problem: Problem,
-    _ row: Row,
+    _ row: ScannedRow,
     key: String? = nil,
     observed: String,
     expected: String

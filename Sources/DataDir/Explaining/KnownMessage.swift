@@ -1,5 +1,5 @@
 /// The pattern of a message that etcd, one of its tools or the system prints.
-package struct Message: Sendable {
+package struct KnownMessage: Sendable {
   /// The program that prints a message.
   package enum Program: String, CaseIterable, Sendable {
     /// The server.

@@ -1,5 +1,5 @@
 /// The level of a log line.
-package enum LogLevel: Int, Comparable, Sendable {
+package enum ServerLogLevel: Int, Comparable, Sendable {
   /// Details for debugging etcd itself.
   case debug
   /// Normal events.
@@ -11,7 +11,7 @@ package enum LogLevel: Int, Comparable, Sendable {
   /// The program ends with this line.
   case fatal
 
-  package static func < (left: LogLevel, right: LogLevel) -> Bool {
+  package static func < (left: ServerLogLevel, right: ServerLogLevel) -> Bool {
     left.rawValue < right.rawValue
   }
 
@@ -52,7 +52,7 @@ package enum LogLevel: Int, Comparable, Sendable {
     return nil
   }
 
-  private static let names: [String: LogLevel] = [
+  private static let names: [String: ServerLogLevel] = [
     "debug": .debug, "info": .info, "notice": .info, "warn": .warning, "warning": .warning,
     "error": .error, "critical": .fatal, "dpanic": .fatal, "panic": .fatal, "fatal": .fatal,
   ]
@@ -79,8 +79,9 @@ package enum LogLevel: Int, Comparable, Sendable {
   }
 
   /// Returns the level for a single letter: `C | ` of capnslog, `E0312 ` of klog.
-  private static func letter(_ bytes: [UInt8], _ place: Int, _ line: Range<Int>) -> LogLevel? {
-    let level: LogLevel? =
+  private static func letter(_ bytes: [UInt8], _ place: Int, _ line: Range<Int>) -> ServerLogLevel?
+  {
+    let level: ServerLogLevel? =
       switch bytes[place] {
       case UInt8(ascii: "C"), UInt8(ascii: "F"): .fatal
       case UInt8(ascii: "E"): .error

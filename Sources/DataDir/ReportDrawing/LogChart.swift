@@ -3,7 +3,7 @@ internal import DataDirReading
 internal import EtcdMessages
 
 /// Lanes of bars and marks along an axis of raft indexes.
-struct Timeline {
+struct LogChart {
   /// A range of entries, or an event at one entry.
   private struct Item {
     var first: UInt64

@@ -1,7 +1,7 @@
 package import SchemaFormat
 
 /// One decoded row of bucket `key`; its user key is in the ``RowBatch`` of the row.
-package struct Row: Sendable {
+package struct ScannedRow: Sendable {
   /// Revision of the row, and whether it is a tombstone.
   package var at: RevisionKey
   /// `create_revision` of the value; 0 in a tombstone.
@@ -48,7 +48,7 @@ package struct RowSegment: Sendable {
 /// Rows of neighboring pages, in revision order.
 package struct RowBatch: Sendable {
   /// The rows.
-  package var rows: [Row] = []
+  package var rows: [ScannedRow] = []
   /// User keys of all rows, one after the other.
   package var keys: [UInt8] = []
   /// Checksums over runs of rows; they cover every row once, in order.
