@@ -327,7 +327,7 @@ extension InMemoryFileSystem {
   ///   - keepsAll: True to start from the crash that keeps all changes, false to start from the one
   ///     that loses all unsynced changes.
   ///   - count: Maximum number of answers that differ from that crash.
-  ///   - look: Receives the file system after each crash.
+  ///   - inspect: Receives the file system after each crash.
   /// - Complexity: O(*q*^*c*), where *q* is the number of questions and *c* is `count`.
   package func forEachCrash(
     keepingAll keepsAll: Bool = true,

@@ -49,7 +49,7 @@ private struct MadeDirectory {
 
   private var files: [String: [UInt8]]
   /// Rows of the bucket `key`.
-  private(set) var rows: [DataDirCheck.Row] = []
+  private(set) var rows: [ScannedRow] = []
 
   init(_ choices: Choices) throws {
     let patch = choices.element(of: [1, 18, 33])
@@ -98,7 +98,7 @@ private struct MadeDirectory {
   /// Flips a bit in the value of a row.
   ///
   /// - Returns: Whether the value can still be decoded.
-  mutating func flipBit(of row: DataDirCheck.Row, _ choices: Choices) throws -> Bool {
+  mutating func flipBit(of row: ScannedRow, _ choices: Choices) throws -> Bool {
     let database = try open()
     var damage: [BoltDamage] = []
     let browser = try BoltBrowser(file: database.file, path: database.name)
