@@ -93,7 +93,7 @@ struct ServiceTests {
     #expect(stream.isPaused)
     stream.end()
     try member.wait {
-      stream.read()
+      defer { stream.read() }
       return stream.isFinished
     }
     #expect(try (stream.responses() as [LeaseKeepAliveResponse]).count == 10_000)

@@ -31,7 +31,7 @@ struct Subcommand: Sendable {
   /// Serves until a signal ends the process.
   ///
   /// - Parameter words: The command line after the name, with `start` somewhere in it.
-  /// - Returns: The exit status after the help.
+  /// - Returns: The exit status.
   /// - Throws: ``Settings/Problem`` if it cannot start.
   func run(_ words: [String]) throws(Settings.Problem) -> Int32 {
     var rest = words
@@ -46,6 +46,7 @@ struct Subcommand: Sendable {
     }
     do {
       let loop = try EventLoop()
+      try loop.onSignals(EventLoop.stopSignals) { ThisProcess.exit(128 + $0) }
       try start(settings, loop, log)
       Program.notifySystemd(log)
       loop.run()

@@ -138,6 +138,7 @@ struct HTTPOutput {
 private struct IncomingBody {
   var isPaused = false
   var waiting: [UInt8] = []
+  var isBeingRead = false
   var hasEnded = false
   var isEndDelivered = false
 }
@@ -166,10 +167,13 @@ extension HTTPExchange {
   }
 
   private func deliver() {
-    if !incoming.isPaused, !incoming.waiting.isEmpty {
+    // A handler that pauses and resumes while it reads must not get the end in the middle.
+    guard !incoming.isBeingRead else { return }
+    while !incoming.isPaused, !incoming.waiting.isEmpty {
       let bytes = incoming.waiting
-      incoming.waiting = []
+      (incoming.waiting, incoming.isBeingRead) = ([], true)
       handler?.received(bytes)
+      incoming.isBeingRead = false
       carrier?.consumed(self, byteCount: bytes.count)
     }
     if !incoming.isPaused, incoming.hasEnded, !incoming.isEndDelivered {
