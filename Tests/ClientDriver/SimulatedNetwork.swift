@@ -1,3 +1,5 @@
+internal import BackendStore
+internal import BoltStore
 package import ClientEngine
 package import EtcdMember
 internal import EtcdMessages
@@ -65,6 +67,8 @@ package final class SimulatedNetwork: ClientNetwork {
     dice = Dice(seed: seed)
     group = try MemberGroup(count) {
       ($0.clientURLs, $0.hasher) = ([$0.name], PlainHasher())
+      // Small files, because clients that are never closed keep the members in memory.
+      ($0.segmentByteCount, $0.backend.storage.growthByteCount) = (1 << 18, 1 << 16)
       change(&$0)
     }
   }
