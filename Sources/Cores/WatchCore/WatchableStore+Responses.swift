@@ -11,17 +11,17 @@ extension WatchableStore {
   /// - Complexity: O(*bytes*)
   package mutating func next<History: WatchHistory>(
     from stream: StreamID,
-    header: ResponseHeader = ResponseHeader(),
-    _ history: History
+    header: @autoclosure () -> ResponseHeader = ResponseHeader(),
+    _ history: @autoclosure () -> History
   ) throws(History.Failure) -> [WatchResponse]? {
     guard let waiting = streams[stream]?.next(sentCountMax: options.sentCountMax) else {
       return nil
     }
     var response = waiting.response
     let revision = response.header?.revision ?? 0
-    response.header = header
+    response.header = header()
     response.header?.revision = revision
-    if waiting.prevKV { try addPreviousPairs(to: &response, history) }
+    if waiting.prevKV { try addPreviousPairs(to: &response, history()) }
     if waiting.reportsProgress, !response.events.isEmpty { noteEvents(waiting.id, stream) }
     return waiting.isCut ? response.fragments(byteCountMax: options.fragmentByteCount) : [response]
   }

@@ -186,7 +186,7 @@ extension Member {
     }
   }
 
-  /// Number of keys that are read without a pause.
+  /// Number of keys with small values that are read without a pause.
   static var readAllowanceMax: Int { 5_000 }
 
   /// Reads from the state machine and answers.
@@ -224,7 +224,7 @@ extension Member {
     observer?.clientWaited(milliseconds: options.requestMilliseconds - timeLeft)
     switch result {
     case .success(let response):
-      readAllowance -= response.keyCount
+      readAllowance -= response.readCost
       answer(call, .applied(response))
     case .failure(let refusal): answer(call, .failure(.refused(refusal)))
     }
@@ -232,17 +232,22 @@ extension Member {
 }
 
 extension Applied.Response {
-  /// Number of keys that were read, at least 1.
-  fileprivate var keyCount: Int {
+  /// The work of a read: 1, and that of its ranges.
+  fileprivate var readCost: Int {
     switch self {
-    case .range(let response): 1 + response.kvs.count
+    case .range(let response): 1 + response.readCost
     case .txn(let response):
       response.responses.reduce(1) {
-        if case .range(let range) = $1.response { $0 + range.kvs.count } else { $0 }
+        if case .range(let range) = $1.response { $0 + range.readCost } else { $0 }
       }
     default: 1
     }
   }
+}
+
+extension RangeResponse {
+  /// The number of keys, in which each 256 bytes of a value count as one more.
+  fileprivate var readCost: Int { kvs.reduce(0) { $0 + 1 + $1.value.count / 256 } }
 }
 
 extension TxnRequest {

@@ -27,7 +27,10 @@ struct EtcdctlScript {
       )
     }
     let wait = lines.contains { $0.hasSuffix(Self.inBackground) } ? ["wait"] : []
-    return start + lines + wait + ["etcdctl del $P --prefix >/dev/null"]
+    // A delete that is pasted without the first line must fail, and not hit the keys below `/`.
+    return (start + lines + wait + ["etcdctl del ${P}/ --prefix >/dev/null"]).map {
+      $0.contains("del ") ? $0.replacing("${P}", with: "${P:?}") : $0
+    }
   }
 
   /// Lets the last command, a grant, keep the ID of its lease.

@@ -38,6 +38,7 @@ package final class WatchSession {
 
   /// Passes on the responses that wait for the client.
   func send() {
-    while !isPaused, let responses = runner?.member.nextWatchResponse(on: id) { receive(responses) }
+    guard let member = runner?.member else { return }
+    while !isPaused, let responses = member.nextWatchResponse(on: id) { receive(responses) }
   }
 }

@@ -98,6 +98,14 @@ struct ConformServerTests {
     extendLifetime(cluster)
   }
 
+  @Test func `two members that each lead their cluster alone are not linearizable`() throws {
+    let same = ["--initial-advertise-peer-urls=http://m1:1", "--initial-cluster=m1=http://m1:1"]
+    let halves = try (0..<2).map { _ in try ServerCluster.running(1, [serverPrograms[0]], same) }
+    let verdicts = try Verdicts(halves.flatMap(\.endpoints) + short + ["--law=linear"], status: 4)
+    #expect(verdicts["broken"] == ["linearizable"])
+    extendLifetime(halves)
+  }
+
   @Test func `a server with other limits breaks that law, unless they are named`() throws {
     let cluster = try ServerCluster.running(1, [serverPrograms[0]], ["--max-txn-ops=64"])
     let words = cluster.endpoints + short + ["--law=limits"]
@@ -155,7 +163,8 @@ struct PlantedFaultTests {
     ("mvcc limitBeforeSort", "range"), ("mvcc countAfterFilters", "range"),
     ("mvcc ignoredLeaseIsLost", "put"), ("mvcc missingValueIsEmpty", "txn"),
     ("mvcc compareTriesOneKey", "txn"), ("mvcc idleTransactionTakesRevision", "revisions"),
-    ("mvcc headerTellsReadRevision", "revisions"), ("mvcc compactedRevisionIsRead", "compaction"),
+    ("mvcc compactRevisionIsCompacted", "compaction"),
+    ("mvcc compactedRevisionIsRead", "compaction"),
     ("mvcc deletedKeyStaysAttached", "lease-keys"), ("lease renewLeavesDeadline", "lease-renewal"),
     ("watch startIsNext", "watch-resumable"), ("watch prevKVAtEvent", "watch-events"),
     ("watch lastFragmentMarked", "watch-fragments"),

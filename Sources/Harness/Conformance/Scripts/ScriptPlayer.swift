@@ -98,9 +98,11 @@ final class ScriptPlayer {
   }
 
   /// Compares all keys, so that a wrong effect counts against the request that had it.
-  private func checkState() throws {
+  private func checkState(at revision: Int64 = 0) throws {
     try trial.unrecorded {
-      try compare(.range(.with { ($0.key, $0.rangeEnd) = (trial.key(""), trial.end) }))
+      try compare(
+        .range(.with { ($0.key, $0.rangeEnd, $0.revision) = (trial.key(""), trial.end, revision) })
+      )
     }
   }
 
@@ -126,8 +128,9 @@ final class ScriptPlayer {
     }
     let right = try model.result { try model.store.compact(.with { $0.revision = revision }) }
     try trial.expect(trial.send(request).text, right.text)
-    if case .success = right { compactRevision = revision }
-    try checkState()
+    guard case .success = right else { return }
+    compactRevision = revision
+    for past in [0, revision, revision - 1] { try checkState(at: past) }
   }
 
   // MARK: Leases
