@@ -99,9 +99,9 @@ final class ServerCluster {
 // MARK: - Waiting
 
 extension ServerCluster {
-  /// Serves the test's clients until something is true.
+  /// Runs the event loop until a condition holds.
   ///
-  /// The limit of two minutes only ends a test that hangs.
+  /// It times out after two minutes, so that a test cannot hang.
   func wait(_ what: String, until isTrue: () throws -> Bool) throws {
     let deadline = ContinuousClock.now + .seconds(120)
     while try !isTrue() {

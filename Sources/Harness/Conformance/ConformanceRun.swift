@@ -166,7 +166,7 @@ package final class ConformanceRun {
 
   // MARK: Scripts
 
-  /// Patience while a script is shrunk, or once events are known to go missing.
+  /// The short timeout, used while a script is shrunk, or once events are known to go missing.
   private static let hastyMilliseconds: Int64 = 300
   /// Time for shrinking one script.
   private static let shrinkMilliseconds: Int64 = 60_000
@@ -183,7 +183,7 @@ package final class ConformanceRun {
     let known = report.brokenLaws
     func isNew(_ law: APILaw) -> Bool { options.laws.contains(law) && !known.contains(law) }
     var outcomes = try play(script, isHasty: !known.isEmpty)
-    // Haste never decides that a law is broken.
+    // A failure under the short timeout must repeat under the full one.
     if !known.isEmpty, outcomes.broken.map(isNew) == true {
       outcomes = try play(script, isHasty: false)
     }

@@ -33,7 +33,7 @@ extension EtcdClient {
 public enum WatchOption: Sendable {
   /// Begins with the changes of a revision, instead of the next ones.
   case from(revision: Int64)
-  /// Adds to each change the pair that it has replaced.
+  /// Includes the previous key-value pair in each change.
   case returnsPrevious
   /// Reports the current revision now and then while nothing changes.
   case reportsProgress

@@ -30,7 +30,7 @@ extension ServerCluster {
   }
 }
 
-/// A running `assayd grpc-proxy` or `assayd gateway`; it dies with this value.
+/// A running `assayd grpc-proxy` or `assayd gateway`; killed when this object is released.
 final class ProxyProcess {
   let address = "127.0.0.1:\(ServerCluster.takePorts())"
   private let process = Process()
@@ -54,7 +54,7 @@ final class ProxyProcess {
 }
 
 extension EtcdClient {
-  /// Connects with time limits that only end a test that hangs.
+  /// Connects with long timeouts, so that a slow machine does not fail a test.
   init(_ endpoints: [String], _ change: (inout ClientConfiguration) -> Void = { _ in }) async throws
   {
     var configuration = ClientConfiguration(endpoints: endpoints)

@@ -224,7 +224,7 @@ extension TxnRequest {
 }
 
 extension ProtoMessage {
-  /// Returns a copy for each change that makes a difference.
+  /// Applies each change to its own copy, and returns the copies that differ from the original.
   fileprivate func variants(_ changes: [(inout Self) -> Void]) -> [Self] {
     changes.compactMap { change in
       var copy = self
