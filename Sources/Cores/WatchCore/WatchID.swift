@@ -18,21 +18,20 @@ package struct WatchID: RawRepresentable, BitwiseCopyable, Hashable, Comparable,
 }
 
 /// Id of a watch stream, which one client uses for many watchers.
-package struct StreamID: RawRepresentable, BitwiseCopyable, Hashable, Comparable, Sendable {
-  package let rawValue: UInt64
+package struct StreamID: SlotKey, Hashable, Comparable, Sendable {
+  let number: UInt64
+  let slot: Int
 
-  package init(rawValue: UInt64) { self.rawValue = rawValue }
-
-  package static func < (left: StreamID, right: StreamID) -> Bool { left.rawValue < right.rawValue }
+  package func hash(into hasher: inout Hasher) { hasher.combine(number) }
+  package static func < (left: Self, right: Self) -> Bool { left.number < right.number }
 }
 
 /// Unique number of a watcher in a store, in order of creation.
-package struct WatcherSerial: RawRepresentable, BitwiseCopyable, Hashable, Comparable, Sendable {
-  package let rawValue: UInt64
+package struct WatcherSerial: SlotKey, Hashable, Comparable, Sendable {
+  let number: UInt64
+  let slot: Int
 
-  package init(rawValue: UInt64) { self.rawValue = rawValue }
-
-  package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
+  package static func < (left: Self, right: Self) -> Bool { left.number < right.number }
 }
 
 /// Reason why a watcher is not created.

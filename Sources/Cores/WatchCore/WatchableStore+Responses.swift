@@ -21,9 +21,11 @@ extension WatchableStore {
     let revision = response.header?.revision ?? 0
     response.header = header()
     response.header?.revision = revision
-    if waiting.prevKV { try addPreviousPairs(to: &response, history()) }
-    if waiting.reportsProgress, !response.events.isEmpty { noteEvents(waiting.id, stream) }
-    return waiting.isCut ? response.fragments(byteCountMax: options.fragmentByteCount) : [response]
+    let delivery = waiting.delivery
+    if delivery.prevKV { try addPreviousPairs(to: &response, history()) }
+    if delivery.reportsProgress, !response.events.isEmpty { noteEvents(waiting.id, stream) }
+    guard delivery.allowsFragments else { return [response] }
+    return response.fragments(byteCountMax: options.fragmentByteCount)
   }
 
   /// Skips the next progress notification, because the watcher received events.

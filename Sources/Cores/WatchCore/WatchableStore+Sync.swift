@@ -193,9 +193,9 @@ extension WatchableStore {
   /// If all events are filtered out, nothing is sent, because clients treat an empty response as
   /// progress.
   private mutating func send(_ events: [Event], to watcher: Watcher, revision: Int64) -> Bool {
-    let left = watcher.request.filters.isEmpty ? events : events.filter { !watcher.filters($0) }
+    let left = watcher.delivery.filter(events)
     guard !left.isEmpty else { return true }
-    return enqueue(watcher.id, on: watcher.stream, for: watcher.request) {
+    return enqueue(watcher.id, on: watcher.stream, as: watcher.delivery) {
       $0.header = .with { $0.revision = revision }
       $0.events = left
     }
@@ -213,21 +213,14 @@ extension WatchableStore {
   mutating func enqueue(
     _ id: WatchID,
     on stream: StreamID,
-    for request: WatchCreateRequest = WatchCreateRequest(),
+    as delivery: Delivery = Delivery(),
     _ set: (inout WatchResponse) -> Void
   ) -> Bool {
     guard let eventCount = streams[stream]?.eventCount else { return true }
     guard eventCount < options.bufferCount else { return false }
     var response = WatchResponse.with { $0.watchID = id.rawValue }
     set(&response)
-    let waiting = Waiting(
-      id: id,
-      response: response,
-      prevKV: request.prevKV,
-      isCut: request.fragment,
-      reportsProgress: request.progressNotify,
-      isControl: false
-    )
+    let waiting = Waiting(id: id, response: response, delivery: delivery, isControl: false)
     append(waiting, to: stream)
     return true
   }

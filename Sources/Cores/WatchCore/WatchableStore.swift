@@ -25,17 +25,15 @@ package struct WatchableStore: Sendable {
   package let options: WatchOptions
   /// Revision of the last transaction passed to ``notify(revision:events:)``.
   package internal(set) var currentRevision: Int64
-  var watchers: [WatcherSerial: Watcher] = [:]
+  var watchers = SlotTable<WatcherSerial, Watcher>()
   var synced: WatcherGroup
   var unsynced: WatcherGroup
   var victims: Set<WatcherSerial> = []
-  var streams: [StreamID: WatchStream] = [:]
+  var streams = SlotTable<StreamID, WatchStream>()
   /// Streams that got a response since ``takeReadyStreams()`` was called.
-  private var readyStreams: Set<StreamID> = []
+  private var readyStreams: [StreamID] = []
   /// Last watcher that a pass has handled; the next pass starts after it.
-  var lastChosen = WatcherSerial(rawValue: 0)
-  private var nextSerial: UInt64 = 1
-  private var nextStream: UInt64 = 1
+  var lastChosen = WatcherSerial(number: 0, slot: 0)
 
   /// Creates a store without watchers, at the current revision of the key space.
   package init(options: WatchOptions = WatchOptions(), revision: Int64) {
@@ -58,31 +56,29 @@ package struct WatchableStore: Sendable {
   // MARK: - Streams
 
   /// Opens a stream.
-  package mutating func openStream() -> StreamID {
-    let id = StreamID(rawValue: nextStream)
-    nextStream += 1
-    streams[id] = WatchStream()
-    return id
-  }
+  package mutating func openStream() -> StreamID { streams.insert(WatchStream()) }
 
   /// Closes a stream and removes its watchers; its pending responses are lost.
   package mutating func closeStream(_ stream: StreamID) {
     for serial in streams[stream]?.watchers.values.sorted() ?? [] { remove(serial) }
-    streams[stream] = nil
-    readyStreams.remove(stream)
+    if streams[stream]?.isReady == true { readyStreams.removeAll { $0 == stream } }
+    streams.remove(stream)
   }
 
   /// Returns the streams that got a response since the last call, in ascending order.
   package mutating func takeReadyStreams() -> [StreamID] {
     guard !readyStreams.isEmpty else { return [] }
     defer { readyStreams.removeAll(keepingCapacity: true) }
+    for stream in readyStreams { streams[stream]?.isReady = false }
     return readyStreams.sorted()
   }
 
   /// Appends a response to the queue of a stream.
   mutating func append(_ waiting: Waiting, to stream: StreamID) {
     streams[stream]?.append(waiting)
-    readyStreams.insert(stream)
+    guard streams[stream]?.isReady == false else { return }
+    streams[stream]?.isReady = true
+    readyStreams.append(stream)
   }
 
   /// Whether a stream accepts more requests; not if its client does not read the responses.
@@ -110,14 +106,14 @@ package struct WatchableStore: Sendable {
   /// > `server/storage/mvcc/watcher.go`, `Watch`.
   @discardableResult
   package mutating func create(_ request: WatchCreateRequest, on stream: StreamID) -> WatchID? {
-    guard let watchers = streams[stream]?.watchers else { return nil }
+    guard streams[stream] != nil else { return nil }
     do throws(WatchError) {
       guard request.startRevision >= 0 else { throw .compacted }
       let range = try WatchRange(request)
       var id = WatchID(request.watchID)
       if id == .automatic {
         id = nextID(on: stream)
-      } else if watchers[id] != nil {
+      } else if streams[stream]?.watchers[id] != nil {
         throw .watcherDuplicateID
       }
       answer(id, on: stream) { $0.created = true }
@@ -151,20 +147,19 @@ package struct WatchableStore: Sendable {
     _ id: WatchID,
     _ stream: StreamID
   ) {
-    let serial = WatcherSerial(rawValue: nextSerial)
-    nextSerial += 1
     let isSynced = request.startRevision == 0 || request.startRevision > currentRevision
     let first = isSynced ? max(currentRevision + 1, request.startRevision) : request.startRevision
-    watchers[serial] = Watcher(
+    let watcher = Watcher(
       stream: stream,
       id: id,
       range: range,
-      request: request,
+      delivery: Delivery(request),
       minRevision: first,
       startRevision: request.startRevision,
       state: isSynced ? .synced : .unsynced,
       isProgressDue: request.progressNotify ? true : nil
     )
+    let serial = watchers.insert(watcher)
     streams[stream]?.watchers[id] = serial
     if isSynced { synced.insert(serial, range) } else { unsynced.insert(serial, range) }
   }
@@ -195,7 +190,7 @@ package struct WatchableStore: Sendable {
     synced.remove(serial, watcher.range)
     unsynced.remove(serial, watcher.range)
     victims.remove(serial)
-    watchers[serial] = nil
+    watchers.remove(serial)
   }
 
   private mutating func answer(
@@ -222,9 +217,9 @@ extension WatchableStore {
     try unsynced.checkInvariants()
     let grouped = synced.count + unsynced.count + victims.count
     try hold(grouped == watchers.count, "\(watchers.count) watchers, \(grouped) in groups")
-    for serial in watchers.keys.sorted() {
+    for serial in watchers.keys {
       guard let watcher = watchers[serial] else { continue }
-      let name = "watcher \(watcher.id.rawValue) of stream \(watcher.stream.rawValue)"
+      let name = "watcher \(watcher.id.rawValue) of stream \(watcher.stream.number)"
       switch watcher.state {
       case .synced: try hold(synced.contains(serial), "\(name) is not in the synced group")
       case .unsynced: try hold(unsynced.contains(serial), "\(name) is not in the unsynced group")
@@ -236,9 +231,9 @@ extension WatchableStore {
       let known = streams[watcher.stream]?.watchers[watcher.id]
       try hold(known == serial, "\(name) is not known to its stream")
     }
-    for id in streams.keys.sorted() {
+    for id in streams.keys {
       let eventCount = streams[id]?.eventCount ?? 0
-      try hold(eventCount <= options.bufferCount, "stream \(id.rawValue) holds \(eventCount)")
+      try hold(eventCount <= options.bufferCount, "stream \(id.number) holds \(eventCount)")
     }
   }
 
@@ -247,7 +242,7 @@ extension WatchableStore {
   /// - Complexity: O(*n* log *n*)
   package func checkStep(from earlier: WatchableStore) throws(BrokenWatchInvariant) {
     try hold(currentRevision >= earlier.currentRevision, "the revision decreased")
-    for serial in watchers.keys.sorted() {
+    for serial in watchers.keys {
       guard let now = watchers[serial], let before = earlier.watchers[serial] else { continue }
       try hold(
         now.minRevision >= before.minRevision,
@@ -290,7 +285,7 @@ extension WatchableStore {
 
   /// Sends progress notifications on all streams; see ``tickProgress(on:)``.
   package mutating func tickProgress() {
-    for stream in streams.keys.sorted() { tickProgress(on: stream) }
+    for stream in streams.keys { tickProgress(on: stream) }
   }
 
   /// Whether the current revision has reached a watcher's start revision.

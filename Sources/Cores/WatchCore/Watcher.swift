@@ -17,7 +17,7 @@ struct Watcher: Sendable {
   let stream: StreamID
   let id: WatchID
   let range: WatchRange
-  let request: WatchCreateRequest
+  let delivery: Delivery
   /// Next revision to send to the watcher.
   ///
   /// Everything below it was delivered, is pending in the stream, or was not requested.
@@ -27,13 +27,35 @@ struct Watcher: Sendable {
   var state: State
   /// Whether to send progress at the next tick; nil if the client did not request it.
   var isProgressDue: Bool?
+}
 
-  /// Whether the watcher's filters remove an event.
-  func filters(_ event: Event) -> Bool {
-    guard !request.filters.isEmpty else { return false }
-    let isPut = event.type == .put
-    let type = isPut ? WatchFilterType.noPut : .noDelete
-    return request.filters.contains(type)
+/// How a client wants the events of a watcher.
+struct Delivery: Equatable, Sendable {
+  var omitsPuts = false
+  var omitsDeletes = false
+  /// Whether to add the previous key-value pairs.
+  var prevKV = false
+  /// Whether a response may be split into fragments.
+  var allowsFragments = false
+  /// Whether the watcher gets progress notifications.
+  var reportsProgress = false
+
+  /// Returns the events that pass the filters.
+  func filter(_ events: [Event]) -> [Event] {
+    guard omitsPuts || omitsDeletes else { return events }
+    return events.filter { $0.type == .put ? !omitsPuts : !omitsDeletes }
+  }
+}
+
+extension Delivery {
+  init(_ request: WatchCreateRequest) {
+    self.init(
+      omitsPuts: request.filters.contains(.noPut),
+      omitsDeletes: request.filters.contains(.noDelete),
+      prevKV: request.prevKV,
+      allowsFragments: request.fragment,
+      reportsProgress: request.progressNotify
+    )
   }
 }
 
@@ -43,12 +65,8 @@ struct Waiting: Equatable, Sendable {
   let id: WatchID
   /// The response, without previous key-value pairs and before it is split into fragments.
   var response: WatchResponse
-  /// Whether to add the previous key-value pairs; stored here because the watcher may be removed.
-  var prevKV = false
-  /// Whether the response may be split into fragments.
-  var isCut = false
-  /// Whether its watcher gets progress notifications.
-  var reportsProgress = false
+  /// Stored here because the watcher may be removed before the response is sent.
+  var delivery = Delivery()
   /// Whether this responds to a request; then it is accepted even if the buffer is full.
   let isControl: Bool
 }
@@ -70,6 +88,8 @@ struct WatchStream: Sendable {
   private var head = 0
   private(set) var controlCount = 0
   var nextID: Int64 = 0
+  /// Whether it is in the store's list of streams with new responses.
+  var isReady = false
 
   /// Pending responses, in order.
   var waiting: ArraySlice<Waiting> { queue[head...] }

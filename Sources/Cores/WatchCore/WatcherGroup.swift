@@ -22,7 +22,7 @@ package struct WatcherGroup: Sendable {
   /// - Complexity: O(log *n*), and the number of watchers of the same range
   package mutating func insert(_ serial: WatcherSerial, _ range: WatchRange) {
     let isNew = members.insert(serial).inserted
-    precondition(isNew, "watcher \(serial.rawValue) is added twice")
+    precondition(isNew, "watcher \(serial.number) is added twice")
     switch range {
     case .key(let key): byKey[key, default: []].append(serial)
     case .range(let first, let end):
