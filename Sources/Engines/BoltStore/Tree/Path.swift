@@ -265,7 +265,10 @@ extension Path {
     guard page.count > 0, let step = steps.last, case .page(let branch) = step.branch,
       step.index &+ 1 < branch.count
     else { return }
-    let next = bucket.transaction.uncheckedPage(branch.child(at: step.index &+ 1))
+    let id = branch.child(at: step.index &+ 1)
+    let next = bucket.transaction.uncheckedPage(id)
+    // Reading the id makes the kernel map the page; a prefetch of an unmapped page does nothing.
+    guard next.count > 0, next.load(0) == id.rawValue else { return }
     readAhead = ReadAhead(leaf: next, pieceByteCount: next.count / page.count)
     guard step.index &+ 2 < branch.count else { return }
     bucket.transaction.uncheckedPage(branch.child(at: step.index &+ 2))
