@@ -49,6 +49,7 @@ struct MemberStart {
     WALOptions {
       $0.release = release
       $0.segmentByteCount = options.segmentByteCount
+      $0.writesZerosAhead = true
     }
   }
 

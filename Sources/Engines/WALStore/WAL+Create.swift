@@ -86,7 +86,11 @@ extension WAL {
       state: nil,
       lastIndex: 0,
       encoder: encoder,
-      tail: Tail(name: name, file: try files.openForWriting(path + "/" + name.fileName)),
+      tail: Tail(
+        name: name,
+        file: try files.openForWriting(path + "/" + name.fileName),
+        allocatedByteCount: options.segmentByteCount
+      ),
       held: [HeldSegment(name: name, lock: lock)]
     )
     return WAL(parts, path: path, in: files, options)

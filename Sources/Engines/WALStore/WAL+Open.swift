@@ -63,7 +63,7 @@ extension WAL {
       throw .exhausted(path: path)
     }
     let end = reader.offset
-    let file = try withFiles { () throws(FileError) in
+    let (file, byteCount) = try withFiles { () throws(FileError) in
       // A process that was killed may not have synced the name of its last segment.
       try files.syncDirectory(path)
       return try openTail(list.paths[last], clearedFrom: end, in: files)
@@ -73,7 +73,7 @@ extension WAL {
       state: contents.state,
       lastIndex: contents.lastIndex,
       encoder: LogEncoder(offset: end, crc: reader.crc, options.release.generation),
-      tail: Tail(name: held[last].name, file: file),
+      tail: Tail(name: held[last].name, file: file, allocatedByteCount: byteCount),
       held: held
     )
     return (WAL(parts, path: path, in: files, options), contents)
@@ -88,7 +88,7 @@ extension WAL {
     _ path: String,
     clearedFrom end: Int,
     in files: any WritableFileSystem
-  ) throws(FileError) -> any WritableFile {
+  ) throws(FileError) -> (file: any WritableFile, byteCount: Int) {
     let file = try files.openForWriting(path)
     let byteCount = try files.status(path).byteCount
     if end < byteCount {
@@ -96,7 +96,7 @@ extension WAL {
       try file.allocate(byteCount: byteCount)
     }
     try file.sync()
-    return file
+    return (file, byteCount)
   }
 }
 

@@ -56,8 +56,23 @@ extension WAL {
     }
     guard mustSync, let file = tail.file else { return nil }
     mustSync = false
-    try poisoning { () throws(FileError) in try encoder.buffer.write(to: file, all: true) }
+    try poisoning { () throws(FileError) in
+      try encoder.buffer.write(to: file, all: true)
+      if options.writesZerosAhead { try writeZerosAhead(to: file) }
+    }
     return .records(file)
+  }
+
+  /// Writes zeros behind the records, once these have passed the zeros that were written before.
+  private func writeZerosAhead(to file: any WritableFile) throws(FileError) {
+    let end = encoder.buffer.end
+    guard end > tail.zerosEnd else { return }
+    let step = min(128 << 10, options.segmentByteCount / 4)
+    // With large batches, the zeros would cost more than they save.
+    let isWorthIt = end - tail.zerosEnd < step / 4
+    let byteCount = isWorthIt ? max(0, min(step, tail.allocatedByteCount - end)) : 0
+    if byteCount > 0 { try file.write([UInt8](repeating: 0, count: byteCount), at: end) }
+    tail.zerosEnd = end + byteCount
   }
 
   /// Performs a step of a cut.

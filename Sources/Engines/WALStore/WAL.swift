@@ -48,6 +48,10 @@ package final class WAL {
     var name: SegmentName
     /// The file; nil while the segment before it is being cut.
     var file: (any WritableFile)?
+    /// Size of the file before records are appended.
+    let allocatedByteCount: Int
+    /// Byte offset of the end of the zeros; see ``WALOptions/writesZerosAhead``.
+    var zerosEnd = 0
   }
 
   /// The next step of a cut in progress, with the segment that has reached its size.
@@ -179,7 +183,7 @@ extension WAL {
     cut = .endOldSegment(file, encoder.endSegment())
     mustSync = false
     let name = SegmentName(sequence: tail.name.sequence + 1, firstIndex: lastIndex + 1)
-    tail = Tail(name: name, file: nil)
+    tail = Tail(name: name, file: nil, allocatedByteCount: options.segmentByteCount)
     encoder.appendHead(metadata)
     if let state { encoder.append(state) }
   }

@@ -24,6 +24,13 @@ package struct WALOptions: Sendable {
   package var segmentByteCount = SegmentEncoder.segmentByteCount
   /// Whether nothing is synced, as with `--unsafe-no-fsync`; a crash may then leave any state.
   package var noSync = false
+  /// Whether zeros are written to the preallocated space a little ahead of the records.
+  ///
+  /// The first write to a preallocated block also changes the file's metadata, which makes its sync
+  /// slower. With the zeros, one sync does that for many blocks. The file's content is the same.
+  ///
+  /// > Deviation: upstream only preallocates. PostgreSQL has the same idea as `wal_init_zero`.
+  package var writesZerosAhead = false
 
   /// Creates the options with etcd's defaults.
   package init() {}

@@ -26,6 +26,7 @@ final class LogRun {
     options = WALOptions {
       $0.segmentByteCount = choices.element(of: [4000, 1, 700, 20_000, 200_000])
       $0.release = choices.element(of: [.v3_5, .v3_4, .v3_7])
+      $0.writesZerosAhead = choices.element(of: [false, true])
     }
     choices.note("segments of \(options.segmentByteCount) bytes, \(options.release)")
     log = try WAL.create(Self.path, metadata: Self.metadata, in: files, options)
