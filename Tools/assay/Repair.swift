@@ -17,7 +17,7 @@ extension Command {
       trusted, and what is lost. Without --output nothing is written.
 
       With --output DIR it writes the repaired directory, which gets its name only when it is
-      complete, synced and verified. PATH is only read, so it stays as the way back. The new
+      complete, synced and verified. PATH is only read, so it remains as a backup. The new
       directory has the same member and cluster ids, and belongs to the owner of PATH.
 
       --in-place exchanges `member` for a repaired one in one step, and keeps the old one beside

@@ -3,7 +3,7 @@ internal import DataDirCheck
 internal import Environment
 internal import SystemIO
 
-// Writes what a recipe damages to a new directory, to be looked at with the real tool:
+// Writes the damaged files of a recipe to a new directory, to try `assay` on them:
 //
 //     swift run damage list
 //     swift run damage page-zeroed /tmp/page-zeroed

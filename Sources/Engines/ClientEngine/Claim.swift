@@ -11,7 +11,7 @@ extension ClientCore {
   ///   - ttl: Seconds after which the next in line takes over if this client dies.
   ///   - receive: Gets the key when it is the first in line; its `rev` is higher than that of every
   ///     earlier holder. An error, before or after that, ends the claim.
-  /// - Returns: What gives up the claim.
+  /// - Returns: A handle; canceling it releases the lock or leaves the queue.
   package func claim(
     _ name: [UInt8],
     value: [UInt8],

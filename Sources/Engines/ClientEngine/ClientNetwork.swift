@@ -12,7 +12,7 @@ package protocol ClientNetwork: AnyObject {
   func connect(to endpoint: String, _ changed: @escaping (ChannelChange) -> Void) -> any RPCChannel
 }
 
-/// Work that can be given up.
+/// Work that can be canceled.
 package protocol Cancellable {
   /// Ends the work; its closure is not called again.
   func cancel()

@@ -9,7 +9,7 @@ extension ClientCore {
   ///   - lease: ID of the lease.
   ///   - receive: Gets the TTL in seconds after each renewal. An error ends the renewals: the lease
   ///     is gone, or no renewal was confirmed in time, so that it may be.
-  /// - Returns: What stops the renewals; the lease is not revoked.
+  /// - Returns: A handle; canceling it stops the renewals, but does not revoke the lease.
   package func keepAlive(
     _ lease: Int64,
     _ receive: @escaping (Result<Int64, RPCError>) -> Void
@@ -22,7 +22,7 @@ extension ClientCore {
   /// - Parameters:
   ///   - ttl: Its TTL in seconds.
   ///   - receive: Gets the ID once. An error, before or after that, means that the lease is lost.
-  /// - Returns: What revokes the lease.
+  /// - Returns: A handle; canceling it revokes the lease.
   package func holdLease(ttl: Int64, _ receive: @escaping (Result<Int64, RPCError>) -> Void)
     -> any Cancellable
   {

@@ -73,7 +73,7 @@ private final class ResumingWatch: Pausable {
     var create = request
     // Progress keeps a quiet watch ahead of compactions.
     (create.progressNotify, create.fragment) = (true, true)
-    // Many releases lose the deletions of the compacted revision without a word (etcd#18089). If
+    // Many releases silently lose the deletions of the compacted revision (etcd#18089). If
     // the watch resumes one revision early, they report the compaction instead.
     if cursor.nextRevision > max(1, request.startRevision) {
       create.startRevision = cursor.nextRevision - 1

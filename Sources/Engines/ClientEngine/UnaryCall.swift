@@ -108,7 +108,7 @@ extension ClientCore {
   }
 }
 
-/// Calls and pauses in turn, which are canceled as one.
+/// A series of calls with pauses between them; canceling it ends the current call or pause.
 private final class ChangingWork: Cancellable {
   var current: (any Cancellable)?
 

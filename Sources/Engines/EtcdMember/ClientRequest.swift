@@ -45,7 +45,7 @@ package enum ClientRequest: Equatable, Sendable {
   case moveLeader(UInt64)
   /// Checks, begins or cancels a downgrade of the cluster.
   case downgrade(DowngradeRequest)
-  /// Asks how the member is.
+  /// Asks for the status of the member.
   case status
   /// Rewrites the database without free pages.
   case defragment

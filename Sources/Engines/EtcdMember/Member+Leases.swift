@@ -87,7 +87,7 @@ extension Member {
     )
   }
 
-  /// Looks which leases were revoked or got a checkpoint, and answers who waits for that.
+  /// Answers or retries the waiting renewals of leases that were revoked or checkpointed.
   func noteLeases(of applied: Applied) {
     guard case .answered(let response) = applied.outcome else { return }
     switch response {
@@ -122,12 +122,12 @@ extension Member {
   /// > Source: features.md ES-5; `maxPendingRevokes`.
   private static var pendingRevocationCountMax: Int { 16 }
 
-  /// Proposes to revoke leases that have expired, and records what is left of the others.
+  /// Proposes to revoke leases that have expired, and checkpoints the TTLs of the others.
   ///
   /// > Source: features.md ES-5, LS-10, LS-12, LS-13; `revokeExpiredLeases`.
   func checkLeases() {
     guard isLeader else { return }
-    // What was not applied in time was lost; the lessor names the lease again.
+    // A revocation that is not applied in time counts as lost; the lessor reports the lease again.
     pendingRevocations = pendingRevocations.filter { $0.value > now }
     let free = Self.pendingRevocationCountMax - pendingRevocations.count
     let deadline = now.adding(milliseconds: options.requestMilliseconds)

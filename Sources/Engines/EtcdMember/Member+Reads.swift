@@ -142,7 +142,7 @@ extension Member {
     beginRound()
   }
 
-  /// Ends the wait of reads whose time is over, and asks again for the others.
+  /// Fails the reads that have timed out, and requests the read index again for the others.
   func expireReads() {
     if let first = reads.current.first, first.deadline <= now {
       counts.failedReadIndexes += 1

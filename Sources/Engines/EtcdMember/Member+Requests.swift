@@ -151,12 +151,12 @@ extension Member {
     deadlines.append(requestID, now.adding(milliseconds: options.requestMilliseconds))
   }
 
-  /// Proposes what has waited for a leader.
+  /// Submits the proposals that were queued while there was no leader.
   func proposeWaiting() {
     let entries = proposals
     proposals = []
     for entry in entries {
-      // Whoever waits for a dropped one gets a timeout.
+      // If raft drops the proposal, its client gets a timeout.
       do throws(RaftError) { try node.propose(entry) } catch { continue }
     }
   }
@@ -228,7 +228,7 @@ extension Member {
     return header
   }
 
-  /// Ends the wait of clients whose time is over.
+  /// Sends a timeout error to the clients whose deadlines have passed.
   ///
   /// > Source: wire.md §10, Proposals; `parseProposeCtxErr`.
   func expireCalls() {

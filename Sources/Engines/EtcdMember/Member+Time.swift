@@ -9,7 +9,7 @@ internal import RaftCore
 internal import SnapStore
 internal import WALStore
 
-// What happens as time passes, and maintenance.
+// Timers and maintenance.
 extension Member {
   func timersWentOff() throws(MemberError) {
     for task in timers.due(at: now) {

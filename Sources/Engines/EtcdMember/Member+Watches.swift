@@ -80,7 +80,7 @@ extension Member {
     watches.tickProgress()
   }
 
-  /// Sends watchers that lag behind what they lack.
+  /// Sends unsynced watchers the events that they have missed.
   func syncWatchers() throws(MemberError) {
     _ = watches.moveVictims()
     try withState { () throws(ApplyError) in

@@ -8,7 +8,7 @@ internal import RaftCore
 internal import SnapStore
 internal import WALStore
 
-// The run loop: what raft asks for, in an order that a crash at any point does not harm.
+// The run loop: handles each `Ready` of raft in a crash-safe order.
 extension Member {
   /// Does everything that can be done before a sync ends.
   ///
@@ -47,7 +47,7 @@ extension Member {
     }
   }
 
-  /// Sends messages; of the confirmations to a leader, only the last.
+  /// Sends messages; of several `MsgAppResp`, it sends only the last.
   ///
   /// > Source: wire.md §10, Sending; `processMessages`.
   private func send(_ messages: [Message]) throws(MemberError) {
@@ -86,7 +86,7 @@ extension Member {
     }
   }
 
-  /// Saves a snapshot, then its record in the log, with which it counts.
+  /// Saves a snapshot file, then the log record that makes it valid.
   ///
   /// As in etcd, the record is synced before another one is written. Readers rely on this to tell a
   /// torn write from corruption.
@@ -120,7 +120,7 @@ extension Member {
 
   // MARK: Role
 
-  /// Looks whether this member has become leader, or follows another one.
+  /// Handles a change of the leader or of this member's role.
   ///
   /// > Source: features.md ES-2; `updateLeadership`.
   private func noteRole() {

@@ -275,7 +275,7 @@ package final class Member {
 // MARK: - State
 
 extension Member {
-  /// Reads from raft's node where it lies.
+  /// Reads from the raft node without copying it.
   ///
   /// A plain read of a class's property copies the whole node before it calls into another module,
   /// which took a tenth of the time of a request.
@@ -295,7 +295,7 @@ extension Member {
   /// The members of the cluster, as of the last applied entry.
   package var cluster: RaftCluster { machine.cluster }
 
-  /// The members to connect to: those of the cluster, or until it is known those it was told.
+  /// The members to connect to: those of the cluster, or the configured ones until it is known.
   package var peers: [MemberRecord] {
     if !machine.cluster.members.isEmpty { return machine.cluster.members }
     return switch options.start {

@@ -2,7 +2,7 @@ package import BackendStore
 package import RaftCore
 package import WALStore
 
-/// What a member asks of the world; each effect is to be carried out once, in order.
+/// An action that the caller must carry out for the member, once and in order.
 package enum MemberEffect {
   /// Send a message to another member. It may be lost.
   case send(Message)

@@ -22,7 +22,7 @@ package enum MemberError: Error, Equatable, Sendable {
   case storage(StorageError)
   /// The initial cluster has no member of this name.
   case nameNotInCluster(String)
-  /// The log does not say whose it is.
+  /// The log has no valid metadata with the member and cluster ids.
   case malformedMetadata
   /// The database is older than the snapshot, and the leader's database did not arrive either.
   case databaseTooOld(index: UInt64, snapshot: UInt64)

@@ -33,7 +33,7 @@ package struct MemberOptions: Sendable {
   package var forcesNewCluster = false
   /// Name of the member.
   package var name = "default"
-  /// URLs that clients are told.
+  /// The advertised client URLs.
   package var clientURLs: [String] = []
   /// What to do without a log.
   package var start: Start

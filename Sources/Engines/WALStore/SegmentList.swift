@@ -5,7 +5,7 @@ internal import WALFormat
 ///
 /// > Source: formats.md §2.1; `server/storage/wal/util.go`, `readWALNames`, `searchIndex`.
 struct SegmentList {
-  /// File names, with what they say.
+  /// File names, each with its parsed form.
   private(set) var segments: [(fileName: String, name: SegmentName)]
   private let path: String
 

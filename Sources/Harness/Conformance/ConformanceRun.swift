@@ -32,7 +32,7 @@ package struct ConformanceOptions: Sendable {
   package init(prefix: String) { self.prefix = prefix }
 }
 
-/// Holds a running cluster to the laws of etcd's API.
+/// Checks that a running cluster keeps the laws of etcd's API.
 ///
 /// Random ``Script``s go to the server and to the reference implementation, and one that gets
 /// different answers is shrunk. The laws that scripts cannot reach have a ``Probe`` each.
@@ -115,7 +115,7 @@ package final class ConformanceRun {
 
   private static let hint = "; add --allow-other-data to check it all the same"
 
-  /// Throws with a complaint if the run should be alone, but there is a key outside its prefix.
+  /// Throws if the run needs the cluster for itself, but a key exists outside its prefix.
   private func requireNoOtherKeys(_ complaint: String) throws(ConformanceError) {
     let own = Array(options.prefix.utf8)
     for (first, end) in [([0], own), (KeyInterval.end(ofPrefix: own), [0])] where isAlone {

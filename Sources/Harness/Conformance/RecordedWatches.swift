@@ -11,7 +11,7 @@ final class RecordedWatches {
   private var failure: CallFailure?
   private var byteCount = 0
 
-  /// No trial causes nearly so much.
+  /// Limit for the recorded responses; a correct server stays far below it.
   private static let byteCountMax = 256 << 20
 
   init(_ trial: Trial, as caller: CallOptions.Caller = .client) {
@@ -65,7 +65,7 @@ final class RecordedWatches {
     return found
   }
 
-  /// Waits for a condition, as long as the trial's patience lasts.
+  /// Waits for a condition, at most for the trial's timeout.
   func wait(until isDone: () -> Bool) throws {
     try trial.wait { isDone() || failure != nil }
     guard let failure else { return }

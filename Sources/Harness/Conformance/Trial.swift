@@ -20,7 +20,7 @@ final class Trial {
   var shell: EtcdctlScript
   /// Streams and calls that end with the trial.
   var openWork: [any Cancellable] = []
-  /// Each removes something, and returns a line if that fails.
+  /// Cleanup steps; each returns an error message if it fails.
   private var removals: [() -> String?] = []
 
   init(_ run: ConformanceRun, _ law: APILaw, endpoint: Int, prefix: String) {
@@ -114,7 +114,7 @@ final class Trial {
     return value
   }
 
-  /// Waits for a condition; false if the time, by default the trial's patience, is over first.
+  /// Waits for a condition; returns false after a timeout, by default that of the trial.
   @discardableResult
   func wait(_ milliseconds: Int64? = nil, until isDone: () -> Bool = { false }) throws -> Bool {
     let isDone = run.runner.wait(milliseconds: milliseconds ?? patienceMilliseconds, until: isDone)

@@ -33,7 +33,7 @@ package struct Latencies: Equatable, Sendable {
     return 0
   }
 
-  /// The counts below each power of two and not below the one before, from the first to the last.
+  /// The counts in buckets that end at powers of two, without empty buckets at either end.
   package var octaves: [(below: Int, count: Int)] {
     var rows: [(below: Int, count: Int)] = [(1, 0)]
     for (index, count) in buckets.enumerated() {

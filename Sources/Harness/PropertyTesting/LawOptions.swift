@@ -81,7 +81,7 @@ struct LawOptions: Equatable, Sendable {
     }
   }
 
-  /// Reads a time such as `90s`, `10m` or `2h`; nil if it is none.
+  /// Reads a time such as `90s`, `10m` or `2h`; nil if it is not valid.
   private static func seconds(_ text: String) -> Double? {
     let units: [Character: Double] = ["s": 1, "m": 60, "h": 3600]
     guard let last = text.last, let unit = units[last], let number = Double(text.dropLast()),

@@ -8,7 +8,7 @@ final class PasswordQueue {
   private let loop: EventLoop
   private let hasher: any PasswordHasher & Sendable
   private var worker: WorkerThread?
-  /// Who waits for a result; the thread works in this order.
+  /// Callbacks that wait for a result, in the order in which the thread works.
   private var waiting: [([UInt8]?) -> Void] = []
   private lazy var results = loop.mailbox { [weak self] (hash: [UInt8]?) in
     self?.waiting.removeFirst()(hash)
@@ -36,7 +36,7 @@ final class PasswordQueue {
     }
   }
 
-  /// Passes on whether a password has a hash.
+  /// Passes on whether a password matches a hash.
   func compare(
     _ password: [UInt8],
     with hash: [UInt8],

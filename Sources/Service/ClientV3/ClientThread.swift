@@ -8,10 +8,10 @@ internal import SystemIO
 final class ClientThread: Sendable {
   typealias Job = @Sendable (Worker) -> Void
 
-  /// What lives on the thread.
+  /// The state that only the client's thread uses.
   final class Worker {
     let core: ClientCore
-    /// Calls, watches and the like by number, each with what tells its reader that it is over.
+    /// Open calls, watches and other work by ID, each with a closure that ends its feed.
     var running: [Int: (work: any Cancellable, abort: () -> Void)] = [:]
     fileprivate let loop: EventLoop
     private let network: SocketNetwork

@@ -71,7 +71,7 @@ extension EtcdClient {
     try await call(AuthRoleGrantPermissionRequest.with { ($0.name, $0.perm) = (role, permission) })
   }
 
-  /// Takes back what was granted on exactly these keys.
+  /// Revokes the permission of a role for exactly these keys.
   public func revokeAccess(on keys: Keys, fromRole role: String) async throws {
     var request = AuthRoleRevokePermissionRequest()
     (request.role, request.key, request.rangeEnd) = (role, keys.key, keys.rangeEnd)

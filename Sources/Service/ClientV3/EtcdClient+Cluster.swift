@@ -23,7 +23,7 @@ extension EtcdClient {
     try await call(MemberUpdateRequest.with { ($0.id, $0.peerURLs) = (id, peerURLs) })
   }
 
-  /// Lets a learner vote.
+  /// Promotes a learner to a voting member.
   public func promoteMember(_ id: UInt64) async throws {
     try await call(MemberPromoteRequest.with { $0.id = id })
   }

@@ -38,9 +38,9 @@ public struct Txn: Sendable {
 ///
 /// The numbers of a key that does not exist are 0, and no condition on its value holds.
 public struct TxnCondition: Sendable {
-  /// How what is stored compares with what is given.
+  /// A comparison operator.
   public enum Relation: Int32, Sendable {
-    /// The stored one is so.
+    /// The stored value is the left operand, and the given value is the right one.
     case equal, greater, less, notEqual
   }
 

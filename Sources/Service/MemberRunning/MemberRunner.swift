@@ -226,7 +226,7 @@ package final class MemberRunner {
 
   /// Syncs the log: on the disk thread, or on this one if the disk is quick and nobody else waits.
   ///
-  /// On such a disk, the two changes of thread take as long as the sync itself.
+  /// On such a disk, the two thread switches take as long as the sync itself.
   private func run(_ sync: LogSync) {
     guard wasSyncQuick, calls.count <= 1 else { return runOnDiskThread(sync) }
     plannedSync = sync

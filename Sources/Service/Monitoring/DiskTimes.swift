@@ -24,7 +24,7 @@ package final class DiskTimes: Sendable {
 
   private let values = Mutex(Values())
 
-  /// Creates times without a value.
+  /// Creates empty measurements.
   package init() {}
 
   /// The numbers now.

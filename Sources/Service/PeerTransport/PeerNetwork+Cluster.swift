@@ -47,7 +47,7 @@ extension PeerNetwork {
     Credentials(token: exchange.request["authorization"])
   }
 
-  /// Renews a lease for a member that has checked its user, as all do.
+  /// Renews a lease for another member, which has already checked the user.
   private func renew(_ body: [UInt8], _ exchange: HTTPExchange) {
     guard let request = LeaseKeepAliveRequest(received: body) else {
       return answer(exchange, 400, "error unmarshalling request")

@@ -163,7 +163,7 @@ extension PeerNetwork {
     exchange.finish()
   }
 
-  /// Answers that everything is done.
+  /// Responds with 204 No Content.
   func answerDone(_ exchange: HTTPExchange) {
     exchange.respond(204, [clusterField])
     exchange.finish()

@@ -5,14 +5,14 @@ internal import ProtoWire
 // What other members send may be anything; what cannot be read counts as no answer.
 
 extension ProtoMessage {
-  /// Reads a message; nil if the bytes are none.
+  /// Decodes a message; nil if the bytes are not valid.
   init?(received bytes: [UInt8]) {
     do throws(ProtoError) { try self.init(decoding: bytes.rawSpan) } catch { return nil }
   }
 }
 
 extension JSONValue {
-  /// Reads a JSON text; nil if the bytes are none.
+  /// Parses JSON; nil if the bytes are not valid.
   init?(received bytes: [UInt8]) {
     do throws(JSONError) { try self.init(parsing: bytes.rawSpan) } catch { return nil }
   }

@@ -40,7 +40,7 @@ final class StreamReader: HTTPResponseHandler {
   /// Opens the stream again, because the member has moved.
   func reopen() { call?.cancel() }
 
-  /// Closes the stream for good.
+  /// Closes the stream, and does not open it again.
   func close() {
     isClosed = true
     if let redial { network.loop.cancel(redial) }

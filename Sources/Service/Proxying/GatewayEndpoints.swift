@@ -13,7 +13,7 @@ package struct GatewayEndpoints {
     let address: ServerAddress
     let priority: UInt16
     let weight: Int
-    /// How much it is owed, in units of weight.
+    /// Its credit in the weighted round robin; the server with the most is chosen.
     var credit = 0
     var avoidedUntil = Int64.min
 

@@ -1,7 +1,7 @@
 package import Environment
 internal import Glibc
 
-/// What the current process takes of the machine.
+/// Resource usage of the current process.
 package struct ProcessUsage: Sendable {
   /// Processor time in seconds.
   package let processorSeconds: Double

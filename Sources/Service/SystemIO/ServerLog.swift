@@ -9,7 +9,7 @@ internal import Glibc
 ///
 /// > Source: drop-in.md §3; `client/pkg/logutil/zap.go`, in etcd.
 package struct ServerLog: Sendable {
-  /// How much a line matters.
+  /// Severity of a log line.
   package enum Level: Int, Comparable, Sendable, CaseIterable {
     /// Details for those who look for a fault in the server.
     case debug
@@ -17,7 +17,7 @@ package struct ServerLog: Sendable {
     case info
     /// Something went wrong, and the server goes on.
     case warn
-    /// Something went wrong that needs somebody.
+    /// An error that needs the attention of an operator.
     case error
     /// A fault of the server itself, at which a build for developers would end.
     case dpanic
@@ -54,10 +54,10 @@ package struct ServerLog: Sendable {
   /// Writes a line.
   ///
   /// - Parameters:
-  ///   - level: How much it matters.
+  ///   - level: The severity.
   ///   - message: What happened.
   ///   - fields: Details, in order.
-  ///   - file: The file that says so, with its module.
+  ///   - file: The source file of the caller, with its module.
   ///   - line: The line in it.
   package func callAsFunction(
     _ level: Level,

@@ -28,7 +28,7 @@ package struct SystemThread {
   /// Waits for the thread to end.
   package func join() { pthread_join(handle, nil) }
 
-  /// Lets the thread go on alone.
+  /// Detaches the thread.
   package func detach() { pthread_detach(handle) }
 
   /// Suspends the calling thread for a number of seconds.

@@ -3,7 +3,7 @@ internal import ClientTransport
 internal import Conformance
 
 extension Command {
-  /// `assay conform`: a running server held to the laws of the API.
+  /// `assay conform`: checks that a running server keeps the laws of the API.
   static let conform = Command(
     "conform",
     "checks that a running server keeps the laws of etcd's API",
@@ -37,7 +37,7 @@ private let compact = Option.flag("compact", "allow compactions of the whole clu
 private let law = Option.text(
   "law",
   "NAME",
-  "only the laws whose names begin so",
+  "only the laws whose names begin with NAME",
   isRepeatable: true
 )
 private let seed = Option.number("seed", "N", "seed of the random requests (default: 1)")

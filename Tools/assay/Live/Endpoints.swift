@@ -100,6 +100,6 @@ extension Option {
   static let ownPrefix = text(
     "prefix",
     "TEXT",
-    "what the verb's own prefix begins with (default: /)"
+    "create all keys below this prefix (default: /)"
   )
 }

@@ -99,7 +99,7 @@ extension EtcdCluster {
 
   // MARK: Damage
 
-  /// Schedules damage to the disk of a host, if the atlas of ``DiskDamage`` allows it.
+  /// Schedules damage to the disk of a host, if the rules of ``DiskDamage`` allow it.
   private func damage(_ host: Host, _ dice: Dice) {
     guard DiskDamage.isSurvivable(settings), hosts.allSatisfy({ $0.damage == nil }),
       host.member?.isPublished == true

@@ -2,7 +2,7 @@
 enum ClusterLaw: String {
   /// All answers about keys fit one order, which respects the order in real time.
   case linearizability = "Linearizability"
-  /// A member remembers what it has confirmed; what any has applied is there in the end, at all.
+  /// A member keeps what it has acknowledged; in the end, all members have every applied change.
   case durability = "Durability"
   /// All members make the same changes at each revision, and end with the same state.
   case agreement = "Agreement"

@@ -36,7 +36,7 @@ struct DiskCheck {
     return true
   }
 
-  /// Requires a finding about a damaged disk, as far as the atlas of ``DiskDamage`` does.
+  /// Requires a finding about a damaged disk, if the rules of ``DiskDamage`` demand one.
   ///
   /// - Parameters:
   ///   - damaged: The damaged disk.

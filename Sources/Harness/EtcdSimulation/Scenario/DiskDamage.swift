@@ -3,7 +3,7 @@ internal import PropertyTesting
 
 /// A storage fault that destroys data which a member believes to be durable.
 ///
-/// This is the atlas of such faults: where they strike, and what must follow.
+/// This type lists such faults: what they damage, and which outcome is required.
 ///
 /// | damage | place | `assay verify` must report it |
 /// |---|---|---|
@@ -16,7 +16,7 @@ internal import PropertyTesting
 /// damages at most one disk, only with three or more voters, and only if clients leave the
 /// membership alone.
 ///
-/// > Source: the idea of an atlas is TigerBeetle's.
+/// > Source: the idea of such a list is TigerBeetle's fault atlas.
 enum DiskDamage: CaseIterable {
   /// One bit of a file changes.
   case flippedBit

@@ -121,7 +121,7 @@ package struct RecordedHistory: Sendable {
 }
 
 extension RecordedOperation {
-  /// The operation for the check of a register; nil if it is none.
+  /// The operation for the check of a register; nil if it has another kind.
   fileprivate var onRegister: HistoryCheck<Register>.Action? {
     guard case .register(let request) = request else { return nil }
     guard case .register(let answer) = answer, let end else {
@@ -130,7 +130,7 @@ extension RecordedOperation {
     return Operation(process: process, request: request, answer: answer, start: start, end: end)
   }
 
-  /// The operation for the check of a text; nil if it is none.
+  /// The operation for the check of a text; nil if it has another kind.
   fileprivate var onText: HistoryCheck<TextValue>.Action? {
     guard case .text(let request) = request else { return nil }
     guard case .text(let answer) = answer, let end else {
@@ -139,7 +139,7 @@ extension RecordedOperation {
     return Operation(process: process, request: request, answer: answer, start: start, end: end)
   }
 
-  /// The operation for the check of a key space; nil if it is none.
+  /// The operation for the check of a key space; nil if it has another kind.
   fileprivate var onKeySpace: KeySpaceCheck.Action? {
     guard case .keySpace(let request) = request else { return nil }
     guard case .keySpace(let answer) = answer, let end else {

@@ -28,7 +28,7 @@ final class WatchCall: StreamHandler {
 
   func received(_ request: WatchRequest) {
     session?.handle(request, call.context.credentials)
-    // Each request has a response, which would wait here.
+    // Stop reading requests, because their responses would pile up in memory.
     if call.isCongested { call.pauseRequests() }
   }
 

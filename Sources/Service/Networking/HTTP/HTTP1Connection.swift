@@ -169,7 +169,7 @@ private struct HTTP1ResponseWriter {
       minorVersion == 0 ? connection.contains("keep-alive") : !connection.contains("close")
   }
 
-  /// Writes what there is, but no more of the body than one round's bytes.
+  /// Writes the pending output, with at most ``Connection/roundByteCount`` bytes of the body.
   mutating func write(_ response: inout HTTPOutput, to output: inout [UInt8]) {
     if framing == nil, let head = response.head {
       framing = writeHead(head, response, to: &output)

@@ -83,7 +83,7 @@ struct HTTP2RequestHead {
     }
   }
 
-  /// Makes a text.
+  /// Converts bytes to a string.
   ///
   /// The library's own checks are off, because they would refuse etcd's clients.
   private mutating func text(of bytes: RawSpan) -> String {

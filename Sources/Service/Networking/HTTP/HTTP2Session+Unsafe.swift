@@ -141,7 +141,7 @@ extension HTTP2SessionOwner {
     return Int(unsafe nghttp2_session_get_remote_settings(session, setting))
   }
 
-  /// Asks the peer for a sign of life.
+  /// Sends a PING frame.
   func ping() { if let session = unsafe session { unsafe nghttp2_submit_ping(session, 0, nil) } }
 
   /// Updates the flow-control window of the connection alone.

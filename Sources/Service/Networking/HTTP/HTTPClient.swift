@@ -136,7 +136,7 @@ package protocol HTTPResponseHandler: AnyObject {
 }
 
 extension HTTPResponseHandler {
-  /// Waits for nothing.
+  /// Does nothing by default.
   package func drained() {}
 }
 

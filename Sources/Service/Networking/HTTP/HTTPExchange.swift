@@ -103,7 +103,7 @@ package protocol HTTPExchangeHandler: AnyObject {
 extension HTTPExchangeHandler {
   /// Ignores the request's body.
   package func received(_ bytes: [UInt8]) {}
-  /// Waits for nothing.
+  /// Does nothing by default.
   package func drained() {}
 }
 

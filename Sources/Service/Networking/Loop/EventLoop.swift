@@ -63,7 +63,7 @@ package final class EventLoop {
 
   /// Runs `work` once after a time, never in the current iteration, so that sockets are served too.
   ///
-  /// - Returns: What ``cancel(_:)`` takes.
+  /// - Returns: The ID of the timer, for ``cancel(_:)``.
   @discardableResult
   package func after(milliseconds: Int64, _ work: @escaping () -> Void) -> TimerID {
     timers.add(now + max(1, milliseconds), work)

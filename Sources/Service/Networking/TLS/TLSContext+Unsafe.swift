@@ -80,7 +80,7 @@ internal import Glibc
     var older: [String] = []
     var newer: [String] = []
     for suite in options.cipherSuites {
-      // Go's names of two cipher suites lack the end.
+      // Go's names of two cipher suites lack the suffix `_SHA256`.
       let names = [suite, suite + "_SHA256"].map { (name: String) in
         unsafe String(cString: OPENSSL_cipher_name(name))
       }

@@ -96,7 +96,7 @@ internal import CLibraries
 
   /// Decrypts what it can into a buffer.
   ///
-  /// - Returns: The number of bytes, 0 without any; nil once the other end has said its last.
+  /// - Returns: The number of bytes, 0 without any; nil after the peer's `close_notify`.
   /// - Throws: ``NetworkError/tls(_:)`` if a record is not authentic.
   func read(into buffer: ReceiveBuffer) throws(NetworkError) -> Int? {
     ERR_clear_error()
