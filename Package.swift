@@ -2,7 +2,7 @@
 import PackageDescription
 
 /// Swift 6 mode, memory-safety marks, warnings as errors.
-let house: [SwiftSetting] = [
+let strict: [SwiftSetting] = [
   .strictMemorySafety(),
   .treatAllWarnings(as: .error),
   .enableUpcomingFeature("ExistentialAny"),
@@ -22,7 +22,7 @@ func module(_ path: String, _ imports: [Target.Dependency], _ more: SwiftSetting
     name: name,
     dependencies: imports,
     path: "Sources/" + path,
-    swiftSettings: house + more
+    swiftSettings: strict + more
   )
 }
 
@@ -33,13 +33,13 @@ func tool(_ name: String, _ imports: [Target.Dependency], exclude: [String] = []
     dependencies: imports,
     path: "Tools/" + name,
     exclude: exclude,
-    swiftSettings: house
+    swiftSettings: strict
   )
 }
 
 /// What several suites share, in a folder of `Tests`.
 func support(_ name: String, _ imports: [Target.Dependency]) -> Target {
-  .target(name: name, dependencies: imports, path: "Tests/" + name, swiftSettings: house)
+  .target(name: name, dependencies: imports, path: "Tests/" + name, swiftSettings: strict)
 }
 
 /// A suite in `Tests/<name>Tests`.
@@ -48,7 +48,7 @@ func tests(_ name: String, _ imports: [Target.Dependency], exclude: [String] = [
     name: name + "Tests",
     dependencies: imports + ["TestSupport"],
     exclude: exclude,
-    swiftSettings: house
+    swiftSettings: strict
   )
 }
 

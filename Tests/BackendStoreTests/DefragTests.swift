@@ -201,16 +201,16 @@ struct HashTests {
   @Test(arguments: RealDatabase.all)
   func `real databases are the same after a defragmentation`(real: RealDatabase) throws {
     let backend = try Backend(opening: "db", in: try real.files())
-    let rows = try SchemaFormat.Bucket.allCases.map { try backend.rows(in: $0) }
+    let rows = try EtcdBucket.allCases.map { try backend.rows(in: $0) }
     try backend.defragment()
     #expect(try backend.hash(ignoring: .nothing) == real.hash)
-    #expect(try SchemaFormat.Bucket.allCases.map { try backend.rows(in: $0) } == rows)
+    #expect(try EtcdBucket.allCases.map { try backend.rows(in: $0) } == rows)
     #expect(backend.byteCountInUse >= backend.byteCount - 2 * 4096)
   }
 
   @Test func `each release leaves out the keys its members differ in`() throws {
     let keys = ["consistent_index", "term", "storageVersion", "confState"]
-    func changes(_ key: String, _ ignores: HashIgnores, in bucket: SchemaFormat.Bucket) throws
+    func changes(_ key: String, _ ignores: HashIgnores, in bucket: EtcdBucket) throws
       -> Bool
     {
       let stage = try Stage()

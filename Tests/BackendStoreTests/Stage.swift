@@ -30,7 +30,7 @@ final class Stage {
   /// Creates the buckets that the tests use, and commits.
   private func createBuckets() throws {
     try backend.write { batch throws(BackendError) in
-      for bucket in [SchemaFormat.Bucket.key, .meta, .lease] { try batch.createBucket(bucket) }
+      for bucket in [EtcdBucket.key, .meta, .lease] { try batch.createBucket(bucket) }
     }
     try backend.forceCommit()
   }
@@ -41,14 +41,14 @@ final class Stage {
   }
 
   /// Writes a row in its own critical section.
-  func put(_ key: String, _ value: String, in bucket: SchemaFormat.Bucket = .lease) throws {
+  func put(_ key: String, _ value: String, in bucket: EtcdBucket = .lease) throws {
     try backend.write { batch throws(BackendError) in
       try batch.put(bytes(value), for: bytes(key), in: bucket)
     }
   }
 
   /// Deletes a key in its own critical section.
-  func delete(_ key: String, in bucket: SchemaFormat.Bucket = .lease) throws {
+  func delete(_ key: String, in bucket: EtcdBucket = .lease) throws {
     try backend.write { batch throws(BackendError) in
       try batch.delete(bytes(key), in: bucket)
     }
@@ -60,13 +60,13 @@ func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
 
 extension BufferedReader {
   /// Returns a value as text.
-  func text(_ key: String, in bucket: SchemaFormat.Bucket = .lease) throws -> String? {
+  func text(_ key: String, in bucket: EtcdBucket = .lease) throws -> String? {
     try value(for: bytes(key), in: bucket).map { String(decoding: $0, as: UTF8.self) }
   }
 
   /// Returns rows as text: `key=value`.
   func texts(
-    in bucket: SchemaFormat.Bucket = .lease,
+    in bucket: EtcdBucket = .lease,
     from start: String = "",
     to end: String? = nil,
     limit: Int = .max

@@ -117,7 +117,7 @@ struct CallTests {
       network.pass(5_000)
       #expect(network.count(of: "Authenticate") == loginCount)
     }
-    var news: [WatchNews] = []
+    var news: [WatchOutcome] = []
     _ = client.watch(.everything) { news.append($0) }
     network.pass(500)
     #expect(news.map { "\($0)".prefix(7) } == ["created"])

@@ -43,7 +43,7 @@ struct LastingCallTests {
 
   @Test func `a quiet watch resumes after compactions of other keys`() throws {
     let network = try SimulatedNetwork(members: 1) { $0.watchProgressMilliseconds = 200 }
-    var news: [WatchNews] = []
+    var news: [WatchOutcome] = []
     _ = network.client().watch(.with { $0.key = [0x61] }) { news.append($0) }
     network.pass(100)
     for _ in 2...5 { try network.apply(.put(PutRequest("other"))) }
@@ -60,7 +60,7 @@ struct LastingCallTests {
     let network = try SimulatedNetwork(members: 1) {
       $0.release = SemanticVersion(major: 3, minor: 5, patch: 1)
     }
-    var last: WatchNews?
+    var last: WatchOutcome?
     try network.apply(.put(PutRequest("a")))
     _ = network.client().watch(.everything) { last = $0 }
     network.pass(100)

@@ -26,7 +26,7 @@ struct RealDirectory: Sendable, CustomTestStringConvertible {
   ]
 
   /// Buckets that this suite compares.
-  static let buckets: [Bucket] = [
+  static let buckets: [EtcdBucket] = [
     .alarm, .auth, .authRoles, .authUsers, .cluster, .members, .membersRemoved,
   ]
 }

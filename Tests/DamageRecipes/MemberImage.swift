@@ -57,7 +57,7 @@ package struct MemberImage: Sendable {
 
   /// Creates the healthy image.
   package init() {
-    for bucket in Bucket.allCases { buckets[bucket.rawValue] = [:] }
+    for bucket in EtcdBucket.allCases { buckets[bucket.rawValue] = [:] }
     appendBootstrap()
     appendPuts()
     fillBuckets()

@@ -122,7 +122,7 @@ struct VerdictTests {
   @Test(arguments: ["3.4", "3.5", "3.6", "3.7", "3.8"])
   func `a database that was never committed does not hide the version`(version: String) throws {
     let directory = EtcdDirectory(.sample(), version: version + ".0")
-    let buckets = Bucket.allCases.map { BoltImage.Bucket($0.rawValue) }
+    let buckets = EtcdBucket.allCases.map { BoltImage.Bucket($0.rawValue) }
     let database = BoltImage(buckets: buckets).encoded()
     let report = try verified(directory.files(database: database), "")
     #expect(report.facts.etcdVersion == version)

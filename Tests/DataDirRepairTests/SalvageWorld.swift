@@ -69,7 +69,7 @@ struct SalvageWorld {
     let removed = rows.values.filter { next[$0.at.revision] == nil }
     let added = next.values.filter { rows[$0.at.revision] == nil }
     try database.update { transaction throws(BoltStoreError) in
-      for bucket in SchemaFormat.Bucket.allCases {
+      for bucket in EtcdBucket.allCases {
         _ = try transaction.createBucketIfNeeded(Array(bucket.rawValue.utf8))
       }
       let key = try transaction.createBucketIfNeeded(Array("key".utf8))

@@ -33,7 +33,7 @@ struct DatabaseBackupTests {
 
   /// Everything that a database holds.
   private struct Content: Equatable {
-    var buckets: [Bucket: [StoredRow]]
+    var buckets: [EtcdBucket: [StoredRow]]
     var revision: Int64?
     var hashKV: UInt32?
   }

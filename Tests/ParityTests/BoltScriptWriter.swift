@@ -46,7 +46,7 @@ struct BoltScriptWriter {
     choices.steps(1...8) { _ in write(choices.element(of: parts), choices) }
     lines.append(choices.chance(1, in: 10) ? "rollback" : "commit")
     if choices.chance(1, in: 6) { lines.append("reopen") }
-    if let bucket = buckets.first { look(bucket, choices) }
+    if let bucket = buckets.first { addReads(bucket, choices) }
     lines += ["check", "dump", "pages"]
   }
 
@@ -106,7 +106,7 @@ struct BoltScriptWriter {
   }
 
   /// Reads that upstream answers wrongly while pages are empty inside a transaction.
-  private mutating func look(_ bucket: String, _ choices: Choices) {
+  private mutating func addReads(_ bucket: String, _ choices: Choices) {
     let key = key(choices)
     lines += [
       "first \(bucket)", "last \(bucket)", "seek \(bucket) \(key)", "reverse \(bucket) \(key)",

@@ -57,7 +57,7 @@ struct OfflineBackupTests {
   }
 
   /// Rows of the buckets that a restart does not change.
-  private func databases(_ scratch: Scratch, _ name: String) throws -> [Bucket: [StoredRow]] {
+  private func databases(_ scratch: Scratch, _ name: String) throws -> [EtcdBucket: [StoredRow]] {
     let path = scratch.path(name)
     let stored = try StoredDatabase(try DiskFileSystem().open(path), path: path, name: name)
     #expect(stored.damage.isEmpty)

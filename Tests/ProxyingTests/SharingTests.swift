@@ -12,7 +12,7 @@ struct SharingTests {
   /// A watcher of all keys that keeps what it gets.
   private final class Watcher {
     var events: [Event] = []
-    var end: WatchNews?
+    var end: WatchOutcome?
     let start: Int64
     var request = WatchCreateRequest.everything
     lazy var receiver = WatchBroadcasts.Receiver(request, after: start, as: .token(nil)) {

@@ -49,8 +49,8 @@ struct VersionTests {
   }
 
   @Test func `buckets are listed in bolt's order`() {
-    #expect(Bucket.names == Bucket.names.sorted())
-    #expect(Bucket.names.count == 10)
-    #expect(Bucket(rawValue: "members_removed") == .membersRemoved)
+    #expect(EtcdBucket.names == EtcdBucket.names.sorted())
+    #expect(EtcdBucket.names.count == 10)
+    #expect(EtcdBucket(rawValue: "members_removed") == .membersRemoved)
   }
 }

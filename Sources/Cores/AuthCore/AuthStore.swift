@@ -73,7 +73,7 @@ package struct AuthStore: Equatable, Sendable {
 /// A row in an auth bucket that cannot be decoded.
 package struct AuthRowError: Error, Equatable, Sendable {
   /// Bucket the row is in.
-  package var bucket: Bucket
+  package var bucket: EtcdBucket
   /// Key of the row.
   package var key: [UInt8]
   /// What is wrong with its value.

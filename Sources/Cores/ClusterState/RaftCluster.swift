@@ -69,7 +69,7 @@ package struct RaftCluster: Equatable, Sendable {
 /// A row in a bucket of the cluster that cannot be decoded.
 package struct ClusterRowError: Error, Equatable, Sendable {
   /// Bucket the row is in.
-  package var bucket: Bucket
+  package var bucket: EtcdBucket
   /// Key of the row.
   package var key: [UInt8]
   /// What is wrong with it.

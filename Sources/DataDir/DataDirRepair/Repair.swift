@@ -275,7 +275,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     guard case .rebuilt(let rebuild) = plan.database else { return true }
     let layout = try DataDirLayout(path, on: fileSystem)
     guard let path = layout.database?.path else { return false }
-    let edited: [SchemaFormat.Bucket] = plan.edits.isEmpty ? [] : [.members, .membersRemoved]
+    let edited: [EtcdBucket] = plan.edits.isEmpty ? [] : [.members, .membersRemoved]
     return try rebuild.hasSmallBuckets(path, on: fileSystem, except: edited)
   }
 

@@ -23,7 +23,7 @@ package struct DatabaseRebuild: Sendable {
   /// The rows that it will have in all buckets but `key`.
   ///
   /// In 3.4 each member hashes the passwords itself, so the hashes come from the old database.
-  private let smallBuckets: [SchemaFormat.Bucket: [StoredRow]]
+  private let smallBuckets: [EtcdBucket: [StoredRow]]
   /// Which rows it will have in bucket `key`.
   private let remainingRows: RemainingRows
 
@@ -129,7 +129,7 @@ package struct DatabaseRebuild: Sendable {
   package func hasSmallBuckets(
     _ path: String,
     on fileSystem: any FileSystem,
-    except ignored: [SchemaFormat.Bucket] = []
+    except ignored: [EtcdBucket] = []
   ) throws -> Bool {
     let written = try StoredDatabase(try fileSystem.open(path), path: path, name: path)
     return written.damage.isEmpty

@@ -12,7 +12,7 @@ final class RebuiltFile {
     /// The next rows of bucket `key`.
     case rows(EncodedRows)
     /// All other buckets; this part is the last.
-    case smallBuckets([SchemaFormat.Bucket: [StoredRow]])
+    case smallBuckets([EtcdBucket: [StoredRow]])
   }
 
   /// Bytes of rows in one commit; writeback is started after each.
@@ -47,7 +47,7 @@ final class RebuiltFile {
       pendingByteCount += rows.byteCount
       if pendingByteCount >= Self.commitByteCount { try commit() }
     case .smallBuckets(let buckets):
-      for name in SchemaFormat.Bucket.allCases {
+      for name in EtcdBucket.allCases {
         guard let rows = buckets[name] else { continue }
         let target = try bucket(name)
         for row in rows { try target.put(row.value, for: row.key) }
@@ -64,7 +64,7 @@ final class RebuiltFile {
     try database.close()
   }
 
-  private func bucket(_ name: SchemaFormat.Bucket) throws(BoltStoreError) -> BoltStore.Bucket {
+  private func bucket(_ name: EtcdBucket) throws(BoltStoreError) -> Bucket {
     let open = if let transaction { transaction } else { try database.beginWrite() }
     transaction = open
     return try open.createBucketIfNeeded(Array(name.rawValue.utf8))

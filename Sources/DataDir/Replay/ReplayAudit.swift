@@ -100,7 +100,7 @@ extension ReplayReport {
       found.append(
         Finding(
           .indexBehindRows,
-          at: Place(file: file, bucket: Bucket.meta.rawValue, index: staleIndex),
+          at: Place(file: file, bucket: EtcdBucket.meta.rawValue, index: staleIndex),
           observed: "consistent index \(staleIndex), and all rows up to entry \(provenIndex)",
           expected: "consistent index \(provenIndex)"
         )

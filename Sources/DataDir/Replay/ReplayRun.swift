@@ -21,7 +21,7 @@ package struct FinishedReplay {
   var report: ReplayReport
   /// The replay; nil if it was given up to free memory.
   private(set) var run: ReplayRun?
-  private var lastBuckets: [SchemaFormat.Bucket: [StoredRow]] = [:]
+  private var lastBuckets: [EtcdBucket: [StoredRow]] = [:]
   private var lastRows: RemainingRows?
 
   init(
@@ -65,7 +65,7 @@ package struct FinishedReplay {
   }
 
   /// Returns the rows of all buckets but `key`, as of the last entry.
-  func smallBuckets() throws -> [SchemaFormat.Bucket: [StoredRow]] {
+  func smallBuckets() throws -> [EtcdBucket: [StoredRow]] {
     try run?.smallBuckets() ?? lastBuckets
   }
 
@@ -166,7 +166,7 @@ final class ReplayRun {
   }
 
   /// Returns the rows of all buckets but `key`, as of the last entry.
-  func smallBuckets() throws -> [SchemaFormat.Bucket: [StoredRow]] {
+  func smallBuckets() throws -> [EtcdBucket: [StoredRow]] {
     try machine.commit()
     return try StoredDatabase(try files.open("db"), path: "db", name: "db").buckets
   }

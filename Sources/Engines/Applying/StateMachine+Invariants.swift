@@ -64,7 +64,7 @@ extension StateMachine {
       leaseRows == leaseKeys,
       "bucket lease has \(leaseRows), expected \(leaseKeys)"
     )
-    for bucket in [SchemaFormat.Bucket.authUsers, .authRoles] {
+    for bucket in [EtcdBucket.authUsers, .authRoles] {
       try checkRows(bucket, auth.rows.filter { $0.bucket == bucket })
     }
     try checkRows(
@@ -106,7 +106,7 @@ extension StateMachine {
   }
 
   private func checkRows(
-    _ bucket: SchemaFormat.Bucket,
+    _ bucket: EtcdBucket,
     _ expected: [RowChange]
   ) throws(BrokenMachineInvariant) {
     let found = try rows(bucket)
@@ -118,7 +118,7 @@ extension StateMachine {
   }
 
   private func rows(
-    _ bucket: SchemaFormat.Bucket
+    _ bucket: EtcdBucket
   ) throws(BrokenMachineInvariant) -> [RowChange] {
     do throws(BackendError) {
       return try backend.rows(in: bucket).map {

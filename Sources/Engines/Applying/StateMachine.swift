@@ -97,7 +97,7 @@ package final class StateMachine {
         if !storeRules.savesIndexWithWrites { try index.save(to: batch) }
       }
       try backend.write { batch throws(BackendError) in
-        for bucket in SchemaFormat.Bucket.allCases { try batch.createBucket(bucket) }
+        for bucket in EtcdBucket.allCases { try batch.createBucket(bucket) }
       }
       try index.load(from: backend)
     } catch {
@@ -175,7 +175,7 @@ package final class StateMachine {
 
   /// Returns the rows of some buckets.
   private static func rows(
-    of buckets: [SchemaFormat.Bucket],
+    of buckets: [EtcdBucket],
     in backend: Backend
   ) throws(ApplyError) -> [RowChange] {
     do throws(BackendError) {

@@ -40,7 +40,7 @@ extension Backend {
   package func hash(ignoring ignores: HashIgnores) throws(BackendError) -> UInt32 {
     try forceCommit()
     let ignored = Set(ignores.keys.map { Array($0.rawValue.utf8) })
-    let metaName = SchemaFormat.Bucket.meta.nameBytes
+    let metaName = EtcdBucket.meta.nameBytes
     let transaction = sharedRead.buckets.transaction
     var hash: UInt32 = 0
     try withStorage { () throws(BoltStoreError) in

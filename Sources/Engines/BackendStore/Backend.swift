@@ -286,7 +286,7 @@ extension Backend {
   package func checkInvariants() throws(BackendError) {
     try requireReadable()
     var bufferedCount = 0
-    for bucket in SchemaFormat.Bucket.allCases {
+    for bucket in EtcdBucket.allCases {
       let buffer = readBuffer[bucket]
       bufferedCount += buffer.entries.count
       try require(buffer.ascends, "the buffer of \(bucket.rawValue) does not ascend")
@@ -318,14 +318,14 @@ extension Backend {
 extension Backend: BufferedReader {
   package func value(
     for key: [UInt8],
-    in bucket: SchemaFormat.Bucket
+    in bucket: EtcdBucket
   ) throws(BackendError) -> [UInt8]? {
     try requireReadable()
     return try sharedRead.value(for: key, in: bucket, readBuffer)
   }
 
   package func visit(
-    _ bucket: SchemaFormat.Bucket,
+    _ bucket: EtcdBucket,
     from start: [UInt8],
     to end: [UInt8]?,
     limit: Int,

@@ -5,7 +5,7 @@ package import SchemaFormat
 /// Errors of the backend.
 package enum BackendError: Error, Equatable, Sendable {
   /// A read or write in a batch names a bucket that does not exist; upstream panics.
-  case bucketNotFound(SchemaFormat.Bucket)
+  case bucketNotFound(EtcdBucket)
   /// The backend was closed.
   case closed
   /// A commit or defragmentation failed and it is unknown what is durable; reopen the database.

@@ -34,7 +34,7 @@ extension BatchTransaction {
   /// Creates a bucket if it does not exist.
   ///
   /// > Source: `batch_tx.go`, `UnsafeCreateBucket`.
-  package func createBucket(_ bucket: SchemaFormat.Bucket) throws(BackendError) {
+  package func createBucket(_ bucket: EtcdBucket) throws(BackendError) {
     try requireSection()
     try buckets?.create(bucket)
     pendingCount += 1
@@ -46,7 +46,7 @@ extension BatchTransaction {
   /// ends.
   ///
   /// > Source: `batch_tx.go`, `UnsafeDeleteBucket`.
-  package func deleteBucket(_ bucket: SchemaFormat.Bucket) throws(BackendError) {
+  package func deleteBucket(_ bucket: EtcdBucket) throws(BackendError) {
     try requireSection()
     _ = try buckets?.delete(bucket)
     buffer.removeAll(in: bucket)
@@ -63,7 +63,7 @@ extension BatchTransaction {
   package func put(
     _ value: [UInt8],
     for key: [UInt8],
-    in bucket: SchemaFormat.Bucket
+    in bucket: EtcdBucket
   ) throws(BackendError) {
     try put(value.rawSpan, for: key.rawSpan, in: bucket, isSequential: false)
   }
@@ -74,7 +74,7 @@ extension BatchTransaction {
   package func putSequential(
     _ value: [UInt8],
     for key: [UInt8],
-    in bucket: SchemaFormat.Bucket
+    in bucket: EtcdBucket
   ) throws(BackendError) {
     try put(value.rawSpan, for: key.rawSpan, in: bucket, isSequential: true)
   }
@@ -83,7 +83,7 @@ extension BatchTransaction {
   package func put(
     _ value: RawSpan,
     for key: RawSpan,
-    in bucket: SchemaFormat.Bucket,
+    in bucket: EtcdBucket,
     isSequential: Bool
   ) throws(BackendError) {
     let stored = try existing(bucket)
@@ -101,7 +101,7 @@ extension BatchTransaction {
   ///
   /// > Source: `batch_tx.go`, `UnsafeDelete`; problems.md, etcd#17158: a reader must not see
   /// > the row any more once the section has ended.
-  package func delete(_ key: [UInt8], in bucket: SchemaFormat.Bucket) throws(BackendError) {
+  package func delete(_ key: [UInt8], in bucket: EtcdBucket) throws(BackendError) {
     let stored = try existing(bucket)
     do throws(BoltStoreError) {
       try stored.delete(key)
@@ -123,7 +123,7 @@ extension BatchTransaction: BufferedReader {
   /// - Throws: ``BackendError/bucketNotFound(_:)``, where upstream panics.
   package func value(
     for key: [UInt8],
-    in bucket: SchemaFormat.Bucket
+    in bucket: EtcdBucket
   ) throws(BackendError) -> [UInt8]? {
     let rows = try rows(of: bucket)
     return try withStorage { () throws(BoltStoreError) in try rows.value(for: key) }
@@ -133,7 +133,7 @@ extension BatchTransaction: BufferedReader {
   ///
   /// - Throws: ``BackendError/bucketNotFound(_:)``, where upstream panics.
   package func visit(
-    _ bucket: SchemaFormat.Bucket,
+    _ bucket: EtcdBucket,
     from start: [UInt8],
     to end: [UInt8]?,
     limit: Int,
@@ -145,7 +145,7 @@ extension BatchTransaction: BufferedReader {
     }
   }
 
-  private func rows(of bucket: SchemaFormat.Bucket) throws(BackendError) -> BufferedRows {
+  private func rows(of bucket: EtcdBucket) throws(BackendError) -> BufferedRows {
     BufferedRows(stored: try existing(bucket), buffer: BucketBuffer(chunkByteCount: 0))
   }
 }
@@ -164,8 +164,8 @@ extension BatchTransaction {
   }
 
   private func existing(
-    _ bucket: SchemaFormat.Bucket
-  ) throws(BackendError) -> BoltStore.Bucket {
+    _ bucket: EtcdBucket
+  ) throws(BackendError) -> Bucket {
     try requireSection()
     guard let stored = try buckets?.bucket(bucket) else { throw .bucketNotFound(bucket) }
     return stored

@@ -12,7 +12,7 @@ package import SchemaFormat
 /// > the buffer first (features.md W15), so it allows ranges only on bucket `key`.
 package protocol BufferedReader: AnyObject {
   /// Returns a copy of a key's value.
-  func value(for key: [UInt8], in bucket: SchemaFormat.Bucket) throws(BackendError) -> [UInt8]?
+  func value(for key: [UInt8], in bucket: EtcdBucket) throws(BackendError) -> [UInt8]?
 
   /// Calls a body with the rows of a key range, in key order.
   ///
@@ -24,7 +24,7 @@ package protocol BufferedReader: AnyObject {
   ///   - body: Receives a key and its value, and returns whether to continue.
   /// - Throws: ``BackendError/storage(_:)`` for damage, or the error that stopped the backend.
   func visit(
-    _ bucket: SchemaFormat.Bucket,
+    _ bucket: EtcdBucket,
     from start: [UInt8],
     to end: [UInt8]?,
     limit: Int,
@@ -58,7 +58,7 @@ extension BufferedReader {
   /// - Throws: As ``visit(_:from:to:limit:_:)``.
   /// - Complexity: O(log *n* + *m*) in the rows returned.
   package func rows(
-    in bucket: SchemaFormat.Bucket,
+    in bucket: EtcdBucket,
     from start: [UInt8] = [],
     to end: [UInt8]? = nil,
     limit: Int = .max
@@ -75,7 +75,7 @@ extension BufferedReader {
   ///
   /// > Source: `server/storage/backend/read_tx.go`, `UnsafeForEach`.
   package func forEach(
-    in bucket: SchemaFormat.Bucket,
+    in bucket: EtcdBucket,
     _ body: (RawSpan, RawSpan) -> Void
   ) throws(BackendError) {
     try visit(bucket, from: [], to: nil, limit: .max) { key, value in

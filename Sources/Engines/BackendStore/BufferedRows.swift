@@ -4,7 +4,7 @@ internal import ByteCoding
 /// Rows of one bucket: those of the database, overridden by the buffered writes.
 struct BufferedRows {
   /// The bucket in the database; nil if no commit has created it yet.
-  let stored: BoltStore.Bucket?
+  let stored: Bucket?
   let buffer: BucketBuffer
 
   /// Returns a copy of a key's value.

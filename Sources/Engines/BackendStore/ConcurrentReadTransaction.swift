@@ -36,13 +36,13 @@ package final class ConcurrentReadTransaction {
 extension ConcurrentReadTransaction: BufferedReader {
   package func value(
     for key: [UInt8],
-    in bucket: SchemaFormat.Bucket
+    in bucket: EtcdBucket
   ) throws(BackendError) -> [UInt8]? {
     try visibleRead.value(for: key, in: bucket, buffer)
   }
 
   package func visit(
-    _ bucket: SchemaFormat.Bucket,
+    _ bucket: EtcdBucket,
     from start: [UInt8],
     to end: [UInt8]?,
     limit: Int,

@@ -6,12 +6,12 @@ internal import SchemaFormat
 /// Opening a bucket by name needs a hash and a search, and every row access needs a bucket.
 struct OpenBuckets {
   let transaction: Transaction
-  private var buckets = [BoltStore.Bucket?](repeating: nil, count: Bucket.slotCount)
+  private var buckets = [Bucket?](repeating: nil, count: Bucket.slotCount)
 
   init(in transaction: Transaction) { self.transaction = transaction }
 
   /// Returns a bucket, opened if necessary; nil if the database does not have it.
-  mutating func bucket(_ name: SchemaFormat.Bucket) throws(BackendError) -> BoltStore.Bucket? {
+  mutating func bucket(_ name: EtcdBucket) throws(BackendError) -> Bucket? {
     if let bucket = buckets[name.slot] { return bucket }
     let bucket = try withStorage { () throws(BoltStoreError) in
       try transaction.bucket(named: name.nameBytes)
@@ -21,7 +21,7 @@ struct OpenBuckets {
   }
 
   /// Creates a bucket if it does not exist.
-  mutating func create(_ name: SchemaFormat.Bucket) throws(BackendError) {
+  mutating func create(_ name: EtcdBucket) throws(BackendError) {
     buckets[name.slot] = try withStorage { () throws(BoltStoreError) in
       try transaction.createBucketIfNeeded(name.nameBytes)
     }
@@ -30,7 +30,7 @@ struct OpenBuckets {
   /// Deletes a bucket with all its rows.
   ///
   /// - Returns: Whether the bucket existed.
-  mutating func delete(_ name: SchemaFormat.Bucket) throws(BackendError) -> Bool {
+  mutating func delete(_ name: EtcdBucket) throws(BackendError) -> Bool {
     buckets[name.slot] = nil
     do throws(BoltStoreError) {
       try transaction.deleteBucket(name.nameBytes)

@@ -14,11 +14,11 @@ struct ReadBuffer: Sendable {
   /// Creates an empty buffer; see ``BackendOptions/bufferChunkByteCount``.
   init(chunkByteCount: Int) {
     let buffer = BucketBuffer(chunkByteCount: chunkByteCount)
-    buckets = [BucketBuffer](repeating: buffer, count: Bucket.slotCount)
+    buckets = [BucketBuffer](repeating: buffer, count: EtcdBucket.slotCount)
   }
 
   /// Returns the writes to one bucket.
-  subscript(bucket: Bucket) -> BucketBuffer { buckets[bucket.slot] }
+  subscript(bucket: EtcdBucket) -> BucketBuffer { buckets[bucket.slot] }
 
   /// Whether nothing was written since the last commit.
   var isEmpty: Bool { buckets.allSatisfy(\.isEmpty) }

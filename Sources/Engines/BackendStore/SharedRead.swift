@@ -82,7 +82,7 @@ extension SharedRead {
   /// Returns a copy of a key's value, with buffered writes applied.
   func value(
     for key: [UInt8],
-    in bucket: SchemaFormat.Bucket,
+    in bucket: EtcdBucket,
     _ buffer: ReadBuffer
   ) throws(BackendError) -> [UInt8]? {
     let rows = try rows(of: bucket, buffer)
@@ -91,7 +91,7 @@ extension SharedRead {
 
   /// Returns the rows of a bucket, with buffered writes applied.
   func rows(
-    of bucket: SchemaFormat.Bucket,
+    of bucket: EtcdBucket,
     _ buffer: ReadBuffer
   ) throws(BackendError) -> BufferedRows {
     BufferedRows(stored: try buckets.bucket(bucket), buffer: buffer[bucket])

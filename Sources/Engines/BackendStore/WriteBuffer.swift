@@ -10,21 +10,21 @@ struct WriteBuffer: Sendable {
   /// Creates an empty buffer; see ``BackendOptions/bufferChunkByteCount``.
   init(chunkByteCount: Int) {
     let buffer = BucketBuffer(chunkByteCount: chunkByteCount)
-    buckets = [BucketBuffer](repeating: buffer, count: Bucket.slotCount)
+    buckets = [BucketBuffer](repeating: buffer, count: EtcdBucket.slotCount)
   }
 
   /// Records that a key was written.
-  mutating func put(_ value: RawSpan, for key: RawSpan, in bucket: Bucket) {
+  mutating func put(_ value: RawSpan, for key: RawSpan, in bucket: EtcdBucket) {
     buckets[bucket.slot].put(value, for: key)
   }
 
   /// Records that a key was deleted.
-  mutating func delete(_ key: RawSpan, in bucket: Bucket) {
+  mutating func delete(_ key: RawSpan, in bucket: EtcdBucket) {
     buckets[bucket.slot].delete(key)
   }
 
   /// Removes the writes to a bucket because the bucket was deleted.
-  mutating func removeAll(in bucket: Bucket) { buckets[bucket.slot].removeAll() }
+  mutating func removeAll(in bucket: EtcdBucket) { buckets[bucket.slot].removeAll() }
 
   /// Removes all writes.
   mutating func removeAll() {
@@ -50,9 +50,9 @@ struct WriteBuffer: Sendable {
   }
 }
 
-extension Bucket {
+extension EtcdBucket {
   /// Number of buckets.
-  static let slotCount = Bucket.allCases.count
+  static let slotCount = EtcdBucket.allCases.count
 
   /// Index of the bucket in arrays with one element per bucket.
   ///

@@ -75,7 +75,7 @@ private final class LeaseRenewal: Cancellable {
   private var work: (any Cancellable)?
   private var expiry: (any Cancellable)?
   /// Time after which another endpoint is asked.
-  private var patienceMilliseconds: Int64 = 2_000
+  private var waitMillisecondsMax: Int64 = 2_000
 
   /// The longest TTL that etcd grants.
   private static let secondsMax: Int64 = 9_000_000_000
@@ -96,12 +96,12 @@ private final class LeaseRenewal: Cancellable {
 
   private func renew() {
     let sent = client.network.now
-    let options = CallOptions(.milliseconds(patienceMilliseconds), requiresLeader: true)
+    let options = CallOptions(.milliseconds(waitMillisecondsMax), requiresLeader: true)
     work = client.call(LeaseKeepAliveRequest.with { $0.id = lease }, options) { [self] result in
       switch result {
       case .success(let response) where response.ttl > 0:
         let life = min(response.ttl, Self.secondsMax) * 1_000
-        patienceMilliseconds = min(life / 3, client.options.timeoutMilliseconds)
+        waitMillisecondsMax = min(life / 3, client.options.timeoutMilliseconds)
         expire(at: sent + life)
         renew(after: sent + life / 3 - client.network.now)
         receive?(.success(response.ttl))

@@ -4,7 +4,7 @@ internal import ProtoWire
 internal import WatchCore
 
 /// What a watch reports.
-package enum WatchNews: Equatable, Sendable {
+package enum WatchOutcome: Equatable, Sendable {
   /// A server has accepted the watch; comes once, before any events.
   case created(ResponseHeader)
   /// All events of one or more revisions.
@@ -22,7 +22,7 @@ extension ClientCore {
   package func watch(
     _ request: WatchCreateRequest,
     as caller: CallOptions.Caller = .client,
-    _ receive: @escaping (WatchNews) -> Void
+    _ receive: @escaping (WatchOutcome) -> Void
   ) -> any Pausable {
     ResumingWatch(self, request, caller, receive)
   }
@@ -35,7 +35,7 @@ private final class ResumingWatch: Pausable {
   private let client: ClientCore
   private let request: WatchCreateRequest
   private let caller: CallOptions.Caller
-  private var receive: ((WatchNews) -> Void)?
+  private var receive: ((WatchOutcome) -> Void)?
   private var attempt: Attempt?
   private var timer: (any Cancellable)?
   private var backoff = Backoff()
@@ -50,7 +50,7 @@ private final class ResumingWatch: Pausable {
     _ client: ClientCore,
     _ request: WatchCreateRequest,
     _ caller: CallOptions.Caller,
-    _ receive: @escaping (WatchNews) -> Void
+    _ receive: @escaping (WatchOutcome) -> Void
   ) {
     (self.client, self.caller, self.receive) = (client, caller, receive)
     self.request = client.options.namespace.entering(request)
@@ -144,7 +144,7 @@ private final class ResumingWatch: Pausable {
     reopen()
   }
 
-  private func end(_ news: WatchNews) {
+  private func end(_ news: WatchOutcome) {
     let last = receive
     cancel()
     last?(news)

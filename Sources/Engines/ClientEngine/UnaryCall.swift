@@ -94,7 +94,7 @@ extension ClientCore {
     on request: Request,
     _ done: @escaping (Result<Request.Response, RPCError>) -> Void
   ) -> any Cancellable {
-    let work = ChangingWork()
+    let work = CallSeries()
     func send() {
       work.current = call(request) { [self] result in
         guard case .failure(let failure) = result, failure.isTemporary else {
@@ -109,7 +109,7 @@ extension ClientCore {
 }
 
 /// A series of calls with pauses between them; canceling it ends the current call or pause.
-private final class ChangingWork: Cancellable {
+private final class CallSeries: Cancellable {
   var current: (any Cancellable)?
 
   func cancel() { current.take()?.cancel() }

@@ -26,7 +26,7 @@ package struct ConformanceOptions: Sendable {
   /// The server's `--max-request-bytes`.
   package var requestByteCountMax = 1_572_864
   /// Time after which an event or an expiry counts as missing.
-  package var patienceMilliseconds: Int64 = 10_000
+  package var waitMillisecondsMax: Int64 = 10_000
 
   /// Creates the settings for a server with etcd's defaults.
   package init(prefix: String) { self.prefix = prefix }
@@ -176,7 +176,7 @@ package final class ConformanceRun {
       -> [APILaw: ConformanceReport.Outcome]
     {
       try trial(of: .range, at: endpoint) { trial in
-        if isHasty { trial.patienceMilliseconds = Self.hastyMilliseconds }
+        if isHasty { trial.waitMillisecondsMax = Self.hastyMilliseconds }
         try ScriptPlayer(trial).play(script)
       }
     }

@@ -60,7 +60,7 @@ final class RecordedWatches {
   ) throws -> WatchResponse {
     try wait { responses[start...].contains(where: matches) }
     guard let found = responses[start...].first(where: matches) else {
-      throw trial.violation("no such response in \(trial.patienceMilliseconds) ms", what)
+      throw trial.violation("no such response in \(trial.waitMillisecondsMax) ms", what)
     }
     return found
   }

@@ -16,7 +16,7 @@ final class Trial {
   /// The law that is being checked.
   var law: APILaw
   var outcomes: [APILaw: ConformanceReport.Outcome] = [:]
-  var patienceMilliseconds: Int64
+  var waitMillisecondsMax: Int64
   var shell: EtcdctlScript
   /// Streams and calls that end with the trial.
   var openWork: [any Cancellable] = []
@@ -25,7 +25,7 @@ final class Trial {
 
   init(_ run: ConformanceRun, _ law: APILaw, endpoint: Int, prefix: String) {
     (self.run, self.law, self.prefix, client) = (run, law, prefix, run.clients[endpoint])
-    patienceMilliseconds = run.options.patienceMilliseconds
+    waitMillisecondsMax = run.options.waitMillisecondsMax
     shell = EtcdctlScript(endpoint: run.runner.endpoints[endpoint], prefix: prefix)
     let keys = DeleteRangeRequest.with { ($0.key, $0.rangeEnd) = (key(""), end) }
     removeLater("the keys below \(prefix)/", keys)
@@ -117,7 +117,7 @@ final class Trial {
   /// Waits for a condition; returns false after a timeout, by default that of the trial.
   @discardableResult
   func wait(_ milliseconds: Int64? = nil, until isDone: () -> Bool = { false }) throws -> Bool {
-    let isDone = run.runner.wait(milliseconds: milliseconds ?? patienceMilliseconds, until: isDone)
+    let isDone = run.runner.wait(milliseconds: milliseconds ?? waitMillisecondsMax, until: isDone)
     if run.runner.isInterrupted { throw ConformanceError(message: "interrupted") }
     return isDone
   }

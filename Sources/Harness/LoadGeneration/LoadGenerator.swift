@@ -233,10 +233,10 @@ package final class LoadGenerator {
 
   /// Waits for the answers on streams, as long as some arrive, and closes the streams.
   private func finish(_ round: Round, _ streams: [Attempt]) -> LoadResult {
-    let patience = connections[0].options.timeoutMilliseconds
+    let timeout = connections[0].options.timeoutMilliseconds
     while round.openCount > 0, !runner.isInterrupted {
       let last = round.result.microseconds
-      runner.wait(milliseconds: patience) { round.openCount <= 0 }
+      runner.wait(milliseconds: timeout) { round.openCount <= 0 }
       guard round.result.microseconds == last, !runner.isInterrupted else { continue }
       round.result.errors[RPCError.deadlineExceeded.message, default: 0] += round.openCount
       break

@@ -20,13 +20,13 @@ final class SnapshotReceiver: HTTPExchangeHandler {
   private let network: PeerNetwork
   private var head: [UInt8] = []
   private var message: Message?
-  private var file: DatabaseFile?
+  private var file: IncomingDatabase?
   private var waitingByteCount = 0
   private let watch = Stopwatch()
   /// Counters of the sender, until the transfer ends.
   private var link: PeerTraffic.Link?
   /// Receives the progress of the thread that writes the database.
-  private var news: Mailbox<DatabaseFile.News>?
+  private var news: Mailbox<IncomingDatabase.News>?
 
   init(_ exchange: HTTPExchange, _ network: PeerNetwork) {
     (self.exchange, self.network) = (exchange, network)
@@ -59,7 +59,7 @@ final class SnapshotReceiver: HTTPExchangeHandler {
       self.news = news
       do throws(SnapError) {
         let database = try network.runner.member.receiveDatabase(index: snapshot.index)
-        file = DatabaseFile(database, news)
+        file = IncomingDatabase(database, news)
       } catch {
         return fail(error.message)
       }
@@ -93,7 +93,7 @@ final class SnapshotReceiver: HTTPExchangeHandler {
     file.append(bytes)
   }
 
-  private func take(_ news: DatabaseFile.News) {
+  private func take(_ news: IncomingDatabase.News) {
     switch news {
     case .wrote(let count):
       waitingByteCount -= count
@@ -154,7 +154,7 @@ final class SnapshotReceiver: HTTPExchangeHandler {
 }
 
 /// A database that is being received, written by a thread of its own.
-private final class DatabaseFile: Sendable {
+private final class IncomingDatabase: Sendable {
   /// What the thread has done.
   enum News {
     /// So many bytes were written.

@@ -117,7 +117,7 @@ final class ProxiedWatchStream {
     send(.with { ($0.created, $0.canceled, $0.cancelReason) = (true, true, reason) }, to: -1)
   }
 
-  private func receive(_ news: WatchNews, for id: Int64) {
+  private func receive(_ news: WatchOutcome, for id: Int64) {
     switch news {
     case .created: break
     case .events(let events, let header):

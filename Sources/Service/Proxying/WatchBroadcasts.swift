@@ -18,15 +18,15 @@ final class WatchBroadcasts {
     fileprivate let caller: CallOptions.Caller
     /// It needs no events up to this revision.
     fileprivate var revision: Int64
-    fileprivate let receive: (WatchNews) -> Void
+    fileprivate let receive: (WatchOutcome) -> Void
     fileprivate weak var broadcast: Broadcast?
 
-    /// Creates a watcher that gets the events after a revision, and no ``WatchNews/created(_:)``.
+    /// Creates a watcher that gets the events after a revision, and no ``WatchOutcome/created(_:)``.
     init(
       _ request: WatchCreateRequest,
       after revision: Int64,
       as caller: CallOptions.Caller,
-      _ receive: @escaping (WatchNews) -> Void
+      _ receive: @escaping (WatchOutcome) -> Void
     ) {
       (self.request, self.revision, self.caller, self.receive) = (
         request, revision, caller, receive
@@ -112,7 +112,7 @@ final class WatchBroadcasts {
     return broadcast
   }
 
-  private func handle(_ news: WatchNews, of broadcast: Broadcast) {
+  private func handle(_ news: WatchOutcome, of broadcast: Broadcast) {
     switch news {
     case .created: return
     case .events(let events, let header): send(events, header, to: broadcast)
@@ -139,7 +139,7 @@ final class WatchBroadcasts {
   }
 
   /// Ends a broadcast; the receivers that its end does not concern go on elsewhere.
-  private func end(_ broadcast: Broadcast, _ news: WatchNews, concerning: (Receiver) -> Bool) {
+  private func end(_ broadcast: Broadcast, _ news: WatchOutcome, concerning: (Receiver) -> Bool) {
     let receivers = broadcast.receivers.sorted { $0.revision < $1.revision }
     for receiver in receivers { remove(receiver) }
     for receiver in receivers where !concerning(receiver) { add(receiver) }

@@ -52,7 +52,7 @@ struct ApplySummary: Equatable, CustomStringConvertible {
     // so members differ for a while. HashKVScope keeps this behavior.
     let isEmpty = try machine.store.view.range(.all).count == 0
     hashKV = isEmpty ? 0 : try machine.hashKV()
-    for bucket in SchemaFormat.Bucket.allCases where bucket != .key && bucket != .meta {
+    for bucket in EtcdBucket.allCases where bucket != .key && bucket != .meta {
       buckets[bucket.rawValue] = try machine.backend.rows(in: bucket)
     }
   }

@@ -72,7 +72,7 @@ extension BackendLaws {
       var model = BackendContents()
       try backend.lock()
       try choices.steps(0...12) { number in
-        let bucket = choices.element(of: SchemaFormat.Bucket.allCases)
+        let bucket = choices.element(of: EtcdBucket.allCases)
         try backend.batch.createBucket(bucket)
         model.buckets[bucket] = model.buckets[bucket] ?? [:]
         guard choices.chance(3, in: 4) else { return choices.note("create bucket \(bucket)") }

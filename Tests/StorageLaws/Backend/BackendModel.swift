@@ -4,11 +4,11 @@ import SchemaFormat
 /// Buckets and rows as dictionaries.
 struct BackendContents: Equatable {
   /// Rows by bucket; buckets that do not exist are missing.
-  var buckets: [Bucket: [[UInt8]: [UInt8]]] = [:]
+  var buckets: [EtcdBucket: [[UInt8]: [UInt8]]] = [:]
 
   /// Returns the rows of a range, in key order.
   func rows(
-    in bucket: Bucket,
+    in bucket: EtcdBucket,
     from start: [UInt8] = [],
     to end: [UInt8]? = nil,
     limit: Int = .max
@@ -47,7 +47,7 @@ struct BackendContents: Equatable {
 /// A model of a backend, made of dictionaries and the rules of batching.
 struct BackendModel {
   /// Buckets that the laws write to; the first is never deleted, because the hook writes to it.
-  static let buckets: [Bucket] = [.meta, .key, .lease]
+  static let buckets: [EtcdBucket] = [.meta, .key, .lease]
   /// Key in bucket `meta` that the hook writes.
   static let hookKey: [UInt8] = Array("i".utf8)
 
@@ -68,23 +68,23 @@ struct BackendModel {
   /// Begins a critical section.
   mutating func lock() { applied += 1 }
 
-  mutating func createBucket(_ bucket: Bucket) {
+  mutating func createBucket(_ bucket: EtcdBucket) {
     batch.buckets[bucket] = batch.buckets[bucket] ?? [:]
     pendingCount += 1
   }
 
-  mutating func deleteBucket(_ bucket: Bucket) {
+  mutating func deleteBucket(_ bucket: EtcdBucket) {
     batch.buckets[bucket] = nil
     pendingCount += 1
     mustCommit = true
   }
 
-  mutating func put(_ value: [UInt8], for key: [UInt8], in bucket: Bucket) {
+  mutating func put(_ value: [UInt8], for key: [UInt8], in bucket: EtcdBucket) {
     batch.buckets[bucket]?[key] = value
     pendingCount += 1
   }
 
-  mutating func delete(_ key: [UInt8], in bucket: Bucket) {
+  mutating func delete(_ key: [UInt8], in bucket: EtcdBucket) {
     batch.buckets[bucket]?[key] = nil
     pendingCount += 1
     if options.deletionPolicy == .committed { mustCommit = true }

@@ -120,7 +120,7 @@ extension BackendRun {
     }
   }
 
-  func put(_ key: [UInt8], in bucket: Bucket) throws {
+  func put(_ key: [UInt8], in bucket: EtcdBucket) throws {
     valueCount += 1
     let isLong = choices.chance(1, in: 4)
     let padding = isLong ? [UInt8](repeating: 0x2e, count: 180) : []
@@ -134,7 +134,7 @@ extension BackendRun {
     model.put(value, for: key, in: bucket)
   }
 
-  func delete(_ key: [UInt8], in bucket: Bucket) throws {
+  func delete(_ key: [UInt8], in bucket: EtcdBucket) throws {
     choices.note("delete \(text(key)) in \(bucket)")
     choices.sometimes(
       "a buffered row is deleted",
@@ -144,7 +144,7 @@ extension BackendRun {
     model.delete(key, in: bucket)
   }
 
-  func create(_ bucket: Bucket) throws {
+  func create(_ bucket: EtcdBucket) throws {
     choices.note("create bucket \(bucket)")
     try backend.batch.createBucket(bucket)
     model.createBucket(bucket)
@@ -215,9 +215,9 @@ extension BackendRun {
 extension BackendRun {
   /// Compares every reader with the model.
   func checkReaders() throws {
-    try look(at: backend, model.visible, "backend")
+    try checkReads(of: backend, model.visible, "backend")
     for (index, (read, contents)) in reads.enumerated() {
-      try look(at: read, contents, "read \(index)")
+      try checkReads(of: read, contents, "read \(index)")
     }
   }
 
@@ -230,8 +230,8 @@ extension BackendRun {
     }
   }
 
-  private func look(
-    at reader: some BufferedReader,
+  private func checkReads(
+    of reader: some BufferedReader,
     _ contents: BackendContents,
     _ name: String
   ) throws {
@@ -256,7 +256,7 @@ extension BackendRun {
   private func someKey() -> [UInt8] { choices.bytes(count: 1...2, in: 0x68...0x6a) }
 
   /// Draws a key that often exists in the batch.
-  private func someKey(of bucket: Bucket) -> [UInt8] {
+  private func someKey(of bucket: EtcdBucket) -> [UInt8] {
     let rows = model.batch.rows(in: bucket)
     return choices.bool() || rows.isEmpty ? someKey() : choices.element(of: rows).key
   }
@@ -292,7 +292,7 @@ struct BackendQuery: CustomStringConvertible {
     case range(to: [UInt8]?, limit: Int)
   }
 
-  let bucket: Bucket
+  let bucket: EtcdBucket
   let start: [UInt8]
   let kind: Kind
 

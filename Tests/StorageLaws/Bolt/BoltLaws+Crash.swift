@@ -25,10 +25,10 @@ extension BoltLaws {
       let world = try BoltWorld(
         files,
         options,
-        through: CrashFileSystem(files) { watch.look() }
+        through: CrashFileSystem(files) { watch.checkCrashes() }
       )
       watch.world = world
-      world.afterCommit = { _ in watch.look() }
+      world.afterCommit = { _ in watch.checkCrashes() }
       try world.run(try BoltCommand.list(choices, count: 1...10, of: changes))
       try world.commit()
       if let failure = watch.failure { throw failure }
@@ -226,7 +226,7 @@ private final class CrashWatch: @unchecked Sendable {
     self.options = options
   }
 
-  func look() {
+  func checkCrashes() {
     guard failure == nil else { return }
     do {
       for keepsAll in [true, false] {

@@ -63,7 +63,7 @@ private func checkConformance(_ arguments: ParsedArguments, _ output: Output) th
   if let count = try arguments.integer(bytesMax, in: 16_384...1 << 26) {
     options.requestByteCountMax = count
   }
-  options.patienceMilliseconds = try arguments.timeoutMilliseconds()
+  options.waitMillisecondsMax = try arguments.timeoutMilliseconds()
   let names = arguments.texts(law)
   for name in names where !APILaw.allCases.contains(where: { $0.rawValue.hasPrefix(name) }) {
     throw UsageError("no law begins with '\(name)'; a run without --law lists them")

@@ -78,7 +78,7 @@ package struct ClusterRecords: Sendable {
   /// Decodes the pairs of a bucket, and adds those that do not decode to `faults`.
   private mutating func read<Value>(
     _ facts: BackendFacts,
-    _ bucket: Bucket,
+    _ bucket: EtcdBucket,
     _ decode: (BucketPair) throws -> Value
   ) -> [Value] {
     var values: [Value] = []

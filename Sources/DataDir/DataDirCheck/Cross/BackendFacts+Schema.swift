@@ -4,21 +4,21 @@ package import SchemaFormat
 /// Access to the facts about a database by the names of the schema.
 extension BackendFacts {
   /// The pairs of a bucket; empty if the bucket is absent.
-  package func pairs(_ bucket: Bucket) -> [BucketPair] { pairs(bucket.rawValue) }
+  package func pairs(_ bucket: EtcdBucket) -> [BucketPair] { pairs(bucket.rawValue) }
 
   /// The value of a key of bucket `meta`; nil if absent.
   package func meta(_ key: MetaKey) -> BucketPair? {
-    value(key.rawValue, in: Bucket.meta.rawValue)
+    value(key.rawValue, in: EtcdBucket.meta.rawValue)
   }
 
   /// The value of a key of bucket `cluster`; nil if absent.
   package func cluster(_ key: ClusterKey) -> BucketPair? {
-    value(key.rawValue, in: Bucket.cluster.rawValue)
+    value(key.rawValue, in: EtcdBucket.cluster.rawValue)
   }
 
   /// The value of a key of bucket `auth`; nil if absent.
   package func auth(_ key: AuthKey) -> BucketPair? {
-    value(key.rawValue, in: Bucket.auth.rawValue)
+    value(key.rawValue, in: EtcdBucket.auth.rawValue)
   }
 
   /// Minor version of the etcd that wrote the database last; nil if it is not known.

@@ -12,7 +12,7 @@ internal import SchemaFormat
 /// > v3.4.23; `pkg/idutil/id.go`.
 struct CopiedMember: Equatable, Sendable {
   /// Buckets that 3.4 does not copy with the database.
-  static let droppedBuckets = [Bucket.cluster, .members, .membersRemoved].map(\.rawValue)
+  static let droppedBuckets = [EtcdBucket.cluster, .members, .membersRemoved].map(\.rawValue)
 
   /// Recognizes a copy; nil if the directory is not one, or if a server has already used it.
   init?(wal: WALReport?, snap: SnapReport?, backend: BackendFacts?) {

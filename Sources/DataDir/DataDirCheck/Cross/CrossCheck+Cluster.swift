@@ -86,7 +86,7 @@ extension CrossCheck {
         expected: "an AlarmMember as key"
       )
     }
-    let alarms = Place(file: backend.file, bucket: Bucket.alarm.rawValue)
+    let alarms = Place(file: backend.file, bucket: EtcdBucket.alarm.rawValue)
     let members = backend.pairs(.members).map { String(decoding: $0.key, as: UTF8.self) }
     let id = hexadecimal(alarm.memberID)
     let isKnown = alarm.memberID == 0 || members.isEmpty || members.contains(id)

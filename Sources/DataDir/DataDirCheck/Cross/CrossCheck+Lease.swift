@@ -13,7 +13,7 @@ extension CrossCheck {
       if let id = checkLease(pair, backend.place("lease", pair)) { known.insert(id) }
     }
     let missing = backend.leaseReferences.filter { !known.contains($0.lease) }
-    guard backend.isWhole, backend.isComplete(Bucket.lease.rawValue) else {
+    guard backend.isWhole, backend.isComplete(EtcdBucket.lease.rawValue) else {
       if !missing.isEmpty {
         let reason = backend.isWhole ? "bucket lease is too large" : "the database is damaged"
         result.unproven.append(

@@ -60,9 +60,9 @@ extension CrossCheck {
 extension CrossCheck {
   mutating func checkNesting() {
     guard let backend else { return }
-    let known = Set(Bucket.names)
+    let known = Set(EtcdBucket.names)
     // The server reads every key of these buckets at start.
-    let read = [Bucket.key, .alarm, .members, .membersRemoved].map(\.rawValue)
+    let read = [EtcdBucket.key, .alarm, .members, .membersRemoved].map(\.rawValue)
     for bucket in backend.nestedBuckets where known.contains(bucket.parent) {
       add(
         .nestedBucket,

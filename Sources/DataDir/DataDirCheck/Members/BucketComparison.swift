@@ -12,7 +12,7 @@ struct BucketComparison: Sendable {
   /// An item that only one of two databases has, or that differs between them.
   struct Difference: Equatable, Sendable {
     /// The bucket.
-    var bucket: Bucket
+    var bucket: EtcdBucket
     /// Name of the item, such as `lease 7a`.
     var name: String
     /// Value on each side; nil if the side does not have the item.
@@ -27,7 +27,7 @@ struct BucketComparison: Sendable {
 
   /// An item of a bucket.
   private struct Item {
-    var bucket: Bucket
+    var bucket: EtcdBucket
     var subject: Subject
     var value: String
   }
@@ -87,7 +87,7 @@ struct BucketComparison: Sendable {
   /// The cross checks report rows that do not decode.
   private static func items(of backend: BackendFacts) -> [String: Item] {
     var items: [String: Item] = [:]
-    func add(_ bucket: Bucket, _ subject: Subject, _ name: String, _ value: String) {
+    func add(_ bucket: EtcdBucket, _ subject: Subject, _ name: String, _ value: String) {
       items[name] = Item(bucket: bucket, subject: subject, value: value)
     }
     for pair in backend.pairs(.lease) {

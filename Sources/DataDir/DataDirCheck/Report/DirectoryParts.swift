@@ -140,7 +140,7 @@ package struct Membership: Equatable, Sendable {
 extension DirectoryParts {
   /// Raft's membership in the database; nil if it has none, or none that can be read.
   private var storedConfState: ConfState? {
-    guard let pair = backend?.value(MetaKey.confState.rawValue, in: Bucket.meta.rawValue) else {
+    guard let pair = backend?.value(MetaKey.confState.rawValue, in: EtcdBucket.meta.rawValue) else {
       return nil
     }
     do throws(RecordError) {
@@ -178,7 +178,10 @@ extension DirectoryParts {
       for id in members.keys { members[id]?.isLearner = state.learners.contains(id) }
     }
     let removed = backend?.pairs(.membersRemoved) ?? []
-    let version = backend?.value(ClusterKey.clusterVersion.rawValue, in: Bucket.cluster.rawValue)
+    let version = backend?.value(
+      ClusterKey.clusterVersion.rawValue,
+      in: EtcdBucket.cluster.rawValue
+    )
     return Membership(
       members: members.values.ordered { $0.id < $1.id },
       removed: removed.compactMap { parseHexID(String(decoding: $0.key, as: UTF8.self)) }.sorted(),

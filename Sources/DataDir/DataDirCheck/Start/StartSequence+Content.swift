@@ -13,10 +13,10 @@ extension StartSequence {
     guard release.line > .v2_3, let backend = parts.backend else { return }
     try restoreLeases(backend, hasSnapshot: hasSnapshot)
     try restoreRows(backend)
-    _ = try storedInteger(AuthKey.authRevision.rawValue, in: Bucket.auth.rawValue)
+    _ = try storedInteger(AuthKey.authRevision.rawValue, in: EtcdBucket.auth.rawValue)
     if release.readsUsers { try readUsers(backend) }
     for pair in backend.pairs(.alarm) { try readAlarm(pair.key) }
-    for bucket in backend.nestedBuckets where bucket.parent == Bucket.alarm.rawValue {
+    for bucket in backend.nestedBuckets where bucket.parent == EtcdBucket.alarm.rawValue {
       try readAlarm(bucket.name)
     }
   }
@@ -38,7 +38,7 @@ extension StartSequence {
 
   private func restoreRows(_ backend: BackendFacts) throws(StartEnd) {
     for mark in ["finishedCompactRev", "scheduledCompactRev"] {
-      if let value = backend.value(mark, in: Bucket.meta.rawValue)?.value {
+      if let value = backend.value(mark, in: EtcdBucket.meta.rawValue)?.value {
         try readRevision(value)
       }
     }
@@ -51,7 +51,7 @@ extension StartSequence {
   /// Returns the keys that are not revisions but are in the range that the server reads as rows, in
   /// order.
   private func strayRowsRead(_ backend: BackendFacts) -> [StrayRow] {
-    let nested = backend.nestedBuckets.filter { $0.parent == Bucket.key.rawValue }
+    let nested = backend.nestedBuckets.filter { $0.parent == EtcdBucket.key.rawValue }
       .map { StrayRow(key: $0.name, isReadable: true) }
     let first = RevisionKey(revision: Revision(main: 1)).encoded
     let end = RevisionKey(revision: Revision(main: .max, sub: .max)).encoded
@@ -99,7 +99,7 @@ extension StartSequence {
         user = try AuthUser(decoding: pair.value.rawSpan)
       } catch { throw .panics("failed to unmarshal 'authpb.User'") }
       for role in user.roles {
-        guard let value = backend.value(role, in: Bucket.authRoles.rawValue)?.value else {
+        guard let value = backend.value(role, in: EtcdBucket.authRoles.rawValue)?.value else {
           continue
         }
         do throws(ProtoError) {

@@ -35,7 +35,7 @@ extension StartSequence {
       if let message = finding.panicAtOpening(release) { throw .panics(message) }
     }
     // Every server creates missing buckets.
-    let names = Bucket.names.map { Array($0.utf8) }
+    let names = EtcdBucket.names.map { Array($0.utf8) }
     guard parts.backend?.strayRootKeys.contains(where: names.contains) != true else {
       throw .refuses("failed to create a bucket")
     }

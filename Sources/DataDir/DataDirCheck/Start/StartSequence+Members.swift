@@ -94,7 +94,7 @@ extension StartSequence {
 
   private func readStoredMembers(_ members: inout StartMembers) throws(StartEnd) {
     guard let backend = parts.backend else { return }
-    for bucket in [Bucket.members, .membersRemoved] {
+    for bucket in [EtcdBucket.members, .membersRemoved] {
       let names =
         backend.pairs(bucket).map(\.key)
         + backend.nestedBuckets.filter { $0.parent == bucket.rawValue }.map(\.name)
@@ -109,7 +109,7 @@ extension StartSequence {
       throw .panics("couldn't read members from backend")
     }
     let isNested = backend.nestedBuckets.contains {
-      $0.parent == Bucket.cluster.rawValue
+      $0.parent == EtcdBucket.cluster.rawValue
         && $0.name == Array(ClusterKey.clusterVersion.rawValue.utf8)
     }
     guard let version = isNested ? [] : backend.cluster(.clusterVersion)?.value else { return }

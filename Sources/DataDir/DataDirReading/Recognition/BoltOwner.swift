@@ -64,7 +64,7 @@ package enum BoltOwner: Equatable, Sendable {
 
   /// Whether a name is one of etcd's buckets, except for one or two damaged bytes.
   private static func isNear(_ name: [UInt8]) -> Bool {
-    Bucket.names.contains { known in
+    EtcdBucket.names.contains { known in
       let differences = zip(known.utf8, name).count { $0 != $1 }
       return known.utf8.count == name.count && differences <= (name.count < 6 ? 1 : 2)
     }
@@ -76,7 +76,7 @@ package enum BoltOwner: Equatable, Sendable {
     _ browser: BoltBrowser
   ) throws -> Bool? {
     var damage: [BoltDamage] = []
-    guard let bucket = Bucket(rawValue: String(decoding: name, as: UTF8.self)),
+    guard let bucket = EtcdBucket(rawValue: String(decoding: name, as: UTF8.self)),
       let tree = try browser.findBucket([name], damage: &damage).tree
     else { return nil }
     var result: Bool?
@@ -90,7 +90,7 @@ package enum BoltOwner: Equatable, Sendable {
     return result
   }
 
-  private static func isKey(_ key: RawSpan, of bucket: Bucket) -> Bool {
+  private static func isKey(_ key: RawSpan, of bucket: EtcdBucket) -> Bool {
     let text = printable(key)
     return switch bucket {
     case .key: BackendRow.isRevisionKey(key)

@@ -162,7 +162,7 @@ struct LostMetas {
       let element = try LeafPage.element(0, in: page)
       let key = page.extracting(element.key)
       return element.isBucket
-        ? SchemaFormat.Bucket(rawValue: printable(key)) != nil : BackendRow.isRevisionKey(key)
+        ? EtcdBucket(rawValue: printable(key)) != nil : BackendRow.isRevisionKey(key)
     } catch {
       return false
     }

@@ -5,9 +5,9 @@ extension Redaction {
   /// Returns a key of a bucket as text; names that etcd itself defines are never redacted.
   func name(_ key: RawSpan, bucket: String) -> String {
     let name = printable(key)
-    if self == .off || Bucket(rawValue: name) != nil { return name }
+    if self == .off || EtcdBucket(rawValue: name) != nil { return name }
     let isDefined =
-      switch Bucket(rawValue: bucket) {
+      switch EtcdBucket(rawValue: bucket) {
       case .meta: MetaKey(rawValue: name) != nil
       case .cluster: ClusterKey(rawValue: name) != nil
       case .auth: AuthKey(rawValue: name) != nil
@@ -25,7 +25,7 @@ extension Redaction {
       let name = isHex ? String(field.name.dropLast(3)) : field.name
       switch (name, field.value) {
       case ("object", _): return nil
-      case ("name", _) where bucket == Bucket.members.rawValue: return field
+      case ("name", _) where bucket == EtcdBucket.members.rawValue: return field
       case ("roles", .array(let roles)):
         return JSONMember(
           name: name,

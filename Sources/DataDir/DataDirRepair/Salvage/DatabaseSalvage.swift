@@ -21,7 +21,7 @@ package struct DatabaseSalvage {
   private let rows: SalvagedTreeRows
   private let unreached: UnreachedRows
   /// State of the database from which each bucket is read.
-  private var sources: [(bucket: SchemaFormat.Bucket, tree: SalvageTree)] = []
+  private var sources: [(bucket: EtcdBucket, tree: SalvageTree)] = []
   private let progress: any ProgressSink
 
   /// Number of bytes that are written with one commit.
@@ -64,7 +64,7 @@ package struct DatabaseSalvage {
 
   /// Chooses the newest state in which each bucket is whole, or else the newest that has it.
   private mutating func chooseSources(_ trees: [SalvageTree]) throws {
-    for bucket in SchemaFormat.Bucket.allCases where bucket != .key {
+    for bucket in EtcdBucket.allCases where bucket != .key {
       var partial: SalvageTree?
       var whole: SalvageTree?
       for tree in trees where whole == nil {
@@ -153,7 +153,7 @@ extension DatabaseSalvage {
 
   private func copy(to database: Database) throws {
     try database.update { transaction throws(BoltStoreError) in
-      for bucket in SchemaFormat.Bucket.allCases {
+      for bucket in EtcdBucket.allCases {
         _ = try transaction.createBucket(Array(bucket.rawValue.utf8))
       }
     }
@@ -177,11 +177,11 @@ extension DatabaseSalvage {
   /// Pairs of a bucket that are written with one commit.
   private struct Batch {
     private let database: Database
-    private let bucket: SchemaFormat.Bucket
+    private let bucket: EtcdBucket
     private var pairs: [(key: [UInt8], value: [UInt8])] = []
     private var byteCount = 0
 
-    init(_ database: Database, _ bucket: SchemaFormat.Bucket) {
+    init(_ database: Database, _ bucket: EtcdBucket) {
       self.database = database
       self.bucket = bucket
     }

@@ -85,13 +85,13 @@ struct RootSearch {
   private static func isRoot(_ page: RawSpan, _ id: PageID) -> Bool {
     do throws(BoltError) {
       guard try PageHeader(decoding: page).id == id else { return false }
-      var missing = [SchemaFormat.Bucket.key, .meta].map { Array($0.rawValue.utf8) }
+      var missing = [EtcdBucket.key, .meta].map { Array($0.rawValue.utf8) }
       for item in 0..<(try LeafPage.count(in: page)) {
         let element = try LeafPage.element(item, in: page)
         guard element.isBucket else { return false }
         let name = page.extracting(element.key).array()
         missing.removeAll { $0 == name }
-        guard name == Array(SchemaFormat.Bucket.meta.rawValue.utf8) else { continue }
+        guard name == Array(EtcdBucket.meta.rawValue.utf8) else { continue }
         let header = try BucketHeader(decoding: page.extracting(element.value))
         guard header.isInline else { return false }
       }

@@ -50,7 +50,7 @@ struct SalvageTree {
   /// - Returns: Whether this was the whole bucket; nil if the bucket cannot be found.
   /// - Throws: `FileError` if the file cannot be read, and what the body throws.
   func forEachPair(
-    of bucket: SchemaFormat.Bucket,
+    of bucket: EtcdBucket,
     _ body: (_ key: [UInt8], _ value: [UInt8]) throws -> Void
   ) throws -> Bool? {
     guard let tree = try browser.topLevelBucket(bucket)?.tree else { return nil }
@@ -81,7 +81,7 @@ struct SalvageTree {
 
 extension BoltBrowser {
   /// Finds a bucket of etcd; nil if damage hides it.
-  fileprivate func topLevelBucket(_ bucket: SchemaFormat.Bucket) throws -> BoltBucket? {
+  fileprivate func topLevelBucket(_ bucket: EtcdBucket) throws -> BoltBucket? {
     var damage: [BoltDamage] = []
     do {
       let found = try findBucket([Array(bucket.rawValue.utf8)], damage: &damage)
@@ -93,7 +93,7 @@ extension BoltBrowser {
   }
 }
 
-extension SchemaFormat.Bucket {
+extension EtcdBucket {
   /// Whether a server can read a pair of this bucket; many of them panic if one does not decode.
   fileprivate func accepts(_ key: RawSpan, _ value: RawSpan) -> Bool {
     do {

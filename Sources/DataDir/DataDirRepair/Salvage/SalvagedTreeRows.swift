@@ -131,7 +131,7 @@ struct SalvagedTreeRows {
     var walk = LeafWalk(compactedAt: boundary)
     walk.isAfterDamage = tree.rows == nil
     if let root = tree.rows {
-      try browser.walk(root, bucket: Bucket.key.rawValue, seen: &reached) { event in
+      try browser.walk(root, bucket: EtcdBucket.key.rawValue, seen: &reached) { event in
         if case .page(let page, _) = event { progress.advance(byteCount: page.bytes.count) }
         walk.take(event)
         return true

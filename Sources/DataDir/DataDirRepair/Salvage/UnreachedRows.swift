@@ -67,7 +67,7 @@ struct UnreachedRows {
       guard let root = other.rows else { continue }
       // Pages that both trees reach are not read again.
       var seen = tree.reached
-      try other.browser.walk(root, bucket: Bucket.key.rawValue, seen: &seen) { _ in true }
+      try other.browser.walk(root, bucket: EtcdBucket.key.rawValue, seen: &seen) { _ in true }
       others.append(seen)
     }
     let bound = UInt64(file.byteCount / file.pageByteCount)

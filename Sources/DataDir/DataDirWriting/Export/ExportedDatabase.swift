@@ -49,7 +49,7 @@ package struct ExportedDatabase<Runner: WorkRunner> {
     progress.begin("export", total: rows.count, in: .things("keys"))
     try PendingRows.writeDatabase(file.path, PageSize.byteCountDefault, on: fileSystem) {
       database in
-      for bucket in Bucket.allCases {
+      for bucket in EtcdBucket.allCases {
         var batch = PendingRows(database, Array(bucket.rawValue.utf8))
         if bucket == .key {
           for row in rows {

@@ -24,7 +24,7 @@ package struct ExportedKeys {
   /// Rows of the database that could not be read, one line each.
   package private(set) var damage: [String] = []
   private var read: (Key) throws -> KeyValue?
-  private var readBuckets: () throws -> [Bucket: [StoredRow]]
+  private var readBuckets: () throws -> [EtcdBucket: [StoredRow]]
 
   /// Reads the keys of a database, also of a damaged one.
   ///
@@ -128,5 +128,5 @@ package struct ExportedKeys {
   }
 
   /// Returns the rows of all buckets but `key`.
-  package func buckets() throws -> [Bucket: [StoredRow]] { try readBuckets() }
+  package func buckets() throws -> [EtcdBucket: [StoredRow]] { try readBuckets() }
 }

@@ -16,7 +16,7 @@ struct DatabaseRewrite {
   let fileSystem: any WritableFileSystem
   let progress: any ProgressSink
   /// Rows that replace those of some buckets.
-  var buckets: [SchemaFormat.Bucket: [StoredRow]] = [:]
+  var buckets: [EtcdBucket: [StoredRow]] = [:]
   /// The rows that stay in bucket `key`; nil for all.
   var compaction: DatabaseContinuation.Compaction?
 
@@ -39,7 +39,7 @@ struct DatabaseRewrite {
   }
 
   private func copy(_ name: [UInt8], from browser: BoltBrowser, to database: Database) throws {
-    let known = SchemaFormat.Bucket(rawValue: String(decoding: name, as: UTF8.self))
+    let known = EtcdBucket(rawValue: String(decoding: name, as: UTF8.self))
     var batch = PendingRows(database, name)
     try batch.flush()
     if let known, known != .key, let rows = buckets[known] {

@@ -64,7 +64,7 @@ package struct CheckedDatabase: Sendable {
     }
     if let refused { throw DatabaseRefusal.damaged(refused) }
     guard let facts = report.parts?.backend, facts.isWhole,
-      facts.bucketNames.contains(Bucket.key.rawValue)
+      facts.bucketNames.contains(EtcdBucket.key.rawValue)
     else {
       throw DatabaseRefusal.noDatabase(path: path)
     }
@@ -88,7 +88,7 @@ package struct CheckedDatabase: Sendable {
   ///
   /// Rows about members and the log are replaced.
   var faultOfKeptRows: Finding? {
-    let kept = [Bucket.lease, .alarm, .cluster, .auth, .authUsers, .authRoles].map(\.rawValue)
+    let kept = [EtcdBucket.lease, .alarm, .cluster, .auth, .authUsers, .authRoles].map(\.rawValue)
     return report.findings.first { finding in
       finding.severity == .error && finding.place.bucket.map(kept.contains) ?? false
     }

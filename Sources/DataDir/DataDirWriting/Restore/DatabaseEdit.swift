@@ -12,7 +12,7 @@ package struct DatabaseEdit {
   private let transaction: Transaction
 
   /// Replaces a bucket by an empty one, or creates it.
-  package func empty(_ bucket: SchemaFormat.Bucket) throws(BoltStoreError) {
+  package func empty(_ bucket: EtcdBucket) throws(BoltStoreError) {
     let name = Array(bucket.rawValue.utf8)
     if try transaction.bucket(named: name) != nil { try transaction.deleteBucket(name) }
     _ = try transaction.createBucket(name)
@@ -22,7 +22,7 @@ package struct DatabaseEdit {
   package func put(
     _ value: [UInt8],
     for key: [UInt8],
-    in bucket: SchemaFormat.Bucket
+    in bucket: EtcdBucket
   ) throws(BoltStoreError) {
     try transaction.createBucketIfNeeded(Array(bucket.rawValue.utf8)).put(value, for: key)
   }
@@ -51,7 +51,7 @@ package struct DatabaseEdit {
 
   /// Adds rows to bucket `key`, each above all others.
   package func append(_ rows: [StoredRow]) throws(BoltStoreError) {
-    let bucket = try transaction.createBucketIfNeeded(Array(SchemaFormat.Bucket.key.rawValue.utf8))
+    let bucket = try transaction.createBucketIfNeeded(Array(EtcdBucket.key.rawValue.utf8))
     bucket.fillPercent = Backend.sequentialFillPercent
     for row in rows { try bucket.put(row.value, for: row.key) }
   }
@@ -60,7 +60,7 @@ package struct DatabaseEdit {
   package func replace(
     _ old: [StoredRow],
     by new: [StoredRow],
-    in bucket: SchemaFormat.Bucket
+    in bucket: EtcdBucket
   ) throws(BoltStoreError) {
     let stored = try transaction.createBucketIfNeeded(Array(bucket.rawValue.utf8))
     let known = Dictionary(old.map { ($0.key, $0.value) }) { $1 }

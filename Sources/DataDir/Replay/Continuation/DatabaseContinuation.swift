@@ -42,7 +42,7 @@ package struct DatabaseContinuation {
   /// The state after the last entry, except for bucket `key`.
   package struct Outcome {
     /// Rows of all other buckets.
-    package var buckets: [Bucket: [StoredRow]]
+    package var buckets: [EtcdBucket: [StoredRow]]
     /// The rows that the last compaction leaves; nil if none was carried out.
     package var compaction: Compaction?
     /// Users whose password is in the log only as plain text, as in 3.4; their hash is empty.

@@ -253,7 +253,7 @@ extension ReplayedState {
   }
 
   /// Returns the rows of all buckets but `key`.
-  package func buckets() throws -> [Bucket: [StoredRow]] {
+  package func buckets() throws -> [EtcdBucket: [StoredRow]] {
     try machine.commit()
     return try StoredDatabase(try memory.open("db"), path: "db", name: "db").buckets
   }

@@ -8,26 +8,26 @@ package import SchemaFormat
 /// The comparison of one small bucket with the replay.
 package struct BucketProof: Equatable, Sendable {
   /// The buckets that the log determines, in the order of the report.
-  package static let buckets: [SchemaFormat.Bucket] = [
+  package static let buckets: [EtcdBucket] = [
     .lease, .auth, .authUsers, .authRoles, .members, .membersRemoved, .cluster, .alarm,
   ]
 
   /// The bucket.
-  package let bucket: SchemaFormat.Bucket
+  package let bucket: EtcdBucket
   /// Counts of proven, unproven and different rows.
   package private(set) var counts = RowCounts()
   /// The first difference in key order.
   package private(set) var first: ReplayDifference?
 
   /// Creates an empty comparison.
-  init(_ bucket: SchemaFormat.Bucket) { self.bucket = bucket }
+  init(_ bucket: EtcdBucket) { self.bucket = bucket }
 
   /// Compares a bucket of the database with that of the replay.
   ///
   /// - Throws: `BackendError` if the bucket of the replay cannot be read.
   /// - Complexity: O(*n*) in the rows of both
   init(
-    _ bucket: SchemaFormat.Bucket,
+    _ bucket: EtcdBucket,
     of stored: StoredDatabase,
     against backend: Backend
   ) throws(BackendError) {

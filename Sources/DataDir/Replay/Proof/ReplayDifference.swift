@@ -31,7 +31,7 @@ package struct ReplayDifference: Equatable, Sendable {
   ///   - stored: The row in the database.
   ///   - original: The row as the log produces it; nil for no row.
   init(_ mismatch: RowMismatch, stored: [UInt8], original: ReplayedRows.Original?) {
-    bucket = Bucket.key.rawValue
+    bucket = EtcdBucket.key.rawValue
     revision = mismatch.at
     kind = mismatch.kind
     index = original?.index
@@ -46,7 +46,7 @@ package struct ReplayDifference: Equatable, Sendable {
 
   /// Creates a difference between rows of bucket `key`, without their contents.
   init(_ mismatch: RowMismatch) {
-    bucket = Bucket.key.rawValue
+    bucket = EtcdBucket.key.rawValue
     revision = mismatch.at
     kind = mismatch.kind
     key = ""
@@ -55,7 +55,7 @@ package struct ReplayDifference: Equatable, Sendable {
   }
 
   /// Creates a difference between rows of another bucket.
-  init(_ bucket: Bucket, key: String, observed: String, expected: String) {
+  init(_ bucket: EtcdBucket, key: String, observed: String, expected: String) {
     self.bucket = bucket.rawValue
     self.key = key
     self.observed = observed

@@ -32,7 +32,7 @@ package struct StoredDatabase: Sendable {
   /// Name of the database in the directory.
   package let name: String
   /// Rows of every existing bucket except `key`, in key order.
-  package private(set) var buckets: [SchemaFormat.Bucket: [StoredRow]] = [:]
+  package private(set) var buckets: [EtcdBucket: [StoredRow]] = [:]
   /// Damage in these buckets, one line each.
   package private(set) var damage: [String] = []
   /// The line for rows that could not be read.
@@ -47,12 +47,12 @@ package struct StoredDatabase: Sendable {
     browser = try BoltBrowser(file: file, path: path)
     self.name = name
     _ = try browser.requiredMeta()
-    for bucket in SchemaFormat.Bucket.allCases where bucket != .key {
+    for bucket in EtcdBucket.allCases where bucket != .key {
       buckets[bucket] = try rows(of: bucket)
     }
   }
 
-  private mutating func rows(of bucket: SchemaFormat.Bucket) throws -> [StoredRow]? {
+  private mutating func rows(of bucket: EtcdBucket) throws -> [StoredRow]? {
     var met: [BoltDamage] = []
     defer { damage += met.map(\.line) }
     let found: BoltBucket
@@ -81,7 +81,7 @@ package struct StoredDatabase: Sendable {
   package func value(of row: RevisionKey) throws(FileError) -> [UInt8] {
     var damage: [BoltDamage] = []
     do {
-      let bucket = try browser.findBucket([Array(Bucket.key.rawValue.utf8)], damage: &damage)
+      let bucket = try browser.findBucket([Array(EtcdBucket.key.rawValue.utf8)], damage: &damage)
       let found = try browser.findItem(row.encoded, in: bucket, damage: &damage)
       return found.map { $0.page.bytes.rawSpan.array($0.element.value) } ?? []
     } catch let error as FileError {
@@ -92,7 +92,7 @@ package struct StoredDatabase: Sendable {
   }
 
   /// Returns the value of a key in a bucket; nil if there is none.
-  package func value(_ key: String, in bucket: SchemaFormat.Bucket) -> [UInt8]? {
+  package func value(_ key: String, in bucket: EtcdBucket) -> [UInt8]? {
     buckets[bucket]?.first { $0.key == Array(key.utf8) }?.value
   }
 }

@@ -111,7 +111,7 @@ extension Trial {
     let (life, start) = (lease.ttl * 1_000, now)
     var isLate = false
     while !isLate, case let asked = now, try !unrecorded(readAll).kvs.isEmpty {
-      isLate = asked > start + life + patienceMilliseconds
+      isLate = asked > start + life + waitMillisecondsMax
       try wait(50)
     }
     shell.lines += ["sleep \(Double(now - start) / 1_000)", "etcdctl get ${P}/a"]

@@ -167,7 +167,7 @@ final class ScriptPlayer {
     let request = LeaseTimeToLiveRequest.with { ($0.id, $0.keys) = (lease, true) }
     var found = try trial.call(request)
     // The leader answers, and it may apply a write later than the member that has confirmed it.
-    let end = trial.now + trial.patienceMilliseconds
+    let end = trial.now + trial.waitMillisecondsMax
     while text(found.grantedTTL, found.keys) != right, trial.now < end {
       try trial.wait(50)
       found = try trial.unrecorded { try trial.call(request) }

@@ -99,7 +99,7 @@ extension BoltWalk {
     if stray > 0 {
       hasStrayPairs = true
       let isTaken = facts.strayRootKeys.contains {
-        Bucket.names.map { Array($0.utf8) }.contains($0)
+        EtcdBucket.names.map { Array($0.utf8) }.contains($0)
       }
       if isTaken { isWhole = false }
       collector.add(
@@ -175,25 +175,25 @@ extension BoltWalk {
   /// B9: the top-level buckets are those of etcd, and none is missing.
   mutating func checkBucketNames() {
     guard options.auditsRows else { return }
-    let known = Set(Bucket.names)
+    let known = Set(EtcdBucket.names)
     let found = Set(facts.bucketNames)
-    for name in facts.bucketNames where !known.contains(name) && name != Bucket.testBucketName {
-      let missing = Bucket.names.filter { !found.contains($0) }
+    for name in facts.bucketNames where !known.contains(name) && name != EtcdBucket.testBucketName {
+      let missing = EtcdBucket.names.filter { !found.contains($0) }
       let near = missing.first { Self.differences(name, $0) <= 2 }
       add(
         .unknownBucket,
         bucket: name,
         observed: "bucket \"\(name)\"",
         expected: near.map { "bucket \"\($0)\", which is missing and has a similar name" }
-          ?? "one of \(Bucket.names.joined(separator: ", "))"
+          ?? "one of \(EtcdBucket.names.joined(separator: ", "))"
       )
     }
     // The damage of a root bucket is already reported. A server that was killed during its first
     // start may have created only some buckets.
     guard isRootWhole, !facts.isUnused else { return }
-    for name in Bucket.names where !found.contains(name) && !unreadableNames.contains(name) {
+    for name in EtcdBucket.names where !found.contains(name) && !unreadableNames.contains(name) {
       let place = Place(file: database.name, bucket: name)
-      let isVital = name == Bucket.key.rawValue || name == Bucket.meta.rawValue
+      let isVital = name == EtcdBucket.key.rawValue || name == EtcdBucket.meta.rawValue
       if isVital { isWhole = false }
       collector.add(
         Finding(

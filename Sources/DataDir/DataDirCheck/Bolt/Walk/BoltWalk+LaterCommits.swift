@@ -95,6 +95,6 @@ extension BoltWalk {
     return nil
   }
 
-  private static let metaName = Array(SchemaFormat.Bucket.meta.rawValue.utf8)
+  private static let metaName = Array(EtcdBucket.meta.rawValue.utf8)
   private static let indexName = Array(MetaKey.consistentIndex.rawValue.utf8)
 }

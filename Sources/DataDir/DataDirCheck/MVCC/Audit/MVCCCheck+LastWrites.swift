@@ -37,7 +37,7 @@ extension MVCCCheck {
         .lastWritesMissing,
         at: Place(
           file: backend.file,
-          bucket: Bucket.key.rawValue,
+          bucket: EtcdBucket.key.rawValue,
           index: first.put.index,
           key: printable(first.put.key, limit: 120)
         ),

@@ -81,14 +81,14 @@ package struct MVCCCheck {
     if finished > scheduled {
       add(
         .compactionOrder,
-        Place(file: backend.file, bucket: Bucket.meta.rawValue),
+        Place(file: backend.file, bucket: EtcdBucket.meta.rawValue),
         observed: "finished \(finished), scheduled \(scheduled)",
         expected: "finished at or below scheduled"
       )
     } else if scheduled > finished {
       add(
         .compactionPending,
-        Place(file: backend.file, bucket: Bucket.meta.rawValue),
+        Place(file: backend.file, bucket: EtcdBucket.meta.rawValue),
         observed: "finished \(finished), scheduled \(scheduled)",
         expected: "both equal"
       )
@@ -103,7 +103,7 @@ package struct MVCCCheck {
     Place(
       file: backend.file,
       page: pair.page,
-      bucket: Bucket.meta.rawValue,
+      bucket: EtcdBucket.meta.rawValue,
       key: printable(pair.key, limit: 64)
     )
   }
@@ -116,7 +116,7 @@ package struct MVCCCheck {
     guard old != new else { return }
     add(
       .hashRules,
-      Place(file: backend.file, bucket: Bucket.key.rawValue),
+      Place(file: backend.file, bucket: EtcdBucket.key.rawValue),
       observed: "\(old) up to 3.4.33 and 3.5.15, \(new) in later releases",
       expected: "one hash"
     )
@@ -129,7 +129,7 @@ package struct MVCCCheck {
     let rowCount = backend.newerOrphans.reduce(0) { $0 + $1.rowCount }
     let observed =
       "\(rowCount) rows up to revision \(last) on \(backend.newerOrphans.count) free pages"
-    let place = Place(file: backend.file, page: first.page, bucket: Bucket.key.rawValue)
+    let place = Place(file: backend.file, page: first.page, bucket: EtcdBucket.key.rawValue)
     // Every entry raises the revision by at most one.
     let missing = UInt64(clamping: last - backend.revision)
     if let wal, let lastIndex = wal.lastIndex, let index = backend.consistentIndex {

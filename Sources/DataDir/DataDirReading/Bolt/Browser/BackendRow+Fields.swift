@@ -6,7 +6,7 @@ internal import SchemaFormat
 extension BackendRow {
   /// Decodes a value by its bucket.
   static func fields(
-    _ bucket: Bucket,
+    _ bucket: EtcdBucket,
     key: RawSpan,
     value: RawSpan
   ) throws -> [JSONMember] {

@@ -29,7 +29,7 @@ package struct BackendRow: Equatable, Sendable {
     fields = []
     failure = nil
     defer { fields = redaction.fields(fields, bucket: bucket) }
-    guard let known = Bucket(rawValue: bucket) else {
+    guard let known = EtcdBucket(rawValue: bucket) else {
       fields = [Self.bytesField("value", value)]
       return
     }
@@ -82,7 +82,7 @@ package struct BackendRow: Equatable, Sendable {
     redaction: Redaction = .off
   ) -> String {
     do {
-      switch Bucket(rawValue: bucket) {
+      switch EtcdBucket(rawValue: bucket) {
       case .key: return try RevisionKey(parsing: key).description
       case .lease where key.byteCount == 8:
         return hexadecimal(key.bigEndian(at: 0, as: UInt64.self), digits: 16)
@@ -132,7 +132,7 @@ package struct BackendRow: Equatable, Sendable {
   package static func keys(_ text: String, bucket: String) -> [[UInt8]] {
     let verbatim = Array(text.utf8)
     if let bytes = bytes(hexadecimalText: text) { return [bytes, verbatim] }
-    switch Bucket(rawValue: bucket) {
+    switch EtcdBucket(rawValue: bucket) {
     case .key:
       guard let revision = revision(text) else { return [verbatim] }
       return [

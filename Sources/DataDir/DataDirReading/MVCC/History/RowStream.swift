@@ -69,9 +69,9 @@ package struct RowStream: Sendable {
     self.browser = browser
     reached = browser.freshPageSet()
     var damage: [BoltDamage] = []
-    bucket = try browser.findBucket([Array(Bucket.key.rawValue.utf8)], damage: &damage)
+    bucket = try browser.findBucket([Array(EtcdBucket.key.rawValue.utf8)], damage: &damage)
     do {
-      let meta = try browser.findBucket([Array(Bucket.meta.rawValue.utf8)], damage: &damage)
+      let meta = try browser.findBucket([Array(EtcdBucket.meta.rawValue.utf8)], damage: &damage)
       for key in [MetaKey.finishedCompactRev, .scheduledCompactRev] {
         let value = try Self.value(key, meta, browser, &damage)
         let mark = value.flatMap { Self.revision($0) } ?? 0
@@ -135,7 +135,7 @@ package struct RowStream: Sendable {
             BoltDamage(
               page: page.id,
               item: position,
-              bucket: Bucket.key.rawValue,
+              bucket: EtcdBucket.key.rawValue,
               field: error.field,
               observed: error.observed,
               expected: error.expected

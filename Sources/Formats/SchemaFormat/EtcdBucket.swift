@@ -4,7 +4,7 @@
 /// missing bucket is an error, as is an unknown one.
 ///
 /// > Source: formats.md §6.1; upstream `server/storage/schema/bucket.go`.
-package enum Bucket: String, CaseIterable, Sendable {
+package enum EtcdBucket: String, CaseIterable, Sendable {
   /// The key-value data, by revision.
   case key
   /// Metadata of the store; see ``MetaKey``.
