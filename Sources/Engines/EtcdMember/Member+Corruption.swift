@@ -1,6 +1,6 @@
 internal import Applying
 internal import ClusterState
-internal import EtcdMessages
+package import EtcdMessages
 internal import MVCCStore
 internal import ProtoWire
 internal import SchemaFormat
@@ -123,4 +123,43 @@ extension Member {
   }
 
   private func raiseCorrupt(_ member: UInt64) { raise(.corrupt, of: member) }
+}
+
+/// A request to other members for the hash of their keys.
+///
+/// A member that does not answer, or refuses because it has no such revision, is left out.
+package struct HashInquiry: Equatable, Sendable {
+  /// Identifies the request in the answers.
+  let id: UInt64
+  /// The revision to hash, as in ``ClientRequest/hashKV(revision:)``.
+  package let revision: Int64
+  /// Ids of the members to ask.
+  package let members: [UInt64]
+}
+
+/// The answer of one member.
+package struct HashAnswer: Equatable, Sendable {
+  /// Id of the member.
+  package var member: UInt64
+  /// Its answer.
+  package var response: HashKVResponse
+
+  /// Creates an answer.
+  package init(member: UInt64, response: HashKVResponse) {
+    (self.member, self.response) = (member, response)
+  }
+}
+
+/// The check for which a member has requested hashes.
+enum CorruptionCheck: Equatable {
+  /// Compares its own hash before it takes part in the cluster.
+  case atStart(KeyValueHash)
+  /// Compares its hash, as leader, with those of its followers.
+  case periodic(KeyValueHash)
+  /// Compares the hashes of compactions, newest first; the first one was requested.
+  case compactions([KeyValueHash])
+
+  var isPeriodic: Bool { if case .periodic = self { true } else { false } }
+  var isAboutCompactions: Bool { if case .compactions = self { true } else { false } }
+  var isAtStart: Bool { if case .atStart = self { true } else { false } }
 }

@@ -1,3 +1,4 @@
+internal import BoltFormat
 internal import DataDirReading
 package import Environment
 
@@ -34,5 +35,22 @@ extension TargetReport {
     covered.readByteCount = walk.readByteCount
     covered.byteCount = walk.database.byteCount
     summaries.append((.bolt, walk.summaryLine))
+  }
+}
+
+extension DatabaseFile {
+  /// Error of bolt when it opens a database without a valid meta page; nil for an empty file, in
+  /// which it creates a new database.
+  ///
+  /// > Source: bbolt `db.go`, `Open`, `mmap`; `internal/common/meta.go`, `Validate`.
+  var openingFailure: String? {
+    guard byteCount > 0 else { return nil }
+    guard byteCount >= PageSize.byteCountDefault else { return "invalid database" }
+    guard byteCount >= 2 * PageSize.byteCountDefault else { return "file size too small" }
+    return switch metas[0]?.failures.first {
+    case .version: "version mismatch"
+    case .checksum: "checksum error"
+    case _: "invalid database"
+    }
   }
 }

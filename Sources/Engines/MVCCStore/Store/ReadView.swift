@@ -4,6 +4,7 @@ package import EtcdMessages
 internal import KeyIndexing
 internal import ProtoWire
 internal import SchemaFormat
+internal import WatchCore
 
 /// Options of a range, besides its keys.
 package struct RangeOptions: Equatable, Sendable {
@@ -180,5 +181,18 @@ package final class ReadTransaction {
   /// Ends the read.
   package func end() throws(KVError) {
     try withBackend { () throws(BackendError) in try read.end() }
+  }
+}
+
+extension ReadView: WatchHistory {
+  package func visitEvents(
+    from first: Int64,
+    through last: Int64,
+    _ body: (Event) -> Void
+  ) throws(KVError) {
+    try visitHistory(from: first, through: last) { _, event in
+      body(event)
+      return true
+    }
   }
 }
