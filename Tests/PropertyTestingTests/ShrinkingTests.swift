@@ -1,3 +1,4 @@
+import Environment
 internal import Synchronization
 internal import Testing
 

@@ -69,7 +69,7 @@ struct EngineBench {
     try measure("engine commit of one put", Self.commitCount) {
       try putScattered(end..<(end + Self.commitCount), 1)
     }
-    let order = RandomNumbers.shuffled(rowCount, seed: 4)
+    let order = shuffled(rowCount, seed: 4)
     try get("engine get", order, in: Self.random, keyByteCount: 16, Self.setScattered)
     // The first scan includes the page faults with which the kernel maps the file.
     try scan("engine first scan", rowCount + small)
@@ -95,7 +95,7 @@ struct EngineBench {
 
   /// Sets the key to a fixed pseudorandom value, so that successive rows are far apart.
   private static func setScattered(_ row: Int, in key: inout [UInt8]) {
-    var dice = RandomNumbers(seed: UInt64(row))
+    var dice = SplitMix64(seed: UInt64(row))
     set(dice.next(), in: &key, at: 0)
     set(UInt64(row), in: &key, at: 8)
   }

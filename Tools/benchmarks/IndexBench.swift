@@ -107,18 +107,3 @@ private func padded(_ number: Int, _ digits: Int) -> String {
   let text = String(number)
   return String(repeating: "0", count: max(0, digits - text.count)) + text
 }
-
-/// Returns a permutation of the numbers below a count, the same as in the Go program.
-private func shuffled(_ count: Int, seed: UInt64) -> [Int] {
-  var state = seed
-  var order = Array(0..<count)
-  for place in stride(from: count - 1, to: 0, by: -1) {
-    state &+= 0x9E37_79B9_7F4A_7C15
-    var mixed = state
-    mixed = (mixed ^ (mixed >> 30)) &* 0xBF58_476D_1CE4_E5B9
-    mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
-    mixed ^= mixed >> 31
-    order.swapAt(place, Int(mixed % UInt64(place + 1)))
-  }
-  return order
-}

@@ -33,11 +33,11 @@ struct StoreBench {
     if try files.exists(path) { try files.remove(path) }
     var store = try open()
     for (name, seed) in [("mvcc put new keys", 1), ("mvcc put again", 2)] {
-      let order = RandomNumbers.shuffled(count, seed: UInt64(seed))
+      let order = shuffled(count, seed: UInt64(seed))
       try measure(name, count) { try put(order, into: store) }
     }
     try store.commit()
-    let lookups = RandomNumbers.shuffled(count, seed: 3)
+    let lookups = shuffled(count, seed: 3)
     try measure("mvcc get", count) { try get(lookups, from: store) }
     try measure("mvcc range of 1000 keys, each", count) { try visitRanges(store) }
     try measure("mvcc HashKV, each row", 2 * count) { UInt64(try store.hashKV().hash) }

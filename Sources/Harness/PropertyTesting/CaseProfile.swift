@@ -1,3 +1,5 @@
+internal import Environment
+
 /// The mix of values that one case draws.
 ///
 /// Each case has a mix of its own, so that together they cover more. Shares are in 256ths. Case 0

@@ -1,3 +1,5 @@
+internal import Environment
+
 /// Values made of several draws, and loops.
 extension Choices {
   /// Draws an array; shrinks by removing elements and by shrinking them.

@@ -1,3 +1,5 @@
+internal import Environment
+
 /// Single values.
 extension Choices {
   /// Draws an integer of a range; shrinks toward zero.

@@ -1,3 +1,5 @@
+internal import Environment
+
 /// Random numbers for details that are not worth shrinking, such as the latency of a message.
 ///
 /// If each step of a scenario has its own, then removing one step changes little

@@ -1,3 +1,5 @@
+internal import Environment
+
 /// A table of weighted values that is drawn from many times.
 ///
 /// Draws and shrinks like ``Choices/weighted(_:)``, but prepares the table only once.

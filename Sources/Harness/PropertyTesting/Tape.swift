@@ -1,3 +1,5 @@
+internal import Environment
+
 /// The recorded sequence of choices of one case.
 ///
 /// A draw changes nothing outside this value, so it takes only a few nanoseconds.

@@ -62,15 +62,15 @@ final class SharedRenewals {
   private func renew(_ subject: Subject) {
     guard let batch = waiting.removeValue(forKey: subject), !batch.isEmpty else { return }
     waiting[subject] = []
-    send(subject, for: batch, patience: 1_000)
+    send(subject, for: batch, timeout: 1_000)
   }
 
   /// A member that hangs must not use up the TTL, so the first attempts are short.
-  private func send(_ subject: Subject, for batch: [Done], patience: Int64) {
-    let options = CallOptions(.milliseconds(patience), as: subject.caller)
+  private func send(_ subject: Subject, for batch: [Done], timeout: Int64) {
+    let options = CallOptions(.milliseconds(timeout), as: subject.caller)
     client.call(LeaseKeepAliveRequest.with { $0.id = subject.lease }, options) { [self] result in
-      if case .failure(let failure) = result, failure.isTemporary, patience < 4_000 {
-        return send(subject, for: batch, patience: 2 * patience)
+      if case .failure(let failure) = result, failure.isTemporary, timeout < 4_000 {
+        return send(subject, for: batch, timeout: 2 * timeout)
       }
       for done in batch { done(result) }
       _ = client.network.after(milliseconds: Self.pauseMilliseconds) { self.renew(subject) }
