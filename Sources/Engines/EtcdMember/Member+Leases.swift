@@ -129,16 +129,25 @@ extension Member {
     guard isLeader else { return }
     // A revocation that is not applied in time counts as lost; the lessor reports the lease again.
     pendingRevocations = pendingRevocations.filter { $0.value > now }
-    let free = Self.pendingRevocationCountMax - pendingRevocations.count
+    revocationAllowance = machine.leases.lessor.options.revokesPerCheck
+    revokeExpiredLeases()
+    for request in machine.leases.lessor.dueCheckpoints(now: now) {
+      proposeOwn(.leaseCheckpoint(request))
+    }
+  }
+
+  /// Proposes further revocations of the last check, as far as earlier ones have been applied.
+  func revokeExpiredLeases() {
+    let free = min(revocationAllowance, Self.pendingRevocationCountMax - pendingRevocations.count)
+    guard free > 0, isLeader else { return }
+    let expired = machine.leases.lessor.expiredLeases(now: now, countMax: free)
+    revocationAllowance = expired.count < free ? 0 : revocationAllowance - free
     let deadline = now.adding(milliseconds: options.requestMilliseconds)
-    for lease in machine.leases.lessor.expiredLeases(now: now, countMax: max(0, free)) {
+    for lease in expired {
       pendingRevocations[lease] = deadline
       counts.expiredLeases += 1
       // The entry also deletes the keys of the lease, which needs write permission.
       proposeOwn(.leaseRevoke(.with { $0.id = lease.rawValue }), by: machine.auth.root)
-    }
-    for request in machine.leases.lessor.dueCheckpoints(now: now) {
-      proposeOwn(.leaseCheckpoint(request))
     }
   }
 }

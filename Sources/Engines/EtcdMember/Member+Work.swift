@@ -167,6 +167,7 @@ extension Member {
     }
     try answerReads()
     try admitDelayed()
+    revokeExpiredLeases()
     if machine.appliedIndex > snapshotIndex + options.snapshotCount { needsSnapshot = true }
   }
 

@@ -116,6 +116,8 @@ package final class Member {
   var transfers: [SnapshotTransfer] = []
   /// Expired leases whose revocation was proposed and not applied, and until when to wait for it.
   var pendingRevocations: [LeaseID: Instant] = [:]
+  /// Number of expired leases that may still be revoked before the next check.
+  var revocationAllowance = 0
   /// Request id under which name and client URLs were last published.
   var publication: UInt64 = 0
   /// Whether that has been applied since the start; from then on the member can serve clients.
