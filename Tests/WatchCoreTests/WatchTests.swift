@@ -10,9 +10,11 @@ private struct Past: WatchHistory {
 
   static let events = [put("a", at: 2), put("b", at: 3), deletion("a", at: 4)]
 
-  func visitEvents(from first: Int64, through last: Int64, _ body: (Event) -> Void) throws(Never) {
+  func visitEvents(from first: Int64, through last: Int64, _ body: (Event) -> Bool) throws(Never) {
     for event in Self.events {
-      if let revision = event.kv?.modRevision, first <= revision, revision <= last { body(event) }
+      if let revision = event.kv?.modRevision, first <= revision, revision <= last, !body(event) {
+        return
+      }
     }
   }
 

@@ -11,10 +11,12 @@ package protocol WatchHistory<Failure> {
   var compactRevision: Int64 { get }
 
   /// Calls a closure with all events between two main revisions, both included, in order.
+  ///
+  /// The closure returns whether to continue.
   func visitEvents(
     from first: Int64,
     through last: Int64,
-    _ body: (Event) -> Void
+    _ body: (Event) -> Bool
   ) throws(Failure)
 
   /// Returns the key-value pair before an event; nil if there was none or it is compacted.
@@ -48,4 +50,9 @@ struct EventBatch: Equatable, Sendable {
     lastRevision = revision
     events.append(event)
   }
+}
+
+extension Event {
+  /// Size of the key and the value in bytes.
+  var byteCount: Int { (kv?.key.count ?? 0) + (kv?.value.count ?? 0) }
 }

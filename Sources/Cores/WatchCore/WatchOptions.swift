@@ -6,6 +6,14 @@
 package struct WatchOptions: Hashable, Sendable {
   /// Maximum number of pending event responses in a stream.
   package var bufferCount = 128
+  /// Size of the keys and values in these responses at which the buffer is full, too.
+  ///
+  /// > Deviation: upstream counts only responses.
+  package var bufferByteCount = 4 << 20
+  /// Work after which a pass over the history ends, measured as bytes read.
+  ///
+  /// > Deviation: upstream reads the whole history in each pass, on a thread of its own.
+  package var passCostMax = 4 << 20
   /// Maximum number of unsynced watchers that one pass handles.
   package var watchersPerSync = 512
   /// Maximum number of revisions in one batch of events.

@@ -57,24 +57,30 @@ extension WatchableStore {
     synced = WatcherGroup()
   }
 
-  /// Adds an event to the batch of each watcher that has not received it.
+  /// Adds an event to the batch of each watcher that has not received it; returns their number.
+  @discardableResult
   private func add(
     _ event: Event,
     for group: WatcherGroup,
     to batches: inout [WatcherSerial: EventBatch]
-  ) {
-    guard let kv = event.kv else { return }
+  ) -> Int {
+    guard let kv = event.kv else { return 0 }
+    var count = 0
     group.watchers(of: kv.key) { serial in
       guard let watcher = watchers[serial], kv.modRevision >= watcher.minRevision else { return }
       batches[serial, default: EventBatch()].append(event, options)
+      count += 1
     }
+    return count
   }
 
   // MARK: - Unsynced watchers and victims
 
   /// Sends each unsynced watcher a batch of events from history.
   ///
-  /// One call handles at most ``WatchOptions/watchersPerSync`` watchers.
+  /// One call handles at most ``WatchOptions/watchersPerSync`` watchers, and reads history up to
+  /// ``WatchOptions/passCostMax``. The next call continues there, so watchers that are further
+  /// behind wait until the end is reached, and cannot keep the others from reaching it.
   ///
   /// A watcher whose next revision is compacted is notified and removed. Each call starts after the
   /// last watcher of the previous call, so that slow watchers do not delay others.
@@ -88,24 +94,62 @@ extension WatchableStore {
   package mutating func syncWatchers<History: WatchHistory>(
     _ history: History
   ) throws(History.Failure) -> Int {
+    isCatchingUp = false
     guard unsynced.count > 0 else { return 0 }
     let compactRevision = history.compactRevision
-    let chosen = chooseUnsynced(compactRevision)
-    var group = WatcherGroup()
-    var first = Int64.max
+    let chosen = chooseUnsynced(compactRevision).filter { hasRoom($0) }
+    let starts = chosen.compactMap { watchers[$0]?.minRevision }.filter { $0 >= compactRevision }
+    let first = starts.filter { $0 >= nextPassRevision }.min() ?? starts.min() ?? .max
+    var (group, behind) = (WatcherGroup(), Set<WatcherSerial>())
     for serial in chosen {
       guard let watcher = watchers[serial], watcher.minRevision >= compactRevision else { continue }
-      group.insert(serial, watcher.range)
-      first = min(first, watcher.minRevision)
-    }
-    var batches: [WatcherSerial: EventBatch] = [:]
-    if first <= currentRevision {
-      try history.visitEvents(from: first, through: currentRevision) {
-        add($0, for: group, to: &batches)
+      if watcher.minRevision < first {
+        behind.insert(serial)
+      } else {
+        group.insert(serial, watcher.range)
       }
     }
-    for serial in chosen { deliver(batches[serial], to: serial, compactRevision) }
+    let (batches, next) = try read(history, from: first, for: group)
+    nextPassRevision = next > currentRevision ? 0 : next
+    for serial in chosen where !behind.contains(serial) {
+      deliver(batches[serial], to: serial, next: next, compactRevision)
+    }
+    isCatchingUp = group.count > 0
     return unsynced.count
+  }
+
+  /// Whether to read history for a watcher: not while its client has many bytes left to read.
+  private mutating func hasRoom(_ serial: WatcherSerial) -> Bool {
+    guard let stream = watchers[serial]?.stream, let byteCount = streams[stream]?.byteCount,
+      byteCount >= options.bufferByteCount
+    else { return true }
+    streams[stream]?.wasSkipped = true
+    return false
+  }
+
+  /// Reads whole revisions for one pass, and returns the batches and the first revision not read.
+  private func read<History: WatchHistory>(
+    _ history: History,
+    from first: Int64,
+    for group: WatcherGroup
+  ) throws(History.Failure) -> (batches: [WatcherSerial: EventBatch], next: Int64) {
+    var (cost, last, next) = (0, first, currentRevision + 1)
+    var batches: [WatcherSerial: EventBatch] = [:]
+    if first <= currentRevision {
+      try history.visitEvents(from: first, through: currentRevision) { event in
+        let revision = event.kv?.modRevision ?? 0
+        if cost >= options.passCostMax, revision > last {
+          next = min(next, revision)
+          return false
+        }
+        // Decoding a row takes about as long as copying a kilobyte; its watchers share the result.
+        let rowCost = 1_024 + event.byteCount
+        cost += rowCost + add(event, for: group, to: &batches) * rowCost / 8
+        last = revision
+        return true
+      }
+    }
+    return (batches, next)
   }
 
   /// Selects the watchers for one pass; removes those that were told about a compaction.
@@ -131,12 +175,12 @@ extension WatchableStore {
   private mutating func deliver(
     _ batch: EventBatch?,
     to serial: WatcherSerial,
+    next: Int64,
     _ compactRevision: Int64
   ) {
     guard var watcher = watchers[serial] else { return }
     // The buffer was too full for the compaction notice; the next pass tries again.
     if watcher.minRevision < compactRevision { return }
-    let next = currentRevision + 1
     watcher.minRevision = max(watcher.minRevision, next)
     if let batch, batch.moreRevision != 0 { watcher.minRevision = batch.moreRevision }
     watchers[serial]?.minRevision = watcher.minRevision
@@ -157,6 +201,7 @@ extension WatchableStore {
   private mutating func makeVictim(_ serial: WatcherSerial, _ batch: EventBatch) {
     watchers[serial]?.state = .victim(batch)
     victims.insert(serial)
+    if let stream = watchers[serial]?.stream { streams[stream]?.victims.append(serial) }
   }
 
   /// Tries again to deliver the batches of victims.
@@ -167,13 +212,26 @@ extension WatchableStore {
   /// > Source: features.md W-17; upstream `server/storage/mvcc/watchable_store.go`, `moveVictims`.
   @discardableResult
   package mutating func moveVictims() -> Int {
-    var movedCount = 0
-    for serial in victims.sorted() {
+    Set(victims.compactMap { watchers[$0]?.stream }).sorted().reduce(0) { $0 + moveVictims(on: $1) }
+  }
+
+  /// Does the same for one stream; call it when the client has read all pending responses.
+  ///
+  /// A client may have more watchers of a key on one stream than the buffer has room for.
+  package mutating func moveVictims(on stream: StreamID) -> Int {
+    if streams[stream]?.wasSkipped == true {
+      streams[stream]?.wasSkipped = false
+      isCatchingUp = true
+    }
+    guard !victims.isEmpty else { return 0 }
+    var (rest, movedCount) = (streams[stream]?.victims[...] ?? [], 0)
+    defer { streams[stream]?.victims = Array(rest) }
+    while streams[stream]?.isFull(options) == false, let serial = rest.popFirst() {
       guard let watcher = watchers[serial], case .victim(let batch) = watcher.state else {
         continue
       }
       // With this batch, the watcher has received everything below `minRevision`.
-      guard send(batch.events, to: watcher, revision: watcher.minRevision - 1) else { continue }
+      _ = send(batch.events, to: watcher, revision: watcher.minRevision - 1)
       movedCount += 1
       victims.remove(serial)
       if watcher.minRevision > currentRevision {
@@ -183,6 +241,7 @@ extension WatchableStore {
         unsynced.insert(serial, watcher.range)
       }
     }
+    if movedCount > 0, unsynced.count > 0 { isCatchingUp = true }
     return movedCount
   }
 
@@ -216,11 +275,11 @@ extension WatchableStore {
     as delivery: Delivery = Delivery(),
     _ set: (inout WatchResponse) -> Void
   ) -> Bool {
-    guard let eventCount = streams[stream]?.eventCount else { return true }
-    guard eventCount < options.bufferCount else { return false }
+    guard streams[stream]?.isFull(options) != true else { return false }
     var response = WatchResponse.with { $0.watchID = id.rawValue }
     set(&response)
-    let waiting = Waiting(id: id, response: response, delivery: delivery, isControl: false)
+    var waiting = Waiting(id: id, response: response, delivery: delivery, isControl: false)
+    waiting.byteCount = response.events.reduce(0) { $0 + $1.byteCount }
     append(waiting, to: stream)
     return true
   }

@@ -34,6 +34,10 @@ package struct WatchableStore: Sendable {
   private var readyStreams: [StreamID] = []
   /// Last watcher that a pass has handled; the next pass starts after it.
   var lastChosen = WatcherSerial(number: 0, slot: 0)
+  /// First revision that the last pass did not read; 0 if it has read to the end.
+  var nextPassRevision: Int64 = 0
+  /// Whether ``syncWatchers(_:)`` should be called again soon, because watchers can make progress.
+  package internal(set) var isCatchingUp = false
 
   /// Creates a store without watchers, at the current revision of the key space.
   package init(options: WatchOptions = WatchOptions(), revision: Int64) {

@@ -69,6 +69,8 @@ struct Waiting: Equatable, Sendable {
   var delivery = Delivery()
   /// Whether this responds to a request; then it is accepted even if the buffer is full.
   let isControl: Bool
+  /// Size of the keys and values of its events.
+  var byteCount = 0
 }
 
 /// A watch stream with its pending responses.
@@ -90,12 +92,24 @@ struct WatchStream: Sendable {
   var nextID: Int64 = 0
   /// Whether it is in the store's list of streams with new responses.
   var isReady = false
+  /// Size of the keys and values of the pending events.
+  private(set) var byteCount = 0
+  /// Watchers whose batches wait for room in the buffer, oldest first; some may be removed.
+  var victims: [WatcherSerial] = []
+  /// Whether a pass has skipped one of its watchers, because the buffer was full.
+  var wasSkipped = false
 
   /// Pending responses, in order.
   var waiting: ArraySlice<Waiting> { queue[head...] }
   var eventCount: Int { queue.count - head - controlCount }
 
+  /// Whether the buffer takes no more events.
+  func isFull(_ options: WatchOptions) -> Bool {
+    eventCount >= options.bufferCount || byteCount >= options.bufferByteCount
+  }
+
   mutating func append(_ item: Waiting) {
+    byteCount += item.byteCount
     queue.append(item)
     if item.isControl { controlCount += 1 }
   }
@@ -105,6 +119,7 @@ struct WatchStream: Sendable {
     guard head < queue.count else { return nil }
     let item = queue[head]
     if item.isControl { controlCount -= 1 }
+    byteCount -= item.byteCount
     head += 1
     if head == queue.count {
       queue.removeAll(keepingCapacity: true)
@@ -121,5 +136,6 @@ struct WatchStream: Sendable {
     queue.removeFirst(head)
     head = 0
     queue.removeAll { $0.id == id && !$0.isControl }
+    byteCount = queue.reduce(0) { $0 + $1.byteCount }
   }
 }

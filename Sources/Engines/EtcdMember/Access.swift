@@ -28,7 +28,7 @@ extension ClientRequest {
       return alarm.action == .get && isOpenToUsers ? .user : .admin
     case .request(.compaction): return isHardened ? .admin : .atApply
     case .request(.leaseGrant), .request(.leaseRevoke): return isHardened ? .user : .atApply
-    case .request: return .atApply
+    case .request, .awaitToken: return .atApply
     case .keepAlive, .leases: return isHardened ? .user : .open
     case .timeToLive(let request):
       return isHardened || request.keys && rules.checksLeaseKeys ? .user : .open

@@ -45,6 +45,8 @@ package enum ClientRequest: Equatable, Sendable {
   case moveLeader(UInt64)
   /// Checks, begins or cancels a downgrade of the cluster.
   case downgrade(DowngradeRequest)
+  /// Waits until the member has applied the entry that creates the client's simple token.
+  case awaitToken
   /// Asks for the status of the member.
   case status
   /// Rewrites the database without free pages.

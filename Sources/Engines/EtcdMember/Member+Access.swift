@@ -80,6 +80,7 @@ extension Member {
     case .snapshot: answer(call, .snapshot(storageVersion: machine.storageVersion))
     case .moveLeader(let id): try moveLeader(to: id, call)
     case .downgrade(let request): try read(.downgrade(request), call, user)
+    case .awaitToken: answer(call, .done)
     case .status: answer(call, .status(status))
     case .defragment: try defragment(call)
     }

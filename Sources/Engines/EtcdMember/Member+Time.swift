@@ -8,6 +8,7 @@ internal import ProtoWire
 internal import RaftCore
 internal import SnapStore
 internal import WALStore
+internal import WatchCore
 
 // Timers and maintenance.
 extension Member {
@@ -23,7 +24,9 @@ extension Member {
         expireReads()
         reportProgress()
         reportSlowTransfers()
+        watches.moveVictims()
         try syncWatchers()
+      case .watchers: try syncWatchers()
       case .commit: try commit()
       case .compaction: try compact()
       case .leases:

@@ -35,7 +35,9 @@ extension Member {
       } else {
         watches.handle(request, on: stream)
       }
-      try syncWatchers()
+      // Many requests in a row share the next pass.
+      guard case .create(let create) = request.request, create.startRevision != 0 else { return }
+      if !watches.isCatchingUp { try syncWatchers() }
     }
   }
 
@@ -66,7 +68,13 @@ extension Member {
   package func nextWatchResponse(on stream: StreamID) -> [WatchResponse]? {
     guard end == nil else { return nil }
     do throws(KVError) {
-      return try watches.next(from: stream, header: header, machine.store.view)
+      repeat {
+        if let next = try watches.next(from: stream, header: header, machine.store.view) {
+          return next
+        }
+      } while watches.moveVictims(on: stream) > 0
+      if watches.isCatchingUp { timers.run(.watchers, while: true, now) }
+      return nil
     } catch {
       stop(after: .state(.store(error)))
       return nil
@@ -82,7 +90,6 @@ extension Member {
 
   /// Sends unsynced watchers the events that they have missed.
   func syncWatchers() throws(MemberError) {
-    _ = watches.moveVictims()
     try withState { () throws(ApplyError) in
       do throws(KVError) { try watches.syncWatchers(machine.store.view) } catch {
         throw .store(error)

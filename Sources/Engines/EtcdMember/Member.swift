@@ -262,6 +262,7 @@ package final class Member {
       try work()
       try answerPhysicalCompactions()
       timers.run(.compaction, while: machine.store.isCompacting, now)
+      timers.run(.watchers, while: watches.isCatchingUp, now)
     } catch {
       stop(after: error)
     }

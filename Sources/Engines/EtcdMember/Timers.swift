@@ -11,6 +11,8 @@ struct Timers {
     case tick
     /// Deadlines of clients, and watchers that lag behind.
     case clients
+    /// The next pass over the history; runs only while watchers catch up.
+    case watchers
     /// A commit of the database.
     case commit
     /// The next step of a compaction; runs only while there is one.
@@ -34,6 +36,7 @@ struct Timers {
       switch task {
       case .tick: options.heartbeatMilliseconds
       case .clients: 100
+      case .watchers: 1
       case .commit: options.commitMilliseconds
       case .compaction: options.compactionMilliseconds
       case .leases: 500
@@ -45,7 +48,7 @@ struct Timers {
     deadlines = intervals.map {
       $0 > 0 ? now.adding(milliseconds: $0) : Self.never
     }
-    deadlines[Purpose.compaction.rawValue] = Self.never
+    for purpose in [Purpose.compaction, .watchers] { deadlines[purpose.rawValue] = Self.never }
   }
 
   private static let never = Instant(milliseconds: .max)

@@ -275,7 +275,8 @@ package final class MemberRunner {
   /// Number of watch streams that are served between two writes to the sockets.
   private static var watchGroupCount: Int { 32 }
 
-  private func setAlarm() {
+  /// Sets a timer for the member's next deadline.
+  func setAlarm() {
     // A member that has stopped has no timers any more.
     guard member.end == nil else { return }
     let next = member.nextDeadline

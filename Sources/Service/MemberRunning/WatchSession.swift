@@ -27,6 +27,7 @@ package final class WatchSession {
     guard isPaused else { return }
     isPaused = false
     send()
+    runner?.setAlarm()
   }
 
   /// Cancels the watchers; nothing is received any more.

@@ -77,13 +77,13 @@ struct WatchPast: WatchHistory {
   func visitEvents(
     from first: Int64,
     through last: Int64,
-    _ body: (Event) -> Void
+    _ body: (Event) -> Bool
   ) throws(Falsified) {
     // Events below the compact revision are gone, so the reader would miss them without noticing.
     if first < compactRevision { throw Falsified("history is read from \(first), compacted") }
     guard max(first, 2) <= min(last, written) else { return }
     for revision in max(first, 2)...min(last, written) {
-      for event in all.events(at: revision) { body(event) }
+      guard all.events(at: revision).allSatisfy(body) else { return }
     }
   }
 

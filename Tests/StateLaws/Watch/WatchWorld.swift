@@ -59,6 +59,8 @@ struct WatchWorld {
     options.batchRevisionCountMax = choices.int(in: 1...2)
     options.fragmentByteCount = choices.element(of: [60, 30, 1_000])
     options.sentCountMax = choices.int(in: 0...2)
+    options.passCostMax = choices.element(of: [1 << 20, 1, 3_000])
+    options.bufferByteCount = choices.element(of: [1 << 20, 1 << 10, 4])
     self.options = options
     let past = WatchPast(all: all, written: 1, compactRevision: 0)
     let store = WatchableStore(options: options, revision: 1)

@@ -188,11 +188,8 @@ extension ReadView: WatchHistory {
   package func visitEvents(
     from first: Int64,
     through last: Int64,
-    _ body: (Event) -> Void
+    _ body: (Event) -> Bool
   ) throws(KVError) {
-    try visitHistory(from: first, through: last) { _, event in
-      body(event)
-      return true
-    }
+    try visitHistory(from: first, through: last) { _, event in body(event) }
   }
 }

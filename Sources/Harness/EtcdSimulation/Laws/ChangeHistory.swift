@@ -45,6 +45,7 @@ struct ChangeHistory {
     var found: [Int64: [Event]] = [:]
     try store.view.visitEvents(from: first, through: store.currentRevision) {
       found[$0.kv?.modRevision ?? 0, default: []].append($0)
+      return true
     }
     for revision in first...store.currentRevision {
       let stored = found[revision] ?? []

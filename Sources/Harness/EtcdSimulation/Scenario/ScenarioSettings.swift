@@ -87,6 +87,7 @@ struct ScenarioSettings: CustomStringConvertible {
       $0.compactionRowCount = 2
       $0.watch.bufferCount = 1
       $0.watch.batchRevisionCountMax = 4
+      $0.watch.passCostMax = 8 << 10
       $0.watch.fragmentByteCount = 100
     }
   }

@@ -119,6 +119,8 @@ final class LeaderStream: StreamHandler {
     findLeader()
   }
 
+  func drained() { watch?.resume() }
+
   func closed() { watch = nil }
 
   private func findLeader() {

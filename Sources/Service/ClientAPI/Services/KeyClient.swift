@@ -94,7 +94,11 @@ final class KeyWatch {
         if receive(response.header ?? ResponseHeader(), event) { return close() }
       }
     }
+    if call.isCongested { session?.pause() }
   }
+
+  /// Continues after the client has read the responses of the call.
+  func resume() { session?.resume() }
 
   private func close() {
     session?.close()

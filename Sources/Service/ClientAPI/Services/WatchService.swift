@@ -1,3 +1,4 @@
+internal import EtcdMember
 internal import EtcdMessages
 internal import MemberRunning
 
@@ -24,6 +25,10 @@ final class WatchCall: StreamHandler {
   init(_ api: ClientAPI, _ call: Call) {
     self.call = call
     session = api.runner.watch { [unowned self] responses in send(responses) }
+    guard call.context.credentials.token != nil else { return }
+    // Another member may have issued the token. If it is invalid, each create request is refused.
+    call.pauseRequests()
+    api.runner.call(.awaitToken, call.context.credentials) { _ in call.resumeRequests() }
   }
 
   func received(_ request: WatchRequest) {
