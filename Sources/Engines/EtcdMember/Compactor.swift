@@ -13,6 +13,8 @@ struct Compactor {
   private var isPaused = true
   /// Revision of the last compaction that was proposed.
   private var last: Int64 = 0
+  /// Number of samples until the next periodic compaction.
+  private var samplesLeft: Int64 = 0
 
   init(_ mode: MemberOptions.AutoCompaction, _ now: Instant) {
     self.mode = mode
@@ -29,9 +31,10 @@ struct Compactor {
   ///
   /// - Parameters:
   ///   - revision: The current revision.
+  ///   - compacted: The compact revision, which shows whether the last proposal was applied.
   ///   - now: The current time.
   /// - Returns: The revision to compact to; nil if there is nothing to do now.
-  mutating func next(_ revision: Int64, _ now: Instant) -> Int64? {
+  mutating func next(_ revision: Int64, compacted: Int64, _ now: Instant) -> Int64? {
     let wanted: Int64?
     switch mode {
     case .off: return nil
@@ -46,10 +49,11 @@ struct Compactor {
       samples.append(revision)
       let count = Int(clamping: period / interval)
       if samples.count > count + 1 { samples.removeFirst(samples.count - count - 1) }
-      wanted = samples.count > count ? samples[0] : nil
+      samplesLeft -= 1
+      wanted = samples.count > count && (samplesLeft <= 0 || compacted < last) ? samples[0] : nil
     }
-    guard !isPaused, let wanted, wanted > 0, wanted != last else { return nil }
-    last = wanted
+    guard !isPaused, let wanted, wanted > max(0, compacted) else { return nil }
+    (last, samplesLeft) = (wanted, Self.samplesPerInterval)
     return wanted
   }
 

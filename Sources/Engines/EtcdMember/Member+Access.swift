@@ -63,7 +63,7 @@ extension Member {
     case .request(.authenticate(let login)): try read(.login(login), call, nil)
     case .request(.v2(let request)): try proposeV2(request, call)
     case .request(let request):
-      if hashPassword(in: request, call, user) { return }
+      if try hashPassword(in: request, call, user) { return }
       try propose(checked(request), call, user)
     case .keepAlive(let lease): try keepAlive(lease, call)
     case .timeToLive(let request): try timeToLive(request, call)
@@ -82,7 +82,7 @@ extension Member {
     case .downgrade(let request): try read(.downgrade(request), call, user)
     case .awaitToken: answer(call, .done)
     case .status: answer(call, .status(status))
-    case .defragment: try defragment(call)
+    case .defragment: try requestDefragmentation(call)
     }
   }
 

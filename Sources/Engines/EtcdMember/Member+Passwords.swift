@@ -56,7 +56,7 @@ extension Member {
     in request: InternalRaftRequest.Request,
     _ call: CallID,
     _ user: AuthInfo?
-  ) -> Bool {
+  ) throws(ClientError) -> Bool {
     guard !machine.rules.hashesAtApply else { return false }
     let password: String
     switch request {
@@ -65,8 +65,19 @@ extension Member {
       password = change.password
     default: return false
     }
-    compute(.hash, password, for: WaitingPassword(call: call, request: request, user: user))
+    // Anybody could keep bcrypt busy if the permission were checked only when the entry is applied.
+    if adminRefusal(of: user) == nil {
+      compute(.hash, password, for: WaitingPassword(call: call, request: request, user: user))
+    } else {
+      try read(.password(request), call, user)
+    }
     return true
+  }
+
+  /// Why a user may not manage others; nil if that is allowed.
+  func adminRefusal(of user: AuthInfo?) -> AuthError? {
+    do throws(AuthError) { try machine.auth.checkAdmin(user ?? .anonymous) } catch { return error }
+    return nil
   }
 
   /// Memory for clients that wait for bcrypt; anybody can send passwords faster than it works.

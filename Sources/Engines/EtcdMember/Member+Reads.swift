@@ -15,6 +15,8 @@ struct WaitingRead {
     case members
     /// The password of a login, which must be the newest.
     case login(InternalAuthenticateRequest)
+    /// The permission to set a password, which a member that lags behind may not know yet.
+    case password(InternalRaftRequest.Request)
     /// The renewal of a lease, by a member that must make sure that it leads.
     case renewal(LeaseID)
     /// The leader's keys, compared with what its followers have answered.
@@ -29,7 +31,7 @@ struct WaitingRead {
       switch self {
       case .range(let request): request.serializable
       case .txn(let txn): txn.isSerializable
-      case .members, .login, .downgrade, .renewal, .corruption: false
+      case .members, .login, .password, .downgrade, .renewal, .corruption: false
       }
     }
   }
@@ -67,6 +69,9 @@ extension Member {
     _ user: AuthInfo?
   ) throws(ClientError) {
     try check(query)
+    guard readyReads.count + reads.next.count < Self.waitingReadCountMax else {
+      throw .tooManyRequests
+    }
     let deadline = now.adding(milliseconds: options.requestMilliseconds)
     let read = WaitingRead(query: query, call: call, user: user, deadline: deadline)
     if query.isSerializable {
@@ -77,6 +82,9 @@ extension Member {
     reads.next.append(read)
     beginRound()
   }
+
+  /// Number of reads that may wait; a client can send them faster than they are answered.
+  private static var waitingReadCountMax: Int { 100_000 }
 
   /// Starts a linearizable read for the member itself.
   func readForItself(_ query: WaitingRead.Query) {
@@ -91,7 +99,7 @@ extension Member {
       switch query {
       case .range(let range): try check.check(range)
       case .txn(let txn): try check.check(txn)
-      case .members, .login, .downgrade, .renewal, .corruption: break
+      case .members, .login, .password, .downgrade, .renewal, .corruption: break
       }
     } catch {
       throw .refused(.kv(error))
@@ -203,6 +211,11 @@ extension Member {
     case .members: answer(call, .members(machine.cluster.members, added: nil))
     case .login(let login):
       attempt(call) { () throws(ClientError) in try checkPassword(of: login, call) }
+    case .password(let request):
+      if let refusal = adminRefusal(of: read.user) {
+        return answer(call, .failure(.refused(.auth(refusal))))
+      }
+      attempt(call) { () throws(ClientError) in _ = try hashPassword(in: request, call, read.user) }
     case .downgrade(let request):
       attempt(call) { () throws(ClientError) in try downgrade(request, call) }
     case .renewal(let lease):
@@ -218,36 +231,17 @@ extension Member {
     of read: WaitingRead
   ) throws(MemberError) {
     observer?.workBegan()
+    let cost = machine.store.counts.readCost
+    defer { readAllowance -= 1 + (machine.store.counts.readCost - cost) / 8 }
     let result = try withState { () throws(ApplyError) in try machine.read(request, by: read.user) }
     observer?.workEnded(.read(result))
     let timeLeft = read.deadline.milliseconds(since: now)
     observer?.clientWaited(milliseconds: options.requestMilliseconds - timeLeft)
     switch result {
-    case .success(let response):
-      readAllowance -= response.readCost
-      answer(call, .applied(response))
+    case .success(let response): answer(call, .applied(response))
     case .failure(let refusal): answer(call, .failure(.refused(refusal)))
     }
   }
-}
-
-extension Applied.Response {
-  /// The work of a read: 1, and that of its ranges.
-  fileprivate var readCost: Int {
-    switch self {
-    case .range(let response): 1 + response.readCost
-    case .txn(let response):
-      response.responses.reduce(1) {
-        if case .range(let range) = $1.response { $0 + range.readCost } else { $0 }
-      }
-    default: 1
-    }
-  }
-}
-
-extension RangeResponse {
-  /// The number of keys, in which each 256 bytes of a value count as one more.
-  fileprivate var readCost: Int { kvs.reduce(0) { $0 + 1 + $1.value.count / 256 } }
 }
 
 extension TxnRequest {

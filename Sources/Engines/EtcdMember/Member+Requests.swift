@@ -137,7 +137,7 @@ extension Member {
   ) throws(ClientError) {
     if leader == Message.none {
       guard UInt64(proposals.count) < Self.backlogMax else { throw .tooManyRequests }
-      proposals.append(entry)
+      proposals.append((requestID, entry))
     } else {
       do throws(RaftError) {
         try node.propose(entry)
@@ -155,7 +155,7 @@ extension Member {
   func proposeWaiting() {
     let entries = proposals
     proposals = []
-    for entry in entries {
+    for (_, entry) in entries {
       // If raft drops the proposal, its client gets a timeout.
       do throws(RaftError) { try node.propose(entry) } catch { continue }
     }
@@ -239,6 +239,7 @@ extension Member {
       counts.failedProposals += 1
       answer(call, .failure(timeout(since: waiting.start)))
     }
+    proposals.removeAll { waiting[$0.requestID] == nil }
   }
 
   /// Returns the timeout error with the probable cause.
@@ -271,6 +272,7 @@ extension Member {
     physicalCompactions = []
     if let transfer { answer(transfer.call, .failure(error)) }
     transfer = nil
+    for (call, _) in exchange(&defragmentations, with: []) { answer(call, .failure(error)) }
     // Those of the next round, too.
     reads.current += readyReads + reads.next
     (readyReads, reads.next) = ([], [])

@@ -24,6 +24,8 @@ extension Member {
         expireReads()
         reportProgress()
         reportSlowTransfers()
+        checkCompactor()
+        try defragmentAfterTransfer()
         watches.moveVictims()
         try syncWatchers()
       case .watchers: try syncWatchers()
@@ -81,7 +83,7 @@ extension Member {
     }
   }
 
-  /// Removes files that are not needed, publishes the name if it is lost, and compacts.
+  /// Removes files that are not needed, and publishes the name if it is lost.
   ///
   /// > Source: features.md ES-8, ES-9; `purgeFile`.
   private func keepHouse() throws(MemberError) {
@@ -93,7 +95,11 @@ extension Member {
     }
     publish()
     try updateStorageVersion()
-    if let revision = compactor.next(machine.revision, now) {
+  }
+
+  /// Proposes an automatic compaction if one is due.
+  private func checkCompactor() {
+    if let revision = compactor.next(machine.revision, compacted: machine.compactRevision, now) {
       proposeOwn(.compaction(.with { $0.revision = revision }))
     }
   }
@@ -153,10 +159,34 @@ extension Member {
     }
   }
 
+  /// Defragments the database; the leader of a large one first transfers leadership.
+  ///
+  /// > Deviation: etcd sends heartbeats while it defragments. This member cannot, so the cluster
+  /// > would be without a leader for an election timeout.
+  func requestDefragmentation(_ call: CallID) throws(ClientError) {
+    guard isLeader, machine.backend.byteCountInUse > options.leaderDefragmentationByteCountMax,
+      let successor = longestConnected
+    else { return try defragment(call) }
+    node.transferLeadership(to: successor)
+    defragmentations.append((call, now.adding(milliseconds: options.electionMilliseconds)))
+  }
+
+  /// Defragments once another member leads, or the transfer has timed out.
+  private func defragmentAfterTransfer() throws(MemberError) {
+    guard let (call, deadline) = defragmentations.first,
+      leader != id && leader != Message.none || deadline <= now
+    else { return }
+    defragmentations.removeFirst()
+    do throws(ClientError) { try defragment(call) } catch {
+      answer(call, .failure(error))
+      if case .failed(let failure) = error { throw failure }
+    }
+  }
+
   /// Writes the database anew without its free pages; nothing else happens meanwhile.
   ///
   /// If the copy cannot be written, as on a full disk, the member continues with the old file.
-  func defragment(_ call: CallID) throws(ClientError) {
+  private func defragment(_ call: CallID) throws(ClientError) {
     do throws(BackendError) {
       try machine.backend.defragment()
     } catch {

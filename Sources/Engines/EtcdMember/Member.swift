@@ -77,7 +77,7 @@ package final class Member {
   /// Request ids of these clients in the order of their deadlines.
   var deadlines = DeadlineQueue()
   /// Proposals that wait for a leader.
-  var proposals: [Entry] = []
+  var proposals: [(requestID: UInt64, entry: Entry)] = []
   var reads = ReadQueue()
   /// Reads that no longer wait for raft, in order.
   var readyReads: [WaitingRead] = []
@@ -99,6 +99,8 @@ package final class Member {
   var connections: [UInt64: Instant] = [:]
   /// A client that waits for a transfer of leadership.
   var transfer: (call: CallID, target: UInt64, deadline: Instant)?
+  /// Clients whose defragmentations wait until another member leads.
+  var defragmentations: [(call: CallID, deadline: Instant)] = []
 
   /// Last entry in the newest snapshot.
   var snapshotIndex: UInt64

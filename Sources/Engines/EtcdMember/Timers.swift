@@ -9,7 +9,7 @@ struct Timers {
   enum Purpose: Int, CaseIterable {
     /// A tick of raft.
     case tick
-    /// Deadlines of clients, and watchers that lag behind.
+    /// Deadlines of clients, watchers that lag behind, and automatic compaction.
     case clients
     /// The next pass over the history; runs only while watchers catch up.
     case watchers
@@ -19,7 +19,7 @@ struct Timers {
     case compaction
     /// Leases, tokens and v2 keys that have expired.
     case leases
-    /// Old files, the member's name, and automatic compaction.
+    /// Old files and the member's name.
     case housekeeping
     /// The leader checks that all members store the same keys; `corrupt-check-time`.
     case corruption

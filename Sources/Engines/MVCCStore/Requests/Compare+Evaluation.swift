@@ -17,13 +17,18 @@ extension Compare {
     // Versions and revisions come from the index, without reading rows.
     if target == .version || target == .create || target == .mod {
       var isMet: Bool?
+      var count = 0
+      defer { view.store.counts.readCost += count }
       view.store.index.visit(interval, at: try view.mainRevision(0)) { _, state in
+        count += 1
         isMet = holds(number(of: state))
         return isMet == true
       }
       return isMet ?? holds(0)
     }
-    let pairs = try view.range(interval).pairs
+    let found = try view.range(interval)
+    view.store.counts.readCost += found.readCost
+    let pairs = found.pairs
     if pairs.isEmpty {
       if target == .value { return false }
       return holds(of: KeyValue())

@@ -16,9 +16,11 @@ extension ReadView {
     // One pair more than the limit shows whether there are more. Filters and a sort order need all
     // pairs.
     options.limit = request.limit > 0 && request.limit < .max ? request.limit + 1 : 0
-    if request.sortOrder != .none || request.hasFilter { options.limit = 0 }
+    let isInKeyOrder = request.sortOrder == .ascend && request.sortTarget == .key
+    if request.sortOrder != .none && !isInKeyOrder || request.hasFilter { options.limit = 0 }
     let interval = KeyInterval(key: request.key, rangeEnd: request.rangeEnd)
     let found = try range(interval, options)
+    store.counts.readCost += found.readCost
 
     var pairs = found.pairs
     if request.hasFilter { pairs.removeAll { !request.admits($0) } }

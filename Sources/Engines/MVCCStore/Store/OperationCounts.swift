@@ -10,6 +10,8 @@ package struct OperationCounts: Equatable, Sendable {
   package var deletions: UInt64 = 0
   /// Number of ranges read.
   package var ranges: UInt64 = 0
+  /// Work of ranges and conditions: 1 for a key in the index, 8 for a row, 1 for 32 bytes of it.
+  package var readCost = 0
   /// Number of transactions with more than one operation.
   package var transactions: UInt64 = 0
   /// Number of rows that compactions have deleted.

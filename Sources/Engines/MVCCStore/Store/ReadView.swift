@@ -27,6 +27,9 @@ package struct RangeResult: Equatable, Sendable {
   package var count: Int
   /// The current revision, even if an older one was read.
   package var revision: Int64
+
+  /// See ``OperationCounts/readCost``.
+  var readCost: Int { pairs.reduce(count) { $0 + 8 + $1.value.count / 32 } }
 }
 
 /// A view of the key space for reading.
