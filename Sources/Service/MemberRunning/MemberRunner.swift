@@ -1,12 +1,12 @@
 internal import Applying
-package import BackendStore
+internal import BackendStore
 internal import ClusterState
 package import Environment
 package import EtcdMember
 package import EtcdMessages
 package import LeaseCore
 package import Networking
-package import RaftCore
+internal import RaftCore
 internal import SystemIO
 internal import WALStore
 internal import WatchCore
@@ -46,6 +46,10 @@ package final class MemberRunner {
   private var passwordResults: Mailbox<PasswordResult>?
   private var calls: [CallID: (Result<ClientAnswer, ClientError>) -> Void] = [:]
   private var lastCall: UInt64 = 0
+  /// Number of forwarded requests that each member has not answered yet.
+  private var forwardedCounts: [UInt64: Int] = [:]
+  /// Requests that wait until fewer are forwarded.
+  private var unforwarded: ArraySlice<() -> Void> = []
   private var alarm: (timer: TimerID, time: Instant)?
   private var sessions: [StreamID: WatchSession] = [:]
   /// The time of the loop when the member last learned the time.
@@ -127,12 +131,38 @@ package final class MemberRunner {
         }
       }
       guard let peers, leader != Message.none else { return retry() }
+      guard loop.now < deadline else { return done(.failure(.timeout)) }
+      guard forwardedCounts[leader, default: 0] < Self.forwardedCountMax else {
+        guard unforwarded.count < 100_000 else { return done(.failure(.tooManyRequests)) }
+        return unforwarded.append { [weak self] in
+          self?.askLeader(request, credentials, until: deadline, done)
+        }
+      }
+      forwardedCounts[leader, default: 0] += 1
       peers.forward(request, to: leader, credentials) { [self] answer in
+        forwardedCounts[leader, default: 0] -= 1
+        forwardWaiting()
         guard let answer else { return retry() }
         done(answer.map { ClientAnswer(header: member.header, body: $0) })
       }
     }
   }
+
+  /// Tries the waiting requests again, as far as the current leader has room for them.
+  private func forwardWaiting() {
+    guard !unforwarded.isEmpty else { return }
+    loop.post { [self] in
+      while forwardedCounts[member.leader, default: 0] < Self.forwardedCountMax,
+        let next = unforwarded.popFirst()
+      {
+        next()
+      }
+      if unforwarded.isEmpty { unforwarded = [] }
+    }
+  }
+
+  /// Number of requests that are forwarded to a member at once; each takes a connection.
+  package static var forwardedCountMax: Int { 32 }
 
   /// Time before the leader is asked again.
   private static var retryMilliseconds: Int64 { 50 }
@@ -218,7 +248,9 @@ package final class MemberRunner {
     case .askHashes(let inquiry):
       if let peers { return peers.ask(inquiry) }
       member.hashesReceived([], to: inquiry)
-    case .happened(let event): onEvent?(event)
+    case .happened(let event):
+      if case .leaderChanged = event { forwardWaiting() }
+      onEvent?(event)
     case .membersChanged: peers?.membersChanged()
     case .stopped(let error): onStop?(error)
     }
@@ -304,40 +336,5 @@ private struct TimedSync: Sendable {
     let watch = Stopwatch()
     error = sync.run()
     isQuick = watch.seconds < 0.001
-  }
-}
-
-/// The connections of a member with the others.
-package protocol PeerLink: AnyObject {
-  /// Sends a message; it may be lost.
-  func send(_ message: Message)
-  /// Sends a snapshot with its database, and reports to ``EtcdMember/Member/snapshotSent(to:isReceived:)``.
-  func send(_ message: Message, with database: BackendSnapshot)
-  /// Asks members for their hashes, and reports to ``EtcdMember/Member/hashesReceived(_:to:)``.
-  func ask(_ inquiry: HashInquiry)
-  /// Connects to the members as they are now.
-  func membersChanged()
-  /// Forwards a request to the leader.
-  ///
-  /// - Parameters:
-  ///   - request: A request for which ``ClientRequest/isForLeader`` is true.
-  ///   - leader: Id of the leader.
-  ///   - credentials: Who asks.
-  ///   - done: Receives the answer; nil if the leader gave none, and it is worth another try.
-  func forward(
-    _ request: ClientRequest,
-    to leader: UInt64,
-    _ credentials: Credentials,
-    _ done: @escaping (Result<ClientAnswer.Body, ClientError>?) -> Void
-  )
-}
-
-extension ClientRequest {
-  /// Whether a member that does not lead asks the leader.
-  package var isForLeader: Bool {
-    switch self {
-    case .keepAlive, .timeToLive, .promoteMember: true
-    default: false
-    }
   }
 }

@@ -49,6 +49,7 @@ package final class PeerNetwork: PeerLink {
     bounded.stallMilliseconds = PeerOptions.snapshotMilliseconds
     snapshots = HTTPClient(loop, bounded)
     bounded.silenceMilliseconds = max(options.readMilliseconds, PeerOptions.silenceMilliseconds)
+    bounded.keptConnectionCountMax = MemberRunner.forwardedCountMax
     client = HTTPClient(loop, bounded)
     format = MessageFormat(options.release)
     runner.peers = self
@@ -122,7 +123,8 @@ package final class PeerNetwork: PeerLink {
       traffic.receivedAppends.add(byteCount: message.dataByteCount, now: loop.now)
     }
     runner.tell { member in
-      for message in messages { member.receive(message) }
+      // A snapshot is valid only with its database; see `SnapshotReceiver`.
+      for message in messages where message.type != .snap { member.receive(message) }
     }
   }
 

@@ -115,7 +115,7 @@ final class SnapshotReceiver: HTTPExchangeHandler {
     )
     link.take()?.received.endSnapshot(seconds: watch.seconds)
     network.traffic.savedDatabases.add(watch.seconds)
-    network.receive([message])
+    network.runner.tell { $0.receive(message) }
     network.answerDone(exchange)
     close()
   }
