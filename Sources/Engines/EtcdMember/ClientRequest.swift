@@ -78,3 +78,14 @@ package struct Credentials: Equatable, Sendable {
     return server
   }()
 }
+
+extension ClientRequest {
+  /// Whether the request only reads keys, so that it can be repeated.
+  package var isRead: Bool {
+    switch self {
+    case .request(.range): true
+    case .request(.txn(let txn)): txn.isReadOnly
+    default: false
+    }
+  }
+}

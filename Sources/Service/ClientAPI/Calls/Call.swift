@@ -25,6 +25,7 @@ class Call {
   let api: ClientAPI
   let method: Method
   let context: CallContext
+  let exchange: HTTPExchange
   /// Position among the open calls.
   var position = 0
   /// Whether the call can still be answered.
@@ -38,8 +39,8 @@ class Call {
   /// Runs since the call began, if calls are measured.
   private var watch: Stopwatch?
 
-  init(_ api: ClientAPI, _ method: Method, _ context: CallContext) {
-    (self.api, self.method, self.context) = (api, method, context)
+  init(_ api: ClientAPI, _ method: Method, _ context: CallContext, _ exchange: HTTPExchange) {
+    (self.api, self.method, self.context, self.exchange) = (api, method, context, exchange)
   }
 
   // MARK: For the transport
@@ -141,19 +142,18 @@ class Call {
   }
 
   /// Whether the client reads slowly; a stream should pause until ``StreamHandler/drained()``.
-  final var isCongested: Bool { unsentByteCount >= Self.unsentByteCountMax }
+  final var isCongested: Bool { exchange.unsentByteCount >= Self.unsentByteCountMax }
+
+  /// Takes no more requests until ``resumeRequests()``.
+  final func pauseRequests() { exchange.pause() }
+  /// Takes requests again.
+  final func resumeRequests() { exchange.resume() }
 
   /// Number of bytes of responses that may wait to be sent before a stream pauses.
   private static var unsentByteCountMax: Int { 256 << 10 }
 
   // MARK: Transport
 
-  /// Number of bytes that wait to be sent.
-  var unsentByteCount: Int { 0 }
-  /// Takes no more requests until ``resumeRequests()``.
-  func pauseRequests() {}
-  /// Takes requests again.
-  func resumeRequests() {}
   /// Writes a response.
   func write(_ response: some ProtoMessage) {}
   /// Writes a response whose encoding is worth keeping.

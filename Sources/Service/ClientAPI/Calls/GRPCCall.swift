@@ -8,16 +8,14 @@ internal import ProtoWire
 ///
 /// > Source: `doc/PROTOCOL-HTTP2.md`, in grpc/grpc.
 final class GRPCCall: Call, HTTPExchangeHandler {
-  private let exchange: HTTPExchange
   private var reader: MessageReader
 
   init(_ api: ClientAPI, _ method: Method, _ exchange: HTTPExchange) {
-    self.exchange = exchange
     reader = MessageReader(
       byteCountMax: api.requestByteCountMax,
       encoding: exchange.request["grpc-encoding"]
     )
-    super.init(api, method, CallContext(exchange, api))
+    super.init(api, method, CallContext(exchange, api), exchange)
   }
 
   // MARK: Requests
@@ -41,11 +39,6 @@ final class GRPCCall: Call, HTTPExchangeHandler {
   func cancelled() { lost() }
 
   // MARK: Responses
-
-  override var unsentByteCount: Int { exchange.unsentByteCount }
-
-  override func pauseRequests() { exchange.pause() }
-  override func resumeRequests() { exchange.resume() }
 
   override func write(_ response: some ProtoMessage) { write(frame: response.framed) }
 

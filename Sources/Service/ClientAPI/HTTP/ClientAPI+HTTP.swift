@@ -119,7 +119,7 @@ extension ClientAPI {
         + "as expected"
       return answer(exchange, 400, text + "\n")
     }
-    gateway.open(GatewayCall(self, method, exchange), exchange)
+    gateway.open(GatewayCall(self, method, exchange))
   }
 
   /// Responds with an error to a request for an unknown method; up to 3.5 as plain text.

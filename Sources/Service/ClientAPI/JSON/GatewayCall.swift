@@ -10,17 +10,15 @@ internal import SchemaFormat
 ///
 /// > Source: wire.md §13, gRPC gateway.
 final class GatewayCall: Call, HTTPExchangeHandler {
-  private let exchange: HTTPExchange
   private var requests = JSONSplitter()
   /// The response to a unary call.
   private var response: [UInt8]?
   private var hasBegun = false
 
   init(_ api: ClientAPI, _ method: Method, _ exchange: HTTPExchange) {
-    self.exchange = exchange
     var context = CallContext(exchange, api)
     context.credentials.commonName = nil
-    super.init(api, method, context)
+    super.init(api, method, context, exchange)
   }
 
   // MARK: Requests
@@ -71,10 +69,6 @@ final class GatewayCall: Call, HTTPExchangeHandler {
   private var fields: [HTTPField] {
     api.crossOriginFields(exchange) + [HTTPField("content-type", "application/json")]
   }
-
-  override var unsentByteCount: Int { exchange.unsentByteCount }
-  override func pauseRequests() { exchange.pause() }
-  override func resumeRequests() { exchange.resume() }
 
   override func write(_ response: some ProtoMessage) {
     var writer = JSONWriter()
@@ -174,31 +168,42 @@ extension RPCError {
 final class GatewayQueue {
   private let openCountMax: Int
   private var openCount = 0
-  private var waiting: [(call: GatewayCall, exchange: HTTPExchange)] = []
+  private var waiting: [GatewayCall] = []
+  private var isOpening = false
 
   init(openCountMax: Int) { self.openCountMax = openCountMax }
 
   /// Begins a call, or queues it while there are too many.
-  func open(_ call: GatewayCall, _ exchange: HTTPExchange) {
-    exchange.handler = call
+  func open(_ call: GatewayCall) {
+    guard waiting.count < Self.waitingCountMax else {
+      return call.finish(RPCError(ClientError.tooManyRequests, call.api.release))
+    }
+    call.exchange.handler = call
     guard openCount < openCountMax else {
-      exchange.pause()
-      return waiting.append((call, exchange))
+      call.pauseRequests()
+      return waiting.append(call)
     }
     openCount += 1
     call.open()
   }
 
-  /// Notes the end of a call, and begins the next one.
+  private static var waitingCountMax: Int { 10_000 }
+
+  /// Notes the end of a call, and begins the next ones.
   func ended() {
     openCount -= 1
-    guard openCount < openCountMax, !waiting.isEmpty else { return }
-    let next = waiting.removeFirst()
-    openCount += 1
-    next.call.open()
-    next.exchange.resume()
+    // A call may end while it is opened; a recursion would be as deep as the queue is long.
+    guard !isOpening else { return }
+    isOpening = true
+    defer { isOpening = false }
+    while openCount < openCountMax, !waiting.isEmpty {
+      let next = waiting.removeFirst()
+      openCount += 1
+      next.open()
+      next.resumeRequests()
+    }
   }
 
   /// Removes a call from the queue, because its client disconnected.
-  func forget(_ call: GatewayCall) { waiting.removeAll { $0.call === call } }
+  func forget(_ call: GatewayCall) { waiting.removeAll { $0 === call } }
 }

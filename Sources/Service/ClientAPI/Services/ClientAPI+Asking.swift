@@ -3,6 +3,7 @@ internal import EtcdMember
 package import EtcdMessages
 internal import GRPCFormat
 internal import MemberRunning
+internal import Networking
 package import ProtoWire
 
 /// A response with a header.
@@ -24,8 +25,12 @@ extension ClientAPI {
     _ response: @escaping (ClientAnswer) -> Response?
   ) {
     let release = release
-    runner.call(request, reply.call.context.credentials) { result in
+    runner.call(request, reply.call.context.credentials) { [self] result in
       switch result {
+      case .success(let answer)
+      where reply.call.exchange.hasBacklog && request.isRead && answer.isLarge:
+        // The read is repeated later, so that its answer does not wait in memory.
+        reply.call.exchange.afterBacklog { self.ask(request, reply, response) }
       case .success(let answer): reply.send(answer.expect(response))
       case .failure(let error): reply.fail(RPCError(error, release))
       }
@@ -61,6 +66,18 @@ extension HeadedResponse {
 }
 
 extension ClientAnswer {
+  /// Whether it has more than a few kilobytes of keys and values.
+  fileprivate var isLarge: Bool {
+    let pairs: [KeyValue] =
+      switch body {
+      case .applied(.range(let range)): range.kvs
+      case .applied(.txn(let txn)):
+        txn.responses.flatMap { if case .range(let range) = $0.response { range.kvs } else { [] } }
+      default: []
+      }
+    return pairs.reduce(0) { $0 + $1.key.count + $1.value.count } > 16 << 10
+  }
+
   /// Returns a part of the answer that is always present for this request.
   func expect<Value>(_ part: (ClientAnswer) -> Value?) -> Value {
     guard let value = part(self) else { preconditionFailure("unexpected answer: \(body)") }

@@ -7,6 +7,8 @@ struct HTTP2Stream {
   var isWaiting = false
   /// Whether the exchange is in the connection's list of new output.
   var isListed = false
+  /// Number of unsent bytes when the response was finished.
+  var backlogByteCount = 0
 }
 
 /// Serves HTTP/2 on a connection: many requests at once.
@@ -21,6 +23,12 @@ final class HTTP2Connection: ConnectionHandler, HTTPExchangeCarrier {
   private var produced: [HTTPExchange] = []
   /// Exchanges whose output was all sent.
   private var drained: [HTTPExchange] = []
+  /// Size of the finished responses whose streams are still open.
+  private var backlogByteCount = 0
+  /// Work of the exchanges that wait until the backlog is gone, by stream.
+  private var postponed: [Int32: () -> Void] = [:]
+  /// The stream whose postponed work has run last.
+  private var resumed: Int32?
   /// The header fields that are being received; those of two streams never interleave.
   private var head = HTTP2RequestHead()
 
@@ -51,6 +59,7 @@ final class HTTP2Connection: ConnectionHandler, HTTPExchangeCarrier {
     exchanges = [:]
     produced = []
     drained = []
+    postponed = [:]
     for (_, exchange) in open { exchange.close(isComplete: false) }
   }
 
@@ -68,6 +77,7 @@ final class HTTP2Connection: ConnectionHandler, HTTPExchangeCarrier {
       drained = []
       for exchange in reported where exchange.response.body.isEmpty { exchange.handler?.drained() }
     } while !produced.isEmpty && output.count < Connection.roundByteCount
+    resumePostponed()
     if session.isOver { connection.end() }
   }
 
@@ -86,7 +96,34 @@ final class HTTP2Connection: ConnectionHandler, HTTPExchangeCarrier {
     produced.removeAll(keepingCapacity: true)
   }
 
+  var hasBacklog: Bool { backlogByteCount > options.backlogByteCountMax }
+
+  func afterBacklog(_ exchange: HTTPExchange, _ work: @escaping () -> Void) {
+    if resumed == exchange.stream.id { resumed = nil }
+    postponed[exchange.stream.id] = work
+  }
+
+  /// Resumes the oldest postponed exchange, once the last one has responded.
+  private func resumePostponed() {
+    guard !postponed.isEmpty, !hasBacklog else { return }
+    if let resumed, exchanges[resumed]?.hasResponded == false { return }
+    resumed = postponed.keys.min()
+    if let resumed, let work = postponed.removeValue(forKey: resumed) { connection.loop.post(work) }
+  }
+
+  @discardableResult
+  private func remove(_ stream: Int32) -> HTTPExchange? {
+    let exchange = exchanges.removeValue(forKey: stream)
+    backlogByteCount -= exchange?.stream.backlogByteCount ?? 0
+    if !postponed.isEmpty { postponed[stream] = nil }
+    return exchange
+  }
+
   func produced(_ exchange: HTTPExchange) {
+    if exchange.response.isFinished {
+      exchange.stream.backlogByteCount = exchange.unsentByteCount
+      backlogByteCount += exchange.unsentByteCount
+    }
     guard !exchange.stream.isListed else { return }
     exchange.stream.isListed = true
     produced.append(exchange)
@@ -103,7 +140,7 @@ final class HTTP2Connection: ConnectionHandler, HTTPExchangeCarrier {
   func cancel(_ exchange: HTTPExchange, _ code: HTTP2ErrorCode) {
     session.reset(exchange.stream.id, code)
     connection.flushLater()
-    exchanges[exchange.stream.id] = nil
+    remove(exchange.stream.id)
     exchange.close(isComplete: false)
   }
 }
@@ -147,7 +184,7 @@ extension HTTP2Connection: HTTP2SessionOwner {
   }
 
   func streamClosed(_ stream: Int32, code: UInt32) {
-    guard let exchange = exchanges.removeValue(forKey: stream) else { return }
+    guard let exchange = remove(stream) else { return }
     exchange.close(isComplete: exchange.response.isFinished && exchange.response.body.isEmpty)
   }
 

@@ -67,6 +67,14 @@ package final class HTTPExchange {
   /// Number of bytes that were written and not sent yet.
   package var unsentByteCount: Int { response.body.count }
 
+  /// Whether many bytes of other, complete responses wait for the client on this connection.
+  package var hasBacklog: Bool { carrier?.hasBacklog ?? false }
+
+  /// Calls `work` when the backlog is gone, unless the exchange ends before.
+  ///
+  /// The next such exchange has its turn when this one has responded or waits again.
+  package func afterBacklog(_ work: @escaping () -> Void) { carrier?.afterBacklog(self, work) }
+
   /// Whether the client still waits for the response, or for a part of it.
   package var isOpen: Bool { carrier != nil }
 
@@ -115,6 +123,14 @@ protocol HTTPExchangeCarrier: AnyObject {
   /// Bytes of the request's body were taken by the handler.
   func consumed(_ exchange: HTTPExchange, byteCount: Int)
   func cancel(_ exchange: HTTPExchange, _ code: HTTP2ErrorCode)
+  var hasBacklog: Bool { get }
+  func afterBacklog(_ exchange: HTTPExchange, _ work: @escaping () -> Void)
+}
+
+// A connection with one exchange at a time has no backlog.
+extension HTTPExchangeCarrier {
+  var hasBacklog: Bool { false }
+  func afterBacklog(_ exchange: HTTPExchange, _ work: @escaping () -> Void) { work() }
 }
 
 /// A response's status and fields.
@@ -159,8 +175,10 @@ extension HTTPExchange {
 
   /// Ends the exchange; the handler is notified if the response was not complete.
   func close(isComplete: Bool) {
-    guard carrier != nil else { return }
-    carrier = nil
+    guard let carrier = carrier.take() else { return }
+    // Bytes that a paused handler has not read still count against the connection's window.
+    let unread = exchange(&incoming.waiting, with: [])
+    if !unread.isEmpty { carrier.consumed(self, byteCount: unread.count) }
     let last = handler
     handler = nil
     if !isComplete { last?.cancelled() }
@@ -172,6 +190,8 @@ extension HTTPExchange {
     while !incoming.isPaused, !incoming.waiting.isEmpty {
       let bytes = incoming.waiting
       (incoming.waiting, incoming.isBeingRead) = ([], true)
+      // The handler may close the exchange.
+      let carrier = carrier
       handler?.received(bytes)
       incoming.isBeingRead = false
       carrier?.consumed(self, byteCount: bytes.count)

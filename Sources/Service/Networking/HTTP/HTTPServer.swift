@@ -6,6 +6,8 @@ package struct HTTPServerOptions: Sendable {
   package var maxConcurrentStreams = UInt32.max
   /// Bytes of header fields of one request.
   package var headerByteCountMax = 1 << 16
+  /// Bytes of unsent responses above which a connection has a backlog; see ``HTTPExchange``.
+  package var backlogByteCountMax = 16 << 20
   /// Certificates and checks, for a secure address.
   package var tls: TLSOptions?
   /// Whether a secure address serves plain text too.

@@ -180,7 +180,8 @@ final class Connection: EventSource {
       if state == .closed { return }
       if !unsent.isEmpty { return watch() }
     }
-    flushLater()
+    isFlushPlanned = true
+    loop.post { [self] in loop.flushLater(self) }
   }
 
   /// Appends the handler's output, encrypted on a TLS connection.
