@@ -1,3 +1,5 @@
+internal import Applying
+internal import AuthCore
 internal import ByteCoding
 internal import EtcdMember
 internal import EtcdMessages
@@ -26,7 +28,8 @@ extension ClientAPI {
     case "/health": health(exchange)
     case "/metrics":
       get(exchange, type: "text/plain; version=0.0.4; charset=utf-8") { metricsText() }
-    case "/debug/vars": get(exchange, type: "application/json; charset=utf-8") { variables }
+    case "/debug/vars" where listener.content != .metrics:
+      get(exchange, type: "application/json; charset=utf-8") { variables }
     case "/version" where listener.content != .metrics:
       get(exchange, type: "application/json") { runner.member.versions }
     case _ where request.path.hasPrefix("/livez") || request.path.hasPrefix("/readyz"):
@@ -35,7 +38,7 @@ extension ClientAPI {
       serveV2?(exchange, crossOriginFields(exchange))
     case _
     where request.path.hasPrefix("/v3") && listener.content != .metrics && options.hasGateway:
-      answerJSON(exchange)
+      answerJSON(WebSocket.accept(exchange) ?? exchange)
     default: answer(exchange, 404, "404 page not found\n")
     }
   }
@@ -113,7 +116,9 @@ extension ClientAPI {
     guard exchange.request.method == "POST" else {
       return refuseJSON(exchange, RPCError(.unimplemented, "Method Not Allowed"), 405)
     }
-    if options.usesCertificateNames, exchange.peer.certificate?.commonName.isEmpty == false {
+    if options.usesCertificateNames, runner.member.machine.auth.isEnabled,
+      exchange.peer.certificate?.commonName.isEmpty == false
+    {
       let text =
         "CommonName of client sending a request against gateway will be ignored and not used "
         + "as expected"

@@ -93,6 +93,8 @@ final class HTTP1Connection: ConnectionHandler, HTTPExchangeCarrier {
     writer = HTTP1ResponseWriter(request, minorVersion: minorVersion)
     if writer.owesContinue { connection.flushLater() }
     handle(exchange)
+    // After an upgrade, all further bytes belong to the new protocol.
+    if exchange.response.head?.status == 101 { parser.expect(.untilClose) }
   }
 
   /// Responds with an error to an invalid request, and closes the connection.
@@ -201,7 +203,7 @@ private struct HTTP1ResponseWriter {
     var framing = Framing.plain
     if [204, 304].contains(head.status) {
       framing = .noBody
-    } else if head.fields["content-length"] == nil {
+    } else if head.status != 101, head.fields["content-length"] == nil {
       if response.isFinished, response.trailers.isEmpty {
         output.append(text: "content-length: \(response.body.count)\r\n")
       } else if minorVersion > 0 {
@@ -273,7 +275,7 @@ package enum HTTPStatus {
   package static func reason(_ status: Int) -> String { reasons[status] ?? "" }
 
   private static let reasons = [
-    100: "Continue", 200: "OK", 201: "Created", 204: "No Content",
+    100: "Continue", 101: "Switching Protocols", 200: "OK", 201: "Created", 204: "No Content",
     301: "Moved Permanently", 304: "Not Modified",
     307: "Temporary Redirect", 400: "Bad Request", 401: "Unauthorized", 403: "Forbidden",
     404: "Not Found", 405: "Method Not Allowed", 408: "Request Timeout", 409: "Conflict",

@@ -1,13 +1,11 @@
-internal import ByteCoding
-
-/// SHA-1, which etcd uses to compute ids; it has no security purpose here.
+/// SHA-1, for the ids of members and the handshake of a WebSocket; it has no security purpose here.
 ///
 /// > Source: FIPS 180-4 §6.1.
-enum SHA1 {
+package enum SHA1 {
   /// Returns the 20-byte digest of a message.
   ///
   /// - Complexity: O(*n*)
-  static func digest(_ message: [UInt8]) -> [UInt8] {
+  package static func digest(_ message: [UInt8]) -> [UInt8] {
     var state: [UInt32] = [0x6745_2301, 0xefcd_ab89, 0x98ba_dcfe, 0x1032_5476, 0xc3d2_e1f0]
     let padded = padded(message)
     for start in stride(from: 0, to: padded.count, by: 64) {
