@@ -50,6 +50,11 @@ enum ConfigurationFile {
         } else {
           list = (flag(name, in: group), value)
         }
+      } else if value.hasPrefix("{"), value != "{}" {
+        throw Settings.Problem(
+          message:
+            "config file: line \(number + 1): write the settings of \(name) on indented lines"
+        )
       } else if value.isEmpty, line.first?.isWhitespace != true {
         // A group follows, or the items of a list.
         group = name

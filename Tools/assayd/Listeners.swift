@@ -18,7 +18,7 @@ final class Listeners {
   private let loop: EventLoop
   private let log: ServerLog
   private let descriptorLimit = ThisProcess.raiseDescriptorLimit()
-  private var servers: [HTTPServer] = []
+  private var servers: [(server: HTTPServer, purpose: Purpose)] = []
 
   /// Number of descriptors that clients cannot take; connections from peers can take half of them.
   ///
@@ -61,10 +61,13 @@ final class Listeners {
   }
 
   /// Begins to accept the connections of clients.
-  func acceptClients() { for server in servers { server.setAccepting(true) } }
+  func acceptClients() { for (server, _) in servers { server.setAccepting(true) } }
+
+  /// Takes no more connections and requests from clients; open requests can finish.
+  func stopClients() { for case (let server, .client) in servers { server.stop() } }
 
   /// Closes all listeners and their connections.
-  func close() { for server in servers { server.close() } }
+  func close() { for (server, _) in servers { server.close() } }
 
   private func open(
     _ address: ServerAddress,
@@ -95,7 +98,7 @@ final class Listeners {
         ]
       )
     }
-    servers.append(server)
+    servers.append((server, purpose))
     if tls != nil, !address.isSecure, purpose != .metrics {
       let text = "scheme is HTTP while key and cert files are present; ignoring key and cert files"
       log(.warn, text, ["address": .string("\(address)")])

@@ -270,7 +270,7 @@ final class Server {
     log(.info, "received signal; shutting down", ["signal": .number("\(signal)")])
     status = 128 + signal
     guard let runner, runner.member.isLeader, runner.member.cluster.voters.count > 1 else {
-      return close()
+      return finishCalls(loop)
     }
     runner.tell { $0.prepareToStop() }
     let deadline = loop.now + 1_000
@@ -280,8 +280,21 @@ final class Server {
   private func waitForSuccessor(_ runner: MemberRunner, _ loop: EventLoop, until deadline: Int64) {
     let leader = runner.member.leader
     let hasSuccessor = leader != 0 && leader != runner.member.id
-    guard !hasSuccessor, loop.now < deadline else { return close() }
+    guard !hasSuccessor, loop.now < deadline else { return finishCalls(loop) }
     loop.after(milliseconds: 10) { [self] in waitForSuccessor(runner, loop, until: deadline) }
+  }
+
+  /// Takes no more calls, and stops when the open ones are answered, or after a second.
+  private func finishCalls(_ loop: EventLoop) {
+    listeners?.stopClients()
+    let deadline = loop.now + 1_000
+    func wait() {
+      loop.after(milliseconds: 10) { [self] in
+        loop.flush()
+        api?.hasUnaryCalls == true && loop.now < deadline ? wait() : close()
+      }
+    }
+    wait()
   }
 
   private func close() {

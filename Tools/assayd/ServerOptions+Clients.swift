@@ -8,7 +8,7 @@ extension ServerOptions {
     options.usesCertificateNames = settings.bool("client-cert-auth")
     options.origins = settings.list("cors")
     options.hosts = settings.list("host-whitelist")
-    options.jsonCallCountMax = Int(clamping: settings.number("max-concurrent-streams"))
+    options.jsonCallCountMax = Int(settings.clientListener.maxConcurrentStreams)
     options.slowMilliseconds = settings.milliseconds("warning-unary-request-duration")
     options.hasGateway = settings.bool("enable-grpc-gateway")
     options.measuresCalls = settings["metrics"] == "extensive"
@@ -35,7 +35,8 @@ extension Settings {
       milliseconds("grpc-keepalive-interval"), milliseconds("grpc-keepalive-timeout")
     )
     if idle > 0, limit > 0 { options.keepAliveSeconds = (idle / 1_000, limit / 1_000) }
-    options.maxConcurrentStreams = UInt32(clamping: number("max-concurrent-streams"))
+    let streamCount = number("max-concurrent-streams")
+    if streamCount > 0 { options.maxConcurrentStreams = UInt32(clamping: streamCount) }
     return options
   }
 }

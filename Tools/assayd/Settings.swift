@@ -31,7 +31,8 @@ struct Settings {
     try take(environment)
     let file = self["config-file"]
     if !file.isEmpty {
-      values = [:]
+      // A file that was written for etcd cannot name the release.
+      values = values.filter { $0.key == "etcd-version" }
       for (name, value) in try ConfigurationFile.settings(in: try read(file)) {
         guard let flag = FlagGroup.flag(named: name, in: groups) else { continue }
         // In a file, a time can also be a number of nanoseconds.

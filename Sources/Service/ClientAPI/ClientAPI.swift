@@ -125,6 +125,9 @@ package final class ClientAPI {
     metricsSources.append(write)
   }
 
+  /// Whether any call with a single response waits for it.
+  package var hasUnaryCalls: Bool { calls.all.contains { !$0.method.isStream } }
+
   /// Ends all calls, because the server stops.
   package func stop() {
     for call in calls.all { call.end(.stopped) }

@@ -33,6 +33,7 @@ typedef int (*SSL_alpn_select_callback)(SSL *ssl, const uint8_t *_Nullable *_Non
                                         uint8_t *chosen_length, const uint8_t *offered,
                                         unsigned int offered_length, void *_Nullable argument);
 
+static const unsigned long X509_V_FLAG_PARTIAL_CHAIN = 0x80000;
 static const int BIO_CTRL_FLUSH = 11,
                  BIO_FLAGS_RETRY = 15,
                  BIO_FLAGS_RETRY_READ = 9,
@@ -111,6 +112,7 @@ static const uint64_t SSL_OP_NO_RENEGOTIATION = 1 << 30;
     (ssl, command, number, pointer))                                                               \
   F(int, SSL_set1_host, (SSL * ssl, const char *host), (ssl, host))                                \
   F(void, SSL_set_hostflags, (SSL * ssl, unsigned int flags), (ssl, flags))                        \
+  F(X509_VERIFY_PARAM *_Nonnull, SSL_CTX_get0_param, (SSL_CTX * context), (context))               \
   F(X509_VERIFY_PARAM *_Nonnull, SSL_get0_param, (SSL * ssl), (ssl))                               \
   F(int, SSL_set_ex_data, (SSL * ssl, int index, void *_Nullable data), (ssl, index, data))        \
   F(void *_Nullable, SSL_get_ex_data, (const SSL *ssl, int index), (ssl, index))                   \
@@ -167,6 +169,8 @@ static const uint64_t SSL_OP_NO_RENEGOTIATION = 1 << 30;
     (certificate, host, length, flags, matched))                                                   \
   F(int, X509_check_ip_asc, (X509 * certificate, const char *address, unsigned int flags),         \
     (certificate, address, flags))                                                                 \
+  F(int, X509_VERIFY_PARAM_set_flags, (X509_VERIFY_PARAM * parameters, unsigned long flags),       \
+    (parameters, flags))                                                                           \
   F(int, X509_VERIFY_PARAM_set1_ip_asc, (X509_VERIFY_PARAM * parameters, const char *address),     \
     (parameters, address))                                                                         \
   F(const char *_Nonnull, X509_verify_cert_error_string, (long error), (error))                    \

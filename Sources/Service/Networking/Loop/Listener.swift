@@ -21,7 +21,7 @@ final class Listener: EventSource {
     self.loop = loop
     self.address = address
     self.accept = accept
-    descriptor = try Socket.listen(Self.socketAddress(address), options, name: address.description)
+    descriptor = try Self.listen(address, options)
     if case .host(let host, port: 0) = address.place,
       case .host(_, let port) = Socket.localAddress(descriptor).place
     {
@@ -60,6 +60,23 @@ final class Listener: EventSource {
   }
 
   func flush() {}
+
+  /// Opens the socket; as in Go, `0.0.0.0` includes IP version 6 if the machine has it.
+  private static func listen(
+    _ address: ServerAddress,
+    _ options: HTTPServerOptions
+  ) throws(NetworkError) -> Int32 {
+    let name = address.description
+    if case .host("0.0.0.0", let port) = address.place,
+      case .success(let both) = SocketAddress.lookUp("::", port: port, isNumeric: true),
+      case .success(let socket) = Result(catching: {
+        try Socket.listen(both[0], options, name: name)
+      })
+    {
+      return socket
+    }
+    return try Socket.listen(socketAddress(address), options, name: name)
+  }
 
   /// Looks up where to listen; of several addresses that a name has, the first of IP version 4.
   private static func socketAddress(

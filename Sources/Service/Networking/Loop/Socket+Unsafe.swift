@@ -61,7 +61,13 @@ struct SocketAddress {
       )
     }
     guard code == 0 else { return .path("@") }
-    return .host(Self.text(host), port: UInt16(Self.text(port)) ?? 0)
+    // A socket for both versions of IP reports a client of version 4 with a prefix.
+    let (text, prefix) = (Self.text(host), "::ffff:")
+    let isMapped = text.hasPrefix(prefix) && text.contains(".")
+    return .host(
+      isMapped ? String(text.dropFirst(prefix.count)) : text,
+      port: UInt16(Self.text(port)) ?? 0
+    )
   }
 
   private static func text(_ characters: [CChar]) -> String {
@@ -186,6 +192,10 @@ enum Socket {
     }
     set(SOL_SOCKET, SO_REUSEADDR, 1)
     if options.sharesPort { set(SOL_SOCKET, SO_REUSEPORT, 1) }
+    if address.family == AF_INET6 {
+      var isOnly: Int32 = 0
+      unsafe setsockopt(descriptor, Int32(IPPROTO_IPV6), IPV6_V6ONLY, &isOnly, 4)
+    }
     // Accepted connections inherit the options of TCP.
     sendAtOnce(descriptor)
     if let (idle, limit) = options.keepAliveSeconds {

@@ -63,6 +63,8 @@ internal import Glibc
       guard unsafe SSL_CTX_load_verify_file(context, file) == 1 else {
         throw .lastTLSFailure("load certificate authorities \(file)")
       }
+      // As in Go, each certificate of the file is trusted, even one that is not a root.
+      unsafe X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN)
       if isServer, let names = unsafe SSL_load_client_CA_file(file) {
         unsafe SSL_CTX_set_client_CA_list(context, names)
       }
