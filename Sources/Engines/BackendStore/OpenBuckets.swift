@@ -6,7 +6,7 @@ internal import SchemaFormat
 /// Opening a bucket by name needs a hash and a search, and every row access needs a bucket.
 struct OpenBuckets {
   let transaction: Transaction
-  private var buckets = [Bucket?](repeating: nil, count: Bucket.slotCount)
+  private var buckets = [Bucket?](repeating: nil, count: EtcdBucket.slotCount)
 
   init(in transaction: Transaction) { self.transaction = transaction }
 

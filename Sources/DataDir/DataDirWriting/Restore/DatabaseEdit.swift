@@ -40,7 +40,7 @@ package struct DatabaseEdit {
     _ members: [MemberRecord],
     removed: [UInt64] = []
   ) throws(BoltStoreError) {
-    for bucket in [Bucket.members, .membersRemoved] { try empty(bucket) }
+    for bucket in [EtcdBucket.members, .membersRemoved] { try empty(bucket) }
     for member in members {
       try put(member.encoded, for: Array(member.idText.utf8), in: .members)
     }
