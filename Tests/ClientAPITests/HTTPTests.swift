@@ -142,4 +142,38 @@ struct HTTPTests {
     #expect(try send(member, "GET", "/health", at: listener).status == 200)
     #expect(try send(member, "POST", "/v3/kv/range", "{}", at: listener).status == 404)
   }
+
+  @Test func `a certificate with a name is refused only while authentication is on`() throws {
+    var options = ClientAPIOptions()
+    options.usesCertificateNames = true
+    let member = try ServedMember(options)
+    var peer = PeerIdentity(address: "127.0.0.1:1")
+    peer.certificate = CertificateNames(commonName: "root")
+    func status() throws -> Int? {
+      let call = TestCall(member.api, HTTPRequest("POST", "/v3/maintenance/status"), from: peer)
+      call.end()
+      try member.wait { call.isFinished }
+      return call.text.contains("CommonName") ? nil : call.status
+    }
+    #expect(try status() == 200)
+    try member.enableAuth()
+    #expect(try status() == nil)
+  }
+
+  @Test func `the listener for metrics does not show the command line`() throws {
+    let member = try ServedMember()
+    #expect(try send(member, "GET", "/debug/vars", at: ClientListener(.metrics)).status == 404)
+  }
+
+  @Test func `10,000 calls wait in the queue of the gateway, and can all end at once`() throws {
+    var options = ClientAPIOptions()
+    options.jsonCallCountMax = 1
+    let member = try ServedMember(options)
+    let calls = (0...10_001).map { _ in TestCall(member.api, HTTPRequest("POST", "/v3/kv/range")) }
+    for call in calls.reversed() {
+      call.send([120])
+      call.end()
+    }
+    #expect(calls.dropLast().allSatisfy { $0.status == 400 } && calls.last?.status == 429)
+  }
 }

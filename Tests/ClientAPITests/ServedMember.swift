@@ -102,6 +102,16 @@ final class ServedMember {
     let _: PutResponse = try call("etcdserverpb.KV/Put", put)
   }
 
+  /// Turns authentication on; the password of `root` is `p`.
+  func enableAuth() throws {
+    let service = "etcdserverpb.Auth/"
+    let add = AuthUserAddRequest.with { ($0.name, $0.password) = ("root", "p") }
+    let _: AuthUserAddResponse = try call(service + "UserAdd", add)
+    let grant = AuthUserGrantRoleRequest.with { ($0.user, $0.role) = ("root", "root") }
+    let _: AuthUserGrantRoleResponse = try call(service + "UserGrantRole", grant)
+    let _: AuthEnableResponse = try call(service + "AuthEnable", AuthEnableRequest())
+  }
+
   func get(_ key: String) throws -> String? {
     let response: RangeResponse = try call(
       "etcdserverpb.KV/Range",
@@ -119,8 +129,13 @@ final class TestCall: HTTPExchangeCarrier {
   var isReading = true
   private(set) var isPaused = false
 
-  init(_ api: ClientAPI, _ request: HTTPRequest, at listener: ClientListener = ClientListener()) {
-    let exchange = HTTPExchange(request, PeerIdentity(address: "127.0.0.1:1"), self)
+  init(
+    _ api: ClientAPI,
+    _ request: HTTPRequest,
+    at listener: ClientListener = ClientListener(),
+    from peer: PeerIdentity = PeerIdentity(address: "127.0.0.1:1")
+  ) {
+    let exchange = HTTPExchange(request, peer, self)
     self.exchange = exchange
     api.handle(exchange, at: listener)
   }

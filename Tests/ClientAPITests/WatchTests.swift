@@ -1,6 +1,8 @@
+import Applying
 import EtcdMember
 import EtcdMessages
 import MemberRunning
+import Networking
 import ProtoWire
 import Testing
 
@@ -49,5 +51,31 @@ struct WatchTests {
     try member.wait { slow.body.count > 20 * value.count }
     let responses: [WatchResponse] = try slow.responses()
     #expect(responses.flatMap(\.events).compactMap(\.kv?.version) == Array(1...20))
+  }
+
+  @Test func `a watch is judged only when the entry that its token names is applied`() throws {
+    let member = try ServedMember()
+    try member.enableAuth()
+    let token = "unknown.\(member.runner.member.machine.appliedIndex + 3)"
+    let stream = member.open("/etcdserverpb.Watch/Watch", [HTTPField("token", token)])
+    stream.send(watch("a"))
+    #expect(stream.body.isEmpty)
+    for _ in 0..<4 { _ = try member.error("etcdserverpb.KV/Put", PutRequest.with { $0.key = [1] }) }
+    let responses: [WatchResponse] = try stream.responses()
+    #expect(responses.map(\.canceled) == [true])
+  }
+
+  @Test func `an observer of an election that does not read is paused`() throws {
+    let member = try ServedMember()
+    try member.put("n/1", "")
+    let observer = member.open("/v3electionpb.Election/Observe")
+    observer.send(LeaderRequest.with { $0.name = [110] })
+    try member.wait { !observer.body.isEmpty }
+    observer.isReading = false
+    for _ in 0..<20 { try member.put("n/1", String(repeating: "x", count: 100_000)) }
+    #expect(observer.unsentByteCount < 500_000)
+    observer.isReading = true
+    observer.read()
+    try member.wait { observer.body.count > 2_000_000 }
   }
 }

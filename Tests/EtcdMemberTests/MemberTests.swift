@@ -177,7 +177,8 @@ struct MemberTests {
     lone.pass(50_000)
     #expect(lone.member.machine.compactRevision <= 1)
     let revision = lone.member.machine.revision
-    lone.pass(60_000)
+    // The second compaction comes two periods after the start.
+    lone.pass(70_000)
     #expect(lone.member.machine.compactRevision == revision)
   }
 }

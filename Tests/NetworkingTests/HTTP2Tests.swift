@@ -161,6 +161,32 @@ struct HTTP2Tests {
       client.request(1)
     }
   }
+
+  @Test func `unread bytes of a reset stream return to the window of the connection`() throws {
+    try onLoop { loop, end in
+      let address = try ServerAddress(parsing: "http://127.0.0.1:0")
+      let server = try HTTPServer(loop, address) { $0.pause() }
+      let client = HTTP2TestClient(loop, server.address) { client in
+        // The first update belongs to the greeting; the next comes when half the window is free.
+        if client.frames.count(where: { $0.type == Frame.windowUpdate }) > 1 { end() }
+      }
+      for stream: UInt32 in stride(from: 1, to: 400, by: 2) {
+        client.begin(stream)
+        client.send(Frame.data, 0, stream, [UInt8](repeating: 0, count: 16_000))
+        client.send(Frame.reset, 0, stream, [0, 0, 0, 8])
+      }
+    }
+  }
+
+  @Test func `a server on all addresses names a client by its address of version 4`() throws {
+    try onLoop { loop, end in
+      let server = try HTTPServer(loop, ServerAddress(parsing: "http://0.0.0.0:0")) {
+        #expect($0.peer.address.hasPrefix("127.0.0.1:"))
+        end()
+      }
+      HTTP2TestClient(loop, server.address) { _ in }.request(1)
+    }
+  }
 }
 
 /// Counts a request's body.

@@ -44,6 +44,13 @@ struct TLSTests {
     Case("unknown authority", clientError: "x509: certificate signed by unknown authority") {
       $0.client = TLSOptions()
     },
+    Case("trusted certificates that are not roots") {
+      $0.server.trustedCAFile = TLSOptions.path("client.crt")
+      $0.client = TLSOptions(certificate: "client", authority: "server")
+    },
+    Case("a sibling of the trusted certificate", clientError: "signed by unknown authority") {
+      $0.client = TLSOptions(authority: "client")
+    },
     Case("no verification") {
       $0.client = TLSOptions()
       $0.client.skipsVerification = true

@@ -79,6 +79,7 @@ enum RawFrame: UInt8 {
   case headers = 1
   case reset = 3
   case settings = 4
+  case windowUpdate = 8
   case continuation = 9
 
   static let endStream: UInt8 = 1

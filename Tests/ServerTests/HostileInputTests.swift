@@ -174,4 +174,24 @@ struct HostileInputTests {
       }
     }
   }
+
+  @Test func `large reads wait until their client takes the earlier responses`() throws {
+    try survives(byteCountMax: 64 << 20) {
+      let value = String(repeating: "YWFh", count: 200_000)
+      try cluster.call(0, "kv/put", #"{"key":"aw==","value":"\#(value)"}"#)
+      let gets = (0..<200).flatMap {
+        RawFrame.call(2 * $0 + 1, "/etcdserverpb.KV/Range", [10, 1, 107])
+      }
+      let socket = try connect(RawFrame.greeting + gets)
+      // Reads are answered in order.
+      for _ in 0..<2 { try cluster.call(0, "kv/range", #"{"key":"YQ=="}"#) }
+      let wide: [UInt8] = [0x40, 0, 0, 0]
+      socket.send(RawFrame.settings.bytes(0, [0, 4] + wide) + RawFrame.windowUpdate.bytes(0, wide))
+      var byteCount = 0
+      for _ in 0..<200 {
+        while let piece = try socket.firstMessage() { byteCount += piece.count + 5 }
+      }
+      #expect(byteCount > 200 * 600_000)
+    }
+  }
 }

@@ -1,3 +1,4 @@
+import Networking
 import Testing
 
 @testable import assayd
@@ -138,5 +139,17 @@ struct SettingsTests {
     let found = try settings("--config-file=f", file: yaml)
     #expect(found.list("log-outputs") == ["stderr", "a:b"])
     #expect(found.list("client-cert-allowed-cn") == ["alice", "bob"] && found.bool("auto-tls"))
+  }
+
+  @Test func `a configuration file keeps the release, and no group of it is ignored`() throws {
+    let found = try settings("--config-file=f", "--etcd-version=3.6.0", file: "name: a")
+    #expect(found["etcd-version"] == "3.6.0")
+    #expect(throws: Settings.Problem.self) {
+      try settings("--config-file=f", file: "client-transport-security: {client-cert-auth: true}")
+    }
+  }
+
+  @Test func `a limit of no streams means no limit`() throws {
+    #expect(try settings("--max-concurrent-streams=0").clientListener.maxConcurrentStreams == .max)
   }
 }

@@ -38,4 +38,23 @@ struct SlowRequestTests {
       return log.contains(/took too long.*"entry \d+/) && log.contains(/took too long.*read-only/)
     }
   }
+
+  @Test func `renewals that wait for a paused leader take few connections`() throws {
+    let cluster = try ServerCluster(2)
+    try cluster.startAll()
+    let follower = 1 - (try cluster.leader())
+    let socket = try BlockingSocket(cluster.members[follower].clientURL)
+    let before = try cluster.descriptorCount(follower)
+    cluster.signal(1 - follower, SIGSTOP)
+    let path = "/etcdserverpb.Lease/LeaseKeepAlive"
+    let renewals = (0..<300).flatMap { RawFrame.call(2 * $0 + 1, path, [8, 1]) }
+    let status = RawFrame.call(601, "/etcdserverpb.Maintenance/Status", [])
+    socket.send(RawFrame.greeting + renewals + status)
+    while try socket.firstMessage() != nil {}
+    try cluster.call(follower, "maintenance/status")
+    #expect(try cluster.descriptorCount(follower) - before < 100)
+    cluster.signal(1 - follower, SIGCONT)
+    // Each call ends, with an answer or with a timeout.
+    for _ in 0..<300 { while try socket.firstMessage() != nil {} }
+  }
 }

@@ -72,7 +72,9 @@ extension ClientAnswer {
       switch body {
       case .applied(.range(let range)): range.kvs
       case .applied(.txn(let txn)):
-        txn.responses.flatMap { if case .range(let range) = $0.response { range.kvs } else { [] } }
+        txn.responses.flatMap { one -> [KeyValue] in
+          if case .range(let range) = one.response { range.kvs } else { [] }
+        }
       default: []
       }
     return pairs.reduce(0) { $0 + $1.key.count + $1.value.count } > 16 << 10
