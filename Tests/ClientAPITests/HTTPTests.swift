@@ -174,6 +174,7 @@ struct HTTPTests {
       call.send([120])
       call.end()
     }
-    #expect(calls.dropLast().allSatisfy { $0.status == 400 } && calls.last?.status == 429)
+    #expect(calls.dropLast().allSatisfy { $0.status == 400 })
+    #expect(calls.last?.text.contains("too many requests") == true)
   }
 }

@@ -161,8 +161,8 @@ extension Member {
 
   /// Defragments the database; the leader of a large one first transfers leadership.
   ///
-  /// > Deviation: etcd sends heartbeats while it defragments. This member cannot, so the cluster
-  /// > would be without a leader for an election timeout.
+  /// > Deviation: etcd's raft runs on while it defragments. This member's does not, so the whole
+  /// > cluster would wait for it.
   func requestDefragmentation(_ call: CallID) throws(ClientError) {
     guard isLeader, machine.backend.byteCountInUse > options.leaderDefragmentationByteCountMax,
       let successor = longestConnected

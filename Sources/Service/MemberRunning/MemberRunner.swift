@@ -266,7 +266,11 @@ package final class MemberRunner {
       // The other members write their logs meanwhile.
       loop.flush()
       guard let sync = plannedSync.take() else { return }
-      calls.count <= 1 ? syncEnded(TimedSync(sync)) : runOnDiskThread(sync)
+      guard calls.count <= 1 else { return runOnDiskThread(sync) }
+      peers?.setWaitingForLog(true)
+      let result = TimedSync(sync)
+      peers?.setWaitingForLog(false)
+      syncEnded(result)
     }
   }
 
