@@ -98,4 +98,18 @@ struct LeaderTests {
     group.pass(8_000)
     #expect(throws: ClientError.timeoutDueToConnectionLost) { try group.answer(to: put)?.get() }
   }
+
+  @Test func `a new leader calls no lease expired before its first entry is applied`() throws {
+    let group = try group()
+    group.losesAppends = true
+    try group.stop(#require(group.leader))
+    group.pass(5_000)
+    let leader = try #require(group.leader)
+    for request: ClientRequest in [.keepAlive(LeaseID(7)), .timeToLive(.with { $0.id = 7 })] {
+      #expect(throws: ClientError.notLeader(leader: 0)) { try group.ask(leader, request) }
+    }
+    group.losesAppends = false
+    group.pass(1_000)
+    #expect(try group.ask(leader, .keepAlive(LeaseID(7))) == .renewed(ttl: 60))
+  }
 }

@@ -16,6 +16,8 @@ package final class MemberGroup {
   package private(set) var members: [Member?] = []
   /// The disks of the members.
   package private(set) var disks: [InMemoryFileSystem] = []
+  /// Whether appends are lost, so that nothing is committed although there is a leader.
+  package var losesAppends = false
   private var options: [MemberOptions] = []
   /// Positions of members whom no message reaches or leaves.
   private var cut: Set<Int> = []
@@ -134,7 +136,7 @@ package final class MemberGroup {
       }
       let batch = messages
       messages = []
-      for (message, sender) in batch {
+      for (message, sender) in batch where !losesAppends || message.type != .app {
         let receiver = members.firstIndex { $0?.id == message.to }
         if let receiver, !cut.contains(receiver), !cut.contains(sender) {
           members[receiver]?.receive(message)

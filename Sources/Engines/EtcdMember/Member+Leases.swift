@@ -37,7 +37,7 @@ extension Member {
   ///
   /// > Source: features.md LS-6, LS-7, LS-16; wire.md §6; `LeaseRenew`, `ensureLeadership`.
   func keepAlive(_ lease: LeaseID, _ call: CallID) throws(ClientError) {
-    guard isLeader else { throw .notLeader(leader: leader) }
+    try requirePrimary()
     if mayBeDeposed { return try read(.renewal(lease), call, nil) }
     let renewal = RenewalID(rawValue: requestIDs.next())
     do throws(LeaseError) {
@@ -55,6 +55,14 @@ extension Member {
     } catch {
       throw .refused(.lease(error))
     }
+  }
+
+  /// Throws unless this member knows when leases expire.
+  ///
+  /// A new leader does once it has applied its first entry; until then there is nobody to ask.
+  private func requirePrimary() throws(ClientError) {
+    guard isLeader else { throw .notLeader(leader: leader) }
+    guard machine.leases.lessor.isPrimary else { throw .notLeader(leader: Message.none) }
   }
 
   /// Notes a pause during which this member did not run.
@@ -75,7 +83,7 @@ extension Member {
   }
 
   func timeToLive(_ request: LeaseTimeToLiveRequest, _ call: CallID) throws(ClientError) {
-    guard isLeader else { throw .notLeader(leader: leader) }
+    try requirePrimary()
     let lessor = machine.leases.lessor
     let lease = LeaseID(request.id)
     answer(
