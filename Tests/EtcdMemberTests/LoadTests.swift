@@ -153,4 +153,29 @@ struct LoadTests {
     }
     #expect((3...4).contains(compacted.count))
   }
+
+  @Test func `the log is kept for 30 seconds after a snapshot was sent`() throws {
+    let lone = try member { ($0.snapshotCount, $0.catchUpEntryCount) = (5, 1) }
+    lone.member.snapshotSent(to: 7, isReceived: true)
+    for isKept in [true, false] {
+      for _ in 0..<20 { try lone.put("k", "v") }
+      #expect((lone.member.retainedEntryCount >= 20) == isKept)
+      lone.pass(30_000)
+    }
+  }
+
+  @Test func `watchers take turns if a buffer cannot hold all progress notifications`() throws {
+    let lone = try member { ($0.watch.bufferCount, $0.watchProgressMilliseconds) = (2, 1_000) }
+    let stream = lone.member.openWatchStream()
+    let create = WatchCreateRequest.with { ($0.key, $0.progressNotify) = ([1], true) }
+    for _ in 0..<5 { lone.member.handle(.with { $0.request = .create(create) }, on: stream) }
+    var notified: [Int64] = []
+    for _ in 0..<3 {
+      lone.pass(1_000)
+      while let next = lone.member.nextWatchResponse(on: stream)?.first {
+        if !next.created { notified.append(next.watchID) }
+      }
+    }
+    #expect(notified == [0, 1, 2, 3, 4, 0])
+  }
 }

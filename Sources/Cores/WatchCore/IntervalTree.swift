@@ -116,6 +116,16 @@ package struct IntervalTree<Value: Sendable>: Sendable {
     root = insert(place, below: root)
   }
 
+  /// Changes the value of a range in place; returns the closure's result, or nil without the range.
+  ///
+  /// - Complexity: O(log *n*)
+  mutating func modify<Result>(first: [UInt8], end: [UInt8]?, _ change: (inout Value) -> Result)
+    -> Result?
+  {
+    let found = place(of: first, End(key: end))
+    return found == Self.none ? nil : change(&nodes[found].value)
+  }
+
   private mutating func insert(_ new: Int, below place: Int) -> Int {
     guard place != Self.none else { return new }
     if isOrdered(nodes[new].first, nodes[new].end, before: place) {

@@ -28,10 +28,6 @@ package struct WatchOptions: Hashable, Sendable {
   /// Creates options with etcd's limits.
   package init() {}
 
-  /// Milliseconds between two passes over the unsynced watchers.
-  package static let syncMilliseconds: Int64 = 100
-  /// Milliseconds between two attempts to deliver the batches of victims.
-  package static let victimMilliseconds: Int64 = 10
   /// Milliseconds between two progress notifications.
   package static let progressMilliseconds: Int64 = 600_000
 }

@@ -64,9 +64,10 @@ package struct WatchableStore: Sendable {
 
   /// Closes a stream and removes its watchers; its pending responses are lost.
   package mutating func closeStream(_ stream: StreamID) {
-    for serial in streams[stream]?.watchers.values.sorted() ?? [] { remove(serial) }
+    let serials = streams[stream]?.watchers.values.sorted() ?? []
     if streams[stream]?.isReady == true { readyStreams.removeAll { $0 == stream } }
     streams.remove(stream)
+    for serial in serials { remove(serial) }
   }
 
   /// Returns the streams that got a response since the last call, in ascending order.
@@ -278,10 +279,16 @@ extension WatchableStore {
   ///
   /// > Source: features.md W-6; upstream `server/etcdserver/api/v3rpc/watch.go`, `sendLoop`.
   package mutating func tickProgress(on stream: StreamID) {
-    for serial in streams[stream]?.watchers.values.sorted() ?? [] {
+    let serials = streams[stream]?.watchers.values.sorted() ?? []
+    let skipped = streams[stream]?.firstWithoutProgress.take()
+    let start = skipped.flatMap { serials.firstIndex(of: $0) } ?? 0
+    for serial in serials[start...] + serials[..<start] {
       guard let watcher = watchers[serial], let isDue = watcher.isProgressDue else { continue }
       if isDue, watcher.state == .synced, hasStarted(serial) {
-        sendProgress(watcher.id, on: stream)
+        let isSent = sendProgress(watcher.id, on: stream)
+        if !isSent, streams[stream]?.firstWithoutProgress == nil {
+          streams[stream]?.firstWithoutProgress = serial
+        }
       }
       watchers[serial]?.isProgressDue = true
     }
@@ -298,9 +305,10 @@ extension WatchableStore {
     return watcher.startRevision <= currentRevision
   }
 
-  private mutating func sendProgress(_ id: WatchID, on stream: StreamID) {
+  /// Returns false if the buffer is full; as in upstream, the notification is then dropped.
+  @discardableResult
+  private mutating func sendProgress(_ id: WatchID, on stream: StreamID) -> Bool {
     let revision = currentRevision
-    // If the buffer is full, no notification is needed, because events follow.
-    _ = enqueue(id, on: stream) { $0.header = .with { $0.revision = revision } }
+    return enqueue(id, on: stream) { $0.header = .with { $0.revision = revision } }
   }
 }

@@ -98,6 +98,8 @@ struct WatchStream: Sendable {
   var victims: [WatcherSerial] = []
   /// Whether a pass has skipped one of its watchers, because the buffer was full.
   var wasSkipped = false
+  /// The watcher whose progress notification did not fit last time; it comes first next time.
+  var firstWithoutProgress: WatcherSerial?
 
   /// Pending responses, in order.
   var waiting: ArraySlice<Waiting> { queue[head...] }

@@ -2,8 +2,8 @@
 ///
 /// > Source: features.md W-11; upstream `server/storage/mvcc/watcher_group.go`, `watcherGroup`.
 package struct WatcherGroup: Sendable {
-  private var byKey: [[UInt8]: [WatcherSerial]] = [:]
-  private var byRange = IntervalTree<[WatcherSerial]>()
+  private var byKey: [[UInt8]: Set<WatcherSerial>] = [:]
+  private var byRange = IntervalTree<Set<WatcherSerial>>()
   /// All watchers of the group, unordered.
   package private(set) var members: Set<WatcherSerial> = []
 
@@ -19,36 +19,34 @@ package struct WatcherGroup: Sendable {
   /// Adds a watcher.
   ///
   /// - Precondition: The watcher is not in the group.
-  /// - Complexity: O(log *n*), and the number of watchers of the same range
+  /// - Complexity: O(log *n*)
   package mutating func insert(_ serial: WatcherSerial, _ range: WatchRange) {
     let isNew = members.insert(serial).inserted
     precondition(isNew, "watcher \(serial.number) is added twice")
     switch range {
-    case .key(let key): byKey[key, default: []].append(serial)
+    case .key(let key): byKey[key, default: []].insert(serial)
     case .range(let first, let end):
-      let serials = byRange.value(first: first, end: end) ?? []
-      byRange.insert(serials + [serial], first: first, end: end)
+      let found = byRange.modify(first: first, end: end) { $0.insert(serial) }
+      if found == nil { byRange.insert([serial], first: first, end: end) }
     }
   }
 
   /// Removes a watcher if it is in the group.
   ///
   /// - Returns: Whether the watcher was in the group.
-  /// - Complexity: O(log *n*), and the number of watchers of the same range
+  /// - Complexity: O(log *n*)
   @discardableResult
   package mutating func remove(_ serial: WatcherSerial, _ range: WatchRange) -> Bool {
     guard members.remove(serial) != nil else { return false }
     switch range {
     case .key(let key):
-      byKey[key]?.removeAll { $0 == serial }
+      byKey[key]?.remove(serial)
       if byKey[key]?.isEmpty == true { byKey[key] = nil }
     case .range(let first, let end):
-      let rest = (byRange.value(first: first, end: end) ?? []).filter { $0 != serial }
-      if rest.isEmpty {
-        byRange.remove(first: first, end: end)
-      } else {
-        byRange.insert(rest, first: first, end: end)
+      let isEmpty = byRange.modify(first: first, end: end) {
+        $0.remove(serial) != nil && $0.isEmpty
       }
+      if isEmpty == true { byRange.remove(first: first, end: end) }
     }
     return true
   }

@@ -45,7 +45,7 @@ extension Member {
   ) throws(MemberError) {
     do throws(ClientError) {
       if !hasWaited, try delay(request, call, credentials) { return }
-      try answer(request, call, try user(of: request, credentials))
+      try answer(request, call, try user(of: request, credentials), isServer: credentials.isServer)
     } catch {
       if case .failed(let failure) = error { throw failure }
       answer(call, .failure(error))
@@ -55,10 +55,12 @@ extension Member {
   private func answer(
     _ request: ClientRequest,
     _ call: CallID,
-    _ user: AuthInfo?
+    _ user: AuthInfo?,
+    isServer: Bool
   ) throws(ClientError) {
     switch request {
-    case .request(.range(let range)): try read(.range(range), call, user)
+    // The health check of a learner is a linearizable read.
+    case .request(.range(let range)): try read(.range(range), call, user, allowsLearner: isServer)
     case .request(.txn(let txn)) where txn.isReadOnly: try read(.txn(txn), call, user)
     case .request(.authenticate(let login)): try read(.login(login), call, nil)
     case .request(.v2(let request)): try proposeV2(request, call)

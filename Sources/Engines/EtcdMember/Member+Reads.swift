@@ -66,7 +66,8 @@ extension Member {
   func read(
     _ query: WaitingRead.Query,
     _ call: CallID,
-    _ user: AuthInfo?
+    _ user: AuthInfo?,
+    allowsLearner: Bool = false
   ) throws(ClientError) {
     try check(query)
     guard readyReads.count + reads.next.count < Self.waitingReadCountMax else {
@@ -78,7 +79,7 @@ extension Member {
       readyReads.append(read)
       do throws(MemberError) { return try answerReadyReads() } catch { throw .failed(error) }
     }
-    guard !machine.isLearner(id) else { throw .notSupportedForLearner }
+    guard allowsLearner || !machine.isLearner(id) else { throw .notSupportedForLearner }
     reads.next.append(read)
     beginRound()
   }

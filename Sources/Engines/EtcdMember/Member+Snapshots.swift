@@ -34,7 +34,8 @@ extension Member {
     effects.append(.happened(.snapshotSaved(index: snapshot.index)))
     node.offer(snapshot)
     // While a member receives a snapshot, it will need the entries after it.
-    guard sentSnapshotCount == 0, snapshot.index > options.catchUpEntryCount else { return }
+    guard sentSnapshotCount == 0, now >= logHoldEnd, snapshot.index > options.catchUpEntryCount
+    else { return }
     let index = snapshot.index - options.catchUpEntryCount
     guard index >= node.raft.firstIndex else { return }
     do throws(StorageError) { try node.compact(to: index) } catch { throw .storage(error) }
@@ -107,6 +108,7 @@ extension Member {
     handle { () throws(MemberError) in
       sentSnapshotCount = max(0, sentSnapshotCount - 1)
       node.reportSnapshot(to: id, failed: !isReceived)
+      if isReceived { logHoldEnd = now.adding(milliseconds: options.logHoldMilliseconds) }
     }
   }
 

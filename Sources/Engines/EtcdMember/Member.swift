@@ -114,6 +114,8 @@ package final class Member {
   var checkedCompaction: Int64 = 0
   /// Snapshots that are on their way to a member.
   var sentSnapshotCount = 0
+  /// Until when the log is kept for the member that has received the last snapshot.
+  var logHoldEnd = Instant(milliseconds: .min)
   /// Snapshots of the database that are being read, for members and for clients.
   var transfers: [SnapshotTransfer] = []
   /// Expired leases whose revocation was proposed and not applied, and until when to wait for it.

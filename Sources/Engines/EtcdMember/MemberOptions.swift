@@ -51,6 +51,8 @@ package struct MemberOptions: Sendable {
   package var snapshotCount: UInt64 = 100_000
   /// Number of entries before a snapshot that stay in memory, for followers that lag behind.
   package var catchUpEntryCount: UInt64 = 5_000
+  /// Time for which all entries stay in memory after a member has received a snapshot.
+  package var logHoldMilliseconds: Int64 = 30_000
   /// Number of snapshots that are kept; 0 for all.
   package var keptSnapshotCount = 5
   /// Number of log segments that are kept; 0 for all.

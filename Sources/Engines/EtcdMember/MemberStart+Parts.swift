@@ -119,6 +119,8 @@ extension MemberOptions {
     config.electionTick = electionTicks
     config.maxSizePerMsg = 1 << 20
     config.maxInflightMsgs = 512
+    // etcd has no such limit; our transport drops what exceeds twice as much.
+    config.maxInflightBytes = 32 << 20
     config.checkQuorum = true
     config.preVote = preVote
     config.electionSeed = electionSeed

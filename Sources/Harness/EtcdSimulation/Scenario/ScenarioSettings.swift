@@ -80,6 +80,7 @@ struct ScenarioSettings: CustomStringConvertible {
       $0.corruptionCheckMilliseconds = 7_000
       $0.compactionCheckMilliseconds = 3_000
       $0.watchProgressMilliseconds = 700
+      $0.logHoldMilliseconds = 50
       $0.segmentByteCount = hasSmallLimits ? 4 << 10 : 32 << 10
       $0.backend.storage.pageByteCount = DiskDamage.pageByteCount
       $0.backend.storage.growthByteCount = 1 << 16
