@@ -109,4 +109,10 @@ final class PeerProtocolTests {
     try cluster.start(0)
     try cluster.wait(0, toLog: probe[1])
   }
+
+  @Test func `the reason for which a peer refuses a stream is logged`() throws {
+    try cluster.start(0)
+    responses[try request("/raft/stream/").path] = (412, "cluster ID mismatch\n")
+    try cluster.wait(0, toLog: "ignored by remote peer due to cluster ID mismatch")
+  }
 }

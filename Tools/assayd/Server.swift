@@ -22,6 +22,7 @@ final class Server {
   private let options: ServerOptions
   private let log: ServerLog
   private let files: MeasuredFileSystem
+  private let startSeconds = Int(ThisProcess.timeOfDayMilliseconds / 1_000)
   private var loop: EventLoop?
   private var runner: MemberRunner?
   private var network: PeerNetwork?
@@ -184,6 +185,9 @@ final class Server {
   {
     let api = ClientAPI(on: loop, runner, options.clientAPI)
     api.addMetrics { [files] in $0.write(files.times.current) }
+    api.addMetrics { [start = startSeconds] in
+      $0.gauge("process_start_time_seconds", "Start of the process, in seconds since 1970.", start)
+    }
     api.onSlowCall = { [log] path, milliseconds in
       log(
         .warn,

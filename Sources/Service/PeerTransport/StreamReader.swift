@@ -16,6 +16,9 @@ final class StreamReader: HTTPResponseHandler {
   private var decoder: MessageStreamDecoder
   private var url = ""
   private var status = 0
+  /// The beginning of the response, if the other member refuses the stream.
+  private var refusal: [UInt8] = []
+  private var nextWarning: Int64 = 0
   private var isClosed = false
   private var redial: TimerID?
 
@@ -31,7 +34,7 @@ final class StreamReader: HTTPResponseHandler {
   func open() {
     guard !isClosed, call == nil else { return }
     url = peer.url
-    status = 0
+    (status, refusal) = (0, [])
     decoder = MessageStreamDecoder(kind, from: peer.id, to: network.options.id)
     call = network.openStream(kind, to: peer, self)
     if call == nil { retry() }
@@ -66,7 +69,7 @@ final class StreamReader: HTTPResponseHandler {
   }
 
   func received(_ bytes: [UInt8]) {
-    guard isOpen else { return }
+    guard isOpen else { return refusal += bytes.prefix(200 - refusal.count) }
     peer.link.received.byteCount += bytes.count
     do throws(PeerError) {
       let messages = try decoder.read(bytes)
@@ -88,11 +91,36 @@ final class StreamReader: HTTPResponseHandler {
 
   func ended(_ error: NetworkError?) {
     call = nil
-    if status != 200 { peer.unreachable(url) }
+    if status != 200 {
+      peer.unreachable(url)
+      warn(error)
+    }
     if isOpen {
       isOpen = false
       peer.noteConnection()
     }
     retry()
+  }
+
+  /// Logs why the settings of the two members do not fit, at most every five seconds.
+  private func warn(_ error: NetworkError?) {
+    guard !isClosed, network.loop.now >= nextWarning else { return }
+    let reason: String
+    if status == 412 {
+      reason = String(decoding: refusal.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
+    } else if let error, case .tls = error {
+      reason = "\(error)"
+    } else {
+      return
+    }
+    nextWarning = network.loop.now + 5_000
+    network.log(
+      .warn,
+      status == 412 ? "request sent was ignored by remote peer due to \(reason)" : "failed to dial",
+      [
+        "remote-peer-id": .string(peer.id.idText), "remote-peer-url": .string(url),
+        "error": .string(reason),
+      ]
+    )
   }
 }
