@@ -31,22 +31,17 @@ struct BenchMember {
   }
 
   /// Handles every `Ready` of the node.
+  ///
+  /// This is the loop of the Go program. `ReadySteps` would add up to a microsecond to each proposal.
   mutating func work() throws {
     while let ready = node.nextReady() {
-      for step in node.steps(for: ready) {
-        switch step {
-        case .send(let messages):
-          if outbox.isEmpty { outbox = messages } else { outbox += messages }
-        case .persist(let write): try node.store(write)
-        case .sync, .restore: break
-        case .apply(let entries):
-          for entry in entries {
-            applied = entry.index
-            appliedSum &+= entry.index &+ entry.payloadByteCount
-          }
-        case .advance: node.advance()
-        }
+      try node.store(ready.write)
+      if outbox.isEmpty { outbox = ready.messages } else { outbox += ready.messages }
+      for entry in ready.committedEntries {
+        applied = entry.index
+        appliedSum &+= entry.index &+ entry.payloadByteCount
       }
+      node.advance()
     }
     if applied > compacted + Self.gatheredCount {
       compacted = applied - Self.keptCount
