@@ -177,4 +177,19 @@ struct HTTPTests {
     #expect(calls.dropLast().allSatisfy { $0.status == 400 })
     #expect(calls.last?.text.contains("too many requests") == true)
   }
+
+  @Test(arguments: ["http://a", "http://b"])
+  func `a page can watch over a WebSocket if its origin is allowed`(origin: String) throws {
+    var options = ClientAPIOptions()
+    options.origins = ["http://a"]
+    let member = try ServedMember(options)
+    let fields = [
+      HTTPField("upgrade", "websocket"), HTTPField("sec-websocket-version", "13"),
+      HTTPField("sec-websocket-key", "a"), HTTPField("origin", origin),
+    ]
+    let socket = TestCall(member.api, HTTPRequest("GET", "/v3/watch", fields: fields))
+    let create = Array(#"{"create_request":{"key":"YQ=="}}"#.utf8)
+    socket.send([0x81, 0x80 | UInt8(create.count), 0, 0, 0, 0] + create)
+    #expect(socket.text.hasSuffix(#""created":true}}"#) == (origin == "http://a"))
+  }
 }

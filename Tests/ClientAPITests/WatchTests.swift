@@ -59,8 +59,10 @@ struct WatchTests {
     let token = "unknown.\(member.runner.member.machine.appliedIndex + 3)"
     let stream = member.open("/etcdserverpb.Watch/Watch", [HTTPField("token", token)])
     stream.send(watch("a"))
-    #expect(stream.body.isEmpty)
-    for _ in 0..<4 { _ = try member.error("etcdserverpb.KV/Put", PutRequest.with { $0.key = [1] }) }
+    for count in 0..<4 {
+      if count == 1 { #expect(stream.body.isEmpty) }
+      _ = try member.error("etcdserverpb.KV/Put", PutRequest.with { $0.key = [1] })
+    }
     let responses: [WatchResponse] = try stream.responses()
     #expect(responses.map(\.canceled) == [true])
   }

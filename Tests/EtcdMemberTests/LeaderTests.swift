@@ -112,4 +112,12 @@ struct LeaderTests {
     group.pass(1_000)
     #expect(try group.ask(leader, .keepAlive(LeaseID(7))) == .renewed(ttl: 60))
   }
+
+  @Test func `the time in which a leader does not run is not charged to leases`() throws {
+    let group = try group()
+    let leader = try #require(group.leader)
+    let member = try #require(group.members[leader])
+    member.pass(to: member.now.adding(seconds: 100))
+    #expect(try group.ask(leader, .keepAlive(LeaseID(7))) == .renewed(ttl: 60))
+  }
 }

@@ -25,6 +25,16 @@ extension Lessor {
     return waiting
   }
 
+  /// Delays the expiry of all living leases by a pause in which nobody could renew them.
+  ///
+  /// - Complexity: O(*n* log *n*)
+  package mutating func pause(from start: Instant, to end: Instant) {
+    for id in records.keys.sorted() {
+      guard let expiry = records[id]?.expiry, expiry > start else { continue }
+      setExpiry(of: id, to: expiry.adding(milliseconds: end.milliseconds(since: start)))
+    }
+  }
+
   /// Stops being the primary: leases no longer expire on this member.
   ///
   /// Returns the pending renewals, which get the error `notPrimary`.

@@ -76,7 +76,7 @@ extension WatchableStore {
 
   // MARK: - Unsynced watchers and victims
 
-  /// Sends each unsynced watcher a batch of events from history.
+  /// Sends unsynced watchers a batch of events from history.
   ///
   /// One call handles at most ``WatchOptions/watchersPerSync`` watchers, and reads history up to
   /// ``WatchOptions/passCostMax``. The next call continues there, so watchers that are further
@@ -110,7 +110,8 @@ extension WatchableStore {
       }
     }
     let (batches, next) = try read(history, from: first, for: group)
-    nextPassRevision = next > currentRevision ? 0 : next
+    if nextPassRevision == 0 { lastPassRevision = currentRevision }
+    nextPassRevision = next > lastPassRevision ? 0 : next
     for serial in chosen where !behind.contains(serial) {
       deliver(batches[serial], to: serial, next: next, compactRevision)
     }

@@ -69,8 +69,13 @@ extension Member {
   ///
   /// > Source: `isActive` in `server/etcdserver/server.go`.
   func noteGap(until next: Instant) {
-    if isLeader, next.milliseconds(since: now) > 3 * options.heartbeatMilliseconds {
-      mayBeDeposed = true
+    let gap = next.milliseconds(since: now)
+    guard gap > 3 * options.heartbeatMilliseconds, isLeader else { return }
+    mayBeDeposed = true
+    // A new leader would extend the leases. If this one still leads, it must not revoke them while
+    // their renewals wait to be read.
+    if gap >= options.electionMilliseconds, confState.voters.count > 1 {
+      machine.leases.lessor.pause(from: now, to: next)
     }
   }
 

@@ -190,6 +190,14 @@ package final class MemberRunner {
     return session
   }
 
+  /// Sends what a paused stream has missed; as always, its receiver's requests are answered after.
+  func resume(_ session: WatchSession) {
+    let wasCarryingOut = exchange(&isCarryingOut, with: true)
+    session.send()
+    isCarryingOut = wasCarryingOut
+    carryOut()
+  }
+
   func close(_ session: WatchSession) {
     sessions[session.id] = nil
     member.closeWatchStream(session.id)
@@ -311,8 +319,7 @@ package final class MemberRunner {
   /// Number of watch streams that are served between two writes to the sockets.
   private static var watchGroupCount: Int { 32 }
 
-  /// Sets a timer for the member's next deadline.
-  func setAlarm() {
+  private func setAlarm() {
     // A member that has stopped has no timers any more.
     guard member.end == nil else { return }
     let next = member.nextDeadline

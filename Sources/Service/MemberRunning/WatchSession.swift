@@ -26,8 +26,7 @@ package final class WatchSession {
   package func resume() {
     guard isPaused else { return }
     isPaused = false
-    send()
-    runner?.setAlarm()
+    runner?.resume(self)
   }
 
   /// Cancels the watchers; nothing is received any more.

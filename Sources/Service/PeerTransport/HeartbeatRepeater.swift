@@ -8,8 +8,8 @@ internal import SystemIO
 /// timeout. etcd's raft runs on meanwhile. Here, a second thread keeps the others from electing a
 /// new leader. It sends only copies of earlier messages, which raft must expect from any network.
 ///
-/// It gives up after ``busySecondsMax``, and is silent while the member waits for its log: a member
-/// that hangs must lose leadership.
+/// It gives up after ``busySecondsMax``, and is silent while the member waits for a sync of its
+/// log: a member that hangs must lose leadership.
 final class HeartbeatRepeater: Sendable {
   /// A raft message as a single request.
   struct Post: Sendable {

@@ -38,7 +38,9 @@ extension ClientAPI {
       serveV2?(exchange, crossOriginFields(exchange))
     case _
     where request.path.hasPrefix("/v3") && listener.content != .metrics && options.hasGateway:
-      answerJSON(WebSocket.accept(exchange) ?? exchange)
+      // Browsers do not apply CORS to WebSockets.
+      let isAllowed = request["origin"] == nil || !crossOriginFields(exchange).isEmpty
+      answerJSON(isAllowed ? WebSocket.accept(exchange) ?? exchange : exchange)
     default: answer(exchange, 404, "404 page not found\n")
     }
   }

@@ -18,19 +18,21 @@ extension ClientAPI {
   /// - Parameters:
   ///   - request: The request to the member.
   ///   - reply: The call.
+  ///   - mayWait: Whether a large read waits while its connection has a backlog.
   ///   - response: Makes the response of the member's answer; nil if the answer has another kind.
   func ask<Response: ProtoMessage>(
     _ request: ClientRequest,
     _ reply: Reply<Response>,
+    mayWait: Bool = true,
     _ response: @escaping (ClientAnswer) -> Response?
   ) {
     let release = release
     runner.call(request, reply.call.context.credentials) { [self] result in
       switch result {
       case .success(let answer)
-      where reply.call.exchange.hasBacklog && request.isRead && answer.isLarge:
+      where mayWait && reply.call.exchange.hasBacklog && request.isRead && answer.isLarge:
         // The read is repeated later, so that its answer does not wait in memory.
-        reply.call.exchange.afterBacklog { self.ask(request, reply, response) }
+        reply.call.exchange.afterBacklog { self.ask(request, reply, mayWait: false, response) }
       case .success(let answer): reply.send(answer.expect(response))
       case .failure(let error): reply.fail(RPCError(error, release))
       }

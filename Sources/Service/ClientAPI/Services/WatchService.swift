@@ -1,6 +1,7 @@
 internal import EtcdMember
 internal import EtcdMessages
 internal import MemberRunning
+internal import Networking
 
 // Watches.
 //
@@ -28,7 +29,10 @@ final class WatchCall: StreamHandler {
     guard call.context.credentials.token != nil else { return }
     // Another member may have issued the token. If it is invalid, each create request is refused.
     call.pauseRequests()
-    api.runner.call(.awaitToken, call.context.credentials) { _ in call.resumeRequests() }
+    api.runner.call(.awaitToken, call.context.credentials) { _ in
+      // The answer may come before the call knows this handler.
+      api.loop.post { call.resumeRequests() }
+    }
   }
 
   func received(_ request: WatchRequest) {

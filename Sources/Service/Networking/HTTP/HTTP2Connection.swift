@@ -99,7 +99,6 @@ final class HTTP2Connection: ConnectionHandler, HTTPExchangeCarrier {
   var hasBacklog: Bool { backlogByteCount > options.backlogByteCountMax }
 
   func afterBacklog(_ exchange: HTTPExchange, _ work: @escaping () -> Void) {
-    if resumed == exchange.stream.id { resumed = nil }
     postponed[exchange.stream.id] = work
   }
 

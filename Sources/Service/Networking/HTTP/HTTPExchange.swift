@@ -72,7 +72,7 @@ package final class HTTPExchange {
 
   /// Calls `work` when the backlog is gone, unless the exchange ends before.
   ///
-  /// The next such exchange has its turn when this one has responded or waits again.
+  /// The next such exchange has its turn when this one has responded.
   package func afterBacklog(_ work: @escaping () -> Void) { carrier?.afterBacklog(self, work) }
 
   /// Whether the client still waits for the response, or for a part of it.

@@ -3,7 +3,8 @@ internal import ByteCoding
 /// Carries a POST request over a WebSocket, as etcd's JSON gateway does for browsers.
 ///
 /// The client's messages are the body of the request. Each line of the response's body becomes a
-/// text message; its status and header fields are not sent.
+/// text message; its status and header fields are not sent. The request never ends, so as in etcd,
+/// only methods with a stream of requests are answered.
 ///
 /// > Source: RFC 6455; wire.md §13.
 package final class WebSocket: HTTPExchangeHandler, HTTPExchangeCarrier {

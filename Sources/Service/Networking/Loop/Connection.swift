@@ -39,6 +39,8 @@ final class Connection: EventSource {
   private var watched: Readiness = .read
   private var isReading = true
   private var isFlushPlanned = false
+  /// Whether it has had its rounds, and sends nothing until other connections were served.
+  private var isYielding = false
   private var stallTimer: TimerID?
   private var state = State.open
 
@@ -160,7 +162,7 @@ final class Connection: EventSource {
 
   func flush() {
     isFlushPlanned = false
-    if state == .lingering { return }
+    if state == .lingering || isYielding { return }
     // A fast reader must not keep the event loop from serving other connections.
     for _ in 0..<Self.roundCountMax {
       if !unsent.isEmpty {
@@ -180,8 +182,11 @@ final class Connection: EventSource {
       if state == .closed { return }
       if !unsent.isEmpty { return watch() }
     }
-    isFlushPlanned = true
-    loop.post { [self] in loop.flushLater(self) }
+    isYielding = true
+    loop.post { [self] in
+      isYielding = false
+      flushLater()
+    }
   }
 
   /// Appends the handler's output, encrypted on a TLS connection.
