@@ -22,7 +22,7 @@ extension AuthStore {
     case .range(let range): try check(range, by: info)
     case .put(let put): try check(put, by: info, keysOfLease: keysOfLease)
     case .deleteRange(let range): try check(range, by: info)
-    case .txn(let txn): try check(txn, by: info, keysOfLease: keysOfLease)
+    case .txn(let txn): if isEnabled { try check(txn, by: info, keysOfLease: keysOfLease) }
     case .leaseRevoke(let revoke):
       try checkKeys(ofLease: revoke.id, by: info, keysOfLease)
     case .authUserGet(let get): try checkAdmin(info, unless: get.name == info.username)

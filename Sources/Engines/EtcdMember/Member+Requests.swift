@@ -314,6 +314,7 @@ extension TxnRequest {
   ///
   /// > Source: wire.md §4.4; `IsTxnReadonly` in `server/etcdserver/txn`.
   var isReadOnly: Bool {
-    (success + failure).allSatisfy { if case .range = $0.request { true } else { false } }
+    func isRange(_ one: RequestOp) -> Bool { if case .range = one.request { true } else { false } }
+    return success.allSatisfy(isRange) && failure.allSatisfy(isRange)
   }
 }

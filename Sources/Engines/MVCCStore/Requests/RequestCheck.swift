@@ -42,8 +42,8 @@ package struct RequestCheck: Equatable, Sendable {
   package func check(_ request: TxnRequest) throws(KVRefusal) {
     try check(request, operationCountMax: operationCountMax)
     // Only one of the two branches is applied, so they are checked separately.
-    _ = try TxnEffects(request.success)
-    _ = try TxnEffects(request.failure)
+    try TxnEffects.check(request.success)
+    try TxnEffects.check(request.failure)
   }
 
   /// Checks sizes and operations; a nested transaction gets the rest of its parent's limit.

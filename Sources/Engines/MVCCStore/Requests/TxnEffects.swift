@@ -19,6 +19,13 @@ struct TxnEffects {
 
   private init() {}
 
+  /// Throws if the operations of a branch write a key twice.
+  static func check(_ operations: [RequestOp]) throws(KVRefusal) {
+    // The most frequent branch needs no sets.
+    if operations.count == 1, case .put = operations[0].request { return }
+    _ = try TxnEffects(operations)
+  }
+
   /// Collects the effects of operations that all run.
   ///
   /// - Throws: ``KVRefusal/duplicateKey`` if two of them change the same key.
