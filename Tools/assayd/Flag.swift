@@ -104,7 +104,7 @@ struct FlagGroup {
       .number("max-txn-ops", 128, "Largest number of operations in a transaction."),
       .number("max-concurrent-streams", 4_294_967_295, "HTTP/2 streams of one connection."),
       .duration("watch-progress-notify-interval", "10m0s", "Time between reports to watchers."),
-      .text("config-file", "", "YAML or JSON file; all other flags are then ignored."),
+      .text("config-file", "", "YAML or JSON file; etcd's other flags are then ignored."),
       .text("etcd-version", "3.5.30", "Release of etcd that is emulated."),
     ]
   )
