@@ -7,6 +7,7 @@ import LeaseCore
 import MemberDriver
 import ProtoWire
 import Testing
+import WALStore
 import WatchCore
 
 @Suite("Many leases, watchers and requests")
@@ -177,5 +178,26 @@ struct LoadTests {
       }
     }
     #expect(notified == [0, 1, 2, 3, 4, 0])
+  }
+
+  @Test func `a write is answered after its own sync, during that of the next one`() throws {
+    let member = try member().member
+    var syncs: [LogSync] = []
+    func answered() -> [CallID] {
+      member.takeEffects().compactMap { effect in
+        if case .sync(let sync) = effect { syncs.append(sync) }
+        return if case .answer(let call, .success) = effect { call } else { nil }
+      }
+    }
+    for call in [CallID(1), CallID(2)] {
+      member.handle(.request(.put(.with { $0.key = [1] })), call)
+    }
+    for expected in [[], [CallID(1)]] {
+      member.syncBegan()
+      #expect(answered() == expected && member.isWaitingForSync)
+      let sync = syncs.popLast()
+      member.syncEnded(try #require(sync).run())
+    }
+    #expect(answered() == [CallID(2)])
   }
 }

@@ -14,6 +14,7 @@ extension Member {
   ///
   /// > Source: features.md RN-1 to RN-7, ES-10; `raftNode.start` and `applyAll`.
   func work() throws(MemberError) {
+    try applyDurableEntries()
     while !isSyncing, end == nil, !isCheckingAtStart {
       if let write = writeAfterSnapshot.take() {
         try append(write)
@@ -25,10 +26,29 @@ extension Member {
       }
       steps = nil
       noteRole()
-      guard let ready = node.nextReady() else { break }
+      guard var ready = node.nextReady() else { break }
+      if mayApplyDuringSync(ready) { swap(&durableEntries, &ready.committedEntries) }
       try readsConfirmed(ready.readStates)
       steps = withNode { $0.steps(for: ready) }
     }
+  }
+
+  /// Whether a leader may apply the committed entries of a `Ready` while its new ones are synced.
+  ///
+  /// They must be durable already. A membership change waits for the commit index, too.
+  ///
+  /// > Source: features.md RN-4; `shouldWaitWALSync`.
+  private func mayApplyDuringSync(_ ready: Ready) -> Bool {
+    guard let last = ready.committedEntries.last, let new = ready.entries.first else {
+      return false
+    }
+    return last.index < new.index && isLeader && ready.snapshot == nil
+      && !ready.committedEntries.contains(where: \.isConfChange)
+  }
+
+  /// Applies such entries at the first event after the sync was requested, so that both overlap.
+  private func applyDurableEntries() throws(MemberError) {
+    if !durableEntries.isEmpty, end == nil { try apply(exchange(&durableEntries, with: [])) }
   }
 
   private func carryOut(_ step: ReadySteps.Step) throws(MemberError) {
@@ -39,6 +59,7 @@ extension Member {
     case .restore(let snapshot): try restore(snapshot)
     case .apply(let entries): try apply(entries)
     case .advance:
+      try applyDurableEntries()
       node.advance()
       // Only now does raft count the entries as applied, so that they may be compacted.
       guard needsSnapshot else { return }

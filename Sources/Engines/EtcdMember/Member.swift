@@ -52,6 +52,8 @@ package final class Member {
 
   /// What is left to do for the current `Ready`.
   var steps: ReadySteps?
+  /// Its committed entries, if they need not wait for its sync.
+  var durableEntries: [Entry] = []
   /// Hard state and entries that wait until the record of their snapshot is durable.
   var writeAfterSnapshot: StorageWrite?
   /// Whether a sync of the log is under way; nothing else is handed out meanwhile.
@@ -215,6 +217,9 @@ package final class Member {
       try syncLog()
     }
   }
+
+  /// Does what need not wait for the sync that has just begun; any other event does so, too.
+  package func syncBegan() { handle { () throws(MemberError) in } }
 
   /// Lets time pass; the timers that are due go off, each at most once.
   ///

@@ -268,7 +268,10 @@ package final class MemberRunner {
   ///
   /// On such a disk, the two thread switches take as long as the sync itself.
   private func run(_ sync: LogSync) {
-    guard wasSyncQuick, calls.count <= 1 else { return runOnDiskThread(sync) }
+    guard wasSyncQuick, calls.count <= 1 else {
+      runOnDiskThread(sync)
+      return member.syncBegan()
+    }
     plannedSync = sync
     loop.post { [self] in
       // The other members write their logs meanwhile.
