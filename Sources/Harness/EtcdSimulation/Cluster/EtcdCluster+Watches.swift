@@ -13,6 +13,8 @@ struct ClientWatch {
   var stream: StreamID
   /// Until when the client does not read.
   var stalledUntil = 0
+  /// Whether it stops again after one response, so that the buffer of its stream fills up again.
+  var stallsAgain = false
 
   var isConnected: Bool { host.process == process }
 }
@@ -29,6 +31,7 @@ extension EtcdCluster {
     if dice.oneIn(3) {
       let duration = dice.int(in: 200...2_500)
       client.watch?.stalledUntil = now + duration
+      client.watch?.stallsAgain = !duration.isMultiple(of: 4)
       note(.stalledWatches, .client(client.number), "stops reading its watch for \(duration) ms")
     } else if watch.host.backlog == nil {
       trace?.add(.event, .client(client.number), "asks for watch progress", at: now)
@@ -73,6 +76,8 @@ extension EtcdCluster {
           note(.progress, lane, "gets progress to revision \(response.header?.revision ?? 0)")
         }
         try client.watch?.check.receive(response, keys)
+        if watch.stallsAgain, !isHealthy { client.watch?.stalledUntil = now + 150 }
+        client.watch?.stallsAgain = false
         guard response.canceled else { continue }
         member.closeWatchStream(watch.stream)
         client.watch = nil
