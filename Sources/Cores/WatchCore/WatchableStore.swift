@@ -36,7 +36,7 @@ package struct WatchableStore: Sendable {
   var lastChosen = WatcherSerial(number: 0, slot: 0)
   /// First revision that the last pass did not read; 0 if it has read to the end.
   var nextPassRevision: Int64 = 0
-  /// The end for the passes: the revision that was current when the first of them began.
+  /// Revision at which the current scan of the history ends; a scan takes one or more passes.
   var lastPassRevision: Int64 = 0
   /// Whether ``syncWatchers(_:)`` should be called again soon, because watchers can make progress.
   package internal(set) var isCatchingUp = false

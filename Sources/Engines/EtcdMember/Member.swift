@@ -52,7 +52,7 @@ package final class Member {
 
   /// What is left to do for the current `Ready`.
   var steps: ReadySteps?
-  /// Its committed entries, if they need not wait for its sync.
+  /// Committed entries of the current `Ready` that can be applied before its sync ends.
   var durableEntries: [Entry] = []
   /// Hard state and entries that wait until the record of their snapshot is durable.
   var writeAfterSnapshot: StorageWrite?
@@ -218,7 +218,7 @@ package final class Member {
     }
   }
 
-  /// Does what need not wait for the sync that has just begun; any other event does so, too.
+  /// Applies durable entries while a sync runs; without this call, the next event applies them.
   package func syncBegan() { handle { () throws(MemberError) in } }
 
   /// Lets time pass; the timers that are due go off, each at most once.

@@ -190,7 +190,7 @@ package final class MemberRunner {
     return session
   }
 
-  /// Sends what a paused stream has missed; as always, its receiver's requests are answered after.
+  /// Sends the pending responses of a resumed stream, then carries out the effects that follow.
   func resume(_ session: WatchSession) {
     let wasCarryingOut = exchange(&isCarryingOut, with: true)
     session.send()

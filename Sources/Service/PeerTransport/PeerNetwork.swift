@@ -27,7 +27,7 @@ package final class PeerNetwork: PeerLink {
   private let snapshots: HTTPClient
   private var peers: [UInt64: RemotePeer] = [:]
   private let repeater: HeartbeatRepeater
-  /// The last heartbeat or response to one that was sent to each member.
+  /// The last `MsgHeartbeat` or `MsgHeartbeatResp` sent to each member.
   private var lastHeartbeats: [UInt64: Message] = [:]
   private var timer: TimerID?
   private var isClosed = false

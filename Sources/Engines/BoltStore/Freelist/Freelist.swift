@@ -325,7 +325,7 @@ package enum FreelistError: Error, Equatable, Sendable {
   case pastLastPage(PageID, overflow: UInt32)
   /// The page is already free or pending.
   case alreadyFree(PageID)
-  /// In a freelist read from disk, a page follows a page with a higher id.
+  /// The page ids of a freelist read from disk are not in ascending order.
   case outOfOrder(PageID, after: PageID)
   /// A transaction frees a page that it allocated itself.
   case allocatedBySame(PageID, transaction: UInt64)

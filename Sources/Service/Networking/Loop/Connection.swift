@@ -39,7 +39,7 @@ final class Connection: EventSource {
   private var watched: Readiness = .read
   private var isReading = true
   private var isFlushPlanned = false
-  /// Whether it has had its rounds, and sends nothing until other connections were served.
+  /// Whether sending pauses until the next iteration, so that other connections are served.
   private var isYielding = false
   private var stallTimer: TimerID?
   private var state = State.open
