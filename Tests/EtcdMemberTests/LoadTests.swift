@@ -95,7 +95,7 @@ struct LoadTests {
   func `a read with a small answer is charged for all that it reads`(
     request: InternalRaftRequest.Request
   ) throws {
-    let lone = try member()
+    let lone = try member { $0.foregroundRowCountMax = 10_000 }
     for key in ["a", "b"] { try lone.put(key, String(repeating: "v", count: 700_000)) }
     let (first, second) = (lone.send(.request(request)), lone.send(.request(request)))
     #expect(try lone.answer(to: first)?.get() != nil && lone.answer(to: second) == nil)
@@ -125,17 +125,6 @@ struct LoadTests {
     group.pass(5_000)
     try group.put("k", "v")
     #expect(group.members.map { $0?.machine.revision } == [2, 2, 2])
-  }
-
-  @Test(arguments: [true, false])
-  func `a leader steps down to defragment only if its database is large`(isLarge: Bool) throws {
-    let group = try MemberGroup(3) {
-      $0.segmentByteCount = 64 << 10
-      if isLarge { $0.leaderDefragmentationByteCountMax = 1 }
-    }
-    let leader = try #require(group.leader)
-    #expect(try group.ask(leader, .defragment) == .done)
-    #expect(try (#require(group.leader) != leader) == isLarge)
   }
 
   @Test(arguments: [5, 60])

@@ -144,7 +144,7 @@ struct MemberTests {
   }
 
   @Test func `whoever reads all keys again and again leaves others their turn`() throws {
-    let lone = try LoneMember(in: InMemoryFileSystem(), "")
+    let lone = try LoneMember(in: InMemoryFileSystem(), "") { $0.foregroundRowCountMax = 10_000 }
     for first in stride(from: 0, to: 6_000, by: 100) {
       let puts = (first..<first + 100).map { number in
         PutRequest.with { ($0.key, $0.value) = (Array("k\(number)".utf8), [1]) }

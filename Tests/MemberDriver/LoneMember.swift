@@ -19,6 +19,12 @@ package final class LoneMember {
   private var lastCall: UInt64 = 0
   /// Whether passwords are computed only by ``computePasswords()``.
   package var holdsPasswords = false
+  /// Whether the work of the apply thread waits for ``releaseThreads()``.
+  package var holdsApplyThread = false
+  /// Whether large reads wait for ``releaseThreads()``.
+  package var holdsReaders = false
+  /// The work that waits.
+  package private(set) var heldWork: [BackgroundWork] = []
   /// What the member has reported for the log of a server.
   package private(set) var events: [MemberEvent] = []
   private var passwords: [PasswordWork] = []
@@ -40,6 +46,8 @@ package final class LoneMember {
   /// Stops the member and starts it again.
   package func restart() throws {
     try member.stop()
+    carryOutEffects()
+    (heldWork, holdsApplyThread, holdsReaders) = ([], false, false)
     member = try Member(in: files, directory, options, now: now)
     pass(3_000)
   }
@@ -107,6 +115,17 @@ package final class LoneMember {
     _ = try ask(.request(.authEnable(AuthEnableRequest())))
   }
 
+  /// Ends the work that is being held, and holds no more.
+  package func releaseThreads() {
+    (holdsApplyThread, holdsReaders) = (false, false)
+    for work in exchange(&heldWork, with: []) { member.workEnded(work) }
+    carryOutEffects()
+  }
+
+  private func run(_ work: BackgroundWork, isHeld: Bool) {
+    if isHeld { heldWork.append(work) } else { member.workEnded(work) }
+  }
+
   private func carryOutEffects() {
     while case let effects = member.takeEffects(), !effects.isEmpty {
       for effect in effects {
@@ -114,6 +133,8 @@ package final class LoneMember {
         case .sync(let sync): member.syncEnded(sync.run())
         case .password(let work):
           if holdsPasswords { passwords.append(work) } else { member.passwordComputed(work.run()) }
+        case .apply: if let work = member.beginApplyWork() { run(work, isHeld: holdsApplyThread) }
+        case .read(let work): run(work, isHeld: holdsReaders)
         case .answer(let call, let result): answers[call] = result
         case .happened(let event): events.append(event)
         case .send, .sendSnapshot, .askHashes, .membersChanged, .stopped: break

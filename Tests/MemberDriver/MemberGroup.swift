@@ -18,6 +18,9 @@ package final class MemberGroup {
   package private(set) var disks: [InMemoryFileSystem] = []
   /// Whether appends are lost, so that nothing is committed although there is a leader.
   package var losesAppends = false
+  /// Positions of members whose apply thread does not finish its work.
+  package var slowAppliers: Set<Int> = []
+  private var heldWork: [Int: BackgroundWork] = [:]
   private var options: [MemberOptions] = []
   /// Positions of members whom no message reaches or leaves.
   private var cut: Set<Int> = []
@@ -126,6 +129,9 @@ package final class MemberGroup {
 
   /// Carries out all effects, and delivers all messages.
   private func settle() {
+    for position in members.indices where !slowAppliers.contains(position) {
+      if let work = heldWork.removeValue(forKey: position) { members[position]?.workEnded(work) }
+    }
     var isQuiet = false
     while !isQuiet {
       isQuiet = true
@@ -154,6 +160,14 @@ package final class MemberGroup {
       let isReceived = (try? transfer(database, with: message, from: position)) ?? false
       member.snapshotSent(to: message.to, isReceived: isReceived)
     case .password(let work): member.passwordComputed(work.run())
+    case .apply:
+      guard let work = member.beginApplyWork() else { return }
+      if slowAppliers.contains(position) {
+        heldWork[position] = work
+      } else {
+        member.workEnded(work)
+      }
+    case .read(let work): member.workEnded(work)
     case .askHashes(let inquiry):
       member.hashesReceived(hashes(inquiry, from: position), to: inquiry)
     case .answer(let call, let result): answers[call] = result
@@ -188,15 +202,9 @@ package final class MemberGroup {
       guard let member, inquiry.members.contains(member.id) else { continue }
       let call = CallID(.max)
       member.handle(.hashKV(revision: inquiry.revision), call, .server)
-      // Its other effects are for later.
-      for effect in member.takeEffects() {
-        if case .answer(call, let result) = effect {
-          if case .success(let answer) = result, case .hashKV(let response) = answer.body {
-            found.append(HashAnswer(member: member.id, response: response))
-          }
-        } else {
-          carryOut(effect, other)
-        }
+      while member.hasEffects { for effect in member.takeEffects() { carryOut(effect, other) } }
+      if case .success(let answer) = answer(to: call), case .hashKV(let response) = answer.body {
+        found.append(HashAnswer(member: member.id, response: response))
       }
     }
     return found

@@ -43,4 +43,22 @@ struct EventLoopTests {
       }
     }
   }
+
+  @Test(arguments: [1, 3])
+  func `a pool returns each result to its caller, in order if it has one thread`(count: Int) throws
+  {
+    let loop = try EventLoop()
+    let pool = ThreadPool(on: loop, threadCountMax: count)
+    var numbers: [Int] = []
+    for number in 0..<100 {
+      pool.run {
+        number * number
+      } done: { square in
+        #expect(square == number * number)
+        numbers.append(number)
+      }
+    }
+    withExtendedLifetime(pool) { loop.run { numbers.count == 100 } }
+    #expect((count == 1 ? numbers : numbers.sorted()) == Array(0..<100))
+  }
 }

@@ -57,4 +57,29 @@ struct SlowRequestTests {
     // Each call ends, with an answer or with a timeout.
     for _ in 0..<300 { while try socket.firstMessage() != nil {} }
   }
+
+  @Test func `responses that other threads encode arrive whole and in order`() throws {
+    let cluster = try ServerCluster(1)
+    try cluster.startAll()
+    let value = String(repeating: "A", count: 1_000_000)
+    for key in ["aaaa", "bbbb", "cccc"] {
+      try cluster.call(0, "kv/put", #"{"key":"\#(key)","value":"\#(value)"}"#)
+    }
+    let all = #""key":"AA==","range_end":"AA==","prev_kv":true"#
+    for method in ["kv/range", "kv/deleterange"] {
+      #expect(try cluster.call(0, method, "{\(all)}").utf8.count / 1_000_000 == 3)
+    }
+    let events = CollectedAnswer()
+    HTTPClient(cluster.loop, HTTPClientOptions())
+      .send(
+        HTTPRequest("POST", "/v3/watch"),
+        to: try ServerAddress(parsing: cluster.members[0].clientURL),
+        body: Array(#"{"create_request":{\#(all),"start_revision":5}}"#.utf8),
+        events
+      )
+    try cluster.wait("the watcher exists") { !events.text.isEmpty }
+    try cluster.call(0, "kv/put", #"{"key":"last"}"#)
+    try cluster.wait("the last event arrives") { events.text.suffix(200).contains("last") }
+    #expect(events.text.utf8.count / 1_000_000 == 3)
+  }
 }

@@ -115,4 +115,16 @@ struct BanTests {
     }
     expectNone(places)
   }
+
+  @Test func `a running member's store is reached only where the apply thread is checked for`()
+    throws
+  {
+    let parts = ["store", "backend", "leases", "revision", "compactRevision", "consistentIndex"]
+    let sources = try Sources.shipped().filter { source in
+      ["/EtcdMember/Member+", "/Service/", "/assayd/"].contains { source.path.contains($0) }
+        && !source.path.hasSuffix("Member+ApplyThread.swift")
+    }
+    #expect(sources.count > 100)
+    #expect(sources.flatMap { parts.map { "machine.\($0)" }.flatMap($0.places) }.isEmpty)
+  }
 }

@@ -14,6 +14,26 @@ extension WatchableStore {
     header: @autoclosure () -> ResponseHeader = ResponseHeader(),
     _ history: @autoclosure () -> History
   ) throws(History.Failure) -> [WatchResponse]? {
+    guard case (var response, let delivery)? = take(from: stream, header: header()) else {
+      return nil
+    }
+    if delivery.prevKV { try addPreviousPairs(to: &response, history()) }
+    guard delivery.allowsFragments else { return [response] }
+    return response.fragments(byteCountMax: options.fragmentByteCount)
+  }
+
+  /// Number of events in the next response of a stream, if it needs previous pairs or fragments.
+  ///
+  /// Otherwise 0: ``next(from:header:_:)`` then takes constant time, and does not read the history.
+  package func unpreparedEventCount(on stream: StreamID) -> Int {
+    streams[stream]?.unpreparedEventCount ?? 0
+  }
+
+  /// Removes the next response from a stream; the caller must add previous pairs and split it.
+  package mutating func take(
+    from stream: StreamID,
+    header: @autoclosure () -> ResponseHeader
+  ) -> (WatchResponse, Delivery)? {
     guard let waiting = streams[stream]?.next(sentCountMax: options.sentCountMax) else {
       return nil
     }
@@ -22,10 +42,8 @@ extension WatchableStore {
     response.header = header()
     response.header?.revision = revision
     let delivery = waiting.delivery
-    if delivery.prevKV { try addPreviousPairs(to: &response, history()) }
     if delivery.reportsProgress, !response.events.isEmpty { noteEvents(waiting.id, stream) }
-    guard delivery.allowsFragments else { return [response] }
-    return response.fragments(byteCountMax: options.fragmentByteCount)
+    return (response, delivery)
   }
 
   /// Skips the next progress notification, because the watcher received events.

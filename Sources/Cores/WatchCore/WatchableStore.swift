@@ -83,6 +83,11 @@ package struct WatchableStore: Sendable {
   /// Appends a response to the queue of a stream.
   mutating func append(_ waiting: Waiting, to stream: StreamID) {
     streams[stream]?.append(waiting)
+    markReady(stream)
+  }
+
+  /// Makes ``takeReadyStreams()`` return a stream.
+  package mutating func markReady(_ stream: StreamID) {
     guard streams[stream]?.isReady == false else { return }
     streams[stream]?.isReady = true
     readyStreams.append(stream)

@@ -30,13 +30,13 @@ struct Watcher: Sendable {
 }
 
 /// How a client wants the events of a watcher.
-struct Delivery: Equatable, Sendable {
+package struct Delivery: Equatable, Sendable {
   var omitsPuts = false
   var omitsDeletes = false
   /// Whether to add the previous key-value pairs.
-  var prevKV = false
+  package var prevKV = false
   /// Whether a response may be split into fragments.
-  var allowsFragments = false
+  package var allowsFragments = false
   /// Whether the watcher gets progress notifications.
   var reportsProgress = false
 
@@ -104,6 +104,13 @@ struct WatchStream: Sendable {
   /// Pending responses, in order.
   var waiting: ArraySlice<Waiting> { queue[head...] }
   var eventCount: Int { queue.count - head - controlCount }
+
+  /// See ``WatchableStore/unpreparedEventCount(on:)``.
+  var unpreparedEventCount: Int {
+    guard head < queue.count, queue[head].delivery.prevKV || queue[head].delivery.allowsFragments
+    else { return 0 }
+    return queue[head].response.events.count
+  }
 
   /// Whether the buffer takes no more events.
   func isFull(_ options: WatchOptions) -> Bool {

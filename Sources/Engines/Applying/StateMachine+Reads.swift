@@ -2,25 +2,27 @@ package import AuthCore
 internal import ClusterState
 package import EtcdMessages
 internal import LeaseCore
-internal import MVCCStore
+package import MVCCStore
 internal import SchemaFormat
 package import StoreV2
 
 // What a member answers without an entry of the log.
 extension StateMachine {
-  /// Answers a range, or a transaction that only reads, from the current state.
+  /// Begins to answer a range, or a transaction that only reads, from the current state.
   ///
   /// - Parameters:
   ///   - request: The request, already checked.
   ///   - user: Who asks; nil for an anonymous client.
-  /// - Returns: The answer, or why there is none.
+  ///   - costMax: How much is read at once, in the unit of `OperationCounts.readCost`.
+  /// - Returns: The read, or why there is none.
   /// - Throws: ``ApplyError`` if the state machine cannot be used any more.
   ///
   /// > Source: features.md KV-9, KV-10; `server/etcdserver/v3_server.go`, `doSerialize`, in etcd.
   package func read(
     _ request: InternalRaftRequest.Request,
-    by user: AuthInfo?
-  ) throws(ApplyError) -> Result<Applied.Response, ApplyRefusal> {
+    by user: AuthInfo?,
+    costMax: Int
+  ) throws(ApplyError) -> Result<PlannedRead<Applied.Response>, ApplyRefusal> {
     try requireRunning()
     do throws(AuthError) {
       let info = user ?? AuthInfo(username: "", revision: 0)
@@ -30,8 +32,9 @@ extension StateMachine {
     }
     do throws(KVError) {
       switch request {
-      case .range(let range): return .success(.range(try store.range(range)))
-      case .txn(let txn): return .success(.txn(try store.txn(txn)))
+      case .range(let range):
+        return .success(try store.plan(range, costMax: costMax).map { .range($0) })
+      case .txn(let txn): return .success(try store.plan(txn, costMax: costMax).map { .txn($0) })
       default: preconditionFailure("\(request.kind) is no read")
       }
     } catch .refused(let refusal) {

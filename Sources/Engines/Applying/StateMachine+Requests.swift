@@ -21,12 +21,29 @@ extension StateMachine {
     at index: UInt64,
     _ isAnswered: Bool
   ) throws(RequestFailure) -> Applied.Response {
+    try admit(request, header)
+    return try applyAdmitted(request, at: index, isAnswered)
+  }
+
+  /// Throws if an alarm blocks a request, or its user has no permission.
+  func admit(
+    _ request: InternalRaftRequest.Request,
+    _ header: RequestHeader?
+  ) throws(RequestFailure) {
     do throws(ApplyRefusal) {
       try chain.refuse(request)
       if chain.checksAuthAndQuota { try checkUser(request, header) }
     } catch {
       throw .refused(error)
     }
+  }
+
+  /// Sends a request through the rest of the chain.
+  func applyAdmitted(
+    _ request: InternalRaftRequest.Request,
+    at index: UInt64,
+    _ isAnswered: Bool
+  ) throws(RequestFailure) -> Applied.Response {
     let fits = !chain.checksAuthAndQuota || hasRoom(for: request)
     let response = try carryOut(request, at: index, isAnswered)
     guard fits else { throw .refused(.noSpace) }

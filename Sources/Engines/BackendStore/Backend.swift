@@ -94,10 +94,7 @@ package final class Backend {
 
   // Open transactions and their database refer to each other. Without this, a backend that an error
   // has stopped would never free its memory.
-  deinit {
-    batch.transaction?.rollback()
-    sharedRead.buckets.transaction.rollback()
-  }
+  deinit { batch.transaction?.rollback() }
 
   static func openDatabase(
     _ path: String,
@@ -345,6 +342,17 @@ extension Backend: BufferedReader {
   /// > Source: `server/storage/backend/backend.go`, `ConcurrentReadTx`.
   package func beginConcurrentRead() throws(BackendError) -> ConcurrentReadTransaction {
     try requireReadable()
-    return ConcurrentReadTransaction(of: self)
+    return ConcurrentReadTransaction(of: self, sharedRead)
+  }
+
+  /// Begins a concurrent read with a transaction of its own, so that another thread can read it.
+  ///
+  /// It must be ended on the thread that uses the backend.
+  package func beginBackgroundRead() throws(BackendError) -> ConcurrentReadTransaction {
+    try requireReadable()
+    let own = try SharedRead(of: database)
+    let read = ConcurrentReadTransaction(of: self, own)
+    try own.retire()
+    return read
   }
 }

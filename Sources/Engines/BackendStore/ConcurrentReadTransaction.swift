@@ -14,9 +14,9 @@ package final class ConcurrentReadTransaction {
   /// Whether the read has ended.
   package private(set) var isEnded = false
 
-  init(of backend: Backend) {
+  init(of backend: Backend, _ shared: SharedRead) {
     self.backend = backend
-    shared = backend.sharedRead
+    self.shared = shared
     buffer = backend.readBuffer
     shared.acquire()
     backend.concurrentReadCount += 1

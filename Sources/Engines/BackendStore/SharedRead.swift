@@ -55,6 +55,9 @@ final class SharedRead {
     database.acquire()
   }
 
+  // An open transaction and its buckets refer to each other, and would never be freed.
+  deinit { buckets.transaction.rollback() }
+
   /// Adds a reader.
   func acquire() { readerCount += 1 }
 

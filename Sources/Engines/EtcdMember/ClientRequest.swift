@@ -1,5 +1,6 @@
 package import EtcdMessages
 package import LeaseCore
+internal import MVCCStore
 
 /// Identifies a request of a client until it is answered; whoever drives the member chooses it.
 package struct CallID: RawRepresentable, BitwiseCopyable, Hashable, Sendable {

@@ -3,6 +3,7 @@ internal import AuthCore
 internal import ClusterState
 internal import EtcdMessages
 internal import LeaseCore
+internal import MVCCStore
 internal import ProtoWire
 internal import RaftCore
 internal import SchemaFormat
@@ -69,7 +70,7 @@ extension Member {
       try propose(checked(request), call, user)
     case .keepAlive(let lease): try keepAlive(lease, call)
     case .timeToLive(let request): try timeToLive(request, call)
-    case .leases: answer(call, .leases(machine.leases.lessor.leases))
+    case .leases: answer(call, .leases(leases.lessor.leases))
     case .addMember(let request): try addMember(request, call)
     case .removeMember(let id): try removeMember(id, call)
     case .updateMember(let request): try updateMember(request, call)
@@ -77,14 +78,14 @@ extension Member {
     case .members(let isLinearizable):
       if !isLinearizable { return answer(call, .members(machine.cluster.members, added: nil)) }
       try read(.members, call, user)
-    case .hashKV(let revision): answer(call, .hashKV(try hashKV(at: revision)))
-    case .hash: answer(call, .hash(try hash()))
-    case .snapshot: answer(call, .snapshot(storageVersion: machine.storageVersion))
+    case .hashKV(let revision): try read(.hashKV(revision), call, user)
+    case .hash: try self.request(.hash(call))
+    case .snapshot: try read(.snapshot, call, user)
     case .moveLeader(let id): try moveLeader(to: id, call)
     case .downgrade(let request): try read(.downgrade(request), call, user)
     case .awaitToken: answer(call, .done)
     case .status: answer(call, .status(status))
-    case .defragment: try requestDefragmentation(call)
+    case .defragment: try self.request(.defragment(call))
     }
   }
 
@@ -134,8 +135,8 @@ extension Member {
     in request: ClientRequest,
     by user: AuthInfo
   ) throws(AuthError) {
-    guard !machine.auth.isAdmin(user) else { return }
-    let lessor = machine.leases.lessor
+    guard request == .leases || request.isAboutLease, !machine.auth.isAdmin(user) else { return }
+    let lessor = leases.lessor
     switch request {
     case .keepAlive(let lease):
       for key in lessor.keys(of: lease) { try machine.auth.checkWrite(user, key: key) }
@@ -179,6 +180,12 @@ extension Member {
       delayed.index = withNode { $0.raft.committed }
       delayed.deadline = now.adding(milliseconds: Self.leaseWaitMilliseconds)
       delayed.expiry = .timeoutWaitAppliedIndex
+    }
+    if isLessorBusy, machine.appliedIndex >= delayed.index,
+      request == .leases || request.isAboutLease && machine.auth.isEnabled
+    {
+      // These read the lessor on a follower, too.
+      (delayed.index, delayed.expiry) = (machine.appliedIndex + 1, .timeout)
     }
     guard delayed.index > machine.appliedIndex else { return false }
     guard delayedRequests.count < Self.delayedRequestCountMax else { throw .tooManyRequests }

@@ -18,21 +18,24 @@ extension Member {
   /// Asks the others for their hashes before this member takes part in the cluster.
   func beginCheckAtStart() throws(MemberError) {
     guard options.checksCorruptionAtStart else { return }
-    let own = try currentHash()
+    let own = try withState { () throws(ApplyError) in
+      do throws(KVError) { return try store.hashKV() } catch { throw .store(error) }
+    }
     ask(at: own.revision, .atStart(own))
   }
 
   /// Begins to compare the current keys of all members.
   func beginPeriodicCheck() throws(MemberError) {
-    guard isLeader, !corruptionChecks.values.contains(where: \.isPeriodic) else { return }
-    let own = try currentHash()
-    ask(at: own.revision, .periodic(own))
+    guard isLeader, !isHashing, !corruptionChecks.values.contains(where: \.isPeriodic) else {
+      return
+    }
+    try hashCurrentKeys { member, own in member.ask(at: own.revision, .periodic(own)) }
   }
 
   /// Begins to compare the hashes that the members have kept from their last compactions.
   func beginCompactionCheck() {
     guard isLeader, !corruptionChecks.values.contains(where: \.isAboutCompactions) else { return }
-    let hashes = machine.store.compactionHashes.sorted.reversed()
+    let hashes = store.compactionHashes.sorted.reversed()
     check(compactions: hashes.filter { $0.revision > checkedCompaction })
   }
 
@@ -51,9 +54,15 @@ extension Member {
     effects.append(.askHashes(inquiry))
   }
 
-  private func currentHash() throws(MemberError) -> KeyValueHash {
-    try withState { () throws(ApplyError) in
-      do throws(KVError) { return try machine.store.hashKV() } catch { throw .store(error) }
+  /// Hashes the current keys on another thread.
+  private func hashCurrentKeys(_ done: @escaping (Member, KeyValueHash) -> Void) throws(MemberError)
+  {
+    let hash: PlannedRead<KeyValueHash>
+    do throws(KVError) { hash = try store.planHashKV(at: 0) } catch { throw .store(error) }
+    isHashing = true
+    try finish(hash) { member, hash in
+      member.isHashing = false
+      done(member, hash)
     }
   }
 
@@ -86,13 +95,16 @@ extension Member {
   ///
   /// > Source: `PeriodicCheck`.
   func compare(_ answers: [HashAnswer], with earlier: KeyValueHash) throws(MemberError) {
-    let now = try currentHash()
+    try hashCurrentKeys { member, now in member.compare(answers, with: earlier, and: now) }
+  }
+
+  private func compare(_ answers: [HashAnswer], with earlier: KeyValueHash, and now: KeyValueHash) {
     let isSameState =
       now.revision == earlier.revision && now.compactRevision == earlier.compactRevision
     if isSameState, now.hash != earlier.hash { return raiseCorrupt(id) }
     let suspect = answers.first { answer in
       let found = answer.response
-      return found.header?.revision ?? 0 > machine.revision
+      return found.header?.revision ?? 0 > revision
         || found.compactRevision > now.compactRevision
         || found.compactRevision == earlier.compactRevision && found.hash != earlier.hash
     }

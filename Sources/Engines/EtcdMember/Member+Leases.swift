@@ -20,10 +20,10 @@ extension Member {
     else { return nil }
     let renewal = RenewalID(rawValue: requestIDs.next())
     let result = Result { () throws(LeaseError) in
-      try machine.leases.lessor.renew(lease, for: renewal, now: now)
+      try leases.lessor.renew(lease, for: renewal, now: now)
     }
     guard case .success(.renewed(let ttl)) = result else {
-      machine.leases.lessor.cancel(renewal, of: lease)
+      leases.lessor.cancel(renewal, of: lease)
       return nil
     }
     counts.renewedLeases += 1
@@ -41,7 +41,7 @@ extension Member {
     if mayBeDeposed { return try read(.renewal(lease), call, nil) }
     let renewal = RenewalID(rawValue: requestIDs.next())
     do throws(LeaseError) {
-      switch try machine.leases.lessor.renew(lease, for: renewal, now: now) {
+      switch try leases.lessor.renew(lease, for: renewal, now: now) {
       case .renewed(let ttl):
         counts.renewedLeases += 1
         answer(call, .renewed(ttl: ttl))
@@ -62,7 +62,7 @@ extension Member {
   /// A new leader does once it has applied its first entry; until then there is nobody to ask.
   private func requirePrimary() throws(ClientError) {
     guard isLeader else { throw .notLeader(leader: leader) }
-    guard machine.leases.lessor.isPrimary else { throw .notLeader(leader: Message.none) }
+    guard leases.lessor.isPrimary else { throw .notLeader(leader: Message.none) }
   }
 
   /// Notes a pause during which this member did not run.
@@ -74,9 +74,13 @@ extension Member {
     mayBeDeposed = true
     // A new leader would extend the leases. If this one still leads, it must not revoke them while
     // their renewals wait to be read.
-    if gap >= options.electionMilliseconds, confState.voters.count > 1 {
-      machine.leases.lessor.pause(from: now, to: next)
-    }
+    if confState.voters.count > 1, !isLessorBusy { extendLeases(from: now, to: next) }
+  }
+
+  /// Extends all leases by a time in which nobody could renew them, unless it was short.
+  func extendLeases(from start: Instant, to end: Instant) {
+    guard isLeader, end.milliseconds(since: start) >= options.electionMilliseconds else { return }
+    leases.lessor.pause(from: start, to: end)
   }
 
   /// Tells clients that the leases they wanted to renew are revoked, or no longer this member's.
@@ -89,7 +93,7 @@ extension Member {
 
   func timeToLive(_ request: LeaseTimeToLiveRequest, _ call: CallID) throws(ClientError) {
     try requirePrimary()
-    let lessor = machine.leases.lessor
+    let lessor = leases.lessor
     let lease = LeaseID(request.id)
     answer(
       call,
@@ -107,9 +111,9 @@ extension Member {
     case .leaseGrant: counts.grantedLeases += 1
     case .leaseRevoke:
       counts.revokedLeases += 1
-      pendingRevocations = pendingRevocations.filter { machine.leases.lessor.contains($0.key) }
+      pendingRevocations = pendingRevocations.filter { leases.lessor.contains($0.key) }
       for (id, renewal) in renewals.sorted(by: { $0.key.rawValue < $1.key.rawValue })
-      where !machine.leases.lessor.contains(renewal.lease) {
+      where !leases.lessor.contains(renewal.lease) {
         renewals[id] = nil
         answer(renewal.call, .renewed(ttl: 0))
       }
@@ -142,9 +146,9 @@ extension Member {
     guard isLeader else { return }
     // A revocation that is not applied in time counts as lost; the lessor reports the lease again.
     pendingRevocations = pendingRevocations.filter { $0.value > now }
-    revocationAllowance = machine.leases.lessor.options.revokesPerCheck
+    revocationAllowance = leases.lessor.options.revokesPerCheck
     revokeExpiredLeases()
-    for request in machine.leases.lessor.dueCheckpoints(now: now) {
+    for request in leases.lessor.dueCheckpoints(now: now) {
       proposeOwn(.leaseCheckpoint(request))
     }
   }
@@ -153,7 +157,7 @@ extension Member {
   func revokeExpiredLeases() {
     let free = min(revocationAllowance, Self.pendingRevocationCountMax - pendingRevocations.count)
     guard free > 0, isLeader else { return }
-    let expired = machine.leases.lessor.expiredLeases(now: now, countMax: free)
+    let expired = leases.lessor.expiredLeases(now: now, countMax: free)
     revocationAllowance = expired.count < free ? 0 : revocationAllowance - free
     let deadline = now.adding(milliseconds: options.requestMilliseconds)
     for lease in expired {

@@ -13,6 +13,10 @@ struct WaitingRead {
     case range(RangeRequest)
     case txn(TxnRequest)
     case members
+    /// The hash of the keys at a revision.
+    case hashKV(Int64)
+    /// The database, which the caller copies.
+    case snapshot
     /// The password of a login, which must be the newest.
     case login(InternalAuthenticateRequest)
     /// The permission to set a password, which a member that lags behind may not know yet.
@@ -31,6 +35,7 @@ struct WaitingRead {
       switch self {
       case .range(let request): request.serializable
       case .txn(let txn): txn.isSerializable
+      case .hashKV, .snapshot: true
       case .members, .login, .password, .downgrade, .renewal, .corruption: false
       }
     }
@@ -70,7 +75,8 @@ extension Member {
     allowsLearner: Bool = false
   ) throws(ClientError) {
     try check(query)
-    guard readyReads.count + reads.next.count < Self.waitingReadCountMax else {
+    guard readyReads.count + reads.next.count + largeReads.waiting.count < Self.waitingReadCountMax
+    else {
       throw .tooManyRequests
     }
     let deadline = now.adding(milliseconds: options.requestMilliseconds)
@@ -100,7 +106,7 @@ extension Member {
       switch query {
       case .range(let range): try check.check(range)
       case .txn(let txn): try check.check(txn)
-      case .members, .login, .password, .downgrade, .renewal, .corruption: break
+      case .members, .login, .password, .downgrade, .renewal, .corruption, .hashKV, .snapshot: break
       }
     } catch {
       throw .refused(.kv(error))
@@ -184,9 +190,10 @@ extension Member {
 
   /// Answers reads that no longer wait for raft, up to a number of keys.
   ///
-  /// The rest is answered in the next millisecond, so that reads of the whole key space do not
-  /// delay heartbeats and watchers for longer than one answer takes.
+  /// The rest is answered in the next millisecond, so that many reads do not delay heartbeats and
+  /// watchers.
   func answerReadyReads() throws(MemberError) {
+    guard !isStoreBusy else { return }
     var count = 0
     defer { readyReads.removeFirst(count) }
     while count < readyReads.count, readAllowance > 0 {
@@ -201,7 +208,7 @@ extension Member {
   /// Reads from the state machine and answers.
   ///
   /// > Source: features.md KV-9; `doSerialize`.
-  private func answer(_ read: WaitingRead) throws(MemberError) {
+  func answer(_ read: WaitingRead) throws(MemberError) {
     if case .corruption(let hash, let answers) = read.query {
       return try compare(answers, with: hash)
     }
@@ -210,6 +217,8 @@ extension Member {
     case .range(let range): try answer(call, .range(range), of: read)
     case .txn(let txn): try answer(call, .txn(txn), of: read)
     case .members: answer(call, .members(machine.cluster.members, added: nil))
+    case .hashKV(let revision): try answer(call, withHashAt: revision, of: read)
+    case .snapshot: answer(call, .snapshot(storageVersion: machine.storageVersion))
     case .login(let login):
       attempt(call) { () throws(ClientError) in try checkPassword(of: login, call) }
     case .password(let request):
@@ -223,24 +232,6 @@ extension Member {
       mayBeDeposed = false
       attempt(call) { () throws(ClientError) in try keepAlive(lease, call) }
     case .corruption: break
-    }
-  }
-
-  private func answer(
-    _ call: CallID,
-    _ request: InternalRaftRequest.Request,
-    of read: WaitingRead
-  ) throws(MemberError) {
-    observer?.workBegan()
-    let cost = machine.store.counts.readCost
-    defer { readAllowance -= 1 + (machine.store.counts.readCost - cost) / 8 }
-    let result = try withState { () throws(ApplyError) in try machine.read(request, by: read.user) }
-    observer?.workEnded(.read(result))
-    let timeLeft = read.deadline.milliseconds(since: now)
-    observer?.clientWaited(milliseconds: options.requestMilliseconds - timeLeft)
-    switch result {
-    case .success(let response): answer(call, .applied(response))
-    case .failure(let refusal): answer(call, .failure(.refused(refusal)))
     }
   }
 }

@@ -90,7 +90,7 @@ extension Member {
     _ user: AuthInfo?
   ) throws(ClientError) -> UInt64 {
     guard !machine.isLearner(id) else { throw .notSupportedForLearner }
-    guard options.quota.isAvailable(request, byteCount: Int64(machine.backend.byteCount)) else {
+    guard options.quota.isAvailable(request, byteCount: Int64(storeNumbers.byteCount)) else {
       raiseNoSpace()
       throw .refused(.noSpace)
     }
@@ -202,9 +202,7 @@ extension Member {
       if let revision = waiting.physicalCompaction {
         return physicalCompactions.append((call, revision, response))
       }
-      var header = header
-      if let revision = response.revision { header.revision = revision }
-      answer(call, .success(ClientAnswer(header: header, body: .applied(response))))
+      answer(call, .applied(response), at: response.revision)
     }
   }
 
@@ -213,7 +211,10 @@ extension Member {
     do throws(ClientError) { try body() } catch { answer(call, .failure(error)) }
   }
 
-  func answer(_ call: CallID, _ body: ClientAnswer.Body) {
+  /// Answers a client; the header has the given revision, or else the current one.
+  func answer(_ call: CallID, _ body: ClientAnswer.Body, at revision: Int64? = nil) {
+    var header = header
+    if let revision { header.revision = revision }
     answer(call, .success(ClientAnswer(header: header, body: body)))
   }
 
@@ -223,7 +224,7 @@ extension Member {
 
   /// Header of an answer, with the current revision.
   package var header: ResponseHeader {
-    var header = ResponseHeader(revision: machine.revision)
+    var header = ResponseHeader(revision: revision)
     (header.clusterID, header.memberID, header.raftTerm) = (clusterID, id, node.raft.term)
     return header
   }
@@ -272,9 +273,11 @@ extension Member {
     physicalCompactions = []
     if let transfer { answer(transfer.call, .failure(error)) }
     transfer = nil
-    for (call, _) in exchange(&defragmentations, with: []) { answer(call, .failure(error)) }
+    for call in applyThread.tasks.compactMap(\.call) + largeReads.running.compactMap(\.call) {
+      answer(call, .failure(error))
+    }
     // Those of the next round, too.
-    reads.current += readyReads + reads.next
+    reads.current += exchange(&largeReads.waiting, with: []) + readyReads + reads.next
     (readyReads, reads.next) = ([], [])
     failReads(error)
   }
@@ -282,7 +285,7 @@ extension Member {
 
 extension Applied.Response {
   /// The revision that belongs to the answer; nil for the current one.
-  fileprivate var revision: Int64? {
+  var revision: Int64? {
     let header: ResponseHeader? =
       switch self {
       case .range(let response): response.header
@@ -306,15 +309,5 @@ extension InternalRaftRequest.Request {
     case .authRoleAdd(let role): role.name.utf8.count <= BoltLimits.keyByteCountMax
     case _: true
     }
-  }
-}
-
-extension TxnRequest {
-  /// Whether all operations of both branches are ranges; a nested transaction counts as a write.
-  ///
-  /// > Source: wire.md §4.4; `IsTxnReadonly` in `server/etcdserver/txn`.
-  var isReadOnly: Bool {
-    func isRange(_ one: RequestOp) -> Bool { if case .range = one.request { true } else { false } }
-    return success.allSatisfy(isRange) && failure.allSatisfy(isRange)
   }
 }

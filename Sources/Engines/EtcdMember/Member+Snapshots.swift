@@ -28,6 +28,8 @@ extension Member {
   ///
   /// > Source: features.md SNAP-1 to SNAP-3; `snapshot`.
   func takeSnapshot() throws(MemberError) {
+    // Otherwise raft has just received a newer snapshot.
+    guard retainedEntryCount >= 0 else { return }
     let snapshot = try currentSnapshot()
     try withState { () throws(ApplyError) in try machine.commit() }
     try save(snapshot.value)
@@ -69,6 +71,7 @@ extension Member {
   ///
   /// > Source: features.md SNAP-5; `createMergedSnapshotMessage`.
   func sendSnapshot(_ message: Message) throws(MemberError) {
+    guard isLeader, message.term == node.raft.term else { return }
     guard sentSnapshotCount < Self.sentSnapshotCountMax else {
       return node.reportSnapshot(to: message.to, failed: true)
     }
@@ -77,7 +80,7 @@ extension Member {
     do throws(BackendError) {
       effects.append(.sendSnapshot(message, try beginTransfer()))
     } catch {
-      throw .state(.backend(error))
+      throw .backend(error)
     }
     sentSnapshotCount += 1
   }
@@ -85,7 +88,8 @@ extension Member {
   /// Begins to send a snapshot of the database to a client.
   ///
   /// The client gets the pieces, each with the number of bytes that remain, and at last the SHA-256
-  /// digest of all of them. The caller must end the snapshot, even if the client disconnects.
+  /// digest of all of them. Call this when ``ClientRequest/snapshot`` is answered, before
+  /// the apply thread begins more work. The caller must end the snapshot, even if the client disconnects.
   ///
   /// - Returns: The snapshot, which later changes do not affect.
   /// - Throws: ``MemberError``; the member has then stopped.
@@ -96,11 +100,18 @@ extension Member {
     var snapshot: BackendSnapshot?
     handle { () throws(MemberError) in
       do throws(BackendError) { snapshot = try beginTransfer() } catch {
-        throw .state(.backend(error))
+        throw .backend(error)
       }
     }
     guard let snapshot else { throw end ?? .stopped }
     return snapshot
+  }
+
+  /// Ends a snapshot of the database, so that its pages can be reused.
+  package func endSnapshot(_ snapshot: BackendSnapshot) {
+    // This can only fail to close a file that was replaced.
+    let close = { (_: Member) in _ = Result(catching: snapshot.end) }
+    if isStoreBusy { applyThread.waitingSteps.append(close) } else { close(self) }
   }
 
   /// Notes how the sending of a snapshot has ended.
@@ -114,7 +125,7 @@ extension Member {
 
   /// Begins a snapshot of the database, and notes when.
   private func beginTransfer() throws(BackendError) -> BackendSnapshot {
-    let snapshot = try machine.backend.beginSnapshot()
+    let snapshot = try backend.beginSnapshot()
     transfers.append(SnapshotTransfer(snapshot: snapshot, start: now, lastReport: now))
     return snapshot
   }
@@ -145,21 +156,42 @@ extension Member {
     try snapshots.receiveDatabase(index: index)
   }
 
-  /// Goes on with the state of a snapshot, whose files are durable.
+  /// Returns the work of opening the database of a snapshot, whose files are durable.
   ///
   /// > Source: features.md ES-11; `applySnapshot`.
-  func restore(_ snapshot: Snapshot) throws(MemberError) {
-    try withState { () throws(ApplyError) in try machine.close() }
-    try withSnapshots { () throws(SnapError) in
-      try snapshots.installDatabase(index: snapshot.index)
-    }
+  func restoring(_ snapshot: Snapshot) -> BackgroundWork {
     let start = MemberStart(files: files, directory: directory, options: options, now: now)
-    let replaced = machine
-    machine = try start.machine(of: id, from: snapshot.value)
+    return BackgroundWork { [machine, snapshots, id] () throws(MemberError) in
+      try Self.replaceDatabase(of: machine, with: snapshot, snapshots)
+      return try start.machine(of: id, from: snapshot.value)
+    } completion: { member, result throws(MemberError) in
+      member.adopt(try result.get(), snapshot)
+    }
+  }
+
+  private static func replaceDatabase(
+    of machine: StateMachine,
+    with snapshot: Snapshot,
+    _ snapshots: Snapshotter
+  ) throws(MemberError) {
+    do throws(ApplyError) { try machine.close() } catch { throw .state(error) }
+    do throws(SnapError) {
+      try snapshots.installDatabase(index: snapshot.index)
+    } catch {
+      throw .snapshot(error)
+    }
+  }
+
+  /// Continues with the state machine of a snapshot.
+  private func adopt(_ restored: StateMachine, _ snapshot: Snapshot) {
+    let replaced = exchange(&machine, with: restored)
+    machine.now = now
     machine.takeClients(of: replaced)
     confState = snapshot.confState
-    watches.restore(revision: machine.revision)
+    watches.restore(revision: revision)
     followChanges()
+    needsSnapshot = false
+    answerPhysicalCompactions()
     effects.append(.membersChanged)
   }
 }

@@ -13,32 +13,39 @@ internal import WatchCore
 // Timers and maintenance.
 extension Member {
   func timersWentOff() throws(MemberError) {
-    for task in timers.due(at: now) {
-      switch task {
-      case .tick: node.tick()
-      case .clients:
-        if let removal, now.milliseconds(since: removal) >= Self.removalMilliseconds {
-          return stopAfterRemoval()
-        }
-        expireCalls()
-        expireReads()
-        reportProgress()
-        reportSlowTransfers()
-        checkCompactor()
-        try defragmentAfterTransfer()
-        watches.moveVictims()
-        try syncWatchers()
-      case .watchers: try syncWatchers()
-      case .commit: try commit()
-      case .compaction: try compact()
-      case .leases:
-        machine.expireTokens()
-        checkLeases()
-        proposeSync()
-      case .housekeeping: try keepHouse()
-      case .corruption: try beginPeriodicCheck()
-      case .compactions: beginCompactionCheck()
+    for timer in timers.due(at: now) where end == nil { try timerWentOff(timer) }
+  }
+
+  /// Does what a timer is for; if that needs a busy store, when the apply thread has finished.
+  func timerWentOff(_ timer: Timers.Purpose) throws(MemberError) {
+    switch timer {
+    case .tick: node.tick()
+    case .clients:
+      if let removal, now.milliseconds(since: removal) >= Self.removalMilliseconds {
+        return stopAfterRemoval()
       }
+      expireCalls()
+      expireReads()
+      reportProgress()
+      reportSlowTransfers()
+      checkCompactor()
+      watches.moveVictims()
+      try timerWentOff(.watchers)
+    case .compaction:
+      if !applyThread.tasks.contains(where: \.isCompaction) { schedule(.compaction) }
+    case _ where isStoreBusy:
+      if !applyThread.lateTimers.contains(timer) { applyThread.lateTimers.append(timer) }
+    case .watchers: try syncWatchers()
+    case .commit:
+      guard backend.batch.pendingCount > 0 else { return }
+      if !applyThread.tasks.contains(where: \.isCommit) { schedule(.commit) }
+    case .leases:
+      machine.expireTokens()
+      checkLeases()
+      proposeSync()
+    case .housekeeping: try keepHouse()
+    case .corruption: try beginPeriodicCheck()
+    case .compactions: beginCompactionCheck()
     }
   }
 
@@ -47,39 +54,44 @@ extension Member {
   /// > Source: features.md ES-12.
   private static var removalMilliseconds: Int64 { 1_000 }
 
-  /// Deletes the next rows of a compaction.
+  /// Returns the work of deleting the next rows of a compaction.
   ///
-  /// > Source: features.md CMP-3; wire.md §18.
-  private func compact() throws(MemberError) {
-    guard machine.store.isCompacting else { return }
-    observer?.workBegan()
-    try withState { () throws(ApplyError) in
-      var pace = CompactionPace()
-      pace.rowCountMax = options.compactionRowCount
-      do throws(KVError) { try machine.store.compactBatch(pace) } catch { throw .store(error) }
+  /// A physical compaction is answered once its deletions are durable.
+  ///
+  /// > Source: features.md CMP-3, KV-12; wire.md §4.5, §18.
+  func compacting() -> BackgroundWork {
+    let (store, start, awaited) = (store, now, physicalCompactions.first?.revision)
+    let wasCompacting = store.isCompacting
+    var pace = CompactionPace()
+    pace.rowCountMax = options.compactionRowCount
+    return BackgroundWork { () throws(KVError) in
+      try store.compactBatch(pace)
+      if let awaited, store.hasCompacted(at: awaited) { try store.commit() }
+    } completion: { member, result throws(MemberError) in
+      try result.mapError(MemberError.store).get()
+      // The pause before the next step begins now.
+      member.timers.run(.compaction, while: false, member.now)
+      member.answerPhysicalCompactions()
+      // A snapshot may have replaced the store since the step was queued.
+      guard wasCompacting else { return }
+      member.report(.compactionStep(isLast: !store.isCompacting), since: start)
+      if store.isCompacting { return }
+      member.effects.append(.happened(.compactionFinished(revision: store.compactRevision)))
     }
-    observer?.workEnded(.compactionStep(isLast: !machine.store.isCompacting))
-    if machine.store.isCompacting { return }
-    effects.append(.happened(.compactionFinished(revision: machine.store.compactRevision)))
   }
 
-  /// Answers the physical compactions that have finished, after making their deletions durable.
-  ///
-  /// > Source: features.md KV-12; wire.md §4.5.
-  func answerPhysicalCompactions() throws(MemberError) {
-    while let first = physicalCompactions.first, machine.store.hasCompacted(at: first.revision) {
-      try withState { () throws(ApplyError) in try machine.commit() }
+  /// Answers the physical compactions that have finished; call it after a commit.
+  func answerPhysicalCompactions() {
+    while let first = physicalCompactions.first, store.hasCompacted(at: first.revision) {
       physicalCompactions.removeFirst()
       answer(first.call, .applied(first.response))
     }
   }
 
-  /// Commits the database.
-  private func commit() throws(MemberError) {
-    try withState { () throws(ApplyError) in
-      do throws(BackendError) { try machine.backend.intervalElapsed() } catch {
-        throw .backend(error)
-      }
+  /// Returns the work of committing the database.
+  func committing() -> BackgroundWork {
+    BackgroundWork(backend.intervalElapsed) { _, result throws(MemberError) in
+      try result.mapError(MemberError.backend).get()
     }
   }
 
@@ -99,7 +111,7 @@ extension Member {
 
   /// Proposes an automatic compaction if one is due.
   private func checkCompactor() {
-    if let revision = compactor.next(machine.revision, compacted: machine.compactRevision, now) {
+    if let revision = compactor.next(revision, compacted: storeNumbers.compactRevision, now) {
       proposeOwn(.compaction(.with { $0.revision = revision }))
     }
   }
@@ -126,8 +138,8 @@ extension Member {
     errors += machine.alarms.alarms.map { "memberID:\($0.memberID) alarm:\($0.alarm) " }
     return MemberStatus(
       version: options.release,
-      databaseByteCount: machine.backend.byteCount,
-      databaseByteCountInUse: machine.backend.byteCountInUse,
+      databaseByteCount: storeNumbers.byteCount,
+      databaseByteCountInUse: storeNumbers.byteCountInUse,
       leader: leader,
       committedIndex: node.raft.summary.committed,
       term: node.raft.term,
@@ -140,59 +152,25 @@ extension Member {
     )
   }
 
-  func hashKV(at revision: Int64) throws(ClientError) -> HashKVResponse {
-    do throws(KVError) {
-      return try machine.store.hashKV(.with { $0.revision = revision })
-    } catch .refused(let refusal) {
-      throw .refused(.kv(refusal))
-    } catch {
-      throw .failed(.state(.store(error)))
+  /// Returns the work of hashing the whole database.
+  func hashing(_ call: CallID) -> BackgroundWork {
+    BackgroundWork { [store] () throws(KVError) in
+      try store.hash().hash
+    } completion: { member, result throws(MemberError) in
+      member.answer(call, .hash(try result.mapError(MemberError.store).get()))
     }
   }
 
-  /// Hashes the whole database.
-  func hash() throws(ClientError) -> UInt32 {
-    do throws(KVError) {
-      return try machine.store.hash().hash
-    } catch {
-      throw .failed(.state(.store(error)))
-    }
-  }
-
-  /// Defragments the database; the leader of a large one first transfers leadership.
-  ///
-  /// > Deviation: etcd's raft runs on while it defragments. This member's does not, so the whole
-  /// > cluster would wait for it.
-  func requestDefragmentation(_ call: CallID) throws(ClientError) {
-    guard isLeader, machine.backend.byteCountInUse > options.leaderDefragmentationByteCountMax,
-      let successor = longestConnected
-    else { return try defragment(call) }
-    node.transferLeadership(to: successor)
-    defragmentations.append((call, now.adding(milliseconds: options.electionMilliseconds)))
-  }
-
-  /// Defragments once another member leads, or the transfer has timed out.
-  private func defragmentAfterTransfer() throws(MemberError) {
-    guard let (call, deadline) = defragmentations.first,
-      leader != id && leader != Message.none || deadline <= now
-    else { return }
-    defragmentations.removeFirst()
-    do throws(ClientError) { try defragment(call) } catch {
-      answer(call, .failure(error))
-      if case .failed(let failure) = error { throw failure }
-    }
-  }
-
-  /// Writes the database anew without its free pages; nothing else happens meanwhile.
+  /// Returns the work of writing the database anew, without its free pages.
   ///
   /// If the copy cannot be written, as on a full disk, the member continues with the old file.
-  private func defragment(_ call: CallID) throws(ClientError) {
-    do throws(BackendError) {
-      try machine.backend.defragment()
-    } catch {
-      guard machine.backend.isRunning else { throw .failed(.state(.backend(error))) }
-      throw .defragmentationFailed(error.message)
+  func defragmenting(_ call: CallID) -> BackgroundWork {
+    BackgroundWork(backend.defragment) { [start = now] member, result throws(MemberError) in
+      // Renewals have waited for the unapplied entries.
+      if !member.unapplied.isEmpty { member.extendLeases(from: start, to: member.now) }
+      guard case .failure(let error) = result else { return member.answer(call, .done) }
+      guard member.backend.isRunning else { throw .backend(error) }
+      member.answer(call, .failure(.defragmentationFailed(error.message)))
     }
-    answer(call, .done)
   }
 }

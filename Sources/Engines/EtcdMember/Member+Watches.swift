@@ -1,6 +1,8 @@
 internal import Applying
 internal import AuthCore
+internal import BackendStore
 package import EtcdMessages
+internal import KeyIndexing
 internal import LeaseCore
 internal import MVCCStore
 package import WatchCore
@@ -13,7 +15,10 @@ extension Member {
   package func openWatchStream() -> StreamID { watches.openStream() }
 
   /// Closes a stream and cancels its watchers.
-  package func closeWatchStream(_ stream: StreamID) { watches.closeStream(stream) }
+  package func closeWatchStream(_ stream: StreamID) {
+    watches.closeStream(stream)
+    largeReads.watchResponses[stream] = nil
+  }
 
   /// Handles a request on a stream: create, cancel or progress.
   ///
@@ -37,7 +42,7 @@ extension Member {
       }
       // Many requests in a row share the next pass.
       guard case .create(let create) = request.request, create.startRevision != 0 else { return }
-      if !watches.isCatchingUp { try syncWatchers() }
+      if !watches.isCatchingUp { try timerWentOff(.watchers) }
     }
   }
 
@@ -67,18 +72,50 @@ extension Member {
   /// Removes and returns the next response of a stream, in its fragments; nil if there is none now.
   package func nextWatchResponse(on stream: StreamID) -> [WatchResponse]? {
     guard end == nil else { return nil }
-    do throws(KVError) {
+    if !largeReads.watchResponses.isEmpty, let prepared = largeReads.watchResponses[stream] {
+      return prepared.isEmpty ? nil : largeReads.watchResponses.removeValue(forKey: stream)
+    }
+    do throws(MemberError) {
       repeat {
-        if let next = try watches.next(from: stream, header: header, machine.store.view) {
-          return next
+        guard try !postponeResponse(on: stream) else { return nil }
+        do throws(KVError) {
+          if let next = try watches.next(from: stream, header: header, store.view) { return next }
+        } catch {
+          throw .store(error)
         }
       } while watches.moveVictims(on: stream) > 0
       if watches.isCatchingUp { timers.run(.watchers, while: true, now) }
-      return nil
     } catch {
-      stop(after: .state(.store(error)))
-      return nil
+      stop(after: error)
     }
+    return nil
+  }
+
+  /// Postpones the next response of a stream if it is large or needs a busy store; else false.
+  ///
+  /// Streams may exceed the limit of large reads, so that a queue of ranges cannot hold them up.
+  private func postponeResponse(on stream: StreamID) throws(MemberError) -> Bool {
+    let count = watches.unpreparedEventCount(on: stream)
+    guard count > (isStoreBusy ? 0 : options.foregroundRowCountMax) else { return false }
+    guard !isStoreBusy, largeReads.running.count < 2 * options.backgroundReadCountMax,
+      let (response, delivery) = watches.take(from: stream, header: header)
+    else {
+      largeReads.waitingStreams.insert(stream)
+      return true
+    }
+    let addPreviousPairs = delivery.prevKV ? store.planPreviousPairs(of: response.events) : nil
+    let byteCountMax = options.watch.fragmentByteCount
+    let read = PlannedRead<[WatchResponse]>.unfinished { rows throws(KVError) in
+      var response = response
+      if let addPreviousPairs { response.events = try addPreviousPairs(rows) }
+      return delivery.allowsFragments ? response.fragments(byteCountMax: byteCountMax) : [response]
+    }
+    largeReads.watchResponses[stream] = []
+    try finish(read) { member, fragments in
+      member.largeReads.watchResponses[stream]? = fragments
+      member.watches.markReady(stream)
+    }
+    return true
   }
 
   /// Sends progress notifications at regular intervals to the watchers that requested them.
@@ -91,15 +128,16 @@ extension Member {
   /// Sends unsynced watchers the events that they have missed.
   func syncWatchers() throws(MemberError) {
     try withState { () throws(ApplyError) in
-      do throws(KVError) { try watches.syncWatchers(machine.store.view) } catch {
+      do throws(KVError) { try watches.syncWatchers(store.view) } catch {
         throw .store(error)
       }
     }
   }
 
-  /// Tells the watchers of each change from now on.
+  /// Counts the keys of a new store, and tells the watchers of each change from now on.
   func followChanges() {
-    machine.store.onChange = { [unowned self] revision, events in
+    firstKeyCount = store.index.countRevisions(.all, at: revision)
+    store.onChange = { [unowned self] revision, events in
       watches.notify(revision: revision, events: events)
     }
   }

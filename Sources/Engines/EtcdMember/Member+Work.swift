@@ -14,20 +14,30 @@ extension Member {
   ///
   /// > Source: features.md RN-1 to RN-7, ES-10; `raftNode.start` and `applyAll`.
   func work() throws(MemberError) {
-    try applyDurableEntries()
+    try applyEntries()
     while !isSyncing, end == nil, !isCheckingAtStart {
       if let write = writeAfterSnapshot.take() {
         try append(write)
         log.requireSync()
       }
-      if let step = steps?.next() {
+      if let step = waitingStep.take() ?? steps?.next() {
+        guard !mustWait(step) else { return waitingStep = step }
         try carryOut(step)
         continue
       }
       steps = nil
+      // Only between two `Ready`s does raft count all entries as applied, so that they may be dropped.
+      if needsSnapshot, !isStoreBusy {
+        needsSnapshot = false
+        try takeSnapshot()
+        continue
+      }
       noteRole()
       guard var ready = node.nextReady() else { break }
-      if mayApplyDuringSync(ready) { swap(&durableEntries, &ready.committedEntries) }
+      if mayApplyDuringSync(ready) {
+        // They are applied at the first event after the sync was requested, so that both overlap.
+        unapplied.append(exchange(&ready.committedEntries, with: []))
+      }
       try readsConfirmed(ready.readStates)
       steps = withNode { $0.steps(for: ready) }
     }
@@ -46,9 +56,14 @@ extension Member {
       && !ready.committedEntries.contains(where: \.isConfChange)
   }
 
-  /// Applies such entries at the first event after the sync was requested, so that both overlap.
-  private func applyDurableEntries() throws(MemberError) {
-    if !durableEntries.isEmpty, end == nil { try apply(exchange(&durableEntries, with: [])) }
+  /// Whether a step waits for the apply thread.
+  private func mustWait(_ step: ReadySteps.Step) -> Bool {
+    guard !applyThread.tasks.isEmpty else { return false }
+    return switch step {
+    case .restore: !unapplied.isEmpty
+    case .advance: unapplied.blocksRaft
+    case .send, .persist, .sync, .apply: isRestoring
+    }
   }
 
   private func carryOut(_ step: ReadySteps.Step) throws(MemberError) {
@@ -56,15 +71,13 @@ extension Member {
     case .send(let messages): try send(messages)
     case .persist(let write): try persist(write)
     case .sync: try syncLog()
-    case .restore(let snapshot): try restore(snapshot)
-    case .apply(let entries): try apply(entries)
+    case .restore(let snapshot): schedule(.restore(snapshot))
+    case .apply(let entries):
+      unapplied.append(entries)
+      try applyEntries()
     case .advance:
-      try applyDurableEntries()
+      try applyEntries()
       node.advance()
-      // Only now does raft count the entries as applied, so that they may be compacted.
-      guard needsSnapshot else { return }
-      needsSnapshot = false
-      try takeSnapshot()
     }
   }
 
@@ -77,7 +90,7 @@ extension Member {
       if message.type == .appResp, position != lastConfirmation { continue }
       if machine.cluster.isRemoved(message.to) { continue }
       if message.type == .snap {
-        try sendSnapshot(message)
+        try withStore { member throws(MemberError) in try member.sendSnapshot(message) }
       } else {
         effects.append(.send(message))
       }
@@ -155,7 +168,7 @@ extension Member {
       sentSnapshotCount = 0
       compactor.pause()
       passOnRenewals()
-      renewalsEnded(machine.leases.lessor.demote())
+      withLessor { $0.renewalsEnded($0.leases.lessor.demote()) }
     }
     mayBeDeposed = false
     if new.state == .leader, old.state != .leader {
@@ -171,66 +184,5 @@ extension Member {
     checkTransfer()
     proposeWaiting()
     publish()
-  }
-}
-
-// MARK: - Applying
-
-extension Member {
-  /// Applies committed entries, answers the clients that wait for them, and notes whether a snapshot
-  /// is due.
-  ///
-  /// > Source: features.md ES-10 to ES-16; `applyEntries`, `apply`.
-  private func apply(_ entries: [Entry]) throws(MemberError) {
-    for entry in entries {
-      try apply(entry)
-      if end != nil { return }
-    }
-    try answerReads()
-    try admitDelayed()
-    revokeExpiredLeases()
-    if machine.appliedIndex > snapshotIndex + options.snapshotCount { needsSnapshot = true }
-  }
-
-  private func apply(_ entry: Entry) throws(MemberError) {
-    let data = entry.data ?? []
-    let version = machine.cluster.version
-    observer?.workBegan()
-    let applied = try withState { () throws(ApplyError) in
-      try machine.apply(EntryView(entry), data.rawSpan, isAnswered: !waiting.isEmpty)
-    }
-    observer?.workEnded(.entry(applied))
-    try checkClusterVersion(since: version)
-    if entry.isConfChange { try changeMembers(entry, applied) }
-    if data.isEmpty, isLeader {
-      // The first entry of this term: from now on, leases expire here.
-      _ = machine.leases.lessor.promote(
-        extendMilliseconds: options.electionMilliseconds,
-        now: now
-      )
-      renewAgain()
-    }
-    noteLeases(of: applied)
-    answer(applied)
-    if applied.removedSelf { removal = now }
-  }
-
-  /// Passes a membership change on to raft; one that was refused has no effect there either.
-  ///
-  /// > Source: features.md ES-18, RN-6; `applyConfChange`.
-  private func changeMembers(_ entry: Entry, _ applied: Applied) throws(MemberError) {
-    do {
-      guard var change = try entry.decodedConfChange() else { return }
-      if case .refused = applied.outcome { change = ConfChangeV2(ConfChange()) }
-      confState = try node.apply(change)
-    } catch let error as RaftError {
-      throw .raft(error)
-    } catch {
-      throw .state(.undecodable("\(error)"))
-    }
-    if isLeader, case .answered(.membership(.promoted)) = applied.outcome {
-      counts.promotedLearners += 1
-    }
-    effects.append(.membersChanged)
   }
 }

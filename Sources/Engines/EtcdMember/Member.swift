@@ -17,12 +17,13 @@ internal import WatchCore
 ///     client requests ─▶ ┌──────────────────────────────┐ ─▶ answers
 ///     peer messages   ─▶ │  raft ▶ log ▶ state machine  │ ─▶ messages, snapshots
 ///     time            ─▶ │                              │ ─▶ syncs to wait for
-///     ended syncs     ─▶ └──────────────────────────────┘
+///     ended work      ─▶ └──────────────────────────────┘ ─▶ work for other threads
 ///
 /// Whoever drives a member hands it one event at a time, and then carries out its
 /// ``takeEffects()`` in order. The same events lead to the same effects and the same files. The
-/// member writes to its files itself, but waits for their syncs only through effects; the
-/// exceptions are rare: commits of the database, and snapshots.
+/// member writes to its files itself, but leaves what takes long to other threads, through effects.
+/// The exceptions are rare: it saves snapshots itself, and commits before them and after some
+/// changes of users and members.
 ///
 /// Entries are applied once they are durable here. A member that is alone would otherwise
 /// acknowledge what a crash can take back.
@@ -43,7 +44,7 @@ package final class Member {
   var node: RawNode
   let log: WAL
   let snapshots: Snapshotter
-  /// The state machine, which applies the entries.
+  /// The state machine; do not use its store, backend or lessor while the apply thread works.
   package internal(set) var machine: StateMachine
   /// Raft's membership after the last applied entry.
   var confState: ConfState
@@ -52,8 +53,12 @@ package final class Member {
 
   /// What is left to do for the current `Ready`.
   var steps: ReadySteps?
-  /// Committed entries of the current `Ready` that can be applied before its sync ends.
-  var durableEntries: [Entry] = []
+  /// The next of these steps, if it waits for the apply thread.
+  var waitingStep: ReadySteps.Step?
+  var unapplied = UnappliedEntries()
+  var applyThread = ApplyThread()
+  /// Whether the entries that were known to be committed at the start have been applied.
+  var hasStarted = false
   /// Hard state and entries that wait until the record of their snapshot is durable.
   var writeAfterSnapshot: StorageWrite?
   /// Whether a sync of the log is under way; nothing else is handed out meanwhile.
@@ -72,6 +77,8 @@ package final class Member {
   var requestIDs: RequestIDs
   /// Counters since the start, for metrics.
   package internal(set) var counts = MemberCounts()
+  /// Number of keys when the store was opened.
+  var firstKeyCount = 0
   /// Measures the work of the member, for metrics.
   package var observer: (any MemberObserver)?
   /// Clients that wait for an entry to be applied, by request id.
@@ -83,6 +90,7 @@ package final class Member {
   var reads = ReadQueue()
   /// Reads that no longer wait for raft, in order.
   var readyReads: [WaitingRead] = []
+  var largeReads = LargeReads()
   /// Number of keys that can still be read before a pause.
   var readAllowance = Member.readAllowanceMax
   /// Requests that wait until an entry is applied.
@@ -101,8 +109,6 @@ package final class Member {
   var connections: [UInt64: Instant] = [:]
   /// A client that waits for a transfer of leadership.
   var transfer: (call: CallID, target: UInt64, deadline: Instant)?
-  /// Clients whose defragmentations wait until another member leads.
-  var defragmentations: [(call: CallID, deadline: Instant)] = []
 
   /// Last entry in the newest snapshot.
   var snapshotIndex: UInt64
@@ -112,6 +118,8 @@ package final class Member {
   var needsSnapshot = false
   /// Checks that wait for hashes of other members, by the id of the inquiry.
   var corruptionChecks: [UInt64: CorruptionCheck] = [:]
+  /// Whether the member is hashing its own keys for such a check.
+  var isHashing = false
   /// Revision of the newest compaction after which all members had the same keys.
   var checkedCompaction: Int64 = 0
   /// Snapshots that are on their way to a member.
@@ -176,6 +184,7 @@ package final class Member {
       for _ in 1..<options.electionTicks { node.tick() }
     }
     try work()
+    hasStarted = true
   }
 
   /// Returns what is to be done since the last call, in order.
@@ -237,7 +246,7 @@ package final class Member {
 
   /// The time at which the next timer goes off.
   package var nextDeadline: Instant {
-    readyReads.isEmpty ? timers.next : min(timers.next, now.adding(milliseconds: 1))
+    readyReads.isEmpty || isStoreBusy ? timers.next : min(timers.next, now.adding(milliseconds: 1))
   }
 
   /// Hands leadership over if this member leads, before it is stopped.
@@ -254,9 +263,18 @@ package final class Member {
 
   /// Stops the member; its files are closed, and can be opened again.
   ///
+  /// It first waits for the work of other threads.
+  ///
   /// - Precondition: It does not wait for a sync.
   package func stop() throws(MemberError) {
     guard end == nil else { return }
+    do throws(MemberError) {
+      try completeApplyWork()
+      for read in largeReads.running { try completeRead(read) }
+    } catch {
+      stop(after: error)
+      throw error
+    }
     answerAll(.stopped)
     end = .stopped
     try withState { () throws(ApplyError) in try machine.close() }
@@ -269,9 +287,8 @@ package final class Member {
     do throws(MemberError) {
       try body()
       try work()
-      try answerPhysicalCompactions()
-      timers.run(.compaction, while: machine.store.isCompacting, now)
-      timers.run(.watchers, while: watches.isCatchingUp, now)
+      timers.run(.watchers, while: watches.isCatchingUp && !isStoreBusy, now)
+      if !isStoreBusy { timers.run(.compaction, while: store.isCompacting, now) }
     } catch {
       stop(after: error)
     }
@@ -325,6 +342,7 @@ extension Member {
   }
 
   func withState<Value>(_ body: () throws(ApplyError) -> Value) throws(MemberError) -> Value {
+    requireStore()
     do throws(ApplyError) { return try body() } catch { throw .state(error) }
   }
 

@@ -9,12 +9,16 @@ package enum MemberEffect {
   /// Send a message with a snapshot, and the database with it.
   ///
   /// The receiver gets the database first. Then report to ``Member/snapshotSent(to:isReceived:)``,
-  /// and end the database's snapshot, also if it did not arrive.
+  /// and call ``Member/endSnapshot(_:)``, also if it did not arrive.
   case sendSnapshot(Message, BackendSnapshot)
   /// Answer a client.
   case answer(CallID, Result<ClientAnswer, ClientError>)
   /// Wait for the disk, on any thread, and tell ``Member/syncEnded(_:)``.
   case sync(LogSync)
+  /// Run the result of ``Member/beginApplyWork()`` on any thread, then call ``Member/workEnded(_:)``.
+  case apply
+  /// Read many rows on any thread, then call ``Member/workEnded(_:)``.
+  case read(BackgroundWork)
   /// Hash or compare a password on any thread, then call ``Member/passwordComputed(_:)``.
   case password(PasswordWork)
   /// Request the hashes of other members, then call ``Member/hashesReceived(_:to:)`` once.

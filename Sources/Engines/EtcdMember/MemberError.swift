@@ -1,6 +1,8 @@
 package import Applying
+internal import BackendStore
 internal import ByteCoding
 package import Environment
+internal import MVCCStore
 package import RaftCore
 package import SchemaFormat
 package import SnapStore
@@ -62,4 +64,9 @@ package enum MemberError: Error, Equatable, Sendable {
     case .stopped: "the member was stopped"
     }
   }
+}
+
+extension MemberError {
+  static func store(_ error: KVError) -> Self { .state(.store(error)) }
+  static func backend(_ error: BackendError) -> Self { .state(.backend(error)) }
 }

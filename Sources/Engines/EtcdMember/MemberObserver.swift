@@ -1,4 +1,7 @@
 package import Applying
+internal import BackendStore
+internal import LeaseCore
+package import MVCCStore
 internal import WatchCore
 
 /// Measures how long the work of a member takes; a member has no clock to do that itself.
@@ -9,6 +12,8 @@ package protocol MemberObserver: AnyObject {
   func workBegan()
   /// The piece of work that began last has ended.
   func workEnded(_ work: MemberWork)
+  /// A piece of work has ended on another thread, where it may have overlapped with others.
+  func backgroundWorkEnded(_ work: MemberWork, milliseconds: Int64)
   /// A client has waited for the entry or read that ended last, for this long before it began.
   func clientWaited(milliseconds: Int64)
 }
@@ -49,7 +54,38 @@ package struct MemberCounts: Equatable, Sendable {
   package var expiredLeases: UInt64 = 0
 }
 
+/// Revisions, sizes and counters of the store.
+package struct StoreNumbers: Equatable, Sendable {
+  /// The current revision.
+  package var revision: Int64 = 0
+  /// The compact revision; -1 if there was no compaction.
+  package var compactRevision: Int64 = -1
+  /// Number of keys.
+  package var keyCount = 0
+  /// Size of the database in bytes.
+  package var byteCount = 0
+  /// Bytes of its pages that are not free.
+  package var byteCountInUse = 0
+  /// Counters since the store was opened.
+  package var counts = OperationCounts()
+
+  init() {}
+
+  init(_ store: KVStore, firstKeyCount: Int) {
+    (revision, compactRevision, counts) = (
+      store.currentRevision, store.compactRevision, store.counts
+    )
+    (byteCount, byteCountInUse) = (store.backend.byteCount, store.backend.byteCountInUse)
+    keyCount = firstKeyCount + Int(counts.createdKeys) - Int(counts.deletedKeys)
+  }
+}
+
 extension Member {
+  /// Reports work of another thread to the observer.
+  func report(_ work: MemberWork, since start: Instant) {
+    observer?.backgroundWorkEnded(work, milliseconds: now.milliseconds(since: start))
+  }
+
   /// Clients that wait for their proposal to be applied.
   package var pendingProposalCount: Int { waiting.count }
   /// Number of all watchers, and of those that lag behind.

@@ -69,8 +69,10 @@ package struct MemberOptions: Sendable {
   package var operationCountMax = 128
   /// Maximum size of the database.
   package var quota = Quota(quotaBackendBytes: 0)
-  /// Largest database, in bytes in use, that a leader defragments without transferring leadership.
-  package var leaderDefragmentationByteCountMax = 64 << 20
+  /// Number of small rows that one request reads or deletes on the member's own thread.
+  package var foregroundRowCountMax = 1_000
+  /// Number of larger reads that run at once, on other threads.
+  package var backgroundReadCountMax = 4
   /// Whether the keys are compared with those of the other members at each start.
   package var checksCorruptionAtStart = false
   /// Time after which the leader compares the keys of all members; 0 for never.

@@ -85,10 +85,6 @@ package final class ClientAPI {
   /// Results of the checks of `/livez` and `/readyz`.
   var probeCounts = ProbeCounts()
   var metricsRequestCount: UInt64 = 0
-  /// Number of keys when the store was opened; nil until the first request for metrics.
-  var firstKeyCount: Int?
-  /// The store that was counted; a snapshot replaces it.
-  weak var countedStore: AnyObject?
   /// Number of consecutive election timeouts without a leader.
   private var leaderlessCount = 0
 

@@ -15,13 +15,18 @@ internal import WatchCore
 ///
 ///     clients, peers ─▶ MemberRunner ─▶ Member ─▶ effects ─▶ answers, messages
 ///                            ▲                       │
-///                            └──── disk thread ◀─────┘ syncs of the log
+///                            ├──── disk thread ◀─────┤ syncs of the log
+///                            ├──── apply thread ◀────┤ slow changes of the store
+///                            ├──── readers ◀─────────┤ large reads
+///                            └──── password thread ◀─┘ bcrypt
 ///
 /// The member does everything else on the loop's thread. While the disk thread waits for a sync, the
 /// loop continues; the requests that arrive meanwhile share the next sync.
 package final class MemberRunner {
-  /// The member; its state can be read at any time on the loop's thread.
+  /// The member; its state, except for the store, can be read at any time on the loop's thread.
   package let member: Member
+  /// Runs large reads. Large responses are encoded here, too, so that reads cannot get ahead.
+  package let readers: ThreadPool
   /// The connections with the other members; without them, messages are lost.
   package weak var peers: (any PeerLink)?
   /// Called once, when the member has stopped by itself.
@@ -41,9 +46,8 @@ package final class MemberRunner {
   /// A sync that waits for the end of the loop's iteration.
   private var plannedSync: LogSync?
   private var wasSyncQuick = false
-  /// Hashes passwords; started with the first one.
-  private var passwords: WorkerThread?
-  private var passwordResults: Mailbox<PasswordResult>?
+  private let applyThread: ThreadPool
+  private let passwordThread: ThreadPool
   private var calls: [CallID: (Result<ClientAnswer, ClientError>) -> Void] = [:]
   private var lastCall: UInt64 = 0
   /// Number of forwarded requests that each member has not answered yet.
@@ -72,11 +76,11 @@ package final class MemberRunner {
   ) throws(MemberError) {
     self.loop = loop
     clock = WallClock(loop)
+    readers = ThreadPool(on: loop, threadCountMax: options.backgroundReadCountMax)
+    applyThread = ThreadPool(on: loop, threadCountMax: 1)
+    passwordThread = ThreadPool(on: loop, threadCountMax: 1)
     member = try Member(in: files, directory, options, now: clock.now)
     syncs = loop.mailbox { [weak self] sync in self?.syncEnded(sync) }
-    passwordResults = loop.mailbox { [weak self] result in
-      self?.tell { $0.passwordComputed(result) }
-    }
     loop.post { [weak self] in self?.carryOut() }
   }
 
@@ -212,7 +216,6 @@ package final class MemberRunner {
     if let alarm { loop.cancel(alarm.timer) }
     alarm = nil
     disk.finish()
-    passwords?.finish()
     while member.isWaitingForSync, member.end == nil, let syncs {
       if let sync = plannedSync.take() { runOnDiskThread(sync) }
       loop.receive(from: syncs)
@@ -248,11 +251,16 @@ package final class MemberRunner {
     case .send(let message): peers?.send(message)
     case .sendSnapshot(let message, let database):
       if let peers { return peers.send(message, with: database) }
-      _ = Result { () throws(BackendError) in try database.end() }
+      member.endSnapshot(database)
       member.snapshotSent(to: message.to, isReceived: false)
     case .answer(let call, let result): calls.removeValue(forKey: call)?(result)
     case .sync(let sync): run(sync)
-    case .password(let work): run(work)
+    case .apply: beginApplyWork()
+    case .read(let work): run(work, on: readers)
+    case .password(let work):
+      passwordThread.run(work.run) { [weak self] result in
+        self?.tell { $0.passwordComputed(result) }
+      }
     case .askHashes(let inquiry):
       if let peers { return peers.ask(inquiry) }
       member.hashesReceived([], to: inquiry)
@@ -278,10 +286,7 @@ package final class MemberRunner {
       loop.flush()
       guard let sync = plannedSync.take() else { return }
       guard calls.count <= 1 else { return runOnDiskThread(sync) }
-      peers?.setWaitingForLog(true)
-      let result = TimedSync(sync)
-      peers?.setWaitingForLog(false)
-      syncEnded(result)
+      syncEnded(TimedSync(sync))
     }
   }
 
@@ -295,12 +300,21 @@ package final class MemberRunner {
     tell { $0.syncEnded(sync.error) }
   }
 
-  /// Hashes or compares a password on its own thread, because bcrypt is slow.
-  private func run(_ work: PasswordWork) {
-    let worker = passwords ?? WorkerThread()
-    passwords = worker
-    guard let passwordResults else { return }
-    worker.run { passwordResults.send(work.run()) }
+  /// Begins the work of the apply thread, after the watch responses that are pending now.
+  private func beginApplyWork() {
+    sendWatchResponses()
+    loop.post { [self] in
+      if let work = member.beginApplyWork() { run(work, on: applyThread) }
+    }
+  }
+
+  private func run(_ work: BackgroundWork, on pool: ThreadPool) {
+    let handover = Handover(work)
+    pool.run {
+      handover.value.run()
+    } done: { [weak self] in
+      self?.tell { $0.workEnded(work) }
+    }
   }
 
   private func sendWatchResponses() {

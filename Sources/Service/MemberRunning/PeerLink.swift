@@ -10,8 +10,6 @@ package protocol PeerLink: AnyObject {
   func send(_ message: Message, with database: BackendSnapshot)
   /// Asks members for their hashes, and reports to ``EtcdMember/Member/hashesReceived(_:to:)``.
   func ask(_ inquiry: HashInquiry)
-  /// Notes that the member's thread begins or ends to wait for a sync of the log.
-  func setWaitingForLog(_ isWaiting: Bool)
   /// Connects to the members as they are now.
   func membersChanged()
   /// Forwards a request to the leader.

@@ -26,9 +26,6 @@ package final class PeerNetwork: PeerLink {
   /// Sends snapshots, whose receiver answers when its disk has stored them.
   private let snapshots: HTTPClient
   private var peers: [UInt64: RemotePeer] = [:]
-  private let repeater: HeartbeatRepeater
-  /// The last `MsgHeartbeat` or `MsgHeartbeatResp` sent to each member.
-  private var lastHeartbeats: [UInt64: Message] = [:]
   private var timer: TimerID?
   private var isClosed = false
 
@@ -54,20 +51,16 @@ package final class PeerNetwork: PeerLink {
     bounded.silenceMilliseconds = max(options.readMilliseconds, PeerOptions.silenceMilliseconds)
     bounded.keptConnectionCountMax = MemberRunner.forwardedCountMax
     client = HTTPClient(loop, bounded)
-    let interval = runner.member.options.heartbeatMilliseconds
-    repeater = HeartbeatRepeater(intervalMilliseconds: interval, bounded)
     format = MessageFormat(options.release)
     runner.peers = self
     membersChanged()
     sendHeartbeats()
-    updateRepeater()
     watchVersions()
   }
 
   /// Closes all connections.
   package func close() {
     isClosed = true
-    repeater.close()
     if let timer { loop.cancel(timer) }
     for peer in peers.values { peer.close() }
     peers = [:]
@@ -75,17 +68,11 @@ package final class PeerNetwork: PeerLink {
 
   // MARK: PeerLink
 
-  package func send(_ message: Message) {
-    guard let peer = peers[message.to] else { return }
-    if [.heartbeat, .heartbeatResp].contains(message.type) { lastHeartbeats[peer.id] = message }
-    peer.send(message)
-  }
-
-  package func setWaitingForLog(_ isWaiting: Bool) { repeater.setWaitingForLog(isWaiting) }
+  package func send(_ message: Message) { peers[message.to]?.send(message) }
 
   package func send(_ message: Message, with database: BackendSnapshot) {
     guard let peer = peers[message.to] else {
-      _ = Result { () throws(BackendError) in try database.end() }
+      runner.member.endSnapshot(database)
       return runner.tell { $0.snapshotSent(to: message.to, isReceived: false) }
     }
     SnapshotSender(message, database, peer, self).start()
@@ -165,28 +152,6 @@ package final class PeerNetwork: PeerLink {
     for peer in peers.values { peer.sendHeartbeats() }
     timer = loop.after(milliseconds: PeerOptions.silenceMilliseconds / 3) { [weak self] in
       self?.sendHeartbeats()
-    }
-  }
-
-  /// Tells the repeater that this thread runs, and which messages still fit the member's role.
-  private func updateRepeater() {
-    guard !isClosed else { return }
-    let (leader, term) = (runner.member.leader, runner.member.summary.term)
-    lastHeartbeats = lastHeartbeats.filter { $1.term == term && leader != Message.none }
-    repeater.update(
-      lastHeartbeats.compactMap { id, message in
-        guard let url = peers[id]?.url, let address = ServerAddress(peerURL: url) else {
-          return nil
-        }
-        return .init(
-          request: head("POST", "/raft", []),
-          address: address,
-          body: format.encode(message)
-        )
-      }
-    )
-    loop.after(milliseconds: runner.member.options.heartbeatMilliseconds) { [weak self] in
-      self?.updateRepeater()
     }
   }
 

@@ -77,7 +77,7 @@ final class SnapshotSender: HTTPResponseHandler {
   private func endReading() {
     guard !isEnded else { return }
     isEnded = true
-    _ = Result { () throws(BackendError) in try database.end() }
+    network.runner.member.endSnapshot(database)
   }
 
   func responded(_ status: Int, _ fields: [HTTPField]) { self.status = status }

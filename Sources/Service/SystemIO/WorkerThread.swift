@@ -72,3 +72,14 @@ internal import Glibc
     return body()
   }
 }
+
+/// Passes a value that is not `Sendable` to another thread.
+///
+/// The sender must make sure that the two threads do not use the same state at once.
+package struct Handover<Value>: @unchecked Sendable {
+  /// The value.
+  package let value: Value
+
+  /// Wraps a value.
+  package init(_ value: Value) { self.value = value }
+}

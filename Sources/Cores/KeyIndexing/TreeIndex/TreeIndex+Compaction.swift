@@ -74,7 +74,10 @@ extension TreeIndex {
   /// - Complexity: O(*n*)
   ///
   /// > Source: formats.md §8.2; upstream `treeIndex.Keep`.
-  package func keep(at main: Int64) -> RevisionSet {
+  package func keep(at main: Int64) -> RevisionSet { RevisionSet(unsortedKeep(at: main)) }
+
+  /// The revisions of ``keep(at:)``, in the order of their keys.
+  package func unsortedKeep(at main: Int64) -> [Revision] {
     var kept: [Revision] = []
     tree.visit(from: tree.first(), to: KeyTreePath()) { record in
       let entry = tree[record]
@@ -82,6 +85,6 @@ extension TreeIndex {
       if let revision { kept.append(revision) }
       return true
     }
-    return RevisionSet(kept)
+    return kept
   }
 }

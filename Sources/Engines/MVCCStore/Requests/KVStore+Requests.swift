@@ -69,13 +69,7 @@ extension KVStore {
 
   /// Returns the hash of the key space at a revision.
   package func hashKV(_ request: HashKVRequest) throws(KVError) -> HashKVResponse {
-    let found = try hashKV(at: request.revision)
-    return HashKVResponse.with {
-      $0.header = ResponseHeader(revision: currentRevision)
-      $0.hash = found.hash
-      $0.compactRevision = found.compactRevision
-      $0.hashRevision = found.revision
-    }
+    try hashKV(at: request.revision).response(at: currentRevision)
   }
 
   /// Deletes the keys of a revoked lease, in one revision and in key order.
@@ -98,6 +92,16 @@ extension KVStore {
       for key in sorted { deleted += try transaction.deleteRange(.key(key)).deleted }
       try alongside(transaction)
       return deleted
+    }
+  }
+}
+
+extension KeyValueHash {
+  /// Returns the response of a store with a current revision.
+  package func response(at currentRevision: Int64) -> HashKVResponse {
+    HashKVResponse.with {
+      $0.header = ResponseHeader(revision: currentRevision)
+      ($0.hash, $0.compactRevision, $0.hashRevision) = (hash, compactRevision, revision)
     }
   }
 }

@@ -90,11 +90,7 @@ extension TxnRequest {
   ///
   /// > Source: wire.md §4.4; `server/etcdserver/txn/util.go`, `IsTxnReadonly`, in etcd.
   package var isReadOnly: Bool {
-    (success + failure).allSatisfy { operation in
-      switch operation.request {
-      case .range, nil: true
-      case .put, .deleteRange, .txn: false
-      }
-    }
+    func isRange(_ one: RequestOp) -> Bool { if case .range = one.request { true } else { false } }
+    return success.allSatisfy(isRange) && failure.allSatisfy(isRange)
   }
 }

@@ -10,6 +10,14 @@ extension ReadView {
   /// > Source: wire.md §4.2; `server/etcdserver/txn/range.go`, in etcd.
   package func answer(_ request: RangeRequest) throws(KVError) -> RangeResponse {
     store.counts.ranges += 1
+    let interval = KeyInterval(key: request.key, rangeEnd: request.rangeEnd)
+    let found = try range(interval, Self.options(for: request))
+    store.counts.readCost += found.readCost
+    return Self.response(to: request, found)
+  }
+
+  /// Returns which pairs must be read for a request.
+  static func options(for request: RangeRequest) -> RangeOptions {
     var options = RangeOptions()
     options.revision = request.revision
     options.countOnly = request.countOnly
@@ -18,10 +26,11 @@ extension ReadView {
     options.limit = request.limit > 0 && request.limit < .max ? request.limit + 1 : 0
     let isInKeyOrder = request.sortOrder == .ascend && request.sortTarget == .key
     if request.sortOrder != .none && !isInKeyOrder || request.hasFilter { options.limit = 0 }
-    let interval = KeyInterval(key: request.key, rangeEnd: request.rangeEnd)
-    let found = try range(interval, options)
-    store.counts.readCost += found.readCost
+    return options
+  }
 
+  /// Makes the response from the pairs that were read.
+  static func response(to request: RangeRequest, _ found: RangeResult) -> RangeResponse {
     var pairs = found.pairs
     if request.hasFilter { pairs.removeAll { !request.admits($0) } }
     request.sort(&pairs)

@@ -34,32 +34,52 @@ extension KVStore {
   ///
   /// > Source: formats.md §8.2; `server/storage/mvcc/kvstore.go`, `hashByRev`, in etcd.
   package func hashKV(at asked: Int64 = 0) throws(KVError) -> KeyValueHash {
+    switch try planHashKV(at: asked) {
+    case .finished(let hash): return hash
+    case .unfinished(let rest):
+      do throws(KVError) { return try rest(backend) } catch { throw fail(error) }
+    }
+  }
+
+  /// Plans ``hashKV(at:)``, and throws its errors; no row of the backend is read yet.
+  package func planHashKV(at asked: Int64) throws(KVError) -> PlannedRead<KeyValueHash> {
     try requireRunning()
     if asked > 0 {
-      if let kept = compactionHashes.hash(at: asked) { return kept }
+      if let kept = compactionHashes.hash(at: asked) { return .finished(kept) }
       let isGone =
         rules.hashesAtCompactRevision ? asked < compactRevision : asked <= compactRevision
       guard !isGone else { throw .refused(.compacted) }
       guard asked <= currentRevision else { throw .refused(.futureRevision) }
     }
     let revision = asked == 0 ? currentRevision : asked
-    let scope = HashKVScope(
-      revision: revision,
-      compactRevision: compactRevision,
-      kept: index.keep(at: revision),
-      rules: rules.index
-    )
-    if let storage {
-      let hash = storage.hash(of: scope)
-      return KeyValueHash(hash: hash, compactRevision: compactRevision, revision: revision)
+    let (compacted, kept, rules) = (compactRevision, index.unsortedKeep(at: revision), rules.index)
+    // Sorting the revisions takes longer than collecting them.
+    let scope = {
+      HashKVScope(
+        revision: revision,
+        compactRevision: compacted,
+        kept: RevisionSet(kept),
+        rules: rules
+      )
     }
+    let hash: PlannedRead<UInt32> =
+      if let storage { .finished(storage.hash(of: scope())) } else {
+        .unfinished { rows throws(KVError) in try Self.hash(rows, in: scope()) }
+      }
+    return hash.map { KeyValueHash(hash: $0, compactRevision: compacted, revision: revision) }
+  }
+
+  private static func hash(
+    _ rows: any BufferedReader,
+    in scope: HashKVScope
+  ) throws(KVError) -> UInt32 {
     var hash = CRC32C.checksum(Array("key".utf8).rawSpan)
     var failure: KVError?
     try withBackend { () throws(BackendError) in
-      try backend.visit(.key, from: [], to: nil, limit: .max) { key, value in
+      try rows.visit(.key, from: [], to: nil, limit: .max) { key, value in
         do throws(KVError) {
           let row = try RevisionKey(row: key)
-          guard row.revision.main <= revision else { return false }
+          guard row.revision.main <= scope.revision else { return false }
           if scope.counts(row) { hash = CRC32C.update(CRC32C.update(hash, key), value) }
           return true
         } catch {
@@ -68,8 +88,8 @@ extension KVStore {
         }
       }
     }
-    if let failure { throw fail(failure) }
-    return KeyValueHash(hash: hash, compactRevision: compactRevision, revision: revision)
+    if let failure { throw failure }
+    return hash
   }
 
   /// Stores the hash of a finished compaction.

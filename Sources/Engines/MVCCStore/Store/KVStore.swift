@@ -54,7 +54,7 @@ package final class KVStore {
   /// Hashes of the last compactions.
   package internal(set) var compactionHashes = CompactionHashes()
   /// Counters since the store was opened, for metrics.
-  package internal(set) var counts = OperationCounts()
+  package var counts = OperationCounts()
   /// Receives the changes; without it, no events are created.
   package var onChange: ChangeHook?
 

@@ -20,4 +20,7 @@ package struct OperationCounts: Equatable, Sendable {
   package var createdKeys: UInt64 = 0
   /// Number of keys deleted.
   package var deletedKeys: UInt64 = 0
+
+  /// Creates counters that are all zero.
+  package init() {}
 }

@@ -29,7 +29,12 @@ package struct RangeResult: Equatable, Sendable {
   package var revision: Int64
 
   /// See ``OperationCounts/readCost``.
-  var readCost: Int { pairs.reduce(count) { $0 + 8 + $1.value.count / 32 } }
+  var readCost: Int { pairs.reduce(count) { $0 + $1.readCost } }
+}
+
+extension KeyValue {
+  /// See ``OperationCounts/readCost``.
+  var readCost: Int { 8 + value.count / 32 }
 }
 
 /// A view of the key space for reading.
@@ -131,18 +136,9 @@ package struct ReadView {
     at revision: Revision,
     _ row: inout RowBuffer
   ) throws(KVError) -> KeyValue {
-    row.setKey(revision)
-    let bytes: [UInt8]?
-    do throws(BackendError) {
-      bytes = try reader.value(for: row.key, in: .key)
-    } catch {
-      throw .backend(error)
-    }
-    guard let bytes else { throw store.fail(.rowMissing(revision)) }
-    do throws(ProtoError) {
-      return try KeyValue(row: bytes.rawSpan)
-    } catch {
-      throw store.fail(.rowValue(error, at: RevisionKey(revision: revision)))
+    do throws(KVError) { return try reader.pair(at: revision, &row) } catch {
+      if case .backend = error { throw error }
+      throw store.fail(error)
     }
   }
 
@@ -153,15 +149,40 @@ package struct ReadView {
   ///
   /// > Source: formats.md §7.6; `server/etcdserver/api/v3rpc/watch.go`, `sendLoop`, in etcd.
   package func previousPair(of event: Event) throws(KVError) -> KeyValue? {
+    guard let (key, main) = stateBefore(event) else { return nil }
+    var options = RangeOptions()
+    options.revision = main
+    return try range(.key(key), options).pairs.first
+  }
+
+  /// Returns the key of an event and the revision before it; nil if there is nothing to read there.
+  func stateBefore(_ event: Event) -> (key: [UInt8], main: Int64)? {
     guard let kv = event.kv, !(event.type == .put && kv.createRevision == kv.modRevision) else {
       return nil
     }
     // The revision may come from a damaged row, so it can have any value.
     guard kv.modRevision > 1, kv.modRevision - 1 >= compactRevision, kv.modRevision - 1 <= revision
     else { return nil }
-    var options = RangeOptions()
-    options.revision = kv.modRevision - 1
-    return try range(.key(kv.key), options).pairs.first
+    return (kv.key, kv.modRevision - 1)
+  }
+}
+
+extension BufferedReader {
+  /// Reads and decodes the row of a revision.
+  func pair(at revision: Revision, _ row: inout RowBuffer) throws(KVError) -> KeyValue {
+    row.setKey(revision)
+    let bytes: [UInt8]?
+    do throws(BackendError) {
+      bytes = try value(for: row.key, in: .key)
+    } catch {
+      throw .backend(error)
+    }
+    guard let bytes else { throw .rowMissing(revision) }
+    do throws(ProtoError) {
+      return try KeyValue(row: bytes.rawSpan)
+    } catch {
+      throw .rowValue(error, at: RevisionKey(revision: revision))
+    }
   }
 }
 

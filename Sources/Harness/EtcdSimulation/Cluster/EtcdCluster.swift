@@ -30,6 +30,10 @@ final class EtcdCluster {
     /// The disk has finished a sync.
     case sync(LogSync)
     case password(PasswordWork)
+    /// The apply thread begins its next task.
+    case apply
+    /// The apply thread or a reader finishes.
+    case work(BackgroundWork)
     /// The other members answer with their hashes.
     case hashes(HashInquiry)
     /// The server learns the releases of the other members.
@@ -148,6 +152,10 @@ final class EtcdCluster {
       member.handle(calls[call].request, CallID(UInt64(call)), user)
     case .sync(let sync): member.syncEnded(sync.run())
     case .password(let work): member.passwordComputed(work.run())
+    case .apply: if let work = member.beginApplyWork() { run(work, on: host) }
+    case .work(let work):
+      work.run()
+      member.workEnded(work)
     case .hashes(let inquiry): member.hashesReceived(answers(to: inquiry, of: host), to: inquiry)
     case .versions:
       let peers = member.cluster.members.map { peer($0.id, of: host) }
@@ -168,6 +176,7 @@ final class EtcdCluster {
     if member.end != nil || host.files.hasLostPower { return try stopped(host, by: member.end) }
     try check(member, on: host)
     try readWatches(on: host, member)
+    if member.hasEffects { return try carryOutEffects(of: host) }
     trace?.show(member, on: host, at: now)
     let next = max(now, host.clock.time(of: member.nextDeadline))
     guard next < host.alarm ?? .max else { return }
@@ -188,6 +197,10 @@ final class EtcdCluster {
       trace?.add(.sync, .disk(host.position), "syncs the log", at: now, until: now + duration)
       schedule(.sync(sync), on: host, after: duration)
     case .password(let work): schedule(.password(work), on: host, after: 50)
+    case .apply: schedule(.apply, on: host, after: 0)
+    case .read(let work):
+      counts.add(.backgroundReads)
+      run(work, on: host)
     case .askHashes(let inquiry): schedule(.hashes(inquiry), on: host, after: 20)
     case .happened(.leaderChanged(host.id, let term)):
       counts.add(.elections)
@@ -200,6 +213,13 @@ final class EtcdCluster {
       host.checked = nil
     case .happened, .membersChanged, .stopped: break
     }
+  }
+
+  /// Lets another thread of a member work, for a while.
+  private func run(_ work: BackgroundWork, on host: Host) {
+    let isSlow = now < host.slowUntil && host.dice.oneIn(3)
+    let duration = isSlow ? 50...1_500 : !isHealthy && host.dice.oneIn(20) ? 10...150 : 0...4
+    schedule(.work(work), on: host, after: host.dice.int(in: duration))
   }
 
   /// Checks what a member has applied since the last check; after a start, all that it stores.

@@ -5,6 +5,7 @@ enum ClusterCount: String, CaseIterable {
   case successes = "requests served"
   case refusals = "requests refused"
   case uncertainAnswers = "requests timed out or cut off"
+  case backgroundReads = "reads on other threads"
   case revisions
   case compactions = "compactions finished"
   case resumedCompactions = "compactions resumed at start"

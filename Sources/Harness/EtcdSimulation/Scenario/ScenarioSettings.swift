@@ -86,6 +86,7 @@ struct ScenarioSettings: CustomStringConvertible {
       $0.backend.storage.growthByteCount = 1 << 16
       guard hasSmallLimits else { return }
       $0.compactionRowCount = 2
+      ($0.foregroundRowCountMax, $0.backgroundReadCountMax) = (1, 1)
       $0.watch.bufferCount = 1
       $0.watch.batchRevisionCountMax = 4
       $0.watch.passCostMax = 8 << 10

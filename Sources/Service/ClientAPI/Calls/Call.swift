@@ -1,6 +1,7 @@
 internal import EtcdMember
 internal import EtcdMessages
 internal import GRPCFormat
+internal import MemberRunning
 internal import Networking
 internal import ProtoWire
 internal import SystemIO
@@ -107,7 +108,25 @@ class Call {
   final func send(_ response: some ProtoMessage) {
     guard isOpen else { return }
     api.callCounts.sent(method)
-    write(response)
+    write(encoded: Self.encode(response, isInStream: method.isStream))
+  }
+
+  /// Encodes large responses on another thread, sends them, and calls `done` if the call is open.
+  ///
+  /// Nothing else may be sent meanwhile.
+  final func sendLarge(_ responses: [some ProtoMessage], done: @escaping () -> Void) {
+    guard isOpen else { return }
+    let (transport, isInStream) = (Self.self, method.isStream)
+    api.runner.readers.run {
+      responses.map { transport.encode($0, isInStream: isInStream) }
+    } done: { [self] encodings in
+      guard isOpen else { return }
+      for bytes in encodings {
+        api.callCounts.sent(method)
+        write(encoded: bytes)
+      }
+      done()
+    }
   }
 
   /// Sends a response that many other calls may get, too.
@@ -152,12 +171,19 @@ class Call {
   /// Number of bytes of responses that may wait to be sent before a stream pauses.
   private static var unsentByteCountMax: Int { 256 << 10 }
 
+  /// Size above which a response is encoded on another thread.
+  static var largeByteCount: Int { 2 << 20 }
+
   // MARK: Transport
 
+  /// Encodes a response, on any thread.
+  class func encode(_ response: some ProtoMessage, isInStream: Bool) -> [UInt8] { [] }
   /// Writes a response.
-  func write(_ response: some ProtoMessage) {}
+  func write(encoded bytes: [UInt8]) {}
   /// Writes a response whose encoding is worth keeping.
-  func write(shared response: WatchResponse) { write(response) }
+  func write(shared response: WatchResponse) {
+    write(encoded: Self.encode(response, isInStream: true))
+  }
   /// Writes the status.
   func finish(_ error: RPCError?) {}
   /// Called once when the call is over, before the status is written.

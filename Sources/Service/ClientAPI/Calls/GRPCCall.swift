@@ -40,16 +40,18 @@ final class GRPCCall: Call, HTTPExchangeHandler {
 
   // MARK: Responses
 
-  override func write(_ response: some ProtoMessage) { write(frame: response.framed) }
-
-  override func write(shared response: WatchResponse) {
-    if response == api.lastBroadcast.response { return write(frame: api.lastBroadcast.frame) }
-    let frame = response.framed
-    if frame.count <= api.requestByteCountMax { api.lastBroadcast = (response, frame) }
-    write(frame: frame)
+  override class func encode(_ response: some ProtoMessage, isInStream: Bool) -> [UInt8] {
+    response.framed
   }
 
-  private func write(frame: [UInt8]) {
+  override func write(shared response: WatchResponse) {
+    if response == api.lastBroadcast.response { return write(encoded: api.lastBroadcast.frame) }
+    let frame = response.framed
+    if frame.count <= api.requestByteCountMax { api.lastBroadcast = (response, frame) }
+    write(encoded: frame)
+  }
+
+  override func write(encoded frame: [UInt8]) {
     api.callCounts.sentByteCount += UInt64(frame.count)
     exchange.write(frame: frame)
   }

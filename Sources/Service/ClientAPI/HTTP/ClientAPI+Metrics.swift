@@ -102,7 +102,7 @@ extension ClientAPI {
   }
 
   private func writeKeys(to text: inout MetricsText) {
-    let store = runner.member.machine.store
+    let store = runner.member.storeNumbers
     let (counts, debugging) = (store.counts, "etcd_debugging_mvcc_")
     // Each of these has a second name up to some release.
     for (name, help, count, lastMinor) in [
@@ -114,14 +114,9 @@ extension ClientAPI {
       text.counter("etcd_mvcc_" + name, help, count)
       if release.minor <= lastMinor { text.counter(debugging + name, help, count) }
     }
-    text.gauge(debugging + "current_revision", "Current revision.", store.currentRevision)
+    text.gauge(debugging + "current_revision", "Current revision.", store.revision)
     text.gauge(debugging + "compact_revision", "Compact revision.", store.compactRevision)
-    let difference = Int(counts.createdKeys) - Int(counts.deletedKeys)
-    if countedStore !== store { (countedStore, firstKeyCount) = (store, nil) }
-    let first =
-      firstKeyCount ?? store.index.countRevisions(.all, at: store.currentRevision) - difference
-    firstKeyCount = first
-    text.gauge(debugging + "keys_total", "Number of keys.", first + difference)
+    text.gauge(debugging + "keys_total", "Number of keys.", store.keyCount)
     text.gauge(
       debugging + "total_put_size_in_bytes",
       "Size of all keys and values that were put.",
@@ -177,28 +172,29 @@ extension ClientAPI {
     }
   }
 
-  /// Writes metrics that dashboards expect and that are always 0 here.
-  ///
-  /// The member is not a proxy. It serves no metrics while it applies a snapshot or defragments
-  /// its database.
+  /// Writes metrics that dashboards expect and that are always 0, because a member is no proxy.
   private func writeWhatNeverHappens(to text: inout MetricsText) {
     for name in ["cache_hits", "cache_keys", "cache_misses", "watchers_coalescing"] {
       text.gauge("etcd_grpc_proxy_\(name)_total", "Of a proxy; always 0.", 0)
     }
     text.counter("etcd_grpc_proxy_events_coalescing_total", "Of a proxy; always 0.", 0)
-    let applying = "etcd_server_snapshot_apply_in_progress_total"
-    text.gauge(applying, "Whether a snapshot is being applied.", 0)
-    text.gauge("etcd_disk_defrag_inflight", "Whether the database is being defragmented.", 0)
   }
 
   private func writeStorage(to text: inout MetricsText) {
-    let (backend, database) = (runner.member.machine.backend, "etcd_mvcc_db_total_size_in_")
+    let (backend, database) = (runner.member.storeNumbers, "etcd_mvcc_db_total_size_in_")
     text.gauge(database + "bytes", "Size of the database.", backend.byteCount)
     if release.minor == 4 {
       let name = "etcd_debugging_mvcc_db_total_size_in_bytes"
       text.gauge(name, "Size of the database.", backend.byteCount)
     }
     text.gauge(database + "use_in_bytes", "Size of its pages in use.", backend.byteCountInUse)
+    let applying = "etcd_server_snapshot_apply_in_progress_total"
+    text.flag(applying, "Whether a snapshot is being applied.", runner.member.isRestoring)
+    text.flag(
+      "etcd_disk_defrag_inflight",
+      "Whether the database is being defragmented.",
+      runner.member.isDefragmenting
+    )
     text.gauge(
       "etcd_server_quota_backend_bytes",
       "Size that the database may reach.",

@@ -45,8 +45,13 @@ package final class WorkTimes: MemberObserver {
 
   package func workBegan() { watch = Stopwatch() }
 
-  package func workEnded(_ work: MemberWork) {
-    let seconds = watch.seconds
+  package func workEnded(_ work: MemberWork) { note(work, watch.seconds) }
+
+  package func backgroundWorkEnded(_ work: MemberWork, milliseconds: Int64) {
+    note(work, Double(milliseconds) / 1_000)
+  }
+
+  private func note(_ work: MemberWork, _ seconds: Double) {
     switch work {
     case .entry(let applied):
       if case .refused = applied.outcome {
@@ -66,7 +71,7 @@ package final class WorkTimes: MemberObserver {
     case .snapshot: snapshots.add(seconds)
     case .compactionStep(let isLast):
       compactionSteps.add(seconds * 1_000)
-      let whole = compactionWatch ?? watch
+      let whole = compactionWatch ?? Stopwatch()
       compactionWatch = isLast ? nil : whole
       guard isLast else { return }
       compactions.add(whole.seconds * 1_000)

@@ -70,18 +70,23 @@ final class GatewayCall: Call, HTTPExchangeHandler {
     api.crossOriginFields(exchange) + [HTTPField("content-type", "application/json")]
   }
 
-  override func write(_ response: some ProtoMessage) {
+  override class func encode(_ response: some ProtoMessage, isInStream: Bool) -> [UInt8] {
     var writer = JSONWriter()
-    guard method.isStream else {
+    guard isInStream else {
       MessageJSON.ofMethods.write(response, to: &writer)
-      return self.response = writer.bytes
+      return writer.bytes
     }
     writer.beginObject()
     writer.key("result")
     MessageJSON.ofMethods.write(response, to: &writer)
     writer.endObject()
+    return writer.bytes + [UInt8(ascii: "\n")]
+  }
+
+  override func write(encoded bytes: [UInt8]) {
+    guard method.isStream else { return response = bytes }
     begin()
-    exchange.write(writer.bytes + [UInt8(ascii: "\n")])
+    exchange.write(bytes)
   }
 
   private func begin() {

@@ -30,9 +30,11 @@ extension ClientAPI {
     runner.call(request, reply.call.context.credentials) { [self] result in
       switch result {
       case .success(let answer)
-      where mayWait && reply.call.exchange.hasBacklog && request.isRead && answer.isLarge:
+      where mayWait && reply.call.exchange.hasBacklog && request.isRead && answer.exceeds(16 << 10):
         // The read is repeated later, so that its answer does not wait in memory.
         reply.call.exchange.afterBacklog { self.ask(request, reply, mayWait: false, response) }
+      case .success(let answer) where answer.exceeds(Call.largeByteCount):
+        reply.call.sendLarge([answer.expect(response)]) { reply.call.end() }
       case .success(let answer): reply.send(answer.expect(response))
       case .failure(let error): reply.fail(RPCError(error, release))
       }
@@ -68,23 +70,49 @@ extension HeadedResponse {
 }
 
 extension ClientAnswer {
-  /// Whether it has more than a few kilobytes of keys and values.
-  fileprivate var isLarge: Bool {
-    let pairs: [KeyValue] =
-      switch body {
-      case .applied(.range(let range)): range.kvs
-      case .applied(.txn(let txn)):
-        txn.responses.flatMap { one -> [KeyValue] in
-          if case .range(let range) = one.response { range.kvs } else { [] }
-        }
-      default: []
-      }
-    return pairs.reduce(0) { $0 + $1.key.count + $1.value.count } > 16 << 10
+  /// Whether its keys and values take more than so many bytes.
+  fileprivate func exceeds(_ byteCount: Int) -> Bool {
+    var budget = ByteBudget(left: byteCount)
+    return switch body {
+    case .applied(.range(let range)): budget.isExceeded(by: range.kvs)
+    case .applied(.deleteRange(let deleted)): budget.isExceeded(by: deleted.prevKVs)
+    case .applied(.txn(let txn)): budget.isExceeded(by: txn)
+    default: false
+    }
   }
 
   /// Returns a part of the answer that is always present for this request.
   func expect<Value>(_ part: (ClientAnswer) -> Value?) -> Value {
     guard let value = part(self) else { preconditionFailure("unexpected answer: \(body)") }
     return value
+  }
+}
+
+/// Tells large responses from small ones, without looking at all their pairs.
+struct ByteBudget {
+  /// Number of bytes left; each call subtracts from it.
+  var left: Int
+
+  mutating func isExceeded(by pair: KeyValue?) -> Bool {
+    // The revisions and tags of a pair take about 32 bytes.
+    if let pair { left -= 32 + pair.key.count + pair.value.count }
+    return left < 0
+  }
+
+  mutating func isExceeded(by pairs: [KeyValue]) -> Bool { pairs.contains { isExceeded(by: $0) } }
+
+  mutating func isExceeded(by response: WatchResponse) -> Bool {
+    response.events.contains { isExceeded(by: $0.kv) || isExceeded(by: $0.prevKV) }
+  }
+
+  mutating func isExceeded(by txn: TxnResponse) -> Bool {
+    txn.responses.contains { one in
+      switch one.response {
+      case .range(let range): isExceeded(by: range.kvs)
+      case .deleteRange(let deleted): isExceeded(by: deleted.prevKVs)
+      case .txn(let nested): isExceeded(by: nested)
+      case .put, nil: false
+      }
+    }
   }
 }

@@ -66,8 +66,6 @@ final class SnapshotStream: StreamHandler {
   }
 
   func closed() {
-    // The database has noted an error, if there is one; the client is gone.
-    _ = database.map { database in Result { () throws(BackendError) in try database.end() } }
-    database = nil
+    if let database = database.take() { api.runner.member.endSnapshot(database) }
   }
 }

@@ -22,6 +22,8 @@ extension Method {
 final class WatchCall: StreamHandler {
   private let call: Call
   private var session: WatchSession?
+  /// Whether another thread encodes a response; later ones wait until it has been sent.
+  private var isEncoding = false
 
   init(_ api: ClientAPI, _ call: Call) {
     self.call = call
@@ -38,18 +40,23 @@ final class WatchCall: StreamHandler {
   func received(_ request: WatchRequest) {
     session?.handle(request, call.context.credentials)
     // Stop reading requests, because their responses would pile up in memory.
-    if call.isCongested { call.pauseRequests() }
+    if isEncoding || call.isCongested { call.pauseRequests() }
   }
 
   private func send(_ responses: [WatchResponse]) {
-    for response in responses {
-      call.api.callCounts.eventCount += UInt64(response.events.count)
-      call.broadcast(response)
+    for response in responses { call.api.callCounts.eventCount += UInt64(response.events.count) }
+    var budget = ByteBudget(left: Call.largeByteCount)
+    if responses.contains(where: { budget.isExceeded(by: $0) }) {
+      isEncoding = true
+      call.sendLarge(responses) { [self] in isEncoding = false }
+    } else {
+      for response in responses { call.broadcast(response) }
     }
-    if call.isCongested { session?.pause() }
+    if isEncoding || call.isCongested { session?.pause() }
   }
 
   func drained() {
+    guard !isEncoding else { return }
     session?.resume()
     call.resumeRequests()
   }

@@ -1,0 +1,128 @@
+internal import Applying
+internal import ByteCoding
+internal import ClusterState
+internal import EtcdMessages
+internal import LeaseCore
+internal import MVCCStore
+internal import RaftCore
+internal import WatchCore
+
+/// Entries that are committed and durable, and wait to be applied.
+struct UnappliedEntries {
+  private var entries: ArraySlice<Entry> = []
+  private var confChangeCount = 0
+
+  var first: Entry? { entries.first }
+  var isEmpty: Bool { entries.isEmpty }
+
+  /// Whether raft must wait for them: it acts on the membership, and the queue has a limit.
+  ///
+  /// > Source: features.md RN-6.
+  var blocksRaft: Bool { confChangeCount > 0 || entries.count > 100_000 }
+
+  mutating func append(_ more: [Entry]) {
+    confChangeCount += more.count(where: \.isConfChange)
+    if entries.isEmpty { entries = more[...] } else { entries += more }
+  }
+
+  mutating func removeFirst() {
+    if entries.removeFirst().isConfChange { confChangeCount -= 1 }
+    if entries.isEmpty { entries = [] }
+  }
+}
+
+// Applies committed entries, and answers the clients that wait for them.
+extension Member {
+  /// Applies entries up to the first slow one, which goes to the apply thread.
+  ///
+  /// > Source: features.md ES-10 to ES-16; `applyEntries`, `apply`.
+  func applyEntries() throws(MemberError) {
+    guard !unapplied.isEmpty, !isStoreBusy, !applyThread.tasks.contains(where: \.isEntry) else {
+      return
+    }
+    while end == nil, let entry = unapplied.first {
+      let (data, limit) = (entry.data ?? [], options.foregroundRowCountMax)
+      if hasStarted,
+        let slow = machine.slowEntry(EntryView(entry), data.rawSpan, keyCountMax: limit)
+      {
+        schedule(.entry(slow))
+        break
+      }
+      unapplied.removeFirst()
+      try apply(entry)
+    }
+    try continueAfterEntries()
+  }
+
+  /// Continues with all that has waited for entries, and notes whether a snapshot is due.
+  func continueAfterEntries() throws(MemberError) {
+    guard end == nil else { return }
+    try answerReads()
+    try admitDelayed()
+    revokeExpiredLeases()
+    if machine.appliedIndex > snapshotIndex + options.snapshotCount { needsSnapshot = true }
+  }
+
+  /// Returns the work of applying a slow entry.
+  func applying(_ entry: SlowEntry) -> BackgroundWork {
+    let (machine, start, isAnswered) = (machine, now, waiting[entry.requestID] != nil)
+    // The watchers belong to the member's thread.
+    var change: (revision: Int64, events: [Event])?
+    let notify = exchange(&store.onChange, with: { change = ($0, $1) })
+    return BackgroundWork { () throws(ApplyError) in
+      try machine.apply(entry, isAnswered: isAnswered)
+    } completion: { member, result throws(MemberError) in
+      let applied = try result.mapError(MemberError.state).get()
+      machine.finish(entry)
+      member.unapplied.removeFirst()
+      member.store.onChange = notify
+      if let change { notify?(change.revision, change.events) }
+      member.report(.entry(applied), since: start)
+      member.extendLeases(from: start, to: member.now)
+      member.noteLeases(of: applied)
+      member.answer(applied)
+    }
+  }
+
+  private func apply(_ entry: Entry) throws(MemberError) {
+    let data = entry.data ?? []
+    let version = machine.cluster.version
+    observer?.workBegan()
+    let applied = try withState { () throws(ApplyError) in
+      try machine.apply(EntryView(entry), data.rawSpan, isAnswered: !waiting.isEmpty)
+    }
+    observer?.workEnded(.entry(applied))
+    try checkClusterVersion(since: version)
+    if entry.isConfChange { try changeMembers(entry, applied) }
+    if data.isEmpty, isLeader {
+      // The first entry of this term: from now on, leases expire here.
+      _ = leases.lessor.promote(
+        extendMilliseconds: options.electionMilliseconds,
+        now: now
+      )
+      renewAgain()
+    }
+    noteLeases(of: applied)
+    answer(applied)
+    if applied.removedSelf { removal = now }
+  }
+
+  /// Passes a membership change on to raft; one that was refused has no effect there either.
+  ///
+  /// > Source: features.md ES-18, RN-6; `applyConfChange`.
+  private func changeMembers(_ entry: Entry, _ applied: Applied) throws(MemberError) {
+    do {
+      guard var change = try entry.decodedConfChange() else { return }
+      if case .refused = applied.outcome { change = ConfChangeV2(ConfChange()) }
+      confState = try node.apply(change)
+    } catch let error as RaftError {
+      throw .raft(error)
+    } catch {
+      throw .state(.undecodable("\(error)"))
+    }
+    if isLeader, case .answered(.membership(.promoted)) = applied.outcome {
+      counts.promotedLearners += 1
+    }
+    effects.append(.membersChanged)
+  }
+}
