@@ -87,8 +87,8 @@ private final class ConnectedMembers {
     _ = try result?.get()
   }
 
-  /// Sends a snapshot to a member, as another one would; returns the status of the response.
-  func sendSnapshot(_ body: [UInt8], to index: Int) throws -> Int {
+  /// Posts a body to a member, as another one would; returns the status of the response.
+  func post(_ path: String, _ body: [UInt8], to index: Int) throws -> Int {
     let member = try #require(runners[index]?.member)
     let fields = [
       HTTPField("x-etcd-cluster-id", String(member.clusterID, radix: 16)),
@@ -97,9 +97,9 @@ private final class ConnectedMembers {
     ]
     let response = StatusReader()
     let address = try ServerAddress(parsing: addresses[index])
-    let request = HTTPRequest("POST", "/raft/snapshot", fields: fields)
+    let request = HTTPRequest("POST", path, fields: fields)
     HTTPClient(loop).send(request, to: address, body: body, response)
-    try wait("a snapshot is answered") { response.status != nil }
+    try wait("a post is answered") { response.status != nil }
     return response.status ?? 0
   }
 
@@ -146,8 +146,39 @@ struct ConnectedMembersTests {
     let heartbeat = MessageFormat.v3_5.encode(Message(.heartbeat, to: 1, from: 2))
     let length = [0, 0, 0, 0, 0, 0, 0, UInt8(heartbeat.count)]
     let bodies = [length + heartbeat + length, [UInt8](repeating: 7, count: 100), [0, 0], []]
-    for body in bodies { #expect(try cluster.sendSnapshot(body, to: 0) == 400) }
+    for body in bodies { #expect(try cluster.post("/raft/snapshot", body, to: 0) == 400) }
     try cluster.put("k", "after", at: 0)
+    try cluster.stop(0)
+  }
+
+  @Test func `a malformed proposal of a peer is dropped, and the next one is applied`() throws {
+    let cluster = try ConnectedMembers(1)
+    try cluster.start(0)
+    let member = try #require(cluster.runners[0]?.member)
+    try cluster.wait("the member is ready") { member.isPublished }
+    let put = InternalRaftRequest(.put(.with { $0.key = [1] }), header: RequestHeader())
+    for entry in [
+      Entry(proposing: [0xff]), Entry(proposing: [], type: .confChange),
+      Entry(proposing: put.encoded(as: .gogo)),
+    ] {
+      let message = Message(.prop, to: member.id, from: 2, entries: [entry])
+      #expect(try cluster.post("/raft", MessageFormat.v3_5.encode(message), to: 0) == 204)
+    }
+    try cluster.put("k", "after", at: 0)
+    #expect(member.machine.revision == 3)
+    try cluster.stop(0)
+  }
+
+  @Test func `a snapshot message without its database does not reach raft`() throws {
+    let cluster = try ConnectedMembers(2)
+    try cluster.start(0)
+    let member = try #require(cluster.runners[0]?.member)
+    for (type, term) in [(MessageType.snap, UInt64(2_000)), (.heartbeat, 1_000)] {
+      let message = Message(type, to: member.id, from: 2, term: term)
+      #expect(try cluster.post("/raft", MessageFormat.v3_5.encode(message), to: 0) == 204)
+    }
+    try cluster.wait("the term has risen") { member.summary.term >= 1_000 }
+    #expect(member.summary.term < 2_000)
     try cluster.stop(0)
   }
 }

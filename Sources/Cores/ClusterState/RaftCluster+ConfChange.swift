@@ -62,6 +62,15 @@ extension RaftCluster {
     if learners.count + 1 > rules.learnerCountMax { throw .tooManyLearners }
   }
 
+  /// Whether a change has a known type and the context that this type needs.
+  package static func isWellFormed(_ change: ConfChange) -> Bool {
+    guard [.addNode, .addLearnerNode, .updateNode].contains(change.type) else {
+      return change.type == .removeNode
+    }
+    do throws(MembershipError) { _ = try context(of: change) } catch { return false }
+    return true
+  }
+
   /// Decodes the member in the context of a change.
   private static func context(of change: ConfChange) throws(MembershipError) -> MemberRecord {
     let bytes = change.context ?? []

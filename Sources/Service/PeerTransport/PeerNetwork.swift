@@ -1,3 +1,4 @@
+internal import Applying
 package import BackendStore
 internal import ByteCoding
 internal import ClusterState
@@ -136,9 +137,18 @@ package final class PeerNetwork: PeerLink {
       traffic.receivedAppends.add(byteCount: message.dataByteCount, now: loop.now)
     }
     runner.tell { member in
-      // A snapshot is valid only with its database; see `SnapshotReceiver`.
-      for message in messages where message.type != .snap { member.receive(message) }
+      for message in messages where accepts(message) { member.receive(message) }
     }
+  }
+
+  /// Whether a message from a stream or from the pipeline may reach raft.
+  private func accepts(_ message: Message) -> Bool {
+    if message.type == .prop, !message.entries.allSatisfy(\.isWellFormedProposal) {
+      log(.warn, "dropped a malformed proposal", ["remote-peer-id": .string(message.from.idText)])
+      return false
+    }
+    // A snapshot is valid only with its database; see `SnapshotReceiver`.
+    return message.type != .snap
   }
 
   /// Stops the member, because another one says that it was removed.
