@@ -252,4 +252,10 @@ struct ServiceTests {
     try member.wait { call.isFinished }
     #expect(call.error == RPCError(.deadlineExceeded, "context deadline exceeded"))
   }
+
+  @Test func `a running member learns the time of day again and again`() throws {
+    let served = try ServedMember()
+    served.runner.member.timeOfDay = nil
+    try served.wait { served.runner.member.timeOfDay != nil }
+  }
 }

@@ -210,4 +210,15 @@ struct PasswordTests {
       lone.computePasswords()
     }
   }
+
+  @Test func `signed tokens follow a step of the system's clock, and leases do not`() throws {
+    let lone = try member { $0.signedTokens = SignedTokens(signer: Checksums(), ttlSeconds: 60) }
+    let early = try token(lone.ask(login("secret")))
+    _ = try lone.ask(.request(.leaseGrant(.with { $0.ttl = 60 })), root)
+    lone.member.timeOfDay = lone.member.now.adding(milliseconds: 3_600_000)
+    lone.pass(2_000)
+    #expect(throws: ClientError.refused(.auth(.invalidAuthToken))) { try lone.ask(anyUser, early) }
+    _ = try lone.ask(anyUser, token(lone.ask(login("secret"))))
+    #expect(lone.member.machine.leases.lessor.leases.count == 1)
+  }
 }

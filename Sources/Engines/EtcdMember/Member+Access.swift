@@ -119,7 +119,8 @@ extension Member {
   func identify(_ credentials: Credentials) throws(AuthError) -> AuthInfo? {
     if credentials.isServer { return machine.auth.root }
     if let tokens = options.signedTokens, machine.auth.isEnabled, let token = credentials.token {
-      guard let claims = tokens.claims(in: token, now: now.milliseconds / 1_000) else {
+      guard let claims = tokens.claims(in: token, now: (timeOfDay ?? now).milliseconds / 1_000)
+      else {
         throw .invalidAuthToken
       }
       return claims.info

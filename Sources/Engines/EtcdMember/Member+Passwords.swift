@@ -151,7 +151,7 @@ extension Member {
   ) throws(ClientError) -> String {
     let claims = JWTClaims(username: login.request.name, revision: login.revision)
     do throws(AuthError) {
-      return try tokens.token(for: claims, now: now.milliseconds / 1_000)
+      return try tokens.token(for: claims, now: (timeOfDay ?? now).milliseconds / 1_000)
     } catch {
       throw .refused(.auth(error))
     }

@@ -49,6 +49,8 @@ package final class Member {
   var confState: ConfState
   /// The current time.
   package internal(set) var now: Instant
+  /// The system's clock, which can jump, for signed tokens; nil to use ``now``.
+  package var timeOfDay: Instant?
 
   /// What is left to do for the current `Ready`.
   var steps: ReadySteps?

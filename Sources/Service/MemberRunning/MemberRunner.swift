@@ -169,7 +169,10 @@ package final class MemberRunner {
 
   /// Tells the member of an event, and carries out what follows from it.
   package func tell(_ event: (Member) -> Void) {
-    if exchange(&toldTime, with: loop.now) != loop.now { member.pass(to: clock.now) }
+    if exchange(&toldTime, with: loop.now) != loop.now {
+      member.timeOfDay = Instant(milliseconds: ThisProcess.timeOfDayMilliseconds)
+      member.pass(to: clock.now)
+    }
     event(member)
     carryOut()
   }
