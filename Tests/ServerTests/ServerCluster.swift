@@ -83,6 +83,12 @@ final class ServerCluster {
     members[place].process = nil
   }
 
+  /// Sends SIGTERM to a member, and waits only until it has begun to stop.
+  func beginToStop(_ place: Int) throws {
+    kill(try #require(members[place].process).processIdentifier, SIGTERM)
+    try wait(place, toLog: "received signal")
+  }
+
   /// The lower of two ports that no other test of this run uses.
   static func takePorts() -> Int {
     lastPort.withLock { port in

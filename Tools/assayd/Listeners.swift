@@ -66,6 +66,9 @@ final class Listeners {
   /// Takes no more connections and requests from clients; open requests can finish.
   func stopClients() { for case (let server, .client) in servers { server.stop() } }
 
+  /// Whether bytes of a response have not reached their client yet.
+  var isSendingToClients: Bool { servers.contains { $0.purpose == .client && $0.server.isSending } }
+
   /// Closes all listeners and their connections.
   func close() { for (server, _) in servers { server.close() } }
 

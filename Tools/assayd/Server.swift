@@ -288,14 +288,15 @@ final class Server {
     loop.after(milliseconds: 10) { [self] in waitForSuccessor(runner, loop, until: deadline) }
   }
 
-  /// Takes no more calls, and stops when the open ones are answered, or after a second.
+  /// Takes no more calls, and stops when clients have their responses or at the request timeout.
   private func finishCalls(_ loop: EventLoop) {
     listeners?.stopClients()
-    let deadline = loop.now + 1_000
+    let deadline = loop.now + (runner?.member.options.requestMilliseconds ?? 0)
     func wait() {
       loop.after(milliseconds: 10) { [self] in
         loop.flush()
-        api?.hasUnaryCalls == true && loop.now < deadline ? wait() : close()
+        let isBusy = api?.hasUnaryCalls == true || listeners?.isSendingToClients == true
+        isBusy && loop.now < deadline ? wait() : close()
       }
     }
     wait()

@@ -52,6 +52,9 @@ final class HTTP1Connection: ConnectionHandler, HTTPExchangeCarrier {
     if exchange == nil { connection.end() }
   }
 
+  /// Whether a response has bytes that were not passed to the connection yet.
+  var hasOutput: Bool { exchange?.response.body.isEmpty == false }
+
   private var canRead: Bool {
     !isRequestComplete && !connection.isClosed && exchange?.isPaused != true
   }

@@ -96,6 +96,9 @@ final class HTTP2Connection: ConnectionHandler, HTTPExchangeCarrier {
     produced.removeAll(keepingCapacity: true)
   }
 
+  /// Whether a response has bytes that were not passed to the connection yet.
+  var hasOutput: Bool { exchanges.values.contains { !$0.response.body.isEmpty } }
+
   var hasBacklog: Bool { backlogByteCount > options.backlogByteCountMax }
 
   func afterBacklog(_ exchange: HTTPExchange, _ work: @escaping () -> Void) {

@@ -94,6 +94,9 @@ package final class HTTPServer {
     for connection in connections.values { connection.close() }
   }
 
+  /// Whether bytes of a response have not reached their client yet.
+  package var isSending: Bool { connections.values.contains(where: \.isSending) }
+
   /// Connections that are open.
   package var connectionCount: Int { connections.count }
 

@@ -116,6 +116,11 @@ final class ServerConnection: ConnectionHandler {
     server.forget(self)
   }
 
+  /// Whether bytes of a response have not reached the client yet.
+  var isSending: Bool {
+    http1?.hasOutput == true || http2?.hasOutput == true || connection.isSending
+  }
+
   /// Stops accepting requests; open ones can finish.
   func stop() {
     http1?.stop()

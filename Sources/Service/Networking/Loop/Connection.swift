@@ -70,6 +70,11 @@ final class Connection: EventSource {
   /// Whether nothing can be sent or received any more.
   var isClosed: Bool { state == .closed }
 
+  /// Whether output has not reached the peer yet.
+  ///
+  /// The system drops the output of a closed socket as soon as the peer sends anything.
+  var isSending: Bool { !isClosed && (!unsent.isEmpty || Socket.isSending(descriptor)) }
+
   /// Begins the TLS handshake; the handler's `secured` is called when it is complete.
   ///
   /// `first` contains the bytes that have already arrived.
@@ -220,7 +225,14 @@ final class Connection: EventSource {
     if let tls { _ = send(tls.end().rawSpan) }
     isReading = true
     Socket.endSending(descriptor)
-    loop.after(milliseconds: Self.lingerMilliseconds) { [weak self] in self?.close() }
+    closeWhenSent(until: loop.now + (stallMilliseconds ?? Self.endMilliseconds))
+  }
+
+  private func closeWhenSent(until deadline: Int64) {
+    loop.after(milliseconds: Self.lingerMilliseconds) { [weak self] in
+      guard let self else { return }
+      isSending && loop.now < deadline ? closeWhenSent(until: deadline) : close()
+    }
   }
 
   private func watch() {

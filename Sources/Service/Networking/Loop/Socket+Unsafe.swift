@@ -259,6 +259,12 @@ enum Socket {
     unsafe SocketAddress { unsafe getsockname(descriptor, $0, &$1) }
   }
 
+  /// Whether the system still has bytes that the peer has not acknowledged.
+  static func isSending(_ descriptor: Int32) -> Bool {
+    var byteCount: Int32 = 0
+    return unsafe ioctl(descriptor, UInt(TIOCOUTQ), &byteCount) == 0 && byteCount > 0
+  }
+
   /// Closes the sending side of the connection.
   static func endSending(_ descriptor: Int32) { shutdown(descriptor, Int32(SHUT_WR)) }
 
