@@ -192,4 +192,12 @@ struct HTTPTests {
     socket.send([0x81, 0x80 | UInt8(create.count), 0, 0, 0, 0] + create)
     #expect(socket.text.hasSuffix(#""created":true}}"#) == (origin == "http://a"))
   }
+
+  @Test(arguments: ["hello", "1\n", "{hello", #"{"progress_request":{}} x"#])
+  func `text that is no JSON object ends a stream at once`(text: String) throws {
+    let member = try ServedMember()
+    let watch = TestCall(member.api, HTTPRequest("POST", "/v3/watch"))
+    watch.send(Array(text.utf8))
+    #expect(watch.isFinished && watch.text.contains("error"))
+  }
 }

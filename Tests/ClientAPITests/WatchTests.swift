@@ -1,4 +1,5 @@
 import Applying
+import ClientAPI
 import EtcdMember
 import EtcdMessages
 import MemberRunning
@@ -79,5 +80,20 @@ struct WatchTests {
     observer.isReading = true
     observer.read()
     try member.wait { observer.body.count > 2_000_000 }
+  }
+
+  @Test func `a JSON watch that was queued still waits for the entry of its token`() throws {
+    var options = ClientAPIOptions()
+    options.jsonCallCountMax = 1
+    let member = try ServedMember(options)
+    try member.enableAuth()
+    let token = HTTPField("authorization", "a.\(member.runner.member.machine.appliedIndex + 1)")
+    let first = TestCall(member.api, HTTPRequest("POST", "/v3/watch"))
+    let queued = TestCall(member.api, HTTPRequest("POST", "/v3/watch", fields: [token]))
+    queued.send(Array(#"{"create_request":{"key":"YQ=="}}"#.utf8))
+    first.cancel()
+    #expect(queued.body.isEmpty)
+    _ = try member.error("etcdserverpb.KV/Put", PutRequest.with { $0.key = [1] })
+    try member.wait { !queued.body.isEmpty }
   }
 }

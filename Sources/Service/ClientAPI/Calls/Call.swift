@@ -144,10 +144,20 @@ class Call {
   /// Whether the client reads slowly; a stream should pause until ``StreamHandler/drained()``.
   final var isCongested: Bool { exchange.unsentByteCount >= Self.unsentByteCountMax }
 
+  /// Whether the service has paused the requests.
+  private(set) final var isPaused = false
+
   /// Takes no more requests until ``resumeRequests()``.
-  final func pauseRequests() { exchange.pause() }
+  final func pauseRequests() {
+    isPaused = true
+    exchange.pause()
+  }
+
   /// Takes requests again.
-  final func resumeRequests() { exchange.resume() }
+  final func resumeRequests() {
+    isPaused = false
+    exchange.resume()
+  }
 
   /// Number of bytes of responses that may wait to be sent before a stream pauses.
   private static var unsentByteCountMax: Int { 256 << 10 }

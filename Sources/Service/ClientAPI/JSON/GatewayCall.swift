@@ -180,7 +180,7 @@ final class GatewayQueue {
     }
     call.exchange.handler = call
     guard openCount < openCountMax else {
-      call.pauseRequests()
+      call.exchange.pause()
       return waiting.append(call)
     }
     openCount += 1
@@ -200,7 +200,7 @@ final class GatewayQueue {
       let next = waiting.removeFirst()
       openCount += 1
       next.open()
-      next.resumeRequests()
+      if !next.isPaused { next.exchange.resume() }
     }
   }
 

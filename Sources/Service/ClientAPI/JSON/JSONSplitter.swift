@@ -9,6 +9,10 @@ struct JSONSplitter {
   private var isInString = false
   private var isEscaped = false
 
+  private static let whiteSpace = Array(" \t\n\r".utf8)
+  /// The bytes that JSON has outside of strings, besides brackets and braces.
+  private static let unquoted = Array(":,0123456789+-.Etruefalsenull".utf8) + whiteSpace
+
   /// Number of bytes that were not returned yet.
   var count: Int { bytes.count - start }
 
@@ -23,7 +27,7 @@ struct JSONSplitter {
 
   /// Removes and returns the next object; nil until it is complete.
   ///
-  /// Text that is not JSON stays until ``takeRest()``.
+  /// At a byte that cannot be part of an object, it returns all the rest, for the parser to refuse.
   mutating func next() -> [UInt8]? {
     while position < bytes.count {
       let byte = bytes[position]
@@ -33,6 +37,8 @@ struct JSONSplitter {
       } else if isInString {
         if byte == UInt8(ascii: "\\") { isEscaped = true }
         if byte == UInt8(ascii: "\"") { isInString = false }
+      } else if depth == 0, byte != UInt8(ascii: "{") {
+        if !Self.whiteSpace.contains(byte) { return takeRest() }
       } else {
         switch byte {
         case UInt8(ascii: "\""): isInString = true
@@ -40,7 +46,7 @@ struct JSONSplitter {
         case UInt8(ascii: "}"), UInt8(ascii: "]"):
           depth -= 1
           if depth <= 0 { return take() }
-        default: break
+        default: if !Self.unquoted.contains(byte) { return takeRest() }
         }
       }
     }
@@ -51,7 +57,7 @@ struct JSONSplitter {
   mutating func takeRest() -> [UInt8]? {
     position = bytes.count
     let rest = take()
-    return rest.allSatisfy { [0x20, 0x09, 0x0a, 0x0d].contains($0) } ? nil : rest
+    return rest.allSatisfy(Self.whiteSpace.contains) ? nil : rest
   }
 
   private mutating func take() -> [UInt8] {

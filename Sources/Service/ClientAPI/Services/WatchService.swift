@@ -22,16 +22,21 @@ extension Method {
 final class WatchCall: StreamHandler {
   private let call: Call
   private var session: WatchSession?
+  private var isWaitingForToken = false
 
   init(_ api: ClientAPI, _ call: Call) {
     self.call = call
     session = api.runner.watch { [unowned self] responses in send(responses) }
     guard call.context.credentials.token != nil else { return }
     // Another member may have issued the token. If it is invalid, each create request is refused.
+    isWaitingForToken = true
     call.pauseRequests()
     api.runner.call(.awaitToken, call.context.credentials) { _ in
       // The answer may come before the call knows this handler.
-      api.loop.post { call.resumeRequests() }
+      api.loop.post {
+        self.isWaitingForToken = false
+        call.resumeRequests()
+      }
     }
   }
 
@@ -51,7 +56,7 @@ final class WatchCall: StreamHandler {
 
   func drained() {
     session?.resume()
-    call.resumeRequests()
+    if !isWaitingForToken { call.resumeRequests() }
   }
 
   func closed() {
