@@ -221,4 +221,18 @@ struct PasswordTests {
     _ = try lone.ask(anyUser, token(lone.ask(login("secret"))))
     #expect(lone.member.machine.leases.lessor.leases.count == 1)
   }
+
+  @Test(arguments: ["3.4.23", "3.5.30"])
+  func `a password with a NUL byte is refused for that reason`(release: String) throws {
+    let version = try #require(SemanticVersion(release))
+    let lone = try member { $0.release = version }
+    let add = AuthUserAddRequest.with { ($0.name, $0.password) = ("bob", "a\0b") }
+    #expect(throws: ClientError.passwordHasNUL) { try lone.ask(.request(.authUserAdd(add)), root) }
+  }
+
+  @Test func `without tokens, only a certificate identifies a user`() throws {
+    let lone = try member { $0.usesTokens = false }
+    #expect(throws: ClientError.refused(.auth(.authFailed))) { try lone.ask(login("secret")) }
+    _ = try lone.ask(anyUser, Credentials(commonName: "ann"))
+  }
 }

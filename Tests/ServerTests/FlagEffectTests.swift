@@ -54,6 +54,19 @@ struct FlagEffectTests {
     }
   }
 
+  @Test func `an empty kind of token turns tokens off`() throws {
+    let server = try options("--auth-token=")
+    #expect(try !server.member(.found(server.initialCluster)).usesTokens)
+  }
+
+  @Test func `a changed feature gate without effect is logged`() throws {
+    let gates = "PriorityRequest=true,FastLeaseKeepAlive=true,LeaseCheckpoint=true"
+    let cluster = try ServerCluster(1, options: ["--feature-gates=" + gates])
+    try cluster.startAll()
+    let lines = try cluster.log(0).split(separator: "\n")
+    #expect(lines.compactMap { String($0).jsonValue("feature-gate") } == ["PriorityRequest"])
+  }
+
   @Test func `the logs are where the flags say, also after a restart`() throws {
     let scratch = try Scratch()
     let cluster = try ServerCluster(

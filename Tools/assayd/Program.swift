@@ -22,6 +22,9 @@ enum Program {
       if settings.bool("version") { return show(version(options.release)) }
       let log = try options.openLog()
       for name in options.ignoredFlags { log(.warn, "flag has no effect", ["flag": .string(name)]) }
+      for name in try options.ignoredGates() {
+        log(.warn, "feature gate has no effect", ["feature-gate": .string(name)])
+      }
       for name in settings.unknownVariables {
         log(.warn, "unrecognized environment variable", ["environment-variable": .string(name)])
       }

@@ -14,10 +14,10 @@ extension ServerOptions {
     }
   }
 
-  /// Tokens that are signed, for `--auth-token=jwt,…`; nil for simple ones.
+  /// Tokens that are signed, for `--auth-token=jwt,…`; nil for simple ones or none.
   func signedTokens() throws(Settings.Problem) -> SignedTokens? {
     let parts = settings.list("auth-token")
-    guard parts.first != "simple" else { return nil }
+    guard !parts.isEmpty, parts.first != "simple" else { return nil }
     guard parts.first == "jwt" else {
       throw Settings.Problem(message: "auth: invalid auth options")
     }

@@ -202,6 +202,7 @@ struct ServerOptions {
       $0.checksReconfiguration = settings.bool("strict-reconfig-check")
       $0.autoCompaction = compaction
       ($0.hasher, $0.signedTokens) = (hasher, tokens)
+      $0.usesTokens = !settings.list("auth-token").isEmpty
       $0.forcesNewCluster = settings.bool("force-new-cluster")
       $0.compactionRowCount = Int(settings.positive("compaction-batch-limit"))
       $0.compactionMilliseconds = settings.positive("compaction-sleep-interval")
@@ -233,15 +234,27 @@ struct ServerOptions {
     return nil
   }
 
+  /// The feature gates without effect, with their defaults; a group of gates has none.
+  private static let gatesWithoutEffect: KeyValuePairs<String, Bool?> = [
+    "AllAlpha": nil, "AllBeta": nil, "FastLeaseKeepAlive": true, "PriorityRequest": false,
+    "StopGRPCServiceOnDefrag": false, "TxnModeWriteWithSharedBuffer": true,
+  ]
+
+  /// The feature gates without effect that were given another value than their default.
+  func ignoredGates() throws(Settings.Problem) -> [String] {
+    let gates = try featureGates()
+    return Self.gatesWithoutEffect.filter { gates[$0] != nil && gates[$0] != $1 }.map(\.key)
+  }
+
   /// The features that `--feature-gates` switches on or off.
   ///
   /// > Source: drop-in.md §2; `server/features/etcd_features.go`, in etcd.
   private func featureGates() throws(Settings.Problem) -> [String: Bool] {
-    let known: Set = [
-      "CompactHashCheck", "FastLeaseKeepAlive", "InitialCorruptCheck", "LeaseCheckpoint",
-      "LeaseCheckpointPersist", "PriorityRequest", "SetMemberLocalAddr",
-      "StopGRPCServiceOnDefrag", "TxnModeWriteWithSharedBuffer", "AllAlpha", "AllBeta",
+    let effective = [
+      "CompactHashCheck", "InitialCorruptCheck", "LeaseCheckpoint", "LeaseCheckpointPersist",
+      "SetMemberLocalAddr",
     ]
+    let known = effective + Self.gatesWithoutEffect.map(\.key)
     var gates: [String: Bool] = [:]
     for part in settings.list("feature-gates") {
       let pair = part.split(separator: "=", maxSplits: 1).map(String.init)

@@ -110,6 +110,8 @@ package enum ClientError: Error, Equatable, Sendable {
   case notEnoughStartedMembers
   /// The password cannot be hashed; bcrypt takes at most 72 bytes.
   case passwordTooLong
+  /// The password cannot be hashed, because libcrypt takes no NUL byte; etcd accepts it.
+  case passwordHasNUL
   /// Too few members are connected for this membership change.
   case unhealthy
   /// The URLs of a new member are not valid.
@@ -150,6 +152,7 @@ package enum ClientError: Error, Equatable, Sendable {
     case .notEnoughStartedMembers:
       "etcdserver: re-configuration failed due to not enough started members"
     case .passwordTooLong: "bcrypt: password length exceeds 72 bytes"
+    case .passwordHasNUL: "bcrypt: password contains a NUL byte"
     case .unhealthy: "etcdserver: unhealthy cluster"
     case .badURLs: "etcdserver: given member URLs are invalid"
     case .learnerNotReady:

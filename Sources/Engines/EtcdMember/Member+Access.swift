@@ -118,6 +118,9 @@ extension Member {
   /// Authenticates a client.
   func identify(_ credentials: Credentials) throws(AuthError) -> AuthInfo? {
     if credentials.isServer { return machine.auth.root }
+    if !options.usesTokens, machine.auth.isEnabled, credentials.token != nil {
+      throw .invalidAuthToken
+    }
     if let tokens = options.signedTokens, machine.auth.isEnabled, let token = credentials.token {
       guard let claims = tokens.claims(in: token, now: (timeOfDay ?? now).milliseconds / 1_000)
       else {

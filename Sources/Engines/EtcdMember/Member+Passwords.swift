@@ -40,6 +40,7 @@ extension Member {
     let hash: [UInt8]
     do throws(AuthError) {
       hash = try machine.auth.passwordHash(of: login.name)
+      guard options.usesTokens else { throw .authFailed }
     } catch {
       throw .refused(.auth(error))
     }
@@ -57,7 +58,6 @@ extension Member {
     _ call: CallID,
     _ user: AuthInfo?
   ) throws(ClientError) -> Bool {
-    guard !machine.rules.hashesAtApply else { return false }
     let password: String
     switch request {
     case .authUserAdd(let add) where add.options?.noPassword != true: password = add.password
@@ -65,6 +65,8 @@ extension Member {
       password = change.password
     default: return false
     }
+    guard !password.utf8.contains(0) else { throw .passwordHasNUL }
+    guard !machine.rules.hashesAtApply else { return false }
     // Anybody could keep bcrypt busy if the permission were checked only when the entry is applied.
     if adminRefusal(of: user) == nil {
       compute(.hash, password, for: WaitingPassword(call: call, request: request, user: user))

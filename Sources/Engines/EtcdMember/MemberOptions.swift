@@ -99,6 +99,8 @@ package struct MemberOptions: Sendable {
   package var backend = BackendOptions()
   /// Hashes passwords.
   package var hasher: any PasswordHasher & Sendable = NoPasswordHasher()
+  /// Whether users can log in; if not, only their certificates identify them.
+  package var usesTokens = true
   /// Creates and verifies signed tokens; nil for simple tokens, which the members store.
   package var signedTokens: SignedTokens?
   /// Lifetime of a simple token after its last use.

@@ -28,6 +28,7 @@ final class PasswordQueue {
     throws
   {
     guard !password.isEmpty else { return try next(nil) }
+    if password.utf8.contains(0) { throw V2Refusal(400, ClientError.passwordHasNUL.message) }
     try run(call) { [hasher] in
       hasher.hash(of: Array(password.utf8))
     } then: { hash in

@@ -26,8 +26,8 @@ extension RPCError {
       self.init(.failedPrecondition, error.message)
     case .notSupportedForLearner: self.init(unavailableBefore36: error.message, release)
     case .badURLs: self.init(.invalidArgument, error.message)
-    case .maintenanceRefused, .proposalDropped, .passwordTooLong, .timeoutLeaderTransfer,
-      .defragmentationFailed:
+    case .maintenanceRefused, .proposalDropped, .passwordTooLong, .passwordHasNUL,
+      .timeoutLeaderTransfer, .defragmentationFailed:
       self.init(.unknown, error.message)
     case .downgradeRefused(let error): self.init(error, release)
     case .failed: self = .stopped
