@@ -96,4 +96,17 @@ struct WatchTests {
     _ = try member.error("etcdserverpb.KV/Put", PutRequest.with { $0.key = [1] })
     try member.wait { !queued.body.isEmpty }
   }
+
+  @Test func `a stream whose client does not read takes no more requests`() throws {
+    let member = try ServedMember()
+    let stream = member.open("/etcdserverpb.Watch/Watch")
+    stream.isReading = false
+    stream.send(watch("a"))
+    try member.put("a", String(repeating: "x", count: 300_000))
+    try member.wait { stream.unsentByteCount > 300_000 }
+    stream.send(watch("b"))
+    #expect(stream.isPaused)
+    stream.read()
+    #expect(!stream.isPaused)
+  }
 }

@@ -143,16 +143,6 @@ struct WatchTests {
     try store.checkInvariants()
   }
 
-  @Test mutating func `a stream whose client does not read takes no more requests`() {
-    for _ in 0..<WatchOptions().controlCountMax {
-      #expect(store.takesRequests(stream))
-      store.create(request("a"), on: stream)
-    }
-    #expect(!store.takesRequests(stream))
-    _ = responses()
-    #expect(store.takesRequests(stream))
-  }
-
   @Test mutating func `a full buffer neither loses nor repeats events`() throws {
     store.create(request("", [0]), on: stream)
     for revision in Int64(5)...200 {

@@ -22,8 +22,6 @@ package struct WatchOptions: Hashable, Sendable {
   package var fragmentByteCount = 1_536 * 1_024 + 512 * 1_024
   /// Number of sent responses that a stream may keep in memory, even if fewer are pending.
   package var sentCountMax = 64
-  /// Maximum number of pending responses to requests before a stream accepts no more requests.
-  package var controlCountMax = 128
 
   /// Creates options with etcd's limits.
   package init() {}

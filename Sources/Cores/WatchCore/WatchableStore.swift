@@ -88,11 +88,6 @@ package struct WatchableStore: Sendable {
     readyStreams.append(stream)
   }
 
-  /// Whether a stream accepts more requests; not if its client does not read the responses.
-  package func takesRequests(_ stream: StreamID) -> Bool {
-    (streams[stream]?.controlCount ?? .max) < options.controlCountMax
-  }
-
   // MARK: - Requests
 
   /// Handles a client's request on a stream; requests of unknown type are ignored.
