@@ -30,6 +30,15 @@ struct LoadTests {
     return events.compactMap(\.kv?.modRevision)
   }
 
+  @Test func `a follower that does not answer has at most 32 MiB in flight`() throws {
+    let group = try MemberGroup(2)
+    let leader = try #require(group.leader)
+    group.losesAppends = true
+    let put = PutRequest.with { ($0.key, $0.value) = ([1], Array(repeating: 1, count: 1 << 20)) }
+    for _ in 0..<35 { _ = group.send(leader, .request(.put(put))) }
+    #expect(group.sentByteCount >> 20 == 32)
+  }
+
   @Test func `500 expired leases are revoked in each half of a second`() throws {
     let lone = try member()
     for _ in 0..<700 { _ = try lone.ask(.request(.leaseGrant(.with { $0.ttl = 2 }))) }

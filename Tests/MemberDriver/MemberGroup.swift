@@ -18,6 +18,8 @@ package final class MemberGroup {
   package private(set) var disks: [InMemoryFileSystem] = []
   /// Whether appends are lost, so that nothing is committed although there is a leader.
   package var losesAppends = false
+  /// Size of the data of all entries that were sent, including the lost ones.
+  package private(set) var sentByteCount: UInt64 = 0
   private var options: [MemberOptions] = []
   /// Positions of members whom no message reaches or leaves.
   private var cut: Set<Int> = []
@@ -149,7 +151,9 @@ package final class MemberGroup {
     guard let member = members[position] else { return }
     switch effect {
     case .sync(let sync): member.syncEnded(sync.run())
-    case .send(let message): messages.append((message, position))
+    case .send(let message):
+      for entry in message.entries { sentByteCount += entry.payloadByteCount }
+      messages.append((message, position))
     case .sendSnapshot(let message, let database):
       let isReceived = (try? transfer(database, with: message, from: position)) ?? false
       member.snapshotSent(to: message.to, isReceived: isReceived)

@@ -8,6 +8,26 @@ import Testing
 struct HTTPServerTests {
   private static let request = "POST /p HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello"
 
+  private static var hasIPv6: Bool {
+    guard let server = try? HTTPServer.echo(EventLoop(), "http://[::1]:0") else { return false }
+    server.close()
+    return true
+  }
+
+  @Test(.enabled(if: hasIPv6, "needs the address ::1"), arguments: ["[::1]", "127.0.0.1"])
+  func `a listener on all IPv4 addresses serves IPv6 clients too`(host: String) throws {
+    try onLoop { loop, end in
+      let server = try HTTPServer.echo(loop, "http://0.0.0.0:0")
+      let address = try ServerAddress(parsing: "\(server.address)".replacing("0.0.0.0", with: host))
+      _ = RawClient(loop, address, Array(Self.request.utf8), endsOutput: true) { client in
+        guard client.isClosed else { return }
+        #expect(client.text.hasSuffix("hello"))
+        server.close()
+        end()
+      }
+    }
+  }
+
   @Test func `requests sent in a row are answered in order`() throws {
     try onLoop { loop, end in
       let server = try HTTPServer.echo(loop)

@@ -103,4 +103,20 @@ struct StartTests {
     #expect(try cluster.send(version, to: cluster.members[0].clientURL, tls: tls).status == 200)
     #expect(try cluster.send(version, to: cluster.members[0].peerURL, tls: tls).status == 0)
   }
+
+  @Test func `a learner is healthy, but not ready`() throws {
+    let cluster = try ServerCluster(2)
+    let learner = cluster.members[1]
+    try cluster.start(0, ["--initial-cluster=m1=\(cluster.members[0].peerURL)"])
+    try cluster.wait(0, toLog: "ready to serve client requests")
+    let add = #"{"peerURLs":["\#(learner.peerURL)"],"isLearner":true}"#
+    try cluster.call(0, "cluster/member/add", add)
+    try cluster.start(1, ["--initial-cluster-state=existing"])
+    try cluster.wait(1, toLog: "ready to serve client requests")
+    try cluster.wait("the learner is healthy") {
+      try cluster.send(HTTPRequest("GET", "/health"), to: learner.clientURL).status == 200
+    }
+    let ready = try cluster.send(HTTPRequest("GET", "/readyz"), to: learner.clientURL)
+    #expect(ready.status == 503 && ready.text.contains("[-]non_learner"))
+  }
 }

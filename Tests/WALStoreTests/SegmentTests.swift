@@ -139,4 +139,21 @@ struct SegmentTests {
     #expect(throws: WALError.closed) { try stage.save() }
     #expect(try stage.open().contents.entries.count == 1)
   }
+
+  @Test(arguments: [(100, 3...5), (2_000, 0...1)])
+  func `zeros are written ahead of small batches now and then, and change no file`(
+    byteCount: Int,
+    extraWrites: ClosedRange<Int>
+  ) throws {
+    let disks = try [false, true].map { writesZeros in
+      let stage = try Stage(segmentByteCount: 16_384, writesZerosAhead: writesZeros)
+      for _ in 0..<(10_000 / byteCount) {
+        try stage.save(byteCount: byteCount)
+        try stage.log.sync()
+      }
+      return stage.files
+    }
+    #expect(extraWrites.contains(disks[1].changeCount - disks[0].changeCount))
+    #expect(disks[1].files == disks[0].files)
+  }
 }

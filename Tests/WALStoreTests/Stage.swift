@@ -13,9 +13,10 @@ final class Stage {
 
   static let metadata = MemberMetadata(nodeID: 0x1a, clusterID: 0xc1).encoded(as: .gogo)
 
-  init(segmentByteCount: Int = 4096) throws {
+  init(segmentByteCount: Int = 4096, writesZerosAhead: Bool = false) throws {
     files = InMemoryFileSystem(["data/other": []])
     options = WALOptions { $0.segmentByteCount = segmentByteCount }
+    options.writesZerosAhead = writesZerosAhead
     log = try WAL.create(path, metadata: Self.metadata, in: files, options)
   }
 
