@@ -1,4 +1,5 @@
 import Applying
+import ClientAPI
 import EtcdMember
 import EtcdMessages
 import MemberRunning
@@ -79,5 +80,33 @@ struct WatchTests {
     observer.isReading = true
     observer.read()
     try member.wait { observer.body.count > 2_000_000 }
+  }
+
+  @Test func `a JSON watch that was queued still waits for the entry of its token`() throws {
+    var options = ClientAPIOptions()
+    options.jsonCallCountMax = 1
+    let member = try ServedMember(options)
+    try member.enableAuth()
+    let token = HTTPField("authorization", "a.\(member.runner.member.machine.appliedIndex + 1)")
+    let first = TestCall(member.api, HTTPRequest("POST", "/v3/watch"))
+    let queued = TestCall(member.api, HTTPRequest("POST", "/v3/watch", fields: [token]))
+    queued.send(Array(#"{"create_request":{"key":"YQ=="}}"#.utf8))
+    first.cancel()
+    #expect(queued.body.isEmpty)
+    _ = try member.error("etcdserverpb.KV/Put", PutRequest.with { $0.key = [1] })
+    try member.wait { !queued.body.isEmpty }
+  }
+
+  @Test func `a stream whose client does not read takes no more requests`() throws {
+    let member = try ServedMember()
+    let stream = member.open("/etcdserverpb.Watch/Watch")
+    stream.isReading = false
+    stream.send(watch("a"))
+    try member.put("a", String(repeating: "x", count: 300_000))
+    try member.wait { stream.unsentByteCount > 300_000 }
+    stream.send(watch("b"))
+    #expect(stream.isPaused)
+    stream.read()
+    #expect(!stream.isPaused)
   }
 }

@@ -185,7 +185,7 @@ final class GatewayQueue {
     }
     call.exchange.handler = call
     guard openCount < openCountMax else {
-      call.pauseRequests()
+      call.exchange.pause()
       return waiting.append(call)
     }
     openCount += 1
@@ -205,7 +205,7 @@ final class GatewayQueue {
       let next = waiting.removeFirst()
       openCount += 1
       next.open()
-      next.resumeRequests()
+      if !next.isPaused { next.exchange.resume() }
     }
   }
 

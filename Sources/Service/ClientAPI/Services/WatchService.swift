@@ -24,16 +24,21 @@ final class WatchCall: StreamHandler {
   private var session: WatchSession?
   /// Whether another thread encodes a response; later ones wait until it has been sent.
   private var isEncoding = false
+  private var isWaitingForToken = false
 
   init(_ api: ClientAPI, _ call: Call) {
     self.call = call
     session = api.runner.watch { [unowned self] responses in send(responses) }
     guard call.context.credentials.token != nil else { return }
     // Another member may have issued the token. If it is invalid, each create request is refused.
+    isWaitingForToken = true
     call.pauseRequests()
     api.runner.call(.awaitToken, call.context.credentials) { _ in
       // The answer may come before the call knows this handler.
-      api.loop.post { call.resumeRequests() }
+      api.loop.post {
+        self.isWaitingForToken = false
+        call.resumeRequests()
+      }
     }
   }
 
@@ -58,7 +63,7 @@ final class WatchCall: StreamHandler {
   func drained() {
     guard !isEncoding else { return }
     session?.resume()
-    call.resumeRequests()
+    if !isWaitingForToken { call.resumeRequests() }
   }
 
   func closed() {
