@@ -3,15 +3,18 @@ import AuthCore
 import BackendStore
 import ClusterState
 import Environment
-import EtcdMember
 import EtcdMessages
 import LeaseCore
 import MVCCStore
 import MemberDriver
 import ProtoWire
 import RaftCore
+import SchemaFormat
 import Testing
+import WALStore
 import WatchCore
+
+@testable import EtcdMember
 
 private let keys = ["d", "a", "f", "c", "b", "e", "a", "f"]
 private let all = RangeRequest.with { ($0.key, $0.rangeEnd) = ([0], [0]) }
@@ -187,7 +190,7 @@ struct ApplyThreadTests {
     #expect(lone.member.storeNumbers.keyCount == 6)
   }
 
-  @Test(arguments: [deleteAll, .defragment])
+  @Test(arguments: [deleteAll, .defragment, .hash])
   func `a lease does not expire while its renewals wait for it`(request: ClientRequest) throws {
     let lone = try member()
     _ = try lone.ask(grant)
@@ -249,5 +252,57 @@ struct ApplyThreadTests {
     group.slowAppliers = []
     group.pass(5_000)
     #expect(member.summary.state != .follower && member.cluster.members.count == 4)
+  }
+
+  @Test func `a waiting change of the membership does not undo a newer snapshot`() throws {
+    let group = try MemberGroup(3) {
+      ($0.segmentByteCount, $0.snapshotCount, $0.catchUpEntryCount) = (64 << 10, 5, 1)
+    }
+    let (leader, follower) = (try #require(group.leader), try #require(group.follower))
+    let (first, member) = (
+      try #require(group.members[leader]), try #require(group.members[follower])
+    )
+    group.slowAppliers = [follower]
+    _ = group.send(follower, .defragment)
+    _ = try group.ask(
+      leader,
+      .addMember(.with { ($0.peerURLs, $0.isLearner) = (["http://m4:2380"], true) })
+    )
+    group.setCut(follower, true)
+    let learner = first.cluster.members.first { $0.isLearner }
+    _ = try group.ask(leader, .removeMember(try #require(learner).id))
+    for _ in 0..<20 { _ = try group.ask(leader, put) }
+    group.setCut(follower, false)
+    // A late response makes the leader send its snapshot.
+    var response = Message(.heartbeatResp, to: first.id)
+    (response.from, response.term) = (member.id, first.summary.term)
+    first.messageLost(to: member.id)
+    first.receive(response)
+    group.pass(1)
+    try #require(member.summary.committed == first.summary.committed)
+    group.slowAppliers = []
+    group.pass(1_000)
+    #expect(
+      member.machine.revision == 21 && member.node.raft.tracker.config.confState.learners == []
+    )
+  }
+
+  @Test func `snapshots are taken although tasks and syncs follow each other without a pause`()
+    throws
+  {
+    let lone = try LoneMember(in: InMemoryFileSystem(), "") {
+      ($0.segmentByteCount, $0.snapshotCount, $0.catchUpEntryCount) = (64 << 10, 5, 1)
+    }
+    let member = lone.member
+    var syncs: [LogSync] = []
+    for number in 0..<60 as Range<UInt64> {
+      member.handle(put, CallID(2 * number))
+      member.handle(.hash, CallID(2 * number + 1))
+      let work = member.beginApplyWork()
+      for case .sync(let sync) in member.takeEffects() { syncs.append(sync) }
+      if number > 0, let sync = syncs.popLast() { member.syncEnded(sync.run()) }
+      if let work { member.workEnded(work) }
+    }
+    #expect(member.storeNumbers.revision > 50 && member.retainedEntryCount < 20)
   }
 }

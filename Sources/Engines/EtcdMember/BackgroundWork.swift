@@ -1,4 +1,4 @@
-internal import Synchronization
+internal import Environment
 
 /// Work that is too slow for the member's thread.
 ///
@@ -7,7 +7,7 @@ internal import Synchronization
 /// The compiler cannot check this. The member keeps its own thread away from all that the work uses:
 /// see `Member+ApplyThread.swift` and `Member+LargeReads.swift`.
 package final class BackgroundWork {
-  private let isDone = Mutex(false)
+  private let once = Once()
   private var body: (() -> Void)?
   private var completion: ((Member) throws(MemberError) -> Void)?
   /// The client that waits for the work, if any.
@@ -28,12 +28,7 @@ package final class BackgroundWork {
   }
 
   /// Does the work; a second call only waits until the first has ended.
-  package func run() {
-    isDone.withLock { isDone in
-      if !isDone { body?() }
-      isDone = true
-    }
-  }
+  package func run() { once.run { body?() } }
 
   /// Waits for the work and hands its result to the member.
   func complete(for member: Member) throws(MemberError) {

@@ -42,6 +42,10 @@ struct ApplyThread {
   var work: BackgroundWork?
   /// The numbers of the store before that work.
   var numbers = StoreNumbers()
+  /// Since when committed entries, and thus renewals of leases, have waited for that work.
+  var blockedSince: Instant?
+  /// Whether the first task waits for the end of a sync.
+  var isPostponed = false
   /// Steps of the member that wait until the work has ended.
   var waitingSteps: [(Member) throws(MemberError) -> Void] = []
   /// Timers that went off meanwhile.
@@ -52,7 +56,7 @@ struct ApplyThread {
 // compactions, defragmentations, and snapshots from the leader. Other entries take less time than a
 // switch of threads, so the member's thread applies them.
 //
-//     member's thread ── beginApplyWork ── raft, log, proposals, renewals ── workEnded ──▶
+//     member's thread ── beginApplyWork ── raft, log, proposals, sockets ─── workEnded ──▶
 //                              │                                                ▲
 //     apply thread             └────── store and backend; for entries, lessor ──┘
 //
@@ -123,12 +127,16 @@ extension Member {
     schedule(task)
   }
 
-  /// Returns the work that ``MemberEffect/apply`` has announced; nil if the member has stopped.
+  /// Returns the work that ``MemberEffect/apply`` has announced; nil if there is none for now.
   ///
   /// Send the pending watch responses first, because some of them need the store.
   package func beginApplyWork() -> BackgroundWork? {
     guard end == nil, !isStoreBusy, let task = applyThread.tasks.first else { return nil }
+    // A snapshot needs a moment without a sync and without a task.
+    applyThread.isPostponed = needsSnapshot && isSyncing
+    guard !applyThread.isPostponed else { return nil }
     applyThread.numbers = storeNumbers
+    applyThread.blockedSince = unapplied.isEmpty ? nil : now
     applyThread.work =
       switch task {
       case .entry(let entry): applying(entry)
@@ -160,6 +168,7 @@ extension Member {
     guard let work = applyThread.work.take() else { return }
     try work.complete(for: self)
     applyThread.tasks.removeFirst()
+    if let start = applyThread.blockedSince.take() { extendLeases(from: start, to: now) }
     if !applyThread.tasks.isEmpty { effects.append(.apply) }
     for step in exchange(&applyThread.waitingSteps, with: []) { try step(self) }
   }

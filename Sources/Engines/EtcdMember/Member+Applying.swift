@@ -37,10 +37,16 @@ extension Member {
   ///
   /// > Source: features.md ES-10 to ES-16; `applyEntries`, `apply`.
   func applyEntries() throws(MemberError) {
-    guard !unapplied.isEmpty, !isStoreBusy, !applyThread.tasks.contains(where: \.isEntry) else {
-      return
-    }
+    guard !unapplied.isEmpty else { return }
+    guard !isStoreBusy else { return applyThread.blockedSince = applyThread.blockedSince ?? now }
+    guard !applyThread.tasks.contains(where: { $0.isEntry || $0.isCommit }) else { return }
+    var count = 0
     while end == nil, let entry = unapplied.first {
+      if hasStarted, count == Self.backlogMax {
+        // A long backlog is applied in parts, so that raft and the sockets get their turn.
+        schedule(.commit)
+        break
+      }
       let (data, limit) = (entry.data ?? [], options.foregroundRowCountMax)
       if hasStarted,
         let slow = machine.slowEntry(EntryView(entry), data.rawSpan, keyCountMax: limit)
@@ -50,6 +56,7 @@ extension Member {
       }
       unapplied.removeFirst()
       try apply(entry)
+      count += 1
     }
     try continueAfterEntries()
   }
@@ -78,7 +85,6 @@ extension Member {
       member.store.onChange = notify
       if let change { notify?(change.revision, change.events) }
       member.report(.entry(applied), since: start)
-      member.extendLeases(from: start, to: member.now)
       member.noteLeases(of: applied)
       member.answer(applied)
     }
@@ -114,7 +120,8 @@ extension Member {
     do {
       guard var change = try entry.decodedConfChange() else { return }
       if case .refused = applied.outcome { change = ConfChangeV2(ConfChange()) }
-      confState = try node.apply(change)
+      // Raft may have received a snapshot with a newer membership while the entry waited.
+      if entry.index >= node.raft.firstIndex { confState = try node.apply(change) }
     } catch let error as RaftError {
       throw .raft(error)
     } catch {

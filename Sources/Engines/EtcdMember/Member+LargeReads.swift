@@ -17,11 +17,14 @@ struct LargeReads {
 }
 
 // Reads of keys. The member looks them up in the index and reads the first rows. Another thread reads
-// the rest from a read transaction of its own, so a large read delays neither writes nor small reads.
+// the rest from a read transaction of its own, while writes and small reads continue.
 //
 // > Source: features.md MV-9, BE-11.
 extension Member {
-  var hasFreeReader: Bool { largeReads.running.count < options.backgroundReadCountMax }
+  /// Whether a further call may read on another thread.
+  var hasFreeReader: Bool {
+    largeReads.running.count(where: { $0.call != nil }) < options.backgroundReadCountMax
+  }
 
   /// Answers a range, or a transaction that only reads.
   func answer(

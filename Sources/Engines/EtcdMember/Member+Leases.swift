@@ -74,7 +74,9 @@ extension Member {
     mayBeDeposed = true
     // A new leader would extend the leases. If this one still leads, it must not revoke them while
     // their renewals wait to be read.
-    if confState.voters.count > 1, !isLessorBusy { extendLeases(from: now, to: next) }
+    if confState.voters.count > 1, applyThread.blockedSince == nil {
+      extendLeases(from: now, to: next)
+    }
   }
 
   /// Extends all leases by a time in which nobody could renew them, unless it was short.

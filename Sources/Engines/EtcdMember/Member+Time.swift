@@ -165,9 +165,7 @@ extension Member {
   ///
   /// If the copy cannot be written, as on a full disk, the member continues with the old file.
   func defragmenting(_ call: CallID) -> BackgroundWork {
-    BackgroundWork(backend.defragment) { [start = now] member, result throws(MemberError) in
-      // Renewals have waited for the unapplied entries.
-      if !member.unapplied.isEmpty { member.extendLeases(from: start, to: member.now) }
+    BackgroundWork(backend.defragment) { member, result throws(MemberError) in
       guard case .failure(let error) = result else { return member.answer(call, .done) }
       guard member.backend.isRunning else { throw .backend(error) }
       member.answer(call, .failure(.defragmentationFailed(error.message)))

@@ -93,11 +93,12 @@ extension Member {
 
   /// Postpones the next response of a stream if it is large or needs a busy store; else false.
   ///
-  /// Streams may exceed the limit of large reads, so that a queue of ranges cannot hold them up.
+  /// Streams and calls have separate limits, so that neither can starve the other.
   private func postponeResponse(on stream: StreamID) throws(MemberError) -> Bool {
     let count = watches.unpreparedEventCount(on: stream)
     guard count > (isStoreBusy ? 0 : options.foregroundRowCountMax) else { return false }
-    guard !isStoreBusy, largeReads.running.count < 2 * options.backgroundReadCountMax,
+    guard !isStoreBusy,
+      largeReads.running.count(where: { $0.call == nil }) < options.backgroundReadCountMax,
       let (response, delivery) = watches.take(from: stream, header: header)
     else {
       largeReads.waitingStreams.insert(stream)

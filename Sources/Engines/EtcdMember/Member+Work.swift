@@ -26,7 +26,7 @@ extension Member {
         continue
       }
       steps = nil
-      // Only between two `Ready`s does raft count all entries as applied, so that they may be dropped.
+      // Between two `Ready`s, raft has advanced past every applied entry, so those may be dropped.
       if needsSnapshot, !isStoreBusy {
         needsSnapshot = false
         try takeSnapshot()

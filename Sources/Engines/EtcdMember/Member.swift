@@ -22,8 +22,8 @@ internal import WatchCore
 /// Whoever drives a member hands it one event at a time, and then carries out its
 /// ``takeEffects()`` in order. The same events lead to the same effects and the same files. The
 /// member writes to its files itself, but leaves what takes long to other threads, through effects.
-/// The exceptions are rare: it saves snapshots itself, and commits before them and after some
-/// changes of users and members.
+/// The exceptions are rare: it saves snapshots and removes old files itself, and commits before a
+/// snapshot is saved or sent, at the batch limit, and after some changes of users and members.
 ///
 /// Entries are applied once they are durable here. A member that is alone would otherwise
 /// acknowledge what a crash can take back.
@@ -226,6 +226,7 @@ package final class Member {
     handle { () throws(MemberError) in
       try withLog { () throws(WALError) in try log.syncEnded(failure) }
       try syncLog()
+      if exchange(&applyThread.isPostponed, with: false) { effects.append(.apply) }
     }
   }
 
@@ -265,7 +266,7 @@ package final class Member {
 
   /// Stops the member; its files are closed, and can be opened again.
   ///
-  /// It first waits for the work of other threads.
+  /// Unless it has already stopped by itself, it first waits for the work of other threads.
   ///
   /// - Precondition: It does not wait for a sync.
   package func stop() throws(MemberError) {

@@ -114,8 +114,8 @@ extension WAL {
 extension WAL {
   /// Returns the preparation of a file for the next segment; nil if there is one or it is under way.
   ///
-  /// A server runs it whenever there is one, on a thread of its own, so that a cut need not wait for
-  /// the disk to reserve the space. Without it, the cut prepares the file itself.
+  /// It can run on another thread, so that a cut need not wait for the disk to reserve the space.
+  /// Without it, as in `assayd`, the cut prepares the file itself.
   package func nextPreparation() -> SegmentPreparation? {
     end == nil ? pipeline.nextPreparation() : nil
   }

@@ -23,7 +23,7 @@ internal import WatchCore
 /// The member does everything else on the loop's thread. While the disk thread waits for a sync, the
 /// loop continues; the requests that arrive meanwhile share the next sync.
 package final class MemberRunner {
-  /// The member; its state, except for the store, can be read at any time on the loop's thread.
+  /// The member; the loop's thread can read all its state except store, backend and lessor.
   package let member: Member
   /// Runs large reads. Large responses are encoded here, too, so that reads cannot get ahead.
   package let readers: ThreadPool

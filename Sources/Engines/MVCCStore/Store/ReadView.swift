@@ -34,7 +34,7 @@ package struct RangeResult: Equatable, Sendable {
 
 extension KeyValue {
   /// See ``OperationCounts/readCost``.
-  var readCost: Int { 8 + value.count / 32 }
+  var readCost: Int { 8 + (key.count + value.count) / 32 }
 }
 
 /// A view of the key space for reading.

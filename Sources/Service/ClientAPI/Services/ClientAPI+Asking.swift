@@ -33,7 +33,9 @@ extension ClientAPI {
       where mayWait && reply.call.exchange.hasBacklog && request.isRead && answer.exceeds(16 << 10):
         // The read is repeated later, so that its answer does not wait in memory.
         reply.call.exchange.afterBacklog { self.ask(request, reply, mayWait: false, response) }
-      case .success(let answer) where answer.exceeds(Call.largeByteCount):
+      case .success(let answer)
+      where answer.exceeds(Call.largeByteCount) && !runner.readers.isCongested:
+        // Only few may wait there, because they do not count as backlog of their connection yet.
         reply.call.sendLarge([answer.expect(response)]) { reply.call.end() }
       case .success(let answer): reply.send(answer.expect(response))
       case .failure(let error): reply.fail(RPCError(error, release))

@@ -22,7 +22,7 @@ package struct HTTPServerOptions: Sendable {
   package var descriptorCountMax = Int.max
   /// Whether other sockets may listen on the same port.
   package var sharesPort = false
-  /// Idle time after which TCP probes a client, at most 30, and the time limit for its answer.
+  /// Idle time after which TCP probes a client, and the time limit for its answer; used if below 300.
   package var keepAliveSeconds: (idle: Int64, limit: Int64)?
 
   /// Creates the default options.

@@ -198,9 +198,11 @@ enum Socket {
     }
     // Accepted connections inherit the options of TCP.
     sendAtOnce(descriptor)
-    if let (idle, limit) = options.keepAliveSeconds {
+    // The default probes give up after about ten intervals. Stricter ones are used only on request,
+    // because they drop healthy clients when packets are lost for a while.
+    if let (idle, limit) = options.keepAliveSeconds, idle < 10 * Int64(probeSeconds) {
       let probeCount: Int64 = 4
-      set(Int32(IPPROTO_TCP), TCP_KEEPIDLE, min(idle, Int64(probeSeconds)))
+      set(Int32(IPPROTO_TCP), TCP_KEEPIDLE, idle)
       set(Int32(IPPROTO_TCP), TCP_KEEPINTVL, limit / probeCount)
       set(Int32(IPPROTO_TCP), TCP_KEEPCNT, probeCount)
     }
@@ -283,7 +285,7 @@ enum Socket {
     return descriptor
   }
 
-  /// Longest idle time before TCP probes the other end.
+  /// Default idle time before TCP probes the other end, and between probes.
   private static var probeSeconds: Int32 { 30 }
 
   /// Sets TCP_NODELAY, and keepalive to notice peers that have vanished.

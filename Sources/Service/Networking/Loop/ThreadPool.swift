@@ -26,6 +26,9 @@ package final class ThreadPool {
 
   deinit { for (thread, _) in threads { thread.end() } }
 
+  /// Whether more than two jobs for each thread are waiting.
+  package var isCongested: Bool { jobs.count > 2 * threadCountMax }
+
   /// Runs `work` on a thread of the pool, then `done` on the thread of the loop.
   package func run<Value: Sendable>(
     _ work: @escaping @Sendable () -> Value,
