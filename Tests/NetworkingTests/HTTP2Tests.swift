@@ -84,13 +84,10 @@ struct HTTP2Tests {
         }
         guard client.isClosed else { return }
         #expect(client.hasEnded(1))
-        loop.after(milliseconds: 50) {
-          #expect(server.connectionCount == 0)
-          end()
-        }
+        loop.when({ server.connectionCount == 0 }, end)
       }
       client.request(1)
-      loop.after(milliseconds: 50) { server.stop() }
+      loop.when({ taken != nil }, server.stop)
     }
   }
 
@@ -112,7 +109,7 @@ struct HTTP2Tests {
         open[0].respond(200)
         open[0].finish()
         client.request(7)
-        loop.after(milliseconds: 20) {
+        loop.when({ open.count == 3 }) {
           open[2].respond(200)
           open[2].finish()
         }
@@ -132,7 +129,9 @@ struct HTTP2Tests {
       }
       let client = HTTP2TestClient(loop, server.address) { _ in }
       client.request(1, body: [UInt8](repeating: 1, count: 1 << 14))
-      loop.after(milliseconds: 50) {
+      // The server answers a ping after it has read all that came before.
+      client.send(Frame.ping, 0, 0, [UInt8](repeating: 1, count: 8))
+      loop.when({ client.frames.contains { $0.type == Frame.ping } }) {
         #expect(exchange != nil && handler.byteCount == 0 && !handler.hasEnded)
         exchange?.resume()
         #expect(handler.byteCount == 1 << 14 && handler.hasEnded)

@@ -7,20 +7,29 @@ import Testing
 struct HostileClientTests {
   private typealias Frame = HTTP2TestClient.Frame
 
+  /// A harmless client, which calls `end` when the server has echoed its first request.
+  private static func bystander(
+    _ loop: EventLoop,
+    _ server: HTTPServer,
+    _ end: @escaping () -> Void
+  ) -> HTTP2TestClient {
+    HTTP2TestClient(loop, server.address) { client in
+      guard client.hasEnded(1) else { return }
+      #expect(client.body(of: 1) == [1])
+      end()
+    }
+  }
+
   @Test func `clients that flood or send nonsense are cut off, and others are served`() throws {
     try onLoop(seconds: 60) { loop, end in
       let server = try HTTPServer.echo(loop)
-      let good = HTTP2TestClient(loop, server.address) { _ in }
+      let good = Self.bystander(loop, server, end)
       var closedCount = 0
       let closed = { (client: HTTP2TestClient) in
         if client.isClosed { closedCount += 1 }
         guard closedCount == 3 else { return }
         closedCount = 0
         good.request(1, body: [1])
-        loop.after(milliseconds: 200) {
-          #expect(good.body(of: 1) == [1])
-          end()
-        }
       }
       // Acknowledgments that nobody reads.
       let pings = HTTP2TestClient(loop, server.address, closed)
@@ -45,7 +54,7 @@ struct HostileClientTests {
   @Test func `damaged frames harm nobody but their sender`() throws {
     try onLoop(seconds: 60) { loop, end in
       let server = try HTTPServer.echo(loop)
-      let good = HTTP2TestClient(loop, server.address) { _ in }
+      let good = Self.bystander(loop, server, end)
       var random = SeededGenerator(seed: 1)
       let sound = HTTP2TestClient.session(requestCount: 3)
       for _ in 0..<500 {
@@ -54,13 +63,7 @@ struct HostileClientTests {
         if random.chance(1, in: 4) { bytes.removeSubrange(random.below(bytes.count)...) }
         _ = RawClient(loop, server.address, bytes) { _ in }
       }
-      loop.after(milliseconds: 500) {
-        good.request(1, body: [1])
-        loop.after(milliseconds: 500) {
-          #expect(good.body(of: 1) == [1])
-          end()
-        }
-      }
+      loop.after(milliseconds: 500) { good.request(1, body: [1]) }
     }
   }
 

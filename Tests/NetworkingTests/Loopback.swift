@@ -17,6 +17,13 @@ func onLoop(
   #expect(!isTimedOut, "nothing more happened")
 }
 
+extension EventLoop {
+  /// Calls `action` once, as soon as a condition holds.
+  func when(_ isTrue: @escaping () -> Bool, _ action: @escaping () -> Void) {
+    after(milliseconds: 1) { [self] in isTrue() ? action() : when(isTrue, action) }
+  }
+}
+
 /// Answers each request with its own body.
 final class EchoHandler: HTTPExchangeHandler {
   private let exchange: HTTPExchange

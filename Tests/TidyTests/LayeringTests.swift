@@ -19,7 +19,7 @@ private struct Layering {
     "Environment": ["Synchronization"], "PropertyTesting": ["Synchronization"],
     "SystemIO": ["Glibc", "Musl", "Synchronization"], "Networking": ["Glibc", "Synchronization"],
     "Monitoring": ["Synchronization"], "Cryptography": ["Synchronization"],
-    "ClientV3": ["Synchronization"],
+    "PeerTransport": ["Synchronization"], "ClientV3": ["Synchronization"],
   ]
 
   init() throws {
