@@ -119,6 +119,17 @@ struct LargeReadTests {
     #expect(lone.member.storeNumbers.counts.ranges == 11)
   }
 
+  @Test func `a waiting read is not carried out if its client is gone`() throws {
+    let lone = try member()
+    lone.holdsReaders = true
+    let calls = (0..<10).map { _ in lone.send(readAll) }
+    lone.member.cancelReads { $0 != calls[9] }
+    lone.releaseThreads()
+    // The first two were running.
+    #expect(calls.indices.filter { lone.answer(to: calls[$0]) != nil } == [0, 1, 9])
+    #expect(lone.member.storeNumbers.counts.ranges == 3)
+  }
+
   @Test func `a large watch response is prepared elsewhere, and later ones stay behind it`() throws
   {
     let (lone, reference) = (try member(), try member(rowCountMax: 100))
@@ -201,15 +212,41 @@ struct ApplyThreadTests {
     #expect(try lone.ask(.keepAlive(LeaseID(1))) == .renewed(ttl: 3))
   }
 
+  @Test func `a lease does not expire while its renewals wait for many short tasks`() throws {
+    let lone = try member()
+    _ = try lone.ask(grant)
+    lone.holdsApplyThread = true
+    for _ in 0..<20 { _ = lone.send(.request(.txn(txn(.range(all), .put(.with { $0.key = [1] }))))) }
+    for _ in 0..<20 {
+      lone.pass(300)
+      lone.endHeldWork()
+    }
+    lone.releaseThreads()
+    #expect(try lone.ask(.keepAlive(LeaseID(1))) == .renewed(ttl: 3))
+    lone.pass(4_000)
+    #expect(try lone.ask(.keepAlive(LeaseID(1))) == .renewed(ttl: 0))
+  }
+
+  @Test func `a leader that was paused renews leases during a defragmentation`() throws {
+    let lone = try member()
+    _ = try lone.ask(grant)
+    lone.pass(200)
+    lone.holdsApplyThread = true
+    _ = lone.send(.defragment)
+    lone.member.pass(to: lone.member.now.adding(milliseconds: 400))
+    #expect(try lone.body(of: lone.send(.keepAlive(LeaseID(1)))) == .renewed(ttl: 3))
+  }
+
   @Test func `a watcher that needs previous pairs gets its event when the store is free`() throws {
     let lone = try member()
-    _ = lone.watchAll()
+    let stream = lone.watchAll()
     try lone.put("a", "new")
     lone.holdsApplyThread = true
     _ = lone.send(.defragment)
-    #expect(lone.responses().isEmpty)
+    #expect(lone.responses().isEmpty && lone.member.isPostponed(stream))
     lone.releaseThreads()
     #expect(lone.responses().flatMap(\.events).map(\.prevKV?.version) == [2])
+    #expect(!lone.member.isPostponed(stream))
   }
 
   @Test func `a stop waits for other threads, answers everybody, and loses no entry`() throws {

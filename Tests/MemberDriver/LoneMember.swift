@@ -118,6 +118,11 @@ package final class LoneMember {
   /// Ends the work that is being held, and holds no more.
   package func releaseThreads() {
     (holdsApplyThread, holdsReaders) = (false, false)
+    endHeldWork()
+  }
+
+  /// Ends the work that is being held.
+  package func endHeldWork() {
     for work in exchange(&heldWork, with: []) { member.workEnded(work) }
     carryOutEffects()
   }

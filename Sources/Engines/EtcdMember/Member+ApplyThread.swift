@@ -42,8 +42,6 @@ struct ApplyThread {
   var work: BackgroundWork?
   /// The numbers of the store before that work.
   var numbers = StoreNumbers()
-  /// Since when committed entries, and thus renewals of leases, have waited for that work.
-  var blockedSince: Instant?
   /// Whether the first task waits for the end of a sync.
   var isPostponed = false
   /// Steps of the member that wait until the work has ended.
@@ -136,7 +134,6 @@ extension Member {
     applyThread.isPostponed = needsSnapshot && isSyncing
     guard !applyThread.isPostponed else { return nil }
     applyThread.numbers = storeNumbers
-    applyThread.blockedSince = unapplied.isEmpty ? nil : now
     applyThread.work =
       switch task {
       case .entry(let entry): applying(entry)
@@ -168,7 +165,6 @@ extension Member {
     guard let work = applyThread.work.take() else { return }
     try work.complete(for: self)
     applyThread.tasks.removeFirst()
-    if let start = applyThread.blockedSince.take() { extendLeases(from: start, to: now) }
     if !applyThread.tasks.isEmpty { effects.append(.apply) }
     for step in exchange(&applyThread.waitingSteps, with: []) { try step(self) }
   }

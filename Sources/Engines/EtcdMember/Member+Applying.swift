@@ -13,6 +13,7 @@ struct UnappliedEntries {
   private var confChangeCount = 0
 
   var first: Entry? { entries.first }
+  var lastIndex: UInt64? { entries.last?.index }
   var isEmpty: Bool { entries.isEmpty }
 
   /// Whether raft must wait for them: it acts on the membership, and the queue has a limit.
@@ -38,8 +39,9 @@ extension Member {
   /// > Source: features.md ES-10 to ES-16; `applyEntries`, `apply`.
   func applyEntries() throws(MemberError) {
     guard !unapplied.isEmpty else { return }
-    guard !isStoreBusy else { return applyThread.blockedSince = applyThread.blockedSince ?? now }
-    guard !applyThread.tasks.contains(where: { $0.isEntry || $0.isCommit }) else { return }
+    guard !isStoreBusy, !applyThread.tasks.contains(where: { $0.isEntry || $0.isCommit }) else {
+      return followBacklog()
+    }
     var count = 0
     while end == nil, let entry = unapplied.first {
       if hasStarted, count == Self.backlogMax {
@@ -64,6 +66,7 @@ extension Member {
   /// Continues with all that has waited for entries, and notes whether a snapshot is due.
   func continueAfterEntries() throws(MemberError) {
     guard end == nil else { return }
+    followBacklog()
     try answerReads()
     try admitDelayed()
     revokeExpiredLeases()

@@ -72,17 +72,32 @@ extension Member {
     let gap = next.milliseconds(since: now)
     guard gap > 3 * options.heartbeatMilliseconds, isLeader else { return }
     mayBeDeposed = true
+    // The answers to the current round may be from before the pause.
+    postponeRenewals()
     // A new leader would extend the leases. If this one still leads, it must not revoke them while
     // their renewals wait to be read.
-    if confState.voters.count > 1, applyThread.blockedSince == nil {
-      extendLeases(from: now, to: next)
+    if confState.voters.count > 1, backlog == nil { extendLeases(from: now, to: next) }
+  }
+
+  /// Measures how long committed entries wait, and does not charge a long wait to the leases.
+  ///
+  /// A renewal waits for all entries that were committed before it, however many tasks that takes.
+  func followBacklog() {
+    if let (index, since) = backlog, index <= machine.appliedIndex {
+      backlog = nil
+      extendLeases(from: since, to: now)
     }
+    if backlog == nil { backlog = unapplied.lastIndex.map { ($0, now) } }
   }
 
   /// Extends all leases by a time in which nobody could renew them, unless it was short.
-  func extendLeases(from start: Instant, to end: Instant) {
-    guard isLeader, end.milliseconds(since: start) >= options.electionMilliseconds else { return }
-    leases.lessor.pause(from: start, to: end)
+  private func extendLeases(from start: Instant, to end: Instant) {
+    guard let leaderSince, isLong(from: max(start, leaderSince), to: end) else { return }
+    leases.lessor.pause(from: max(start, leaderSince), to: end)
+  }
+
+  private func isLong(from start: Instant, to end: Instant) -> Bool {
+    end.milliseconds(since: start) >= options.electionMilliseconds
   }
 
   /// Tells clients that the leases they wanted to renew are revoked, or no longer this member's.
@@ -159,6 +174,7 @@ extension Member {
   func revokeExpiredLeases() {
     let free = min(revocationAllowance, Self.pendingRevocationCountMax - pendingRevocations.count)
     guard free > 0, isLeader else { return }
+    if let backlog, isLong(from: backlog.since, to: now) { return }
     let expired = leases.lessor.expiredLeases(now: now, countMax: free)
     revocationAllowance = expired.count < free ? 0 : revocationAllowance - free
     let deadline = now.adding(milliseconds: options.requestMilliseconds)

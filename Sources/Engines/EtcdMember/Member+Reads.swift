@@ -152,7 +152,11 @@ extension Member {
     guard let index = reads.index, index <= machine.appliedIndex else { return }
     let answered = reads.current
     reads = ReadQueue(next: reads.next)
-    readyReads += answered
+    for read in answered {
+      if read.query.isRenewal { mayBeDeposed = false }
+      // A renewal needs only the lessor, so it does not wait for the store.
+      if read.query.isRenewal, !isLessorBusy { try answer(read) } else { readyReads.append(read) }
+    }
     try answerReadyReads()
     beginRound()
   }
@@ -184,6 +188,29 @@ extension Member {
     }
     reads.current.removeAll(where: \.query.isRenewal)
     reads.next.removeAll(where: \.query.isRenewal)
+  }
+
+  /// Moves the renewals of the current round to the next one.
+  func postponeRenewals() {
+    reads.next += reads.current.filter(\.query.isRenewal)
+    reads.current.removeAll(where: \.query.isRenewal)
+    beginRound()
+  }
+
+  /// Drops the waiting reads of clients that are gone; their calls get no answer.
+  ///
+  /// Otherwise clients that time out and retry would fill the queue with work for nobody.
+  ///
+  /// - Complexity: O(*n*) in the waiting reads
+  package func cancelReads(where isCanceled: (CallID) -> Bool) {
+    handle { () throws(MemberError) in
+      func isDropped(_ read: WaitingRead) -> Bool { read.call.map(isCanceled) ?? false }
+      reads.current.removeAll(where: isDropped)
+      reads.next.removeAll(where: isDropped)
+      readyReads.removeAll(where: isDropped)
+      largeReads.waiting.removeAll(where: isDropped)
+      beginRound()
+    }
   }
 
   // MARK: Answers
@@ -229,7 +256,6 @@ extension Member {
     case .downgrade(let request):
       attempt(call) { () throws(ClientError) in try downgrade(request, call) }
     case .renewal(let lease):
-      mayBeDeposed = false
       attempt(call) { () throws(ClientError) in try keepAlive(lease, call) }
     case .corruption: break
     }

@@ -91,6 +91,11 @@ extension Member {
     return nil
   }
 
+  /// Whether the next response of a stream waits for another thread; later ones queue up behind it.
+  package func isPostponed(_ stream: StreamID) -> Bool {
+    largeReads.waitingStreams.contains(stream) || largeReads.watchResponses[stream] != nil
+  }
+
   /// Postpones the next response of a stream if it is large or needs a busy store; else false.
   ///
   /// Streams and calls have separate limits, so that neither can starve the other.

@@ -58,6 +58,8 @@ package final class Member {
   /// The next of these steps, if it waits for the apply thread.
   var waitingStep: ReadySteps.Step?
   var unapplied = UnappliedEntries()
+  /// The last entry that was unapplied at some time; a renewal of that time would still wait for it.
+  var backlog: (index: UInt64, since: Instant)?
   var applyThread = ApplyThread()
   /// Whether the entries that were known to be committed at the start have been applied.
   var hasStarted = false

@@ -50,6 +50,8 @@ package final class MemberRunner {
   private let passwordThread: ThreadPool
   private var calls: [CallID: (Result<ClientAnswer, ClientError>) -> Void] = [:]
   private var lastCall: UInt64 = 0
+  /// Whether the member has yet to learn of calls that were canceled.
+  private var hasCanceledCalls = false
   /// Number of forwarded requests that each member has not answered yet.
   private var forwardedCounts: [UInt64: Int] = [:]
   /// Requests that wait until fewer are forwarded.
@@ -92,28 +94,45 @@ package final class MemberRunner {
   ///   - request: The request.
   ///   - credentials: Who asks.
   ///   - done: Receives the answer, once, on the loop's thread; perhaps before this returns.
+  /// - Returns: The call for ``cancel(_:)``; nil for a request that may go to the leader.
+  @discardableResult
   package func call(
     _ request: ClientRequest,
     _ credentials: Credentials = .none,
     _ done: @escaping (Result<ClientAnswer, ClientError>) -> Void
-  ) {
+  ) -> CallID? {
     // A request that another member has forwarded is not forwarded again.
     guard request.isForLeader, !credentials.isServer else {
       return ask(request, credentials, done)
     }
     let deadline = loop.now + member.options.requestMilliseconds
     askLeader(request, credentials, until: deadline, done)
+    return nil
   }
 
+  /// Forgets a call whose client is gone; a read that has not begun is not carried out.
+  package func cancel(_ call: CallID) {
+    guard calls.removeValue(forKey: call) != nil, !hasCanceledCalls else { return }
+    hasCanceledCalls = true
+    // One pass over the waiting reads serves all calls that end in this time.
+    loop.after(milliseconds: 10) { [weak self] in
+      guard let self else { return }
+      hasCanceledCalls = false
+      tell { $0.cancelReads { self.calls[$0] == nil } }
+    }
+  }
+
+  @discardableResult
   private func ask(
     _ request: ClientRequest,
     _ credentials: Credentials,
     _ done: @escaping (Result<ClientAnswer, ClientError>) -> Void
-  ) {
+  ) -> CallID {
     lastCall += 1
     let call = CallID(lastCall)
     calls[call] = done
     tell { $0.handle(request, call, credentials) }
+    return call
   }
 
   /// Asks this member if it leads, or else the leader, until there is an answer.

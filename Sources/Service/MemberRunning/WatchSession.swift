@@ -19,6 +19,9 @@ package final class WatchSession {
     runner?.tell { $0.handle(request, on: id, credentials) }
   }
 
+  /// Whether the next response waits for another thread.
+  package var isPostponed: Bool { runner?.member.isPostponed(id) ?? false }
+
   /// Sends nothing until ``resume()``, because the client reads slowly.
   package func pause() { isPaused = true }
 

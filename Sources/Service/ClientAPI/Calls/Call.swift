@@ -33,6 +33,8 @@ class Call {
   private(set) var isOpen = false
   /// Called when the call ends, with or without an error.
   var onClose: (() -> Void)?
+  /// The last request to the member; it is canceled if the call ends with an error.
+  var memberCall: CallID?
   private var stream: (any StreamHandler)?
   private var hasRequest = false
   /// When the call began, by the event loop's clock.
@@ -147,6 +149,7 @@ class Call {
     guard isOpen else { return }
     isOpen = false
     api.calls.remove(self)
+    if error != nil, let memberCall { api.runner.cancel(memberCall) }
     api.callCounts.ended(method, error?.code)
     if let watch { api.callCounts.measured(method, seconds: watch.seconds) }
     let milliseconds = api.loop.now - start

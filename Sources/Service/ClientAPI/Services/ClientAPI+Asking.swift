@@ -27,7 +27,7 @@ extension ClientAPI {
     _ response: @escaping (ClientAnswer) -> Response?
   ) {
     let release = release
-    runner.call(request, reply.call.context.credentials) { [self] result in
+    reply.call.memberCall = runner.call(request, reply.call.context.credentials) { [self] result in
       switch result {
       case .success(let answer)
       where mayWait && reply.call.exchange.hasBacklog && request.isRead && answer.exceeds(16 << 10):

@@ -45,7 +45,7 @@ final class WatchCall: StreamHandler {
   func received(_ request: WatchRequest) {
     session?.handle(request, call.context.credentials)
     // Stop reading requests, because their responses would pile up in memory.
-    if isEncoding || call.isCongested { call.pauseRequests() }
+    if isEncoding || call.isCongested || session?.isPostponed == true { call.pauseRequests() }
   }
 
   private func send(_ responses: [WatchResponse]) {
