@@ -116,6 +116,26 @@ struct HostileClientTests {
     }
   }
 
+  @Test func `a silent client gets pings, and is cut off when it stops replying`() throws {
+    try onLoop { loop, end in
+      var options = HTTPServerOptions()
+      options.pingMilliseconds = (idle: 10, limit: 300)
+      let address = try ServerAddress(parsing: "http://127.0.0.1:0")
+      let server = try HTTPServer(loop, address, options) { _ in }
+      var replyCount = 0
+      _ = HTTP2TestClient(loop, server.address) { client in
+        let pings = client.frames.filter { $0.type == Frame.ping }
+        if pings.count > replyCount, replyCount < 1 {
+          client.send(Frame.ping, 1, 0, pings[replyCount].payload)
+          replyCount += 1
+        }
+        guard client.isClosed else { return }
+        #expect(pings.count == 2)
+        end()
+      }
+    }
+  }
+
   @Test func `a client that takes nothing is cut off where that is asked for`() throws {
     try onLoop { loop, end in
       var options = HTTPServerOptions()

@@ -113,8 +113,8 @@ struct FlagGroup {
     title: "Connections",
     flags: [
       .bool("enable-grpc-gateway", true, "Serve the gRPC methods as JSON below /v3."),
-      .duration("grpc-keepalive-interval", "2h0m0s", "Idle time before TCP probes a client."),
-      .duration("grpc-keepalive-timeout", "20s", "Time limit for the answer to these probes."),
+      .duration("grpc-keepalive-interval", "2h0m0s", "Idle time before a client gets a ping."),
+      .duration("grpc-keepalive-timeout", "20s", "Time limit for the reply to that ping."),
       .bool("socket-reuse-port", false, "Let other processes listen on the same ports."),
       .duration("raft-read-timeout", "5s", "Time limit for reading from a member; at least 5s."),
       .duration("raft-write-timeout", "5s", "Time limit for writing to a member; at least 5s."),

@@ -21,7 +21,7 @@ extension ServerOptions {
     options.sharesPort = settings.bool("socket-reuse-port")
     if forPeers {
       options.stallMilliseconds = max(5_000, settings.milliseconds("raft-write-timeout"))
-      options.keepAliveSeconds = nil
+      options.pingMilliseconds = nil
     }
     return options
   }
@@ -34,7 +34,7 @@ extension Settings {
     let (idle, limit) = (
       milliseconds("grpc-keepalive-interval"), milliseconds("grpc-keepalive-timeout")
     )
-    if idle > 0, limit > 0 { options.keepAliveSeconds = (idle / 1_000, limit / 1_000) }
+    if idle > 0, limit > 0 { options.pingMilliseconds = (max(idle, 1_000), limit) }
     let streamCount = number("max-concurrent-streams")
     if streamCount > 0 { options.maxConcurrentStreams = UInt32(clamping: streamCount) }
     return options

@@ -63,8 +63,8 @@ extension Subcommand {
       .text("tls-min-version", "TLS1.2", "`TLS1.2` or `TLS1.3`."),
       .text("tls-max-version", "", "`TLS1.2` or `TLS1.3`."),
       .number("max-concurrent-streams", Int64(UInt32.max), "Open calls on each connection."),
-      .duration("grpc-keepalive-interval", "2h0m0s", "Idle time before TCP probes a client."),
-      .duration("grpc-keepalive-timeout", "20s", "Time limit for the answer to these probes."),
+      .duration("grpc-keepalive-interval", "2h0m0s", "Idle time before a client gets a ping."),
+      .duration("grpc-keepalive-timeout", "20s", "Time limit for the reply to that ping."),
     ]
   )
 

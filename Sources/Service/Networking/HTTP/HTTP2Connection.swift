@@ -31,6 +31,10 @@ final class HTTP2Connection: ConnectionHandler, HTTPExchangeCarrier {
   private var resumed: Int32?
   /// The header fields that are being received; those of two streams never interleave.
   private var head = HTTP2RequestHead()
+  /// When the last bytes arrived.
+  private var lastArrival: Int64
+  /// The next check of the client's silence.
+  private var pingTimer: TimerID?
 
   init(
     _ connection: Connection,
@@ -43,11 +47,32 @@ final class HTTP2Connection: ConnectionHandler, HTTPExchangeCarrier {
     self.options = options
     self.handle = handle
     session = HTTP2Session()
+    lastArrival = connection.loop.now
     try session.start(self, options)
     connection.flushLater()
+    checkSilence()
+  }
+
+  /// Pings a client that has been silent for long, and closes the connection if it stays silent.
+  ///
+  /// > Source: wire.md §1, Server options; gRPC's proposal A9, server-side connection management.
+  private func checkSilence(afterPing: Bool = false) {
+    guard let (idle, limit) = options.pingMilliseconds else { return }
+    var wait = lastArrival + idle - connection.loop.now
+    let pings = wait <= 0
+    if pings {
+      if afterPing { return connection.close(.timedOut(operation: "ping")) }
+      session.ping()
+      connection.flushLater()
+      wait = limit
+    }
+    pingTimer = connection.loop.after(milliseconds: wait) { [weak self, lastArrival] in
+      self?.checkSilence(afterPing: pings && self?.lastArrival == lastArrival)
+    }
   }
 
   func received(_ bytes: RawSpan) {
+    lastArrival = connection.loop.now
     do { try session.receive(bytes) } catch { return connection.close(error) }
     connection.flushLater()
   }
@@ -55,6 +80,7 @@ final class HTTP2Connection: ConnectionHandler, HTTPExchangeCarrier {
   func inputEnded() { connection.close() }
 
   func closed(_ error: NetworkError) {
+    if let pingTimer { connection.loop.cancel(pingTimer) }
     let open = exchanges.sorted { $0.key < $1.key }
     exchanges = [:]
     produced = []

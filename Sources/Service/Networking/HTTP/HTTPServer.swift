@@ -22,8 +22,8 @@ package struct HTTPServerOptions: Sendable {
   package var descriptorCountMax = Int.max
   /// Whether other sockets may listen on the same port.
   package var sharesPort = false
-  /// Idle time after which TCP probes a client, and the time limit for its answer; used if below 300.
-  package var keepAliveSeconds: (idle: Int64, limit: Int64)?
+  /// Silence after which an HTTP/2 client gets a ping, and the time limit for any reply to it.
+  package var pingMilliseconds: (idle: Int64, limit: Int64)?
 
   /// Creates the default options.
   package init() {}

@@ -185,27 +185,15 @@ enum Socket {
     name: String
   ) throws(NetworkError) -> Int32 {
     let descriptor = try open(address.family)
-    func set(_ level: Int32, _ option: Int32, _ value: Int64) {
-      // Linux refuses times outside this range.
-      var value = Int32(min(max(value, 1), 32_767))
-      unsafe setsockopt(descriptor, level, option, &value, socklen_t(MemoryLayout<Int32>.size))
-    }
-    set(SOL_SOCKET, SO_REUSEADDR, 1)
-    if options.sharesPort { set(SOL_SOCKET, SO_REUSEPORT, 1) }
+    var one: Int32 = 1
+    unsafe setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &one, 4)
+    if options.sharesPort { unsafe setsockopt(descriptor, SOL_SOCKET, SO_REUSEPORT, &one, 4) }
     if address.family == AF_INET6 {
       var isOnly: Int32 = 0
       unsafe setsockopt(descriptor, Int32(IPPROTO_IPV6), IPV6_V6ONLY, &isOnly, 4)
     }
     // Accepted connections inherit the options of TCP.
     sendAtOnce(descriptor)
-    // The default probes give up after about ten intervals. Stricter ones are used only on request,
-    // because they drop healthy clients when packets are lost for a while.
-    if let (idle, limit) = options.keepAliveSeconds, idle < 10 * Int64(probeSeconds) {
-      let probeCount: Int64 = 4
-      set(Int32(IPPROTO_TCP), TCP_KEEPIDLE, idle)
-      set(Int32(IPPROTO_TCP), TCP_KEEPINTVL, limit / probeCount)
-      set(Int32(IPPROTO_TCP), TCP_KEEPCNT, probeCount)
-    }
     let isBound = unsafe address.with { unsafe bind(descriptor, $0, $1) } == 0
     guard isBound, Glibc.listen(descriptor, SOMAXCONN) == 0 else {
       let error = NetworkError.lastFailure("listen", name)
@@ -285,7 +273,7 @@ enum Socket {
     return descriptor
   }
 
-  /// Default idle time before TCP probes the other end, and between probes.
+  /// Idle time before TCP probes the other end, and between probes.
   private static var probeSeconds: Int32 { 30 }
 
   /// Sets TCP_NODELAY, and keepalive to notice peers that have vanished.
