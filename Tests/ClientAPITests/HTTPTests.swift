@@ -127,6 +127,7 @@ struct HTTPTests {
     let lines = try Set(send(member, "GET", "/metrics").text.split(separator: "\n"))
     let expected: Set<Substring> = [
       "etcd_mvcc_put_total 2", "etcd_mvcc_range_total 1", "etcd_debugging_mvcc_keys_total 1",
+      "etcd_mvcc_db_open_read_transactions 1", "etcd_debugging_mvcc_pending_events_total 0",
       "etcd_server_has_leader 1", "etcd_server_version{server_version=\"3.5.30\"} 1",
       "grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Put\","
         + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 2",

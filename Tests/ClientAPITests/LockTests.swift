@@ -118,4 +118,22 @@ struct LockTests {
     let other = HealthCheckRequest.with { $0.service = "other" }
     #expect(try member.error("grpc.health.v1.Health/Check", other).code == .notFound)
   }
+
+  @Test(arguments: [false, true])
+  func `a defragmentation fails health checks only where that is asked for`(isAsked: Bool) throws {
+    var options = ClientAPIOptions()
+    options.isUnhealthyDuringDefragmentation = isAsked
+    // No commit may come before the defragmentation.
+    let member = try ServedMember(options) { $0.commitMilliseconds = 3_600_000 }
+    let defragment = member.open("/etcdserverpb.Maintenance/Defragment")
+    let watch = member.open("/grpc.health.v1.Health/Watch")
+    defragment.send(DefragmentRequest())
+    watch.send(HealthCheckRequest())
+    var statuses: [HealthCheckResponse] = []
+    try member.wait {
+      statuses = (try? watch.responses()) ?? []
+      return defragment.isFinished && statuses.last?.status == .serving
+    }
+    #expect(statuses.map(\.status) == (isAsked ? [.notServing, .serving] : [.serving]))
+  }
 }

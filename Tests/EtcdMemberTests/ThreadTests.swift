@@ -112,7 +112,7 @@ struct LargeReadTests {
     let lone = try member()
     lone.holdsReaders = true
     let calls = (0..<10).map { _ in lone.send(readAll) }
-    #expect(lone.heldWork.count == 2)
+    #expect(lone.heldWork.count == 2 && lone.member.readTransactionCount == 3)
     #expect(try lone.body(of: lone.send(readOne)) != nil)
     lone.releaseThreads()
     #expect(try calls.compactMap(lone.body).count == 10)
@@ -216,7 +216,9 @@ struct ApplyThreadTests {
     let lone = try member()
     _ = try lone.ask(grant)
     lone.holdsApplyThread = true
-    for _ in 0..<20 { _ = lone.send(.request(.txn(txn(.range(all), .put(.with { $0.key = [1] }))))) }
+    for _ in 0..<20 {
+      _ = lone.send(.request(.txn(txn(.range(all), .put(.with { $0.key = [1] })))))
+    }
     for _ in 0..<20 {
       lone.pass(300)
       lone.endHeldWork()
@@ -244,6 +246,7 @@ struct ApplyThreadTests {
     lone.holdsApplyThread = true
     _ = lone.send(.defragment)
     #expect(lone.responses().isEmpty && lone.member.isPostponed(stream))
+    #expect(lone.member.pendingEventCount == 1)
     lone.releaseThreads()
     #expect(lone.responses().flatMap(\.events).map(\.prevKV?.version) == [2])
     #expect(!lone.member.isPostponed(stream))

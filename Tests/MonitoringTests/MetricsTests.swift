@@ -25,10 +25,18 @@ struct MetricsTests {
     let lines = text { $0.histogram("h", "Help.", histogram) }.split(separator: "\n").dropFirst(2)
     #expect(
       Array(lines) == [
-        "h_bucket{le=\"1.0\"} 2", "h_bucket{le=\"2.0\"} 3", "h_bucket{le=\"4.0\"} 4",
+        "h_bucket{le=\"1\"} 2", "h_bucket{le=\"2\"} 3", "h_bucket{le=\"4\"} 4",
         "h_bucket{le=\"+Inf\"} 5", "h_sum 12.0", "h_count 5",
       ]
     )
+  }
+
+  @Test func `the limits of buckets are written as Go writes them`() {
+    let limits = ["0.0001", "2.5", "524288", "1e+06", "1.048576e+06"]
+    let written = text {
+      $0.histogram("h", "Help.", Histogram(limits: limits.compactMap(Double.init)))
+    }
+    #expect(limits.filter { !written.contains("{le=\"\($0)\"}") } == [])
   }
 
   @Test func `writes and syncs are counted by what the file is for`() throws {

@@ -59,6 +59,18 @@ struct FlagEffectTests {
     #expect(try !server.member(.found(server.initialCluster)).usesTokens)
   }
 
+  @Test func `a feature follows its own gate, else its older flag, else the gate of its stage`()
+    throws
+  {
+    let gates = try options(
+      "--feature-gates=AllAlpha=true,CompactHashCheck=false,LeaseCheckpoint=true",
+      "--experimental-initial-corrupt-check=false",
+      "--experimental-enable-lease-checkpoint=false"
+    ).gates
+    #expect(gates[.setMemberLocalAddr] && gates[.leaseCheckpoint] && gates[.fastLeaseKeepAlive])
+    #expect(!gates[.compactHashCheck] && !gates[.initialCorruptCheck])
+  }
+
   @Test func `a changed feature gate without effect is logged`() throws {
     let gates = "PriorityRequest=true,FastLeaseKeepAlive=true,LeaseCheckpoint=true"
     let cluster = try ServerCluster(1, options: ["--feature-gates=" + gates])

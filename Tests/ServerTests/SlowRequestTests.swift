@@ -35,7 +35,8 @@ struct SlowRequestTests {
       try cluster.call(0, "kv/txn", #"{"success":[{"request_put":{"key":"\#(key)"}},\#(ranges)]}"#)
       try cluster.call(0, "kv/txn", #"{"success":[\#(ranges)]}"#)
       let log = try cluster.log(0)
-      return log.contains(/took too long.*"entry \d+/) && log.contains(/took too long.*read-only/)
+      return log.contains(/took too long.*"txn:<success:<request_put:<key:.* value_size:0 >/)
+        && log.contains(/took too long.*"read-only txn ".*request_range:<key:.*range_end:/)
     }
   }
 

@@ -243,6 +243,7 @@ struct FlagGroup {
         "0s",
         "Time between two comparisons of all members; 0 is off."
       ),
+      .bool("stop-grpc-service-on-defrag", false, "Fail gRPC's health checks while defragmenting."),
       .bool("compact-hash-check-enabled", false, "Compare the members after compactions."),
       .duration("compact-hash-check-time", "1m0s", "Time between two of these comparisons."),
       .number(
@@ -289,7 +290,6 @@ struct FlagGroup {
       .bool("socket-reuse-address", true, nil), .text("discovery-fallback", "exit", nil),
       .duration("downgrade-check-time", "5s", nil),
       .bool("txn-mode-write-with-shared-buffer", true, nil),
-      .bool("stop-grpc-service-on-defrag", false, nil),
       .bool("next-cluster-version-compatible", false, nil),
       .text("client-cert-file", "", nil), .text("client-key-file", "", nil),
       .bool("enable-distributed-tracing", false, nil),

@@ -61,7 +61,14 @@ final class Listeners {
   }
 
   /// Begins to accept the connections of clients.
-  func acceptClients() { for (server, _) in servers { server.setAccepting(true) } }
+  func acceptClients() {
+    for case (let server, .client) in servers {
+      server.setAccepting(true)
+      let manner =
+        server.address.isSecure ? "securely" : "insecurely; this is strongly discouraged!"
+      log(.info, "serving client traffic \(manner)", ["address": .string(server.address.authority)])
+    }
+  }
 
   /// Takes no more connections and requests from clients; open requests can finish.
   func stopClients() { for case (let server, .client) in servers { server.stop() } }
@@ -106,7 +113,8 @@ final class Listeners {
       let text = "scheme is HTTP while key and cert files are present; ignoring key and cert files"
       log(.warn, text, ["address": .string("\(address)")])
     }
-    log(.info, "serving \(purpose) traffic", ["address": .string("\(address)")])
+    guard purpose != .client else { return }
+    log(.info, "serving \(purpose) traffic", ["address": .string(address.authority)])
   }
 
   /// Whether the host that clients ask for is written to standard error.

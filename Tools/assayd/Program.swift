@@ -22,7 +22,7 @@ enum Program {
       if settings.bool("version") { return show(version(options.release)) }
       let log = try options.openLog()
       for name in options.ignoredFlags { log(.warn, "flag has no effect", ["flag": .string(name)]) }
-      for name in try options.ignoredGates() {
+      for name in options.gates.ignored {
         log(.warn, "feature gate has no effect", ["feature-gate": .string(name)])
       }
       for name in settings.unknownVariables {

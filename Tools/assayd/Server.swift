@@ -96,7 +96,7 @@ final class Server {
       listeners = try Listeners(options, on: loop, log)
       try makeDirectories()
       hasLog = try WAL.exists(options.logDirectory, in: files)
-      requests.localAddress = try options.localAddress()
+      requests.localAddress = options.localAddress()
       peerTLS = try options.peerTLS()
       clientTLS = try options.clientTLS()
     } catch let error as FileError {
@@ -110,7 +110,7 @@ final class Server {
     if options.settings.bool("memory-mlock"), let reason = ThisProcess.lockMemory() {
       return fail("cannot lock memory: \(reason)")
     }
-    if hasLog { return start(loop, requests, .found(options.initialCluster)) }
+    if hasLog { return start(loop, requests, .found(options.initialCluster), isRestart: true) }
     Bootstrap(options: options, loop: loop, requests: requests, log: log, fail: fail) {
       [self, requests] in start(loop, requests, $0)
     }.run()
@@ -132,7 +132,8 @@ final class Server {
   private func start(
     _ loop: EventLoop,
     _ requests: HTTPClientOptions,
-    _ start: MemberOptions.Start
+    _ start: MemberOptions.Start,
+    isRestart: Bool = false
   ) {
     do {
       let runner = try MemberRunner(
@@ -145,7 +146,15 @@ final class Server {
       self.runner = runner
       runner.onStop = { [self] error in memberStopped(error) }
       runner.onReady = { [self] in ready() }
-      runner.onEvent = { [log] event in log.note(event, of: runner.member.id) }
+      runner.onEvent =
+        MemberLog(log, runner.member, in: options.dataDirectory, isRestart: isRestart).write
+      runner.onSlowSync = { [log] time in
+        log(
+          .warn,
+          "slow fdatasync",
+          ["took": .milliseconds(time), "expected-duration": .string("1s")]
+        )
+      }
       var own = PeerOptions(
         id: runner.member.id,
         clusterID: runner.member.clusterID,
@@ -155,14 +164,6 @@ final class Server {
       own.readMilliseconds = options.settings.milliseconds("raft-read-timeout")
       let network = PeerNetwork(runner, own, on: loop, requests, log)
       self.network = network
-      log(
-        .info,
-        "starting etcd server",
-        [
-          "local-member-id": .string(String(own.id, radix: 16)),
-          "cluster-id": .string(String(own.clusterID, radix: 16)),
-        ]
-      )
       try listeners?.openForPeers(peerTLS, network.serve)
       defragment(runner)
       let api = clientAPI(loop, runner, network.traffic)
@@ -183,19 +184,11 @@ final class Server {
   private func clientAPI(_ loop: EventLoop, _ runner: MemberRunner, _ traffic: PeerTraffic)
     -> ClientAPI
   {
-    let api = ClientAPI(on: loop, runner, options.clientAPI)
+    let api = ClientAPI(on: loop, runner, options.clientAPI, log)
+    if options.release.minor >= 6 { api.addMetrics(options.gates.write) }
     api.addMetrics { [files] in $0.write(files.times.current) }
     api.addMetrics { [start = startSeconds] in
       $0.gauge("process_start_time_seconds", "Start of the process, in seconds since 1970.", start)
-    }
-    api.onSlowCall = { [log] path, milliseconds in
-      log(
-        .warn,
-        "request stats",
-        [
-          "response type": .string(path), "time spent": .string("\(milliseconds)ms"),
-        ]
-      )
     }
     let work = WorkTimes(slowMilliseconds: options.settings.positive("warning-apply-duration"), log)
     runner.member.observer = work
@@ -242,17 +235,13 @@ final class Server {
         ]
       )
     }
-    runner.call(.defragment, .server) { [log] result in
-      if case .failure(let error) = result {
-        log(.warn, "failed to defragment", ["error": .string(error.message)])
-      }
-    }
+    runner.call(.defragment, .server) { _ in }
   }
 
   /// Starts to serve clients, after the member has joined its cluster.
   private func ready() {
-    listeners?.acceptClients()
     log(.info, "ready to serve client requests")
+    listeners?.acceptClients()
     Program.notifySystemd(log)
   }
 
@@ -271,7 +260,11 @@ final class Server {
   private func stop(by signal: Int32) {
     guard !isStopping, let loop else { return }
     isStopping = true
-    log(.info, "received signal; shutting down", ["signal": .number("\(signal)")])
+    log(
+      .info,
+      "received signal; shutting down",
+      ["signal": .string(signal == 2 ? "interrupt" : "terminated")]
+    )
     status = 128 + signal
     guard let runner, runner.member.isLeader, runner.member.cluster.voters.count > 1 else {
       return finishCalls(loop)
@@ -284,7 +277,16 @@ final class Server {
   private func waitForSuccessor(_ runner: MemberRunner, _ loop: EventLoop, until deadline: Int64) {
     let leader = runner.member.leader
     let hasSuccessor = leader != 0 && leader != runner.member.id
-    guard !hasSuccessor, loop.now < deadline else { return finishCalls(loop) }
+    guard !hasSuccessor else { return finishCalls(loop) }
+    guard loop.now < deadline else {
+      let error = JSONValue.string(ClientError.timeoutLeaderTransfer.message)
+      log(
+        .warn,
+        "leadership transfer failed",
+        ["local-member-id": .id(runner.member.id), "error": error]
+      )
+      return finishCalls(loop)
+    }
     loop.after(milliseconds: 10) { [self] in waitForSuccessor(runner, loop, until: deadline) }
   }
 
@@ -312,9 +314,4 @@ final class Server {
     log(.info, "closed etcd server", ["name": .string(options.name)])
     loop?.stop()
   }
-}
-
-extension JSONValue {
-  /// An array of strings.
-  static func strings(_ texts: [String]) -> JSONValue { .array(texts.map(string)) }
 }

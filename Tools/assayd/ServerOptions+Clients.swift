@@ -11,6 +11,7 @@ extension ServerOptions {
     options.jsonCallCountMax = Int(settings.clientListener.maxConcurrentStreams)
     options.slowMilliseconds = settings.milliseconds("warning-unary-request-duration")
     options.hasGateway = settings.bool("enable-grpc-gateway")
+    options.isUnhealthyDuringDefragmentation = gates[.stopGRPCServiceOnDefrag]
     options.measuresCalls = settings["metrics"] == "extensive"
     return options
   }

@@ -13,6 +13,7 @@ internal import SystemIO
 struct ServerOptions {
   let settings: Settings
   let release: SemanticVersion
+  let gates: FeatureGates
   let logLevel: ServerLog.Level
   let name: String
   let dataDirectory: String
@@ -37,6 +38,7 @@ struct ServerOptions {
       (4...8).contains(release.minor)
     else { throw Settings.Problem(message: "--etcd-version must be a release from 3.4.0 to 3.8") }
     self.release = release
+    gates = try FeatureGates(settings)
     guard let level = ServerLog.Level(name: settings["log-level"]) else {
       throw Settings.Problem(message: "unknown log level \"\(settings["log-level"])\"")
     }
@@ -175,7 +177,6 @@ struct ServerOptions {
   func member(_ start: MemberOptions.Start) throws(Settings.Problem) -> MemberOptions {
     let compaction = try autoCompaction()
     let (hasher, tokens) = (try passwordHasher(), try signedTokens())
-    let gates = try featureGates()
     return MemberOptions(start) {
       $0.release = release
       ($0.name, $0.clientURLs) = (name, clientURLs)
@@ -207,23 +208,21 @@ struct ServerOptions {
       $0.compactionRowCount = Int(settings.positive("compaction-batch-limit"))
       $0.compactionMilliseconds = settings.positive("compaction-sleep-interval")
       $0.tokenMilliseconds = settings.positive("auth-token-ttl") * 1_000
-      $0.checksCorruptionAtStart =
-        gates["InitialCorruptCheck"] ?? settings.bool("initial-corrupt-check")
+      $0.checksCorruptionAtStart = gates[.initialCorruptCheck]
       $0.corruptionCheckMilliseconds = settings.milliseconds("corrupt-check-time")
-      if gates["CompactHashCheck"] ?? settings.bool("compact-hash-check-enabled") {
+      if gates[.compactHashCheck] {
         $0.compactionCheckMilliseconds = settings.milliseconds("compact-hash-check-time")
       }
-      $0.checkpointsLeases = gates["LeaseCheckpoint"] ?? settings.bool("enable-lease-checkpoint")
-      $0.persistsCheckpoints =
-        gates["LeaseCheckpointPersist"] ?? settings.bool("enable-lease-checkpoint-persist")
+      $0.checkpointsLeases = gates[.leaseCheckpoint]
+      $0.persistsCheckpoints = gates[.leaseCheckpointPersist]
       let progress = settings.positive("watch-progress-notify-interval")
       $0.watchProgressMilliseconds = max(100, progress)
     }
   }
 
   /// The IP address that connections to other members come from; nil for the system's choice.
-  func localAddress() throws(Settings.Problem) -> String? {
-    guard try featureGates()["SetMemberLocalAddr"] == true else { return nil }
+  func localAddress() -> String? {
+    guard gates[.setMemberLocalAddr] else { return nil }
     for url in peerURLs {
       guard case .success(let address) = Result(catching: { try ServerAddress(parsing: url) }),
         case .host(let host, _) = address.place, host.isIPAddress, !host.hasPrefix("127."),
@@ -232,41 +231,6 @@ struct ServerOptions {
       return host
     }
     return nil
-  }
-
-  /// The feature gates without effect, with their defaults; a group of gates has none.
-  private static let gatesWithoutEffect: KeyValuePairs<String, Bool?> = [
-    "AllAlpha": nil, "AllBeta": nil, "FastLeaseKeepAlive": true, "PriorityRequest": false,
-    "StopGRPCServiceOnDefrag": false, "TxnModeWriteWithSharedBuffer": true,
-  ]
-
-  /// The feature gates without effect that were given another value than their default.
-  func ignoredGates() throws(Settings.Problem) -> [String] {
-    let gates = try featureGates()
-    return Self.gatesWithoutEffect.filter { gates[$0] != nil && gates[$0] != $1 }.map(\.key)
-  }
-
-  /// The features that `--feature-gates` switches on or off.
-  ///
-  /// > Source: drop-in.md §2; `server/features/etcd_features.go`, in etcd.
-  private func featureGates() throws(Settings.Problem) -> [String: Bool] {
-    let effective = [
-      "CompactHashCheck", "InitialCorruptCheck", "LeaseCheckpoint", "LeaseCheckpointPersist",
-      "SetMemberLocalAddr",
-    ]
-    let known = effective + Self.gatesWithoutEffect.map(\.key)
-    var gates: [String: Bool] = [:]
-    for part in settings.list("feature-gates") {
-      let pair = part.split(separator: "=", maxSplits: 1).map(String.init)
-      guard let name = pair.first, known.contains(name) else {
-        throw Settings.Problem(message: "unrecognized feature gate: \(part)", status: 2)
-      }
-      guard pair.count == 2, let value = GoValue.bool(pair[1]) else {
-        throw Settings.Problem(message: "invalid value of feature gate \(name)", status: 2)
-      }
-      gates[name] = value
-    }
-    return gates
   }
 
   /// Settings of automatic compaction.

@@ -59,6 +59,15 @@ package struct WatchableStore: Sendable {
     (watchers.count, unsynced.count, victims.count)
   }
 
+  /// Number of events that wait in the buffers of all streams.
+  ///
+  /// - Complexity: O(*n*) in the streams and their responses
+  package var pendingEventCount: Int {
+    streams.keys.reduce(0) { count, id in
+      streams[id]?.waiting.reduce(count) { $0 + $1.response.events.count } ?? count
+    }
+  }
+
   // MARK: - Streams
 
   /// Opens a stream.

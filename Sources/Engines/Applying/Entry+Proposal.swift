@@ -4,6 +4,20 @@ package import EtcdMessages
 internal import ProtoWire
 
 extension Entry {
+  /// The request in this entry; nil if it has none, or cannot be decoded.
+  package var request: InternalRaftRequest.Request? {
+    let bytes = data ?? []
+    do throws(ProtoError) {
+      return switch try EntryPayload(decoding: bytes.rawSpan, type: type) {
+      case .request(let request): request.request
+      case .v2(let request): .v2(request)
+      case .empty, .confChange, .confChangeV2: nil
+      }
+    } catch {
+      return nil
+    }
+  }
+
   /// Whether the state machine can decode this entry, including the JSON and versions in it.
   ///
   /// A committed entry that cannot be decoded stops every member, also after a restart. A

@@ -49,6 +49,7 @@ extension Member {
       try answer(request, call, try user(of: request, credentials), isServer: credentials.isServer)
     } catch {
       if case .failed(let failure) = error { throw failure }
+      noteRefusal(of: request, error)
       answer(call, .failure(error))
     }
   }

@@ -26,9 +26,12 @@ struct UnappliedEntries {
     if entries.isEmpty { entries = more[...] } else { entries += more }
   }
 
-  mutating func removeFirst() {
-    if entries.removeFirst().isConfChange { confChangeCount -= 1 }
+  @discardableResult
+  mutating func removeFirst() -> Entry {
+    let entry = entries.removeFirst()
+    if entry.isConfChange { confChangeCount -= 1 }
     if entries.isEmpty { entries = [] }
+    return entry
   }
 }
 
@@ -84,12 +87,11 @@ extension Member {
     } completion: { member, result throws(MemberError) in
       let applied = try result.mapError(MemberError.state).get()
       machine.finish(entry)
-      member.unapplied.removeFirst()
+      let first = member.unapplied.removeFirst()
       member.store.onChange = notify
       if let change { notify?(change.revision, change.events) }
-      member.report(.entry(applied), since: start)
-      member.noteLeases(of: applied)
-      member.answer(applied)
+      member.report(.entry(first, applied), since: start)
+      member.conclude(first, applied, since: start)
     }
   }
 
@@ -100,7 +102,7 @@ extension Member {
     let applied = try withState { () throws(ApplyError) in
       try machine.apply(EntryView(entry), data.rawSpan, isAnswered: !waiting.isEmpty)
     }
-    observer?.workEnded(.entry(applied))
+    observer?.workEnded(.entry(entry, applied))
     try checkClusterVersion(since: version)
     if entry.isConfChange { try changeMembers(entry, applied) }
     if data.isEmpty, isLeader {
@@ -111,9 +113,30 @@ extension Member {
       )
       renewAgain()
     }
-    noteLeases(of: applied)
-    answer(applied)
+    conclude(entry, applied, since: now)
     if applied.removedSelf { removal = now }
+  }
+
+  /// Tells the leases, the log and the client of an entry that was applied.
+  private func conclude(_ entry: Entry, _ applied: Applied, since start: Instant) {
+    if case .answered(let response) = applied.outcome {
+      noteLeases(of: response)
+      announce(response, to: entry)
+    }
+    answer(applied, since: start)
+  }
+
+  private func announce(_ response: Applied.Response, to entry: Entry) {
+    switch response {
+    case .membership(let change): announce(.membershipChanged(change))
+    case .compaction:
+      if case .compaction(let request) = entry.request {
+        announce(.compactionBegan(revision: request.revision))
+      }
+    case .alarm, .auth:
+      if let request = entry.request { announce(.administered(request, response)) }
+    case _: break
+    }
   }
 
   /// Passes a membership change on to raft; one that was refused has no effect there either.

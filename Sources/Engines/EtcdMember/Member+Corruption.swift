@@ -41,7 +41,7 @@ extension Member {
 
   private func check(compactions hashes: [KeyValueHash]) {
     guard let first = hashes.first else {
-      return effects.append(.happened(.compactionHashesChecked))
+      return announce(.compactionHashesChecked)
     }
     ask(at: first.revision, .compactions(hashes))
   }
@@ -76,17 +76,18 @@ extension Member {
   package func hashesReceived(_ answers: [HashAnswer], to inquiry: HashInquiry) {
     let answers = answers.sorted { $0.member < $1.member }
     handle { () throws(MemberError) in
-      switch corruptionChecks.removeValue(forKey: inquiry.id) {
-      case .atStart(let own):
-        let isDifferent = answers.contains {
-          $0.response.hash != own.hash && $0.response.compactRevision == own.compactRevision
-        }
-        if isDifferent { throw .differsFromPeers(id) }
-      case .periodic(let own):
+      guard let check = corruptionChecks.removeValue(forKey: inquiry.id), let own = check.own
+      else { return }
+      let different = answers.filter {
+        $0.response.hash != own.hash && $0.response.compactRevision == own.compactRevision
+      }
+      for answer in different { announce(.hashesDiffer(own: own, answer)) }
+      switch check {
+      case .atStart: if !different.isEmpty { throw .differsFromPeers(id) }
+      case .periodic:
         // The followers may be ahead of what this member had applied when it asked.
         readForItself(.corruption(own, answers))
       case .compactions(let hashes): compare(answers, with: hashes)
-      case nil: break
       }
     }
   }
@@ -170,6 +171,14 @@ enum CorruptionCheck: Equatable {
   case periodic(KeyValueHash)
   /// Compares the hashes of compactions, newest first; the first one was requested.
   case compactions([KeyValueHash])
+
+  /// The member's own hash, with which the answers are compared.
+  var own: KeyValueHash? {
+    switch self {
+    case .atStart(let hash), .periodic(let hash): hash
+    case .compactions(let hashes): hashes.first
+    }
+  }
 
   var isPeriodic: Bool { if case .periodic = self { true } else { false } }
   var isAboutCompactions: Bool { if case .compactions = self { true } else { false } }

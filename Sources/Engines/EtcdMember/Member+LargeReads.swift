@@ -42,11 +42,11 @@ extension Member {
     let waited = options.requestMilliseconds - read.deadline.milliseconds(since: now)
     switch planned {
     case .failure(let refusal):
-      observer?.workEnded(.read(.failure(refusal)))
+      observer?.workEnded(.read(request, .failure(refusal)))
       observer?.clientWaited(milliseconds: waited)
       answer(call, .failure(.refused(refusal)))
     case .success(.finished(let response)):
-      observer?.workEnded(.read(.success(response)))
+      observer?.workEnded(.read(request, .success(response)))
       observer?.clientWaited(milliseconds: waited)
       answer(call, .applied(response))
     case .success where !hasFreeReader:
@@ -54,7 +54,7 @@ extension Member {
       largeReads.waiting.append(read)
     case .success(let rest):
       try finish(rest, for: call) { member, response in
-        member.report(.read(.success(response)), since: start)
+        member.report(.read(request, .success(response)), since: start)
         member.observer?.clientWaited(milliseconds: waited)
         member.answer(call, .applied(response), at: response.revision)
       }

@@ -122,8 +122,7 @@ extension Member {
   }
 
   /// Answers or retries the waiting renewals of leases that were revoked or checkpointed.
-  func noteLeases(of applied: Applied) {
-    guard case .answered(let response) = applied.outcome else { return }
+  func noteLeases(of response: Applied.Response) {
     switch response {
     case .leaseGrant: counts.grantedLeases += 1
     case .leaseRevoke:

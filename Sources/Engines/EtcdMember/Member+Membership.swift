@@ -67,6 +67,17 @@ extension Member {
     try propose(.addNode, id, promoted, call)
   }
 
+  /// Counts and logs a membership change that was refused; other requests are ignored.
+  func noteRefusal(of request: ClientRequest, _ error: ClientError) {
+    switch (request, error) {
+    case (_, .notLeader): return
+    case (.promoteMember, _): counts.failedPromotions[error.message, default: 0] += 1
+    case (.addMember, _), (.removeMember, _): break
+    case _: return
+    }
+    announce(.membershipChangeRefused(request, error))
+  }
+
   /// Proposes a membership change that the cluster would accept now.
   private func propose(
     _ type: ConfChangeType,
@@ -96,6 +107,11 @@ extension Member {
     if let transfer { answer(transfer.call, .failure(.timeoutLeaderTransfer)) }
     let deadline = now.adding(milliseconds: options.requestMilliseconds)
     transfer = (call, target, deadline)
+    transferLeadership(to: target)
+  }
+
+  func transferLeadership(to target: UInt64) {
+    announce(.transferBegan(to: target))
     node.transferLeadership(to: target)
   }
 

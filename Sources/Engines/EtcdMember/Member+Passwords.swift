@@ -118,7 +118,10 @@ extension Member {
   ) throws(ClientError) {
     switch (client.request, outcome) {
     case (.authenticate(let login), .matches(let isRight)):
-      guard isRight else { throw .refused(.auth(.authFailed)) }
+      guard isRight else {
+        announce(.loginFailed(user: login.name))
+        throw .refused(.auth(.authFailed))
+      }
       var request = login
       request.password = ""
       let id = try propose(.authenticate(request), client.call, nil)

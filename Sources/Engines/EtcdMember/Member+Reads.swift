@@ -165,10 +165,12 @@ extension Member {
   func expireReads() {
     if let first = reads.current.first, first.deadline <= now {
       counts.failedReadIndexes += 1
+      announce(.readIndexTimedOut)
       failReads(.timeout)
     }
     if !reads.current.isEmpty, reads.index == nil, reads.retry <= now {
       counts.slowReadIndexes += 1
+      announce(.readIndexRetried)
       askForIndex()
     }
   }

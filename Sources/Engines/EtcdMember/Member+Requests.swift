@@ -182,13 +182,16 @@ extension Member {
 
   // MARK: Answers
 
-  /// Answers the client that waits for an entry.
-  func answer(_ applied: Applied) {
+  /// Answers the client that waits for an entry; `start` is when the member began to apply it.
+  func answer(_ applied: Applied, since start: Instant) {
     if case .refused(.noSpace) = applied.outcome { raiseNoSpace() }
-    if publication != 0, applied.requestID == publication { isPublished = true }
+    if !isPublished, publication != 0, applied.requestID == publication {
+      isPublished = true
+      announce(.published)
+    }
     guard let waiting = waiting.removeValue(forKey: applied.requestID), let call = waiting.call
     else { return }
-    observer?.clientWaited(milliseconds: now.milliseconds(since: waiting.start))
+    observer?.clientWaited(milliseconds: start.milliseconds(since: waiting.start))
     switch applied.outcome {
     case .nothing: answer(call, .done)
     case .refused(let refusal): answer(call, .failure(.refused(refusal)))

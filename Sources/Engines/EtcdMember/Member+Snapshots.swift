@@ -33,7 +33,7 @@ extension Member {
     let snapshot = try currentSnapshot()
     try withState { () throws(ApplyError) in try machine.commit() }
     try save(snapshot.value)
-    effects.append(.happened(.snapshotSaved(index: snapshot.index)))
+    announce(.snapshotSaved(index: snapshot.index))
     node.offer(snapshot)
     // While a member receives a snapshot, it will need the entries after it.
     guard sentSnapshotCount == 0, now >= logHoldEnd, snapshot.index > options.catchUpEntryCount
@@ -41,6 +41,7 @@ extension Member {
     let index = snapshot.index - options.catchUpEntryCount
     guard index >= node.raft.firstIndex else { return }
     do throws(StorageError) { try node.compact(to: index) } catch { throw .storage(error) }
+    announce(.logCompacted(index: index))
   }
 
   /// The snapshot of what is applied: its place in the log, and the v2 store with the membership.
@@ -139,9 +140,7 @@ extension Member {
     where now.milliseconds(since: transfer.lastReport) >= transfer.reportMilliseconds {
       transfers[position].lastReport = now
       let time = now.milliseconds(since: transfer.start)
-      effects.append(
-        .happened(.slowTransfer(byteCount: transfer.snapshot.byteCount, milliseconds: time))
-      )
+      announce(.slowTransfer(byteCount: transfer.snapshot.byteCount, milliseconds: time))
     }
   }
 
@@ -160,6 +159,7 @@ extension Member {
   ///
   /// > Source: features.md ES-11; `applySnapshot`.
   func restoring(_ snapshot: Snapshot) -> BackgroundWork {
+    announce(.restoreBegan(snapshot.id))
     let start = MemberStart(files: files, directory: directory, options: options, now: now)
     return BackgroundWork { [machine, snapshots, id] () throws(MemberError) in
       try Self.replaceDatabase(of: machine, with: snapshot, snapshots)
@@ -192,6 +192,7 @@ extension Member {
     followChanges()
     needsSnapshot = false
     answerPhysicalCompactions()
+    announce(.restoreEnded(snapshot.id))
     effects.append(.membersChanged)
   }
 }

@@ -76,7 +76,7 @@ extension Member {
       guard wasCompacting else { return }
       member.report(.compactionStep(isLast: !store.isCompacting), since: start)
       if store.isCompacting { return }
-      member.effects.append(.happened(.compactionFinished(revision: store.compactRevision)))
+      member.announce(.compactionFinished(revision: store.compactRevision))
     }
   }
 
@@ -99,12 +99,15 @@ extension Member {
   ///
   /// > Source: features.md ES-8, ES-9; `purgeFile`.
   private func keepHouse() throws(MemberError) {
-    _ = try withSnapshots { () throws(SnapError) in
+    let logPath = options.logPath(in: directory)
+    let oldSnapshots = try withSnapshots { () throws(SnapError) in
       try snapshots.purge(keeping: options.keptSnapshotCount, and: durableSnapshotIndex)
     }
-    _ = try withLog { () throws(WALError) in
-      try WAL.purge(options.logPath(in: directory), keeping: options.keptSegmentCount, in: files)
+    for name in oldSnapshots { announce(.purged(path: "\(directory)/member/snap/\(name)")) }
+    let oldSegments = try withLog { () throws(WALError) in
+      try WAL.purge(logPath, keeping: options.keptSegmentCount, in: files)
     }
+    for name in oldSegments { announce(.purged(path: "\(logPath)/\(name)")) }
     publish()
     try updateStorageVersion()
   }
@@ -112,6 +115,7 @@ extension Member {
   /// Proposes an automatic compaction if one is due.
   private func checkCompactor() {
     if let revision = compactor.next(revision, compacted: storeNumbers.compactRevision, now) {
+      announce(.autoCompactionProposed(revision: revision))
       proposeOwn(.compaction(.with { $0.revision = revision }))
     }
   }
@@ -165,9 +169,14 @@ extension Member {
   ///
   /// If the copy cannot be written, as on a full disk, the member continues with the old file.
   func defragmenting(_ call: CallID) -> BackgroundWork {
-    BackgroundWork(backend.defragment) { member, result throws(MemberError) in
-      guard case .failure(let error) = result else { return member.answer(call, .done) }
+    announce(.defragmentationBegan(storeNumbers))
+    return BackgroundWork(backend.defragment) { member, result throws(MemberError) in
+      guard case .failure(let error) = result else {
+        member.announce(.defragmentationEnded(member.storeNumbers))
+        return member.answer(call, .done)
+      }
       guard member.backend.isRunning else { throw .backend(error) }
+      member.announce(.defragmentationFailed(reason: error.message))
       member.answer(call, .failure(.defragmentationFailed(error.message)))
     }
   }

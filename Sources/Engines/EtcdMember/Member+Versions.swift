@@ -20,7 +20,7 @@ extension Member {
       let monitor = VersionMonitor(machine.cluster)
       if monitor.hasReachedTarget(servers: servers) {
         proposeOwn(.downgradeInfoSet(DowngradeInfoSetRequest()))
-        effects.append(.happened(.downgraded(version: clusterVersionText)))
+        announce(.downgraded(version: clusterVersionText))
       }
       guard let version = monitor.decideClusterVersion(servers: servers) else { return }
       if machine.rules.hasV2Store {
@@ -67,6 +67,7 @@ extension Member {
     if VersionMonitor(machine.cluster).refuses(server: options.release) {
       throw .serverTooOld(options.release, cluster: version)
     }
+    announce(.versionChanged(version, previous: earlier))
     if let earlier, version < earlier, !machine.rules.hasV2Store { needsSnapshot = true }
     try updateStorageVersion()
   }

@@ -14,6 +14,7 @@ extension Member {
   ///
   /// > Source: features.md RN-1 to RN-7, ES-10; `raftNode.start` and `applyAll`.
   func work() throws(MemberError) {
+    defer { announceRaftEvents() }
     try applyEntries()
     while !isSyncing, end == nil, !isCheckingAtStart {
       if let write = writeAfterSnapshot.take() {
@@ -176,7 +177,7 @@ extension Member {
       compactor.resume(now)
     }
     if new.lead != old.lead {
-      effects.append(.happened(.leaderChanged(leader: new.lead, term: node.raft.term)))
+      announce(.leaderChanged(leader: new.lead, term: node.raft.term, previous: old.lead))
     }
     guard new.lead != Message.none, new.lead != old.lead else { return }
     counts.leaderChanges += 1

@@ -262,7 +262,7 @@ package final class Member {
   package func prepareToStop() {
     handle { () throws(MemberError) in
       guard isLeader, let heir = longestConnected else { return }
-      node.transferLeadership(to: heir)
+      transferLeadership(to: heir)
     }
   }
 

@@ -1,5 +1,6 @@
 package import Applying
 internal import BackendStore
+package import EtcdMessages
 internal import LeaseCore
 package import MVCCStore
 internal import WatchCore
@@ -21,9 +22,9 @@ package protocol MemberObserver: AnyObject {
 /// A piece of work that is measured.
 package enum MemberWork {
   /// An entry was applied.
-  case entry(Applied)
+  case entry(Entry, Applied)
   /// Keys were read for a client.
-  case read(Result<Applied.Response, ApplyRefusal>)
+  case read(InternalRaftRequest.Request, Result<Applied.Response, ApplyRefusal>)
   /// A compaction has deleted a batch of rows.
   case compactionStep(isLast: Bool)
   /// A snapshot file was encoded and saved.
@@ -44,6 +45,8 @@ package struct MemberCounts: Equatable, Sendable {
   package var slowReadIndexes: UInt64 = 0
   /// Learners that were promoted while this member led.
   package var promotedLearners: UInt64 = 0
+  /// Promotions that this member has refused as leader, by the text of the error.
+  package var failedPromotions: [String: UInt64] = [:]
   /// Leases granted.
   package var grantedLeases: UInt64 = 0
   /// Leases revoked.
@@ -88,6 +91,12 @@ extension Member {
 
   /// Clients that wait for their proposal to be applied.
   package var pendingProposalCount: Int { waiting.count }
+  /// Number of open read transactions: the shared one, and those of large reads and of snapshots.
+  package var readTransactionCount: Int {
+    1 + largeReads.running.count + transfers.count { !$0.snapshot.isEnded }
+  }
+  /// Number of events that wait in the buffers of watch streams.
+  package var pendingEventCount: Int { watches.pendingEventCount }
   /// Number of all watchers, and of those that lag behind.
   package var watcherCounts: (all: Int, slow: Int) {
     let counts = watches.counts

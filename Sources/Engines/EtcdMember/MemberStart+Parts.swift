@@ -122,6 +122,7 @@ extension MemberOptions {
     // etcd has no such limit; our transport drops what exceeds twice as much.
     config.maxInflightBytes = 32 << 20
     config.checkQuorum = true
+    config.recordsEvents = true
     config.preVote = preVote
     config.electionSeed = electionSeed
     config.entryEncoding = logRelease.generation

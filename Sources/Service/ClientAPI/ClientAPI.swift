@@ -6,6 +6,7 @@ package import MemberRunning
 package import Monitoring
 package import Networking
 internal import SchemaFormat
+package import SystemIO
 
 /// Settings of the client API.
 package struct ClientAPIOptions: Sendable {
@@ -22,6 +23,8 @@ package struct ClientAPIOptions: Sendable {
   package var hasGateway = true
   /// Whether the durations of calls are measured; `--metrics extensive`.
   package var measuresCalls = false
+  /// Whether gRPC's health service reports a defragmentation; `StopGRPCServiceOnDefrag`.
+  package var isUnhealthyDuringDefragmentation = false
   /// Duration from which a call is logged as slow.
   package var slowMilliseconds: Int64 = 300
 
@@ -60,14 +63,13 @@ package struct ClientListener: Sendable {
 ///
 /// > Source: wire.md §1, §13; `server/embed/serve.go`, in etcd.
 package final class ClientAPI {
-  /// Called with the path and duration of each slow unary call.
-  package var onSlowCall: ((_ path: String, _ milliseconds: Int64) -> Void)?
   /// Answers the requests below `/v2/`, with header fields for the response; nil without that API.
   package var serveV2: ((HTTPExchange, [HTTPField]) -> Void)?
 
   let loop: EventLoop
   let runner: MemberRunner
   let options: ClientAPIOptions
+  let log: ServerLog
   /// The calls that are being answered.
   var calls = OpenCalls()
   /// The last watch response with its encoding; the watchers of a key get the same one in a row.
@@ -92,9 +94,10 @@ package final class ClientAPI {
   package init(
     on loop: EventLoop,
     _ runner: MemberRunner,
-    _ options: ClientAPIOptions = ClientAPIOptions()
+    _ options: ClientAPIOptions = ClientAPIOptions(),
+    _ log: ServerLog = .none
   ) {
-    (self.loop, self.runner, self.options) = (loop, runner, options)
+    (self.loop, self.runner, self.options, self.log) = (loop, runner, options, log)
     gateway = GatewayQueue(openCountMax: options.jsonCallCountMax)
     watchDeadlines()
     watchLeader()

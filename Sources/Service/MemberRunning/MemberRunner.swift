@@ -33,6 +33,8 @@ package final class MemberRunner {
   package var onStop: ((MemberError) -> Void)?
   /// Called with each event of the member.
   package var onEvent: ((MemberEvent) -> Void)?
+  /// Called with the milliseconds of each sync of the log that took a second or more.
+  package var onSlowSync: ((Int64) -> Void)?
   /// Called once, when the cluster has a version and the member has published its name.
   package var onReady: (() -> Void)?
   /// Called whenever the member may have applied entries.
@@ -318,7 +320,9 @@ package final class MemberRunner {
   }
 
   private func syncEnded(_ sync: TimedSync) {
-    wasSyncQuick = sync.isQuick
+    // A millisecond is the step of the loop's clock.
+    wasSyncQuick = sync.milliseconds < 1
+    if sync.milliseconds >= 1_000 { onSlowSync?(sync.milliseconds) }
     tell { $0.syncEnded(sync.error) }
   }
 
@@ -327,6 +331,7 @@ package final class MemberRunner {
     sendWatchResponses()
     loop.post { [self] in
       if let work = member.beginApplyWork() { run(work, on: applyThread) }
+      if member.hasEffects { carryOut() }
     }
   }
 
@@ -378,13 +383,13 @@ package final class MemberRunner {
 /// The result of a sync.
 private struct TimedSync: Sendable {
   let error: FileError?
-  /// Whether it took less than a millisecond, which is the step of the loop's clock.
-  let isQuick: Bool
+  /// Its duration, rounded down.
+  let milliseconds: Int64
 
   /// Carries out a sync.
   init(_ sync: LogSync) {
     let watch = Stopwatch()
     error = sync.run()
-    isQuick = watch.seconds < 0.001
+    milliseconds = Int64(watch.seconds * 1_000)
   }
 }

@@ -45,11 +45,22 @@ package struct MetricsText: Sendable {
     for (index, added) in histogram.counts.enumerated() {
       count += added
       let isLast = index == histogram.limits.count
-      let limit = (key: "le", value: isLast ? "+Inf" : "\(histogram.limits[index])")
+      let limit = (key: "le", value: isLast ? "+Inf" : Self.label(histogram.limits[index]))
       write("\(name)_bucket", Array(labels) + [limit], String(count))
     }
     line("\(name)_sum", labels, "\(histogram.sum)")
     line("\(name)_count", labels, String(count))
+  }
+
+  /// The limit of a bucket as Go writes it, because queries match this text: `0.5`, `2`, `1.5e+06`.
+  private static func label(_ limit: Double) -> String {
+    guard let integer = Int(exactly: limit) else { return "\(limit)" }
+    let digits = String(integer)
+    guard digits.count > 6 else { return digits }
+    var fraction = digits.dropFirst()
+    while fraction.last == "0" { fraction.removeLast() }
+    let exponent = (digits.count > 10 ? "e+" : "e+0") + String(digits.count - 1)
+    return digits.prefix(1) + (fraction.isEmpty ? "" : "." + fraction) + exponent
   }
 
   /// Begins a metric of which ``line(_:_:_:)`` writes the values.

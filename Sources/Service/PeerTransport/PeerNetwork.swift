@@ -86,6 +86,8 @@ package final class PeerNetwork: PeerLink {
       // This member may not have applied the entry yet that adds the other one.
       if peers[id]?.isMember == false, !runner.member.cluster.isRemoved(id) { continue }
       peers.removeValue(forKey: id)?.close()
+      let ids = [("local-member-id", options.id), ("removed-remote-peer-id", id)]
+      log.write(.info, "removed remote peer", ids.map { ($0, .id($1)) })
     }
     for member in members {
       guard let urls = member.peerURLs, !urls.isEmpty else { continue }

@@ -65,14 +65,10 @@ final class Prober {
   private func warn() {
     guard let warning = status.warning, network.loop.now >= nextWarning else { return }
     nextWarning = network.loop.now + warning.repeatMilliseconds
-    func text(_ time: Double?) -> JSONValue { time.map { .string("\(Int64($0))ms") } ?? .null }
-    network.log(
-      .warn,
-      warning.text,
-      [
-        "remote-peer-id": .string(peer.id.idText), "rtt": text(status.roundTripMilliseconds),
-        "clock-drift": text(status.driftMilliseconds),
-      ]
-    )
+    let times = [("rtt", status.roundTripMilliseconds), ("clock-drift", status.driftMilliseconds)]
+    let fields = times.compactMap { name, time in
+      time.map { (name, JSONValue.milliseconds(Int64($0))) }
+    }
+    network.log.write(.warn, warning.text, [("remote-peer-id", .id(peer.id))] + fields)
   }
 }

@@ -46,6 +46,19 @@ final class RemotePeer {
     readers = StreamKind.allCases.map { StreamReader($0, self, network) }
     for reader in readers { reader.open() }
     if isMember { prober = Prober(self, network) }
+    if isMember { log(.info, "added remote peer", ["remote-peer-urls": .strings(urls)]) }
+  }
+
+  /// Writes a line about this peer into the log.
+  func log(
+    _ level: ServerLog.Level,
+    _ message: String,
+    _ fields: KeyValuePairs<String, JSONValue>,
+    file: String = #fileID,
+    line: Int = #line
+  ) {
+    let ids = [("local-member-id", JSONValue.id(network.options.id)), ("remote-peer-id", .id(id))]
+    network.log.write(level, message, ids + fields.map { ($0, $1) }, file: file, line: line)
   }
 
   /// The URL to use now.
@@ -121,10 +134,25 @@ final class RemotePeer {
       if let last = lastHeartbeat, last.term == message.term,
         now - last.time > 2 * network.runner.member.options.heartbeatMilliseconds
       {
-        network.traffic.lateHeartbeatCount += 1
+        noteLateHeartbeat(after: now - last.time)
       }
       lastHeartbeat = (message.term, now)
     }
+  }
+
+  private func noteLateHeartbeat(after milliseconds: Int64) {
+    let interval = network.runner.member.options.heartbeatMilliseconds
+    network.traffic.lateHeartbeatCount += 1
+    network.log(
+      .warn,
+      "leader failed to send out heartbeat on time; took too long, leader is overloaded likely from "
+        + "slow disk",
+      [
+        "to": .id(id), "heartbeat-interval": .milliseconds(interval),
+        "expected-duration": .milliseconds(2 * interval),
+        "exceeded-duration": .milliseconds(milliseconds - 2 * interval),
+      ]
+    )
   }
 
   private func sent(_ message: Message, byteCount: Int, _ watch: Stopwatch) {

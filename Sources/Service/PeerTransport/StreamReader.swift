@@ -18,6 +18,8 @@ final class StreamReader: HTTPResponseHandler {
   private var status = 0
   /// The beginning of the response, if the other member refuses the stream.
   private var refusal: [UInt8] = []
+  /// Why this member has broken off the stream.
+  private var failure: String?
   private var nextWarning: Int64 = 0
   private var isClosed = false
   private var redial: TimerID?
@@ -29,6 +31,9 @@ final class StreamReader: HTTPResponseHandler {
     (self.kind, self.peer, self.network) = (kind, peer, network)
     decoder = MessageStreamDecoder(kind, from: peer.id, to: network.options.id)
   }
+
+  /// The kind of stream, as the log names it.
+  private var type: JSONValue { .string(kind == .append ? "stream MsgApp v2" : "stream Message") }
 
   /// Opens the stream.
   func open() {
@@ -65,6 +70,10 @@ final class StreamReader: HTTPResponseHandler {
     self.status = status
     if status == 410 { return network.toldOfRemoval(by: peer.id) }
     isOpen = status == 200
+    if isOpen {
+      let text = "established TCP streaming connection with remote peer"
+      peer.log(.info, text, ["stream-reader-type": type])
+    }
     peer.noteConnection()
   }
 
@@ -76,13 +85,7 @@ final class StreamReader: HTTPResponseHandler {
       if !messages.isEmpty { network.receive(messages) }
     } catch {
       peer.link.received.failureCount += 1
-      network.log(
-        .warn,
-        "lost TCP streaming connection with remote peer",
-        [
-          "remote-peer-id": .string(peer.id.idText), "error": .string(error.message),
-        ]
-      )
+      failure = error.message
       call?.cancel()
     }
   }
@@ -95,8 +98,11 @@ final class StreamReader: HTTPResponseHandler {
       peer.unreachable(url)
       warn(error)
     }
-    if isOpen {
+    if isOpen, !isClosed {
       isOpen = false
+      let reason = failure.take() ?? error.map { "\($0)" } ?? "EOF"
+      let text = "lost TCP streaming connection with remote peer"
+      peer.log(.warn, text, ["stream-reader-type": type, "error": .string(reason)])
       peer.noteConnection()
     }
     retry()

@@ -46,6 +46,9 @@ package struct ServerLog: Sendable {
   package var files: [LogFile] = []
   private let streams: [StandardStream]
 
+  /// A log that writes nothing.
+  package static var none: ServerLog { ServerLog(.fatal, to: []) }
+
   /// Creates a log.
   package init(_ level: Level = .info, to streams: [StandardStream] = [.error]) {
     (self.level, self.streams) = (level, streams)
@@ -63,6 +66,17 @@ package struct ServerLog: Sendable {
     _ level: Level,
     _ message: String,
     _ fields: KeyValuePairs<String, JSONValue> = [:],
+    file: String = #fileID,
+    line: Int = #line
+  ) {
+    write(level, message, Array(fields), file: file, line: line)
+  }
+
+  /// Writes a line whose fields were put together.
+  package func write(
+    _ level: Level,
+    _ message: String,
+    _ fields: [(key: String, value: JSONValue)],
     file: String = #fileID,
     line: Int = #line
   ) {
@@ -104,4 +118,24 @@ package struct ServerLog: Sendable {
     let fraction = padded(time.tv_nsec / 1_000, 6)
     return "\(day.joined(separator: "-"))T\(clock.joined(separator: ":")).\(fraction)Z"
   }
+}
+
+// The values of fields, as etcd writes them.
+extension JSONValue {
+  /// An integer.
+  package static func integer(_ value: some BinaryInteger) -> JSONValue { .number(String(value)) }
+
+  /// The id of a member or cluster.
+  package static func id(_ id: UInt64) -> JSONValue { .string(String(id, radix: 16)) }
+
+  /// A duration, in a form that Go can parse.
+  package static func milliseconds(_ count: Int64) -> JSONValue { .string("\(count)ms") }
+
+  /// The time since a stopwatch was started, in a form that Go can parse.
+  package static func time(since watch: Stopwatch) -> JSONValue {
+    .string("\((watch.seconds * 1_000_000).rounded() / 1_000)ms")
+  }
+
+  /// An array of strings.
+  package static func strings(_ texts: [String]) -> JSONValue { .array(texts.map(string)) }
 }

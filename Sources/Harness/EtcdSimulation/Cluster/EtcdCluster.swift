@@ -202,7 +202,7 @@ final class EtcdCluster {
       counts.add(.backgroundReads)
       run(work, on: host)
     case .askHashes(let inquiry): schedule(.hashes(inquiry), on: host, after: 20)
-    case .happened(.leaderChanged(host.id, let term)):
+    case .happened(.leaderChanged(host.id, let term, _)):
       counts.add(.elections)
       leaderTerm = max(leaderTerm, term)
     case .happened(.snapshotSaved(let index)):

@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import EtcdMember
 internal import EtcdMessages
 internal import GRPCFormat
@@ -154,7 +155,14 @@ class Call {
     if let watch { api.callCounts.measured(method, seconds: watch.seconds) }
     let milliseconds = api.loop.now - start
     if !method.isStream, milliseconds >= api.options.slowMilliseconds {
-      api.onSlowCall?(method.path, milliseconds)
+      api.log(
+        .warn,
+        "request stats",
+        [
+          "time spent": .milliseconds(milliseconds), "remote": .string(exchange.peer.address),
+          "response type": .string(method.path),
+        ]
+      )
     }
     stream?.closed()
     stream = nil

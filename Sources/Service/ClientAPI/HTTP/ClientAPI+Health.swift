@@ -8,6 +8,7 @@ internal import Monitoring
 internal import Networking
 internal import ProtoWire
 internal import SchemaFormat
+internal import SystemIO
 
 // Whether the member can serve: for load balancers, monitoring and Kubernetes.
 //
@@ -46,7 +47,9 @@ extension ClientAPI {
     if reason == nil {
       answer(exchange, 200, type: "text/plain; charset=utf-8", writer.bytes)
     } else {
-      answer(exchange, 503, String(decoding: writer.bytes, as: UTF8.self) + "\n")
+      let text = String(decoding: writer.bytes, as: UTF8.self)
+      log(.warn, "/health error", ["output": .string(text), "status-code": .integer(503)])
+      answer(exchange, 503, text + "\n")
     }
   }
 

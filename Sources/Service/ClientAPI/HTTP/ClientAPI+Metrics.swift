@@ -77,6 +77,10 @@ extension ClientAPI {
     text.flag(server + "is_learner", "Whether this member is a learner.", isLearner)
     text.counter(server + "leader_changes_seen_total", "Changes of leader.", counts.leaderChanges)
     text.counter(server + "learner_promote_successes", "Promotions.", counts.promotedLearners)
+    text.begin(server + "learner_promote_failures", "Refused promotions.", "counter")
+    for (reason, count) in counts.failedPromotions.sorted(by: <) {
+      text.line(server + "learner_promote_failures", ["Reason": reason], String(count))
+    }
     let committed = member.summary.committed
     text.gauge(server + "proposals_committed_total", "Last committed entry.", committed)
     let applied = member.machine.appliedIndex
@@ -130,6 +134,8 @@ extension ClientAPI {
     let watchers = runner.member.watcherCounts
     text.gauge(debugging + "watcher_total", "Number of watchers.", watchers.all)
     text.gauge(debugging + "slow_watcher_total", "Watchers that lag behind.", watchers.slow)
+    let pending = runner.member.pendingEventCount
+    text.gauge(debugging + "pending_events_total", "Events that wait to be sent.", pending)
     let streams = calls.all.count { $0.method.name == "Watch" }
     text.gauge(debugging + "watch_stream_total", "Number of streams of watchers.", streams)
   }
@@ -188,6 +194,8 @@ extension ClientAPI {
       text.gauge(name, "Size of the database.", backend.byteCount)
     }
     text.gauge(database + "use_in_bytes", "Size of its pages in use.", backend.byteCountInUse)
+    let reads = runner.member.readTransactionCount
+    text.gauge("etcd_mvcc_db_open_read_transactions", "Open read transactions.", reads)
     let applying = "etcd_server_snapshot_apply_in_progress_total"
     text.flag(applying, "Whether a snapshot is being applied.", runner.member.isRestoring)
     text.flag(

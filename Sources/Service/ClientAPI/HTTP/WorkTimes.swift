@@ -3,25 +3,31 @@ internal import ByteCoding
 package import EtcdMember
 internal import EtcdMessages
 package import Monitoring
+internal import ProtoWire
 package import SystemIO
 
 /// Measures the work of a member for metrics, and logs slow entries and reads.
 ///
-/// > Deviation: the durations of entries have no labels `op` and `version`.
-///
 /// > Source: wire.md §19; features.md ES-23.
 package final class WorkTimes: MemberObserver {
-  /// Durations by the result of the work.
-  private struct Durations {
-    var succeeded = Histogram(start: 0.0001, factor: 2, count: 20)
-    var refused = Histogram(start: 0.0001, factor: 2, count: 20)
+  /// The labels of a duration.
+  private struct Operation: Hashable {
+    /// The kind of request; nil for a transaction that only reads.
+    var kind: RequestKind?
+    /// The method of a v2 request.
+    var method: String?
+    var isSuccess: Bool
+
+    var name: String { method ?? kind?.metricName ?? "ReadonlyTxn" }
   }
 
   private let slowMilliseconds: Int64
   private let log: ServerLog
   private var watch = Stopwatch()
-  private var entries = Durations()
-  private var reads = Durations()
+  private var entries: [Operation: Histogram] = [:]
+  private var reads = (succeeded: WorkTimes.workHistogram, refused: WorkTimes.workHistogram)
+  /// Durations from the arrival of a request to its answer.
+  private var requests: [Operation: Histogram] = [:]
   private var slowCount = 0
   private var leaseTTLs = Histogram(start: 1, factor: 2, count: 24)
   private var snapshots = Histogram(start: 0.001, factor: 2, count: 14)
@@ -30,11 +36,14 @@ package final class WorkTimes: MemberObserver {
   /// Runs since the first step of the current compaction.
   private var compactionWatch: Stopwatch?
   private var lastCompactionSeconds: Int64 = 0
-  /// Index of the entry that was applied last, or nil for a read, and how long that took.
-  private var last: (index: UInt64?, seconds: Double) = (nil, 0)
+  /// The entry or read that ended last; nil after an entry without a request.
+  private var last: (operation: Operation, isRead: Bool, seconds: Double)?
+  private var traceCount = 0
   /// Runs since the last trace.
   private var traceWatch: Stopwatch?
 
+  private static let workHistogram = Histogram(start: 0.0001, factor: 2, count: 20)
+  private static let requestHistogram = Histogram(start: 0.001, factor: 2, count: 14)
   /// Time from the arrival of a request to its answer, above which its steps are logged.
   private static let traceMilliseconds: Int64 = 100
 
@@ -53,21 +62,14 @@ package final class WorkTimes: MemberObserver {
 
   private func note(_ work: MemberWork, _ seconds: Double) {
     switch work {
-    case .entry(let applied):
-      if case .refused = applied.outcome {
-        entries.refused.add(seconds)
-      } else {
-        entries.succeeded.add(seconds)
-      }
-      if case .answered(.leaseGrant(let lease)) = applied.outcome {
-        leaseTTLs.add(Double(lease.ttl))
-      }
-      last = (applied.index, seconds)
-      warnIfSlow(seconds)
-    case .read(let result):
-      if case .failure = result { reads.refused.add(seconds) } else { reads.succeeded.add(seconds) }
-      last = (nil, seconds)
-      warnIfSlow(seconds)
+    case .entry(let entry, let applied): note(entry, applied, seconds)
+    case .read(let request, let result):
+      var operation = Operation(isSuccess: true)
+      if case .range = request { operation.kind = .range }
+      if case .failure = result { operation.isSuccess = false }
+      if operation.isSuccess { reads.succeeded.add(seconds) } else { reads.refused.add(seconds) }
+      last = (operation, true, seconds)
+      warnIfSlow(request, prefix: "read-only \(operation.kind ?? .txn) ", seconds)
     case .snapshot: snapshots.add(seconds)
     case .compactionStep(let isLast):
       compactionSteps.add(seconds * 1_000)
@@ -79,19 +81,48 @@ package final class WorkTimes: MemberObserver {
     }
   }
 
-  /// Logs the steps of a request that took long.
+  private func note(_ entry: Entry, _ applied: Applied, _ seconds: Double) {
+    last = nil
+    let data = entry.data ?? []
+    guard entry.type == .normal, !data.isEmpty else { return }
+    var operation = Operation(isSuccess: true)
+    do throws(ProtoError) {
+      operation.kind = try EntryPayload.validate(data.rawSpan, type: .normal)
+    } catch {
+      return
+    }
+    if operation.kind == .v2, case .v2(let request) = entry.request {
+      // A peer can propose any text.
+      let isKnown = ["DELETE", "POST", "PUT", "QGET", "SYNC"].contains(request.method)
+      operation.method = isKnown ? request.method : "unknown"
+    }
+    switch applied.outcome {
+    case .refused: operation.isSuccess = false
+    case .answered(.leaseGrant(let lease)): leaseTTLs.add(Double(lease.ttl))
+    case .answered, .nothing: break
+    }
+    entries[operation, default: Self.workHistogram].add(seconds)
+    last = (operation, false, seconds)
+    warnIfSlow(entry.request, prefix: "", seconds)
+  }
+
+  /// Measures a request, and logs its steps if it took long.
   ///
   /// > Deviation: A trace has two steps, and there is at most one in 100 ms. Requests that wait for
   /// > the same sync are late for the same reason, and a line for each would delay the next ones.
   ///
   /// > Source: features.md ES-22.
   package func clientWaited(milliseconds: Int64) {
+    guard let last else { return }
+    requests[last.operation, default: Self.requestHistogram]
+      .add(Double(milliseconds) / 1_000 + last.seconds)
     let work = Int64(last.seconds * 1_000)
     guard milliseconds + work > Self.traceMilliseconds else { return }
     if let traceWatch, Int64(traceWatch.seconds * 1_000) < Self.traceMilliseconds { return }
     traceWatch = Stopwatch()
+    traceCount += 1
     let names =
-      last.index == nil
+      last.isRead
       ? ["agreement among raft nodes before linearized reading", "range keys"]
       : ["process raft request", "apply"]
     let steps = zip(names, [milliseconds, work]).map {
@@ -99,33 +130,54 @@ package final class WorkTimes: MemberObserver {
     }
     log(
       .info,
-      "trace \(lastRequest)",
-      ["duration": .string("\(milliseconds + work)ms"), "steps": .array(steps)]
+      "trace[\(traceCount)] \(last.operation.kind?.rawValue ?? "transaction")",
+      ["duration": .milliseconds(milliseconds + work), "steps": .array(steps)]
     )
   }
 
-  private var lastRequest: String { last.index.map { "entry \($0)" } ?? "read-only range" }
-
-  private func warnIfSlow(_ seconds: Double) {
+  private func warnIfSlow(
+    _ request: @autoclosure () -> InternalRaftRequest.Request?,
+    prefix: @autoclosure () -> String,
+    _ seconds: Double
+  ) {
     guard seconds * 1_000 > Double(slowMilliseconds) else { return }
     slowCount += 1
     log(
       .warn,
       "apply request took too long",
       [
-        "took": .string("\(Int(seconds * 1_000))ms"),
-        "expected-duration": .string("\(slowMilliseconds)ms"), "request": .string(lastRequest),
+        "took": .milliseconds(Int64(seconds * 1_000)),
+        "expected-duration": .milliseconds(slowMilliseconds), "prefix": .string(prefix()),
+        "request": .string(request()?.logText ?? ""),
       ]
     )
   }
 
+  private func sorted(_ durations: [Operation: Histogram]) -> [(Operation, Histogram)] {
+    durations.sorted { "\($0.key.name) \($0.key.isSuccess)" < "\($1.key.name) \($1.key.isSuccess)" }
+  }
+
   /// Writes the metrics.
   package func write(to text: inout MetricsText) {
-    for (kind, work, durations) in [("apply", "entries", entries), ("range", "reads", reads)] {
-      let name = "etcd_server_\(kind)_duration_seconds"
-      text.begin(name, "The latency distribution of \(work).", "histogram")
-      text.lines(name, ["success": "false"], durations.refused)
-      text.lines(name, ["success": "true"], durations.succeeded)
+    let (apply, range, request) = (
+      "etcd_server_apply_duration_seconds", "etcd_server_range_duration_seconds",
+      "etcd_server_request_duration_seconds"
+    )
+    text.begin(apply, "The latency distribution of entries.", "histogram")
+    for (one, durations) in sorted(entries) {
+      let version = one.kind == .v2 ? "v2" : "v3"
+      text.lines(
+        apply,
+        ["op": one.name, "success": "\(one.isSuccess)", "version": version],
+        durations
+      )
+    }
+    text.begin(range, "The latency distribution of reads.", "histogram")
+    text.lines(range, ["success": "false"], reads.refused)
+    text.lines(range, ["success": "true"], reads.succeeded)
+    text.begin(request, "The latency distribution of answered requests.", "histogram")
+    for (one, durations) in sorted(requests) {
+      text.lines(request, ["success": "\(one.isSuccess)", "type": one.name], durations)
     }
     text.counter("etcd_server_slow_apply_total", "Slow entries and reads.", slowCount)
     text.histogram("etcd_debugging_lease_ttl_total", "TTLs of granted leases.", leaseTTLs)
@@ -138,5 +190,12 @@ package final class WorkTimes: MemberObserver {
     text.histogram(name + "pause_duration_milliseconds", "Steps of compactions.", compactionSteps)
     text.histogram(name + "total_duration_milliseconds", "Whole compactions.", compactions)
     text.gauge(name + "last", "Unix time of the last compaction.", lastCompactionSeconds)
+  }
+}
+
+extension RequestKind {
+  /// The name in metrics, such as `DeleteRange`.
+  fileprivate var metricName: String {
+    rawValue.split(separator: "_").map { $0.prefix(1).uppercased() + $0.dropFirst() }.joined()
   }
 }

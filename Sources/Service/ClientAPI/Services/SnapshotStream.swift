@@ -6,6 +6,7 @@ internal import GRPCFormat
 internal import MemberRunning
 internal import ProtoWire
 internal import SchemaFormat
+internal import SystemIO
 
 /// Sends a snapshot of the database in pieces, then its SHA-256.
 ///
@@ -16,6 +17,7 @@ final class SnapshotStream: StreamHandler {
   private var database: BackendSnapshot?
   private var version = ""
   private var digest = SHA256()
+  private let watch = Stopwatch()
 
   init(_ api: ClientAPI, _ call: Call) { (self.api, self.call) = (api, call) }
 
@@ -29,7 +31,10 @@ final class SnapshotStream: StreamHandler {
             version = storageVersion.description
           }
           api.measure(\.snapshot, call)
-          database = try api.runner.member.beginSnapshot()
+          let database = try api.runner.member.beginSnapshot()
+          self.database = database
+          let size = JSONValue.integer(database.byteCount)
+          api.log(.info, "sending database snapshot to client", ["total-bytes": size])
           drained()
         case .failure(let error): call.end(RPCError(error, api.release))
         }
@@ -47,6 +52,11 @@ final class SnapshotStream: StreamHandler {
         if piece.isEmpty {
           closed()
           send(digest.finalized(), remaining: 0)
+          api.log(
+            .info,
+            "successfully sent database snapshot to client",
+            ["total-bytes": .integer(database.byteCount), "took": .time(since: watch)]
+          )
           return call.end()
         }
         digest.update(piece.rawSpan)
