@@ -13,6 +13,15 @@ import time
 import urllib.error
 import urllib.request
 
+ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+
+
+def release_build(product):
+    """Builds one of our programs for release, and returns its path."""
+    command = ["swift", "build", "-c", "release", "--product", product]
+    subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
+    return os.path.join(ROOT, ".build/release", product)
+
 
 def peers_folder():
     """Where Tools/check peers puts the binaries: one folder for each version."""
