@@ -1,4 +1,5 @@
 internal import SystemIO
 
+ThisProcess.enlargeAllocatorCache()
 ThisProcess.ignoreClosedPipes()
 ThisProcess.exit(Program.run(Array(CommandLine.arguments.dropFirst())))

@@ -51,7 +51,7 @@ struct SlotTable<Key: SlotKey, Value: Sendable>: Sendable {
   ///
   /// Values are added and removed only with ``insert(_:)`` and ``remove(_:)``.
   subscript(key: Key) -> Value? {
-    @inline(__always) get { contains(key) ? values[key.slot] : nil }
+    @inline(__always) _read { if contains(key) { yield values[key.slot] } else { yield nil } }
     @inline(__always) _modify {
       if contains(key) {
         yield &values[key.slot]

@@ -100,7 +100,7 @@ extension Member {
   ///
   /// Streams and calls have separate limits, so that neither can starve the other.
   private func postponeResponse(on stream: StreamID) throws(MemberError) -> Bool {
-    let count = watches.unpreparedEventCount(on: stream)
+    let count = withWatches { $0.unpreparedEventCount(on: stream) }
     guard count > (isStoreBusy ? 0 : options.foregroundRowCountMax) else { return false }
     guard !isStoreBusy,
       largeReads.running.count(where: { $0.call == nil }) < options.backgroundReadCountMax,

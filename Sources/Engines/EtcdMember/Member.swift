@@ -316,6 +316,10 @@ extension Member {
   @inline(__always)
   func withNode<Value>(_ read: (inout RawNode) -> Value) -> Value { read(&node) }
 
+  /// Does the same for the watchers.
+  @inline(__always)
+  func withWatches<Value>(_ read: (inout WatchableStore) -> Value) -> Value { read(&watches) }
+
   /// Whether the member waits for a sync that it has asked for.
   package var isWaitingForSync: Bool { isSyncing }
   /// Whether this member leads.

@@ -40,3 +40,9 @@ int accept4(int descriptor, void *address, uint32_t *address_length, int flags);
 /// Writes changed pages of a file to the disk; with flag 2, `SYNC_FILE_RANGE_WRITE`, it only starts
 /// to. A `byte_count` of 0 means up to the end of the file.
 int sync_file_range(int file, long offset, long byte_count, unsigned int flags);
+
+/// Returns a value that the kernel has passed to the program at its start; 0 if there is none.
+unsigned long getauxval(unsigned long type);
+
+/// Gets the processors on which a thread may run, as a set of bits; 0 is the calling thread.
+int sched_getaffinity(int thread, unsigned long byte_count, void *processors);

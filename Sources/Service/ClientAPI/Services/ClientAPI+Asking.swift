@@ -27,12 +27,16 @@ extension ClientAPI {
     _ response: @escaping (ClientAnswer) -> Response?
   ) {
     let release = release
+    // A write is freed now, while it is in the processor's cache.
+    let read = mayWait && request.isRead ? request : nil
     reply.call.memberCall = runner.call(request, reply.call.context.credentials) { [self] result in
       switch result {
       case .success(let answer)
-      where mayWait && reply.call.exchange.hasBacklog && request.isRead && answer.exceeds(16 << 10):
+      where read != nil && reply.call.exchange.hasBacklog && answer.exceeds(16 << 10):
         // The read is repeated later, so that its answer does not wait in memory.
-        reply.call.exchange.afterBacklog { self.ask(request, reply, mayWait: false, response) }
+        reply.call.exchange.afterBacklog {
+          if let read { self.ask(read, reply, mayWait: false, response) }
+        }
       case .success(let answer)
       where answer.exceeds(Call.largeByteCount) && !runner.readers.isCongested:
         // Only few may wait there, because they do not count as backlog of their connection yet.

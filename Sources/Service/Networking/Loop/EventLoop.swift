@@ -8,6 +8,9 @@ package final class EventLoop {
   /// Monotonic time in milliseconds, read once per iteration.
   package private(set) var now = Poller.monotonicMilliseconds()
 
+  /// Whether the loop polls for a moment before it sleeps, while events follow each other closely.
+  package var mayPoll = false
+
   /// Receive buffer, shared by all sockets of the loop.
   let readBuffer = ReceiveBuffer(byteCount: 1 << 17)
   /// Buffer for one decrypted TLS record.
@@ -15,6 +18,7 @@ package final class EventLoop {
   /// Unused output buffers of connections.
   private var writeBuffers: [[UInt8]] = []
   private let poller: Poller
+  private var polling = BusyPolling()
   private let signal: LoopSignal
   private var sources: [Source] = []
   private var unflushed: [any EventSource] = []
@@ -42,7 +46,7 @@ package final class EventLoop {
   /// Serves sockets, timers and mailboxes until ``stop()``, or until a condition holds.
   package func run(until isDone: () -> Bool = { false }) {
     while !isStopped, !isDone() {
-      let count = poller.wait(milliseconds: timeout())
+      let count = waitForEvents()
       now = Poller.monotonicMilliseconds()
       for index in 0..<count { deliver(poller.event(at: index)) }
       runTimers()
@@ -90,6 +94,19 @@ package final class EventLoop {
 
   /// Closes a mailbox: what is sent to it from now on is lost.
   package func close<Value>(_ mailbox: Mailbox<Value>) { mailboxes[mailbox.number] = nil }
+
+  /// Waits for events or for the next timer; returns the number of events.
+  private func waitForEvents() -> Int {
+    let (timeout, watch) = (timeout(), mayPoll ? Stopwatch() : nil)
+    guard timeout != 0, let watch else { return poller.wait(milliseconds: timeout) }
+    var count = 0
+    while polling.isWorthIt, count == 0, watch.seconds < BusyPolling.seconds {
+      count = poller.wait(milliseconds: 0)
+    }
+    if count == 0 { count = poller.wait(milliseconds: timeout) }
+    polling.waitEnded(isShort: count > 0 && watch.seconds < BusyPolling.seconds)
+    return count
+  }
 
   private func timeout() -> Int64 {
     guard deferred.isEmpty, unflushed.isEmpty, !isStopped else { return 0 }
