@@ -23,15 +23,17 @@ private let allKeys = DeleteRangeRequest.with {
 }
 private let readAll = ClientRequest.request(.range(all))
 private let deleteAll = ClientRequest.request(.deleteRange(allKeys))
+private let slowWrite = ClientRequest.request(.txn(txn(.range(all), .put(.with { $0.key = [1] }))))
 private let readOne = ClientRequest.request(.range(.with { $0.key = [97] }))
 private let put = ClientRequest.request(.put(.with { $0.key = [122] }))
 private let grant = ClientRequest.request(.leaseGrant(.with { ($0.id, $0.ttl) = (1, 3) }))
 
 /// A member with six keys; more than `rowCountMax` of them are many.
-private func member(rowCountMax: Int = 2) throws -> LoneMember {
+private func member(rowCountMax: Int = 2, commitMilliseconds: Int64 = 100) throws -> LoneMember {
   let lone = try LoneMember(in: InMemoryFileSystem(), "") {
     ($0.segmentByteCount, $0.watch.fragmentByteCount) = (64 << 10, 100)
     ($0.foregroundRowCountMax, $0.backgroundReadCountMax) = (rowCountMax, 2)
+    $0.commitMilliseconds = commitMilliseconds
   }
   for (number, key) in keys.enumerated() { try lone.put(key, "\(number * 3 % 5)") }
   return lone
@@ -153,7 +155,7 @@ struct ApplyThreadTests {
     deleteAll, .defragment, .hash, .request(.compaction(.with { $0.revision = 3 })),
     .request(.leaseRevoke(.with { $0.id = 1 })), .request(.txn(txn(.deleteRange(allKeys)))),
     .request(.txn(txn(.txn(txn(.range(all)))))),
-    .request(.txn(txn(.range(all), .put(.with { $0.key = [1] })))),
+    slowWrite,
     .request(
       .txn(
         .with {
@@ -217,7 +219,7 @@ struct ApplyThreadTests {
     _ = try lone.ask(grant)
     lone.holdsApplyThread = true
     for _ in 0..<20 {
-      _ = lone.send(.request(.txn(txn(.range(all), .put(.with { $0.key = [1] })))))
+      _ = lone.send(slowWrite)
     }
     for _ in 0..<20 {
       lone.pass(300)
@@ -227,6 +229,51 @@ struct ApplyThreadTests {
     #expect(try lone.ask(.keepAlive(LeaseID(1))) == .renewed(ttl: 3))
     lone.pass(4_000)
     #expect(try lone.ask(.keepAlive(LeaseID(1))) == .renewed(ttl: 0))
+  }
+
+  @Test func `a lease that nobody renews expires even if the backlog never ends`() throws {
+    let lone = try member()
+    _ = try lone.ask(grant)
+    lone.holdsApplyThread = true
+    for _ in 0..<3 { _ = lone.send(slowWrite) }
+    for _ in 0..<40 {
+      _ = lone.send(slowWrite)
+      lone.pass(600)
+      lone.endHeldWork()
+    }
+    #expect(lone.member.counts.expiredLeases > 0)
+  }
+
+  @Test(arguments: [false, true])
+  func `an extension lets a late renewal succeed, unless the revocation was proposed`(
+    isProposed: Bool
+  ) throws {
+    let lone = try member(commitMilliseconds: 60_000)
+    lone.pass(100)
+    _ = try lone.ask(grant)
+    lone.pass(2_300)
+    lone.holdsApplyThread = true
+    for _ in 0..<3 { _ = lone.send(slowWrite) }
+    let renewal = lone.send(.keepAlive(LeaseID(1)))
+    _ = lone.send(slowWrite)
+    // The lease expires after 700 ms, and the member checks leases when the second entry ends.
+    for milliseconds: Int64 in [0, isProposed ? 700 : 600, 200, 400] {
+      lone.pass(milliseconds)
+      lone.endHeldWork()
+    }
+    lone.releaseThreads()
+    #expect(try lone.body(of: renewal) == .renewed(ttl: isProposed ? 0 : 3))
+  }
+
+  @Test func `a stream is no longer postponed once its waiting watcher is canceled`() throws {
+    let lone = try member()
+    let stream = lone.watchAll()
+    try lone.put("a", "new")
+    lone.holdsApplyThread = true
+    _ = (lone.send(.defragment), lone.responses())
+    try #require(lone.member.isPostponed(stream))
+    lone.member.handle(.with { $0.request = .cancel(WatchCancelRequest()) }, on: stream)
+    #expect(lone.responses().map(\.canceled) == [true] && !lone.member.isPostponed(stream))
   }
 
   @Test func `a leader that was paused renews leases during a defragmentation`() throws {

@@ -44,6 +44,21 @@ struct EventLoopTests {
     }
   }
 
+  @Test func `a loop polls while events follow each other closely, and rarely if it finds none`() {
+    func attemptCount(_ isShort: (_ number: Int, _ polls: Bool) -> Bool) -> Int {
+      var polling = BusyPolling()
+      return (0..<10_000).count { number in
+        let polls = polling.isWorthIt
+        polling.waitEnded(isShort: isShort(number, polls))
+        return polls
+      }
+    }
+    #expect(attemptCount { _, _ in false } == 0)
+    #expect(attemptCount { number, _ in number % 100 != 0 } > 9_800)
+    // On a shared processor, the polling itself keeps the client from sending.
+    #expect(attemptCount { _, polls in !polls } < 50)
+  }
+
   @Test(arguments: [1, 3])
   func `a pool returns each result to its caller, in order if it has one thread`(count: Int) throws
   {

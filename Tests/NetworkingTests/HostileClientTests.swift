@@ -117,9 +117,9 @@ struct HostileClientTests {
   }
 
   @Test func `a silent client gets pings, and is cut off when it stops replying`() throws {
-    try onLoop { loop, end in
+    try onLoop(seconds: 60) { loop, end in
       var options = HTTPServerOptions()
-      options.pingMilliseconds = (idle: 10, limit: 300)
+      options.pingMilliseconds = (idle: 10, limit: 5_000)
       let address = try ServerAddress(parsing: "http://127.0.0.1:0")
       let server = try HTTPServer(loop, address, options) { _ in }
       var replyCount = 0

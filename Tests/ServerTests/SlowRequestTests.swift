@@ -32,10 +32,12 @@ struct SlowRequestTests {
     var key = 10_000_000
     try cluster.wait("an entry and a read are slow") {
       key += 1
-      try cluster.call(0, "kv/txn", #"{"success":[{"request_put":{"key":"\#(key)"}},\#(ranges)]}"#)
+      let put = #"{"request_put":{"key":"\#(key)","value":"c2VjcmV0"}}"#
+      try cluster.call(0, "kv/txn", #"{"success":[\#(put),\#(ranges)]}"#)
       try cluster.call(0, "kv/txn", #"{"success":[\#(ranges)]}"#)
       let log = try cluster.log(0)
-      return log.contains(/took too long.*"txn:<success:<request_put:<key:.* value_size:0 >/)
+      #expect(!log.contains("secret") && !log.contains("c2VjcmV0"))
+      return log.contains(/took too long.*"txn:<success:<request_put:<key:.* value_size:6 >/)
         && log.contains(/took too long.*"read-only txn ".*request_range:<key:.*range_end:/)
     }
   }

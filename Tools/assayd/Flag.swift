@@ -106,6 +106,7 @@ struct FlagGroup {
       .duration("watch-progress-notify-interval", "10m0s", "Time between reports to watchers."),
       .text("config-file", "", "YAML or JSON file; etcd's other flags are then ignored."),
       .text("etcd-version", "3.5.30", "Release of etcd that is emulated."),
+      .bool("busy-polling", true, "Poll for a moment between requests that are close together."),
     ]
   )
 

@@ -50,7 +50,7 @@ final class Server {
     logSettings()
     do throws(NetworkError) {
       let loop = try EventLoop()
-      loop.mayPoll = ThisProcess.processorCount > 1
+      loop.mayPoll = options.settings.bool("busy-polling") && ThisProcess.hasSeveralProcessors
       self.loop = loop
       try loop.onSignals(EventLoop.stopSignals) { [self] in stop(by: $0) }
       begin(loop)

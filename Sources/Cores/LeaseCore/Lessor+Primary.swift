@@ -27,10 +27,14 @@ extension Lessor {
 
   /// Delays the expiry of all living leases by a pause in which nobody could renew them.
   ///
+  /// A lease that ``expiredLeases(now:countMax:)`` has returned stays expired, because its
+  /// revocation may be in the log.
+  ///
   /// - Complexity: O(*n* log *n*)
   package mutating func pause(from start: Instant, to end: Instant) {
     for id in records.keys.sorted() {
-      guard let expiry = records[id]?.expiry, expiry > start else { continue }
+      guard let expiry = records[id]?.expiry, expiry > start, deadlines.time(of: id) == expiry
+      else { continue }
       setExpiry(of: id, to: expiry.adding(milliseconds: end.milliseconds(since: start)))
     }
   }

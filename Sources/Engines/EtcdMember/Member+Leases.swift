@@ -5,6 +5,18 @@ package import LeaseCore
 internal import ProtoWire
 internal import RaftCore
 
+/// Entries that wait to be applied; renewals of leases wait behind them.
+struct Backlog {
+  /// The last entry that was waiting at ``start``.
+  var index: UInt64
+  var start: Instant
+  /// Since when all such waits have been long; ``start`` if the previous one was short.
+  var overloadStart: Instant
+
+  /// Whether a long wait extends the leases; otherwise a lasting overload would keep them for ever.
+  var extendsLeases: Bool { start.milliseconds(since: overloadStart) < 10_000 }
+}
+
 // Leases: only the leader lets them expire and renews them, without the log.
 extension Member {
   /// Renews a lease at once, if no user must be checked and nothing must be waited for.
@@ -79,21 +91,26 @@ extension Member {
     if confState.voters.count > 1, backlog == nil { extendLeases(from: now, to: next) }
   }
 
-  /// Measures how long committed entries wait, and does not charge a long wait to the leases.
+  /// Measures how long committed entries wait, and extends the leases by a long wait.
   ///
-  /// A renewal waits for all entries that were committed before it, however many tasks that takes.
+  /// A renewal waits for all entries that were committed before it, even if that takes many tasks.
   func followBacklog() {
-    if let (index, since) = backlog, index <= machine.appliedIndex {
+    var overloadStart = now
+    if let ended = backlog, ended.index <= machine.appliedIndex {
       backlog = nil
-      extendLeases(from: since, to: now)
+      if isLong(from: ended.start, to: now) { overloadStart = ended.overloadStart }
+      if ended.extendsLeases { extendLeases(from: ended.start, to: now) }
     }
-    if backlog == nil { backlog = unapplied.lastIndex.map { ($0, now) } }
+    guard backlog == nil, let index = unapplied.lastIndex else { return }
+    backlog = Backlog(index: index, start: now, overloadStart: overloadStart)
   }
 
   /// Extends all leases by a time in which nobody could renew them, unless it was short.
   private func extendLeases(from start: Instant, to end: Instant) {
     guard let leaderSince, isLong(from: max(start, leaderSince), to: end) else { return }
     leases.lessor.pause(from: max(start, leaderSince), to: end)
+    // A renewal may be waiting for the revocation of a lease that now lives again.
+    renewAgain()
   }
 
   private func isLong(from start: Instant, to end: Instant) -> Bool {
@@ -138,7 +155,7 @@ extension Member {
     }
   }
 
-  /// Tries the waiting renewals again, when a checkpoint is cleared or this member begins to lead.
+  /// Tries the waiting renewals again, after a checkpoint, an election, or an extension of leases.
   func renewAgain() {
     for (id, renewal) in renewals.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
       renewals[id] = nil
@@ -173,7 +190,7 @@ extension Member {
   func revokeExpiredLeases() {
     let free = min(revocationAllowance, Self.pendingRevocationCountMax - pendingRevocations.count)
     guard free > 0, isLeader else { return }
-    if let backlog, isLong(from: backlog.since, to: now) { return }
+    if let backlog, backlog.extendsLeases, isLong(from: backlog.start, to: now) { return }
     let expired = leases.lessor.expiredLeases(now: now, countMax: free)
     revocationAllowance = expired.count < free ? 0 : revocationAllowance - free
     let deadline = now.adding(milliseconds: options.requestMilliseconds)

@@ -70,7 +70,7 @@ extension Member {
   /// Counts and logs a membership change that was refused; other requests are ignored.
   func noteRefusal(of request: ClientRequest, _ error: ClientError) {
     switch (request, error) {
-    case (_, .notLeader): return
+    case (_, .notLeader), (_, .refused(.auth)): return
     case (.promoteMember, _): counts.failedPromotions[error.message, default: 0] += 1
     case (.addMember, _), (.removeMember, _): break
     case _: return

@@ -20,13 +20,13 @@ extension Member {
   func timerWentOff(_ timer: Timers.Purpose) throws(MemberError) {
     switch timer {
     case .tick: node.tick()
+    case .progress: watches.tickProgress()
     case .clients:
       if let removal, now.milliseconds(since: removal) >= Self.removalMilliseconds {
         return stopAfterRemoval()
       }
       expireCalls()
       expireReads()
-      reportProgress()
       reportSlowTransfers()
       checkCompactor()
       watches.moveVictims()

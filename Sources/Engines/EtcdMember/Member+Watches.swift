@@ -101,7 +101,10 @@ extension Member {
   /// Streams and calls have separate limits, so that neither can starve the other.
   private func postponeResponse(on stream: StreamID) throws(MemberError) -> Bool {
     let count = withWatches { $0.unpreparedEventCount(on: stream) }
-    guard count > (isStoreBusy ? 0 : options.foregroundRowCountMax) else { return false }
+    guard count > (isStoreBusy ? 0 : options.foregroundRowCountMax) else {
+      if !largeReads.waitingStreams.isEmpty { largeReads.waitingStreams.remove(stream) }
+      return false
+    }
     guard !isStoreBusy,
       largeReads.running.count(where: { $0.call == nil }) < options.backgroundReadCountMax,
       let (response, delivery) = watches.take(from: stream, header: header)
@@ -122,13 +125,6 @@ extension Member {
       member.watches.markReady(stream)
     }
     return true
-  }
-
-  /// Sends progress notifications at regular intervals to the watchers that requested them.
-  func reportProgress() {
-    guard nextProgress <= now else { return }
-    nextProgress = now.adding(milliseconds: options.watchProgressMilliseconds)
-    watches.tickProgress()
   }
 
   /// Sends unsynced watchers the events that they have missed.

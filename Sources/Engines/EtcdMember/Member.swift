@@ -58,8 +58,8 @@ package final class Member {
   /// The next of these steps, if it waits for the apply thread.
   var waitingStep: ReadySteps.Step?
   var unapplied = UnappliedEntries()
-  /// The last entry that was unapplied at some time; a renewal of that time would still wait for it.
-  var backlog: (index: UInt64, since: Instant)?
+  /// The wait for unapplied entries that is being measured, if any.
+  var backlog: Backlog?
   var applyThread = ApplyThread()
   /// Whether the entries that were known to be committed at the start have been applied.
   var hasStarted = false
@@ -145,8 +145,6 @@ package final class Member {
   var timers: Timers
   var compactor: Compactor
   var watches: WatchableStore
-  /// Time of the next progress notifications.
-  var nextProgress: Instant
 
   /// Starts a member on the files of its data directory.
   ///
@@ -180,7 +178,6 @@ package final class Member {
     timers = Timers(options, now)
     compactor = Compactor(options.autoCompaction, now)
     watches = WatchableStore(options: options.watch, revision: parts.machine.revision)
-    nextProgress = now.adding(milliseconds: options.watchProgressMilliseconds)
     followChanges()
     try checkClusterVersion(since: nil)
     try beginCheckAtStart()

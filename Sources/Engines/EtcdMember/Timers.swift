@@ -25,6 +25,8 @@ struct Timers {
     case corruption
     /// The leader compares the hashes after compactions; `compact-hash-check-time`.
     case compactions
+    /// Progress notifications to the watchers that have asked for them.
+    case progress
   }
 
   private var deadlines: [Instant]
@@ -43,6 +45,7 @@ struct Timers {
       case .housekeeping: 5_000
       case .corruption: options.corruptionCheckMilliseconds
       case .compactions: options.compactionCheckMilliseconds
+      case .progress: options.watchProgressMilliseconds
       }
     }
     deadlines = intervals.map {

@@ -107,6 +107,7 @@ final class RemotePeer {
   func write(on writer: StreamWriter, _ kind: StreamKind) {
     writers[kind]?.close()
     writers[kind] = writer
+    for reader in readers { reader.hurry() }
   }
 
   /// Forgets a stream that is closed.

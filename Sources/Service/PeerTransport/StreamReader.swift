@@ -45,6 +45,13 @@ final class StreamReader: HTTPResponseHandler {
     if call == nil { retry() }
   }
 
+  /// Opens the stream without waiting for the next attempt, because the member is known to run.
+  func hurry() {
+    guard let timer = redial.take() else { return }
+    network.loop.cancel(timer)
+    open()
+  }
+
   /// Opens the stream again, because the member has moved.
   func reopen() { call?.cancel() }
 

@@ -56,7 +56,7 @@ enum ProcessTable {
   }
 
   /// Reads a file of `/proc`, whose size is not known before; returns nil if it cannot be read.
-  private static func text(_ path: String) -> String? {
+  static func text(_ path: String) -> String? {
     guard case .success(let descriptor) = Descriptor.open(path, O_RDONLY) else { return nil }
     var bytes: [UInt8] = []
     var window = [UInt8](repeating: 0, count: 64 << 10)

@@ -1,5 +1,6 @@
 package import ByteCoding
 internal import Glibc
+internal import Synchronization
 
 /// The log of a server: one JSON object on each line of standard error.
 ///
@@ -45,6 +46,7 @@ package struct ServerLog: Sendable {
   /// Files that get each line, besides the streams.
   package var files: [LogFile] = []
   private let streams: [StandardStream]
+  private let sampler = LogSampler()
 
   /// A log that writes nothing.
   package static var none: ServerLog { ServerLog(.fatal, to: []) }
@@ -80,7 +82,8 @@ package struct ServerLog: Sendable {
     file: String = #fileID,
     line: Int = #line
   ) {
-    guard level >= self.level else { return }
+    let second = ThisProcess.timeOfDayMilliseconds / 1_000
+    guard level >= self.level, sampler.admits(message, in: second) else { return }
     var writer = JSONWriter()
     writer.beginObject()
     var bytes: [UInt8] = []
@@ -117,6 +120,23 @@ package struct ServerLog: Sendable {
     let clock = unsafe [date.tm_hour, date.tm_min, date.tm_sec].map { padded($0, 2) }
     let fraction = padded(time.tv_nsec / 1_000, 6)
     return "\(day.joined(separator: "-"))T\(clock.joined(separator: ":")).\(fraction)Z"
+  }
+}
+
+/// Thins out repeated messages, so that clients cannot flood the log.
+///
+/// > Source: `DefaultZapLoggerConfig` in `client/pkg/logutil/zap.go`, in etcd.
+final class LogSampler: Sendable {
+  private let counts = Mutex<(second: Int64, byMessage: [String: Int])>((0, [:]))
+
+  /// Whether a message is written: in each second, the first 100 times and then every 100th time.
+  func admits(_ message: String, in second: Int64) -> Bool {
+    counts.withLock { counts in
+      if counts.second != second { counts = (second, [:]) }
+      let count = counts.byMessage[message, default: 0] + 1
+      counts.byMessage[message] = count
+      return count <= 100 || count % 100 == 0
+    }
   }
 }
 

@@ -45,11 +45,32 @@ package enum ThisProcess {
   /// The process id.
   package static var id: Int { Int(getpid()) }
 
-  /// Number of processors on which the process may run; 0 if it is unknown.
-  package static var processorCount: Int {
+  /// Whether the process may use at least two processors, by its affinity and its control groups.
+  package static var hasSeveralProcessors: Bool {
     var bits = [UInt64](repeating: 0, count: 128)
     _ = unsafe sched_getaffinity(0, UInt(8 * bits.count), &bits)
-    return bits.reduce(0) { $0 + $1.nonzeroBitCount }
+    return bits.reduce(0) { $0 + $1.nonzeroBitCount } > 1
+      && processorQuotas(reading: ProcessTable.text).allSatisfy { $0 >= 2 }
+  }
+
+  /// The numbers of processors to which the control groups of the process limit it.
+  ///
+  /// > Source: cgroups(7); `cpu.max` in version 2, `cpu.cfs_quota_us` in version 1.
+  static func processorQuotas(reading text: (_ path: String) -> String?) -> [Double] {
+    let groups = (text("/proc/self/cgroup") ?? "").split(separator: "\n").map { line in
+      line.split(separator: "/").dropFirst()
+    }
+    let paths = groups.flatMap { names in
+      (0...names.count).map { names.prefix($0).map { "/" + $0 }.joined() }
+    }
+    return Set(paths).sorted().compactMap { path in
+      let old = ["quota", "period"].compactMap {
+        text("/sys/fs/cgroup/cpu\(path)/cpu.cfs_\($0)_us")
+      }
+      let limit = text("/sys/fs/cgroup\(path)/cpu.max") ?? old.joined(separator: " ")
+      let numbers = limit.split(whereSeparator: \.isWhitespace).compactMap { UInt64($0) }
+      return numbers.count == 2 ? Double(numbers[0]) / Double(numbers[1]) : nil
+    }
   }
 
   /// The name of the machine; empty if it is unknown.

@@ -92,7 +92,7 @@ package final class WorkTimes: MemberObserver {
       return
     }
     if operation.kind == .v2, case .v2(let request) = entry.request {
-      // A peer can propose any text.
+      // Unknown methods share one label, so that a peer cannot create metrics without limit.
       let isKnown = ["DELETE", "POST", "PUT", "QGET", "SYNC"].contains(request.method)
       operation.method = isKnown ? request.method : "unknown"
     }

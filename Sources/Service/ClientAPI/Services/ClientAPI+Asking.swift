@@ -27,7 +27,7 @@ extension ClientAPI {
     _ response: @escaping (ClientAnswer) -> Response?
   ) {
     let release = release
-    // A write is freed now, while it is in the processor's cache.
+    // Only reads are kept for a second attempt, so that the memory of a write is freed early.
     let read = mayWait && request.isRead ? request : nil
     reply.call.memberCall = runner.call(request, reply.call.context.credentials) { [self] result in
       switch result {

@@ -1,8 +1,8 @@
 /// Decides whether an event loop polls for a moment before it sleeps.
 ///
 /// Waking a thread takes about as long as serving a small request, and longer on a virtual machine.
-/// So the loop polls while events follow each other closely. Polling in vain wastes processor time,
-/// so each failure doubles the number of short waits until the next attempt.
+/// So the loop polls while events follow each other closely. An attempt that finds no event wastes
+/// processor time, so each such failure doubles the number of short waits until the next attempt.
 struct BusyPolling {
   /// Longest time for which the loop polls.
   static let seconds = 0.000_25
