@@ -185,14 +185,12 @@ enum Socket {
     name: String
   ) throws(NetworkError) -> Int32 {
     let descriptor = try open(address.family)
-    var one: Int32 = 1
-    unsafe setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &one, 4)
-    if options.sharesPort { unsafe setsockopt(descriptor, SOL_SOCKET, SO_REUSEPORT, &one, 4) }
+    set(SO_REUSEADDR, to: 1, of: descriptor, level: SOL_SOCKET)
+    if options.sharesPort { set(SO_REUSEPORT, to: 1, of: descriptor, level: SOL_SOCKET) }
     if address.family == AF_INET6 {
-      var isOnly: Int32 = 0
-      unsafe setsockopt(descriptor, Int32(IPPROTO_IPV6), IPV6_V6ONLY, &isOnly, 4)
+      set(IPV6_V6ONLY, to: 0, of: descriptor, level: Int32(IPPROTO_IPV6))
     }
-    // Accepted connections inherit the options of TCP.
+    // Accepted connections inherit this.
     sendAtOnce(descriptor)
     let isBound = unsafe address.with { unsafe bind(descriptor, $0, $1) } == 0
     guard isBound, Glibc.listen(descriptor, SOMAXCONN) == 0 else {
@@ -210,6 +208,7 @@ enum Socket {
       connection = unsafe accept4(listener, address, &length, flags)
     }
     let outcome = Outcome(Int(connection), "accept")
+    if connection >= 0 { keepAlive(connection) }
     return (outcome, address)
   }
 
@@ -223,6 +222,7 @@ enum Socket {
   ) throws(NetworkError) -> Int32 {
     let descriptor = try open(address.family)
     sendAtOnce(descriptor)
+    keepAlive(descriptor)
     let isBound =
       unsafe local?.family != address.family || local?.with { unsafe bind(descriptor, $0, $1) } == 0
     let isStarted =
@@ -273,18 +273,29 @@ enum Socket {
     return descriptor
   }
 
-  /// Idle time before TCP probes the other end, and between probes.
-  private static var probeSeconds: Int32 { 30 }
+  /// Sets TCP_NODELAY.
+  private static func sendAtOnce(_ descriptor: Int32) { set(TCP_NODELAY, to: 1, of: descriptor) }
 
-  /// Sets TCP_NODELAY, and keepalive to notice peers that have vanished.
-  private static func sendAtOnce(_ descriptor: Int32) {
-    var one: Int32 = 1
-    let size = socklen_t(MemoryLayout<Int32>.size)
-    unsafe setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY, &one, size)
-    unsafe setsockopt(descriptor, SOL_SOCKET, SO_KEEPALIVE, &one, size)
-    var seconds = probeSeconds
-    unsafe setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_KEEPIDLE, &seconds, size)
-    unsafe setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_KEEPINTVL, &seconds, size)
+  /// Lets TCP close a connection about five minutes after the other end has vanished.
+  ///
+  /// The times differ between connections. Otherwise the kernel sends thousands of probes at once,
+  /// its queue drops the same ones each time, and healthy connections are closed.
+  private static func keepAlive(_ descriptor: Int32) {
+    set(SO_KEEPALIVE, to: 1, of: descriptor, level: SOL_SOCKET)
+    set(TCP_KEEPIDLE, to: 30 + descriptor % 31, of: descriptor)
+    set(TCP_KEEPINTVL, to: 7 + descriptor % 8, of: descriptor)
+    set(TCP_KEEPCNT, to: 25, of: descriptor)
+  }
+
+  /// Sets an option, unless the socket has no such option.
+  private static func set(
+    _ option: Int32,
+    to value: Int32,
+    of descriptor: Int32,
+    level: Int32 = Int32(IPPROTO_TCP)
+  ) {
+    var value = value
+    unsafe setsockopt(descriptor, level, option, &value, socklen_t(MemoryLayout<Int32>.size))
   }
 }
 
