@@ -16,7 +16,9 @@ private struct LoggedSession {
   /// Runs the session with our server, or with another command.
   init(_ command: [String]? = nil) throws {
     // The long timeout keeps a busy machine from changing the leader.
-    let options = ["--snapshot-count=5", "--strict-reconfig-check=false", "--election-timeout=4000"]
+    let options = [
+      "--snapshot-count=5", "--strict-reconfig-check=false", "--election-timeout=4000",
+    ]
     cluster = try ServerCluster(3, options: options)
     if let command { for place in 0..<3 { cluster.members[place].command = command } }
     try cluster.startAll()

@@ -20,10 +20,10 @@ package struct SlowEntry: Sendable {
 }
 
 extension StateMachine {
-  /// Returns the next entry if it is slow to apply; else nil. Nothing changes.
+  /// Returns the next entry if it is slow to apply; else nil.
   ///
   /// Compactions and revocations of leases are slow, and so are requests whose ranges have more
-  /// than `keyCountMax` keys.
+  /// than `keyCountMax` keys. This call changes nothing.
   package func slowEntry(_ entry: EntryView, _ data: RawSpan, keyCountMax: Int) -> SlowEntry? {
     guard entry.type == .normal, entry.index > consistentIndex.position.index else { return nil }
     do {

@@ -25,7 +25,7 @@ internal import WatchCore
 package final class MemberRunner {
   /// The member; the loop's thread can read all its state except store, backend and lessor.
   package let member: Member
-  /// Runs large reads. Large responses are encoded here, too, so that reads cannot get ahead.
+  /// Runs large reads and encodes large responses, so that reads cannot get ahead of the encoding.
   package let readers: ThreadPool
   /// The connections with the other members; without them, messages are lost.
   package weak var peers: (any PeerLink)?

@@ -278,8 +278,8 @@ enum Socket {
 
   /// Lets TCP close a connection about five minutes after the other end has vanished.
   ///
-  /// The times differ between connections. Otherwise the kernel sends thousands of probes at once,
-  /// its queue drops the same ones each time, and healthy connections are closed.
+  /// The times differ between connections. Probes that are sent at once can overflow the kernel's
+  /// queue, and lost probes close healthy connections.
   private static func keepAlive(_ descriptor: Int32) {
     set(SO_KEEPALIVE, to: 1, of: descriptor, level: SOL_SOCKET)
     set(TCP_KEEPIDLE, to: 30 + descriptor % 31, of: descriptor)
