@@ -34,6 +34,9 @@ struct V2APITests {
         client.login = line == "AS" ? nil : String(line.dropFirst(3))
         return line
       }
+      // etcd 3.5.1 drops a membership change that follows another too closely, and answers 500. A
+      // read through the log in between gives its raft the time to note the first as applied.
+      if line.contains(" /v2/members") { try client.send("GET /v2/keys/?quorum=true") }
       return line + " -> " + described(try client.send(line))
     }
   }
