@@ -117,7 +117,7 @@ extension Member {
     if applied.removedSelf { removal = now }
   }
 
-  /// Tells the leases, the log and the client of an entry that was applied.
+  /// After an entry was applied: updates waiting renewals, logs it, and answers its client.
   private func conclude(_ entry: Entry, _ applied: Applied, since start: Instant) {
     if case .answered(let response) = applied.outcome {
       noteLeases(of: response)

@@ -13,7 +13,7 @@ struct Backlog {
   /// Since when all such waits have been long; ``start`` if the previous one was short.
   var overloadStart: Instant
 
-  /// Whether a long wait extends the leases; otherwise a lasting overload would keep them for ever.
+  /// Whether a long wait extends the leases; not after 10 s of overload, or they would never expire.
   var extendsLeases: Bool { start.milliseconds(since: overloadStart) < 10_000 }
 }
 

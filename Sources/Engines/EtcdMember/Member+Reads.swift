@@ -201,7 +201,7 @@ extension Member {
 
   /// Drops the waiting reads of clients that are gone; their calls get no answer.
   ///
-  /// Otherwise clients that time out and retry would fill the queue with work for nobody.
+  /// Otherwise clients that time out and retry would fill the queue with useless reads.
   ///
   /// - Complexity: O(*n*) in the waiting reads
   package func cancelReads(where isCanceled: (CallID) -> Bool) {

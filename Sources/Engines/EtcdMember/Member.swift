@@ -313,7 +313,7 @@ extension Member {
   @inline(__always)
   func withNode<Value>(_ read: (inout RawNode) -> Value) -> Value { read(&node) }
 
-  /// Does the same for the watchers.
+  /// Reads from the watchable store without copying it.
   @inline(__always)
   func withWatches<Value>(_ read: (inout WatchableStore) -> Value) -> Value { read(&watches) }
 

@@ -45,7 +45,7 @@ final class StreamReader: HTTPResponseHandler {
     if call == nil { retry() }
   }
 
-  /// Opens the stream without waiting for the next attempt, because the member is known to run.
+  /// Dials now instead of waiting for the next attempt, because the member has just connected.
   func hurry() {
     guard let timer = redial.take() else { return }
     network.loop.cancel(timer)

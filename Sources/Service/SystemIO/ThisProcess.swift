@@ -115,7 +115,7 @@ package enum ThisProcess {
 
   /// Lets `malloc` cache more small blocks for each thread; call this first of all.
   ///
-  /// By default it caches seven of a size, but a server frees those of a thousand requests at once.
+  /// The default is seven blocks of each size, but a server frees thousands of blocks at once.
   /// The larger cache makes it a fifth faster, and takes at most 35 MB for a thread.
   ///
   /// The C library reads its settings only when a program is loaded, so this executes the program

@@ -22,7 +22,7 @@ package struct HTTPServerOptions: Sendable {
   package var descriptorCountMax = Int.max
   /// Whether other sockets may listen on the same port.
   package var sharesPort = false
-  /// Silence after which an HTTP/2 client gets a ping, and the time limit for any reply to it.
+  /// Idle time after which an HTTP/2 client gets a ping, and the time limit for its reply.
   package var pingMilliseconds: (idle: Int64, limit: Int64)?
 
   /// Creates the default options.
