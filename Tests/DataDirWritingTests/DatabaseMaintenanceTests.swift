@@ -91,13 +91,28 @@ struct DatabaseMaintenanceTests {
     #expect((new.facts.rows ?? 0) < (old.facts.rows ?? 0))
   }
 
-  @Test func `a revision that cannot be compacted is refused`() throws {
+  @Test(arguments: [1, 2] as [Int64])
+  func `a revision that only the log has can be compacted`(ahead: Int64) throws {
     let disk = single()
-    let current = try #require(try report("demo", disk).facts.revision)
+    let stored = try #require(try report("demo", disk).facts.revision)
+    try write(.compact(at: stored + ahead), "demo", disk)
+    let new = try report("new", disk).facts
+    #expect(new.compactRevision == stored + ahead)
+    #expect(new.revision == stored + 2)
+    #expect(try Replayer(disk).replay("new").isClean)
+  }
+
+  @Test(arguments: [("demo", 2), ("backup.db", 0)] as [(String, Int64)])
+  func `a revision that cannot be compacted is refused`(path: String, unapplied: Int64) throws {
+    let disk = single()
+    let before = disk.files
+    let current = try #require(try report(path, disk).facts.revision) + unapplied
     #expect(throws: MaintenanceRefusal.futureRevision(current: current)) {
-      try write(.compact(at: current + 1), "demo", disk)
+      try write(.compact(at: current + 1), path, disk)
     }
-    #expect(throws: MaintenanceRefusal.self) { try write(.compact(at: 0), "demo", disk) }
+    #expect(throws: MaintenanceRefusal.self) { try write(.compact(at: 0), path, disk) }
+    #expect(disk.files == before)
+    #expect(try !disk.exists("new" + NewDirectory.partialSuffix))
   }
 
   @Test(arguments: [.compact(at: 3), .disarm] as [MaintenanceChange])

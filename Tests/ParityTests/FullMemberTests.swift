@@ -6,6 +6,27 @@ import ToolDriver
 @Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct FullMemberTests {
   @Test(arguments: Release.allCases)
+  func `a revision that a killed member had only in its log can be compacted`(
+    release: Release
+  ) throws {
+    let scratch = try Scratch()
+    let data = scratch.path("data")
+    let old = try Peer(release, data: data, options: ["--backend-batch-interval", "1h"])
+    // This commits the database, so that it has all its buckets.
+    try old.control("defrag")
+    for value in ["1", "2", "3"] { try old.control("put", "key", value) }
+    let revision = try old.identity()[2]
+    old.kill()
+
+    let new = scratch.path("new")
+    let run = try Tool.assay("db", "compact", data, "--revision", "\(revision)", "--output", new)
+    #expect(run.status == 0, "\(run.output)\(run.errors)")
+    let peer = try Peer(release, data: new)
+    #expect(try peer.control("get", "key", "--print-value-only") == "3\n")
+    #expect(throws: PeerError.self) { try peer.control("get", "key", "--rev", "\(revision - 1)") }
+  }
+
+  @Test(arguments: Release.allCases)
   func `a member with a full quota can write again`(release: Release) throws {
     let scratch = try Scratch()
     let quota = ["--quota-backend-bytes", "2000000"]

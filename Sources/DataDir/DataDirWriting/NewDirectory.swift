@@ -84,6 +84,17 @@ package struct NewDirectory: Sendable {
     try fileSystem.syncDirectory(old.parentDirectory)
   }
 
+  /// Removes the incomplete directory with all that was written to it.
+  ///
+  /// - Throws: `FileError` if something cannot be removed.
+  package func discard() throws(FileError) {
+    let tree = try FileCopy(fileSystem).tree(path)
+    for name in tree.files + tree.directories.reversed() {
+      try fileSystem.remove(path + "/" + name)
+    }
+    try fileSystem.remove(path)
+  }
+
   /// Sets owners, and makes all names durable; returns whether the owners are those of the model.
   @discardableResult
   private func prepare(like model: Ownership?) throws(FileError) -> Bool {

@@ -97,6 +97,9 @@ private func maintain(
     defer { source.close() }
     guard let change, let target = arguments.text(outputPath) else {
       output.line("the database is sound, at revision \(source.facts.revision)")
+      if source.unappliedEntryCount > 0 {
+        output.line("entries of the log that it lacks: \(source.unappliedEntryCount)")
+      }
       output.line("nothing was written; give \(change == nil ? "--revision and " : "")--output")
       return .clean
     }

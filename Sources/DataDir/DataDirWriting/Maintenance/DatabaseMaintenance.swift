@@ -65,7 +65,12 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
         .write(source.path, to: database)
     } else {
       try propose(change, in: new.path)
-      try applyLog(of: new.path, to: database)
+      do {
+        try applyLog(of: new.path, to: database, endingWith: change)
+      } catch let refusal as MaintenanceRefusal {
+        try new.discard()
+        throw refusal
+      }
     }
     let byteCount = try fileSystem.status(database).byteCount
     let ownership = try Ownership(directory: root, file: source.path, on: fileSystem)
@@ -113,7 +118,13 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
   }
 
   /// Writes the database as it is after the last entry of the new directory's log.
-  private func applyLog(of directory: String, to target: String) throws {
+  ///
+  /// - Throws: ``MaintenanceRefusal`` if the entries before the change make it impossible.
+  private func applyLog(
+    of directory: String,
+    to target: String,
+    endingWith change: MaintenanceChange
+  ) throws {
     let base = target + ".old"
     try FileCopy(fileSystem, progress: progress)
       .copy(source.path, to: base, byteCount: source.byteCount)
@@ -128,6 +139,11 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
       carriesOutCompactions: true,
       .file(base, on: fileSystem)
     )
+    if case .compact(let revision) = change, revision != outcome.compactRevision {
+      throw revision > outcome.revision
+        ? MaintenanceRefusal.futureRevision(current: outcome.revision)
+        : .alreadyCompacted(at: outcome.compactRevision)
+    }
     try rewrite(base, outcome, to: target)
     try fileSystem.remove(base)
   }
@@ -164,7 +180,10 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
     guard case .compact(let revision) = change else { return }
     let compacted = source.report.facts.compactRevision ?? 0
     if revision <= compacted { throw .alreadyCompacted(at: compacted) }
-    if revision > source.facts.revision { throw .futureRevision(current: source.facts.revision) }
+    // Entries that the database lacks may reach the revision, which shows when they are applied.
+    if revision > source.facts.revision, source.unappliedEntryCount == 0 {
+      throw .futureRevision(current: source.facts.revision)
+    }
   }
 
   /// Writes the changed database of a backup, which belongs to no log.

@@ -103,6 +103,12 @@ package struct CheckedDatabase: Sendable {
     }
   }
 
+  /// Number of entries of the log that the database lacks, as after a crash.
+  package var unappliedEntryCount: UInt64 {
+    let (last, applied) = (report.facts.walLastIndex ?? 0, facts.consistentIndex ?? 0)
+    return last > applied ? last - applied : 0
+  }
+
   /// The highest revision that the database knows.
   var lastRevision: Int64 {
     max(

@@ -47,6 +47,10 @@ package struct DatabaseContinuation {
     package var compaction: Compaction?
     /// Users whose password is in the log only as plain text, as in 3.4; their hash is empty.
     package var usersWithoutPassword: [String]
+    /// The current revision.
+    package var revision: Int64
+    /// The revision of the last compaction; -1 if there was none.
+    package var compactRevision: Int64
   }
 
   /// The rows that a compaction leaves.
@@ -163,7 +167,9 @@ package struct DatabaseContinuation {
     return Outcome(
       buckets: result.buckets,
       compaction: rows.compaction,
-      usersWithoutPassword: users
+      usersWithoutPassword: users,
+      revision: machine.store.currentRevision,
+      compactRevision: machine.store.compactRevision
     )
   }
 
