@@ -32,14 +32,32 @@ private struct KeyEstimate {
     return min(Int(share * Double(page.count)), page.count &- 1)
   }
 
-  /// Prefetches the start of a leaf's element table, and the half of the leaf that has the item.
-  ///
-  /// That half has the estimated place for any leaf that is at least half full.
+  /// Prefetches the start of a leaf's element table, and the part of the leaf that has the item.
   @inline(__always)
   func prefetch(leaf: Bytes) {
-    leaf.prefetch(from: 0, byteCount: leaf.count / 8)
+    let tableByteCount = leaf.count / 8
+    leaf.prefetch(from: 0, byteCount: tableByteCount)
     guard let share else { return }
-    leaf.prefetch(from: Int(share * Double(leaf.count / 2)), byteCount: leaf.count / 2)
+    // The item is here if the leaf is full, and half as far from the start if it is half full.
+    let offset = tableByteCount &+ Int(share * Double(leaf.count &- tableByteCount))
+    leaf.prefetch(from: offset / 2, byteCount: offset / 2)
+  }
+
+  /// Prefetches the header of a branch, and the elements and keys around the estimated item.
+  ///
+  /// - Parameters:
+  ///   - branch: The bytes of the branch.
+  ///   - count: The probable number of its items.
+  ///   - keyByteCount: The probable length of its keys.
+  @inline(__always)
+  func prefetch(branch: Bytes, count: Int, keyByteCount: Int) {
+    guard let share else { return }
+    let (index, line) = (Int(share * Double(count)), Bytes.cacheLineByteCount)
+    let element = index &* PageLayout.elementByteCount
+    let separator = count &* PageLayout.elementByteCount &+ index &* keyByteCount
+    branch.prefetch(from: 0, byteCount: line)
+    branch.prefetch(from: element &- 2 * line, byteCount: 6 * line)
+    branch.prefetch(from: separator &- 4 * line, byteCount: 10 * line)
   }
 }
 
@@ -66,7 +84,13 @@ extension Bucket {
       let position = isExact ? index : max(index &- 1, 0)
       let child = page.child(at: position)
       try estimate.descend(to: position, of: page)
-      if depth == leafDepth { estimate.prefetch(leaf: transaction.uncheckedPage(child)) }
+      let bytes = transaction.uncheckedPage(child)
+      if depth == leafDepth {
+        estimate.prefetch(leaf: bytes)
+        leafCountOfBranch = (7 &* leafCountOfBranch &+ page.count) / 8
+      } else if depth &+ 1 == leafDepth {
+        estimate.prefetch(branch: bytes, count: leafCountOfBranch, keyByteCount: key.count)
+      }
       page = try transaction.page(child)
     }
   }

@@ -44,6 +44,8 @@ package final class Bucket {
   var storedInline: Bytes?
   /// Number of branches above the leaf of the last lookup; tells the next one what to prefetch.
   var leafDepth = 0
+  /// Moving average of the number of leaves below a branch; also a hint for prefetching.
+  var leafCountOfBranch = 0
 
   /// Fill percent: how full pages are made in this transaction, from 0.1 to 1.
   ///
