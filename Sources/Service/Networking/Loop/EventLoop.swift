@@ -102,6 +102,8 @@ package final class EventLoop {
     var count = 0
     while polling.isWorthIt, count == 0, watch.seconds < BusyPolling.seconds {
       count = poller.wait(milliseconds: 0)
+      // The thread that the next event depends on may be waiting for this processor.
+      if count == 0 { Poller.yieldProcessor() }
     }
     if count == 0 { count = poller.wait(milliseconds: timeout) }
     polling.waitEnded(isShort: count > 0 && watch.seconds < BusyPolling.seconds)

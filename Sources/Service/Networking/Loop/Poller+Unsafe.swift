@@ -89,6 +89,9 @@ extension Poller {
     return Int64(time.tv_sec) * 1000 + Int64(time.tv_nsec) / 1_000_000
   }
 
+  /// Lets another thread run that is waiting for this processor.
+  static func yieldProcessor() { sched_yield() }
+
   /// Creates an eventfd.
   static func makeCounter() throws(NetworkError) -> Int32 {
     let counter = eventfd(0, O_NONBLOCK | O_CLOEXEC)
