@@ -74,6 +74,14 @@ final class ServerCluster {
   /// What a member has logged since its last start.
   func log(_ place: Int) throws -> String { try scratch.text(members[place].name + ".log") }
 
+  /// The environment of a running member, as `NAME=value`.
+  func environment(_ place: Int) throws -> [String] {
+    let id = try #require(members[place].process).processIdentifier
+    let file = try #require(FileHandle(forReadingAtPath: "/proc/\(id)/environ"))
+    let bytes = try file.readToEnd() ?? Data()
+    return bytes.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
+  }
+
   /// Sends a signal to a member; one that ends it is waited for.
   func signal(_ place: Int, _ signal: Int32) {
     guard let process = members[place].process, process.isRunning else { return }

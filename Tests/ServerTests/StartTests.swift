@@ -43,6 +43,15 @@ struct StartTests {
     }
   }
 
+  @Test(arguments: [false, true])
+  func `the server enlarges the cache of malloc, unless the user has settings`(has: Bool) throws {
+    let cluster = try ServerCluster(1)
+    cluster.members[0].command.insert(has ? "GLIBC_TUNABLES=" : "--unset=GLIBC_TUNABLES", at: 0)
+    try cluster.startAll()
+    let setting = try #require(cluster.environment(0).first { $0.hasPrefix("GLIBC_TUNABLES=") })
+    #expect(setting.contains("tcache_count") != has)
+  }
+
   @Test func `without a quorum peers and metrics are served, and clients wait`() throws {
     let cluster = try ServerCluster(2)
     let metrics = "http://127.0.0.1:\(ServerCluster.takePorts())"
