@@ -50,6 +50,9 @@ struct SlotTable<Key: SlotKey, Value: Sendable>: Sendable {
   /// Reads or changes a value in place; nil if it was removed.
   ///
   /// Values are added and removed only with ``insert(_:)`` and ``remove(_:)``.
+  ///
+  /// Swift copies a value to read a part of it, and so touches the memory of all its arrays. What
+  /// happens for each event therefore uses mutating methods, which work in place.
   subscript(key: Key) -> Value? {
     @inline(__always) _read { if contains(key) { yield values[key.slot] } else { yield nil } }
     @inline(__always) _modify {

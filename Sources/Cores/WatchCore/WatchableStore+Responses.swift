@@ -25,8 +25,8 @@ extension WatchableStore {
   /// Number of events in the next response of a stream, if it needs previous pairs or fragments.
   ///
   /// Otherwise 0: ``next(from:header:_:)`` then takes constant time, and does not read the history.
-  package func unpreparedEventCount(on stream: StreamID) -> Int {
-    streams[stream]?.unpreparedEventCount ?? 0
+  package mutating func unpreparedEventCount(on stream: StreamID) -> Int {
+    streams[stream]?.unpreparedEventCount() ?? 0
   }
 
   /// Removes the next response from a stream; the caller must add previous pairs and split it.

@@ -15,9 +15,9 @@ extension WatchableStore {
     currentRevision = revision
     guard synced.count > 0 else { return }
     for (serial, batch) in batches(of: events) {
-      guard let watcher = watchers[serial], revision >= watcher.minRevision else { continue }
-      watchers[serial]?.minRevision = revision + 1
-      guard !send(batch.events, to: watcher, revision: revision) else { continue }
+      guard let recipient = watchers[serial]?.advance(past: revision),
+        !send(batch.events, to: recipient, revision: revision), let watcher = watchers[serial]
+      else { continue }
       synced.remove(serial, watcher.range)
       watchers[serial]?.minRevision = revision + 1
       makeVictim(serial, batch)
@@ -185,7 +185,7 @@ extension WatchableStore {
     watcher.minRevision = max(watcher.minRevision, next)
     if let batch, batch.moreRevision != 0 { watcher.minRevision = batch.moreRevision }
     watchers[serial]?.minRevision = watcher.minRevision
-    if let batch, !send(batch.events, to: watcher, revision: currentRevision) {
+    if let batch, !send(batch.events, to: watcher.recipient, revision: currentRevision) {
       unsynced.remove(serial, watcher.range)
       makeVictim(serial, batch)
     } else if watcher.minRevision > currentRevision {
@@ -220,10 +220,7 @@ extension WatchableStore {
   ///
   /// A client may have more watchers of a key on one stream than the buffer has room for.
   package mutating func moveVictims(on stream: StreamID) -> Int {
-    if streams[stream]?.wasSkipped == true {
-      streams[stream]?.wasSkipped = false
-      isCatchingUp = true
-    }
+    if streams[stream]?.takeSkipped() == true { isCatchingUp = true }
     guard !victims.isEmpty else { return 0 }
     var (rest, movedCount) = (streams[stream]?.victims[...] ?? [], 0)
     defer { streams[stream]?.victims = Array(rest) }
@@ -232,7 +229,7 @@ extension WatchableStore {
         continue
       }
       // With this batch, the watcher has received everything below `minRevision`.
-      _ = send(batch.events, to: watcher, revision: watcher.minRevision - 1)
+      _ = send(batch.events, to: watcher.recipient, revision: watcher.minRevision - 1)
       movedCount += 1
       victims.remove(serial)
       if watcher.minRevision > currentRevision {
@@ -252,10 +249,10 @@ extension WatchableStore {
   ///
   /// If all events are filtered out, nothing is sent, because clients treat an empty response as
   /// progress.
-  private mutating func send(_ events: [Event], to watcher: Watcher, revision: Int64) -> Bool {
-    let left = watcher.delivery.filter(events)
+  private mutating func send(_ events: [Event], to recipient: Recipient, revision: Int64) -> Bool {
+    let left = recipient.delivery.filter(events)
     guard !left.isEmpty else { return true }
-    return enqueue(watcher.id, on: watcher.stream, as: watcher.delivery) {
+    return enqueue(recipient.id, on: recipient.stream, as: recipient.delivery) {
       $0.header = .with { $0.revision = revision }
       $0.events = left
     }
@@ -276,7 +273,9 @@ extension WatchableStore {
     as delivery: Delivery = Delivery(),
     _ set: (inout WatchResponse) -> Void
   ) -> Bool {
-    guard streams[stream]?.isFull(options) != true else { return false }
+    guard streams[stream]?.isFull(options) != true else {
+      return false
+    }
     var response = WatchResponse.with { $0.watchID = id.rawValue }
     set(&response)
     var waiting = Waiting(id: id, response: response, delivery: delivery, isControl: false)

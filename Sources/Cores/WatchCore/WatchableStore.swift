@@ -97,9 +97,7 @@ package struct WatchableStore: Sendable {
 
   /// Makes ``takeReadyStreams()`` return a stream.
   package mutating func markReady(_ stream: StreamID) {
-    guard streams[stream]?.isReady == false else { return }
-    streams[stream]?.isReady = true
-    readyStreams.append(stream)
+    if streams[stream]?.markReady() == true { readyStreams.append(stream) }
   }
 
   // MARK: - Requests

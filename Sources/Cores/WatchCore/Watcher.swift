@@ -27,6 +27,22 @@ struct Watcher: Sendable {
   var state: State
   /// Whether to send progress at the next tick; nil if the client did not request it.
   var isProgressDue: Bool?
+
+  var recipient: Recipient { Recipient(stream: stream, id: id, delivery: delivery) }
+
+  /// Moves on to the next revision; nil if the watcher does not want the events of this one.
+  mutating func advance(past revision: Int64) -> Recipient? {
+    guard revision >= minRevision else { return nil }
+    minRevision = revision + 1
+    return recipient
+  }
+}
+
+/// Where and how the events of a watcher are sent; it is copied without reference counting.
+struct Recipient {
+  let stream: StreamID
+  let id: WatchID
+  let delivery: Delivery
 }
 
 /// How a client wants the events of a watcher.
@@ -79,6 +95,8 @@ struct Waiting: Equatable, Sendable {
 /// creation is confirmed or after its cancellation, and progress is sent only after the events that
 /// it covers.
 ///
+/// Two methods that only read are mutating, so that a ``SlotTable`` does not copy the stream.
+///
 /// > Deviation: upstream uses two channels, and holds events back until the creation is confirmed.
 ///
 /// > Source: features.md W-1, W-5, W-9; upstream `server/storage/mvcc/watcher.go`, `watchStream`;
@@ -106,16 +124,22 @@ struct WatchStream: Sendable {
   var eventCount: Int { queue.count - head - controlCount }
 
   /// See ``WatchableStore/unpreparedEventCount(on:)``.
-  var unpreparedEventCount: Int {
+  mutating func unpreparedEventCount() -> Int {
     guard head < queue.count, queue[head].delivery.prevKV || queue[head].delivery.allowsFragments
     else { return 0 }
     return queue[head].response.events.count
   }
 
   /// Whether the buffer takes no more events.
-  func isFull(_ options: WatchOptions) -> Bool {
+  mutating func isFull(_ options: WatchOptions) -> Bool {
     eventCount >= options.bufferCount || byteCount >= options.bufferByteCount
   }
+
+  /// Sets ``isReady``, and returns whether it was not set before.
+  mutating func markReady() -> Bool { !exchange(&isReady, with: true) }
+
+  /// Returns ``wasSkipped``, and resets it.
+  mutating func takeSkipped() -> Bool { exchange(&wasSkipped, with: false) }
 
   mutating func append(_ item: Waiting) {
     byteCount += item.byteCount

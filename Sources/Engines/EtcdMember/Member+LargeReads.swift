@@ -12,6 +12,10 @@ struct LargeReads {
   var waiting: [WaitingRead] = []
   /// Watch streams whose next response waits for the store or for a reader.
   var waitingStreams: Set<StreamID> = []
+  /// The same streams, in the order in which they began to wait; some may no longer wait.
+  var streamQueue: [StreamID] = []
+  /// Streams whose wait has ended, in the same order; they are served before all others.
+  var resumedStreams: [StreamID] = []
   /// The next response of the streams that needed a reader; empty until it has finished.
   var watchResponses: [StreamID: [WatchResponse]] = [:]
 }
@@ -110,7 +114,8 @@ extension Member {
   /// Continues with the reads and watch streams that have waited for the store or for a reader.
   func resumeReads() throws(MemberError) {
     guard !isStoreBusy else { return }
-    for stream in exchange(&largeReads.waitingStreams, with: []) { watches.markReady(stream) }
+    largeReads.resumedStreams += exchange(&largeReads.streamQueue, with: [])
+    largeReads.waitingStreams = []
     while hasFreeReader, let read = largeReads.waiting.first {
       try answer(read)
       largeReads.waiting.removeFirst()

@@ -66,8 +66,11 @@ extension Member {
   /// Returns the streams that have had a response to send since the last call.
   ///
   /// Call this after each event, and then ``nextWatchResponse(on:)`` for each of them until there is
-  /// none.
-  package func takeReadyWatchStreams() -> [StreamID] { watches.takeReadyStreams() }
+  /// none. Keep their order, so that a stream that has waited for a reader gets its turn.
+  package func takeReadyWatchStreams() -> [StreamID] {
+    guard !largeReads.resumedStreams.isEmpty else { return watches.takeReadyStreams() }
+    return exchange(&largeReads.resumedStreams, with: []) + watches.takeReadyStreams()
+  }
 
   /// Removes and returns the next response of a stream, in its fragments; nil if there is none now.
   package func nextWatchResponse(on stream: StreamID) -> [WatchResponse]? {
@@ -100,7 +103,7 @@ extension Member {
   ///
   /// Streams and calls have separate limits, so that neither can starve the other.
   private func postponeResponse(on stream: StreamID) throws(MemberError) -> Bool {
-    let count = withWatches { $0.unpreparedEventCount(on: stream) }
+    let count = watches.unpreparedEventCount(on: stream)
     guard count > (isStoreBusy ? 0 : options.foregroundRowCountMax) else {
       if !largeReads.waitingStreams.isEmpty { largeReads.waitingStreams.remove(stream) }
       return false
@@ -109,7 +112,7 @@ extension Member {
       largeReads.running.count(where: { $0.call == nil }) < options.backgroundReadCountMax,
       let (response, delivery) = watches.take(from: stream, header: header)
     else {
-      largeReads.waitingStreams.insert(stream)
+      if largeReads.waitingStreams.insert(stream).inserted { largeReads.streamQueue.append(stream) }
       return true
     }
     let addPreviousPairs = delivery.prevKV ? store.planPreviousPairs(of: response.events) : nil

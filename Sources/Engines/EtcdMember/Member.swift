@@ -313,10 +313,6 @@ extension Member {
   @inline(__always)
   func withNode<Value>(_ read: (inout RawNode) -> Value) -> Value { read(&node) }
 
-  /// Reads from the watchable store without copying it.
-  @inline(__always)
-  func withWatches<Value>(_ read: (inout WatchableStore) -> Value) -> Value { read(&watches) }
-
   /// Whether the member waits for a sync that it has asked for.
   package var isWaitingForSync: Bool { isSyncing }
   /// Whether this member leads.

@@ -361,7 +361,9 @@ package final class MemberRunner {
   }
 
   /// Number of watch streams that are served between two writes to the sockets.
-  private static var watchGroupCount: Int { 32 }
+  ///
+  /// Streams share connections, and a write costs as much as several events.
+  private static var watchGroupCount: Int { 256 }
 
   private func setAlarm() {
     // A member that has stopped has no timers any more.
