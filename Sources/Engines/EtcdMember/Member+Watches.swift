@@ -104,7 +104,7 @@ extension Member {
   /// Streams and calls have separate limits, so that neither can starve the other.
   private func postponeResponse(on stream: StreamID) throws(MemberError) -> Bool {
     let count = watches.unpreparedEventCount(on: stream)
-    guard count > (isStoreBusy ? 0 : options.foregroundRowCountMax) else {
+    guard count > 0, isStoreBusy || count > options.foregroundRowCountMax else {
       if !largeReads.waitingStreams.isEmpty { largeReads.waitingStreams.remove(stream) }
       return false
     }
