@@ -1,4 +1,5 @@
 import EtcdMessages
+import Foundation
 import Networking
 import ProtoWire
 import Testing
@@ -25,6 +26,20 @@ struct GracefulStopTests {
     try cluster.beginToStop(0)
     let end = ContinuousClock.now + .milliseconds(300)
     try cluster.wait("some time has passed") { ContinuousClock.now > end }
+  }
+
+  @Test func `a leader without a connected peer does not wait for a successor`() throws {
+    let pair = try ServerCluster(2)
+    try pair.startAll()
+    let leader = try pair.leader()
+    let earlierCount = try pair.log(leader).count
+    func log() throws -> Substring { try pair.log(leader).dropFirst(earlierCount) }
+    pair.signal(1 - leader, SIGKILL)
+    try pair.wait("the leader has lost its peer") { try log().contains("peer became inactive") }
+    pair.signal(leader, SIGTERM)
+    // On a busy machine, the leader may notice first that it has no quorum.
+    let hasSteppedDown = try pair.log(leader).contains("stepped down to follower")
+    #expect(try log().contains("etcdserver: unhealthy cluster") || hasSteppedDown)
   }
 
   @Test func `a call that is open at a stop is answered`() throws {

@@ -76,8 +76,8 @@ final class ServerCluster {
 
   /// The environment of a running member, as `NAME=value`.
   func environment(_ place: Int) throws -> [String] {
-    let id = try #require(members[place].process).processIdentifier
-    let file = try #require(FileHandle(forReadingAtPath: "/proc/\(id)/environ"))
+    let path = try processFolder(place) + "/environ"
+    let file = try #require(FileHandle(forReadingAtPath: path))
     let bytes = try file.readToEnd() ?? Data()
     return bytes.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
   }

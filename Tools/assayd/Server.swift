@@ -270,6 +270,9 @@ final class Server {
     guard let runner, runner.member.isLeader, runner.member.cluster.voters.count > 1 else {
       return finishCalls(loop)
     }
+    guard runner.member.longestConnected != nil else {
+      return transferFailed(.unhealthy, runner, loop)
+    }
     runner.tell { $0.prepareToStop() }
     let deadline = loop.now + 1_000
     waitForSuccessor(runner, loop, until: deadline)
@@ -279,16 +282,17 @@ final class Server {
     let leader = runner.member.leader
     let hasSuccessor = leader != 0 && leader != runner.member.id
     guard !hasSuccessor else { return finishCalls(loop) }
-    guard loop.now < deadline else {
-      let error = JSONValue.string(ClientError.timeoutLeaderTransfer.message)
-      log(
-        .warn,
-        "leadership transfer failed",
-        ["local-member-id": .id(runner.member.id), "error": error]
-      )
-      return finishCalls(loop)
-    }
+    guard loop.now < deadline else { return transferFailed(.timeoutLeaderTransfer, runner, loop) }
     loop.after(milliseconds: 10) { [self] in waitForSuccessor(runner, loop, until: deadline) }
+  }
+
+  private func transferFailed(_ error: ClientError, _ runner: MemberRunner, _ loop: EventLoop) {
+    log(
+      .warn,
+      "leadership transfer failed",
+      ["local-member-id": .id(runner.member.id), "error": .string(error.message)]
+    )
+    finishCalls(loop)
   }
 
   /// Takes no more calls, and stops when clients have their responses or at the request timeout.

@@ -59,7 +59,7 @@ extension Member {
   /// The voter that has been connected for longest, which takes over leadership.
   ///
   /// > Source: features.md ES-6; `longestConnected`.
-  var longestConnected: UInt64? {
+  package var longestConnected: UInt64? {
     machine.cluster.voters.map(\.id)
       .filter { $0 != id && connections[$0] != nil }
       .min { (connections[$0] ?? now) < (connections[$1] ?? now) }
