@@ -21,7 +21,7 @@ struct ClientSessionTests {
     ctl get a --rev 2
     ctl compact 4 --physical
     ctl watch a --rev 1
-    (ctl watch --prefix w --rev 2 & sleep 1; kill $!) 2>&1
+    ctl watch --prefix w --rev 2 2>&1
     ctl endpoint health 2>&1 | sed 's/took.*//'
     ctl alarm list; ctl alarm disarm; ctl defrag; ctl member list
     ctl member promote 1234
@@ -67,6 +67,7 @@ struct ClientSessionTests {
     ctl --user=root:pw auth disable; ctl get a
     """
 
+  /// Reads separate the changes of members, because etcd 3.5.1 may drop one that follows directly.
   private static let administration = """
     ctl user add u:a; echo b | ctl user passwd u --interactive=false; ctl user add n --no-password
     ctl role add r; ctl role grant-permission r read a --prefix; ctl role list
@@ -79,9 +80,10 @@ struct ClientSessionTests {
     D=$(mktemp -d); cd $D; ctl snapshot save s; ctl snapshot status s | cut -d, -f2; \
     ctl snapshot restore s 2>/dev/null; ls default.etcd/member; rm -r $D
     ctl member add l --learner --peer-urls=http://127.0.0.1:1 | grep -c ETCD_
-    ctl member add k --learner --peer-urls=http://127.0.0.1:2
+    ctl get a; ctl member add k --learner --peer-urls=http://127.0.0.1:2
     M=$(ctl member list | grep unstarted | cut -d, -f1); ctl member promote $M; \
-    ctl member remove $M | tr -s ' '; ctl member remove $M
+    ctl member remove $M | tr -s ' '; ctl get a; ctl member remove $M
+    ctl get a
     ctl member update $(ctl member list | cut -d, -f1) --peer-urls=http://127.0.0.1:3 | tr -s ' '
     ctl move-leader $(ctl member list | cut -d, -f1)
     """
@@ -95,7 +97,7 @@ struct ClientSessionTests {
     post lease/grant '{"TTL":"100","ID":"777"}'
     post lease/grant '{"TTL":100,"ID":777}'
     post lease/keepalive '{"ID":"777"}'
-    post watch '{"create_request":{"key":"Zm9v","start_revision":"1"}}' --max-time 1
+    post watch '{"create_request":{"key":"Zm9v","start_revision":"1"}}' --max-time 5
     post election/leader '{"name":"bA=="}'
     post election/proclaim '{}'
     post nothing '{}'

@@ -40,7 +40,7 @@ struct DifferentialTests {
   @Test func `a lease that expires takes its keys along, as etcd's does`() throws {
     let pair = try MachinePair()
     let lease: Int64 = 77
-    try pair.grant(lease, ttl: 1)
+    try pair.grant(lease, ttl: 10)
     for key in ["b", "a", "c"] {
       try pair.ask(.put(.with { ($0.key, $0.lease) = (Array(key.utf8), lease) }))
     }

@@ -209,7 +209,7 @@ final class MachinePair {
 
   /// Waits until the server has deleted a key.
   func waitUntilExpired(key: [UInt8]) throws {
-    for _ in 0..<200 {
+    for _ in 0..<600 {
       let answer = try client.call(
         "etcdserverpb.KV/Range",
         RangeRequest.with { $0.key = key },

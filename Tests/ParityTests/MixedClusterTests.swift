@@ -12,6 +12,8 @@ struct MixedClusterTests {
       .split(separator: " ").last ?? ""
     return Set(
       try cluster.members.indices.map { place in
+        // HashKV does not wait until a follower has the revision; a read does.
+        try cluster.control(place, "get", "x")
         let answer = try cluster.control(place, "endpoint", "hashkv", "--rev", String(revision))
         return String(answer.split(separator: " ").last ?? "")
       }
@@ -20,31 +22,36 @@ struct MixedClusterTests {
 
   private func put(_ count: Int, _ value: String, _ cluster: PeerCluster) throws {
     for number in 0..<count {
-      try cluster.control(number % cluster.members.count, "put", "k\(number % 7)", value)
+      try putAgainAndAgain("k\(number % 7)", value, cluster, number % cluster.members.count)
     }
   }
 
-  /// Puts a key until it succeeds; without the leader that was killed, the others need an election.
-  private func putAgainAndAgain(_ key: String, _ cluster: PeerCluster, _ place: Int) throws {
+  /// Puts a key until it succeeds; a killed leader or a busy machine causes an election.
+  private func putAgainAndAgain(
+    _ key: String,
+    _ value: String,
+    _ cluster: PeerCluster,
+    _ place: Int
+  ) throws {
     for _ in 0..<10 {
       do {
-        try cluster.control(place, "put", key, "first")
+        try cluster.control(place, "put", key, value)
         return
       } catch is PeerError {
         // Nobody leads yet, or the request was lost with the old leader.
         continue
       }
     }
-    try cluster.control(place, "put", key, "first")
+    try cluster.control(place, "put", key, value)
   }
 
   @Test(arguments: Release.allCases)
   func `each member leads a cluster of both, and they agree`(release: Release) throws {
     let scratch = try Scratch()
     let cluster = PeerCluster(release, in: scratch.path)
-    try cluster.start(0, program: .assayd)
-    try cluster.start(1, program: .assayd)
-    try cluster.start(2)
+    for (place, program) in [PeerCluster.Program.assayd, .assayd, .etcd].enumerated() {
+      try cluster.start(place, program: program, options: ["--election-timeout=5000"])
+    }
     for place in 0..<3 { try cluster.waitForLeader(place) }
     for place in 0..<3 {
       let id = try cluster.control(place, "endpoint", "status").split(separator: ", ")[1]
@@ -67,10 +74,9 @@ struct MixedClusterTests {
     for program in [PeerCluster.Program.assayd, .etcd] {
       for place in 0..<3 {
         cluster.kill(place)
-        try putAgainAndAgain("\(program)/\(place)", cluster, (place + 1) % 3)
         // Enough for the others to save a snapshot; `MixedServerTests` makes them send one.
         for number in 0..<120 {
-          try cluster.control((place + 1) % 3, "put", "\(program)/\(place)", "\(number)")
+          try putAgainAndAgain("\(program)/\(place)", "\(number)", cluster, (place + 1) % 3)
         }
         try cluster.start(place, program: program)
         try cluster.waitForLeader(place)

@@ -81,6 +81,8 @@ struct WrittenLogTests {
       let peer = try Peer(release, data: path, options: ["--snapshot-count", "20"])
       #expect(try peer.facts().revision == facts.revision + Int64(31 * round - 1))
       try peer.control("put", "theirs", "\(round)")
+      // A lone etcd may answer a put before it writes its log (etcd#14370); a read waits for that.
+      try peer.control("get", "theirs")
       peer.kill()
     }
     let (_, contents) = try start(path, release)

@@ -68,8 +68,11 @@ private struct LoggedSession {
     let id = #""ID":"\#(try #require(added.jsonValue("ID")))""#
     // etcd logs the refusal only if a follower has forwarded the request.
     try provoke((place + 1) % 3, "cluster/member/promote", "{\(id)}")
-    try cluster.call(place, "cluster/member/update", "{\(id),\(urls[1])}")
-    try cluster.call(place, "cluster/member/remove", "{\(id)}")
+    for (method, body) in [("update", "{\(id),\(urls[1])}"), ("remove", "{\(id)}")] {
+      // etcd 3.5.1 may drop a change that follows another one directly; a read waits long enough.
+      try cluster.call(place, "kv/range", #"{"key":"YQ=="}"#)
+      try cluster.call(place, "cluster/member/" + method, body)
+    }
   }
 
   private func changeUsers(_ place: Int) throws {

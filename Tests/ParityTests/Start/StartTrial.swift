@@ -126,16 +126,16 @@ struct StartTrial {
     )
   }
 
-  /// The lower of two ports that no other trial of this run uses.
+  /// The lower of two ports that no other test of this run uses.
   private static func takePorts() -> Int {
     lastPort.withLock { port in
-      port = port >= 32_000 ? 27_000 : port + 2
+      port = port >= 22_998 ? 18_000 : port + 2
       return port
     }
   }
 
   private static let lastPort = Mutex(
-    27_000 + 2 * Int(ProcessInfo.processInfo.processIdentifier % 2000)
+    18_000 + 2 * Int(ProcessInfo.processInfo.processIdentifier % 2000)
   )
 }
 

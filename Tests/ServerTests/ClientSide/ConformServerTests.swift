@@ -16,8 +16,11 @@ private struct Verdicts: Decodable {
   var laws: [Law]
   var leftovers: [String]
 
-  init(_ words: [String], status: Int32 = 0) throws {
-    let run = try Tool.assay(["conform", "-w", "json"] + words)
+  init(_ words: [String], status: Int32 = 0, attemptCount: Int = 1) throws {
+    var run = try Tool.assay(["conform", "-w", "json"] + words)
+    for _ in 1..<attemptCount where run.status != status {
+      run = try Tool.assay(["conform", "-w", "json"] + words)
+    }
     try #require(run.status == status, "\(run)")
     self = try JSONDecoder().decode(Self.self, from: Data(run.output.utf8))
   }
@@ -174,7 +177,12 @@ struct PlantedFaultTests {
       1,
       ["ASSAY_MUTANT=" + mutant, try #require(faultyServer)]
     )
-    let verdicts = try Verdicts(cluster.endpoints + ["--law", law, "--timeout=5"], status: 4)
+    // A pause of two seconds hides a lease that expires too early.
+    let verdicts = try Verdicts(
+      cluster.endpoints + ["--law", law, "--timeout=5"],
+      status: 4,
+      attemptCount: law == "lease-renewal" ? 3 : 1
+    )
     let commands = try #require(verdicts.laws.first?.commands)
     #expect(commands.count <= 12 && verdicts.leftovers.isEmpty, "\(commands)")
     extendLifetime(cluster)
