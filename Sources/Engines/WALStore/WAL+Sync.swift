@@ -217,6 +217,11 @@ package struct LogSync: Sendable {
 
   let target: Target
 
+  /// Lets the disk begin to write the records, so that ``run()`` has less to wait for.
+  package func startWriteback() {
+    if case .records(let file) = target { file.startWriteback() }
+  }
+
   /// Waits until the disk has stored everything.
   ///
   /// - Returns: The error if the sync failed, for ``WAL/syncEnded(_:)``; else nil.

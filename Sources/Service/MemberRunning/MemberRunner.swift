@@ -304,6 +304,7 @@ package final class MemberRunner {
       runOnDiskThread(sync)
       return member.syncBegan()
     }
+    sync.startWriteback()
     plannedSync = sync
     loop.post { [self] in
       // The other members write their logs meanwhile.

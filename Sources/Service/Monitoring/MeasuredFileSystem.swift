@@ -144,6 +144,8 @@ private struct MeasuredFile: WritableFile {
 
   func allocate(byteCount: Int) throws(FileError) { try file.allocate(byteCount: byteCount) }
 
+  func startWriteback() { file.startWriteback() }
+
   func sync() throws(FileError) {
     let watch = Stopwatch()
     try file.sync()
