@@ -27,15 +27,26 @@ func module(_ path: String, _ imports: [Target.Dependency], _ more: SwiftSetting
 }
 
 /// A program in `Tools`.
-func tool(_ name: String, _ imports: [Target.Dependency], exclude: [String] = []) -> Target {
+func tool(
+  _ name: String,
+  _ imports: [Target.Dependency],
+  exclude: [String] = [],
+  linking: [LinkerSetting] = []
+) -> Target {
   .executableTarget(
     name: name,
     dependencies: imports,
     path: "Tools/" + name,
     exclude: exclude,
-    swiftSettings: strict
+    swiftSettings: strict,
+    linkerSettings: linking
   )
 }
+
+/// Links Swift's runtime into a release build, which is then faster and runs on hosts without Swift.
+///
+/// No test target may depend on such a program, because it would inherit the flag.
+let staticRuntime = LinkerSetting.unsafeFlags(["-static-stdlib"], .when(configuration: .release))
 
 /// What several suites share, in a folder of `Tests`.
 func support(_ name: String, _ imports: [Target.Dependency]) -> Target {
@@ -132,6 +143,13 @@ let package = Package(
       cores + ["ClientEngine", "CResolver", "GRPCFormat", "Networking", "SystemIO"]
     ),
     module("Service/Proxying", client + ["ClientAPI", "Monitoring", "WatchCore"]),
+    module(
+      "Service/ServerProgram",
+      running + [
+        "ClientAPI", "ClientAPIV2", "ClientEngine", "ClientTransport", "Cryptography", "Discovery",
+        "MemberRunning", "Monitoring", "PeerTransport", "Proxying",
+      ]
+    ),
 
     module("DataDir/DataDirReading", formats),
     module("DataDir/DataDirCheck", formats + ["DataDirReading"]),
@@ -169,13 +187,7 @@ let package = Package(
         "Networking", "ClientTransport", "Conformance", "LoadGeneration",
       ]
     ),
-    tool(
-      "assayd",
-      running + [
-        "ClientAPI", "ClientAPIV2", "ClientEngine", "ClientTransport", "Cryptography", "Discovery",
-        "MemberRunning", "Monitoring", "PeerTransport", "Proxying",
-      ]
-    ),
+    tool("assayd", ["ServerProgram", "SystemIO"], linking: [staticRuntime]),
     tool(
       "benchmarks",
       member + directory + ["Replay", "Simulation", "SystemIO"],
@@ -282,7 +294,7 @@ let package = Package(
     tests(
       "Server",
       running + [
-        "assay", "assayd", "ClientAPI", "Cryptography", "HTTPDriver", "Linearizability",
+        "assay", "ServerProgram", "ClientAPI", "Cryptography", "HTTPDriver", "Linearizability",
         "ClientEngine", "ClientTransport", "ClientV3",
         "ToolDriver",
       ]

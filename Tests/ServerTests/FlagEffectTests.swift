@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 import ToolDriver
 
-@testable import assayd
+@testable import ServerProgram
 
 /// Flags change what a server does, and its metrics count it.
 @Suite(.serialized)

@@ -1,7 +1,7 @@
 import Networking
 import Testing
 
-@testable import assayd
+@testable import ServerProgram
 
 @Suite
 struct SettingsTests {

@@ -121,7 +121,7 @@ struct BanTests {
   {
     let parts = ["store", "backend", "leases", "revision", "compactRevision", "consistentIndex"]
     let sources = try Sources.shipped().filter { source in
-      ["/EtcdMember/Member+", "/Service/", "/assayd/"].contains { source.path.contains($0) }
+      ["/EtcdMember/Member+", "/Service/"].contains { source.path.contains($0) }
         && !source.path.hasSuffix("Member+ApplyThread.swift")
     }
     #expect(sources.count > 100)

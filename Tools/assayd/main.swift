@@ -1,3 +1,4 @@
+internal import ServerProgram
 internal import SystemIO
 
 ThisProcess.enlargeAllocatorCache()

@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// The log of a server: one JSON object on each line of standard error.
 ///
-///     {"level":"info","ts":"2026-12-17T16:58:53.948123Z","caller":"assayd/main.swift:12","msg":"…"}
+///     {"level":"info","ts":"2026-12-17T16:58:53.948123Z","caller":"ServerProgram/Server.swift:12","msg":"…"}
 ///
 /// It can be used from every thread.
 ///

@@ -137,6 +137,9 @@ package enum ThisProcess {
     _ = unsafe execv(path, CommandLine.unsafeArgv)
   }
 
+  /// Returns a seed that no other process is likely to have.
+  package static func randomSeed() -> UInt64 { UInt64.random(in: .min ... .max) }
+
   /// Exits the process.
   package static func exit(_ status: Int32) -> Never { Glibc.exit(status) }
 }

@@ -5,13 +5,13 @@ internal import SchemaFormat
 internal import SystemIO
 
 /// The server from its command line to its exit status.
-enum Program {
+package enum Program {
   /// Runs the server until it stops.
   ///
   /// - Parameter words: The command line without the program.
   /// - Returns: The exit status: 0, 1 for settings with which it cannot start, 2 for a flag that it
   ///   cannot read.
-  static func run(_ words: [String]) -> Int32 {
+  package static func run(_ words: [String]) -> Int32 {
     do throws(Settings.Problem) {
       if let subcommand = Subcommand.all.first(where: { $0.name == words.first }) {
         return try subcommand.run(Array(words.dropFirst()))

@@ -186,7 +186,7 @@ struct ServerOptions {
       $0.advancesElectionTicks = settings.bool("initial-election-tick-advance")
       $0.learnerCountMax = Int(settings.number("max-learners"))
       $0.logDirectory = logDirectory
-      $0.electionSeed = UInt64.random(in: .min ... .max)
+      $0.electionSeed = ThisProcess.randomSeed()
       let count = settings.number("snapshot-count")
       $0.snapshotCount = count > 0 ? UInt64(count) : release.minor >= 6 ? 10_000 : 100_000
       $0.catchUpEntryCount = UInt64(max(0, settings.number("snapshot-catchup-entries")))
