@@ -30,7 +30,7 @@ struct WatchFairnessTests {
       lone.pass(0)
       lone.releaseThreads()
     }
-    // Each round serves two streams; the first round only begins their responses.
+    // Two readers serve two streams in each round; no response is ready in the first round.
     let roundsPerTurn = (streamCount + 1) / 2
     #expect(responseCounts.values.allSatisfy { $0 >= 14 / roundsPerTurn }, "\(responseCounts)")
   }

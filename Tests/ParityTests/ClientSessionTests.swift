@@ -67,7 +67,7 @@ struct ClientSessionTests {
     ctl --user=root:pw auth disable; ctl get a
     """
 
-  /// Reads separate the changes of members, because etcd 3.5.1 may drop one that follows directly.
+  /// etcd 3.5.1 may drop the second of two membership changes unless a read is between them.
   private static let administration = """
     ctl user add u:a; echo b | ctl user passwd u --interactive=false; ctl user add n --no-password
     ctl role add r; ctl role grant-permission r read a --prefix; ctl role list

@@ -22,7 +22,7 @@ struct MixedClusterTests {
 
   private func put(_ count: Int, _ value: String, _ cluster: PeerCluster) throws {
     for number in 0..<count {
-      try putAgainAndAgain("k\(number % 7)", value, cluster, number % cluster.members.count)
+      try cluster.control(number % cluster.members.count, "put", "k\(number % 7)", value)
     }
   }
 

@@ -81,7 +81,7 @@ struct WrittenLogTests {
       let peer = try Peer(release, data: path, options: ["--snapshot-count", "20"])
       #expect(try peer.facts().revision == facts.revision + Int64(31 * round - 1))
       try peer.control("put", "theirs", "\(round)")
-      // A lone etcd may answer a put before it writes its log (etcd#14370); a read waits for that.
+      // etcd may answer a put before its WAL write (etcd#14370); a linearizable read waits for it.
       try peer.control("get", "theirs")
       peer.kill()
     }

@@ -37,7 +37,7 @@ struct GracefulStopTests {
     pair.signal(1 - leader, SIGKILL)
     try pair.wait("the leader has lost its peer") { try log().contains("peer became inactive") }
     pair.signal(leader, SIGTERM)
-    // On a busy machine, the leader may notice first that it has no quorum.
+    // On a busy machine, the leader may step down before it gets the signal.
     let hasSteppedDown = try pair.log(leader).contains("stepped down to follower")
     #expect(try log().contains("etcdserver: unhealthy cluster") || hasSteppedDown)
   }

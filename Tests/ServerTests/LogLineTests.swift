@@ -69,7 +69,7 @@ private struct LoggedSession {
     // etcd logs the refusal only if a follower has forwarded the request.
     try provoke((place + 1) % 3, "cluster/member/promote", "{\(id)}")
     for (method, body) in [("update", "{\(id),\(urls[1])}"), ("remove", "{\(id)}")] {
-      // etcd 3.5.1 may drop a change that follows another one directly; a read waits long enough.
+      // etcd 3.5.1 may drop the second of two membership changes unless a read is between them.
       try cluster.call(place, "kv/range", #"{"key":"YQ=="}"#)
       try cluster.call(place, "cluster/member/" + method, body)
     }

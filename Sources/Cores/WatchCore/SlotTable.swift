@@ -51,8 +51,8 @@ struct SlotTable<Key: SlotKey, Value: Sendable>: Sendable {
   ///
   /// Values are added and removed only with ``insert(_:)`` and ``remove(_:)``.
   ///
-  /// Swift copies a value to read a part of it, and so touches the memory of all its arrays. What
-  /// happens for each event therefore uses mutating methods, which work in place.
+  /// Reading a field copies the whole value and retains its arrays, which causes cache misses. So
+  /// hot paths call mutating methods, which do not copy.
   subscript(key: Key) -> Value? {
     @inline(__always) _read { if contains(key) { yield values[key.slot] } else { yield nil } }
     @inline(__always) _modify {

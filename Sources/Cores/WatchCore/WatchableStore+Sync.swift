@@ -273,9 +273,7 @@ extension WatchableStore {
     as delivery: Delivery = Delivery(),
     _ set: (inout WatchResponse) -> Void
   ) -> Bool {
-    guard streams[stream]?.isFull(options) != true else {
-      return false
-    }
+    guard streams[stream]?.isFull(options) != true else { return false }
     var response = WatchResponse.with { $0.watchID = id.rawValue }
     set(&response)
     var waiting = Waiting(id: id, response: response, delivery: delivery, isControl: false)

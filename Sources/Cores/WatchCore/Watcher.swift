@@ -38,7 +38,7 @@ struct Watcher: Sendable {
   }
 }
 
-/// Where and how the events of a watcher are sent; it is copied without reference counting.
+/// The fields of a watcher that sending needs; unlike a ``Watcher``, it is cheap to copy.
 struct Recipient {
   let stream: StreamID
   let id: WatchID

@@ -84,7 +84,7 @@ package struct NewDirectory: Sendable {
     try fileSystem.syncDirectory(old.parentDirectory)
   }
 
-  /// Removes the incomplete directory with all that was written to it.
+  /// Removes the incomplete directory and its contents.
   ///
   /// - Throws: `FileError` if something cannot be removed.
   package func discard() throws(FileError) {

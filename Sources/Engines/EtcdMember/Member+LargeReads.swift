@@ -12,9 +12,9 @@ struct LargeReads {
   var waiting: [WaitingRead] = []
   /// Watch streams whose next response waits for the store or for a reader.
   var waitingStreams: Set<StreamID> = []
-  /// The same streams, in the order in which they began to wait; some may no longer wait.
+  /// `waitingStreams` in first-in, first-out order; may contain streams that stopped waiting.
   var streamQueue: [StreamID] = []
-  /// Streams whose wait has ended, in the same order; they are served before all others.
+  /// Streams taken from `streamQueue` when the store or a reader became free; served first.
   var resumedStreams: [StreamID] = []
   /// The next response of the streams that needed a reader; empty until it has finished.
   var watchResponses: [StreamID: [WatchResponse]] = [:]

@@ -217,7 +217,7 @@ package struct LogSync: Sendable {
 
   let target: Target
 
-  /// Lets the disk begin to write the records, so that ``run()`` has less to wait for.
+  /// Starts writeback of the records without waiting; only ``run()`` makes them durable.
   package func startWriteback() {
     if case .records(let file) = target { file.startWriteback() }
   }

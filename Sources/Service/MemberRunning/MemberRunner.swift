@@ -363,7 +363,7 @@ package final class MemberRunner {
 
   /// Number of watch streams that are served between two writes to the sockets.
   ///
-  /// Streams share connections, and a write costs as much as several events.
+  /// A larger group needs fewer system calls, because streams share connections.
   private static var watchGroupCount: Int { 256 }
 
   private func setAlarm() {

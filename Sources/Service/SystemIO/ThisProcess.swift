@@ -137,7 +137,7 @@ package enum ThisProcess {
     _ = unsafe execv(path, CommandLine.unsafeArgv)
   }
 
-  /// Returns a seed that no other process is likely to have.
+  /// Returns a random seed from the operating system.
   package static func randomSeed() -> UInt64 { UInt64.random(in: .min ... .max) }
 
   /// Exits the process.

@@ -64,7 +64,7 @@ struct ClientServerTests {
     let watch = try await etcd.watch(.all, .returnsPrevious)
     let value = ByteString(repeatElement(7, count: 40_000))
     for _ in 0..<60 { try await etcd.put("a", value) }
-    // A lone etcd may answer a put before it writes its log (etcd#14370); a read waits for that.
+    // etcd may answer a put before its WAL write (etcd#14370); a linearizable read waits for it.
     _ = try await etcd.value(of: "a")
     cluster.signal(0, SIGKILL)
     try cluster.start(0)
@@ -140,7 +140,7 @@ struct ClientServerTests {
     let cluster = try ServerCluster.running(1, [program])
     let root = try await EtcdClient(cluster.endpoints) { $0.user = ("root", "secret") }
     let id = try await root.addMember(peerURLs: ["http://127.0.0.1:1"], isLearner: true)
-    // etcd 3.5.1 may drop a change that follows another one directly; a read waits long enough.
+    // etcd 3.5.1 may drop the second of two membership changes unless a read is between them.
     _ = try await root.value(of: "a")
     try await root.updateMember(id, peerURLs: ["http://127.0.0.1:2"])
     #expect(try await root.members().first { $0.id == id }?.peerURLs == ["http://127.0.0.1:2"])

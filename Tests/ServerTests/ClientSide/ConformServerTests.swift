@@ -177,7 +177,7 @@ struct PlantedFaultTests {
       1,
       ["ASSAY_MUTANT=" + mutant, try #require(faultyServer)]
     )
-    // A pause of two seconds hides a lease that expires too early.
+    // If the machine stalls for two seconds, the law cannot detect that a lease expired early.
     let verdicts = try Verdicts(
       cluster.endpoints + ["--law", law, "--timeout=5"],
       status: 4,

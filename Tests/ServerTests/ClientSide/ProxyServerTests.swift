@@ -161,7 +161,7 @@ struct ProxyServerTests {
     for _ in 0..<4 { try await etcd.put("a", "new") }
     #expect(try await watch.next()?.changes.first?.revision == 2)
 
-    // A lone etcd may answer a put before it writes its log (etcd#14370); a read waits for that.
+    // etcd may answer a put before its WAL write (etcd#14370); a linearizable read waits for it.
     _ = try await etcd.value(of: "a")
     cluster.signal(0, SIGKILL)
     try cluster.start(0, ["--quota-backend-bytes=1"])
