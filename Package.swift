@@ -80,12 +80,15 @@ let running = member + ["EtcdMember", "GRPCFormat", "SystemIO", "Networking"]
 let messages = base + ["ProtoWire", "EtcdMessages", "GRPCFormat"]
 /// What a program needs to call servers.
 let client = messages + ["ClientEngine", "SystemIO", "Networking", "ClientTransport"]
-let directory: [Target.Dependency] = ["DataDirReading", "DataDirCheck"]
+let directory: [Target.Dependency] = [
+  "DataDirReading", "Findings", "DataDirCheck", "DataDirAdvice",
+]
 
 let package = Package(
   name: "assay",
   products: [
     .executable(name: "assay", targets: ["assay"]),
+    .library(name: "AssayKit", targets: ["AssayKit"]),
     .library(name: "ClientV3", targets: ["ClientV3"]),
     .library(name: "PropertyTesting", targets: ["PropertyTesting"]),
   ],
@@ -152,13 +155,22 @@ let package = Package(
     ),
 
     module("DataDir/DataDirReading", formats),
-    module("DataDir/DataDirCheck", formats + ["DataDirReading"]),
-    module("DataDir/Explaining", formats + ["DataDirCheck"]),
-    module("DataDir/ReportDrawing", formats + directory),
+    module("DataDir/Findings", formats + ["DataDirReading"]),
+    module("DataDir/DataDirCheck", formats + ["DataDirReading", "Findings"]),
+    module("DataDir/DataDirAdvice", formats + ["DataDirReading", "Findings", "DataDirCheck"]),
+    module("DataDir/DataDirComparison", formats + directory),
+    module("DataDir/Explaining", formats + ["Findings"]),
+    module("DataDir/ReportDrawing", formats + directory + ["DataDirComparison"]),
     module("DataDir/Replay", engines + directory),
     module("DataDir/DataDirWriting", member + directory + ["Replay"]),
     module("DataDir/KubernetesObjects", cores + ["DataDirReading"]),
     module("DataDir/DataDirRepair", member + directory + ["DataDirWriting", "Replay"]),
+    module(
+      "DataDir/AssayKit",
+      member + directory + [
+        "DataDirComparison", "DataDirRepair", "DataDirWriting", "Replay", "SystemIO",
+      ]
+    ),
 
     module("Harness/PropertyTesting", system),
     module("Harness/DataDriven", []),
@@ -184,7 +196,8 @@ let package = Package(
         "DataDirRepair", "DataDirWriting", "DataDriven", "EtcdSimulation", "Explaining",
         "KubernetesObjects", "Linearizability", "PropertyTesting", "RaftInteraction", "Replay",
         "ReportDrawing", "Simulation", "SystemIO", "CStartup", "GRPCFormat", "ClientEngine",
-        "Networking", "ClientTransport", "Conformance", "LoadGeneration",
+        "Networking", "ClientTransport", "Conformance", "LoadGeneration", "AssayKit",
+        "DataDirComparison",
       ]
     ),
     tool("assayd", ["ServerProgram", "SystemIO"], linking: [staticRuntime]),
@@ -193,7 +206,7 @@ let package = Package(
       member + directory + ["Replay", "Simulation", "SystemIO"],
       exclude: ["go"]
     ),
-    tool("damage", system + ["DamageRecipes", "DataDirCheck"]),
+    tool("damage", system + ["DamageRecipes", "Findings"]),
     tool("fuzz", system + ["FuzzEngine"]),
     tool("laws", ["LawCatalog", "TestedPrograms", "PropertyTesting"]),
 
@@ -226,7 +239,7 @@ let package = Package(
       ]
     ),
 
-    tests("ByteCoding", system),
+    tests("ByteCoding", system + ["ToolDriver"]),
     tests("Environment", system),
     tests("ProtoWire", formats),
     tests("EtcdMessages", formats),
@@ -267,22 +280,28 @@ let package = Package(
     ),
     tests(
       "DataDirCheck",
-      formats + directory + ["DamageRecipes", "DataDirRepair", "PropertyTesting", "SystemIO"]
+      formats + directory + [
+        "DamageRecipes", "DataDirComparison", "DataDirRepair", "PropertyTesting", "SystemIO",
+      ]
     ),
     tests(
       "DataDirRepair",
-      formats + ["DamageRecipes", "DataDirReading", "DataDirRepair", "SystemIO"]
+      formats + directory + ["DamageRecipes", "DataDirRepair", "SystemIO"]
     ),
     tests(
       "DataDirWriting",
       member + directory + ["DamageRecipes", "DataDirWriting", "Replay", "SystemIO"]
     ),
-    tests("Explaining", ["DataDirCheck", "Explaining"]),
+    tests("Findings", ["DataDirReading", "Findings"]),
+    tests("Explaining", ["Findings", "Explaining"]),
     tests(
       "KubernetesObjects",
       cores + ["DamageRecipes", "KubernetesObjects", "PropertyTesting", "SystemIO"]
     ),
-    tests("ReportDrawing", formats + directory + ["DamageRecipes", "ReportDrawing"]),
+    tests(
+      "ReportDrawing",
+      formats + directory + ["DamageRecipes", "DataDirComparison", "ReportDrawing"]
+    ),
     tests("Replay", engines + directory + ["DamageRecipes", "Replay", "SystemIO"]),
     tests("PropertyTesting", system + ["PropertyTesting"]),
     tests("TestedPrograms", ["assay", "laws", "ToolDriver"]),
@@ -303,7 +322,11 @@ let package = Package(
     tests("Fuzz", ["FuzzEngine"]),
     tests("Property", ["PropertyTesting", "StorageLaws"]),
     tests("StateProperty", ["PropertyTesting", "StateLaws", "StorageLaws"]),
-    tests("CLI", formats + ["assay", "DamageRecipes", "ToolDriver"], exclude: ["Transcripts"]),
+    tests(
+      "CLI",
+      formats + ["assay", "AssayKit", "DamageRecipes", "ToolDriver"],
+      exclude: ["Transcripts"]
+    ),
     tests(
       "Parity",
       member + directory + [

@@ -1,3 +1,4 @@
+import AssayKit
 import Testing
 import ToolDriver
 

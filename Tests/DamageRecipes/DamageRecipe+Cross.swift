@@ -1,5 +1,6 @@
 internal import DataDirCheck
 internal import EtcdMessages
+internal import Findings
 internal import ProtoWire
 internal import SchemaFormat
 
@@ -162,19 +163,22 @@ extension DamageRecipe {
     DamageRecipe(.clusterVersion, .warning, "the cluster version is not that of the log") { image in
       image.set("cluster", ClusterKey.clusterVersion.rawValue, Array("3.4.0".utf8))
     },
-    DamageRecipe(.alarmActive, .warning, "the database is full") { image in
+    DamageRecipe(.noSpaceAlarm, .warning, "the database is full") { image in
       let alarm = AlarmMember.with {
         $0.memberID = 0x1a
         $0.alarm = .noSpace
       }
       image.buckets["alarm"]?[alarm.encoded(as: .gogo)] = []
     },
-    DamageRecipe(.alarmActive, .warning, "a CORRUPT alarm is active") { image in
+    DamageRecipe(.corruptAlarm, .warning, "a CORRUPT alarm is active") { image in
       let alarm = AlarmMember.with {
         $0.memberID = 0x1a
         $0.alarm = .corrupt
       }
       image.buckets["alarm"]?[alarm.encoded(as: .gogo)] = []
+    },
+    DamageRecipe(.unknownAlarm, .warning, "an alarm has no type") { image in
+      image.buckets["alarm"]?[AlarmMember.with { $0.memberID = 0x1a }.encoded(as: .gogo)] = []
     },
     DamageRecipe(.downgradeActive, .error, "a downgrade to 3.4 has started") { image in
       let downgrade = DowngradeRecord(targetVersion: "3.4.0", enabled: true)

@@ -1,6 +1,7 @@
 internal import BoltFormat
 internal import DataDirCheck
 internal import EtcdMessages
+internal import Findings
 internal import ProtoWire
 internal import SchemaFormat
 internal import SnapFormat

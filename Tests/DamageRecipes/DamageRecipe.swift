@@ -1,4 +1,5 @@
-package import DataDirCheck
+internal import DataDirCheck
+package import Findings
 internal import SnapFormat
 
 /// A kind of damage, with the finding that a checker must report.

@@ -1,6 +1,7 @@
 internal import BoltFormat
 internal import ByteCoding
 internal import DataDirCheck
+internal import Findings
 internal import SchemaFormat
 
 /// Damage to the pages of the database (family B).

@@ -1,5 +1,6 @@
 internal import BoltFormat
 internal import DataDirCheck
+internal import Findings
 internal import SchemaFormat
 
 /// Damage to the rows of bucket `key` (family M).

@@ -1,4 +1,5 @@
-package import DataDirCheck
+internal import DataDirCheck
+package import Findings
 
 /// A kind of damage to a database, with the findings that the checker must report.
 ///

@@ -1,5 +1,6 @@
-package import DataDirCheck
+internal import DataDirCheck
 internal import EtcdMessages
+package import Findings
 internal import ProtoWire
 internal import SchemaFormat
 internal import SnapFormat

@@ -1,7 +1,9 @@
 import BoltFormat
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import Environment
+import Findings
 
 /// Verifies files in memory.
 func verified(

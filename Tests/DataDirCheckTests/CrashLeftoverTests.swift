@@ -1,8 +1,11 @@
 import BoltFormat
+import ByteCoding
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import Environment
 import EtcdMessages
+import Findings
 import SchemaFormat
 import Testing
 
@@ -57,7 +60,7 @@ struct CrashLeftoverTests {
     image.records.removeLast(3)
     let findings = try verify(image.files())
     #expect(findings.filter { $0.severity == .error }.map(\.problem.id) == ["C1"])
-    let commands = findings.flatMap(\.steps).map(\.command)
+    let commands = findings.flatMap(\.steps).map(\.command.text)
     #expect(commands.filter { $0.contains("snap.damaged") } == [])
   }
 

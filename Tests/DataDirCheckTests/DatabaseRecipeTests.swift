@@ -1,6 +1,7 @@
 import DamageRecipes
 import DataDirCheck
 import Environment
+import Findings
 import SystemIO
 import TestSupport
 import Testing
@@ -18,7 +19,7 @@ struct DatabaseRecipeTests {
     let found = report.expectations
     #expect(
       report.findings.contains {
-        $0.problem.id == recipe.problem.id && $0.problem.title == recipe.problem.title
+        $0.problem == recipe.problem
       },
       "\(report.lines)"
     )
@@ -36,20 +37,10 @@ struct DatabaseRecipeTests {
     #expect(Set(names).count == names.count)
   }
 
-  @Test(arguments: ["Bolt/Walk/Problem+Bolt.swift", "MVCC/Audit/Problem+MVCC.swift"])
-  func `every problem has a recipe`(_ table: String) throws {
-    let file = try DiskFileSystem().open(Repository.path("Sources/DataDir/DataDirCheck/\(table)"))
-    let text = String(decoding: try file.bytes(at: 0, byteCount: file.byteCount), as: UTF8.self)
-    let titles = text.split(separator: "Problem(\n").dropFirst().compactMap { row in
-      row.split(separator: "\"").dropFirst(3).first.map(String.init)
-    }
-    let covered = DatabaseRecipe.all.map(\.problem.title)
-    #expect(titles.count > 10)
-    let uncovered = titles.filter { title in
-      // The title from the source ends at an escaped quote.
-      !covered.contains { $0.hasPrefix(title.prefix { $0 != "\\" }) }
-    }
-    #expect(uncovered == [])
+  @Test func `every problem of pages and rows has a recipe`() {
+    let problems = Problem.catalogue.filter { [.bolt, .mvcc].contains($0.layer) }
+    #expect(problems.count > 30)
+    #expect(Set(problems).subtracting(DatabaseRecipe.all.map(\.problem)) == [])
   }
 
   @Test func `the sample directory is clean before it is damaged`() throws {

@@ -2,6 +2,7 @@ import ByteCoding
 import DataDirCheck
 import DataDirReading
 import Environment
+import Findings
 
 /// The results of checking the parts of a directory, without a full report.
 struct Inspection {

@@ -1,4 +1,5 @@
 import DataDirCheck
+import Findings
 import Testing
 
 @Suite

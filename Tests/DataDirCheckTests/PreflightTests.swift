@@ -1,5 +1,7 @@
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
+import Findings
 import Testing
 
 @Suite
@@ -34,7 +36,7 @@ struct PreflightTests {
     image.addLearners([2, 3], promotes: false)
     let report = try verified(image.files(), "")
     #expect(report.findings.isEmpty)
-    #expect(report.relevantStart.map(\.assumptions) == [["--max-learners 2"]])
+    #expect(report.relevantStart.map(\.assumptions) == [[.maxLearners(2)]])
   }
 
   @Test func `a database alone has no preflight`() throws {

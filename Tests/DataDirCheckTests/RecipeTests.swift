@@ -1,6 +1,8 @@
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import Environment
+import Findings
 import Testing
 
 @Suite
@@ -9,7 +11,7 @@ struct RecipeTests {
   func `damage is reported, and no other error`(recipe: DamageRecipe) throws {
     let findings = try recipe.findings()
     let named = findings.contains {
-      $0.problem.id == recipe.problem.id && $0.problem.title == recipe.problem.title
+      $0.problem == recipe.problem
         && $0.severity == recipe.severity
     }
     #expect(named, "\(findings.map(\.line))")

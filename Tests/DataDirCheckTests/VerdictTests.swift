@@ -1,8 +1,10 @@
 import BoltFormat
+import ByteCoding
 import DamageRecipes
 import DataDirCheck
 import Environment
 import EtcdMessages
+internal import Findings
 internal import ProtoWire
 import SchemaFormat
 import SnapFormat
@@ -36,21 +38,21 @@ struct VerdictTests {
     #expect(torn.severity == .warning)
     #expect(torn.repair == .proof)
     #expect(torn.consequence.contains("writes after entry \(last) may be lost"))
-    #expect(torn.steps.allSatisfy { $0.loss != nil })
+    #expect(torn.steps.allSatisfy { $0.lossText != nil })
     for start in report.start where start.outcome == .servesAll {
       let assumed = "no acknowledged write after entry \(last), where the log is torn"
-      #expect(start.assumptions.contains(assumed))
+      #expect(start.assumptions.map(\.text).contains(assumed))
     }
   }
 
   @Test func `a log is begun anew after the database, and what that loses is named`() throws {
     let later = files { $0[end($0) - 300] ^= 1 }
     let cut = try #require(try verified(later, "").groups.first)
-    #expect(cut.steps.map(\.command) == ["assay repair / --in-place --accept-loss"])
-    #expect(cut.steps.last?.loss?.hasPrefix("entr") == true, "\(cut.steps)")
+    #expect(cut.steps.map(\.command.text) == ["assay repair / --in-place --accept-loss"])
+    #expect(cut.steps.last?.lossText?.hasPrefix("entr") == true, "\(cut.steps)")
     let earlier = files { $0[2000] ^= 1 }
     let whole = try #require(try verified(earlier, "").groups.first)
-    #expect(whole.steps.map(\.command) == ["assay repair / --in-place"])
+    #expect(whole.steps.map(\.command.text) == ["assay repair / --in-place"])
   }
 
   /// Servers compare the checksum of a record before they look at its type.
@@ -69,7 +71,7 @@ struct VerdictTests {
     var files = Self.slow.files
     files[name] = files.removeValue(forKey: EtcdDirectory.segmentPath)
     let report = try verified(files, "")
-    let steps = report.groups.first?.steps.map(\.command)
+    let steps = report.groups.first?.steps.map(\.command.text)
     #expect(steps == ["assay repair / --in-place"], "\(report.lines)")
   }
 
@@ -130,21 +132,23 @@ struct VerdictTests {
     #expect(report.start.last { $0.minor == version }?.outcome == .servesAll)
   }
 
-  @Test(arguments: DamageRecipe.all.filter { $0.problem.title == Problem.copiedMember.title })
+  @Test(arguments: DamageRecipe.all.filter { $0.problem == .copiedMember })
   func `a copy by etcd's tools starts with the flag that it needs`(recipe: DamageRecipe) throws {
     let report = try verified(recipe.files(), "")
     let own = try #require(report.start.first { $0.minor == "3.5" })
     #expect(own.outcome == .servesAll)
-    #expect(own.assumptions == ["--force-new-cluster"])
+    #expect(own.assumptions == [.forcedNewCluster])
     #expect(report.groups.map(\.first.problem.title) == [recipe.problem.title], "\(report.lines)")
-    #expect(report.groups[0].steps.map { $0.command.hasSuffix(" --force-new-cluster") } == [true])
+    #expect(
+      report.groups[0].steps.map { $0.command.text.hasSuffix(" --force-new-cluster") } == [true]
+    )
   }
 
   @Test func `a server with a NOSPACE alarm is not predicted to serve everything`() throws {
     let recipe = try #require(DamageRecipe.all.first { $0.name == "the database is full" })
     let report = try verified(recipe.files(), "")
     let own = try #require(report.start.first { $0.minor == "3.5" })
-    #expect(own.outcome == .refusesWrites("a NOSPACE alarm is on"))
+    #expect(own.outcome == .refusesWrites(.noSpace))
     #expect(report.count(.error) == 0)
   }
 
@@ -154,7 +158,7 @@ struct VerdictTests {
     let whole = BackupTrailer.sealed(image.encoded)
     let report = try verified(["backup.db": Array(whole.dropLast(32 + 700))], "backup.db")
     #expect(report.groups.filter { $0.first.severity == .error }.count == 1, "\(report.lines)")
-    let commands = report.groups[0].steps.map(\.command)
+    let commands = report.groups[0].steps.map(\.command.text)
     #expect(commands.contains("truncate -s \(whole.count - 32) backup.db.whole"), "\(report.lines)")
   }
 
@@ -177,7 +181,7 @@ struct VerdictTests {
     directory.image.rows = history.rows
     let report = try verified(directory.files, "")
     #expect(report.count(.error) > 0)
-    let purposes = report.findings.flatMap(\.steps).map(\.purpose)
+    let purposes = report.findings.flatMap(\.steps).map(\.purposeText)
     #expect(purposes.allSatisfy { !$0.contains("anew from the log") })
   }
 
@@ -189,7 +193,7 @@ struct VerdictTests {
     image.set("meta", MetaKey.term.rawValue, bigEndian(9))
     let report = try verified(image.files(), "")
     let finding = try #require(report.findings.first { $0.severity == .error }, "\(report.lines)")
-    #expect(finding.problem.title == Problem.termLeftover.title)
+    #expect(finding.problem == .termLeftover)
     #expect(report.count(.error) == 1, "\(report.lines)")
   }
 }

@@ -1,9 +1,11 @@
 import BoltFormat
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import DataDirReading
 import DataDirRepair
 import Environment
+import Findings
 import SchemaFormat
 import TestSupport
 import Testing

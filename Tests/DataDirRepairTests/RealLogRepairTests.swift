@@ -2,6 +2,7 @@ import ByteCoding
 import DataDirCheck
 import DataDirRepair
 import Environment
+import Findings
 import SystemIO
 import TestSupport
 import Testing

@@ -3,6 +3,7 @@ import DataDirCheck
 import DataDirReading
 import DataDirRepair
 import Environment
+import Findings
 import SystemIO
 import TestSupport
 import Testing

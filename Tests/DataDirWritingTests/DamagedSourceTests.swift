@@ -1,10 +1,12 @@
 import ClusterState
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import DataDirReading
 import DataDirWriting
 import Environment
 import EtcdMessages
+import Findings
 import Replay
 import Testing
 

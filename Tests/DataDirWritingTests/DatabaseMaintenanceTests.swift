@@ -1,8 +1,10 @@
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import DataDirReading
 import DataDirWriting
 import Environment
+import Findings
 import Replay
 import SchemaFormat
 import SnapFormat

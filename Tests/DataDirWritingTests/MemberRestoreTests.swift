@@ -1,9 +1,11 @@
 import ByteCoding
 import ClusterState
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import DataDirWriting
 import Environment
+import Findings
 import SchemaFormat
 import SnapFormat
 import Testing

@@ -1,7 +1,9 @@
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import Environment
 internal import EtcdMember
 internal import EtcdMessages
+internal import Findings
 internal import MemberDriver
 internal import ProtoWire
 internal import Replay

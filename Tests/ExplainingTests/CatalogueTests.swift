@@ -1,7 +1,5 @@
-import DataDirCheck
 import Explaining
-import Foundation
-import TestSupport
+import Findings
 import Testing
 
 @Suite
@@ -60,21 +58,20 @@ struct CatalogueTests {
 
 @Suite
 struct FindingTests {
-  @Test func `the catalogue has every declared finding`() throws {
-    let folder = URL(fileURLWithPath: Repository.path("Sources/DataDir/DataDirCheck"))
-    let paths = FileManager.default.enumerator(atPath: folder.path)?.compactMap { $0 as? String }
-    var rows: [String] = []
-    for path in (paths ?? []).sorted() where path.contains("/Problem+") {
-      let text = try String(contentsOf: folder.appendingPathComponent(path), encoding: .utf8)
-      rows += text.matches(
-        of: /static let \w+ = Problem\(\s*"([A-Z][0-9]+)",\s*"((?:[^"\\]|\\.)*)"/
-      )
-      .map { "\($0.output.1) \($0.output.2)".replacing("\\\"", with: "\"") }
+  @Test(arguments: Problem.catalogue)
+  func `a name leads to its problem alone`(problem: Problem) throws {
+    guard case .finding(let id, let rows)? = Catalogue.subject(named: problem.name) else {
+      Issue.record("\(problem.name) is not known")
+      return
     }
-    let listed = Problem.catalogue.map { "\($0.id) \($0.title)" }
-    #expect(rows.count > 100)
-    #expect(Set(rows).subtracting(listed) == [], "add them to Problem.catalogue")
-    #expect(listed.count == rows.count)
+    #expect(id == problem.id && rows == [problem])
+  }
+
+  @Test func `only the advice for a torn tail cuts the log`() {
+    let cuts = { (problem: Problem) in
+      Advice.list(for: [problem]).contains { $0.text.contains("cut it off") }
+    }
+    #expect(cuts(.tornTail) && !cuts(.corruption) && !cuts(.committedTail))
   }
 
   @Test(arguments: Set(Problem.catalogue.map(\.id)).sorted())

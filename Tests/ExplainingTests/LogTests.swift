@@ -1,5 +1,5 @@
-import DataDirCheck
 import Explaining
+import Findings
 import Testing
 
 /// A format in which log lines are printed.

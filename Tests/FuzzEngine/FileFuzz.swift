@@ -1,6 +1,7 @@
 import BoltFormat
 import ByteCoding
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import Environment
 import EtcdMessages

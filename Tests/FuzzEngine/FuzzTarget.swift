@@ -2,6 +2,7 @@ import ByteCoding
 import DamageRecipes
 import DataDirCheck
 import Environment
+import Findings
 
 /// What is fuzzed: bytes go in, a value or a named error comes out.
 package enum FuzzTarget: String, CaseIterable, Sendable {

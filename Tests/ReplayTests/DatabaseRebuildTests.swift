@@ -1,4 +1,5 @@
 import BoltFormat
+import DataDirAdvice
 import DataDirCheck
 import DataDirReading
 import Environment

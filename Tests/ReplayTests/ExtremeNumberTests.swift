@@ -1,7 +1,10 @@
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
+import DataDirComparison
 import Environment
 import EtcdMessages
+import Findings
 import Replay
 import SchemaFormat
 import Testing

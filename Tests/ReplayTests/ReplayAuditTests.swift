@@ -1,6 +1,9 @@
+import ByteCoding
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import Environment
+import Findings
 import Replay
 import SchemaFormat
 import SystemIO
@@ -48,10 +51,10 @@ struct ReplayAuditTests {
     image.set("meta", MetaKey.consistentIndex.rawValue, [0, 0, 0, 0, 0, 0, 0, 9])
     let report = try verified(InMemoryFileSystem(image.files()))
     let group = try #require(report.groups.first)
-    #expect(group.first.problem.isOne(of: [.indexBehindRows]), "\(report.lines)")
+    #expect(group.first.isOne(of: [.indexBehindRows]), "\(report.lines)")
     #expect(report.groups.filter { $0.first.severity == .error }.count == 1)
-    #expect(group.steps.map(\.command) == ["assay repair / --in-place"])
-    #expect(group.steps[0].loss == nil)
+    #expect(group.steps.map(\.command.text) == ["assay repair / --in-place"])
+    #expect(group.steps[0].lossText == nil)
   }
 
   /// The replay of `verify` ends with the last entry that the database has applied, that of

@@ -1,8 +1,12 @@
+import ByteCoding
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
+import DataDirComparison
 import DataDirReading
 import Environment
 import EtcdMessages
+import Findings
 import Foundation
 import ProtoWire
 import TestSupport
@@ -64,7 +68,7 @@ struct ReportPageTests {
       let header = part(of: page, "<body>\n<header", "</header>")
       #expect(header.contains("<h1>" + reports[0].groups.verdictText), "\(recipe.name)")
       guard let step = reports[0].groups.flatMap(\.steps).first else { continue }
-      let command: Markup = "\(step.command)"
+      let command: Markup = "\(step.command.text)"
       #expect(Array(part(of: header, "<pre>", "</pre>").utf8) == command.bytes)
     }
   }

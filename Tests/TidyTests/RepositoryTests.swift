@@ -58,8 +58,8 @@ struct RepositoryTests {
     let folders = ["Tests/DamageRecipes", "Tests/ReplayTests", "Tests/DataDirCheckTests/Files"]
     let recipes = try folders.flatMap { try texts(below: $0) }.joined()
     var rows: [Substring: [Substring]] = [:]
-    for table in try texts(below: "Sources/DataDir/DataDirCheck", named: "Problem+") {
-      for row in table.matches(of: /static let (\w+) = Problem\(\s*"([A-Z][0-9]+)"/) {
+    for table in try texts(below: "Sources/DataDir/Findings", named: "Problem+") {
+      for row in table.matches(of: /static let (\w+) = Problem\(\s*"[^"]+",\s*"([A-Z][0-9]+)"/) {
         rows[row.output.2, default: []].append(row.output.1)
       }
     }

@@ -1,8 +1,10 @@
 import ByteCoding
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import Environment
 import EtcdMessages
+import Findings
 import ProtoWire
 import SnapFormat
 import SnapStore

@@ -1,7 +1,9 @@
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import Environment
 import EtcdMessages
+import Findings
 import SnapStore
 import TestSupport
 import Testing

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirComparison
 internal import DataDirReading
 internal import EtcdMessages
 internal import SchemaFormat

@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import Environment
 internal import Explaining
 internal import SystemIO
@@ -9,8 +10,8 @@ extension Command {
     "explains messages of etcd and findings, and what to do",
     discussion: """
       TEXT is a line of etcd's log, a panic with or without its stack trace, an error message
-      of a tool or of Kubernetes, the id of a finding, or the path of a log file. Without
-      TEXT, or with -, the log is read from standard input. The log format does not matter,
+      of a tool or of Kubernetes, the id or name of a finding, or the path of a log file.
+      Without TEXT, or with -, the log is read from standard input. Its format does not matter,
       nor do the numbers, ids, paths and times in a message.
 
       In a log, each kind of message is explained once: first those that ended the server,
@@ -26,7 +27,8 @@ extension Command {
     options: [.writeOut],
     examples: [
       Example("explain 'walpb: crc mismatch'", "a message"),
-      Example("explain W8", "a finding of verify"),
+      Example("explain W8", "the findings of verify with this id"),
+      Example("explain wal.torn-tail", "one of them, by its name"),
       Example("explain < etcd.log", "the messages in a log that need attention"),
       Example("explain -w json discovery: cluster is full", "a message, as JSON for scripts"),
     ],

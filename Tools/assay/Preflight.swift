@@ -1,5 +1,7 @@
 internal import ByteCoding
+internal import DataDirAdvice
 internal import DataDirCheck
+internal import Findings
 internal import SystemIO
 
 extension Command {

@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import DataDirReading
 internal import Environment
 internal import Replay

@@ -1,40 +1,23 @@
+internal import AssayKit
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
+internal import Findings
 internal import SystemIO
 
 /// Output of the verbs that check files.
 extension Output {
-  /// Writes reports in an output format.
+  /// Writes reports in the format of `-w`.
   ///
-  /// - Returns: ``ExitStatus/errorsFound`` if a finding is at least as severe as `threshold`.
-  func show(
-    _ reports: [TargetReport],
-    comparison: MembersReport? = nil,
-    _ writeOut: OutputFormat,
-    failOn threshold: Severity = .error,
-    listsAll: Bool = false
-  ) -> ExitStatus {
-    if writeOut == .json {
-      json {
-        TargetReport.write(reports, comparison: comparison, version: Version.current, to: &$0)
-      }
-    } else {
-      for (place, report) in reports.enumerated() {
-        if place > 0 { line("") }
-        if reports.count > 1 { line("\(report.path):") }
-        let form = form(listsAll: listsAll)
-        if writeOut == .table { showTable(report, form) }
-        if writeOut == .simple { for text in report.lines(form) { line(text) } }
-      }
+  /// - Returns: ``ExitStatus/errorsFound`` if a finding is at least as severe as `--fail-on`.
+  func show(_ result: Verification, _ arguments: ParsedArguments) -> ExitStatus {
+    let form = form(listsAll: arguments.has(.listAll))
+    switch arguments.writeOut {
+    case .json: json(result.write)
+    case .simple: for text in result.lines(form) { line(text) }
+    case .table: for text in result.lines(form, each: tableLines) { line(text) }
     }
-    if let comparison, writeOut != .json {
-      line("")
-      for text in comparison.lines(form(listsAll: listsAll)) { line(text) }
-    }
-    let findings = reports.flatMap(\.findings) + (comparison?.findings ?? [])
-    let worst = findings.map(\.severity).max()
-    return (worst.map { $0 >= threshold } ?? false) ? .errorsFound : .clean
+    return (result.worstSeverity.map { $0 >= arguments.failOn } ?? false) ? .errorsFound : .clean
   }
 
   /// Returns the width, the colors and the amount of detail for reports.
@@ -42,12 +25,11 @@ extension Output {
     ReportForm(columnCount: columnCount, listsAll: listsAll, paint: paint)
   }
 
-  private func showTable(_ report: TargetReport, _ form: ReportForm) {
+  private func tableLines(_ report: TargetReport, _ form: ReportForm) -> [String] {
     var facts = TextTable([.left("FACT"), .left("VALUE")])
     for (name, value) in report.facts.listed { facts.append([name, value]) }
     for forecast in report.relevantStart.joined { facts.append(["start", forecast.text]) }
-    for text in facts.lines(fitting: columnCount) { line(text) }
-    line("")
+    var lines = facts.lines(fitting: columnCount) + [""]
     if !report.findings.isEmpty {
       var table = TextTable([
         .left("ID"), .left("SEVERITY"), .right("COUNT"), .left("FINDING"), .left("PLACE"),
@@ -62,13 +44,10 @@ extension Output {
           finding.place.text, finding.observed,
         ])
       }
-      for text in table.lines(fitting: columnCount) { line(text) }
-      line("")
+      lines += table.lines(fitting: columnCount) + [""]
     }
-    for text in report.unproven {
-      for text in form.wrap(text, after: "unproven  ") { line(text) }
-    }
-    line(report.lastLine(form))
+    lines += report.unproven.flatMap { form.wrap($0, after: "unproven  ") }
+    return lines + [report.lastLine(form)]
   }
 
   /// Returns text in the color of a severity; nil stands for a clean result.
@@ -100,12 +79,7 @@ extension Command {
       examples: [example]
     ) { arguments, output in
       let report = try check(arguments.one(argument), output.progress)
-      return output.show(
-        [output.redaction.report(report)],
-        arguments.writeOut,
-        failOn: arguments.failOn,
-        listsAll: arguments.has(.listAll)
-      )
+      return output.show(Verification([report]).redacted(output.redaction), arguments)
     }
   }
 }
@@ -117,6 +91,8 @@ extension Option {
     ["error", "warning", "notice"],
     "lowest severity for exit status 4 (default: error)"
   )
+  /// `--redact`, for output that is shared; it sets ``Output/redaction``.
+  static let redact = Option.flag("redact", "write digests instead of keys and values")
   /// `--all`, which also lists findings that follow from others.
   static let listAll = Option.flag("all", "also list findings that follow from others")
 }

@@ -1,8 +1,8 @@
+internal import AssayKit
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 internal import Environment
-internal import Replay
 internal import ReportDrawing
 internal import SystemIO
 
@@ -19,8 +19,8 @@ extension Command {
 
       PATH is a data directory or the folder around one, its member, wal or snap directory,
       a single segment, snapshot or database file, or a backup by `etcdctl snapshot save`.
-      Findings have a stable id, such as W8: `assay explain W8` explains it. What could not
-      be proven is listed as unproven.
+      Findings have a stable id, such as W8, and in JSON a name, such as wal.torn-tail;
+      `assay explain` takes either. What could not be proven is listed as unproven.
 
       Two or more paths are also compared as members of one cluster: whether they belong
       together, whether their logs and rows are the same, and which one would lose the least.
@@ -63,56 +63,34 @@ private let noReplay = Option.flag(
 )
 
 private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  // A wrong --wal-dir or --html is an error before anything is checked.
-  if let directory = arguments.text(.logDirectory) { _ = try DiskFileSystem().list(directory) }
+  // A wrong --html is an error before anything is checked.
   if let path = arguments.text(html), try DiskFileSystem().exists(path) {
     throw FileError.alreadyExists(path: path)
   }
-  let verifier = Verifier(
-    DiskFileSystem(),
-    runner: ThreadRunner(),
-    keepsRowSums: !arguments.has(noReplay),
-    progress: output.progress
+  let result = try Assay(DiskFileSystem(), progress: output.progress).verify(
+    arguments.all(.verifiedPaths),
+    walDirectory: arguments.text(.logDirectory),
+    replays: !arguments.has(noReplay),
+    redacts: output.redaction == .on
   )
-  let audit = ReplayAudit(DiskFileSystem(), runner: ThreadRunner(), progress: output.progress)
-  var reports: [TargetReport] = []
-  var failures: [String] = []
-  for path in arguments.all(.verifiedPaths) {
-    do {
-      var report = try verifier.verify(path, walDirectory: arguments.text(.logDirectory))
-      let isSame = report.path == path || report.path + "/" == path
-      if !isSame { output.remark("assay verify: \(path): checked \(report.path) in it") }
-      if !arguments.has(noReplay) { try audit.run(on: &report) }
-      reports.append(report)
-    } catch let error as FileError {
-      failures.append(error.message)
-    } catch let error as NotEtcd {
-      failures.append(error.message)
-    }
+  for (given, found) in result.located {
+    output.remark("assay verify: \(given): checked \(found) in it")
   }
-  var comparison = try MemberComparer(
-    DiskFileSystem(),
-    runner: ThreadRunner(),
-    progress: output.progress
-  ).compare(reports)
-  reports = reports.map(output.redaction.report)
-  comparison = comparison.map(output.redaction.comparison)
   // Paths that could be read are reported even if others could not.
   var status = ExitStatus.unreadable
-  if !reports.isEmpty {
-    status = output.show(
-      reports,
-      comparison: comparison,
-      arguments.writeOut,
-      failOn: arguments.failOn,
-      listsAll: arguments.has(.listAll)
-    )
+  if !result.reports.isEmpty {
+    status = output.show(result, arguments)
     if let path = arguments.text(html) {
-      try write(ReportPage(reports, comparison: comparison, failures: failures), to: path, output)
+      let page = ReportPage(
+        result.reports,
+        comparison: result.comparison,
+        failures: result.failures
+      )
+      try write(page, to: path, output)
     }
   }
-  for failure in failures { output.remark("assay verify: \(failure)") }
-  return failures.isEmpty ? status : .unreadable
+  for failure in result.failures { output.remark("assay verify: \(failure)") }
+  return result.failures.isEmpty ? status : .unreadable
 }
 
 private func write(_ page: ReportPage, to path: String, _ output: Output) throws {

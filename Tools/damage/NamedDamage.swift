@@ -1,6 +1,6 @@
 internal import DamageRecipes
-internal import DataDirCheck
 internal import Environment
+internal import Findings
 
 /// A recipe of any layer under a name for the command line.
 struct NamedDamage {

@@ -1,6 +1,6 @@
 internal import DamageRecipes
-internal import DataDirCheck
 internal import Environment
+internal import Findings
 internal import SystemIO
 
 // Writes the damaged files of a recipe to a new directory, to try `assay` on them:

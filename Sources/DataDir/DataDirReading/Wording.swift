@@ -1,3 +1,5 @@
+internal import ByteCoding
+
 /// Returns a number with its noun: `1 entry`, `1200 entries`.
 package func counted(_ number: Int, _ noun: String) -> String { "\(number) " + form(noun, number) }
 
@@ -23,19 +25,12 @@ package func grouped(_ number: some BinaryInteger) -> String {
   return text
 }
 
-/// Quotes a word for a POSIX shell, unless it needs no quotes.
-package func shellWord(_ word: String) -> String {
-  let isPlain = word.utf8.allSatisfy { byte in
-    switch byte {
-    case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-      UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "/"), UInt8(ascii: "."),
-      UInt8(ascii: "-"), UInt8(ascii: "_"), UInt8(ascii: "+"), UInt8(ascii: ":"),
-      UInt8(ascii: "="), UInt8(ascii: ","):
-      true
-    case _: false
-    }
-  }
-  if isPlain, !word.isEmpty { return word }
-  let parts = word.split(separator: "'", omittingEmptySubsequences: false)
-  return "'" + parts.joined(separator: "'\\''") + "'"
+/// Joins paths or names for a sentence: `a`, `a and b`, `a, b and c`.
+package func listed(_ names: [String]) -> String {
+  let names = names.map(shown)
+  guard let last = names.last, names.count > 1 else { return names.first ?? "" }
+  return names.dropLast().joined(separator: ", ") + " and " + last
 }
+
+/// Escapes a path or a name, so that it cannot control the terminal.
+package func shown(_ text: String) -> String { printable(Array(text.utf8), limit: 4096) }

@@ -4,6 +4,7 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
+internal import Findings
 internal import Replay
 internal import SchemaFormat
 internal import SnapFormat
@@ -182,13 +183,15 @@ extension PlanSearch {
     let log = EntryLog(directory, in: fileSystem)
     let survey = try log.survey().after(snapshot: start)
     // A server panics when it applies an entry whose request does not decode.
-    let undecodable = report.findings.lazy.filter(\.panicsWhenApplied).compactMap(\.place.index)
+    let undecodable = report.findings.lazy.filter { $0.has(.panicsWhenApplied) }.compactMap(
+      \.place.index
+    )
     let end = undecodable.filter { $0 > start }.min() ?? .max
     let last = max(min(survey.lastIndex, end - 1), start)
     // The log may have lost entries that the damaged database had already applied.
     let applied = parts.backend?.consistentIndex ?? 0
     let loss =
-      wal.loss(after: last)
+      wal.loss(after: last)?.text
       ?? (applied > last
         ? "entries after \(last), which the old database says it had applied" : nil)
     return EntrySource(entries: (log, survey), lastIndex: last, loss: loss)

@@ -1,8 +1,10 @@
 internal import BoltFormat
 internal import ByteCoding
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
+internal import Findings
 internal import Replay
 internal import SchemaFormat
 internal import WALStore
@@ -77,7 +79,7 @@ extension PlanSearch {
     }
     for (changes, steps) in candidates {
       let result = try verify(changes)
-      let isRepaired = !result.rootFindings.contains { $0.isRepairable && !$0.concernsMemberRows }
+      let isRepaired = !result.rootFindings.contains { $0.isRepairable && !$0.has(.memberRows) }
       guard result.isServable, isRepaired, let promise = RepairPromise(result),
         promise.lastIndex >= parts.backend?.consistentIndex ?? 0
       else { continue }
@@ -90,8 +92,9 @@ extension PlanSearch {
   private func editPlan() -> RepairPlan? {
     var edits = memberEdits(report)
     for finding in report.rootFindings where finding.severity == .error || finding.isRepairable {
-      if finding.concernsMemberRows { continue }
-      guard finding.isDeletable, let deletion = parts.backend?.deletion(at: finding.place) else {
+      if finding.has(.memberRows) { continue }
+      guard finding.has(.deletable), let deletion = parts.backend?.deletion(at: finding.place)
+      else {
         return nil
       }
       let step = RepairStep(
@@ -107,7 +110,7 @@ extension PlanSearch {
 
   /// Returns the change that gives a database the members of its log; empty if it has them.
   private func memberEdits(_ result: TargetReport) -> [(DatabaseChange, RepairStep)] {
-    guard result.rootFindings.contains(where: \.concernsMemberRows),
+    guard result.rootFindings.contains(where: { $0.has(.memberRows) }),
       let backend = result.parts?.backend, let index = backend.consistentIndex,
       let membership = result.parts?.membership(at: index), !membership.members.isEmpty
     else { return [] }
@@ -134,8 +137,8 @@ extension PlanSearch {
   ///
   /// The log may have lost its end, or the database may be that of another cluster.
   private var hasOwnRows: Bool {
-    report.findings.contains(where: \.tellsOfOwnRows)
-      && !report.findings.contains(where: \.tellsOfStaleIndex)
+    report.findings.contains(where: { $0.has(.rowsBeyondLog) })
+      && !report.findings.contains(where: { $0.problem == .indexBehindRows })
   }
 
   /// Changes to files that may repair something, and their description.

@@ -1,8 +1,10 @@
 internal import BoltStore
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 package import Environment
+internal import Findings
 internal import Replay
 internal import SchemaFormat
 

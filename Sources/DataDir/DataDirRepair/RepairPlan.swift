@@ -1,5 +1,7 @@
+internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
+internal import Findings
 internal import Replay
 internal import WALStore
 
@@ -132,7 +134,7 @@ extension TargetReport {
 
   /// Whether a server serves everything as it is, and no finding asks for a repair.
   var needsNoRepair: Bool {
-    isServable && !rootFindings.contains { $0.isRepairable || $0.concernsMemberRows }
+    isServable && !rootFindings.contains { $0.isRepairable || $0.has(.memberRows) }
   }
 
   /// The release whose files fit the directory.

@@ -1,6 +1,8 @@
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 package import Environment
+internal import Findings
 internal import Replay
 package import SchemaFormat
 
@@ -138,7 +140,7 @@ extension TargetReport {
   /// Whether a single database has no error that needs another one.
   fileprivate var isDatabaseSound: Bool {
     !rootFindings.contains {
-      $0.severity == .error && !$0.isDeletable && !$0.concernsMemberRows
+      $0.severity == .error && !$0.has(.deletable) && !$0.has(.memberRows)
     }
   }
 }

@@ -1,4 +1,5 @@
-package import DataDirCheck
+internal import DataDirCheck
+package import Findings
 
 /// Why a log is not repaired, and what to do instead.
 package struct WALRefusal: Sendable {

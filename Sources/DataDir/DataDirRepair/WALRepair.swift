@@ -1,8 +1,10 @@
 internal import ByteCoding
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 package import Environment
+internal import Findings
 
 /// Carries out the repair of a log: into a new directory, or in place.
 ///

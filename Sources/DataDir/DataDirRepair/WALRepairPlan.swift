@@ -1,9 +1,11 @@
 internal import ByteCoding
+internal import DataDirAdvice
 package import DataDirCheck
 package import DataDirReading
 internal import DataDirWriting
 package import Environment
 internal import EtcdMessages
+internal import Findings
 
 /// The repair that a log needs, found without writing anything.
 ///

@@ -1,10 +1,10 @@
-package import DataDirCheck
+package import Findings
 
 /// The subject of an answer: an explained message or a finding.
 package enum Subject: Sendable {
   /// Messages of etcd, its tools or the system.
   case messages(Explanation)
-  /// Findings of `assay verify` with one id: all of them, or only the one whose title was given.
+  /// Findings of `assay verify` with one id: all of them, or only the one whose name or title was given.
   case finding(id: String, rows: [Problem])
 
   /// The name for `assay explain`.

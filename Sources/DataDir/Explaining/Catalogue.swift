@@ -1,4 +1,4 @@
-internal import DataDirCheck
+internal import Findings
 
 /// Everything that can be explained: messages of etcd, its tools and the system, and findings.
 package enum Catalogue {
@@ -27,17 +27,24 @@ package enum Catalogue {
       explanation.messages.map {
         Text(text: $0.text, message: $0, subject: .messages(explanation))
       }
-    } + Problem.catalogue.map { Text(text: $0.title, subject: .finding(id: $0.id, rows: [$0])) }
+    } + titles
+
+  /// The titles of findings; the alarms share one.
+  private static let titles: [Text] = Problem.catalogue.compactMap { problem in
+    let rows = Problem.catalogue.filter { $0.title == problem.title }
+    guard rows.first == problem else { return nil }
+    return Text(text: problem.title, subject: .finding(id: problem.id, rows: rows))
+  }
 
   /// Index that finds the texts in log lines.
   static let index = MessageIndex(texts.map(\.text))
   /// Index that finds the texts most similar to another one.
   static let nearest = NearestText(texts)
 
-  /// Returns the finding or explanation with an id; upper and lower case are equal.
+  /// Returns the finding or explanation with an id or a name; upper and lower case are equal.
   package static func subject(named name: String) -> Subject? {
     let name = name.lowercased()
-    let rows = Problem.catalogue.filter { $0.id.lowercased() == name }
+    let rows = Problem.catalogue.filter { $0.id.lowercased() == name || $0.name == name }
     if let id = rows.first?.id { return .finding(id: id, rows: rows) }
     return explanations.first { $0.id == name }.map(Subject.messages)
   }

@@ -1,4 +1,4 @@
-package import DataDirCheck
+package import Findings
 
 /// What a group of messages means, how to confirm it, and what to do.
 package struct Explanation: Sendable {

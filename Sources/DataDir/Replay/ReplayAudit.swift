@@ -1,7 +1,9 @@
 internal import ByteCoding
+internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
 package import Environment
+internal import Findings
 internal import SchemaFormat
 
 /// The replay as part of `verify`: checks that the rows match the entries of the log.

@@ -3,6 +3,7 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
+internal import Findings
 internal import SchemaFormat
 
 /// Reads a database again to draw its pages and its space by prefix.
@@ -31,7 +32,8 @@ struct DatabaseFigures {
     } catch let error as BoltBrowserError {
       html = "<p class='note'>The rows cannot be drawn: \(error.message)</p>"
     }
-    for (finding, cause) in zip(report.findings, report.causes) where finding.severity > .notice {
+    for (finding, cause) in zip(report.findings, report.findings.causes)
+    where finding.severity > .notice {
       guard let page = try finding.place.page ?? page(ofRowAt: finding.place, &rows) else {
         continue
       }

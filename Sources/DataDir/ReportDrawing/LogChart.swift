@@ -1,6 +1,8 @@
 internal import DataDirCheck
+internal import DataDirComparison
 internal import DataDirReading
 internal import EtcdMessages
+internal import Findings
 
 /// Lanes of bars and marks along an axis of raft indexes.
 struct LogChart {

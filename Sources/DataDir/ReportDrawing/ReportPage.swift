@@ -1,7 +1,9 @@
 internal import ByteCoding
 package import DataDirCheck
+package import DataDirComparison
 package import DataDirReading
 package import Environment
+internal import Findings
 
 /// The result of a verification as one HTML page that needs no other file and no network.
 ///
@@ -110,8 +112,8 @@ package struct ReportPage {
   private static func markup(_ steps: [RecoveryStep]) -> Markup {
     var html: Markup = ""
     for step in steps {
-      html.add("<pre>\(step.command)</pre><p class='note'>\(step.purpose)")
-      if let loss = step.loss { html.add("; <strong>loses \(loss)</strong>") }
+      html.add("<pre>\(step.command.text)</pre><p class='note'>\(step.purposeText)")
+      if let loss = step.lossText { html.add("; <strong>loses \(loss)</strong>") }
       html.add("</p>\n")
     }
     return html

@@ -3,6 +3,7 @@ import DamageRecipes
 import DataDirCheck
 import DataDirReading
 import Environment
+import Findings
 import Testing
 
 @Suite

@@ -2,6 +2,7 @@ import DamageRecipes
 import DataDirCheck
 import Environment
 import EtcdMessages
+import Findings
 import SchemaFormat
 import Testing
 

@@ -1,7 +1,10 @@
 import BoltFormat
+import ByteCoding
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import Environment
+import Findings
 import SnapFormat
 import Testing
 
@@ -44,7 +47,7 @@ struct FileFindingTests {
     let finding = try #require(try report(files).findings.first)
     #expect(finding.problem.id == "D1" && finding.place.file == "member/snap/db")
     #expect(finding.observed == "owner 0, mode 600")
-    #expect(finding.steps.map(\.command) == ["chown -R 998:998 ''"])
+    #expect(finding.steps.map(\.command.text) == ["chown -R 998:998 ''"])
     // The permissions of the group are sufficient.
     files.setOwner(of: "member/snap/db", 0, 998, permissions: 0o660)
     #expect(try report(files).findings.isEmpty)
@@ -56,7 +59,7 @@ struct FileFindingTests {
     files.setOwner(of: "member/wal", 998, 998, permissions: 0o500)
     let finding = try #require(try report(files).findings.first)
     #expect(finding.problem.id == "D1" && finding.place.file == "member/wal")
-    #expect(finding.steps.map(\.command) == ["chmod -R u+rwX ''"])
+    #expect(finding.steps.map(\.command.text) == ["chmod -R u+rwX ''"])
   }
 
   @Test func `a lock on the database is reported, and none is taken`() throws {
@@ -75,7 +78,7 @@ struct FileFindingTests {
     }
     let found = try Verifier(changing, runner: SerialRunner()).verify("").findings
     #expect(found.map(\.problem.id) == ["D3"])
-    #expect(found.first?.steps.first?.command.contains("etcdctl snapshot save") == true)
+    #expect(found.first?.steps.first?.command.text.contains("etcdctl snapshot save") == true)
   }
 
   @Test func `an error that only one reading finds is not damage`() throws {
@@ -115,7 +118,7 @@ struct FileFindingTests {
     let finding = try #require(try report(files).findings.first { $0.problem.id == "D7" })
     #expect(finding.observed == "zstd data")
     #expect(
-      finding.steps.map(\.command) == [
+      finding.steps.map(\.command.text) == [
         "zstd -dc < /member/snap/db > /member/snap/db.unpacked",
         "mv /member/snap/db /member/snap/db.found",
         "mv /member/snap/db.unpacked /member/snap/db",

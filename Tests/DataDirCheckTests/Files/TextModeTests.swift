@@ -1,6 +1,7 @@
 import ByteCoding
 import DamageRecipes
 import Environment
+import Findings
 import SnapFormat
 import TestSupport
 import Testing
@@ -55,6 +56,6 @@ struct TextModeTests {
     let cause = try #require(report.groups.first)
     #expect(cause.first.problem.id == "D4", "\(report.lines)")
     #expect(cause.first.observed.contains("the sha256 trailer matches"))
-    #expect(cause.steps.first?.command.hasPrefix("LC_ALL=C sed") == true)
+    #expect(cause.steps.first?.command.text.hasPrefix("LC_ALL=C sed") == true)
   }
 }

@@ -1,7 +1,10 @@
+import ByteCoding
 import DamageRecipes
 import DataDirCheck
+import DataDirComparison
 import DataDirRepair
 import Environment
+import Findings
 import TestSupport
 import Testing
 
@@ -38,7 +41,7 @@ struct MemberRepairTests {
   /// Does what the commands of a plan do to the files; they must be `mv`, `cp` and `assay repair`.
   private func carryOut(_ plan: RecoveryPlan, on files: inout [String: [UInt8]]) throws {
     for step in plan.steps {
-      let words = step.command.split(separator: " ").map(String.init)
+      let words = step.command.text.split(separator: " ").map(String.init)
       if words[0] == "assay" {
         try #require(words.count == 4 && words[1] == "repair" && words[3] == "--in-place")
         let disk = InMemoryFileSystem(files)
@@ -49,7 +52,7 @@ struct MemberRepairTests {
       }
       let (source, target) = (words[words.count - 2], words[words.count - 1])
       let found = files.keys.filter { $0 == source || $0.hasPrefix(source + "/") }
-      try #require(!found.isEmpty && (words[0] == "mv" || words[0] == "cp"), "\(step.command)")
+      try #require(!found.isEmpty && (words[0] == "mv" || words[0] == "cp"), "\(step.command.text)")
       for path in found {
         files[target + path.dropFirst(source.count)] = files[path]
         if words[0] == "mv" { files[path] = nil }
@@ -64,7 +67,7 @@ struct MemberRepairTests {
     let plan = try #require(report.plan)
     #expect(report.sources.first?.lostEntryCount == 0)
     #expect(plan.summary.hasSuffix("start m1, m2 and m3: no committed entry is missing."))
-    #expect(plan.steps.allSatisfy { $0.loss == nil })
+    #expect(plan.steps.allSatisfy { $0.lossText == nil })
     var repaired = files
     try carryOut(plan, on: &repaired)
     let after = try compared(repaired, paths)

@@ -1,6 +1,9 @@
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
+import DataDirComparison
 import Environment
+import Findings
 import SystemIO
 import TestSupport
 import Testing
@@ -42,14 +45,10 @@ struct MembersRecipeTests {
     #expect(others.map(\.line) == [])
   }
 
-  @Test func `every problem has a recipe`() throws {
-    let path = Repository.path("Sources/DataDir/DataDirCheck/Members/Problem+Members.swift")
-    let file = try DiskFileSystem().open(path)
-    let text = String(decoding: try file.bytes(at: 0, byteCount: file.byteCount), as: UTF8.self)
-    let rows = text.split(separator: "Problem(\n").dropFirst()
-    let titles = rows.compactMap { $0.split(separator: "\"").dropFirst(3).first.map(String.init) }
-    #expect(titles.count >= 10)
-    #expect(Set(titles) == Set(MembersRecipe.all.map(\.problem.title)))
+  @Test func `every problem has a recipe`() {
+    let problems = Problem.catalogue.filter { $0.layer == .members }
+    #expect(problems.count >= 10)
+    #expect(Set(problems) == Set(MembersRecipe.all.map(\.problem)))
   }
 
   @Test func `members that have applied the same log are the same`() throws {

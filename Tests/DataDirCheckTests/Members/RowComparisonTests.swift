@@ -1,6 +1,7 @@
 import BoltFormat
 import DamageRecipes
 import DataDirCheck
+import DataDirComparison
 import SchemaFormat
 import Testing
 

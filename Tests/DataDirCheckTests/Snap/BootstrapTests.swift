@@ -3,6 +3,7 @@ import DataDirCheck
 import DataDirReading
 import Environment
 import EtcdMessages
+import Findings
 import SchemaFormat
 import SnapFormat
 import Testing

@@ -1,6 +1,7 @@
 import DamageRecipes
 import DataDirCheck
 import Environment
+import Findings
 import PropertyTesting
 import Testing
 

@@ -2,6 +2,7 @@ import ByteCoding
 import DataDirCheck
 import DataDirReading
 import Environment
+import Findings
 import SystemIO
 import TestSupport
 import Testing

@@ -3,6 +3,7 @@ import DataDirCheck
 import DataDirReading
 import Environment
 import EtcdMessages
+import Findings
 import SystemIO
 import TestSupport
 import Testing
@@ -68,17 +69,10 @@ struct WALScanTests {
     #expect(Set(WALRecipes.all.map(\.findingID)) == Set((1...11).map { "W\($0)" }))
   }
 
-  @Test(arguments: ["Problem+WAL.swift", "Problem+WALRecords.swift"])
-  func `every problem has a recipe`(_ table: String) throws {
-    let path = Repository.path("Sources/DataDir/DataDirCheck/WAL/\(table)")
-    let bytes = try DiskFileSystem().contents(of: path, byteCountMax: 1 << 20)
-    let rows = String(decoding: bytes, as: UTF8.self).split(separator: "Problem(\n").dropFirst()
-    let titles = rows.compactMap { $0.split(separator: "\"").dropFirst(3).first.map(String.init) }
-    #expect(titles.count > 10)
-    let found = Set(
-      try WALRecipes.all.flatMap { try findings(of: $0) }.map(\.problem.title)
-    )
-    #expect(titles.filter { !found.contains($0) } == [])
+  @Test func `every problem that the log alone shows has a recipe`() throws {
+    let problems = Problem.catalogue.filter { $0.layer == .wal }
+    let found = try WALRecipes.all.flatMap { try findings(of: $0) }.map(\.problem)
+    #expect(Set(problems).subtracting(found) == [.snapshotFileMissing, .noVoter])
   }
 
   @Test func `a purged log starts at a later segment`() throws {

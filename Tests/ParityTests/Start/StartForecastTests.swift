@@ -1,6 +1,8 @@
+import DataDirAdvice
 import DataDirCheck
 import Environment
 import EtcdMessages
+import Findings
 import Foundation
 import SystemIO
 import Testing
@@ -88,13 +90,11 @@ extension StartForecast {
   fileprivate func disagreement(with end: StartEnd, writeCount: Int) -> String? {
     switch (outcome, end) {
     case (.servesAll, .serves(_, _, 1)), (.startsNewCluster, .serves(1, 0, 1)): return nil
-    case (.lacks(let what), .serves(_, _, let answered)):
-      guard what.contains("drops the next ") else { return nil }
-      let count = Int(what.drop { !$0.isNumber }.prefix { $0.isNumber }) ?? 1
-      return answered == (count < writeCount ? count + 1 : nil)
+    case (.lacks(let lack), .serves(_, _, let answered)):
+      guard case .dropsWrites(let count, _, _) = lack else { return nil }
+      return answered == (count < writeCount ? Int(count) + 1 : nil)
         ? nil : "write \(answered ?? 0) was answered"
-    case (.lacks(let what), .waits):
-      return what.contains("answers no request") ? nil : "it serves nothing"
+    case (.lacks(let lack), .waits): return lack.isServing ? "it serves nothing" : nil
     case (.refuses(let message), .ends(false, let log)),
       (.panics(let message), .ends(true, let log)):
       return log.contains(message) ? nil : "it says \(log.suffix(300))"
@@ -114,7 +114,7 @@ extension TargetReport {
     else { return nil }
     for finding in errors where finding.problem.id == "W8" {
       let consequence = finding.consequence
-      let isTorn = finding.problem.title.hasPrefix("torn tail")
+      let isTorn = finding.isOne(of: [.tornTail, .tailBehindDatabase])
       guard isTorn || consequence.contains(forecast.text) else {
         return "\(finding.problem.title): \(consequence); forecast \(forecast.text)"
       }

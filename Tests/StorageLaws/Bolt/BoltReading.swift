@@ -4,6 +4,7 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
+internal import Findings
 internal import PropertyTesting
 
 extension BoltModel {

@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import DataDirReading
 
 /// One run of the tool, from the command line to an exit status.

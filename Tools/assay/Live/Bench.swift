@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import ByteCoding
 internal import ClientEngine
 internal import ClientTransport

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
+internal import Findings
 internal import SystemIO
 
 extension Command {

@@ -1,3 +1,4 @@
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import SystemIO
 

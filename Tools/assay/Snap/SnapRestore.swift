@@ -1,8 +1,10 @@
 internal import ByteCoding
 internal import ClusterState
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
+internal import Findings
 internal import SchemaFormat
 internal import SystemIO
 
@@ -217,7 +219,7 @@ extension Output {
         cluster: restore.cluster.members,
         directory: directory
       )
-      line("  " + commands.startRestored)
+      line("  " + commands.startRestored.text)
     }
   }
 

@@ -1,6 +1,7 @@
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
+internal import Findings
 internal import SystemIO
 
 extension Command {
@@ -115,13 +116,13 @@ extension Output {
   }
 }
 
-extension StartForecast.Outcome {
+extension StartOutcome {
   /// The outcome as a phrase that follows "would".
   fileprivate var phrase: String {
     switch self {
     case .servesAll: "serve everything"
-    case .lacks(let what): "fail after its start: it \(what)"
-    case .refusesWrites(let reason): "refuse writes: \(reason)"
+    case .lacks(let lack): "fail after its start: it \(lack.text)"
+    case .refusesWrites(let alarm): "refuse writes: \(alarm.text)"
     case .startsNewCluster: "start alone as a new cluster"
     case .refuses(let message): "refuse to start: \(message)"
     case .panics(let message): "panic: \(message)"

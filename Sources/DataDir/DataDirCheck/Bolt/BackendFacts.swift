@@ -24,6 +24,12 @@ package struct StrayRow: Equatable, Sendable {
   /// Whether the value decodes as a `KeyValue`; true for a nested bucket, which has no value for a
   /// server.
   package var isReadable: Bool
+
+  /// Creates a stray row.
+  package init(key: [UInt8], isReadable: Bool) {
+    self.key = key
+    self.isReadable = isReadable
+  }
 }
 
 /// A bucket inside a bucket of etcd.

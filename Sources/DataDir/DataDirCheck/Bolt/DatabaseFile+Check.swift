@@ -1,6 +1,7 @@
 internal import BoltFormat
 internal import DataDirReading
 package import Environment
+internal import Findings
 
 extension DatabaseFile {
   /// Checks the pages of a database, but not its contents.

@@ -47,6 +47,15 @@ extension BackendFacts {
     return version
   }
 
+  /// Rows of bucket `members` that can be read.
+  package var memberRows: [MemberRecord] {
+    pairs(.members).compactMap { pair in
+      do throws(RecordError) {
+        return try MemberRecord(parsing: pair.value.rawSpan)
+      } catch { return nil }
+    }
+  }
+
   /// Whether `term` is a leftover: 3.5 wrote it, and later 3.4 or its tools used the database.
   var hasLeftoverTerm: Bool {
     guard let author, let logged = author.term, let term, term != logged else { return false }

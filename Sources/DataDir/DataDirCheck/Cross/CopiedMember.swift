@@ -11,9 +11,6 @@ internal import SchemaFormat
 /// > Source: `etcdutl/etcdutl/backup_command.go`, etcd v3.5.16; `etcdctl/ctlv2/command/backup_command.go`,
 /// > v3.4.23; `pkg/idutil/id.go`.
 struct CopiedMember: Equatable, Sendable {
-  /// Buckets that 3.4 does not copy with the database.
-  static let droppedBuckets = [EtcdBucket.cluster, .members, .membersRemoved].map(\.rawValue)
-
   /// Recognizes a copy; nil if the directory is not one, or if a server has already used it.
   init?(wal: WALReport?, snap: SnapReport?, backend: BackendFacts?) {
     guard let wal, let metadata = wal.metadata else { return nil }
@@ -31,7 +28,7 @@ struct CopiedMember: Equatable, Sendable {
 
 extension DirectoryParts {
   /// Whether the directory is a copy that needs `--force-new-cluster` once.
-  var isCopy: Bool { CopiedMember(wal: wal, snap: snap, backend: backend) != nil }
+  package var isCopy: Bool { CopiedMember(wal: wal, snap: snap, backend: backend) != nil }
 }
 
 extension MemberRecord {

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import EtcdMessages
+internal import Findings
 internal import ProtoWire
 internal import SchemaFormat
 
@@ -92,33 +93,9 @@ extension CrossCheck {
     let isKnown = alarm.memberID == 0 || members.isEmpty || members.contains(id)
     let observed = "\(alarm.alarm) of member \(id)" + (isKnown ? "" : ", which is not in members")
     switch alarm.alarm {
-    case .noSpace:
-      add(
-        .alarmActive,
-        at: alarms,
-        observed: observed,
-        expected: "no alarm"
-      )
-    case .corrupt:
-      add(
-        .alarmActive,
-        at: alarms,
-        observed: observed,
-        expected: "no alarm",
-        severity: .warning,
-        consequence: "members have different data; every write is refused until the alarm is "
-          + "disarmed; first compare all members with `assay verify`, and replace the wrong one"
-      )
-      result.findings[result.findings.count - 1].repair = .proof
-    default:
-      add(
-        .alarmActive,
-        at: alarms,
-        observed: observed,
-        expected: "NOSPACE or CORRUPT",
-        severity: .warning,
-        consequence: "etcd keeps the alarm, although it does not know its type"
-      )
+    case .noSpace: add(.noSpaceAlarm, at: alarms, observed: observed, expected: "no alarm")
+    case .corrupt: add(.corruptAlarm, at: alarms, observed: observed, expected: "no alarm")
+    default: add(.unknownAlarm, at: alarms, observed: observed, expected: "NOSPACE or CORRUPT")
     }
   }
 }

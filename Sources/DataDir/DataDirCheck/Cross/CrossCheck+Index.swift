@@ -1,4 +1,5 @@
 internal import EtcdMessages
+internal import Findings
 internal import SchemaFormat
 
 /// C1: how far the database has applied the log.

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import EtcdMessages
+internal import Findings
 internal import SchemaFormat
 
 /// C5 and C8: compares the members in the database, the snapshot and the log.

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import Findings
 internal import SchemaFormat
 
 /// C7: whether bucket `meta` fits the version that wrote it.

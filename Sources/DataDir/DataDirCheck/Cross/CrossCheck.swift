@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 internal import EtcdMessages
+package import Findings
 internal import SchemaFormat
 internal import SnapFormat
 
@@ -113,7 +114,7 @@ extension BackendFacts {
   }
 
   /// Whether servers of this version recover the cluster from the database.
-  var isAuthoritative: Bool { (schemaVersion?.minor ?? 0) >= 6 }
+  package var isAuthoritative: Bool { (schemaVersion?.minor ?? 0) >= 6 }
 }
 
 /// Returns a stored value as printable text, which is never empty.
@@ -122,6 +123,6 @@ func shown(_ value: [UInt8]) -> String {
 }
 
 /// Returns stored texts as printable text, which is never empty.
-func shown(_ texts: [String]) -> String {
+package func shown(_ texts: [String]) -> String {
   texts.isEmpty ? "none" : printable(Array(texts.joined(separator: ", ").utf8), limit: 512)
 }

@@ -1,5 +1,5 @@
 internal import EtcdMessages
-package import SchemaFormat
+internal import SchemaFormat
 internal import SnapFormat
 
 /// Facts in the log about the server that wrote the database.
@@ -12,7 +12,7 @@ package struct LoggedAuthor: Equatable, Sendable {
   ///
   /// At every start a server loads a snapshot and applies the entries behind it, and it stops at a
   /// cluster version above its own. During a downgrade the last version is below that of the servers.
-  package var clusterVersion: SemanticVersion?
+  var clusterVersion: SemanticVersion?
   /// Term of the last entry that the database contains; nil if the log does not hold it.
   package var term: UInt64?
   /// Whether that entry is the last one of a restored backup that no server has used yet.
@@ -45,7 +45,7 @@ package struct LoggedAuthor: Equatable, Sendable {
 
 extension EntryPayload {
   /// The cluster version that the entry sets; nil if it sets none.
-  var clusterVersion: String? {
+  package var clusterVersion: String? {
     switch self {
     case .v2(let request): request.clusterVersion
     case .request(let request):

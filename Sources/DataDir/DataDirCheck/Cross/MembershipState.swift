@@ -1,6 +1,6 @@
 internal import ByteCoding
-internal import EtcdMessages
-internal import SchemaFormat
+package import EtcdMessages
+package import SchemaFormat
 internal import SnapFormat
 
 /// Members, removed members and cluster version at an index of the log.
@@ -10,19 +10,19 @@ internal import SnapFormat
 ///
 /// > Source: formats.md §9.3; upstream `server/etcdserver/api/membership/cluster.go`,
 /// > `ValidateConfigurationChange`.
-struct MembershipState: Equatable, Sendable {
+package struct MembershipState: Equatable, Sendable {
   /// Members by id; peer URLs are nil where they are not known.
-  var members: [UInt64: MemberRecord] = [:]
+  package var members: [UInt64: MemberRecord] = [:]
   /// Ids of removed members, which cannot be used again.
-  var removed: Set<UInt64> = []
+  package var removed: Set<UInt64> = []
   /// Cluster version; nil if it is not known.
-  var clusterVersion: String?
+  package var clusterVersion: String?
 
   /// Creates the state before the first entry.
-  init() {}
+  package init() {}
 
   /// Creates the state at a snapshot.
-  init(_ snapshot: LoadedSnapshot) {
+  package init(_ snapshot: LoadedSnapshot) {
     if let membership = snapshot.membership {
       for member in membership.members { members[member.id] = member }
       removed = Set(membership.removed)
@@ -35,10 +35,10 @@ struct MembershipState: Equatable, Sendable {
   }
 
   /// Ids of voters and learners.
-  var ids: MembershipIDs { MembershipIDs(members.values.ordered { $0.id < $1.id }) }
+  package var ids: MembershipIDs { MembershipIDs(members.values.ordered { $0.id < $1.id }) }
 
   /// Applies an entry; returns false if it cannot have changed the state.
-  mutating func apply(_ payload: EntryPayload) -> Bool {
+  package mutating func apply(_ payload: EntryPayload) -> Bool {
     switch payload {
     case .confChange(let change): return apply(change)
     case .confChangeV2(let change): return apply(change)
@@ -113,5 +113,44 @@ struct MembershipState: Equatable, Sendable {
     guard case .clusterVersionSet(let set) = request.request else { return false }
     clusterVersion = set.ver
     return true
+  }
+}
+
+extension EntryPayload {
+  /// The name and the client URLs that an entry publishes.
+  ///
+  /// > Source: `server/etcdserver/server.go`, `publishV3` and `publish`; formats.md §3.3.
+  package var publishedRecord: MemberRecord? {
+    switch self {
+    case .v2(let request): return request.publishedRecord
+    case .request(let request):
+      if case .v2(let inner) = request.request { return inner.publishedRecord }
+      guard case .clusterMemberAttrSet(let set) = request.request,
+        let attributes = set.memberAttributes
+      else { return nil }
+      return MemberRecord(
+        id: set.memberID,
+        name: attributes.name,
+        clientURLs: attributes.clientURLs
+      )
+    case .empty, .confChange, .confChangeV2: return nil
+    }
+  }
+}
+
+extension V2Request {
+  /// The member whose node `attributes` the request writes.
+  fileprivate var publishedRecord: MemberRecord? {
+    let parts = path.split(separator: "/")
+    guard path.hasPrefix(V2Path.members + "/"), parts.count == 4,
+      parts[3] == V2Path.attributes, let id = parseHexID(parts[2])
+    else { return nil }
+    do throws(RecordError) {
+      return try MemberRecord(
+        id: id,
+        raftAttributes: Array("{}".utf8).rawSpan,
+        attributes: Array(val.utf8)
+      )
+    } catch { return nil }
   }
 }

@@ -1,5 +1,7 @@
+internal import ByteCoding
 internal import DataDirReading
 internal import Environment
+internal import Findings
 
 /// Owner, permissions and modification times of the files in a data directory.
 struct DirectoryState: Equatable {
@@ -85,16 +87,13 @@ struct DirectoryState: Equatable {
     )
     if closed.contains(where: { $0.details.owner != user }) {
       finding.steps.append(
-        RecoveryStep(
-          "chown -R \(user):\(group) \(shellWord(path))",
-          purpose: "gives all files to user \(user)"
-        )
+        RecoveryStep(["chown", "-R", "\(user):\(group)", path], .giveFiles(user: user))
       )
     }
     if closed.contains(where: { $0.details.permissions & $0.neededBits << 6 != $0.neededBits << 6 })
     {
       finding.steps.append(
-        RecoveryStep("chmod -R u+rwX \(shellWord(path))", purpose: "lets the owner use them")
+        RecoveryStep(["chmod", "-R", "u+rwX", path], .allowOwner)
       )
     }
     return finding
@@ -116,12 +115,7 @@ struct DirectoryState: Equatable {
       observed: count == 1 ? "one file changed" : "\(count) files changed",
       expected: "a directory that no server uses"
     )
-    finding.steps = [
-      RecoveryStep(
-        "etcdctl snapshot save backup.db && assay verify backup.db",
-        purpose: "checks a consistent copy that the running server makes"
-      )
-    ]
+    finding.steps = [RecoveryStep(.verifiedBackup, .checkLiveCopy)]
     return finding
   }
 }
@@ -150,4 +144,10 @@ extension LockHolder {
     let shown = command.count > 100 ? command.prefix(100) + "…" : command[...]
     return "process \(processID), \"\(shown)\""
   }
+}
+
+extension ShellCommand {
+  /// Takes a backup of a running server, and verifies it.
+  static let verifiedBackup = ShellCommand(["etcdctl", "snapshot", "save", "backup.db"])
+    .followed(by: .and, ["assay", "verify", "backup.db"])
 }

@@ -81,9 +81,9 @@ struct TextModeTransfer: Equatable {
   ///
   /// `sed` removes a carriage return at the end of each line. If the last line has no line feed, a
   /// carriage return at its end belongs to the original.
-  func command(from path: String, to original: String) -> String {
-    let script = endsInReturn ? #"'$!s/\r$//'"# : #"'s/\r$//'"#
-    return "LC_ALL=C sed \(script) \(shellWord(path)) > \(shellWord(original))"
+  func command(from path: String, to original: String) -> ShellCommand {
+    let script = endsInReturn ? #"$!s/\r$//"# : #"s/\r$//"#
+    return ShellCommand(["LC_ALL=C", "sed", script, path]).followed(by: .output, [original])
   }
 
   private static func digestMatches(

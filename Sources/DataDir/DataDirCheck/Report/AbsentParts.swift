@@ -1,3 +1,5 @@
+internal import Findings
+
 /// Missing parts of a data directory, by their names in findings.
 struct AbsentParts {
   /// The database.

@@ -104,16 +104,9 @@ extension DirectoryParts {
         if state.members[ownID] == nil, let own { removedOwner = own }
         continue
       }
-      switch entry.payload {
-      case .v2(let request): state.publish(request)
-      case .request(let request):
-        if case .v2(let request) = request.request { state.publish(request) }
-        if case .clusterMemberAttrSet(let set) = request.request {
-          state.members[set.memberID]?.name = set.memberAttributes?.name ?? ""
-          state.members[set.memberID]?.clientURLs = set.memberAttributes?.clientURLs ?? []
-        }
-      case .empty, .confChange, .confChangeV2: continue
-      }
+      guard let record = entry.payload.publishedRecord else { continue }
+      state.members[record.id]?.name = record.name
+      state.members[record.id]?.clientURLs = record.clientURLs
     }
     return (state, removedOwner)
   }
@@ -187,26 +180,6 @@ extension DirectoryParts {
       removed: removed.compactMap { parseHexID(String(decoding: $0.key, as: UTF8.self)) }.sorted(),
       version: version.map { String(decoding: $0.value, as: UTF8.self) }
     )
-  }
-}
-
-extension MembershipState {
-  /// Applies a request with which a member published its name and client URLs.
-  fileprivate mutating func publish(_ request: V2Request) {
-    let parts = request.path.split(separator: "/")
-    guard request.method == "PUT", parts.count == 4, parts[3] == V2Path.attributes,
-      request.path.hasPrefix(V2Path.members), let id = parseHexID(parts[2]), members[id] != nil
-    else { return }
-    do throws(RecordError) {
-      let attributes = Array(request.val.utf8)
-      let record = try MemberRecord(
-        id: id,
-        raftAttributes: Array("{}".utf8).rawSpan,
-        attributes: attributes
-      )
-      members[id]?.name = record.name
-      members[id]?.clientURLs = record.clientURLs
-    } catch { return }
   }
 }
 

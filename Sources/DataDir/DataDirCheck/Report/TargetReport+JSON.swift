@@ -1,45 +1,12 @@
 package import ByteCoding
 internal import DataDirReading
+internal import Findings
 internal import SchemaFormat
 
 /// The JSON form of reports, schema version 1; unknown fields are left out.
 ///
 /// > Source: verify.md, "JSON form".
 extension TargetReport {
-  /// Version of the JSON schema.
-  package static let schemaVersion = 1
-
-  /// Writes several reports as one object.
-  ///
-  /// - Parameters:
-  ///   - reports: One for each path.
-  ///   - comparison: Comparison of the members, if there is one.
-  ///   - version: Version of the tool.
-  ///   - writer: Receives the object.
-  package static func write(
-    _ reports: [TargetReport],
-    comparison: MembersReport? = nil,
-    version: String,
-    to writer: inout JSONWriter
-  ) {
-    writer.beginObject()
-    writer.key("schema")
-    writer.number(schemaVersion)
-    writer.key("tool")
-    writer.string("assay")
-    writer.key("version")
-    writer.string(version)
-    writer.key("targets")
-    writer.beginArray()
-    for report in reports { report.write(to: &writer) }
-    writer.endArray()
-    if let comparison {
-      writer.key("comparison")
-      comparison.write(to: &writer)
-    }
-    writer.endObject()
-  }
-
   /// Writes one report.
   package func write(to writer: inout JSONWriter) {
     writer.beginObject()
@@ -50,7 +17,7 @@ extension TargetReport {
     facts.write(to: &writer)
     writer.key("findings")
     writer.beginArray()
-    for (finding, cause) in zip(findings, causes) {
+    for (finding, cause) in zip(findings, findings.causes) {
       finding.write(to: &writer, path: path, cause: cause)
     }
     writer.endArray()
@@ -112,75 +79,6 @@ extension MemberRecord {
       writer.key("isLearner")
       writer.bool(true)
     }
-    writer.endObject()
-  }
-}
-
-extension Finding {
-  /// Writes the finding.
-  ///
-  /// - Parameters:
-  ///   - writer: Receives the object.
-  ///   - path: The path that was checked, for the repair command.
-  ///   - cause: Index of the finding that explains this one.
-  package func write(to writer: inout JSONWriter, path: String, cause: Int? = nil) {
-    writer.beginObject()
-    writer.field("id", problem.id)
-    writer.field("title", problem.title)
-    writer.field("severity", severity.rawValue)
-    writer.field("layer", problem.layer.rawValue)
-    writer.key("place")
-    place.write(to: &writer)
-    writer.field("observed", observed)
-    writer.field("expected", expected)
-    writer.field("consequence", consequence)
-    writer.field("cause", cause)
-    if count > 1 { writer.field("count", count) }
-    writer.key("repair")
-    writer.beginObject()
-    writer.field("class", repair.rawValue)
-    writer.field("command", steps.first?.command ?? command(for: path))
-    if !steps.isEmpty {
-      writer.key("steps")
-      writer.beginArray()
-      for step in steps { step.write(to: &writer) }
-      writer.endArray()
-    }
-    writer.endObject()
-    writer.strings("references", problem.references)
-    writer.endObject()
-  }
-
-  /// Returns the command that repairs this finding in a directory; nil if there is none.
-  package func command(for path: String) -> String? {
-    guard let command = problem.command, problem.repair != .none else { return nil }
-    let words = command.split(separator: " ", omittingEmptySubsequences: false)
-    return words.map { $0 == "PATH" ? shellWord(path) : String($0) }.joined(separator: " ")
-  }
-}
-
-extension RecoveryStep {
-  /// Writes the step: `command`, `purpose`, and `loses` if something is lost.
-  package func write(to writer: inout JSONWriter) {
-    writer.beginObject()
-    writer.field("command", command)
-    writer.field("purpose", purpose)
-    writer.field("loses", loss)
-    writer.endObject()
-  }
-}
-
-extension Place {
-  fileprivate func write(to writer: inout JSONWriter) {
-    writer.beginObject()
-    writer.field("file", file)
-    writer.field("offset", offset)
-    writer.field("page", page)
-    writer.field("item", item)
-    writer.field("bucket", bucket)
-    writer.field("index", index)
-    writer.field("revision", revision)
-    writer.field("key", key)
     writer.endObject()
   }
 }

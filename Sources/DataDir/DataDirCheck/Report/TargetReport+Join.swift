@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirReading
+internal import Findings
 internal import SchemaFormat
 
 extension TargetReport {

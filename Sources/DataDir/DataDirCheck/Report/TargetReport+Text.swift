@@ -1,14 +1,12 @@
 internal import ByteCoding
 internal import DataDirReading
+package import Findings
 internal import SchemaFormat
 
 /// The text form of reports: the member, the parts, what is wrong and why, and what to do next.
 ///
 /// > Source: verify.md, "Text form".
 extension TargetReport {
-  /// Colors text by its severity.
-  package typealias Paint = ReportForm.Paint
-
   /// The lines of the report, without line ends.
   package func lines(_ form: ReportForm) -> [String] {
     var lines = identityLines(form)
@@ -36,7 +34,7 @@ extension TargetReport {
   private func identityLines(_ form: ReportForm) -> [String] {
     var lines: [String] = []
     if let id = facts.memberID {
-      let name = facts.memberName.map { "\(shown($0)) " } ?? ""
+      let name = facts.memberName.map { "\(shortened($0)) " } ?? ""
       lines.append(
         "\(label("member"))\(name)\(id)" + (facts.etcdVersion.map { ", etcd \($0)" } ?? "")
       )
@@ -65,13 +63,14 @@ extension TargetReport {
 
   private func memberLines() -> [String] {
     let listed = facts.members.prefix(Self.listedMemberCountMax)
-    let names = listed.map { shown($0.name.isEmpty ? "(no name)" : $0.name) }
+    let names = listed.map { shortened($0.name.isEmpty ? "(no name)" : $0.name) }
     let width = names.map(\.count).max() ?? 0
     var lines = zip(listed, names).map { member, name in
-      let urls = (member.peerURLs ?? []).map(shown).joined(separator: ",")
+      let urls = (member.peerURLs ?? []).map(shortened).joined(separator: ",")
       let role = member.isLearner ? "  learner" : ""
       let mark = member.idText == facts.memberID && facts.members.count > 1 ? "  this member" : ""
-      return "         \(Self.padded(name, width + 1)) \(member.idText)  \(urls)\(role)\(mark)"
+      return
+        "         \(ReportForm.padded(name, width + 1)) \(member.idText)  \(urls)\(role)\(mark)"
     }
     if facts.members.count > listed.count {
       lines.append("         and \(facts.members.count - listed.count) more members")
@@ -79,7 +78,7 @@ extension TargetReport {
     return lines
   }
 
-  private func label(_ text: String) -> String { Self.padded(text, 9) }
+  private func label(_ text: String) -> String { ReportForm.padded(text, 9) }
 
   /// The verdict, and the one command to run next.
   ///
@@ -89,16 +88,13 @@ extension TargetReport {
     let worst = groups.first?.first.severity
     let verdict = form.paint(groups.verdictText, worst)
     if let next = groups.lazy.compactMap(\.steps.first).first {
-      return "\(verdict); next: \(next.command)"
+      return "\(verdict); next: \(next.command.text)"
     }
     guard let cause = groups.first?.first, cause.severity == .error else { return verdict }
     return "\(verdict); next: assay explain \(cause.problem.id)"
   }
 
-  static func padded(_ text: String, _ width: Int) -> String {
-    text + String(repeating: " ", count: max(1, width - text.count))
-  }
 }
 
 /// Escapes text from a file, so that it cannot control the terminal.
-private func shown(_ text: String) -> String { printable(Array(text.utf8), limit: 128) }
+private func shortened(_ text: String) -> String { printable(Array(text.utf8), limit: 128) }

@@ -1,5 +1,6 @@
 internal import ByteCoding
 package import DataDirReading
+package import Findings
 package import SchemaFormat
 
 /// Result of a report: the worst severity in it.
@@ -112,6 +113,9 @@ package struct TargetReport: Sendable {
   /// The worst severity that was found.
   package var verdict: Verdict { Verdict(findings) }
 
+  /// Findings grouped by cause, the most severe first.
+  package var groups: [FindingGroup] { findings.groups }
+
   /// Adds findings, and keeps all findings in the order of their places.
   package mutating func add(_ more: [Finding]) {
     findings = (findings + more).ordered { $0.isBefore($1) }
@@ -127,7 +131,7 @@ package struct TargetReport: Sendable {
     findings = findings.filter { finding in
       finding.severity != .error
         || earlier.findings.contains {
-          $0.problem.id == finding.problem.id && $0.place == finding.place
+          $0.problem == finding.problem && $0.place == finding.place
         }
     }
   }
@@ -140,13 +144,13 @@ package struct TargetReport: Sendable {
   }
 
   /// Sets the recovery steps of each finding.
-  mutating func setSteps(_ steps: [[RecoveryStep]]) {
+  package mutating func setSteps(_ steps: [[RecoveryStep]]) {
     precondition(steps.count == findings.count, "\(steps.count) steps, \(findings.count) findings")
     for index in findings.indices {
       findings[index].steps = steps[index]
       if steps[index].isEmpty {
         if findings[index].needsNothing { findings[index].repair = .none }
-      } else if steps[index].allSatisfy({ $0.loss == nil }) {
+      } else if steps[index].allSatisfy({ $0.losses.isEmpty }) {
         findings[index].repair = .safe
       }
     }
@@ -224,7 +228,7 @@ extension TargetReport {
     let isCopy = parts?.isCopy ?? false
     let found = found.map { finding in
       guard !isRead, finding.isOne(of: [.stateChanged]),
-        CopiedMember.droppedBuckets.contains(finding.place.bucket ?? "")
+        finding.place.isInClusterBucket
       else { return finding }
       var finding = finding
       finding.severity = isCopy ? .notice : .warning
@@ -235,7 +239,7 @@ extension TargetReport {
     add(found)
     guard let error = found.first(where: { $0.severity == .error }) else { return }
     for place in start.indices where start[place].severity != .error {
-      start[place].outcome = .lacks("runs on damaged data: \(error.problem.title)")
+      start[place].outcome = .lacks(.damagedData(error.problem))
     }
   }
 }

@@ -1,5 +1,6 @@
 internal import ByteCoding
 package import Environment
+package import Findings
 internal import SnapFormat
 
 /// What the sha256 trailer of a backup says.

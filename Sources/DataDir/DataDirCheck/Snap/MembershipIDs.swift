@@ -1,33 +1,33 @@
 internal import ByteCoding
-internal import EtcdMessages
-internal import SchemaFormat
+package import EtcdMessages
+package import SchemaFormat
 
 /// Ids of voters and learners, from a ConfState or from member records.
-struct MembershipIDs: Equatable, Sendable {
+package struct MembershipIDs: Equatable, Sendable {
   /// Ids of voters, ascending; in a joint configuration those of both halves.
-  var voters: [UInt64]
+  package var voters: [UInt64]
   /// Ids of learners, ascending.
-  var learners: [UInt64]
+  package var learners: [UInt64]
 
   /// Takes the ids of a ConfState.
-  init(_ state: ConfState) {
+  package init(_ state: ConfState) {
     voters = Set(state.voters + state.votersOutgoing).sorted()
     learners = Set(state.learners + state.learnersNext).subtracting(voters).sorted()
   }
 
   /// Takes the ids of member records.
-  init(_ members: [MemberRecord]) {
+  package init(_ members: [MemberRecord]) {
     voters = members.filter { !$0.isLearner }.map(\.id).sorted()
     learners = members.filter(\.isLearner).map(\.id).sorted()
   }
 
   /// All ids, ascending.
-  var all: [UInt64] { (voters + learners).sorted() }
+  package var all: [UInt64] { (voters + learners).sorted() }
 }
 
 extension MembershipIDs: CustomStringConvertible {
   /// The ids in hexadecimal, such as `voters 1a 2b, learners 3c`.
-  var description: String {
+  package var description: String {
     let parts = [("voters", voters), ("learners", learners)].filter { !$0.1.isEmpty }
     guard !parts.isEmpty else { return "no members" }
     return

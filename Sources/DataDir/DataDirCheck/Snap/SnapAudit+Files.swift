@@ -1,5 +1,6 @@
 internal import DataDirReading
 internal import EtcdMessages
+internal import Findings
 internal import SnapFormat
 
 /// Checks each `.snap` file, also against the records of the log (S1 to S4).

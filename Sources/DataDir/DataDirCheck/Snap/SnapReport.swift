@@ -1,6 +1,7 @@
 package import DataDirReading
 package import Environment
 package import EtcdMessages
+package import Findings
 package import SnapFormat
 
 /// The snapshot that a server would start from.

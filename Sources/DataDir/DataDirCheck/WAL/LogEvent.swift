@@ -1,14 +1,15 @@
-internal import EtcdMessages
+package import EtcdMessages
+package import Findings
 internal import WALFormat
 
 /// Consecutive entries of one term in a segment.
-struct EntryRun: Equatable, Sendable {
+package struct EntryRun: Equatable, Sendable {
   /// Raft index of the first entry.
-  var firstIndex: UInt64
+  package var firstIndex: UInt64
   /// Raft index of the last entry.
-  var lastIndex: UInt64
+  package var lastIndex: UInt64
   /// Term of all entries.
-  var term: UInt64
+  package var term: UInt64
   /// Position of the first entry among all entry records of the segment.
   var ordinal: Int
   /// Whether the entries are what was written; see `EntryView.isProven(by:)`.
@@ -24,7 +25,7 @@ struct EntryRun: Equatable, Sendable {
 }
 
 /// A stretch of bytes that could not be read as records.
-struct DamagedPlace: Equatable, Sendable {
+package struct DamagedPlace: Equatable, Sendable {
   /// The first damage of the stretch.
   var first: Damage
   /// How many times reading failed before the next valid record or the end.
@@ -46,7 +47,7 @@ struct DamagedPlace: Equatable, Sendable {
 /// A part of a segment that the history of the log needs.
 ///
 /// Consecutive entries make one event, so a segment of a million entries makes only a few events.
-enum LogEvent: Sendable {
+package enum LogEvent: Sendable {
   /// Entries were appended, or overwrote others.
   case entries(EntryRun)
   /// The hard state changed; of consecutive states that only raise the commit index, the last one.

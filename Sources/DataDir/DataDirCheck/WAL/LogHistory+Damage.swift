@@ -1,4 +1,5 @@
 internal import EtcdMessages
+internal import Findings
 internal import ProtoWire
 internal import WALFormat
 

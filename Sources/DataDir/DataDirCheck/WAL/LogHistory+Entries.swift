@@ -1,5 +1,6 @@
 internal import DataDirReading
 internal import EtcdMessages
+internal import Findings
 
 /// Checks the order of the entries, and keeps the facts about the valid ones.
 extension LogHistory {

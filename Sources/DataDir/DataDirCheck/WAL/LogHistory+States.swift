@@ -1,5 +1,6 @@
 internal import DataDirReading
 internal import EtcdMessages
+internal import Findings
 
 /// Joins hard states and snapshot records.
 extension LogHistory {

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 internal import EtcdMessages
+internal import Findings
 internal import ProtoWire
 internal import WALFormat
 
@@ -123,7 +124,7 @@ struct LogHistory {
         take(place, isLast: isLast)
       case .defect(let finding):
         collector.add(finding)
-        if finding.stopsReading { passDamage() }
+        if finding.has(.panicsWhenRead) { passDamage() }
       }
     }
     if !segmentHasMetadata, !hasFinding, scan.summary.recordCount > 0 {

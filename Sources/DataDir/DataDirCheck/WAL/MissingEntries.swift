@@ -38,6 +38,6 @@ package struct MissingEntries: Equatable, Sendable {
   }
 
   /// The possible causes.
-  static let causes =
+  package static let causes =
     "the cause is a power cut or lost entries; the directory alone does not show which"
 }

@@ -1,4 +1,5 @@
 internal import EtcdMessages
+package import Findings
 
 /// The segments that a server reads when it starts from a snapshot.
 ///
@@ -89,7 +90,7 @@ extension WALReport {
       let file = finding.place.file ?? ""
       let position = segments.firstIndex { file == $0.name || file.hasSuffix("/" + $0.name) }
       // A gap in the sequence is reported at the segment after it.
-      let isGap = finding.problem.title == Problem.sequenceGap.title
+      let isGap = finding.problem == .sequenceGap
       guard let position, position < first || (position == first && isGap) else { return 0 }
       count = max(count, isGap ? position : position + 1)
     }

@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
+internal import Findings
 internal import WALFormat
 
 /// Summarizes the records of one segment in a ``SegmentScan``.

@@ -1,6 +1,7 @@
 internal import DataDirReading
 package import Environment
 internal import EtcdMessages
+internal import Findings
 
 /// Checks a log without the database and the snapshots.
 package enum WALCheck {

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 internal import Environment
+internal import Findings
 internal import WALFormat
 
 /// Checks the names of files.

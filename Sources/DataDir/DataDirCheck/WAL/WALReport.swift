@@ -1,5 +1,6 @@
 package import DataDirReading
 package import EtcdMessages
+package import Findings
 package import WALFormat
 
 /// Summary of one segment file.
@@ -172,9 +173,9 @@ package struct WALReport: Sendable {
   /// The part before the first damage; nil without damage.
   package var soundPart: SoundPart?
   /// What a server reads of each segment, in name order.
-  var traces: [SegmentTrace] = []
+  package var traces: [SegmentTrace] = []
   /// Names of files in the directory that are not segments.
-  var foreignNames: [String] = []
+  package var foreignNames: [String] = []
   /// Whether nothing is damaged or missing, so that the report has everything that was written.
   package var isWhole = false
 
@@ -238,13 +239,11 @@ extension WALReport {
   /// Indexes from here on must come from damage, because no log becomes that long.
   package static let indexBound: UInt64 = 1 << 62
 
-  /// Entries after an index that are or may be lost, such as `entries 12 to 14`; nil for none.
-  package func loss(after index: UInt64) -> String? {
+  /// Entries after an index that are or may be lost; nil for none.
+  package func loss(after index: UInt64) -> Loss? {
     let known = lastKnownIndex
-    if known > index {
-      return index + 1 == known ? "entry \(known)" : "entries \(index + 1) to \(known)"
-    }
-    return end.isCorrupt ? "every entry after \(index)" : nil
+    if known > index { return .entries(index + 1...known) }
+    return end.isCorrupt ? .everyEntry(after: index) : nil
   }
 }
 

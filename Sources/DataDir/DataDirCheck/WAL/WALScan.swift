@@ -1,5 +1,6 @@
 package import DataDirReading
 package import Environment
+internal import Findings
 
 /// Checks a write-ahead log: every record of every segment, and their order.
 ///

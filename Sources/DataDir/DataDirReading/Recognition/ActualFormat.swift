@@ -14,6 +14,9 @@ package struct ActualFormat: Equatable, Sendable {
     /// `FILE`, `FOLDER` and `NAME` stand for the file, its folder and its name, and `ORIGINAL` or
     /// `DIRECTORY` for the result.
     package var command: String?
+
+    /// Whether the command writes the original to its output.
+    package var writesFile: Bool { command?.split(separator: " ").suffix(2) == [">", "ORIGINAL"] }
   }
 
   /// What the file is, such as `gzip data`.

@@ -1,3 +1,4 @@
+package import ByteCoding
 package import Environment
 
 /// Error for a path that exists but does not belong to etcd.
@@ -17,31 +18,29 @@ extension NotEtcd {
     message = "\(path): \(actual.description)"
     guard let remedy = actual.remedy else { return }
     message += "; \(remedy.advice)"
-    if let command = try actual.command(for: path, on: fileSystem) { message += ": \(command)" }
+    if let command = try actual.command(for: path, on: fileSystem) {
+      message += ": \(command.text)"
+    }
   }
 }
 
 extension ActualFormat {
-  /// Returns the command that restores the original, ready to paste; nil if there is none.
+  /// Returns the command that restores the original; nil if there is none.
   ///
   /// - Throws: `FileError` if it cannot be told whether a name is free.
-  package func command(for path: String, on fileSystem: any FileSystem) throws(FileError) -> String?
+  package func command(for path: String, on fileSystem: any FileSystem) throws(FileError)
+    -> ShellCommand?
   {
     guard let template = remedy?.command else { return nil }
     let slash = path.lastIndex(of: "/")
     let name = slash.map { String(path[path.index(after: $0)...]) } ?? path
     let folder = slash.map { $0 == path.startIndex ? "/" : String(path[..<$0]) } ?? "."
     let made = try Self.freeName(for: path, on: fileSystem)
-    let words = template.split(separator: " ").map { word in
-      switch word {
-      case "FILE": shellWord(path)
-      case "NAME": shellWord(name)
-      case "FOLDER": shellWord(folder)
-      case "ORIGINAL", "DIRECTORY": shellWord(made)
-      case _: String(word)
-      }
+    let paths = ["FILE": path, "NAME": name, "FOLDER": folder, "ORIGINAL": made, "DIRECTORY": made]
+    return template.split(separator: " ").map(String.init).reduce([]) { command, word in
+      ShellCommand.Operator(rawValue: word).map { command.followed(by: $0, []) }
+        ?? command.adding([paths[word] ?? word])
     }
-    return words.joined(separator: " ")
   }
 
   /// Extensions that compression, encryption or encoding adds to a name; longer ones come before

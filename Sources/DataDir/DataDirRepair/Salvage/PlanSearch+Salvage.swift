@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment

@@ -1,6 +1,8 @@
 internal import BoltStore
+internal import DataDirAdvice
 internal import DataDirCheck
 package import Environment
+internal import Findings
 internal import Replay
 internal import SchemaFormat
 
@@ -98,9 +100,9 @@ package struct DatabaseBackup<Runner: WorkRunner> {
     try DatabaseSeal(fileSystem: fileSystem, progress: progress).seal(file.path)
     try file.complete { path in
       let report = try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
-      let known = Set(source.report.findings.map(\.problem.title))
+      let known = Set(source.report.findings.map(\.problem))
       for error in report.findings where error.severity == .error {
-        guard known.contains(error.problem.title) else {
+        guard known.contains(error.problem) else {
           throw RestoreError.unverified(path: path, reason: error.problem.title)
         }
         summary.keptErrors.append(error.problem.title)

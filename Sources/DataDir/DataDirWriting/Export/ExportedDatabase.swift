@@ -1,8 +1,10 @@
 internal import BoltFormat
 internal import ByteCoding
+internal import DataDirAdvice
 internal import DataDirCheck
 package import Environment
 internal import EtcdMessages
+internal import Findings
 internal import ProtoWire
 internal import Replay
 internal import SchemaFormat

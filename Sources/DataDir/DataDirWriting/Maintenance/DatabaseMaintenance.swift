@@ -1,8 +1,10 @@
 internal import ByteCoding
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 package import Environment
 internal import EtcdMessages
+internal import Findings
 internal import ProtoWire
 internal import Replay
 internal import SchemaFormat
@@ -217,9 +219,9 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
 
   private func verify(_ path: String, _ change: MaintenanceChange) throws {
     let result = try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
-    let known = Set(source.report.findings.map(\.problem.title))
+    let known = Set(source.report.findings.map(\.problem))
     let error = result.findings.first { finding in
-      finding.severity == .error && !known.contains(finding.problem.title)
+      finding.severity == .error && !known.contains(finding.problem)
     }
     if let error { throw RestoreError.unverified(path: path, reason: error.problem.title) }
     switch change {

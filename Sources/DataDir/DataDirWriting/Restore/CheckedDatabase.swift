@@ -1,6 +1,8 @@
+internal import DataDirAdvice
 package import DataDirCheck
 package import DataDirReading
 package import Environment
+package import Findings
 internal import SchemaFormat
 package import WALStore
 

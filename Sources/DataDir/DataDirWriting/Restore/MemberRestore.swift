@@ -1,9 +1,11 @@
 internal import BoltStore
 internal import ByteCoding
 package import ClusterState
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 package import Environment
+internal import Findings
 package import SchemaFormat
 
 /// Restores members of a new cluster from a database.

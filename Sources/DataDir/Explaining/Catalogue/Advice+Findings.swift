@@ -1,11 +1,13 @@
-package import DataDirCheck
+package import Findings
 
 extension Advice {
   /// Returns what to do about findings, in general form.
   ///
   /// `assay verify` prints the same advice with the names and paths of a directory.
   package static func list(for rows: [Problem]) -> [Advice] {
-    if let id = rows.first?.id, let own = byFinding[id] { return own }
+    if let own = byProblem.first(where: { $0.problems.contains(where: rows.contains) }) {
+      return own.advice
+    }
     guard let worst = rows.filter({ $0.repair != .none }).max(by: { $0.severity < $1.severity })
     else { return [.nothing] }
     return switch worst.layer {
@@ -20,16 +22,22 @@ extension Advice {
     Catalogue.explanations.first { $0.id == id }?.advice ?? []
   }
 
-  /// Findings that need other advice than the rest of their layer.
-  private static let byFinding: [String: [Advice]] = [
-    "W8": [.cutTail, .replaceMember, .keepDatabase, .restoreBackup],
-    "W11": advice(on: "v2-content"),
-    "S1": advice(on: "snapshot-file-damaged"),
-    "S2": advice(on: "snapshot-store-damaged"),
-    "S5": advice(on: "snapshot-database-missing"),
-    "S6": advice(on: "backup-without-digest") + [.restoreBackup],
-    "C6": advice(on: "space-exceeded"),
-    "C7": advice(on: "schema-unknown"),
-    "C8": advice(on: "cluster-id-mismatch"),
+  /// Problems that have other advice than the rest of their layer.
+  private static let byProblem: [(problems: [Problem], advice: [Advice])] = [
+    ([.tornTail], [.cutTail, .replaceMember, .keepDatabase, .restoreBackup]),
+    ([.v2Requests], advice(on: "v2-content")),
+    ([.snapshotUnreadable], advice(on: "snapshot-file-damaged")),
+    ([.storeUnreadable, .storeMember], advice(on: "snapshot-store-damaged")),
+    ([.databaseBehindSnapshot], advice(on: "snapshot-database-missing")),
+    (
+      [.backupUnsealed, .backupDigest, .backupSize],
+      advice(on: "backup-without-digest") + [.restoreBackup]
+    ),
+    ([.noSpaceAlarm], advice(on: "space-exceeded")),
+    ([.schemaFields, .termLeftover, .storageVersion], advice(on: "schema-unknown")),
+    (
+      [.memberForeign, .copiedMember, .databaseForeign, .memberUnnamed],
+      advice(on: "cluster-id-mismatch")
+    ),
   ]
 }

@@ -1,4 +1,4 @@
-internal import DataDirCheck
+internal import Findings
 
 /// Messages about the database file: bolt's pages and the transactions on them.
 extension Catalogue {

@@ -1,4 +1,4 @@
-internal import DataDirCheck
+internal import Findings
 
 /// Messages of the operating system about files, disks, memory and ports.
 extension Catalogue {

@@ -1,4 +1,4 @@
-internal import DataDirCheck
+internal import Findings
 
 /// Messages of Kubernetes and its distributions that come from etcd.
 extension Catalogue {

@@ -1,4 +1,4 @@
-internal import DataDirCheck
+internal import Findings
 
 /// Messages about the connections between members and to clients.
 extension Catalogue {

@@ -1,4 +1,4 @@
-internal import DataDirCheck
+internal import Findings
 
 /// Messages of the consensus protocol.
 extension Catalogue {

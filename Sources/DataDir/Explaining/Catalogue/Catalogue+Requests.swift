@@ -1,4 +1,4 @@
-internal import DataDirCheck
+internal import Findings
 
 /// Answers that clients get, and that other programs quote.
 extension Catalogue {

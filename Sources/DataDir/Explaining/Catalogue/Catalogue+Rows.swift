@@ -1,4 +1,4 @@
-internal import DataDirCheck
+internal import Findings
 
 /// Messages about what the database holds: keys by revision, leases, users, alarms.
 extension Catalogue {

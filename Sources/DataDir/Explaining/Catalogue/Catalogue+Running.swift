@@ -1,4 +1,4 @@
-internal import DataDirCheck
+internal import Findings
 
 /// Complaints of a server that runs.
 extension Catalogue {

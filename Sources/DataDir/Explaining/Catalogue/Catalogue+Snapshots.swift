@@ -1,4 +1,4 @@
-internal import DataDirCheck
+internal import Findings
 
 /// Messages about snapshots, by which members and a start catch up.
 extension Catalogue {

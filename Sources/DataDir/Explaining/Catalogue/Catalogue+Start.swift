@@ -1,4 +1,4 @@
-internal import DataDirCheck
+internal import Findings
 
 /// Messages about how etcd was started: its flags and the cluster it should make or join.
 extension Catalogue {

@@ -1,4 +1,4 @@
-internal import DataDirCheck
+internal import Findings
 
 /// Messages of etcdctl and etcdutl.
 extension Catalogue {

@@ -1,4 +1,4 @@
-internal import DataDirCheck
+internal import Findings
 
 /// Messages about releases that do not fit together.
 extension Catalogue {

@@ -1,5 +1,5 @@
 package import ByteCoding
-internal import DataDirCheck
+internal import Findings
 
 /// The JSON form of answers: absent fields are left out.
 extension Answer {
@@ -27,6 +27,7 @@ extension Answer {
       writer.strings("references", explanation.threads)
     case .finding(_, let rows):
       writer.objects("findings", rows) { writer, row in
+        writer.field("name", row.name)
         writer.field("title", row.title)
         writer.field("severity", row.severity.rawValue)
         writer.field("layer", row.layer.rawValue)

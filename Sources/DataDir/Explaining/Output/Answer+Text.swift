@@ -1,5 +1,5 @@
 internal import ByteCoding
-internal import DataDirCheck
+internal import Findings
 
 /// The text form of answers: the message, its meaning, how to confirm it, and what to do.
 extension Answer {
@@ -53,7 +53,8 @@ extension Answer {
   private func head(of rows: [Problem], id: String, _ form: ReportForm) -> [String] {
     var lines: [String] = []
     for row in rows {
-      lines.append("\(id) \(form.paint(row.severity.rawValue, row.severity)): \(row.title)")
+      let severity = form.paint(row.severity.rawValue, row.severity)
+      lines.append("\(id) \(severity): \(row.title) (\(row.name))")
       lines += form.wrap(row.consequence, after: "  ", then: "  ")
     }
     let messages = Catalogue.explanations(with: id)

@@ -1,5 +1,5 @@
 package import ByteCoding
-package import DataDirCheck
+package import Findings
 
 /// The text and JSON forms of everything that was recognized in a text.
 extension Reading {
@@ -58,7 +58,7 @@ extension Reading {
   ///   - writer: Receives the object.
   package func write(version: String, to writer: inout JSONWriter) {
     writer.beginObject()
-    writer.field("schema", TargetReport.schemaVersion)
+    writer.field("schema", ReportForm.schemaVersion)
     writer.field("tool", "assay")
     writer.field("version", version)
     writer.field("lines", lineCount)

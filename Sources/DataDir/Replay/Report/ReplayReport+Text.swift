@@ -1,5 +1,6 @@
-package import DataDirCheck
+internal import DataDirCheck
 internal import DataDirReading
+package import Findings
 internal import SchemaFormat
 
 extension ReplayReport {

@@ -1,8 +1,10 @@
 internal import Applying
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
 internal import EtcdMember
+internal import Findings
 internal import MVCCStore
 internal import RaftCore
 internal import Replay
@@ -23,12 +25,12 @@ struct DiskCheck {
     guard try disk.exists("/member/wal") else { return false }
     // Two errors are right: a removed member does not start, and one that has just joined knows no
     // voter.
-    var errors = try report(on: disk, replays: replays).findings.filter {
-      $0.severity == .error && !$0.observed.contains("permanently removed")
+    let report = try report(on: disk, replays: replays)
+    var errors = report.findings.filter { $0.severity == .error }
+    if report.relevantStart.last?.outcome == .removed {
+      errors.removeAll { $0.problem == .startFails }
     }
-    if case .join = host.options.start {
-      errors.removeAll { $0.problem.title == Problem.noVoter.title }
-    }
+    if case .join = host.options.start { errors.removeAll { $0.problem == .noVoter } }
     try ClusterLaw.soundDisks.require(
       errors.isEmpty,
       "verify says of \(host.name): \(errors.map(Self.text).joined(separator: "; "))"

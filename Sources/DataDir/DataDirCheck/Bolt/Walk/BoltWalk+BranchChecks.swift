@@ -1,6 +1,7 @@
 internal import BoltFormat
 internal import ByteCoding
 internal import DataDirReading
+internal import Findings
 
 extension BoltWalk {
   /// B7, B4: the page has the right number, and no other page uses its overflow pages.

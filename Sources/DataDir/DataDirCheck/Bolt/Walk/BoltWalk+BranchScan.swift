@@ -2,6 +2,7 @@ internal import BoltFormat
 internal import ByteCoding
 internal import DataDirReading
 internal import Environment
+internal import Findings
 
 extension BoltWalk {
   /// Reads the branch pages of a tree in tree order.

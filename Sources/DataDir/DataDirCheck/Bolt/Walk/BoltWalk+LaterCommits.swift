@@ -2,6 +2,7 @@ internal import BoltFormat
 internal import ByteCoding
 internal import DataDirReading
 package import Environment
+package import Findings
 internal import SchemaFormat
 
 extension BoltWalk {
@@ -33,12 +34,7 @@ extension BoltWalk {
       observed: "the active meta page leads to \(index), but other pages reach up to index \(last)",
       expected: "pages of at most one later commit"
     )
-    finding.steps = [
-      RecoveryStep(
-        "etcdctl snapshot save backup.db && assay verify backup.db",
-        purpose: "makes a consistent copy, if the server is still running"
-      )
-    ]
+    finding.steps = [RecoveryStep(.verifiedBackup, .saveLiveCopy)]
     return finding
   }
 

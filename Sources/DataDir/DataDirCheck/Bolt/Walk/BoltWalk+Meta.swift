@@ -2,6 +2,7 @@ internal import BoltFormat
 internal import ByteCoding
 internal import DataDirReading
 package import Environment
+package import Findings
 
 extension DatabaseFile {
   /// B1: both meta pages are valid.

@@ -2,6 +2,7 @@ internal import BoltFormat
 internal import ByteCoding
 internal import DataDirReading
 internal import Environment
+internal import Findings
 internal import SchemaFormat
 
 /// Checksum, size and number of a bucket's pairs in key order.

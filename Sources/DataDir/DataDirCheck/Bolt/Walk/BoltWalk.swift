@@ -2,6 +2,7 @@ internal import BoltFormat
 internal import ByteCoding
 package import DataDirReading
 package import Environment
+package import Findings
 internal import SchemaFormat
 
 /// Walks all buckets of a database and checks the structure of every page.

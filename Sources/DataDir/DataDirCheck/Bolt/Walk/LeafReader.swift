@@ -2,6 +2,7 @@ internal import BoltFormat
 internal import ByteCoding
 internal import DataDirReading
 internal import Environment
+internal import Findings
 
 /// Reads the leaf pages of one batch in file order, many at once, and scans each.
 ///

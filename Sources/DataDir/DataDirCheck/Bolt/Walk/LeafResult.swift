@@ -1,3 +1,5 @@
+internal import Findings
+
 /// A leaf page of a tree, with the bounds for its keys from the branch pages.
 struct LeafRef: Sendable {
   /// Page number, which is in bounds and has no other reference.

@@ -1,5 +1,6 @@
 internal import BoltFormat
 internal import ByteCoding
+internal import Findings
 
 extension LeafScan {
   /// B6: keys ascend, and the first is not below the page's separator.

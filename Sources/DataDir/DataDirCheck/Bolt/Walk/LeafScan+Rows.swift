@@ -1,6 +1,7 @@
 internal import BoltFormat
 internal import ByteCoding
 internal import EtcdMessages
+internal import Findings
 internal import ProtoWire
 internal import SchemaFormat
 

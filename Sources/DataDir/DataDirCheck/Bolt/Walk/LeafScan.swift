@@ -1,5 +1,6 @@
 internal import BoltFormat
 internal import ByteCoding
+internal import Findings
 internal import SchemaFormat
 
 /// Scans leaf pages one by one: checks each, computes checksums, and reads the requested contents.

@@ -3,6 +3,7 @@ internal import ByteCoding
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
+internal import Findings
 internal import ProtoWire
 internal import SchemaFormat
 

@@ -2,6 +2,7 @@ internal import BoltFormat
 internal import ByteCoding
 package import DataDirReading
 package import Environment
+internal import Findings
 internal import SchemaFormat
 
 /// Reads the rows of bucket `key` on all cores, and delivers them in revision order.

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import EtcdMessages
+internal import Findings
 internal import SchemaFormat
 
 extension MVCCCheck {

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 internal import EtcdMessages
+package import Findings
 internal import SchemaFormat
 
 /// Result of the checks of bucket `key`.

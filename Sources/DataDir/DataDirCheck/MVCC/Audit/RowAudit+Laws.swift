@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import Findings
 internal import SchemaFormat
 
 extension RowAudit {

@@ -1,4 +1,5 @@
 internal import ByteCoding
+package import Findings
 package import SchemaFormat
 
 /// Checks the rows of bucket `key`, one by one in revision order.

@@ -1,0 +1,44 @@
+internal import BoltStore
+internal import DataDirReading
+internal import DataDirRepair
+internal import DataDirWriting
+internal import Environment
+internal import Replay
+internal import SnapStore
+internal import WALStore
+
+/// Why files could not be read or written; damage in them is no such error.
+public struct AssayError: Error, Equatable, CustomStringConvertible {
+  /// The place and the cause, in one line.
+  public let description: String
+
+  /// Runs work, and turns what it throws into this error.
+  static func describing<Value>(_ work: () throws -> Value) throws(AssayError) -> Value {
+    do {
+      return try work()
+    } catch {
+      throw AssayError(description: (error as? any DescribedError)?.message ?? "\(error)")
+    }
+  }
+}
+
+/// An error that says in one line what is wrong.
+package protocol DescribedError: Error {
+  /// What is wrong, lower case, without a full stop.
+  var message: String { get }
+}
+
+extension AssayError: DescribedError {
+  package var message: String { description }
+}
+
+extension BoltBrowserError: DescribedError {}
+extension BoltStoreError: DescribedError {}
+extension FileError: DescribedError {}
+extension MemberFilesError: DescribedError {}
+extension NotEtcd: DescribedError {}
+extension RepairError: DescribedError {}
+extension ReplayError: DescribedError {}
+extension RestoreError: DescribedError {}
+extension SnapError: DescribedError {}
+extension WALError: DescribedError {}

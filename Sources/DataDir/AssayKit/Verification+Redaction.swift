@@ -1,0 +1,43 @@
+internal import DataDirCheck
+internal import DataDirComparison
+package import DataDirReading
+internal import Findings
+package import Replay
+
+extension Verification {
+  /// Returns the result with digests in the place of all that may hold a part of a key or value.
+  package func redacted(_ redaction: Redaction) -> Verification {
+    var copy = self
+    for place in reports.indices { copy.reports[place].revise { $0 = redaction.finding($0) } }
+    copy.comparison = comparison.map(redaction.comparison)
+    return copy
+  }
+}
+
+extension Redaction {
+  /// Redacts a comparison of members.
+  fileprivate func comparison(_ report: MembersReport) -> MembersReport {
+    var copy = report
+    copy.findings = report.findings.map(finding)
+    if var first = report.firstDivergence {
+      first.key = path(first.key)
+      first.request = first.request.map(message)
+      first.proof = first.proof.map(message)
+      for place in first.holdings.indices {
+        first.holdings[place].text = message(first.holdings[place].text)
+      }
+      copy.firstDivergence = first
+    }
+    return copy
+  }
+
+  /// Redacts a row that differs from the log.
+  package func difference(_ difference: ReplayDifference) -> ReplayDifference {
+    var copy = difference
+    copy.key = path(difference.key)
+    copy.observed = message(difference.observed)
+    copy.expected = message(difference.expected)
+    copy.request = difference.request.map(message)
+    return copy
+  }
+}

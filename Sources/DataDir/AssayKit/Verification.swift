@@ -1,0 +1,122 @@
+package import ByteCoding
+package import DataDirCheck
+package import DataDirComparison
+internal import DataDirReading
+package import Findings
+
+/// What ``Assay/verify(_:walDirectory:replays:redacts:)`` has found.
+public struct Verification: Sendable {
+  /// One thing that is wrong, or worth knowing.
+  public struct Issue: Equatable, Sendable {
+    /// How serious an issue is.
+    public enum Level: Comparable, Sendable {
+      /// Worth knowing.
+      case notice
+      /// The server runs; something is wrong or at risk.
+      case warning
+      /// The server refuses, panics, serves wrong data, or data is lost.
+      case error
+    }
+
+    /// Stable name of the problem, such as `wal.torn-tail`.
+    public let name: String
+    /// Stable id of its family, such as `W8`.
+    public let id: String
+    /// The problem in a few words; the wording may change.
+    public let title: String
+    /// How serious it is here.
+    public let level: Level
+    /// The path that was verified; nil if the issue lies between members.
+    public let path: String?
+    /// File, page, entry or key, as text.
+    public let place: String
+    /// Commands that help, in the order to run them, quoted for a shell.
+    public let commands: [String]
+  }
+
+  /// The report on each path that could be read.
+  package var reports: [TargetReport]
+  /// The comparison of the members; nil with fewer than two.
+  package var comparison: MembersReport?
+  /// Folders that were given, each with the only directory or backup in it.
+  package var located: [(given: String, found: String)] = []
+  /// Why paths could not be read, a line for each.
+  public internal(set) var failures: [String] = []
+
+  /// Gathers reports that are not compared.
+  package init(_ reports: [TargetReport]) { self.reports = reports }
+
+  /// Whether every path could be read, and no issue is an error.
+  public var isSound: Bool { failures.isEmpty && worstSeverity != .error }
+
+  /// The issues of each path, then those between members.
+  public var issues: [Issue] {
+    reports.flatMap { report in report.findings.map { Issue($0, path: report.path) } }
+      + (comparison?.findings ?? []).map { Issue($0, path: nil) }
+  }
+
+  /// The report as `assay verify` prints it.
+  public var text: String { lines(ReportForm()).map { $0 + "\n" }.joined() }
+
+  /// The report as `assay verify -w json` prints it, with all facts and forecasts.
+  public var json: String {
+    var writer = JSONWriter()
+    write(to: &writer)
+    return String(decoding: writer.bytes, as: UTF8.self)
+  }
+}
+
+extension Verification {
+  /// The severity of the worst finding; nil without findings.
+  package var worstSeverity: Severity? {
+    (reports.flatMap(\.findings) + (comparison?.findings ?? [])).map(\.severity).max()
+  }
+
+  /// Returns the text form.
+  ///
+  /// - Parameters:
+  ///   - form: Width, colors and level of detail.
+  ///   - layout: Makes the lines of one report.
+  /// - Returns: Lines without line ends.
+  package func lines(
+    _ form: ReportForm,
+    each layout: (TargetReport, ReportForm) -> [String] = { $0.lines($1) }
+  ) -> [String] {
+    let parts = reports.map { (reports.count > 1 ? [shown($0.path) + ":"] : []) + layout($0, form) }
+    return Array((parts + [comparison?.lines(form)].compactMap { $0 }).joined(separator: [""]))
+  }
+
+  /// Writes the JSON form.
+  ///
+  /// > Source: verify.md, "JSON form".
+  package func write(to writer: inout JSONWriter) {
+    writer.beginObject()
+    writer.field("schema", ReportForm.schemaVersion)
+    writer.field("tool", "assay")
+    writer.field("version", Version.current)
+    writer.key("targets")
+    writer.beginArray()
+    for report in reports { report.write(to: &writer) }
+    writer.endArray()
+    if let comparison {
+      writer.key("comparison")
+      comparison.write(to: &writer)
+    }
+    writer.endObject()
+  }
+}
+
+extension Verification.Issue {
+  fileprivate init(_ finding: Finding, path: String?) {
+    (name, id, title) = (finding.problem.name, finding.problem.id, finding.problem.title)
+    level =
+      switch finding.severity {
+      case .notice: .notice
+      case .warning: .warning
+      case .error: .error
+      }
+    self.path = path
+    place = finding.place.text
+    commands = finding.steps.map(\.command.text)
+  }
+}

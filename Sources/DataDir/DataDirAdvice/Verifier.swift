@@ -1,0 +1,37 @@
+package import DataDirCheck
+package import Environment
+
+/// Checks a data directory, predicts how each release starts on it, and says what helps.
+package struct Verifier<Runner: WorkRunner> {
+  private let check: DirectoryCheck<Runner>
+
+  /// Creates a verifier; the parameters are those of `DirectoryCheck`.
+  package init(
+    _ fileSystem: any FileSystem,
+    runner: Runner,
+    keepsRowSums: Bool = false,
+    progress: any ProgressSink = SilentProgress()
+  ) {
+    check = DirectoryCheck(
+      fileSystem,
+      runner: runner,
+      keepsRowSums: keepsRowSums,
+      progress: progress
+    )
+  }
+
+  /// Verifies the data at a path.
+  ///
+  /// - Parameters:
+  ///   - path: A data directory, a part of one, a database or a backup.
+  ///   - walDirectory: Directory of the log if the server runs with `--wal-dir`.
+  /// - Returns: Facts, forecasts, findings with their steps, and what could not be proven.
+  /// - Throws: `FileError` if a file cannot be read, or `NotEtcd`. Damage is in the report.
+  /// - Complexity: O(*n*) in the bytes of all files
+  package func verify(_ path: String, walDirectory: String? = nil) throws -> TargetReport {
+    var report = try check.run(path, walDirectory: walDirectory)
+    report.forecastStart()
+    report.addSteps()
+    return report
+  }
+}

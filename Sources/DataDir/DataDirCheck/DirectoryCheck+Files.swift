@@ -1,0 +1,190 @@
+internal import ByteCoding
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+internal import Findings
+internal import WALFormat
+
+/// Checks of the files themselves: their owner, locks, changes during the check, and format.
+extension DirectoryCheck {
+  /// Maximum number of times that a directory is read while a server changes it.
+  private static var readingCountMax: Int { 3 }
+
+  /// Reads a directory, and reads it again if a running server changed it and errors were found.
+  ///
+  /// A page or record that is written during the check looks damaged. Real damage is found every
+  /// time, so only errors that all readings found are kept.
+  func checkFiles(
+    of layout: DataDirLayout,
+    _ read: () throws -> TargetReport
+  ) throws -> TargetReport {
+    let first = try DirectoryState(layout, on: fileSystem)
+    var report = try read()
+    var last = try DirectoryState(layout, on: fileSystem)
+    var before = first
+    for _ in 1..<Self.readingCountMax
+    where report.verdict == .errors && last.changeFinding(since: before) != nil {
+      before = last
+      var again = try read()
+      again.keepErrors(of: report)
+      report = again
+      last = try DirectoryState(layout, on: fileSystem)
+    }
+    report.add([last.ownershipFinding, last.changeFinding(since: first)].compactMap { $0 })
+    try addLocks(layout, &report)
+    return report
+  }
+
+  /// D2: reports the process that has locked the database or the single segment.
+  private func addLocks(_ layout: DataDirLayout, _ report: inout TargetReport) throws {
+    for part in [layout.database, layout.kind == .segment ? layout.wal : nil] {
+      guard let part, try fileSystem.exists(part.path),
+        let holder = try fileSystem.lockHolders(of: part.path).first
+      else { continue }
+      report.add([
+        Finding(
+          .inUse,
+          at: Place(file: part.name),
+          observed: "locked by \(holder.text)",
+          expected: "no running process that uses it"
+        )
+      ])
+    }
+  }
+
+  /// D4, D5, D7: reports a database file that was transferred in text mode, belongs to another
+  /// program, or is another kind of file.
+  func findings(
+    aboutFileOf database: DatabaseFile,
+    _ part: DataDirLayout.Part,
+    _ kind: TargetKind
+  ) throws(FileError) -> [Finding] {
+    if let transfer = try TextModeTransfer(database.file) {
+      return [try transfer.finding(at: part, kind, on: fileSystem)]
+    }
+    let place = Place(file: part.name)
+    guard database.looksLikeBolt else {
+      let head = try database.file.bytes(at: 0, byteCount: ActualFormat.headByteCount)
+      guard let actual = ActualFormat(head: head, name: part.path) else { return [] }
+      var finding = Finding(
+        .otherFormat,
+        at: place,
+        observed: actual.description,
+        expected: "a bolt database"
+      )
+      if let command = try actual.command(for: part.path, on: fileSystem),
+        let remedy = actual.remedy
+      {
+        finding.steps = [RecoveryStep(command, .recoverOriginal(how: remedy.advice))]
+        if kind == .dataDir, remedy.writesFile {
+          let original = try ActualFormat.freeName(for: part.path, on: fileSystem)
+          finding.steps += RecoveryStep.placing(original, at: part.path)
+        }
+      }
+      return [finding]
+    }
+    guard case .other(let buckets, let program) = try owner(of: database, at: part.path) else {
+      return []
+    }
+    let names = buckets.prefix(5).joined(separator: ", ")
+    return [
+      Finding(
+        .otherProgram,
+        at: place,
+        observed: "buckets \(names)" + (program.map { " (\($0))" } ?? ""),
+        expected: "the buckets of etcd"
+      )
+    ]
+  }
+
+  /// Returns the program that owns a database; etcd if damage hides it, because the later checks
+  /// report that damage.
+  private func owner(of database: DatabaseFile, at path: String) throws(FileError) -> BoltOwner {
+    do {
+      return try BoltOwner(try BoltBrowser(file: database.file, path: path))
+    } catch let error as FileError {
+      throw error
+    } catch {
+      return .etcd
+    }
+  }
+
+  /// Checks a single segment or a single snapshot file.
+  func readLoneFile(_ layout: DataDirLayout) throws -> TargetReport {
+    guard let part = layout.snap else {
+      var report = try WALCheck.run(
+        layout.path,
+        on: fileSystem,
+        runner: runner,
+        progress: progress
+      )
+      report.kind = layout.kind
+      return report
+    }
+    let file = try SnapScanner(fileSystem).file(part.path, name: part.name)
+    if case .unreadable(let error) = file.fault { throw error }
+    var snap = SnapReport(directory: "")
+    snap.files = [file]
+    snap.byteCount = file.byteCount
+    var report = TargetReport(path: layout.path, kind: .snapshot)
+    report.add(SnapAudit(snap, wal: nil, backend: nil).run().findings)
+    report.covered.byteCount = file.byteCount
+    report.covered.readByteCount = file.byteCount
+    report.summaries.append((.snap, file.summaryLine))
+    return report
+  }
+}
+
+extension TextModeTransfer {
+  /// D4: returns the finding with the command that restores the original.
+  fileprivate func finding(
+    at part: DataDirLayout.Part,
+    _ kind: TargetKind,
+    on fileSystem: any FileSystem
+  ) throws(FileError) -> Finding {
+    let shown =
+      switch proof {
+      case .digest: "without them the sha256 trailer matches"
+      case .size: "without them the size is a multiple of 512 again"
+      case .none: "nothing else proves what the original was"
+      }
+    var finding = Finding(
+      .textMode,
+      at: Place(file: part.name),
+      observed: "a carriage return before every line feed; \(shown)",
+      expected: "\(grouped(originalByteCount)) bytes"
+    )
+    var original = part.path + ".binary"
+    for number in 2..<100 where try fileSystem.exists(original) {
+      original = part.path + ".binary\(number)"
+    }
+    finding.steps = [
+      RecoveryStep(
+        command(from: part.path, to: original),
+        .undoTextMode(original: original)
+      )
+    ]
+    if kind == .dataDir { finding.steps += RecoveryStep.placing(original, at: part.path) }
+    return finding
+  }
+}
+
+extension RecoveryStep {
+  /// Returns the steps that replace the file at a path with the restored original.
+  fileprivate static func placing(_ original: String, at path: String) -> [RecoveryStep] {
+    let found = path + ".found"
+    return [
+      RecoveryStep(["mv", path, found], .keepFoundFile),
+      RecoveryStep(["mv", original, path], .placeOriginal),
+      RecoveryStep(["chown", "--reference=" + found, path], .ownOriginal),
+    ]
+  }
+}
+
+extension SnapFileReport {
+  /// The file in one line of text.
+  fileprivate var summaryLine: String {
+    guard let metadata else { return "\(grouped(byteCount)) bytes that do not decode" }
+    return "index \(metadata.index), term \(metadata.term), \(grouped(byteCount)) bytes"
+  }
+}

@@ -1,0 +1,171 @@
+internal import BoltFormat
+internal import DataDirReading
+package import Environment
+internal import Findings
+internal import SnapFormat
+
+/// Checks all parts of a data directory, and whether they fit together.
+///
+/// The database is checked first, because its consistent index says how far the log has been
+/// applied; then come the log, the snapshots, and the comparison of all three. Nothing is written,
+/// and none of the code that writes these formats is used.
+package struct DirectoryCheck<Runner: WorkRunner> {
+  let fileSystem: any FileSystem
+  let runner: Runner
+  let progress: any ProgressSink
+  private let keepsRowSums: Bool
+
+  /// Prepares a check.
+  ///
+  /// - Parameters:
+  ///   - fileSystem: Where the directories are.
+  ///   - runner: Runs the reading of pages and segments, on as many threads as it has.
+  ///   - keepsRowSums: Whether to fill ``DirectoryParts/rowSums``, which the replay needs.
+  ///   - progress: Receives the number of bytes read.
+  package init(
+    _ fileSystem: any FileSystem,
+    runner: Runner,
+    keepsRowSums: Bool = false,
+    progress: any ProgressSink = SilentProgress()
+  ) {
+    self.keepsRowSums = keepsRowSums
+    self.fileSystem = fileSystem
+    self.runner = runner
+    self.progress = progress
+  }
+
+  /// Checks the data at a path.
+  ///
+  /// - Parameters:
+  ///   - path: A data directory, a part of one, a database or a backup.
+  ///   - walDirectory: Directory of the log if the server runs with `--wal-dir`.
+  /// - Returns: Facts, findings, and what could not be proven.
+  /// - Throws: `FileError` if a file cannot be read, or ``NotEtcd``. Damage is in the report.
+  /// - Complexity: O(*n*) in the bytes of all files
+  package func run(_ path: String, walDirectory: String? = nil) throws -> TargetReport {
+    let layout = try DataDirLayout(path, walDirectory: walDirectory, on: fileSystem)
+    return try checkFiles(of: layout) { () throws in try read(layout) }
+  }
+
+  /// Reads every part once.
+  private func read(_ layout: DataDirLayout) throws -> TargetReport {
+    if layout.kind == .segment || layout.kind == .snapshot { return try readLoneFile(layout) }
+    var report = TargetReport(path: layout.path, kind: layout.kind)
+    var absent = AbsentParts()
+    var parts = DirectoryParts(layout: layout)
+    var walk = try checkDatabase(layout, &report, &absent, &parts.database)
+    let index = walk?.facts.consistentIndex
+    let wal = try checkLog(
+      layout,
+      consistentIndex: index,
+      &report,
+      &absent
+    )
+    walk?.facts.author = wal.map { LoggedAuthor($0, consistentIndex: index) }
+    // An empty log is not compared with the other parts; a finding already reports it.
+    let log = wal.flatMap { $0.segments.isEmpty ? nil : $0 }
+    let snap = try checkSnapshots(layout, wal: log, backend: walk?.facts, &report)
+    walk?.facts.author?.read(snap?.loaded)
+    report.join(walk, log, snap)
+    parts.database = walk.map { .read($0.facts) } ?? parts.database
+    parts.rowSums = walk?.rowSums ?? []
+    parts.wal = wal
+    parts.snap = snap
+    report.take(parts)
+    report.add(absent, parts)
+    return report
+  }
+
+  private func checkDatabase(
+    _ layout: DataDirLayout,
+    _ report: inout TargetReport,
+    _ absent: inout AbsentParts,
+    _ state: inout DirectoryParts.Database
+  ) throws(FileError) -> BoltWalk? {
+    guard let part = layout.database else { return nil }
+    let database: DatabaseFile
+    do throws(FileError) {
+      database = try DatabaseFile(try fileSystem.open(part.path), name: part.name)
+    } catch .notFound {
+      absent.database = part.name
+      return nil
+    }
+    report.covered.byteCount += database.byteCount
+    report.add(try findings(aboutFileOf: database, part, layout.kind))
+    // Databases of a server have no SHA-256 trailer. A file with another name may be a backup that
+    // lost its trailer.
+    let isOwn = SnapName(part.name) != .other
+    if layout.isSealable, !isOwn || database.byteCount % 512 != 0 {
+      let audit = try BackupAudit(database.file, progress: progress)
+      report.add([audit.finding(at: part.name)].compactMap { $0 })
+      report.summaries.append((.snap, audit.summaryLine))
+      report.covered.readByteCount += database.byteCount - audit.databaseByteCount
+    }
+    var options = WalkOptions.all
+    options.keepsRowSums = keepsRowSums
+    guard var walk = BoltWalk(database, options: options) else {
+      state = database.openingFailure.map { .unreadable($0) } ?? .empty
+      report.add(database.metaFindings())
+      report.addUnproven("the database: no valid meta page leads to its tree")
+      return nil
+    }
+    progress.begin("db", totalByteCount: database.byteCount)
+    try walk.run(runner, progress: progress)
+    report.covered.readByteCount += walk.readByteCount
+    let causes = [try walk.checkLaterCommits(runner), try walk.checkOtherMeta(runner)]
+    report.add(causes.compactMap { $0 })
+    state = .read(walk.facts)
+    return walk
+  }
+
+  private func checkLog(
+    _ layout: DataDirLayout,
+    consistentIndex: UInt64?,
+    _ report: inout TargetReport,
+    _ absent: inout AbsentParts
+  ) throws(FileError) -> WALReport? {
+    guard let part = layout.wal else { return nil }
+    let scan: WALScan
+    do throws(FileError) {
+      scan = try WALScan(
+        fileSystem: fileSystem,
+        directory: part.path,
+        displayPrefix: part.name,
+        consistentIndex: consistentIndex
+      )
+    } catch .notFound {
+      absent.log = part.name
+      return nil
+    }
+    let wal = try scan.run(runner: runner, progress: progress)
+    report.add(wal.findings)
+    if layout.kind == .walDir { report.add([wal.segmentFinding()].compactMap { $0 }) }
+    report.covered.byteCount += wal.byteCount
+    report.covered.readByteCount += wal.byteCount
+    return wal
+  }
+
+  private func checkSnapshots(
+    _ layout: DataDirLayout,
+    wal: WALReport?,
+    backend: BackendFacts?,
+    _ report: inout TargetReport
+  ) throws(FileError) -> SnapReport? {
+    guard let part = layout.snap else { return nil }
+    let scanned: SnapReport
+    do throws(FileError) {
+      scanned = try SnapScanner(fileSystem).scan(part.path, as: part.name)
+    } catch .notFound {
+      return nil
+    }
+    for file in scanned.files {
+      // A file that cannot be read is an error, not damage.
+      if case .unreadable(let error) = file.fault { throw error }
+    }
+    let snap = SnapAudit(scanned, wal: wal, backend: backend).run()
+    report.add(snap.findings)
+    report.covered.byteCount += snap.byteCount
+    report.covered.readByteCount += snap.byteCount
+    return snap
+  }
+}

@@ -1,0 +1,99 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import EtcdMessages
+internal import SchemaFormat
+internal import SnapFormat
+
+/// The members of a cluster, from the directory with the newest membership.
+struct ClusterRoster: Sendable {
+  /// Members in name order, with the URLs that are known.
+  private(set) var members: [MemberRecord] = []
+  /// Ids of removed members, which can never be used again.
+  private(set) var removed: Set<UInt64> = []
+
+  /// Members with a vote.
+  var voters: [MemberRecord] { members.filter { !$0.isLearner } }
+  /// Number of members in a quorum.
+  var quorumCount: Int { voters.count / 2 + 1 }
+
+  /// The member with an id; nil if there is none.
+  func member(_ id: UInt64) -> MemberRecord? { members.first { $0.id == id } }
+
+  /// Takes the membership from the directory with the highest committed index that has one.
+  init(_ directories: [ComparedMember]) {
+    let newestFirst = directories.ordered { $0.committedIndex > $1.committedIndex }
+    for directory in newestFirst {
+      guard let state = directory.committedMembership, !state.members.isEmpty else { continue }
+      members = state.members.values.ordered { $0.id < $1.id }
+      removed = state.removed
+      break
+    }
+    let published = newestFirst.flatMap(\.publishedRecords)
+    for place in members.indices {
+      let own = published.filter { $0.id == members[place].id }
+      if members[place].name.isEmpty {
+        members[place].name = own.first { !$0.name.isEmpty }?.name ?? ""
+      }
+      if members[place].clientURLs.isEmpty {
+        members[place].clientURLs = own.first { !$0.clientURLs.isEmpty }?.clientURLs ?? []
+      }
+      if members[place].peerURLs == nil {
+        members[place].peerURLs = own.first { $0.peerURLs != nil }?.peerURLs
+      }
+    }
+    // Names and URLs are printed and become part of commands, so unsafe ones are removed.
+    for place in members.indices {
+      if !members[place].name.isPlain { members[place].name = "" }
+      members[place].clientURLs.removeAll { !$0.isPlain }
+      members[place].peerURLs?.removeAll { !$0.isPlain }
+    }
+    members = members.ordered { ($0.name, $0.id) < ($1.name, $1.id) }
+  }
+}
+
+extension String {
+  /// Whether the text has only visible ASCII characters, so that it is safe to print and to paste.
+  fileprivate var isPlain: Bool { utf8.allSatisfy { (0x21...0x7e).contains($0) } }
+}
+
+extension ComparedMember {
+  /// The membership after the last entry that is known to be committed.
+  fileprivate var committedMembership: MembershipState? {
+    let start = parts.snap?.loaded
+    guard let log, log.isWhole, log.firstIndex.map({ $0 - 1 <= start?.index ?? 0 }) ?? true
+    else { return membershipOfDatabase }
+    var state = start.map { MembershipState($0) } ?? MembershipState()
+    for entry in log.keptEntries where entry.index > start?.index ?? 0 {
+      if entry.index <= committedIndex { _ = state.apply(entry.payload) }
+    }
+    return state.members.isEmpty ? membershipOfDatabase : state
+  }
+
+  private var membershipOfDatabase: MembershipState? {
+    guard let database else { return nil }
+    var state = MembershipState()
+    for member in membersOfDatabase { state.members[member.id] = member }
+    for pair in database.pairs(.membersRemoved) {
+      if let id = parseHexID(String(decoding: pair.key, as: UTF8.self)) { state.removed.insert(id) }
+    }
+    return state
+  }
+
+  /// Rows of bucket `members` that can be read.
+  private var membersOfDatabase: [MemberRecord] {
+    (database?.pairs(.members) ?? []).compactMap { pair in
+      do throws(RecordError) {
+        return try MemberRecord(parsing: pair.value.rawSpan)
+      } catch {
+        // The directory's own report has a finding about it.
+        return nil
+      }
+    }
+  }
+
+  /// Names and client URLs that members published, the latest first.
+  fileprivate var publishedRecords: [MemberRecord] {
+    let entries = (log?.keptEntries ?? []).reversed().compactMap(\.payload.publishedRecord)
+    return entries + membersOfDatabase + (parts.snap?.loaded?.membership?.members ?? [])
+  }
+}

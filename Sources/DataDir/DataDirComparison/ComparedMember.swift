@@ -1,0 +1,118 @@
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import EtcdMessages
+internal import Findings
+internal import SchemaFormat
+internal import SnapFormat
+
+/// One of the compared directories, with the results of its own report.
+struct ComparedMember: Sendable {
+  /// The path from the command line.
+  var path: String
+  /// Facts for its recovery.
+  var site: RecoveryFacts
+  /// Findings of its own report.
+  var findings: [Finding]
+  /// Parts in which its own report found an error.
+  var damagedLayers: Set<Layer>
+  /// Whether its own report found rows that differ from a replay of the log.
+  var hasWrongRows: Bool
+  /// Why a server of its release could not continue with it; nil if it could, or if that is not
+  /// known.
+  var startFault: String?
+  /// Facts of its own report.
+  var facts: Facts
+
+  /// Creates the member from the report of a directory; nil if nothing could be read there.
+  init?(_ report: TargetReport) {
+    guard let parts = report.parts else { return nil }
+    path = report.path
+    site = RecoveryFacts(parts, findings: report.findings)
+    findings = report.findings
+    facts = report.facts
+    let errors = report.findings.filter { $0.severity == .error }
+    damagedLayers = Set(errors.map(\.problem.layer))
+    hasWrongRows = errors.contains { $0.has(.foundByReplay) }
+    // The patch release is not known, so one that cannot continue is enough.
+    startFault = report.relevantStart.lazy.compactMap(\.outcome.fault).first
+  }
+
+  /// Reports of its log, snapshots and database.
+  var parts: DirectoryParts { site.parts }
+  /// The log; nil if there is none or it has no segment.
+  var log: WALReport? { parts.wal.flatMap { $0.segments.isEmpty ? nil : $0 } }
+  /// The database; nil if it could not be read.
+  var database: BackendFacts? { parts.backend }
+  /// Member id and cluster id, from the log's metadata.
+  var identity: MemberMetadata? { log?.metadata }
+  /// Raft index of the last entry the database has applied; 0 if it is not known.
+  var appliedIndex: UInt64 { database?.consistentIndex ?? 0 }
+
+  /// Term and index of the log's newest entry or snapshot, which elections compare.
+  var lastEntry: LogPosition {
+    guard let log else { return LogPosition(term: 0, index: 0) }
+    let snapshot =
+      log.snapshots.map {
+        LogPosition(term: $0.snapshot.term, index: $0.snapshot.index)
+      }.max() ?? LogPosition(term: 0, index: 0)
+    guard let index = log.lastIndex, let term = log.term(at: index) else { return snapshot }
+    return max(snapshot, LogPosition(term: term, index: index))
+  }
+
+  /// The highest index that this directory knows to be committed.
+  ///
+  /// A hard state that only advances the commit index is not synced, so the database can have
+  /// applied later entries.
+  var committedIndex: UInt64 {
+    max(log?.hardState?.commit ?? 0, log == nil ? 0 : appliedIndex)
+  }
+
+  /// Term of the last hard state.
+  var term: UInt64 { log?.hardState?.term ?? 0 }
+}
+
+extension ComparedMember {
+  /// Whether the rows are reliable: the database is complete and has no error.
+  var hasSoundDatabase: Bool {
+    database?.isWhole == true && !hasWrongRows
+      && damagedLayers.isDisjoint(with: [.bolt, .mvcc])
+  }
+
+  /// Whether a server can continue with the directory as it is.
+  ///
+  /// A server whose database is missing makes it again, if its log reaches back far enough.
+  var isSound: Bool {
+    log != nil && (database == nil || hasSoundDatabase) && damagedLayers.isEmpty
+      && startFault == nil
+  }
+}
+
+extension StartOutcome {
+  /// Why the member cannot continue where it stopped; nil if it can.
+  var fault: String? {
+    switch self {
+    case .servesAll, .refusesWrites: nil
+    case .lacks(let lack): "a server \(lack.text)"
+    case .startsNewCluster: "a server treats it as a new member"
+    case .refuses(let message): "a server refuses it: \(message)"
+    case .panics(let message): "a server panics: \(message)"
+    }
+  }
+}
+
+/// Term and index of a log's last entry.
+///
+/// The greater position belongs to the more up-to-date log.
+///
+/// > Source: Raft, section 5.4.1; `raftLog.isUpToDate` in etcd's raft.
+struct LogPosition: Comparable, Sendable {
+  /// Raft term of the entry.
+  var term: UInt64
+  /// Raft index of the entry.
+  var index: UInt64
+
+  static func < (left: LogPosition, right: LogPosition) -> Bool {
+    (left.term, left.index) < (right.term, right.index)
+  }
+}

@@ -1,0 +1,260 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+internal import Findings
+
+extension MemberComparer {
+  /// Reads the entries that the logs of one cluster have in common.
+  func readLogs(_ state: inout Comparison) throws(FileError) {
+    let places = state.grouping.places
+    guard places.count > 1 else { return }
+    // Two logs have nothing in common before the second lowest first entry.
+    let firstIndexes = places.compactMap { state.members[$0].log?.firstIndex }.sorted()
+    let common = firstIndexes.count > 1 ? firstIndexes[1] : firstIndexes.first ?? 0
+    let applied = state.members.map(\.appliedIndex).filter { $0 > 0 }.min() ?? 0
+    for place in places {
+      let parts = state.members[place].parts
+      guard let part = parts.layout.wal, let log = parts.wal else { continue }
+      state.digests[place] = try EntryDigests(
+        of: log,
+        try WALDirectory(fileSystem: fileSystem, path: part.path),
+        from: applied < common ? applied + 1 : common,
+        changesAfter: applied,
+        in: fileSystem,
+        runner: runner,
+        progress: progress
+      )
+    }
+  }
+}
+
+extension Comparison {
+  /// Groups the logs that agree, finds copies of a member, and writes the summary.
+  ///
+  /// A group of logs that agree is a history. The history with the most members is that of the
+  /// cluster. If two histories have equally many members, only the operator can decide which one to
+  /// keep.
+  mutating func compareLogs() {
+    let newestFirst = grouping.places.ordered {
+      let entries = (members[$0].lastEntry, members[$1].lastEntry)
+      return entries.0 == entries.1 ? $0 < $1 : entries.0 > entries.1
+    }
+    var ways: [[Int]] = []
+    for place in newestFirst {
+      let way = ways.firstIndex { way in way.allSatisfy { conflict($0, place) == nil } }
+      if let way { ways[way].append(place) } else { ways.append([place]) }
+    }
+    let counts = ways.map { Set($0.compactMap { members[$0].identity?.nodeID }).count }
+    guard let most = counts.max(), let main = counts.firstIndex(of: most) else { return }
+    hasEqualWays = counts.count { $0 == most } > 1
+    if ways.count > 1 { grouping.keep(ways[main].sorted(), of: members) }
+    for (number, way) in ways.enumerated() where number != main {
+      for place in way.sorted() { reportOtherWay(place, than: ways[main]) }
+    }
+    findCopies(ways[main])
+    summarize(ways[main], wayCount: ways.count)
+  }
+
+  private func agreement(_ one: Int, _ other: Int) -> LogAgreement {
+    guard let own = digests[one], let others = digests[other] else { return .apart }
+    return LogAgreement(members[one], own, members[other], others)
+  }
+
+  /// The first index where two logs have different entries although raft allows only one.
+  private func conflict(_ one: Int, _ other: Int) -> UInt64? {
+    if case .conflict(let index) = agreement(one, other) { index } else { nil }
+  }
+
+  private mutating func summarize(_ places: [Int], wayCount: Int) {
+    guard grouping.places.count > 1 || wayCount > 1 else { return }
+    guard wayCount == 1 else {
+      report.logMatching = "they differ: \(wayCount) histories, see N1 and N4"
+      return
+    }
+    let ends = places.map { members[$0].lastEntry.index }.sorted()
+    var text = "the same up to entry \(ends[ends.count - 2])"
+    for place in places.dropFirst() {
+      guard case .uncommittedTail(let index) = agreement(places[0], place) else { continue }
+      tails[place] = index
+      text += "; \(members[place].path) has entries from \(index) on that were never committed"
+    }
+    report.logMatching = text
+  }
+}
+
+// MARK: Copies
+
+extension Comparison {
+  /// Finds directories of a member for which there is a more up-to-date directory.
+  private mutating func findCopies(_ newestFirst: [Int]) {
+    for (rank, place) in newestFirst.enumerated() {
+      let id = members[place].identity?.nodeID
+      let other = newestFirst[..<rank].first { members[$0].identity?.nodeID == id }
+      guard let other else { continue }
+      let (own, newer) = (members[place], members[other])
+      let isSame = own.lastEntry == newer.lastEntry && own.appliedIndex == newer.appliedIndex
+      grouping.set(place, isSame ? .sameCopy(of: other) : .olderCopy(of: other))
+      add(
+        isSame ? .sameCopy : .olderCopy,
+        place,
+        observed: "member \(id.map { hexadecimal($0) } ?? "") up to entry \(own.lastEntry.index)",
+        expected: isSame
+          ? "only one directory of this member; \(newer.path) is the same"
+          : "up to entry \(newer.lastEntry.index), as in \(newer.path)"
+      )
+    }
+  }
+}
+
+// MARK: Logs with another history
+
+extension Comparison {
+  private mutating func reportOtherWay(_ place: Int, than main: [Int]) {
+    guard let other = main.first(where: { conflict($0, place) != nil }),
+      let index = conflict(other, place)
+    else { return }
+    let twin = main.first { members[$0].identity?.nodeID == members[place].identity?.nodeID }
+    grouping.set(place, twin.map { .secondHistory(of: $0) } ?? .otherHistory)
+    faults[place] = "its log differs from entry \(index) on"
+    let terms = [place, other].map { members[$0].log?.term(at: index) ?? 0 }
+    add(
+      twin == nil ? .logsDiffer : .secondHistory,
+      place,
+      index: index,
+      observed: "an entry of term \(terms[0])",
+      expected: "the one of term \(terms[1]) that \(paths(main.sorted())) "
+        + (main.count == 1 ? "has" : "have"),
+      consequence: reason(place, at: index) ?? reason(other, at: index)
+    )
+  }
+
+  /// Why a member's log differs from the others; nil if the log does not show the cause.
+  private func reason(_ place: Int, at index: UInt64) -> String? {
+    guard let log = members[place].log else { return nil }
+    let path = members[place].path
+    let isForced = log.keptEntries.contains { entry in
+      guard case .confChange(let change) = entry.payload else { return false }
+      return entry.index >= index && entry.term > 1 && change.type == .removeNode
+    }
+    if isForced {
+      return "\(path) removed the other members, as --force-new-cluster does, and continued "
+        + "alone; the two can never be joined again"
+    }
+    guard members[place].restorePoint != nil else { return nil }
+    return
+      "\(path) was restored from a backup and continued alone; the two can never be joined again"
+  }
+}
+
+extension ComparedMember {
+  /// Index of the snapshot that a restore made; nil if the log has no record of one.
+  ///
+  /// `etcdutl snapshot restore` writes term 1, and no elected leader ever has that term.
+  var restorePoint: UInt64? {
+    log?.snapshots.first { $0.snapshot.index > 0 && $0.snapshot.term <= 1 }?.snapshot.index
+  }
+}
+
+// MARK: Members that do not belong to the cluster
+
+extension Comparison {
+  /// Reports members of other clusters and those that were removed.
+  mutating func checkStandings() {
+    for place in members.indices {
+      let identity = members[place].identity
+      let id = identity.map { hexadecimal($0.nodeID) } ?? ""
+      switch grouping.standings[place] {
+      case .foreign(let origin):
+        add(
+          .foreignCluster,
+          place,
+          observed: "cluster \(identity.map { hexadecimal($0.clusterID) } ?? "")\(origin.text)",
+          expected: "cluster \(report.clusterID ?? "") of \(paths(grouping.places))"
+        )
+      case .removed:
+        add(
+          .removedMember,
+          place,
+          observed: "member \(id), which was removed",
+          expected: "a member"
+        )
+      case .unknown:
+        report.addUnproven(
+          "whether member \(id) in \(members[place].path) belongs to the cluster:"
+            + " the others do not know it"
+        )
+      case .voter, .learner, .database, .olderCopy, .sameCopy, .secondHistory, .otherHistory:
+        continue
+      }
+    }
+  }
+
+  /// Reports a member that was restored while the others continued with the same ids.
+  mutating func checkRestores() {
+    let originals = grouping.places.filter { place in
+      members[place].log?.isWhole == true && members[place].log?.firstIndex == 1
+        && members[place].restorePoint == nil
+    }
+    guard let original = originals.first(where: { faults[$0] == nil }) else { return }
+    for place in grouping.places {
+      guard let index = members[place].restorePoint, members[place].lastEntry.index == index,
+        members[original].lastEntry.index > index
+      else { continue }
+      faults[place] = "it was restored from a backup, and the others were not"
+      add(
+        .restoredAlone,
+        place,
+        index: index,
+        observed: "a new log from the restore, up to entry \(index)",
+        expected:
+          "up to entry \(members[original].lastEntry.index), as in \(members[original].path)"
+      )
+    }
+  }
+
+  /// Reports committed entries and votes that are missing on a quorum.
+  mutating func checkQuorum() {
+    let voters = grouping.places.filter { grouping.standings[$0] == .voter && faults[$0] == nil }
+    let check = QuorumCheck(
+      voters: voters.map { ($0, members[$0]) },
+      roster: grouping.roster
+    )
+    let quorum = "\(grouping.roster.quorumCount) of \(grouping.roster.voters.count) members"
+    if let missing = check.missingCommit(), let holder = missing.holders.first {
+      let indexes = missing.indexes
+      add(
+        .commitOnMinority,
+        holder,
+        index: indexes.upperBound,
+        observed: "committed entries \(indexes.lowerBound) to \(indexes.upperBound) only in"
+          + " \(paths(missing.holders))",
+        expected: "in the logs of \(quorum)"
+      )
+    }
+    if let missing = check.missingVote() {
+      let silent =
+        missing.suspects.isEmpty
+        ? "" : "; \(paths(missing.suspects)) cannot have voted in that term"
+      add(
+        .voteMissing,
+        missing.suspects.first ?? voters[0],
+        observed: "at most \(missing.voteCount) votes for a leader of term \(missing.term)",
+        expected: "the votes of \(quorum)\(silent)"
+      )
+    }
+  }
+}
+
+extension ForeignOrigin {
+  /// The origin of the other cluster, as text after its id.
+  fileprivate var text: String {
+    switch self {
+    case .otherToken:
+      " with members at the same URLs: restored or created with another --initial-cluster-token"
+    case .alone: " with only this member: restored or started without the others"
+    case .otherMembers: ""
+    }
+  }
+}

@@ -1,0 +1,94 @@
+internal import DataDirCheck
+internal import DataDirReading
+internal import EtcdMessages
+
+/// Checks that committed entries and votes are still on the disks of a quorum.
+///
+/// A commit and an election each need a quorum of members that wrote to disk before they answered.
+/// Members without a directory count as having everything, so a finding is certain.
+///
+/// > Source: Raft, sections 5.2 and 5.4; `raft.MustSync` in etcd's raft.
+struct QuorumCheck: Sendable {
+  /// Committed entries that too few members have.
+  struct MissingCommit: Equatable, Sendable {
+    /// The entries that are missing.
+    var indexes: ClosedRange<UInt64>
+    /// Positions of the directories that have all of them.
+    var holders: [Int]
+  }
+
+  /// An election whose winner has fewer votes than a quorum on the disks.
+  struct MissingVote: Equatable, Sendable {
+    /// Term of the election.
+    var term: UInt64
+    /// Highest number of votes that one candidate can have had.
+    var voteCount: Int
+    /// Positions of the directories that have no vote in the term.
+    var suspects: [Int]
+  }
+
+  /// Members with a vote, each with the position of its directory.
+  let voters: [(place: Int, member: ComparedMember)]
+  /// The members of the cluster.
+  let roster: ClusterRoster
+
+  /// Number of voters without a directory.
+  private var absentCount: Int { max(0, roster.voters.count - voters.count) }
+
+  /// Finds committed entries that fewer members than a quorum can have.
+  func missingCommit() -> MissingCommit? {
+    guard let newest = voters.max(by: { $0.member.committedIndex < $1.member.committedIndex })
+    else { return nil }
+    let commit = newest.member.committedIndex
+    func end(_ member: ComparedMember) -> UInt64 {
+      max(member.lastEntry.index, member.appliedIndex)
+    }
+    let holders = voters.filter { end($0.member) >= commit }
+    guard holders.count + absentCount < roster.quorumCount else { return nil }
+    let known = voters.filter { end($0.member) < commit }.map { end($0.member) }.max() ?? 0
+    // A membership change among these entries changes the quorum, so nothing is certain.
+    guard !hasMembershipChange(newest.member, from: known + 1) else { return nil }
+    return MissingCommit(indexes: known + 1...commit, holders: holders.map(\.place))
+  }
+
+  /// Finds the last election, if no candidate can have won it with the votes on the disks.
+  func missingVote() -> MissingVote? {
+    guard let newest = voters.max(by: { $0.member.lastEntry < $1.member.lastEntry }),
+      let log = newest.member.log, voters.allSatisfy({ $0.member.log?.isWhole == true })
+    else { return nil }
+    let term = newest.member.lastEntry.term
+    // The log must have the election and the term before it, without a membership change.
+    guard let run = log.termRuns.lastIndex(where: { $0.term == term }), run > 0,
+      !hasMembershipChange(newest.member, from: log.termRuns[run - 1].firstIndex)
+    else { return nil }
+    var votes: [UInt64: Int] = [:]
+    var suspects: [Int] = []
+    var unknownCount = absentCount
+    for voter in voters {
+      let state = voter.member.log?.hardState ?? HardState()
+      if state.term > term {
+        unknownCount += 1
+      } else if state.term == term, state.vote != 0 {
+        votes[state.vote, default: 0] += 1
+      } else {
+        suspects.append(voter.place)
+      }
+    }
+    let voteCount = (votes.values.max() ?? 0) + unknownCount
+    guard voteCount < roster.quorumCount else { return nil }
+    return MissingVote(term: term, voteCount: voteCount, suspects: suspects)
+  }
+
+  /// Whether a log has a membership change at or after an index.
+  ///
+  /// Those that create a cluster have term 1 and do not count.
+  private func hasMembershipChange(_ member: ComparedMember, from index: UInt64) -> Bool {
+    (member.log?.keptEntries ?? []).contains { entry in
+      guard entry.index >= index, entry.term > 1 else { return false }
+      switch entry.payload {
+      case .confChange, .confChangeV2: return true
+      case .empty, .request, .v2: return false
+      }
+    }
+  }
+}

@@ -1,0 +1,195 @@
+internal import ByteCoding
+package import DataDirCheck
+internal import DataDirReading
+package import Environment
+internal import EtcdMessages
+internal import Findings
+internal import SchemaFormat
+
+/// Compares the directories of several members after each was verified.
+///
+/// Only members of one cluster can be compared, so the cluster ids come first. Then it compares
+/// logs, rows and other buckets, and ranks the directories for a recovery. Logs and databases are
+/// read a second time, in bounded memory.
+package struct MemberComparer<Runner: WorkRunner> {
+  let fileSystem: any FileSystem
+  let runner: Runner
+  let progress: any ProgressSink
+
+  /// Creates a comparer.
+  package init(
+    _ fileSystem: any FileSystem,
+    runner: Runner,
+    progress: any ProgressSink = SilentProgress()
+  ) {
+    self.fileSystem = fileSystem
+    self.runner = runner
+    self.progress = progress
+  }
+
+  /// Compares the directories and databases at several paths.
+  ///
+  /// - Parameter reports: The report of `verify` for each path.
+  /// - Returns: The comparison; nil if fewer than two paths have a database or a log.
+  /// - Throws: `FileError` if a file can no longer be read.
+  /// - Complexity: O(*n*) in the bytes of all logs and databases
+  package func compare(_ reports: [TargetReport]) throws -> MembersReport? {
+    let members = reports.compactMap(ComparedMember.init)
+    guard members.count > 1 else { return nil }
+    var state = Comparison(members)
+    try readLogs(&state)
+    state.compareLogs()
+    state.checkStandings()
+    state.checkRestores()
+    state.checkQuorum()
+    try compareRows(&state)
+    state.checkRevisions()
+    try compareBuckets(&state)
+    state.findRepairs()
+    state.rankSources()
+    try addTimes(&state)
+    state.finish()
+    return state.report
+  }
+}
+
+extension MemberComparer {
+  /// Adds the time in which the entries were written that a recovery would lose.
+  private func addTimes(_ state: inout Comparison) throws(FileError) {
+    let sources = state.report.sources
+    let whole = state.grouping.places.filter { state.faults[$0] == nil }
+    guard sources.contains(where: { $0.isUsable && $0.lostEntryCount > 0 }),
+      let newest = whole.max(by: { state.members[$0].lastEntry < state.members[$1].lastEntry }),
+      let part = state.members[newest].parts.layout.wal
+    else { return }
+    let last = state.members[newest].lastEntry.index
+    let clock = try LeaseClock(
+      at: [last] + sources.filter(\.isUsable).map(\.keptIndex),
+      in: try WALDirectory(fileSystem: fileSystem, path: part.path),
+      on: fileSystem,
+      progress: progress
+    )
+    for place in sources.indices where sources[place].lostEntryCount > 0 {
+      guard let end = clock.seconds[last], let start = clock.seconds[sources[place].keptIndex]
+      else { continue }
+      let (seconds, isTooLong) = end.subtractingReportingOverflow(start)
+      if !isTooLong { state.report.sources[place].lostSeconds = seconds }
+    }
+  }
+}
+
+/// State of a running comparison.
+struct Comparison {
+  /// The directories.
+  let members: [ComparedMember]
+  /// The standing of each directory in the cluster.
+  var grouping: ClusterGrouping
+  /// Digests of the cluster's logs, by position.
+  var digests: [Int: EntryDigests] = [:]
+  /// Why a directory must not be used although its own report may be clean, by position.
+  var faults: [Int: String] = [:]
+  /// Directories whose fault is in the rows of the database, not in the log.
+  var wrongRowPlaces: Set<Int> = []
+  /// How members can continue that cannot do so as they are, by position.
+  var repairs: [Int: MemberRepair] = [:]
+  /// Index of the first entry that was never committed, by position.
+  var tails: [Int: UInt64] = [:]
+  /// Whether two histories have equally many members, so that the operator must choose.
+  var hasEqualWays = false
+  /// The lowest revision so far at which rows differ.
+  var firstRevision: Revision?
+  /// The report so far.
+  var report = MembersReport()
+
+  /// Groups the directories by cluster.
+  init(_ members: [ComparedMember]) {
+    self.members = members
+    grouping = ClusterGrouping(members)
+    report.clusterID = grouping.clusterID.map { hexadecimal($0) }
+  }
+
+  /// Adds a finding about a directory.
+  mutating func add(
+    _ problem: Problem,
+    _ place: Int,
+    index: UInt64? = nil,
+    revision: String? = nil,
+    key: String? = nil,
+    observed: String,
+    expected: String,
+    consequence: String? = nil
+  ) {
+    report.findings.append(
+      Finding(
+        problem,
+        at: Place(file: members[place].path, index: index, revision: revision, key: key),
+        observed: observed,
+        expected: expected,
+        consequence: consequence
+      )
+    )
+  }
+
+  /// Paths of some directories, such as `m1, m2 and m3`.
+  func paths(_ places: some Sequence<Int>) -> String {
+    listed(places.map { members[$0].path })
+  }
+
+  /// The highest committed index of all members.
+  private var committedIndex: UInt64 {
+    grouping.places.map { members[$0].committedIndex }.max() ?? 0
+  }
+
+  /// Ranks the directories by what a recovery from them would keep.
+  mutating func rankSources() {
+    // Without a log, entries cannot be counted.
+    guard !grouping.places.isEmpty else { return }
+    let ranked = members.indices.filter { place in
+      grouping.places.contains(place)
+        || grouping.standings[place] == .database && hasComparableRows(place)
+    }
+    report.sources = RecoverySource.ranked(
+      ranked,
+      of: members,
+      standings: grouping.standings,
+      faults: faults,
+      repairs: repairs,
+      tails: tails,
+      committedIndex: committedIndex
+    )
+  }
+
+  /// Makes the recovery plan and completes the report.
+  mutating func finish() {
+    report.plan =
+      hasEqualWays
+      ? RecoveryPlan(
+        summary: "Decide which history to keep; `assay diff` lists the keys that differ."
+      )
+      : RecoveryPlanner(
+        members: members,
+        grouping: grouping,
+        sources: report.sources,
+        faults: faults,
+        repairs: repairs,
+        committedIndex: committedIndex
+      ).plan()
+    report.isUndecided = hasEqualWays
+    report.voterCount = grouping.roster.voters.count
+    report.members = members.indices.map { place in
+      let member = members[place]
+      let record = member.identity.flatMap { grouping.roster.member($0.nodeID) }
+      return MembersReport.Member(
+        path: member.path,
+        standing: grouping.standings[place],
+        memberID: member.identity.map { hexadecimal($0.nodeID) },
+        name: record.flatMap { $0.name.isEmpty ? nil : $0.name },
+        lastTerm: member.lastEntry.term,
+        lastIndex: max(member.lastEntry.index, member.appliedIndex),
+        revision: member.database?.revision,
+        source: report.sources.first { $0.place == place }
+      )
+    }
+    report.findings = report.findings.ordered { $0.problem.id < $1.problem.id }
+  }
+}

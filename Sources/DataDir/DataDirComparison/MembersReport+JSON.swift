@@ -1,0 +1,87 @@
+package import ByteCoding
+internal import Findings
+
+/// The JSON form of a comparison, which `verify` prints as the member `comparison`.
+///
+/// > Source: verify.md, "JSON form".
+extension MembersReport {
+  /// Writes the comparison as an object.
+  ///
+  /// `firstDivergence` is null if the rows are equal, and absent if they were not compared.
+  package func write(to writer: inout JSONWriter) {
+    writer.beginObject()
+    writer.field("clusterID", clusterID)
+    writer.field("voters", voterCount == 0 ? nil : voterCount)
+    writer.field("logMatching", logMatching)
+    writer.field("commonRevision", commonRevision)
+    writer.field("commonHashKV", commonHash)
+    if let firstDivergence {
+      writer.key("firstDivergence")
+      firstDivergence.write(to: &writer)
+    } else if commonRevision != nil {
+      writer.key("firstDivergence")
+      writer.null()
+    }
+    writer.field("bestMember", bestMember)
+    writer.objects("members", members) { writer, member in member.write(to: &writer) }
+    writer.key("findings")
+    writer.beginArray()
+    for finding in findings { finding.write(to: &writer, path: "") }
+    writer.endArray()
+    writer.strings("unproven", unproven)
+    if let plan {
+      writer.key("recovery")
+      writer.beginObject()
+      writer.field("summary", plan.summary)
+      writer.key("steps")
+      writer.beginArray()
+      for step in plan.steps { step.write(to: &writer) }
+      writer.endArray()
+      writer.endObject()
+    }
+    writer.endObject()
+  }
+}
+
+extension MembersReport.Member {
+  /// Writes the members of the object.
+  fileprivate func write(to writer: inout JSONWriter) {
+    writer.field("path", path)
+    writer.field("standing", standing.word)
+    writer.field("memberID", memberID)
+    writer.field("name", name)
+    writer.field("lastTerm", lastTerm)
+    writer.field("lastIndex", lastIndex)
+    writer.field("revision", revision)
+    guard let source else { return }
+    writer.key("source")
+    writer.beginObject()
+    writer.field("usable", source.isUsable)
+    if case .unusable(let reason) = source.method {
+      writer.field("reason", reason)
+    } else {
+      writer.field("keptIndex", source.keptIndex)
+      writer.field("lostEntries", source.lostEntryCount)
+      writer.field("lostSeconds", source.lostSeconds)
+    }
+    writer.endObject()
+  }
+}
+
+extension MembersReport.Divergence {
+  fileprivate func write(to writer: inout JSONWriter) {
+    writer.beginObject()
+    writer.field("revision", revision)
+    writer.field("key", key)
+    writer.field("index", index)
+    writer.field("term", term)
+    writer.field("request", request)
+    writer.objects("holdings", holdings) { writer, holding in
+      writer.field("path", holding.path)
+      writer.field("row", holding.text)
+    }
+    writer.strings("wrong", wrongPaths)
+    writer.field("proof", proof)
+    writer.endObject()
+  }
+}

@@ -1,0 +1,99 @@
+internal import ByteCoding
+package import Findings
+
+/// The text form of a comparison, which follows the reports of the directories.
+extension MembersReport {
+  /// The lines of the report; the last one says what to do.
+  ///
+  /// - Returns: Lines without line ends.
+  package func lines(_ form: ReportForm) -> [String] {
+    var lines = form.wrap(clusterText, after: label("compared"))
+    if let logMatching { lines += form.wrap(logMatching, after: label("logs")) }
+    if let rowText { lines += form.wrap(rowText, after: label("rows")) }
+    lines += sourceLines
+    if !findings.isEmpty { lines.append("") }
+    for finding in findings { lines += finding.lines(form) }
+    for text in unproven { lines += form.wrap(text, after: "unproven  ") }
+    let worst = findings.map(\.severity).max()
+    guard let plan else {
+      return lines + [form.paint(findings.isEmpty ? "no difference" : "they differ", worst)]
+    }
+    if !plan.steps.isEmpty { lines.append("") }
+    lines += plan.steps.flatMap { $0.lines(form) }
+    let commands = plan.steps.isEmpty ? "" : " Run the commands above in their order."
+    return lines + [form.paint(plan.summary + commands, worst)]
+  }
+
+  private func label(_ text: String) -> String { ReportForm.padded(text, 9) }
+
+  /// The directories and the cluster, such as `m1 (m1), m2 (m2, older copy); cluster 1f has 3
+  /// voters`.
+  private var clusterText: String {
+    let names = members.map { member in
+      let role = member.standing.text.map { ", \($0)" } ?? ""
+      let name = member.name ?? member.memberID
+      return name.map { "\(member.path) (\($0)\(role))" } ?? "\(member.path) (only a database)"
+    }
+    let voters = voterCount == 1 ? "1 voter" : "\(voterCount) voters"
+    let cluster = clusterID.map { "; cluster \($0) has \(voters)" } ?? ""
+    return names.joined(separator: ", ") + cluster
+  }
+
+  /// How far the rows agree; nil if they were not compared.
+  package var rowText: String? {
+    guard let commonRevision else { return nil }
+    if let firstDivergence {
+      return "they differ from revision \(firstDivergence.revision) on, key \(firstDivergence.key)"
+    }
+    return "the same up to revision \(commonRevision)" + (commonHash.map { ", hash \($0)" } ?? "")
+  }
+
+  /// One line for each directory that a recovery could use, the best first.
+  private var sourceLines: [String] {
+    let width = sources.map { members[$0.place].path.count }.max() ?? 0
+    return sources.enumerated().map { rank, source in
+      let member = members[source.place]
+      let head = label(rank == 0 ? "sources" : "") + ReportForm.padded(member.path, width + 1)
+      guard case .unusable(let reason) = source.method else {
+        let revision = member.revision.map { ", revision \($0)" } ?? ""
+        guard source.method == .repairedDirectory else {
+          return "\(head) entry \(source.lastIndex)\(revision); \(source.lossClause)"
+        }
+        return "\(head) entry \(source.lastIndex), once it is repaired; \(source.lossClause)"
+      }
+      return "\(head) not usable: \(reason)"
+    }
+  }
+}
+
+extension MemberStanding {
+  /// Role of the directory for the text report; nil for a voter.
+  fileprivate var text: String? {
+    switch self {
+    case .voter, .database: nil
+    case .learner: "learner"
+    case .olderCopy: "older copy"
+    case .sameCopy: "copy"
+    case .secondHistory, .otherHistory: "another history"
+    case .removed: "removed"
+    case .unknown: "unknown"
+    case .foreign: "other cluster"
+    }
+  }
+
+  /// The standing in the JSON report.
+  package var word: String {
+    switch self {
+    case .voter: "voter"
+    case .learner: "learner"
+    case .database: "database"
+    case .olderCopy: "older-copy"
+    case .sameCopy: "copy"
+    case .secondHistory: "second-history"
+    case .otherHistory: "other-history"
+    case .removed: "removed"
+    case .unknown: "unknown"
+    case .foreign: "foreign"
+    }
+  }
+}

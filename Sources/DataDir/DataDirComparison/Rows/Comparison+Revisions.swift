@@ -1,0 +1,100 @@
+internal import DataDirCheck
+internal import EtcdMessages
+internal import Findings
+internal import SchemaFormat
+
+/// Checks that the revisions of two databases fit the entries between them.
+///
+/// If two databases of one cluster have different consistent indexes, their revisions differ by as
+/// many as the entries in between made. This finds a database that was restored from another
+/// backup, or to which entries were applied twice, even if its older rows are equal.
+extension Comparison {
+  /// Difference that is still healthy: servers up to 3.5.2 can write a consistent index and the
+  /// rows of its entry in two commits.
+  private static let slack: Int64 = 1
+
+  /// Reports databases whose revision does not fit those of the others.
+  mutating func checkRevisions() {
+    while let (place, other, expected) = worstRevision() {
+      let revision = members[place].database?.revision ?? 0
+      faults[place] = "its revision does not fit its entries"
+      wrongRowPlaces.insert(place)
+      add(
+        .revisionsDiffer,
+        place,
+        index: members[place].appliedIndex,
+        observed: "revision \(revision) after entry \(members[place].appliedIndex)",
+        expected: "\(expected), calculated from \(members[other].path)"
+      )
+    }
+  }
+
+  /// The directory that contradicts the most others, one of those, and the revision that would fit
+  /// it.
+  private func worstRevision() -> (place: Int, other: Int, expected: String)? {
+    let places = grouping.places.filter { place in
+      // Databases with wrong rows are included, because such errors are searched here.
+      faults[place] == nil && members[place].database?.isWhole == true
+        && members[place].appliedIndex > 0
+    }
+    var misfits: [(place: Int, other: Int, expected: String)] = []
+    for place in places {
+      for other in places where other != place {
+        if let expected = expectedRevisions(of: place, from: other) {
+          misfits.append((place, other, expected))
+        }
+      }
+    }
+    func count(_ place: Int) -> Int { misfits.count { $0.place == place } }
+    return misfits.max { left, right in
+      let counts = (count(left.place), count(right.place))
+      return counts.0 == counts.1 ? left.place < right.place : counts.0 < counts.1
+    }
+  }
+
+  /// The revisions that would fit another database; nil if the database has one of them, or if no
+  /// log has the entries in between.
+  private func expectedRevisions(of place: Int, from other: Int) -> String? {
+    guard let own = members[place].database, let base = members[other].database,
+      let witness = witness(between: place, other), let digests = digests[witness],
+      let log = members[witness].log, !log.hasOverwrites
+    else { return nil }
+    let indexes = [members[place].appliedIndex, members[other].appliedIndex].sorted()
+    let changes = digests.revisionChanges.filter { $0.index > indexes[0] && $0.index <= indexes[1] }
+    let most = Int64(changes.count)
+    let fewest = mayRefusePuts(log, own, base) ? 0 : Int64(changes.count { $0.isCertain })
+    let isLater = members[place].appliedIndex >= members[other].appliedIndex
+    let (lowest, highest) = isLater ? (fewest, most) : (-most, -fewest)
+    // Revisions are never negative, so their difference does not overflow; a sum may.
+    let distance = own.revision - base.revision
+    guard distance < lowest - Self.slack || distance > highest + Self.slack else { return nil }
+    let bounds = [lowest, highest].map { change in
+      let (revision, isTooLarge) = base.revision.addingReportingOverflow(change)
+      return isTooLarge ? .max : revision
+    }
+    return bounds[0] == bounds[1]
+      ? "revision \(bounds[0])" : "a revision from \(bounds[0]) to \(bounds[1])"
+  }
+
+  /// Whether puts may have been refused because of an alarm or a missing permission.
+  private func mayRefusePuts(_ log: WALReport, _ databases: BackendFacts...) -> Bool {
+    let checksAuthAndQuota = databases.contains { database in
+      !database.pairs(.alarm).isEmpty || database.auth(.authEnabled)?.value == [1]
+    }
+    return checksAuthAndQuota
+      || log.keptEntries.contains { $0.payload.kind == .alarm || $0.payload.kind == .authEnable }
+  }
+
+  /// A log that has every entry between the consistent indexes of two databases; nil if there is
+  /// none.
+  func witness(between one: Int, _ other: Int) -> Int? {
+    let start = min(members[one].appliedIndex, members[other].appliedIndex)
+    let end = max(members[one].appliedIndex, members[other].appliedIndex)
+    return grouping.places.first { place in
+      guard faults[place] == nil, let log = members[place].log, log.isWhole else { return false }
+      // Index before the first entry.
+      let base = log.firstIndex.map { $0 - 1 } ?? members[place].lastEntry.index
+      return base <= start && members[place].lastEntry.index >= end
+    }
+  }
+}

@@ -1,0 +1,162 @@
+/// How serious a finding is for the operator of the cluster.
+package enum Severity: String, Comparable, Sendable {
+  /// Worth knowing.
+  case notice
+  /// The server runs; something is wrong or at risk.
+  case warning
+  /// The server refuses, panics, serves wrong data, or data is lost.
+  case error
+
+  package static func < (left: Severity, right: Severity) -> Bool { left.rank < right.rank }
+
+  private var rank: Int {
+    switch self {
+    case .notice: 0
+    case .warning: 1
+    case .error: 2
+    }
+  }
+}
+
+/// The part of a data directory a finding is about.
+package enum Layer: String, CaseIterable, Sendable {
+  /// Write-ahead log.
+  case wal
+  /// Snapshot files and backups.
+  case snap
+  /// Page structure of the database.
+  case bolt
+  /// Rows of bucket `key`.
+  case mvcc
+  /// Agreement between the parts.
+  case cross
+  /// Membership, and agreement between members.
+  case members
+}
+
+/// Place of a finding; fields that are unknown or do not apply are nil.
+package struct Place: Equatable, Sendable {
+  /// Path relative to the directory that was checked.
+  package var file: String?
+  /// Byte offset in the file.
+  package var offset: Int?
+  /// Page number in the database.
+  package var page: UInt64?
+  /// Element on the page.
+  package var item: Int?
+  /// Bucket name, nested ones joined by `/`.
+  package var bucket: String?
+  /// Raft index.
+  package var index: UInt64?
+  /// Revision as `main.sub`.
+  package var revision: String?
+  /// User key or bucket key, printable.
+  package var key: String?
+
+  /// Creates a place.
+  package init(
+    file: String? = nil,
+    offset: Int? = nil,
+    page: UInt64? = nil,
+    item: Int? = nil,
+    bucket: String? = nil,
+    index: UInt64? = nil,
+    revision: String? = nil,
+    key: String? = nil
+  ) {
+    self.file = file
+    self.offset = offset
+    self.page = page
+    self.item = item
+    self.bucket = bucket
+    self.index = index
+    self.revision = revision
+    self.key = key
+  }
+}
+
+/// What a repair may do about a problem.
+package enum RepairClass: String, Sendable {
+  /// Safe locally: no committed data can be lost.
+  case safe
+  /// Safe only with a proof from the log or from another member.
+  case proof
+  /// Never automatic: replace the member or restore a backup.
+  case never
+  /// Nothing needs to be done.
+  case none
+}
+
+/// A problem that was found in a data directory.
+package struct Finding: Sendable {
+  /// The kind of damage.
+  package var problem: Problem
+  /// Severity of this finding, which can differ from that of the problem.
+  package var severity: Severity
+  /// Where it was found.
+  package var place: Place
+  /// What is there.
+  package var observed: String
+  /// What should be there.
+  package var expected: String
+  /// What etcd does in this case.
+  package var consequence: String
+  /// What a repair may do in this case.
+  package var repair: RepairClass
+  /// Number of findings that this one stands for; above 1 if only the last of them was kept.
+  package var count = 1
+  /// Commands that help in this directory, in the order to run them.
+  package var steps: [RecoveryStep] = []
+
+  /// Creates a finding; severity and consequence are those of the problem unless given.
+  package init(
+    _ problem: Problem,
+    at place: Place,
+    observed: String,
+    expected: String,
+    severity: Severity? = nil,
+    consequence: String? = nil
+  ) {
+    self.problem = problem
+    self.severity = severity ?? problem.severity
+    self.place = place
+    self.observed = observed
+    self.expected = expected
+    self.consequence = consequence ?? problem.consequence
+    repair = problem.repair
+  }
+}
+
+extension Finding {
+  /// Whether the finding is about one of some problems.
+  package func isOne(of problems: [Problem]) -> Bool { problems.contains(problem) }
+
+  /// Whether its problem has a trait.
+  package func has(_ trait: Problem.Traits) -> Bool { problem.traits.contains(trait) }
+
+  /// Procedures for this finding, the one that loses least first.
+  ///
+  /// Empty if nothing needs to be done, or nothing is known to help.
+  package var procedures: [Procedure] { problem.procedures.list(at: severity) }
+
+  /// Whether `assay repair` is among its steps.
+  package var isRepairable: Bool { steps.contains(where: \.isRepair) }
+
+  /// Whether a server deals with it by itself, so that the operator has nothing to do.
+  package var needsNothing: Bool {
+    switch severity {
+    case .notice: !has(.isAlarm)
+    case .warning: has(.harmlessAsWarning)
+    case .error: false
+    }
+  }
+
+  /// Whether the database cannot be used as it is, whatever the log holds.
+  package var concernsDatabase: Bool {
+    guard severity != .notice, !has(.deletable), !has(.memberRows), problem != .startFails else {
+      return false
+    }
+    return procedures.contains(.rebuildDatabase) || has(.rowsBeyondLog) || problem == .rowUnmade
+      || severity == .error && procedures.contains(.deleteFromDatabase)
+  }
+}

@@ -1,0 +1,262 @@
+internal import ByteCoding
+
+/// Problems in the agreement between log, snapshots and database (family C).
+extension Problem {
+  /// C1: the consistent index is above the last entry of the log.
+  package static let indexBeyondLog = Problem(
+    "cross.database-ahead-of-log",
+    "C1",
+    "database is ahead of the log",
+    .error,
+    .cross,
+    consequence: "etcd starts and drops every write until its log has passed the consistent index",
+    repair: .proof,
+    references: ["etcd#15699", "etcd#13509", "etcd#14370"],
+    evidence: .stage(70, reliesOn: [.database, .pages, .log]),
+    procedures: .onError(.restoreCopy, .continueFromDatabase, .replaceMember, .restoreFromDatabase),
+    traits: [.decidesStart, .logEndsEarly, .harmlessAsWarning],
+    redacts: .key
+  )
+  /// C1: the term in the database is not that of the entry at the consistent index.
+  package static let indexTerm = Problem(
+    "cross.index-term",
+    "C1",
+    "term of the consistent index differs from the log's",
+    .error,
+    .cross,
+    consequence: "the database has entries of another history than the log",
+    repair: .never,
+    references: ["etcd#13766"],
+    evidence: .stage(70, reliesOn: [.database, .pages, .log]),
+    procedures: .forDatabase,
+    redacts: .key
+  )
+  /// C1: the consistent index or its term does not have 8 bytes.
+  package static let indexMalformed = Problem(
+    "cross.index-malformed",
+    "C1",
+    "consistent index or term is malformed",
+    .error,
+    .cross,
+    consequence: "etcd panics when it reads the index, or applies the whole log again",
+    repair: .proof,
+    evidence: .stage(70, reliesOn: [.database, .pages, .log]),
+    procedures: .onError(.rebuildDatabase, .replaceMember, .restoreFromDatabase),
+    traits: .decidesStart,
+    redacts: .key
+  )
+  /// C1: there are rows, but no consistent index.
+  package static let indexMissing = Problem(
+    "cross.index-missing",
+    "C1",
+    "consistent index is missing",
+    .warning,
+    .cross,
+    consequence: "etcd applies the whole log again, although its rows exist",
+    repair: .proof,
+    references: ["etcd#13766"],
+    evidence: .stage(70, reliesOn: [.database, .pages, .log]),
+    procedures: .onError(.rebuildDatabase, .replaceMember, .restoreFromDatabase),
+    redacts: .key
+  )
+  /// C3: a lease does not decode.
+  package static let leaseMalformed = Problem(
+    "lease.malformed",
+    "C3",
+    "lease is malformed",
+    .error,
+    .cross,
+    consequence: "etcd panics at start: \"failed to unmarshal lease proto item\"",
+    repair: .proof,
+    evidence: .stage(60, loses: .pages),
+    procedures: .onError(.rebuildDatabase, .replaceMember, .deleteFromDatabase),
+    traits: .decidesStart,
+    redacts: .details
+  )
+  /// C3: the key of a lease does not match its id, or its time to live is not positive.
+  package static let leaseRow = Problem(
+    "lease.inconsistent",
+    "C3",
+    "lease differs from its key, or has no time to live",
+    .warning,
+    .cross,
+    consequence: "etcd runs; revoking the lease leaves this row behind",
+    repair: .proof,
+    evidence: .stage(60, loses: .pages),
+    procedures: .always(.deleteFromDatabase),
+    redacts: .details
+  )
+  /// C3: keys are attached to a lease that does not exist.
+  package static let leaseMissing = Problem(
+    "lease.missing",
+    "C3",
+    "keys are attached to a lease that does not exist",
+    .warning,
+    .cross,
+    consequence: "etcd logs an error at start, and the keys never expire",
+    repair: .proof,
+    references: ["etcd#6093", "etcd#12651", "etcd#14758"],
+    evidence: .stage(70, reliesOn: [.database, .pages, .rows]),
+    redacts: .details
+  )
+  /// C4: a row of the auth buckets does not decode.
+  package static let authMalformed = Problem(
+    "auth.malformed",
+    "C4",
+    "user, role or auth state is malformed",
+    .error,
+    .cross,
+    consequence: "etcd panics when it loads users and roles, or runs without authentication",
+    repair: .proof,
+    evidence: .stage(60, loses: .pages),
+    procedures: .onError(.rebuildDatabase, .replaceMember, .deleteFromDatabase),
+    traits: .decidesStart,
+    redacts: .details
+  )
+  /// C4: users, roles and permissions do not fit together.
+  package static let authReference = Problem(
+    "auth.inconsistent",
+    "C4",
+    "users, roles and permissions do not fit together",
+    .warning,
+    .cross,
+    consequence: "etcd runs, but it may refuse or allow the wrong requests",
+    repair: .proof,
+    references: ["etcd#11651", "etcd#14571"],
+    evidence: .stage(70, reliesOn: [.database, .pages]),
+    redacts: .details
+  )
+  /// C6: cluster version, downgrade or alarm does not decode.
+  package static let clusterMalformed = Problem(
+    "cluster.malformed",
+    "C6",
+    "cluster version, downgrade or alarm is malformed",
+    .error,
+    .cross,
+    consequence: "etcd panics at start when it recovers the cluster",
+    repair: .proof,
+    evidence: .stage(60, loses: .pages),
+    procedures: .onError(.rebuildDatabase, .replaceMember, .deleteFromDatabase),
+    traits: .decidesStart,
+    redacts: .details
+  )
+  /// C6: the cluster version differs from the one in the log.
+  package static let clusterVersion = Problem(
+    "cluster.version-differs",
+    "C6",
+    "cluster version differs from the one in the log",
+    .warning,
+    .cross,
+    consequence: "etcd may refuse to start, or allow features that the cluster has not agreed on",
+    repair: .proof,
+    evidence: .stage(70, reliesOn: [.database, .pages, .log]),
+    redacts: .details
+  )
+  /// C6: the database has passed its quota.
+  package static let noSpaceAlarm = Problem(
+    "alarm.nospace",
+    "C6",
+    "an alarm is on",
+    .warning,
+    .cross,
+    consequence: "every put and lease grant is refused until the cluster is compacted, "
+      + "defragmented and the alarm disarmed, in that order",
+    evidence: .stage(70, reliesOn: [.database, .pages, .log]),
+    procedures: .always(.makeSpace),
+    traits: .isAlarm,
+    redacts: .details
+  )
+  /// C6: members have found that their hashes differ.
+  package static let corruptAlarm = Problem(
+    "alarm.corrupt",
+    "C6",
+    "an alarm is on",
+    .warning,
+    .cross,
+    consequence: "members have different data; every write is refused until the alarm is "
+      + "disarmed; first compare all members with `assay verify`, and replace the wrong one",
+    repair: .proof,
+    evidence: .stage(70, reliesOn: [.database, .pages, .log]),
+    traits: .isAlarm,
+    redacts: .details
+  )
+  /// C6: an alarm of a type that no release raises.
+  package static let unknownAlarm = Problem(
+    "alarm.unknown",
+    "C6",
+    "an alarm is on",
+    .warning,
+    .cross,
+    consequence: "etcd keeps the alarm, although it does not know its type",
+    evidence: .stage(70, reliesOn: [.database, .pages, .log]),
+    traits: .isAlarm,
+    redacts: .details
+  )
+  /// C6: a downgrade is under way.
+  package static let downgradeActive = Problem(
+    "cluster.downgrade-enabled",
+    "C6",
+    "a downgrade is under way",
+    .notice,
+    .cross,
+    consequence: "servers above the target version refuse to join until it is done or cancelled",
+    evidence: .stage(70, reliesOn: [.database, .pages, .log]),
+    procedures: .forDatabase,
+    traits: .decidesStart,
+    redacts: .details
+  )
+  /// C7: a key of bucket `meta` does not fit the schema.
+  package static let schemaFields = Problem(
+    "schema.fields",
+    "C7",
+    "bucket meta does not fit the storage version",
+    .warning,
+    .cross,
+    consequence: "etcd since 3.6 cannot detect the schema, and refuses to migrate it",
+    repair: .safe,
+    command: ["etcdutl", "migrate", "--data-dir", "PATH", "--target-version", "VERSION"],
+    evidence: .stage(70, reliesOn: [.database, .pages]),
+    redacts: .details
+  )
+  /// C7: the database still has the term that a newer release wrote.
+  package static let termLeftover = Problem(
+    "schema.leftover-term",
+    "C7",
+    "term in the database is a leftover of a newer release",
+    .warning,
+    .cross,
+    consequence: "etcd 3.4 and 3.5.3 or later run well; 3.5.0 to 3.5.2 never advance the "
+      + "consistent index, and apply the log again at every start",
+    repair: .safe,
+    evidence: .stage(70, reliesOn: [.database, .pages]),
+    procedures: .always(.deleteFromDatabase),
+    redacts: .details
+  )
+  /// C7: the storage version does not parse, or is below 3.6.
+  package static let storageVersion = Problem(
+    "schema.version-malformed",
+    "C7",
+    "storage version is malformed",
+    .error,
+    .cross,
+    consequence: "etcd since 3.6 refuses to start: it cannot detect the storage schema",
+    repair: .safe,
+    evidence: .stage(70, reliesOn: [.database, .pages]),
+    procedures: .onError(.rebuildDatabase, .replaceMember, .deleteFromDatabase),
+    traits: .decidesStart,
+    redacts: .details
+  )
+  /// C9: a server does not start correctly here, but no other finding says so.
+  package static let startFails = Problem(
+    "cross.start-fails",
+    "C9",
+    "etcd does not start correctly on this directory",
+    .error,
+    .cross,
+    consequence: "the member stays down",
+    repair: .proof,
+    evidence: .stage(70, reliesOn: [.database, .pages]),
+    procedures: .onError(.addAgain, .rebuildDatabase, .replaceMember),
+    redacts: .key
+  )
+}

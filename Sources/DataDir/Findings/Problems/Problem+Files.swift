@@ -1,0 +1,93 @@
+/// Problems of the files themselves: type, owner, locks and copies (family D).
+extension Problem {
+  /// D1: the user of the server may not read or write a file.
+  package static let ownership = Problem(
+    "file.ownership",
+    "D1",
+    "files that the server's user may not read or write",
+    .warning,
+    .cross,
+    consequence: "etcd stops at start with \"permission denied\", unless it runs as root",
+    repair: .safe,
+    traits: .hasOwnSteps,
+    redacts: .details
+  )
+  /// D2: a running process has locked the database.
+  package static let inUse = Problem(
+    "file.in-use",
+    "D2",
+    "a running process has the database open",
+    .notice,
+    .cross,
+    consequence:
+      "the directory may change while it is read; another server would wait for the lock",
+    traits: .hasOwnSteps,
+    redacts: .details
+  )
+  /// D3: files changed during the check.
+  package static let changing = Problem(
+    "file.changing",
+    "D3",
+    "the directory changed while it was read",
+    .warning,
+    .cross,
+    consequence: "the parts were read at different times, and this alone can cause findings",
+    traits: .hasOwnSteps,
+    redacts: .details
+  )
+  /// D4: a file in which a carriage return was added before every line feed.
+  package static let textMode = Problem(
+    "file.text-mode",
+    "D4",
+    "file was transferred in text mode",
+    .error,
+    .cross,
+    consequence: "etcd cannot read the file: every line feed now has a carriage return before it",
+    repair: .safe,
+    evidence: .stage(0, loses: .content),
+    procedures: .forDatabase,
+    traits: .hasOwnSteps,
+    redacts: .details
+  )
+  /// D5: the file in place of the database is that of another program.
+  package static let otherProgram = Problem(
+    "file.other-program",
+    "D5",
+    "the database belongs to another program",
+    .error,
+    .cross,
+    consequence: "etcd treats it as an empty database, and panics at start if there is a snapshot",
+    repair: .never,
+    evidence: .stage(0, loses: .content),
+    procedures: .forDatabase,
+    redacts: .details
+  )
+  /// D6: a database copied while a server was writing to it.
+  package static let tornCopy = Problem(
+    "file.torn-copy",
+    "D6",
+    "the database was copied while a server wrote to it",
+    .error,
+    .cross,
+    consequence: "etcd panics or serves a mixture of old and new rows; this is also the cause of "
+      + "the other damage, unless the disk lost the newest meta pages",
+    repair: .never,
+    evidence: .stage(0, loses: .content),
+    procedures: .forDatabase,
+    redacts: .details
+  )
+  /// D7: the file in place of the database is compressed, encrypted or of another kind.
+  package static let otherFormat = Problem(
+    "file.other-format",
+    "D7",
+    "the database is another kind of file",
+    .error,
+    .cross,
+    consequence: "etcd panics when it opens the database",
+    repair: .safe,
+    evidence: .stage(0, loses: .content),
+    procedures: .forDatabase,
+    traits: .hasOwnSteps,
+    redacts: .details
+  )
+}

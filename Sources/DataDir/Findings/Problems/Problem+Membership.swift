@@ -1,0 +1,129 @@
+/// Problems of the membership in one directory (C5, C8, W12).
+extension Problem {
+  /// C5: a row of the membership buckets does not decode.
+  package static let memberMalformed = Problem(
+    "member.malformed",
+    "C5",
+    "member is malformed",
+    .error,
+    .cross,
+    consequence: "etcd panics when it recovers the cluster from the database",
+    repair: .proof,
+    evidence: .stage(60, loses: .members),
+    procedures: .forDatabase,
+    traits: [.decidesStart, .memberRows],
+    redacts: .key
+  )
+  /// C5: the members in the database are not those in the log and the snapshot.
+  package static let membersDiffer = Problem(
+    "member.differs-from-log",
+    "C5",
+    "members in the database differ from those in the log",
+    .warning,
+    .cross,
+    consequence: "etcd up to 3.5 uses its v2 store; after an upgrade, 3.6 uses these members",
+    repair: .proof,
+    references: ["etcd#19557", "etcd#20793", "etcd#20340", "etcd#13629"],
+    evidence: .stage(70, reliesOn: [.database, .pages, .log, .members]),
+    procedures: .always(.deleteFromDatabase),
+    traits: .memberRows,
+    redacts: .key
+  )
+  /// C5: the database still has a removed member.
+  package static let memberZombie = Problem(
+    "member.zombie",
+    "C5",
+    "removed member is still in the database",
+    .warning,
+    .cross,
+    consequence: "etcd up to 3.5 uses its v2 store; an upgrade to 3.6 brings the member back",
+    repair: .proof,
+    references: ["etcd#20793", "etcd#21694", "etcd#13629"],
+    evidence: .stage(60, loses: .members),
+    procedures: .always(.deleteFromDatabase),
+    traits: .memberRows,
+    redacts: .key
+  )
+  /// C5: the ConfState in the database differs from the one in the log.
+  package static let confStateDiffers = Problem(
+    "member.conf-state-differs",
+    "C5",
+    "ConfState in the database differs from the one in the log",
+    .warning,
+    .cross,
+    consequence: "etcd up to 3.6 counts votes by the snapshot's ConfState, 3.7 and later by the "
+      + "members in the database",
+    repair: .proof,
+    references: ["etcd#19557"],
+    evidence: .stage(70, reliesOn: [.database, .pages, .log, .members]),
+    procedures: .always(.deleteFromDatabase),
+    traits: [.decidesStart, .memberRows],
+    redacts: .key
+  )
+  /// C8: the cluster does not have the member to which the log belongs.
+  package static let memberForeign = Problem(
+    "member.owner-unknown",
+    "C8",
+    "the owner of the log is not a member of the cluster",
+    .warning,
+    .cross,
+    consequence: "the files may be of two members; etcd stops if this member was removed",
+    repair: .never,
+    references: ["etcd#7540", "gardener/etcd-druid#1022"],
+    evidence: .stage(70, reliesOn: [.database, .pages, .log]),
+    redacts: .key
+  )
+  /// C8: the directory is a copy made by etcd's backup tools.
+  package static let copiedMember = Problem(
+    "member.backup-copy",
+    "C8",
+    "copy made by `etcdutl backup` or `etcdctl backup`",
+    .warning,
+    .cross,
+    consequence: "etcd answers no request until it has been started once with --force-new-cluster",
+    repair: .safe,
+    evidence: .stage(0, loses: .members),
+    procedures: .always(.startCopy),
+    redacts: .key
+  )
+  /// C8: the database has none of the members in the log.
+  package static let databaseForeign = Problem(
+    "cross.foreign-database",
+    "C8",
+    "the database and the log belong to different clusters",
+    .error,
+    .cross,
+    consequence: "etcd refuses to start, or serves the other cluster's data as its own",
+    repair: .never,
+    references: ["etcd#7540", "gardener/etcd-druid#1022"],
+    evidence: .stage(60, loses: .members),
+    procedures: .forDatabase,
+    redacts: .key
+  )
+  /// C8: the log does not name its member or its cluster.
+  package static let memberUnnamed = Problem(
+    "member.zero-id",
+    "C8",
+    "member id or cluster id in the log is zero",
+    .error,
+    .cross,
+    consequence: "etcd starts with an id that no other member knows",
+    repair: .never,
+    evidence: .stage(70, reliesOn: [.database, .pages, .log]),
+    procedures: .onError(.restoreCopy, .continueFromDatabase, .replaceMember, .restoreFromDatabase),
+    redacts: .key
+  )
+  /// W12: neither the log nor a snapshot names a voter.
+  package static let noVoter = Problem(
+    "wal.no-voter",
+    "W12",
+    "the log does not name any voter",
+    .error,
+    .wal,
+    consequence: "etcd runs, but elects no leader and answers no request",
+    repair: .never,
+    evidence: .stage(0, loses: .log, reliesOn: .log),
+    procedures: .always(.startAnew, .replaceMember, .restoreFromDatabase),
+    redacts: .detailsOfKey
+  )
+}

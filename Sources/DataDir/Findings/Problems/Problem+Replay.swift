@@ -1,0 +1,105 @@
+/// Problems that a replay of the log finds (C2).
+extension Problem {
+  /// C2: a row differs from the one that the entry in the log makes.
+  package static let rowChanged = Problem(
+    "replay.row-differs",
+    "C2",
+    "row differs from the log",
+    .error,
+    .cross,
+    consequence: "etcd serves this row; members with an undamaged database serve the log's row",
+    repair: .proof,
+    evidence: .stage(90, reliesOn: [.content, .log]),
+    procedures: .forDatabase,
+    traits: .foundByReplay,
+    redacts: .details
+  )
+  /// C2: an entry of the log makes a row that the database does not have.
+  package static let rowLost = Problem(
+    "replay.row-missing",
+    "C2",
+    "row from the log is missing",
+    .error,
+    .cross,
+    consequence: "etcd answers as if the write had never happened",
+    repair: .proof,
+    evidence: .stage(90, reliesOn: [.content, .log]),
+    procedures: .forDatabase,
+    traits: .foundByReplay,
+    redacts: .details
+  )
+  /// C2: the database has a row that no entry of the log makes.
+  package static let rowUnmade = Problem(
+    "replay.row-extra",
+    "C2",
+    "row is not from the log",
+    .error,
+    .cross,
+    consequence: "etcd serves a write that other members do not have",
+    repair: .proof,
+    evidence: .stage(90, reliesOn: [.content, .log]),
+    procedures: .onError(.replaceMember, .restoreFromDatabase),
+    traits: .foundByReplay,
+    redacts: .details
+  )
+  /// C2: a lease, user, member or similar row differs from the one that the log makes.
+  package static let stateChanged = Problem(
+    "replay.state-differs",
+    "C2",
+    "leases, users or members differ from the log",
+    .error,
+    .cross,
+    consequence: "this member decides differently from the rest of the cluster",
+    repair: .proof,
+    evidence: .stage(90, reliesOn: [.content, .log, .members]),
+    procedures: .forDatabase,
+    traits: .foundByReplay,
+    redacts: .details
+  )
+  /// C2: the rows of entries after the consistent index are already in the database.
+  package static let indexBehindRows = Problem(
+    "replay.index-too-low",
+    "C2",
+    "consistent index is lower than the rows require",
+    .error,
+    .cross,
+    consequence: "etcd applies entries again, and its data then differ from those of other members",
+    repair: .safe,
+    references: ["etcd#13766", "etcd#14685"],
+    evidence: .stage(65, loses: [.history, .index], reliesOn: [.database, .pages, .log]),
+    procedures: .forDatabase,
+    traits: .foundByReplay,
+    redacts: .details
+  )
+  /// C2: the revision is higher than the applied entries can explain.
+  package static let surplusRevisions = Problem(
+    "replay.surplus-revisions",
+    "C2",
+    "more revisions than the log makes",
+    .error,
+    .cross,
+    consequence: "entries were applied more than once, or the database belongs to another log; "
+      + "revisions permanently differ from those of other members",
+    repair: .never,
+    references: ["etcd#13766", "etcd#14685"],
+    evidence: .stage(90, reliesOn: [.content, .log]),
+    procedures: .onError(.replaceMember, .restoreFromDatabase),
+    traits: [.rowsBeyondLog, .foundByReplay],
+    redacts: .details
+  )
+  /// C2: the revision is lower than the applied entries require.
+  package static let writesSkipped = Problem(
+    "replay.writes-skipped",
+    "C2",
+    "entries count as applied, but their rows are missing",
+    .error,
+    .cross,
+    consequence: "this member has lost acknowledged writes, and its revisions are behind",
+    repair: .never,
+    references: ["etcd#13766", "etcd#14370"],
+    evidence: .stage(90, reliesOn: [.content, .log]),
+    procedures: .forDatabase,
+    traits: .foundByReplay,
+    redacts: .details
+  )
+}

@@ -1,0 +1,188 @@
+/// Problems of snapshot files and backups (family S), and W7 for a snapshot record without its
+/// file.
+extension Problem {
+  /// S1: a `.snap` file does not load.
+  package static let snapshotUnreadable = Problem(
+    "snap.unreadable",
+    "S1",
+    "snapshot file does not load",
+    .warning,
+    .snap,
+    consequence: "etcd renames the file .broken and falls back to an older snapshot",
+    repair: .safe,
+    references: ["etcd#20732", "etcd#7149", "etcd#2661"],
+    evidence: .stage(10, loses: [.snapshots, .members]),
+    procedures: .forSnapshot,
+    traits: [.decidesStart, .harmlessAsWarning],
+    redacts: .detailsOfKey
+  )
+  /// S2: the v2 store of a `.snap` file does not decode.
+  package static let storeUnreadable = Problem(
+    "snap.store-malformed",
+    "S2",
+    "v2 store in a snapshot file does not decode",
+    .warning,
+    .snap,
+    consequence: "etcd up to 3.6 panics when it loads this file",
+    repair: .proof,
+    evidence: .stage(10, loses: [.snapshots, .members]),
+    procedures: .forSnapshot,
+    traits: .decidesStart,
+    redacts: .details
+  )
+  /// S2: a member in the v2 store does not decode.
+  package static let storeMember = Problem(
+    "snap.members-malformed",
+    "S2",
+    "membership in a snapshot file does not decode",
+    .warning,
+    .snap,
+    consequence: "etcd up to 3.6 panics when it loads this file",
+    repair: .proof,
+    evidence: .stage(10, loses: [.snapshots, .members]),
+    procedures: .forSnapshot,
+    traits: .decidesStart,
+    redacts: .details
+  )
+  /// S3: the members in a snapshot file differ from its ConfState, or from the log's.
+  package static let snapshotMembers = Problem(
+    "snap.members-differ",
+    "S3",
+    "snapshot's ConfState and members differ",
+    .warning,
+    .snap,
+    consequence: "raft counts the votes of other members than those in the cluster's member list",
+    repair: .proof,
+    references: ["etcd#19557", "etcd#20793"],
+    evidence: .stage(10, loses: .members, reliesOn: [.snapshots, .log]),
+    redacts: .detailsOfKey
+  )
+  /// S4: a snapshot file's name and content differ.
+  package static let snapshotName = Problem(
+    "snap.wrong-name",
+    "S4",
+    "name of a snapshot file does not match its term and index",
+    .warning,
+    .snap,
+    consequence:
+      "etcd loads and purges snapshots in the order of their names, so it may start from an old "
+      + "one",
+    repair: .safe,
+    evidence: .stage(10, reliesOn: [.snapshots, .log]),
+    redacts: .detailsOfKey
+  )
+  /// S4: the log has no record of a snapshot file.
+  package static let snapshotUnlogged = Problem(
+    "snap.not-in-log",
+    "S4",
+    "snapshot file has no record in the log",
+    .warning,
+    .snap,
+    consequence: "etcd since 3.4.8 ignores the file and starts from an older snapshot",
+    repair: .proof,
+    evidence: .stage(10, reliesOn: [.snapshots, .log]),
+    traits: .harmlessAsWarning,
+    redacts: .detailsOfKey
+  )
+  /// S4: the log does not reach back to the snapshot that etcd would start from.
+  package static let logUncovered = Problem(
+    "snap.gap-before-log",
+    "S4",
+    "log begins after the snapshot that etcd would start from",
+    .error,
+    .snap,
+    consequence: "etcd refuses to start: \"wal: file not found\" or "
+      + "\"wal: slice bounds out of range\"",
+    repair: .never,
+    references: ["etcd#14252", "etcd#10219"],
+    evidence: .stage(10, reliesOn: [.snapshots, .log]),
+    procedures: .forSnapshot,
+    traits: .decidesStart,
+    redacts: .detailsOfKey
+  )
+  /// S5: the database is older than the snapshot.
+  package static let databaseBehindSnapshot = Problem(
+    "snap.ahead-of-database",
+    "S5",
+    "database is older than the snapshot, and no .snap.db file replaces it",
+    .error,
+    .snap,
+    consequence:
+      "etcd refuses to start: failed to recover v3 backend from snapshot (snapshot file doesn't exist)",
+    repair: .proof,
+    references: ["etcd#14569", "etcd#11949", "etcd#13937", "etcd#14730"],
+    evidence: .stage(70, reliesOn: [.database, .pages, .index]),
+    procedures: .onError(.rebuildDatabase, .replaceMember, .restoreFromDatabase),
+    traits: .decidesStart,
+    redacts: .detailsOfKey
+  )
+  /// S6: a backup has no sha256 trailer.
+  package static let backupUnsealed = Problem(
+    "backup.no-digest",
+    "S6",
+    "backup has no sha256 trailer",
+    .notice,
+    .snap,
+    consequence: "etcdctl snapshot restore refuses it without --skip-hash-check",
+    references: ["etcd#18340", "etcd#10119"],
+    evidence: .stage(10),
+    procedures: .always(.restoreBackup, .fillBackup),
+    redacts: .detailsOfKey
+  )
+  /// S6: the sha256 trailer of a backup does not match.
+  package static let backupDigest = Problem(
+    "backup.digest-mismatch",
+    "S6",
+    "backup's sha256 trailer does not match",
+    .error,
+    .snap,
+    consequence: "etcdctl snapshot restore refuses it: bytes changed after it was taken",
+    repair: .never,
+    references: ["etcd#18340", "k3s-io/k3s#8824"],
+    evidence: .stage(80, reliesOn: .content),
+    procedures: .always(.restoreBackup, .fillBackup),
+    redacts: .detailsOfKey
+  )
+  /// S6: a backup has an impossible size.
+  package static let backupSize = Problem(
+    "backup.wrong-size",
+    "S6",
+    "no complete backup has this size",
+    .error,
+    .snap,
+    consequence: "bytes were lost at its end; etcdctl snapshot restore refuses it",
+    repair: .never,
+    references: ["etcd#10119", "etcd#16809"],
+    evidence: .stage(10, loses: .database, reliesOn: .database),
+    procedures: .always(.restoreBackup, .fillBackup),
+    redacts: .detailsOfKey
+  )
+  /// S7: a file is left from an interrupted or failed operation.
+  package static let leftover = Problem(
+    "snap.leftover-file",
+    "S7",
+    "file left over in the snapshot directory",
+    .notice,
+    .snap,
+    consequence: "it only takes up disk space",
+    repair: .safe,
+    references: ["etcd#18055", "etcd#20657"],
+    evidence: .stage(10),
+    redacts: .detailsOfKey
+  )
+  /// W7: the newest snapshot record of the log has no file.
+  package static let snapshotFileMissing = Problem(
+    "wal.snapshot-file-missing",
+    "W7",
+    "newest snapshot record of the log has no snapshot file",
+    .warning,
+    .wal,
+    consequence: "etcd up to 3.6 starts from an older snapshot and replays more of the log",
+    repair: .proof,
+    references: ["etcd#20732"],
+    evidence: .stage(0, reliesOn: .log),
+    procedures: .forLog,
+    traits: [.decidesStart, .harmlessAsWarning],
+    redacts: .detailsOfKey
+  )
+}

@@ -1,0 +1,246 @@
+internal import ByteCoding
+
+/// Problems at the end of a write-ahead log and inside its records (W8 to W11).
+extension Problem {
+  private static let refuses = "etcd refuses to start: "
+
+  // W8: torn tails and corruption.
+
+  /// The consequence of a torn tail.
+  ///
+  /// The directory alone does not show whether the lost write had been synced. The commit index and
+  /// the consistent index show which entries must exist, but not which one was the last.
+  ///
+  /// - Parameter lastIndex: The last entry that the log still has; nil if not known.
+  /// - Returns: What etcd does, and what may be lost.
+  package static func tornConsequence(after lastIndex: UInt64?) -> String {
+    let later = lastIndex.map { "writes after entry \($0)" } ?? "the last writes"
+    return "etcd cuts it off at its next start; harmless after a power cut, but if there was none, "
+      + "\(later) may be lost: compare with another member first"
+  }
+
+  /// A write at the very end that never finished.
+  package static let tornTail = Problem(
+    "wal.torn-tail",
+    "W8",
+    "torn tail",
+    .warning,
+    .wal,
+    consequence: tornConsequence(after: nil),
+    repair: .proof,
+    command: ["assay", "wal", "repair", "PATH", "--output", "DIR"],
+    references: ["etcd#5230", "etcd#14114", "etcd#14025"],
+    evidence: .stage(0, loses: .log),
+    procedures: .always(.cutTail),
+    redacts: .detailsOfKey
+  )
+  /// A torn tail after which the log ends before the database's consistent index.
+  package static let tailBehindDatabase = Problem(
+    "wal.torn-behind-database",
+    "W8",
+    "torn tail, and the database is ahead of the rest of the log",
+    .error,
+    .wal,
+    consequence: "etcd cuts the tail off and drops every write until its log has passed the "
+      + "database's consistent index",
+    repair: .proof,
+    references: ["etcd#14370", "etcd#15699"],
+    evidence: .stage(0, loses: .log),
+    procedures: .forLog.otherwise(.cutTail),
+    traits: [.decidesStart, .logEndsEarly],
+    redacts: .detailsOfKey
+  )
+  /// The last segment does not begin with the records that every server writes first.
+  package static let headDamaged = Problem(
+    "wal.head-damaged",
+    "W8",
+    "head of the last segment is damaged or missing",
+    .error,
+    .wal,
+    consequence: refuses + "\"failed to read WAL, cannot be repaired\"",
+    repair: .never,
+    references: ["etcd#4220"],
+    evidence: .stage(0, loses: .log),
+    procedures: .forLog,
+    traits: .stopsReading,
+    redacts: .detailsOfKey
+  )
+  /// Damage at the end that held committed entries, as the commit index proves.
+  package static let committedTail = Problem(
+    "wal.committed-tail-damaged",
+    "W8",
+    "damaged tail held committed entries",
+    .error,
+    .wal,
+    consequence: "etcd cuts the tail off and then panics: \"tocommit(…) is out of range\"; this "
+      + "member has lost acknowledged entries",
+    repair: .never,
+    references: ["etcd#15699"],
+    evidence: .stage(0, loses: .log),
+    procedures: .forLog,
+    traits: .stopsReading,
+    redacts: .detailsOfKey
+  )
+  /// Damage with valid records after it.
+  package static let corruption = Problem(
+    "wal.corruption",
+    "W8",
+    "corruption, not a torn tail",
+    .error,
+    .wal,
+    consequence: refuses + "\"failed to read WAL, cannot be repaired\"",
+    repair: .never,
+    references: ["etcd#11220", "etcd#6191"],
+    evidence: .stage(0, loses: .log),
+    procedures: .forLog,
+    traits: .stopsReading,
+    redacts: .detailsOfKey
+  )
+  /// Damage at the end of the log that servers do not repair.
+  package static let unrepairableTail = Problem(
+    "wal.tail-damaged",
+    "W8",
+    "damaged tail that is not a torn write",
+    .error,
+    .wal,
+    consequence: refuses + "\"failed to read WAL, cannot be repaired\"",
+    repair: .never,
+    references: ["etcd#11488"],
+    evidence: .stage(0, loses: .log),
+    procedures: .forLog,
+    traits: .stopsReading,
+    redacts: .detailsOfKey
+  )
+  /// Valid records after the zeros that end the log.
+  package static let recordsAfterEnd = Problem(
+    "wal.records-after-end",
+    "W8",
+    "valid records after the end of the log",
+    .error,
+    .wal,
+    consequence: "etcd treats the zeros as the end and erases the records after them at its next "
+      + "start; acknowledged entries may be among them",
+    repair: .never,
+    references: ["etcd#6515"],
+    evidence: .stage(0, loses: .log),
+    procedures: .forLog,
+    traits: .stopsReading,
+    redacts: .detailsOfKey
+  )
+
+  // W9: payloads.
+
+  /// An entry that is not a valid protobuf message.
+  package static let entryUndecodable = Problem(
+    "wal.entry-malformed",
+    "W9",
+    "entry does not decode",
+    .error,
+    .wal,
+    consequence: "etcd panics while it reads the log",
+    repair: .never,
+    evidence: .stage(0, loses: .log),
+    procedures: .forLog,
+    traits: .panicsWhenRead,
+    redacts: .detailsOfKey
+  )
+  /// The request in an entry is not a valid protobuf message.
+  package static let payloadUndecodable = Problem(
+    "wal.request-malformed",
+    "W9",
+    "entry payload does not decode",
+    .error,
+    .wal,
+    consequence: "etcd panics when it applies the entry",
+    repair: .never,
+    references: ["etcd#13456"],
+    evidence: .stage(0, loses: .log),
+    procedures: .forLog,
+    traits: .panicsWhenApplied,
+    redacts: .detailsOfKey
+  )
+  /// The member in a membership change is not valid JSON.
+  package static let contextUndecodable = Problem(
+    "wal.member-change-malformed",
+    "W9",
+    "member in a membership change does not decode",
+    .error,
+    .wal,
+    consequence: "etcd panics when it applies the change",
+    repair: .never,
+    evidence: .stage(0, loses: .log),
+    procedures: .forLog,
+    traits: .panicsWhenApplied,
+    redacts: .detailsOfKey
+  )
+  /// A state or snapshot record that is not a valid protobuf message.
+  package static let recordUndecodable = Problem(
+    "wal.record-malformed",
+    "W9",
+    "record payload does not decode",
+    .error,
+    .wal,
+    consequence: "etcd panics while it reads the log",
+    repair: .never,
+    evidence: .stage(0, loses: .log),
+    procedures: .forLog,
+    traits: .panicsWhenRead,
+    redacts: .detailsOfKey
+  )
+
+  // W10: bytes that no checksum covers.
+
+  /// Padding that is not zero.
+  package static let nonzeroPadding = Problem(
+    "wal.nonzero-padding",
+    "W10",
+    "padding is not zero",
+    .warning,
+    .wal,
+    consequence: "etcd does not notice it, but bits in this file were flipped or overwritten",
+    evidence: .stage(0),
+    traits: .harmlessAsWarning,
+    redacts: .detailsOfKey
+  )
+  /// Frame flags that no server writes.
+  package static let frameFlags = Problem(
+    "wal.frame-flags",
+    "W10",
+    "frame flags that no etcd writes",
+    .warning,
+    .wal,
+    consequence: "etcd may not notice it, but bits in this file were flipped",
+    evidence: .stage(0),
+    traits: .harmlessAsWarning,
+    redacts: .detailsOfKey
+  )
+  /// Bytes after the end of the log that are not records.
+  package static let bytesAfterEnd = Problem(
+    "wal.bytes-after-end",
+    "W10",
+    "bytes after the end of the log",
+    .warning,
+    .wal,
+    consequence:
+      "etcd treats the zeros before them as the end and erases these bytes at its next start",
+    evidence: .stage(0),
+    traits: .harmlessAsWarning,
+    redacts: .detailsOfKey
+  )
+
+  // W11: requests that make an upgrade fail.
+
+  /// v2 requests that 3.6 no longer applies.
+  package static let v2Requests = Problem(
+    "wal.v2-requests",
+    "W11",
+    "v2 requests after the newest snapshot",
+    .notice,
+    .wal,
+    consequence:
+      "3.6 panics at start when it replays them; take a snapshot on 3.5 before the upgrade",
+    references: ["etcd#20870", "etcd#20809", "etcd#21849"],
+    evidence: .stage(0),
+    redacts: .detailsOfKey
+  )
+}

@@ -1,0 +1,58 @@
+package import ByteCoding
+
+extension Finding {
+  /// Writes the finding.
+  ///
+  /// - Parameters:
+  ///   - writer: Receives the object.
+  ///   - path: The path that was checked, for the repair command.
+  ///   - cause: Index of the finding that explains this one.
+  package func write(to writer: inout JSONWriter, path: String, cause: Int? = nil) {
+    writer.beginObject()
+    writer.field("id", problem.id)
+    writer.field("name", problem.name)
+    writer.field("title", problem.title)
+    writer.field("severity", severity.rawValue)
+    writer.field("layer", problem.layer.rawValue)
+    writer.key("place")
+    place.write(to: &writer)
+    writer.field("observed", observed)
+    writer.field("expected", expected)
+    writer.field("consequence", consequence)
+    writer.field("cause", cause)
+    if count > 1 { writer.field("count", count) }
+    writer.key("repair")
+    writer.beginObject()
+    writer.field("class", repair.rawValue)
+    writer.field("command", (steps.first?.command ?? command(for: path))?.text)
+    if !steps.isEmpty {
+      writer.key("steps")
+      writer.beginArray()
+      for step in steps { step.write(to: &writer) }
+      writer.endArray()
+    }
+    writer.endObject()
+    writer.strings("references", problem.references)
+    writer.endObject()
+  }
+
+  /// Returns the command that repairs this finding in a directory; nil if there is none.
+  private func command(for path: String) -> ShellCommand? {
+    problem.repair == .none ? nil : problem.command?.replacing("PATH", with: path)
+  }
+}
+
+extension Place {
+  fileprivate func write(to writer: inout JSONWriter) {
+    writer.beginObject()
+    writer.field("file", file)
+    writer.field("offset", offset)
+    writer.field("page", page)
+    writer.field("item", item)
+    writer.field("bucket", bucket)
+    writer.field("index", index)
+    writer.field("revision", revision)
+    writer.field("key", key)
+    writer.endObject()
+  }
+}

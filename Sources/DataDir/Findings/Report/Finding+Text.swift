@@ -1,0 +1,58 @@
+internal import ByteCoding
+
+extension Finding {
+  /// Indentation of explanations, which puts them below the place of the finding.
+  static let margin = String(repeating: " ", count: 12)
+
+  /// Returns a first line that is complete without the others, then what was observed and expected,
+  /// and the consequence.
+  package func lines(_ form: ReportForm) -> [String] {
+    let location = place.text.isEmpty ? "" : "\(place.text): "
+    return [head(form) + location + problem.title] + detailLines(form)
+  }
+
+  /// Id and severity, in columns of their own.
+  func head(_ form: ReportForm) -> String {
+    let pad = String(repeating: " ", count: max(1, 8 - severity.rawValue.count))
+    return ReportForm.padded(problem.id, 4) + form.paint(severity.rawValue, severity) + pad
+  }
+
+  /// What was observed and expected, and what etcd does.
+  func detailLines(_ form: ReportForm) -> [String] {
+    let both = "observed \(observed), expected \(expected)"
+    let texts =
+      Self.margin.count + both.count <= form.columnCount
+      ? [both] : ["observed \(observed)", "expected \(expected)"]
+    return (texts + [consequence]).flatMap { form.wrap($0, after: Self.margin) }
+  }
+
+  /// What can be done if no command is known.
+  package var repairText: String {
+    if isOne(of: [.backupSize, .backupDigest]) {
+      return "fetch the backup again, or take another one"
+    }
+    return switch repair {
+    case .none: "nothing needs to be done"
+    case .safe: "possible without losing acknowledged writes"
+    case .proof: "needs another member's log, or a backup"
+    case .never: "not possible from this directory alone: replace the member, or restore a backup"
+    }
+  }
+}
+
+extension Place {
+  /// The place as text, from the file to the key.
+  package var text: String {
+    var parts: [String] = []
+    // File names can contain control characters, which would break or hide a line.
+    if let file { parts.append(printable(Array(file.utf8), limit: 4096)) }
+    if let page { parts.append("page \(page)") }
+    if let offset { parts.append("offset \(offset)") }
+    if let bucket { parts.append("bucket \"\(bucket)\"") }
+    if let item { parts.append("item \(item)") }
+    if let index { parts.append("index \(index)") }
+    if let revision { parts.append("revision \(revision)") }
+    if let key { parts.append("key \(key)") }
+    return parts.joined(separator: " ")
+  }
+}
