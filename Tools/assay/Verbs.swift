@@ -22,7 +22,7 @@
 ///          return .clean
 ///        }
 ///
-/// 2. Add it to its group below. Help, completions and the tests of all verbs follow.
+/// 2. Add it to its group below. Help, man page, completions and the tests of all verbs follow.
 ///
 /// A verb writes results with `output.line`, `output.json { writer in … }` and ``TextTable``, and
 /// remarks with `output.remark`. It reports progress to `output.progress` and checks
@@ -60,7 +60,7 @@ extension Command {
       cluster, kube, replay, explain,
       raft,
       quorum, confchange, keyindex, simulate, recordedHistories, conform, bench,
-      completion,
+      completion, man,
     ]
   )
 }

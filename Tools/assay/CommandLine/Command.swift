@@ -1,7 +1,7 @@
 /// A node of the command tree: a group of verbs, or a verb.
 ///
-/// The parser, the help texts and the shell completions are all made from this tree, so they always
-/// agree with each other.
+/// The parser, the help texts, the man pages and the shell completions are all made from this tree,
+/// so they always agree with each other.
 struct Command: Sendable {
   /// The code of a verb; an error that it throws is printed as one line on stderr.
   typealias Run = @Sendable (ParsedArguments, Output) throws -> ExitStatus

@@ -1,5 +1,5 @@
 /// Exit status of the tool; the numbers are those of fsck.
-enum ExitStatus: Int32, Sendable {
+enum ExitStatus: Int32, CaseIterable, Sendable {
   /// No errors were found.
   case clean = 0
   /// Errors were found and repaired.
@@ -10,6 +10,17 @@ enum ExitStatus: Int32, Sendable {
   case unreadable = 8
   /// The command line is invalid.
   case usage = 16
+
+  /// A few words for the help and the man pages.
+  var meaning: String {
+    switch self {
+    case .clean: "clean"
+    case .repaired: "repaired"
+    case .errorsFound: "errors found"
+    case .unreadable: "could not read the input"
+    case .usage: "wrong usage"
+    }
+  }
 }
 
 /// An invalid command line; the tool prints one line and exits with 16.

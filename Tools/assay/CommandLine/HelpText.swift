@@ -24,18 +24,17 @@ struct HelpText {
       if position == 0 { lines += ["", "EXAMPLES"] }
       lines += ["  assay \(example.line)", "      \(example.purpose)"]
     }
-    lines += ["", "EXIT STATUS", "  " + Self.exitStatus]
-    return lines
+    let statuses = ExitStatus.allCases.map { "\($0.rawValue) \($0.meaning)" }
+    return lines + ["", "EXIT STATUS", "  " + statuses.joined(separator: ", ")]
   }
 
-  private static let exitStatus =
-    "0 clean, 1 repaired, 4 errors found, 8 could not read the input, 16 wrong usage"
-
-  private var options: [Option] {
+  /// The options that the node takes, `-h` included.
+  var options: [Option] {
     path == Command.assay.name ? [.version, .help] : command.options + [.help]
   }
 
-  private var usage: String {
+  /// The form of the command line, such as `assay wal list [OPTIONS] PATH`.
+  var usage: String {
     switch command.body {
     case .group: "\(path) VERB ..."
     case .verb:
