@@ -45,8 +45,8 @@ struct RepositoryTests {
     expectNone(names.filter { !text.contains("`\($0)`") && !text.contains("`\($0)/`") })
   }
 
-  @Test func `the README names every tool`() throws {
-    let url = Repository.root.appendingPathComponent("README.md")
+  @Test func `the page for contributors names every tool`() throws {
+    let url = Repository.root.appendingPathComponent("Tools/Manual/contributing.md")
     let text = try String(contentsOf: url, encoding: .utf8)
     let tools = Repository.names(in: "Tools").filter { !$0.hasPrefix("_") && !$0.hasSuffix(".py") }
     expectNone(tools.filter { !text.contains("`Tools/\($0)") })
