@@ -336,7 +336,7 @@ let package = Package(
       ]
     ),
     tests("Mutants", ["LawCatalog"], exclude: ["Mutants"]),
-    tests("Manual", ["assay", "laws", "ToolDriver"]),
+    tests("Manual", ["assay", "laws", "Findings", "ToolDriver"]),
     tests("Tidy", ["ToolDriver"]),
   ],
   swiftLanguageModes: [.v6]

@@ -25,7 +25,7 @@ struct CitationTests {
 
   init() throws {
     var documents: [String: Document] = [:]
-    for path in try ["Sources", "Tests"].flatMap({ try Repository.files(below: $0) })
+    for path in try ["Sources", "Tests", "Tools"].flatMap({ try Repository.files(below: $0) })
     where path.hasSuffix(".md") && !path.hasSuffix("README.md") {
       let text = try String(
         contentsOf: Repository.root.appendingPathComponent(path),
