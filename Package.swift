@@ -210,7 +210,8 @@ let package = Package(
     tool("fuzz", system + ["FuzzEngine"]),
     tool("laws", ["LawCatalog", "TestedPrograms", "PropertyTesting"]),
 
-    support("TestSupport", []),
+    support("TestSupport", ["Environment"]),
+    support("FileImages", formats),
     support("ToolDriver", ["TestSupport"]),
     support("HTTPDriver", ["ByteCoding", "Networking"]),
     support("MemberDriver", member + ["EtcdMember"]),
@@ -218,15 +219,19 @@ let package = Package(
       "ClientDriver",
       running + ["ClientAPI", "ClientEngine", "MemberDriver", "PropertyTesting"]
     ),
-    support("DamageRecipes", formats + directory),
+    support("DamageRecipes", formats + directory + ["FileImages"]),
     support(
       "FuzzEngine",
-      formats + directory + ["BoltStore", "DamageRecipes", "Explaining", "TestSupport"]
+      formats + directory + [
+        "BoltStore", "DamageRecipes", "Explaining", "FileImages", "TestSupport",
+      ]
     ),
-    support("StorageLaws", member + directory + ["PropertyTesting"]),
+    support("StorageLaws", member + directory + ["FileImages", "PropertyTesting", "TestSupport"]),
     support(
       "StateLaws",
-      engines + directory + ["Linearizability", "PropertyTesting", "Replay", "StorageLaws"]
+      engines + directory + [
+        "EtcdMember", "Linearizability", "MemberDriver", "PropertyTesting", "Replay", "StorageLaws",
+      ]
     ),
     support(
       "LawCatalog",
@@ -239,14 +244,14 @@ let package = Package(
       ]
     ),
 
-    tests("ByteCoding", system + ["ToolDriver"]),
+    tests("ByteCoding", system + ["CChecksum", "ToolDriver"]),
     tests("Environment", system),
     tests("ProtoWire", formats),
-    tests("EtcdMessages", formats),
+    tests("EtcdMessages", formats + ["FileImages"]),
     tests("SchemaFormat", formats),
     tests("WALFormat", formats),
     tests("SnapFormat", formats),
-    tests("BoltFormat", formats + ["SystemIO"]),
+    tests("BoltFormat", formats + ["FileImages", "SystemIO"]),
     tests("GRPCFormat", messages),
     tests("KeyIndexing", cores),
     tests("RaftCore", cores),
@@ -255,7 +260,7 @@ let package = Package(
     tests("WatchCore", cores),
     tests("StoreV2", cores + ["SystemIO"]),
     tests("ClusterState", cores + directory + ["SystemIO"]),
-    tests("BoltStore", engines + ["SystemIO"]),
+    tests("BoltStore", engines + ["FileImages", "SystemIO"]),
     tests("BackendStore", engines + ["SystemIO"]),
     tests("MVCCStore", engines + ["SystemIO"]),
     tests("Applying", engines),
@@ -276,17 +281,18 @@ let package = Package(
     tests("Networking", system + ["Networking"], exclude: ["Certificates"]),
     tests(
       "DataDirReading",
-      formats + ["DamageRecipes", "DataDirReading", "PropertyTesting", "SystemIO"]
+      formats + ["DamageRecipes", "DataDirReading", "FileImages", "PropertyTesting", "SystemIO"]
     ),
     tests(
       "DataDirCheck",
       formats + directory + [
-        "DamageRecipes", "DataDirComparison", "DataDirRepair", "PropertyTesting", "SystemIO",
+        "DamageRecipes", "DataDirComparison", "DataDirRepair", "FileImages", "PropertyTesting",
+        "SystemIO",
       ]
     ),
     tests(
       "DataDirRepair",
-      formats + directory + ["DamageRecipes", "DataDirRepair", "SystemIO"]
+      formats + directory + ["DamageRecipes", "DataDirRepair", "FileImages", "SystemIO"]
     ),
     tests(
       "DataDirWriting",

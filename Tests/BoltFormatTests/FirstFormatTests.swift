@@ -1,5 +1,6 @@
 import BoltFormat
 import ByteCoding
+import FileImages
 import Testing
 
 /// Format version 1 of bolt, which has one page with all buckets, and no nested buckets.

@@ -1,5 +1,6 @@
 import BoltFormat
 import ByteCoding
+import FileImages
 import Testing
 
 @Suite

@@ -1,5 +1,6 @@
 import BoltFormat
 import ByteCoding
+import FileImages
 import Testing
 
 /// A field of an on-disk structure, whose name is printed if the test fails.

@@ -1,6 +1,7 @@
 import BoltFormat
 import ByteCoding
 import Environment
+import FileImages
 import SystemIO
 import TestSupport
 import Testing

@@ -2,6 +2,7 @@ import BoltFormat
 import BoltStore
 import ByteCoding
 import Environment
+import FileImages
 
 /// The keys on each page of a database file, decoded without the storage engine.
 ///

@@ -2,6 +2,7 @@ import BoltFormat
 import BoltStore
 import ByteCoding
 import Environment
+import FileImages
 import TestSupport
 import Testing
 

@@ -1,3 +1,4 @@
+internal import CChecksum
 internal import TestSupport
 internal import Testing
 
@@ -10,7 +11,7 @@ struct CRC32CTests {
   ])
   func `known inputs give their published checksums`(text: String, expected: UInt32) {
     #expect(CRC32C.checksum(Array(text.utf8).rawSpan) == expected)
-    #expect(CRC32C.updatePortable(0, Array(text.utf8).rawSpan) == expected)
+    #expect(crc32cByTables(0, Array(text.utf8).rawSpan) == expected)
   }
 
   /// The test vectors of RFC 3720, appendix B.4.
@@ -30,7 +31,7 @@ struct CRC32CTests {
       for start in 0..<9 {
         let part = bytes.rawSpan.extracting(start..<(start + length))
         let crc = UInt32(truncatingIfNeeded: random.next())
-        #expect(CRC32C.update(crc, part) == CRC32C.updatePortable(crc, part))
+        #expect(CRC32C.update(crc, part) == crc32cByTables(crc, part))
       }
     }
   }
@@ -148,5 +149,13 @@ struct SHA256Tests {
       }
       #expect(digest.finalized() == whole)
     }
+  }
+}
+
+/// Adds bytes to a checksum as a processor without the CRC instruction does.
+private func crc32cByTables(_ crc: UInt32, _ bytes: RawSpan) -> UInt32 {
+  unsafe bytes.withUnsafeBytes { buffer in
+    guard let start = buffer.baseAddress else { return crc }
+    return unsafe checksum_crc32c_portable(crc, start, buffer.count)
   }
 }

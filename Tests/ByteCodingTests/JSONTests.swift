@@ -14,6 +14,16 @@ struct JSONTests {
     try JSONValue(parsing: Array(text.utf8).rawSpan)
   }
 
+  @Test(arguments: [
+    (JSONWriter.Escaping.minimal, #""\"\\\b\f\n\r\t\u0001<>&"# + "\u{2028}\u{2029}\u{7f}é\""),
+    (.go, #""\"\\\u0008\u000c\n\r\t\u0001\u003c\u003e\u0026\u2028\u2029"# + "\u{7f}é\""),
+  ])
+  func `each escaping spells a string in its own way`(way: JSONWriter.Escaping, text: String) {
+    var writer = JSONWriter(escaping: way)
+    writer.string("\"\\\u{8}\u{c}\n\r\t\u{1}<>&\u{2028}\u{2029}\u{7f}é")
+    #expect(writer.bytes == Array(text.utf8))
+  }
+
   @Test func `every kind of value is read`() throws {
     let expected = JSONValue.object([
       JSONMember(name: "id", value: .number("18446744073709551615")),

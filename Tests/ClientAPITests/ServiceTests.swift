@@ -99,6 +99,27 @@ struct ServiceTests {
     #expect(try (stream.responses() as [LeaseKeepAliveResponse]).count == 10_000)
   }
 
+  /// Covers etcd#21638: a stream queues requests, never answers that a revocation could outdate.
+  @Test func `renewals that wait for their client to read do not outlive the lease`() throws {
+    let member = try ServedMember()
+    let grant = LeaseGrantRequest.with { ($0.id, $0.ttl) = (7, 3_600) }
+    let _: LeaseGrantResponse = try member.call("etcdserverpb.Lease/LeaseGrant", grant)
+    try member.put("a", "1", lease: 7)
+    let stream = member.open("/etcdserverpb.Lease/LeaseKeepAlive")
+    stream.isReading = false
+    while !stream.isPaused { stream.send(LeaseKeepAliveRequest.with { $0.id = 7 }) }
+    let revoke = LeaseRevokeRequest.with { $0.id = 7 }
+    let _: LeaseRevokeResponse = try member.call("etcdserverpb.Lease/LeaseRevoke", revoke)
+    stream.end()
+    try member.wait {
+      defer { stream.read() }
+      return stream.isFinished
+    }
+    let answers: [LeaseKeepAliveResponse] = try stream.responses()
+    #expect(answers.first?.ttl == 3_600 && answers.suffix(64).allSatisfy { $0.ttl == 0 })
+    #expect(answers.allSatisfy { ($0.ttl > 0) == ($0.header?.revision == 2) })
+  }
+
   @Test func `leases are granted, renewed and revoked`() throws {
     let member = try ServedMember()
     let granted: LeaseGrantResponse = try member.call(

@@ -1,6 +1,7 @@
 internal import BoltFormat
 internal import DataDirCheck
 package import Environment
+internal import FileImages
 internal import Findings
 internal import SchemaFormat
 internal import Synchronization

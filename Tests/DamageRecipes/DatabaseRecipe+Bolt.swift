@@ -1,6 +1,7 @@
 internal import BoltFormat
 internal import ByteCoding
 internal import DataDirCheck
+internal import FileImages
 internal import Findings
 internal import SchemaFormat
 

@@ -1,5 +1,6 @@
 internal import BoltFormat
 internal import DataDirCheck
+internal import FileImages
 internal import Findings
 internal import SchemaFormat
 

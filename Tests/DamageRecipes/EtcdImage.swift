@@ -1,6 +1,7 @@
-package import BoltFormat
+internal import BoltFormat
 import ByteCoding
 import EtcdMessages
+package import FileImages
 import ProtoWire
 import SchemaFormat
 

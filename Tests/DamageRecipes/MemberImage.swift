@@ -1,6 +1,7 @@
-package import BoltFormat
+internal import BoltFormat
 internal import ByteCoding
 package import EtcdMessages
+package import FileImages
 internal import ProtoWire
 package import SchemaFormat
 internal import SnapFormat

@@ -5,6 +5,7 @@ import DataDirAdvice
 import DataDirCheck
 import Environment
 import EtcdMessages
+import FileImages
 import Findings
 import SchemaFormat
 import Testing

@@ -4,6 +4,7 @@ import DamageRecipes
 import DataDirCheck
 import Environment
 import EtcdMessages
+import FileImages
 internal import Findings
 internal import ProtoWire
 import SchemaFormat

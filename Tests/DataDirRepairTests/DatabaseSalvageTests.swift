@@ -5,6 +5,7 @@ import DataDirCheck
 import DataDirReading
 import DataDirRepair
 import Environment
+import FileImages
 import Findings
 import SchemaFormat
 import TestSupport

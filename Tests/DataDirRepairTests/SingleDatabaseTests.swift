@@ -1,6 +1,7 @@
 import BoltFormat
 import DataDirRepair
 import Environment
+import FileImages
 import SchemaFormat
 import Testing
 

@@ -1,4 +1,5 @@
 import Environment
+import TestSupport
 import Testing
 
 /// Lets the power fail at each change of a write, and looks at everything the disk may then hold.

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import EtcdMessages
+internal import FileImages
 internal import ProtoWire
 import Testing
 

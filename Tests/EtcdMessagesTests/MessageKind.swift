@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import EtcdMessages
+internal import FileImages
 internal import ProtoWire
 internal import TestSupport
 import Testing
@@ -38,8 +39,8 @@ struct MessageKind: Sendable, CustomTestStringConvertible {
     AuthUserGrantRoleRequest.self, AuthUserRevokeRoleRequest.self, AuthUserListRequest.self,
     AuthRoleListRequest.self, AuthRoleAddRequest.self, AuthRoleDeleteRequest.self,
     AuthRoleGetRequest.self, AuthRoleGrantPermissionRequest.self,
-    AuthRoleRevokePermissionRequest.self, MemberRaftAttributes.self, MemberAttributes.self,
-    MembershipMember.self, ClusterVersionSetRequest.self, ClusterMemberAttrSetRequest.self,
+    AuthRoleRevokePermissionRequest.self, MemberAttributes.self,
+    ClusterVersionSetRequest.self, ClusterMemberAttrSetRequest.self,
     DowngradeInfoSetRequest.self, DowngradeVersionTestRequest.self, ResponseHeader.self,
     RangeResponse.self, PutResponse.self, DeleteRangeResponse.self, CompactionResponse.self,
     ResponseOp.self, TxnResponse.self, HashRequest.self, HashResponse.self, HashKVRequest.self,

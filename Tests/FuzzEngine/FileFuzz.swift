@@ -5,6 +5,7 @@ import DataDirAdvice
 import DataDirCheck
 import Environment
 import EtcdMessages
+import FileImages
 import ProtoWire
 import SnapFormat
 import WALFormat
@@ -144,7 +145,7 @@ enum BoltFuzz {
   static func reseal(_ bytes: inout [UInt8]) {
     for size in [512, 4096] where bytes.count >= 2 * size {
       for start in [0, size] {
-        let fields = start + Meta.pageOffset..<start + Meta.pageOffset + Meta.checksummedByteCount
+        let fields = start + Meta.pageOffset..<start + Meta.pageOffset + Meta.byteCount - 8
         guard bytes.rawSpan.littleEndian(at: fields.lowerBound, as: UInt32.self) == Meta.magicNumber
         else { continue }
         let hash = FNV1a64.hash(bytes[fields].rawSpan)

@@ -1,6 +1,7 @@
 import ByteCoding
 import DamageRecipes
 import EtcdMessages
+import FileImages
 import ProtoWire
 import WALFormat
 
@@ -11,7 +12,7 @@ enum MessageFuzz {
     Entry.self, HardState.self, ConfState.self, SnapshotMetadata.self, RaftSnapshot.self,
     ConfChange.self, ConfChangeV2.self, WALRecord.self, WALSnapshot.self, SnapEnvelope.self,
     MemberMetadata.self, V2Request.self, InternalRaftRequest.self, TxnRequest.self, KeyValue.self,
-    Lease.self, AlarmMember.self, AuthUser.self, AuthRole.self, MembershipMember.self,
+    Lease.self, AlarmMember.self, AuthUser.self, AuthRole.self,
   ]
 
   static var samples: [[UInt8]] {

@@ -32,7 +32,6 @@ struct KeyIndexTests {
     #expect(index.get(at: 6) == nil)
     #expect(index.get(at: 7) == nil)
     #expect(index.get(at: 1) == nil)
-    #expect([1, 2, 5, 6, 8, 99].map(index.findGeneration) == [nil, 0, 0, nil, 1, 1])
   }
 
   @Test func `an empty generation follows a tombstone`() throws {

@@ -49,12 +49,6 @@ struct `treeIndex` {
     #expect(index.countRevisions(.key(bytes("b")), at: 7) == 0)
   }
 
-  @Test func `since gives all revisions of a range, ascending`() throws {
-    let index = try example()
-    #expect(index.rangeSince(.all, 4).map(\.main) == [4, 5, 6, 7])
-    #expect(index.rangeSince(.from(bytes("c")), 1).map(\.main) == [4, 5, 7])
-  }
-
   @Test func `a visit stops when it is told to`() throws {
     var seen: [[UInt8]] = []
     try example().visit(.all, at: 7) { key, _ in

@@ -97,16 +97,4 @@ struct LeaseTests {
     }
     #expect(times == [11_000, 11_000, 11_000, 12_333, 12_666, 13_000, 13_333])
   }
-
-  @Test func `only the last keep-alive response of a lease is kept`() {
-    var queue = KeepAliveQueue()
-    for revision in Int64(1)...3 {
-      queue.append(.init(id: LeaseID(1), ttl: 5, revision: revision))
-    }
-    queue.append(.init(id: LeaseID(2), ttl: 5, revision: 4))
-    #expect(queue.next()?.revision == 3)
-    queue.leaseRevoked(LeaseID(2), revision: 6)
-    #expect(queue.next() == .init(id: LeaseID(2), ttl: 0, revision: 6))
-    #expect(queue.next() == nil)
-  }
 }

@@ -56,19 +56,6 @@ struct MemoryStorageTests {
     #expect(throws: StorageError.snapshotOutOfDate) { try storage.apply(snapshot) }
   }
 
-  @Test func `a snapshot must be newer than the previous one`() throws {
-    var storage = try storage([1, 2, 2])
-    let members = ConfState(voters: [1])
-    let made = try storage.createSnapshot(at: 2, confState: members, data: [7])
-    #expect(made.id == EntryID(term: 2, index: 2))
-    #expect(try storage.snapshot() == made)
-    #expect(throws: StorageError.snapshotOutOfDate) {
-      try storage.createSnapshot(at: 2, confState: nil, data: nil)
-    }
-    let next = try storage.createSnapshot(at: 3, confState: nil, data: nil)
-    #expect(next.confState == members)
-  }
-
   @Test func `a missing snapshot throws snapshotTemporarilyUnavailable`() {
     var storage = MemoryStorage()
     storage.currentSnapshot = nil

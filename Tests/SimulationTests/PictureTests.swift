@@ -1,9 +1,9 @@
 import EtcdMessages
 import PropertyTesting
-import Simulation
 import Testing
 
 @testable import RaftCore
+@testable import Simulation
 
 @Suite
 struct PictureTests {
@@ -166,7 +166,7 @@ struct SimulatedRunTests {
     for seed in 1..<8 as Range<UInt64> {
       var traced = Self.simulation.run(seed: seed, keepsTrace: true)
       #expect(traced.trace != nil)
-      traced = traced.withoutTrace
+      traced.trace = nil
       #expect(traced == Self.simulation.run(seed: seed))
     }
   }

@@ -5,6 +5,7 @@ import EtcdMessages
 import ProtoWire
 import SnapFormat
 import SnapStore
+import TestSupport
 import Testing
 
 @Suite

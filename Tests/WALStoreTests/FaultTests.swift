@@ -80,16 +80,6 @@ struct FaultTests {
     }
   }
 
-  @Test func `a preparation that fails is tried again when the segment is full`() throws {
-    let stage = try Stage(segmentByteCount: 1)
-    stage.files.fail(.truncate, with: failure)
-    #expect(throws: WALError.file(failure)) { try stage.log.prepareNextSegment() }
-    #expect(try stage.names().count == 1)
-    try stage.save()
-    try stage.log.sync()
-    #expect(try stage.names().count == 2)
-  }
-
   // MARK: Damage
 
   /// A log of three segments with nine entries, and its bytes.

@@ -1,6 +1,7 @@
 import Environment
 import EtcdMessages
 import ProtoWire
+import TestSupport
 import Testing
 import WALFormat
 import WALStore
@@ -70,28 +71,15 @@ struct SegmentTests {
     let stage = try Stage(segmentByteCount: 1)
     var found: [String] = []
     for _ in 0..<3 {
-      try stage.log.prepareNextSegment()
-      #expect(stage.log.nextPreparation() == nil)
-      found += try stage.names().filter { $0.hasSuffix(".tmp") }
       try stage.save()
-      try stage.log.sync()
+      while let sync = try stage.log.nextSync() {
+        found += try stage.names().filter { $0.hasSuffix(".tmp") }
+        try stage.log.syncEnded(sync.run())
+      }
     }
     #expect(found == ["0.tmp", "1.tmp", "0.tmp"])
-    try stage.log.prepareNextSegment()
     try stage.log.close()
     #expect(try stage.names().allSatisfy { $0.hasSuffix(".wal") })
-  }
-
-  @Test func `a file that is being prepared stays for the segment after the next`() throws {
-    let stage = try Stage(segmentByteCount: 1)
-    let preparation = try #require(stage.log.nextPreparation())
-    try stage.save()
-    try stage.log.sync()
-    stage.log.preparationEnded(with: try preparation.run())
-    #expect(try stage.names() == [name(0, 0), name(1, 2), "0.tmp"].sorted())
-    try stage.save()
-    try stage.log.sync()
-    #expect(try stage.names() == [name(0, 0), name(1, 2), name(2, 3)])
   }
 
   @Test func `only a commit index needs no sync`() throws {

@@ -42,9 +42,4 @@ package enum CRC32C {
   ) -> UInt32 {
     checksum_crc32c_combine(first, second, UInt64(secondByteCount))
   }
-
-  /// Adds bytes to a checksum with lookup tables only, for comparison in tests.
-  package static func updatePortable(_ crc: UInt32, _ bytes: RawSpan) -> UInt32 {
-    bytes.crc32cPortable(continuing: crc)
-  }
 }

@@ -6,7 +6,7 @@
 ///     json.number(1)
 ///     json.endObject()
 ///
-/// Strings are written as UTF-8; only quotes, backslashes and control characters are escaped.
+/// Strings are written as UTF-8; ``Escaping`` says which characters are escaped.
 /// Calls in a wrong order, such as a value without a key in an object, are a bug in the caller and
 /// stop the program.
 package struct JSONWriter: Sendable {
@@ -18,6 +18,18 @@ package struct JSONWriter: Sendable {
     case indented
   }
 
+  /// Which characters of a string are escaped.
+  package enum Escaping: Sendable {
+    /// Quotes, backslashes and control characters.
+    case minimal
+    /// As Go's `encoding/json`, for bytes that etcd compares and hashes.
+    ///
+    /// It also escapes `<`, `>`, `&`, U+2028 and U+2029, and has no `\b` or `\f`.
+    ///
+    /// > Source: formats.md §3.3 and §6.1, "Go JSON escaping".
+    case go
+  }
+
   /// An array or object that is not closed yet.
   private struct Container {
     var isObject: Bool
@@ -27,11 +39,15 @@ package struct JSONWriter: Sendable {
   /// The document so far.
   package private(set) var bytes: [UInt8] = []
   private let layout: Layout
+  private let escaping: Escaping
   private var open: [Container] = []
   private var followsKey = false
 
   /// Creates a writer with an empty document.
-  package init(layout: Layout = .compact) { self.layout = layout }
+  package init(layout: Layout = .compact, escaping: Escaping = .minimal) {
+    self.layout = layout
+    self.escaping = escaping
+  }
 
   /// Opens an object.
   package mutating func beginObject() { begin(Container(isObject: true), UInt8(ascii: "{")) }
@@ -141,21 +157,27 @@ package struct JSONWriter: Sendable {
 
   private mutating func quote(_ text: String) {
     bytes.append(UInt8(ascii: "\""))
-    for byte in text.utf8 {
-      switch byte {
-      case UInt8(ascii: "\""), UInt8(ascii: "\\"): bytes.append(contentsOf: [0x5c, byte])
-      case 0x08: bytes.append(contentsOf: "\\b".utf8)
-      case 0x09: bytes.append(contentsOf: "\\t".utf8)
-      case 0x0a: bytes.append(contentsOf: "\\n".utf8)
-      case 0x0c: bytes.append(contentsOf: "\\f".utf8)
-      case 0x0d: bytes.append(contentsOf: "\\r".utf8)
-      case 0..<0x20:
-        bytes.append(contentsOf: "\\u".utf8)
-        bytes.append(contentsOf: hexadecimal(UInt64(byte), digits: 4).utf8)
-      default: bytes.append(byte)
+    let isGo = escaping == .go
+    for scalar in text.unicodeScalars {
+      switch scalar {
+      case "\"", "\\": bytes.append(contentsOf: [0x5c, UInt8(scalar.value)])
+      case "\t": bytes.append(contentsOf: "\\t".utf8)
+      case "\n": bytes.append(contentsOf: "\\n".utf8)
+      case "\r": bytes.append(contentsOf: "\\r".utf8)
+      case "\u{8}" where !isGo: bytes.append(contentsOf: "\\b".utf8)
+      case "\u{c}" where !isGo: bytes.append(contentsOf: "\\f".utf8)
+      case _ where scalar < " ": appendEscape(of: scalar)
+      case "<", ">", "&", "\u{2028}", "\u{2029}":
+        if isGo { appendEscape(of: scalar) } else { bytes.append(contentsOf: scalar.utf8) }
+      case _ where scalar.isASCII: bytes.append(UInt8(scalar.value))
+      default: bytes.append(contentsOf: scalar.utf8)
       }
     }
     bytes.append(UInt8(ascii: "\""))
+  }
+
+  private mutating func appendEscape(of scalar: Unicode.Scalar) {
+    bytes.append(contentsOf: "\\u\(hexadecimal(UInt64(scalar.value), digits: 4))".utf8)
   }
 }
 

@@ -60,18 +60,3 @@ private func isPrintable(_ scalar: Unicode.Scalar) -> Bool {
 func counted(_ byteCount: Int, more: Bool) -> String {
   "\(byteCount)\(more ? " more" : "") byte\(byteCount == 1 ? "" : "s")"
 }
-
-/// Returns a text that HTML shows as it is, in an element or in an attribute with double quotes.
-package func escapedHTML(_ text: String) -> String {
-  var escaped = ""
-  for scalar in text.unicodeScalars {
-    switch scalar {
-    case "&": escaped += "&amp;"
-    case "<": escaped += "&lt;"
-    case ">": escaped += "&gt;"
-    case "\"": escaped += "&quot;"
-    default: escaped.unicodeScalars.append(scalar)
-    }
-  }
-  return escaped
-}

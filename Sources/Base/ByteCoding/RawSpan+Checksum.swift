@@ -12,14 +12,6 @@ extension RawSpan {
     }
   }
 
-  /// Adds the span's bytes to a CRC-32C checksum with lookup tables only.
-  func crc32cPortable(continuing crc: UInt32) -> UInt32 {
-    unsafe withUnsafeBytes { buffer in
-      guard let start = buffer.baseAddress else { return crc }
-      return unsafe checksum_crc32c_portable(crc, start, buffer.count)
-    }
-  }
-
   /// Updates a SHA-256 state of eight words with blocks of 64 bytes.
   ///
   /// - Precondition: the span holds at least `blockCount` blocks, and `state` eight words.

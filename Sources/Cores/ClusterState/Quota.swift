@@ -9,8 +9,6 @@ package struct Quota: Equatable, Sendable {
 
   /// Default maximum size, in bytes.
   package static let defaultByteCount: Int64 = 2 << 30
-  /// Maximum size above which upstream logs a warning, in bytes.
-  package static let suggestedByteCountMax: Int64 = 8 << 30
   /// Cost of a put in addition to its key and value, in bytes.
   package static let keyOverhead = 256
   /// Cost of a lease, in bytes.

@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import SchemaFormat
 
 /// An error of the v2 store or the v2 API.
@@ -95,7 +96,7 @@ package struct V2Error: Error, Equatable, Sendable {
 
   /// Body of the HTTP response, without the final line feed.
   package var encoded: [UInt8] {
-    var text = GoJSONText()
+    var text = JSONWriter(escaping: .go)
     text.beginObject()
     text.key("errorCode")
     text.number(code.rawValue)

@@ -4,13 +4,13 @@ internal import SchemaFormat
 extension V2Event {
   /// The event as JSON, for clients and `.snap` files.
   package var encoded: [UInt8] {
-    var text = GoJSONText()
+    var text = JSONWriter(escaping: .go)
     write(to: &text)
     return text.bytes
   }
 
   /// Writes the event.
-  func write(to text: inout GoJSONText) {
+  func write(to text: inout JSONWriter) {
     text.beginObject()
     text.key("action")
     text.string(action.rawValue)
@@ -31,7 +31,7 @@ extension V2Event {
   /// Writes the node and its listed descendants.
   ///
   /// An explicit stack of open nodes replaces recursion.
-  private func writeNode(to text: inout GoJSONText) {
+  private func writeNode(to text: inout JSONWriter) {
     var open = [node]
     var hasList = [false]
     func close(to depth: Int) {
@@ -67,7 +67,7 @@ extension V2Event {
 
 extension NodeExtern {
   /// Opens the object and writes the fields before the children.
-  fileprivate func begin(in text: inout GoJSONText) {
+  fileprivate func begin(in text: inout JSONWriter) {
     text.beginObject()
     if !key.isEmpty {
       text.key("key")
@@ -92,7 +92,7 @@ extension NodeExtern {
   }
 
   /// Writes the fields after the children and closes the object.
-  fileprivate func end(in text: inout GoJSONText) {
+  fileprivate func end(in text: inout JSONWriter) {
     for (name, index) in [("modifiedIndex", modifiedIndex), ("createdIndex", createdIndex)]
     where index != 0 {
       text.key(name)

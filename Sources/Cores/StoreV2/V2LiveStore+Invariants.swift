@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import SnapFormat
 
 /// A violated invariant of a v2 store.
@@ -30,7 +31,7 @@ extension V2LiveStore {
     }
     let expiring = all.count { tree[$0.id].expireTime != nil }
     try require(
-      expiring == expirations.count && expirations.isSound,
+      expiring == expirations.count && expirations.misplaced == nil,
       "\(expiring) nodes expire, and \(expirations.count) are in the heap"
     )
     let indexes = history.map(\.index)

@@ -58,7 +58,7 @@ extension V2LiveStore {
   ///
   /// - Complexity: O(*n* log *n*)
   package var saved: [UInt8] {
-    var text = GoJSONText()
+    var text = JSONWriter(escaping: .go)
     text.beginObject()
     text.key("Root")
     nodes.writeNodes(to: &text)
@@ -105,10 +105,10 @@ extension V2LiveStore {
     hub.recover(history)
     stats = V2Stats(reading: json["Stats"] ?? .null)
     addNamespaces()
-    expirations = TTLKeyHeap()
+    expirations = KeyedHeap()
     for (_, id) in tree.descendants(of: NodeTree.root) {
       guard let time = tree[id].expireTime else { continue }
-      expirations.set(id, path: tree.path(of: id), time: time)
+      expirations.update(NodeExpiration(id: id, path: tree.path(of: id), time: time))
     }
   }
 }
@@ -150,7 +150,7 @@ extension V2Node {
 }
 
 extension EventHistory {
-  fileprivate func write(to text: inout GoJSONText) {
+  fileprivate func write(to text: inout JSONWriter) {
     text.beginObject()
     text.key("Queue")
     text.beginObject()

@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import SnapFormat
 
 /// Expiration options of a write.
@@ -149,7 +150,7 @@ extension V2LiveStore {
   ///   - now: This member's clock, which does not affect what is removed.
   package mutating func deleteExpiredKeys(_ cutoff: V2Time, now: V2Time) {
     while let first = expirations.first, first.time <= cutoff {
-      _ = remove(.expire, first.node, now)
+      _ = remove(.expire, first.id, now)
       stats.expireCount += 1
     }
   }
@@ -280,6 +281,6 @@ extension V2LiveStore {
   private mutating func setExpireTime(_ time: V2Time?, of id: V2NodeID) {
     tree[id].expireTime = time?.inZone(minutes: rules.zoneMinutes)
     guard let time else { return expirations.remove(id) }
-    expirations.set(id, path: tree.path(of: id), time: time)
+    expirations.update(NodeExpiration(id: id, path: tree.path(of: id), time: time))
   }
 }

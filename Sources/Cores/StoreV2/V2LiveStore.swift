@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import SnapFormat
 
 /// The v2 store in memory: a tree of directories and files, with one index for all writes.
@@ -24,7 +25,7 @@ package struct V2LiveStore: Sendable {
   package internal(set) var stats = V2Stats()
 
   var tree = NodeTree()
-  var expirations = TTLKeyHeap()
+  var expirations = KeyedHeap<NodeExpiration>()
   var hub: WatcherHub
 
   /// Creates a store that contains only the namespaces.
@@ -46,7 +47,7 @@ package struct V2LiveStore: Sendable {
   package var nodeCount: Int { tree.count }
 
   /// Whether any node has an expiration, so that the leader must propose `SYNC`.
-  package var hasExpiringKeys: Bool { !expirations.isEmpty }
+  package var hasExpiringKeys: Bool { expirations.count > 0 }
 
   /// The events in the history, oldest first.
   package var history: [V2Event] { hub.history.events }

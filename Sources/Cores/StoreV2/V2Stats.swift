@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import SchemaFormat
 
 /// Number of successful and failed requests of each kind.
@@ -62,13 +63,13 @@ package struct V2Stats: Equatable, Sendable {
 
   /// The statistics as JSON, as `/v2/stats/store` returns them.
   package var encoded: [UInt8] {
-    var text = GoJSONText()
+    var text = JSONWriter(escaping: .go)
     write(to: &text)
     return text.bytes
   }
 
   /// Writes the statistics.
-  func write(to text: inout GoJSONText) {
+  func write(to text: inout JSONWriter) {
     text.beginObject()
     for (name, path) in Self.fields {
       text.key(name)

@@ -20,18 +20,17 @@ struct Markup: ExpressibleByStringInterpolation, StringInterpolationProtocol {
   @inline(never)
   mutating func appendInterpolation(_ number: some BinaryInteger) { bytes += String(number).utf8 }
 
-  /// Appends text for an element or a quoted attribute.
-  ///
-  /// It goes by scalars, because `<` and a combining mark after it are one `Character`.
+  /// Appends text for an element or a quoted attribute; what is not printable becomes `\xNN`.
   @inline(never)
   mutating func appendInterpolation(_ text: String) {
+    var shown = ""
     for scalar in text.unicodeScalars {
       switch scalar {
-      case "&", "<", ">", "\"", "'": bytes += "&#\(scalar.value);".utf8
-      case " "..."~": bytes.append(UInt8(scalar.value))
-      case _: bytes += printable(Array(String(scalar).utf8)).utf8
+      case " "..."~": shown.unicodeScalars.append(scalar)
+      case _: shown += printable(Array(scalar.utf8))
       }
     }
+    bytes += escapedHTML(shown, as: .numeric).utf8
   }
 
   /// Appends a fraction as a percentage between 0 and 100.

@@ -41,7 +41,7 @@ struct Timers {
       case .watchers: 1
       case .commit: options.commitMilliseconds
       case .compaction: options.compactionMilliseconds
-      case .leases: 500
+      case .leases: LeaseOptions.checkMilliseconds
       case .housekeeping: 5_000
       case .corruption: options.corruptionCheckMilliseconds
       case .compactions: options.compactionCheckMilliseconds

@@ -89,7 +89,7 @@ extension WAL {
       cut = .writeHead
       return .file(file)
     case .writeHead:
-      let segment = try pipeline.take()
+      let segment = try preparation.nextFile()
       // Records that were saved meanwhile go with the head.
       mustSync = false
       try encoder.buffer.write(to: segment.file, all: true)
@@ -105,37 +105,6 @@ extension WAL {
       held.append(HeldSegment(name: tail.name, lock: segment.lock))
       cut = nil
       return nil
-    }
-  }
-}
-
-// MARK: - The next segment
-
-extension WAL {
-  /// Returns the preparation of a file for the next segment; nil if there is one or it is under way.
-  ///
-  /// It can run on another thread, so that a cut need not wait for the disk to reserve the space.
-  /// Without it, as in `assayd`, the cut prepares the file itself.
-  package func nextPreparation() -> SegmentPreparation? {
-    end == nil ? pipeline.nextPreparation() : nil
-  }
-
-  /// Hands over the prepared file; nil if the preparation failed.
-  ///
-  /// A failure is no reason to stop: the cut tries again when it needs the file.
-  package func preparationEnded(with segment: PreparedSegment?) {
-    pipeline.preparationEnded(with: segment)
-  }
-
-  /// Prepares a file for the next segment on the calling thread, unless there is one.
-  package func prepareNextSegment() throws(WALError) {
-    try requireUsable()
-    guard let preparation = nextPreparation() else { return }
-    do throws(FileError) {
-      preparationEnded(with: try preparation.run())
-    } catch {
-      preparationEnded(with: nil)
-      throw .file(error)
     }
   }
 }
@@ -165,7 +134,6 @@ extension WAL {
     try requireUsable()
     requireSync()
     try sync()
-    try poisoning { () throws(FileError) in try pipeline.close() }
     end = .closed
     for segment in held { segment.lock.unlock() }
     held = []

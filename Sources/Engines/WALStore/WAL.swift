@@ -83,7 +83,7 @@ package final class WAL {
   var tail: Tail
   /// Segments whose locks are held, oldest first; a server still needs them.
   var held: [HeldSegment]
-  var pipeline: FilePipeline
+  var preparation: SegmentPreparation
   var cut: Cut?
   /// Whether records must be synced that were saved since the last sync began.
   var mustSync = false
@@ -102,7 +102,7 @@ package final class WAL {
     encoder = parts.encoder
     tail = parts.tail
     held = parts.held
-    pipeline = FilePipeline(path, byteCount: options.segmentByteCount, in: files)
+    preparation = SegmentPreparation(path, byteCount: options.segmentByteCount, in: files)
   }
 
   /// What creating or opening a log yields.

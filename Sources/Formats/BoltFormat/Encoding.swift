@@ -2,7 +2,7 @@ internal import ByteCoding
 
 extension Array where Element == UInt8 {
   /// Appends an integer in little-endian byte order.
-  internal mutating func appendLittleEndian<T: FixedWidthInteger>(_ value: T) {
+  package mutating func appendLittleEndian<T: FixedWidthInteger>(_ value: T) {
     var rest = value
     for _ in 0..<(T.bitWidth / 8) {
       append(UInt8(truncatingIfNeeded: rest))

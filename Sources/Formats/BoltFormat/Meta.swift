@@ -54,8 +54,6 @@ package struct Meta: Equatable, Sendable {
   package static let firstFormatVersion: UInt32 = 1
   /// Encoded size in bytes.
   package static let byteCount = 64
-  /// Number of bytes that the checksum covers.
-  package static let checksummedByteCount = 56
   /// Byte offset of the meta on its page.
   package static let pageOffset = PageHeader.byteCount
 

@@ -111,15 +111,4 @@ extension PageHeader {
     count = page.littleEndian(at: 10)
     overflow = page.littleEndian(at: 12)
   }
-
-  /// Returns the size of the page with its overflow pages in bytes; nil if it exceeds an `Int`.
-  ///
-  /// In a damaged file, the result can be larger than the file. Check it before you use it.
-  ///
-  /// - Complexity: O(1)
-  @inlinable
-  package func logicalByteCount(pageByteCount: Int) -> Int? {
-    let (bytes, isTooLarge) = (Int(overflow) &+ 1).multipliedReportingOverflow(by: pageByteCount)
-    return isTooLarge ? nil : bytes
-  }
 }

@@ -1,24 +1,8 @@
 package import ProtoWire
 
-/// The raft attributes of a member: peer URLs and role.
+/// The attributes that a member publishes itself: name and client URLs.
 ///
 /// > Source: formats.md §10 membershippb; `api/membershippb/membership.proto`.
-package struct MemberRaftAttributes: ProtoMessage {
-  /// Peer URLs.
-  package var peerURLs: [String] = []
-  /// Whether the member is a learner, which cannot vote.
-  package var isLearner = false
-  package var unknown = UnknownFields()
-
-  package init() {}
-
-  package static let schema = MessageSchema<Self>(
-    "membershippb.RaftAttributes",
-    [.strings(1, "peer_urls", \.peerURLs), .scalar(2, "is_learner", \.isLearner)]
-  )
-}
-
-/// The attributes that a member publishes itself: name and client URLs.
 package struct MemberAttributes: ProtoMessage {
   /// Name of the member.
   package var name = ""
@@ -31,27 +15,6 @@ package struct MemberAttributes: ProtoMessage {
   package static let schema = MessageSchema<Self>(
     "membershippb.Attributes",
     [.scalar(1, "name", \.name), .strings(2, "client_urls", \.clientURLs)]
-  )
-}
-
-/// A member of the cluster.
-package struct MembershipMember: ProtoMessage {
-  /// Member ID.
-  package var id: UInt64 = 0
-  /// Peer URLs and role.
-  package var raftAttributes: MemberRaftAttributes?
-  /// Name and client URLs.
-  package var memberAttributes: MemberAttributes?
-  package var unknown = UnknownFields()
-
-  package init() {}
-
-  package static let schema = MessageSchema<Self>(
-    "membershippb.Member",
-    [
-      .scalar(1, "ID", \.id), .message(2, "raft_attributes", \.raftAttributes),
-      .message(3, "member_attributes", \.memberAttributes),
-    ]
   )
 }
 

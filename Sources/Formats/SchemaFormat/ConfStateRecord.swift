@@ -21,7 +21,7 @@ package enum ConfStateRecord {
 
   /// Encodes the value, byte for byte as etcd up to 3.6 does.
   package static func encode(_ state: ConfState) -> [UInt8] {
-    var text = GoJSONText()
+    var text = JSONWriter(escaping: .go)
     text.beginObject()
     write(state.voters, as: "voters", to: &text)
     write(state.learners, as: "learners", to: &text)
@@ -33,7 +33,7 @@ package enum ConfStateRecord {
     return text.bytes
   }
 
-  private static func write(_ ids: [UInt64], as name: String, to text: inout GoJSONText) {
+  private static func write(_ ids: [UInt64], as name: String, to text: inout JSONWriter) {
     guard !ids.isEmpty else { return }
     text.key(name)
     text.beginArray()

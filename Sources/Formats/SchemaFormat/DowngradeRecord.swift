@@ -24,7 +24,7 @@ package struct DowngradeRecord: Equatable, Sendable {
 
   /// The encoded record, byte for byte as etcd writes it.
   package var encoded: [UInt8] {
-    var text = GoJSONText()
+    var text = JSONWriter(escaping: .go)
     text.beginObject()
     text.key("target-version")
     text.string(targetVersion)

@@ -79,7 +79,7 @@ package struct MemberRecord: Equatable, Sendable {
 
   /// The encoded record, byte for byte as etcd writes it.
   package var encoded: [UInt8] {
-    var text = GoJSONText()
+    var text = JSONWriter(escaping: .go)
     text.beginObject()
     text.key("id")
     text.number(id)
@@ -95,7 +95,7 @@ package struct MemberRecord: Equatable, Sendable {
 
   /// The value of the v2 store's node `raftAttributes`.
   package var encodedRaftAttributes: [UInt8] {
-    var text = GoJSONText()
+    var text = JSONWriter(escaping: .go)
     text.beginObject()
     writeRaftAttributes(to: &text)
     text.endObject()
@@ -104,30 +104,30 @@ package struct MemberRecord: Equatable, Sendable {
 
   /// The value of the v2 store's node `attributes`.
   package var encodedAttributes: [UInt8] {
-    var text = GoJSONText()
+    var text = JSONWriter(escaping: .go)
     text.beginObject()
     writeAttributes(to: &text)
     text.endObject()
     return text.bytes
   }
 
-  private func writeRaftAttributes(to text: inout GoJSONText) {
+  private func writeRaftAttributes(to text: inout JSONWriter) {
     text.key("peerURLs")
-    text.strings(peerURLs)
+    // Go writes a nil slice as null.
+    text.value(peerURLs.map { .array($0.map(JSONValue.string)) } ?? .null)
     if isLearner {
       text.key("isLearner")
       text.bool(true)
     }
   }
 
-  private func writeAttributes(to text: inout GoJSONText) {
+  private func writeAttributes(to text: inout JSONWriter) {
     if !name.isEmpty {
       text.key("name")
       text.string(name)
     }
     if !clientURLs.isEmpty {
-      text.key("clientURLs")
-      text.strings(clientURLs)
+      text.strings("clientURLs", clientURLs)
     }
   }
 }

@@ -36,13 +36,4 @@ package enum MetaKey: String, CaseIterable, Sendable {
     case .storageVersion: .version
     }
   }
-
-  /// The first minor version of etcd 3 that writes the key; 4 also stands for older versions.
-  package var sinceMinor: Int {
-    switch self {
-    case .consistentIndex, .scheduledCompactRev, .finishedCompactRev: 4
-    case .term, .confState: 5
-    case .storageVersion: 6
-    }
-  }
 }

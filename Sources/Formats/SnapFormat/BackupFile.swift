@@ -37,7 +37,4 @@ package enum BackupTrailer: Equatable, Sendable {
   package static func sealed(_ database: [UInt8]) -> [UInt8] {
     database + SHA256.hash(database.rawSpan)
   }
-
-  /// Whether a file name is that of an incomplete download by `etcdctl snapshot save`.
-  package static func isPartial(_ name: String) -> Bool { name.hasSuffix(".part") }
 }

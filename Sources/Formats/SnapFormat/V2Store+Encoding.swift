@@ -1,5 +1,5 @@
-internal import ByteCoding
-package import SchemaFormat
+package import ByteCoding
+internal import SchemaFormat
 
 /// Creating a store from a membership, and encoding a store as JSON.
 extension V2Store {
@@ -49,7 +49,7 @@ extension V2Store {
   ///
   /// - Complexity: O(*n*)
   package var encoded: [UInt8] {
-    var text = GoJSONText()
+    var text = JSONWriter(escaping: .go)
     text.beginObject()
     text.key("Root")
     writeNodes(to: &text)
@@ -66,7 +66,7 @@ extension V2Store {
   /// Writes the tree of nodes, the value of the member `Root`.
   ///
   /// - Complexity: O(*n*)
-  package func writeNodes(to text: inout GoJSONText) {
+  package func writeNodes(to text: inout JSONWriter) {
     var open: [V2Node] = []
     for node in nodes {
       while let last = open.last, !last.isAncestor(of: node) {
@@ -80,13 +80,13 @@ extension V2Store {
     for _ in open { close(&text) }
   }
 
-  private func close(_ text: inout GoJSONText) {
+  private func close(_ text: inout JSONWriter) {
     text.endObject()
     text.endObject()
   }
 
   /// Writes a complete leaf, or the start of a directory up to its first child.
-  private func write(_ node: V2Node, to text: inout GoJSONText) {
+  private func write(_ node: V2Node, to text: inout JSONWriter) {
     text.beginObject()
     text.key("Path")
     text.string(node.path)
@@ -107,7 +107,7 @@ extension V2Store {
     }
   }
 
-  private func writeWatcherHub(to text: inout GoJSONText) {
+  private func writeWatcherHub(to text: inout JSONWriter) {
     text.key("WatcherHub")
     text.beginObject()
     text.key("EventHistory")
@@ -139,7 +139,7 @@ extension V2Store {
     "watchers",
   ]
 
-  private func writeStats(to text: inout GoJSONText) {
+  private func writeStats(to text: inout JSONWriter) {
     text.key("Stats")
     text.beginObject()
     for name in Self.statistics {

@@ -1,5 +1,4 @@
 internal import ByteCoding
-internal import SchemaFormat
 
 // JSON as Go's `encoding/json` reads and writes it.
 extension JSONValue {
@@ -16,21 +15,9 @@ extension JSONValue {
 
   /// The text of a value that this module has built, and whose depth is therefore small.
   var goEncoded: [UInt8] {
-    let comma = ",".utf8
-    switch self {
-    case .null: return Array("null".utf8)
-    case .bool(let value): return Array("\(value)".utf8)
-    case .number(let digits): return Array(digits.utf8)
-    case .string(let value):
-      var text = GoJSONText()
-      text.string(value)
-      return text.bytes
-    case .array(let values):
-      return Array("[".utf8) + values.map(\.goEncoded).joined(separator: comma) + "]".utf8
-    case .object(let members):
-      let pairs = members.map { Self.string($0.name).goEncoded + ":".utf8 + $0.value.goEncoded }
-      return Array("{".utf8) + pairs.joined(separator: comma) + "}".utf8
-    }
+    var writer = JSONWriter(escaping: .go)
+    writer.value(self)
+    return writer.bytes
   }
 
   /// Returns a field, whose name may be in any case; `null` if it is missing.

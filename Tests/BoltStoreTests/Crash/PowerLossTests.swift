@@ -1,6 +1,7 @@
 internal import BoltFormat
 internal import BoltStore
 internal import Environment
+internal import TestSupport
 internal import Testing
 
 /// Loses power at each change of the file during one workload.

@@ -2,6 +2,7 @@ import BoltFormat
 import DamageRecipes
 import DataDirCheck
 import Environment
+import FileImages
 import SystemIO
 import Testing
 

@@ -3,6 +3,7 @@ import ByteCoding
 import DamageRecipes
 import DataDirCheck
 import Environment
+import FileImages
 import Testing
 
 @Suite

@@ -4,6 +4,7 @@ import DamageRecipes
 import DataDirAdvice
 import DataDirCheck
 import Environment
+import FileImages
 import Findings
 import SnapFormat
 import Testing

@@ -2,6 +2,7 @@ import BoltFormat
 import DamageRecipes
 import DataDirCheck
 import DataDirComparison
+import FileImages
 import SchemaFormat
 import Testing
 

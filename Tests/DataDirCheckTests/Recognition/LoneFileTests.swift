@@ -4,6 +4,7 @@ import DamageRecipes
 import DataDirCheck
 import DataDirReading
 import Environment
+import FileImages
 import Findings
 import SnapFormat
 import Testing

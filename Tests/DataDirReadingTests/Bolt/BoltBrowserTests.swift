@@ -2,6 +2,7 @@ import BoltFormat
 import ByteCoding
 import DataDirReading
 import Environment
+import FileImages
 import Testing
 
 /// Opens a file in memory.

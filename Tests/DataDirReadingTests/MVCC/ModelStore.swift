@@ -4,6 +4,7 @@ import DamageRecipes
 import DataDirReading
 import Environment
 import EtcdMessages
+import FileImages
 import ProtoWire
 import SchemaFormat
 

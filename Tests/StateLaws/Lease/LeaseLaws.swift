@@ -89,50 +89,6 @@ package enum LeaseLaws {
     }
   }
 
-  /// Returns the law that no client sees a renewal after an acknowledged revocation.
-  ///
-  /// Covers etcd#21638.
-  package static func keepAlive() -> Law {
-    Law(
-      "no keep-alive succeeds after the revocation of its lease was acknowledged",
-      cases: 300,
-      reaching: ["revoked while an answer waits"]
-    ) { choices in
-      var lessor = Lessor(options: LeaseOptions(minTTL: 1))
-      var answers = KeepAliveQueue()
-      let now = Instant(milliseconds: 0)
-      _ = lessor.promote(extendMilliseconds: 0, now: now)
-      var revision: Int64 = 1
-      var revoked: [LeaseID: Int64] = [:]
-      try choices.steps(1...20) { _ in
-        let id = choices.element(of: ids)
-        switch choices.int(in: 0...2) {
-        case 0:
-          if !lessor.contains(id) { _ = try lessor.grant(id, ttl: 5, now: now) }
-          guard case .renewed(let ttl) = try lessor.renew(id, for: RenewalID(rawValue: 0), now: now)
-          else { return try choices.hold(false, "the renewal of \(id) waits") }
-          choices.note("renew \(id) at \(revision)")
-          answers.append(.init(id: id, ttl: ttl, revision: revision))
-        case 1:
-          guard lessor.contains(id) else { return }
-          _ = try lessor.revoke(id)
-          revision += 1
-          choices.note("revoke \(id), acknowledged at \(revision)")
-          choices.sometimes("revoked while an answer waits", if: answers.count > 0)
-          revoked[id] = revision
-          answers.leaseRevoked(id, revision: revision)
-        default:
-          guard let answer = answers.next() else { return }
-          choices.note("hear of \(answer.id): \(answer.ttl) s at \(answer.revision)")
-          try choices.hold(
-            answer.ttl == 0 || answer.revision >= revoked[answer.id] ?? 0,
-            "lease \(answer.id) lives at \(answer.revision), revoked at \(revoked[answer.id] ?? 0)"
-          )
-        }
-      }
-    }
-  }
-
   /// Returns the law that a new leader spreads expiring leases to the rate of revocations (LS-5).
   package static func spread() -> Law {
     Law(

@@ -2,6 +2,7 @@ internal import BoltFormat
 internal import BoltStore
 internal import Environment
 package import PropertyTesting
+internal import TestSupport
 
 extension BoltLaws {
   /// Kinds of commands that write or end a transaction, or open or close a snapshot.

@@ -1,5 +1,6 @@
 internal import BoltFormat
 internal import ByteCoding
+internal import FileImages
 internal import PropertyTesting
 
 /// The use of each page of a database file, read directly from its bytes.

@@ -1,6 +1,7 @@
 internal import BoltFormat
 internal import DataDirCheck
 internal import Environment
+internal import FileImages
 internal import Findings
 internal import KeyIndexing
 package import PropertyTesting

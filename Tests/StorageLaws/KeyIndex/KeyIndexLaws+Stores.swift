@@ -189,8 +189,6 @@ extension KeyIndexLaws {
         if: expected.contains { $0.isTombstone && $0.revision.main == member.compactRevision }
       )
       try choices.equal(member.events(of: key, from: start), expected, "events from \(start)")
-      let since = member.index.rangeSince(.key(key), start)
-      try choices.equal(since, expected.map(\.revision), "since \(start) in the index")
     }
   }
 

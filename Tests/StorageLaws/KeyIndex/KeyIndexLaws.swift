@@ -12,7 +12,7 @@ internal import SchemaFormat
 /// | item | law |
 /// |---|---|
 /// | KI-1 KI-2 KI-3 generations, put, tombstone | ``compaction()``; errors in `KeyIndexTests` |
-/// | KI-4 KI-5 get, since, walk, findGeneration, isEmpty | ``compaction()``, every small history |
+/// | KI-4 KI-5 get, since, walk, isEmpty | ``compaction()``, every small history |
 /// | KI-6 compact, by release | ``compaction()``, ``watching()``, `histories.txt` |
 /// | KI-7 keep | ``compaction()``, ``hashKV()``, ``checker()`` |
 /// | KI-8 treeIndex | ``store()``, ``tree()``; `KeyTreeTests` for the B-tree alone |

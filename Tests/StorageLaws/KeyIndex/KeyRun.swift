@@ -56,8 +56,6 @@ package struct KeyRun {
       try equal(index.get(at: main), model.state(at: main), "get \(main)")
       let since = model.since(main, compactedAt: compactRevision, rules).map(\.revision)
       try equal(index.since(main), since, "since \(main)")
-      let isFound = index.findGeneration(at: main) != nil
-      try equal(isFound, model.state(at: main) != nil, "findGeneration \(main)")
     }
   }
 

@@ -232,20 +232,6 @@ extension TreeIndexMachine {
       let state = models[key]?.state(at: main)?.asInRows
       try choices.equal(index.get(key, at: main)?.asInRows, state, "get \(printable(key)) \(main)")
     }
-    try readSince(choices, interval, inside, main)
-  }
-
-  private func readSince(
-    _ choices: Choices,
-    _ interval: KeyInterval,
-    _ inside: [[UInt8]],
-    _ main: Int64
-  ) throws {
-    // Only some releases keep a tombstone at the compact revision.
-    let isPromised = rules.release == .v3_6_0
-    guard main > compactRevision || isPromised else { return }
-    let since = inside.flatMap { models[$0]?.since(main).map(\.revision) ?? [] }.sorted()
-    try choices.equal(index.rangeSince(interval, main), since, "since \(main)")
   }
 
   private func interval(_ choices: Choices) -> KeyInterval {

@@ -45,14 +45,11 @@ final class LogRun {
   private func call() throws {
     // The leader sends it again, because the member's log lacks what the snapshot contains.
     if unconfirmedIndex > 0 { return try receiveSnapshot() }
-    switch choices.weighted([(10, 0), (6, 1), (2, 2), (2, 3), (2, 4), (1, 5)]) {
+    switch choices.weighted([(10, 0), (6, 1), (2, 2), (2, 3), (1, 4)]) {
     case 0: try save()
     case 1: try sync()
     case 2: try snapshot()
     case 3: try receiveSnapshot()
-    case 4:
-      choices.note("prepare the next segment")
-      try log.prepareNextSegment()
     default:
       choices.note("purge")
       try WAL.purge(Self.path, keeping: choices.int(in: 1...3), in: files)

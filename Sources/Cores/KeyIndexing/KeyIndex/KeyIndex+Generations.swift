@@ -50,16 +50,6 @@ extension KeyIndex {
     }
     return generations
   }
-
-  /// Index of the generation at a main revision; nil if the key did not exist then.
-  ///
-  /// - Complexity: O(*n*)
-  package func findGeneration(at main: Int64) -> Int? {
-    guard let summary, let index = summary.newest(notAbove: main, in: changes.span),
-      !changes[index].isTombstone
-    else { return nil }
-    return changes[..<index].count(where: \.isTombstone)
-  }
 }
 
 extension KeyIndex.Generation: CustomStringConvertible {

@@ -71,21 +71,6 @@ extension TreeIndex {
     return total
   }
 
-  /// All revisions of the keys in an interval from a main revision on, ascending.
-  ///
-  /// If a key has several changes in one main revision, only the last one is returned.
-  ///
-  /// > Source: upstream `treeIndex.RangeSince`.
-  package func rangeSince(_ interval: KeyInterval, _ main: Int64) -> [Revision] {
-    var revisions: [Revision] = []
-    visitRecords(of: interval) { record in
-      let entry = tree[record]
-      withChanges(of: entry) { entry.summary.since(main, in: $0, into: &revisions) }
-      return true
-    }
-    return revisions.sorted()
-  }
-
   /// Visits the records in an interval, in key order, until `body` returns false.
   @inline(__always)
   private func visitRecords(of interval: KeyInterval, _ body: (RecordID) -> Bool) {

@@ -112,25 +112,6 @@ package struct MemoryStorage: Equatable, Sendable {
     entries.removeFirst(last + 1)
   }
 
-  /// Creates a snapshot of the application's state at an index, and makes it the latest one.
-  ///
-  /// - Throws: ``StorageError/snapshotOutOfDate`` if the latest snapshot has the same or a higher
-  ///   index, ``StorageError/compacted`` if the entry was compacted.
-  /// - Precondition: The index is not greater than `lastIndex`.
-  package mutating func createSnapshot(
-    at index: UInt64,
-    confState: ConfState?,
-    data: [UInt8]?
-  ) throws(StorageError) -> Snapshot {
-    let before = currentSnapshot ?? .empty
-    guard index > before.index else { throw .snapshotOutOfDate }
-    precondition(index <= lastIndex, "snapshot \(index) is past the last index \(lastIndex)")
-    let id = EntryID(term: try term(at: index), index: index)
-    let made = Snapshot(id: id, confState: confState ?? before.confState, data: data)
-    currentSnapshot = made
-    return made
-  }
-
   /// Replaces the whole log with a snapshot.
   ///
   /// - Throws: ``StorageError/snapshotOutOfDate`` if the latest snapshot has the same or a higher

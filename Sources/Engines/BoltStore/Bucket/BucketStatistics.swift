@@ -63,7 +63,7 @@ extension Bucket {
   /// > Source: bbolt `bucket.go`, `Stats`.
   package func statistics() throws(BoltStoreError) -> BucketStatistics {
     try requireOpen()
-    var seen = PageBitmap(count: transaction.filePageCount)
+    var seen = PageSet(bound: UInt64(transaction.filePageCount))
     var frames = [StatisticsFrame()]
     try count(self, in: &frames[0], &seen)
     while true {
@@ -100,7 +100,7 @@ extension Bucket {
   private func count(
     _ bucket: Bucket,
     in frame: inout StatisticsFrame,
-    _ seen: inout PageBitmap
+    _ seen: inout PageSet
   ) throws(BoltStoreError) {
     frame.own.bucketCount = 1
     if let page = bucket.inlinePage {

@@ -44,8 +44,8 @@ extension Database {
 struct BoltCheck {
   private let transaction: Transaction
   private(set) var findings: [BoltFinding] = []
-  private var reached: PageBitmap
-  private var freed: PageBitmap
+  private var reached: PageSet
+  private var freed: PageSet
   /// Number of pages below the high-water mark.
   private let pageCount: UInt64
   /// The free pages, if they must not come from the transaction.
@@ -57,9 +57,9 @@ struct BoltCheck {
     pageCount = transaction.meta.highWaterMark.rawValue
     // A high-water mark past the end of the file is damage; do not count those pages one by one.
     let inFile = UInt64(transaction.memory.byteCount / transaction.pageByteCount)
-    let bound = Int(min(pageCount, inFile &+ 1))
-    reached = PageBitmap(count: bound)
-    freed = PageBitmap(count: bound)
+    let bound = min(pageCount, inFile &+ 1)
+    reached = PageSet(bound: bound)
+    freed = PageSet(bound: bound)
   }
 
   mutating func run() {
@@ -78,7 +78,7 @@ struct BoltCheck {
       for bucket in inside.reversed() { pending.append((bucket, depth + 1)) }
     }
     for number in 0..<pageCount where !reached.contains(number) && !freed.contains(number) {
-      if number >= UInt64(reached.bound) {
+      if number >= reached.bound {
         let size = transaction.pageByteCount
         let end = Int(truncatingIfNeeded: pageCount) * size
         let found = transaction.memory.byteCount

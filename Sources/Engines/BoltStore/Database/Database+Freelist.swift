@@ -74,8 +74,8 @@ extension Transaction {
   ///
   /// - Throws: ``BoltStoreError/pageReachedTwice(page:)``, or other damage found.
   /// - Complexity: O(*n*) in the items of all pages, without recursion.
-  func reachedPages() throws(BoltStoreError) -> PageBitmap {
-    var reached = PageBitmap(count: filePageCount)
+  func reachedPages() throws(BoltStoreError) -> PageSet {
+    var reached = PageSet(bound: UInt64(filePageCount))
     var pending = [meta.root]
     while let id = pending.popLast() {
       let page = try self.page(id)
@@ -107,35 +107,5 @@ extension Transaction {
         }
       }
     }
-  }
-}
-
-/// A set of page ids below a bound.
-struct PageBitmap {
-  private var words: [UInt64]
-  private let count: Int
-
-  /// Page ids from here on are never in the set.
-  var bound: Int { count }
-
-  /// Creates an empty set.
-  init(count: Int) {
-    self.count = count
-    words = Array(repeating: 0, count: count / 64 + 1)
-  }
-
-  /// Whether a page is in the set.
-  func contains(_ page: UInt64) -> Bool {
-    page < UInt64(count) && words[Int(page / 64)] & (1 << (page % 64)) != 0
-  }
-
-  /// Adds a page.
-  ///
-  /// - Returns: False if it is already in the set or not below the bound.
-  @discardableResult
-  mutating func insert(_ page: UInt64) -> Bool {
-    guard page < UInt64(count), !contains(page) else { return false }
-    words[Int(page / 64)] |= 1 << (page % 64)
-    return true
   }
 }

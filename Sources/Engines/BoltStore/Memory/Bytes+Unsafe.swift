@@ -113,10 +113,11 @@ struct Bytes {
 
   /// Loads a little-endian integer.
   ///
-  /// - Precondition: The integer is within the bytes; only debug builds check this.
+  /// - Precondition: The integer is within the bytes. Callers compare offsets from a file with the
+  ///   size first and throw; this check keeps a mistake in one of them from reading other memory.
   @inline(__always)
   func load<T: FixedWidthInteger & BitwiseCopyable>(_ offset: Int, as type: T.Type = T.self) -> T {
-    assert(offset >= 0 && offset &+ T.bitWidth / 8 <= count, "\(offset) of \(count) bytes")
+    precondition(offset >= 0 && offset <= count &- T.bitWidth / 8, "\(offset) of \(count) bytes")
     guard let start = unsafe UnsafeRawPointer(bitPattern: address) else { return 0 }
     return T(littleEndian: unsafe start.loadUnaligned(fromByteOffset: offset, as: T.self))
   }

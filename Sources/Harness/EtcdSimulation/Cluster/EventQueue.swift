@@ -1,17 +1,19 @@
+internal import ByteCoding
+
 /// What will happen, by time; events of the same time keep their order.
 struct EventQueue<Event> {
   /// The place of an event; small, because a heap copies its items often.
-  private struct Item {
+  private struct Item: Comparable {
     var time: Int
     var number: UInt64
     var slot: Int
 
-    func precedes(_ other: Item) -> Bool {
-      time < other.time || time == other.time && number < other.number
+    static func < (left: Item, right: Item) -> Bool {
+      (left.time, left.number) < (right.time, right.number)
     }
   }
 
-  private var heap: [Item] = []
+  private var heap = BinaryHeap<Item>()
   private var events: [Event?] = []
   private var freeSlots: [Int] = []
   private var lastNumber: UInt64 = 0
@@ -24,29 +26,13 @@ struct EventQueue<Event> {
     lastNumber += 1
     let slot = freeSlots.popLast() ?? events.count
     if slot == events.count { events.append(event) } else { events[slot] = event }
-    heap.append(Item(time: time, number: lastNumber, slot: slot))
-    var place = heap.count - 1
-    while place > 0, heap[place].precedes(heap[(place - 1) / 2]) {
-      heap.swapAt(place, (place - 1) / 2)
-      place = (place - 1) / 2
-    }
+    heap.insert(Item(time: time, number: lastNumber, slot: slot))
   }
 
   /// Removes and returns the next event.
   mutating func next() -> (time: Int, event: Event)? {
-    guard let first = heap.first, let event = events[first.slot].take() else { return nil }
+    guard let first = heap.popFirst(), let event = events[first.slot].take() else { return nil }
     freeSlots.append(first.slot)
-    heap.swapAt(0, heap.count - 1)
-    heap.removeLast()
-    var place = 0
-    while true {
-      var least = place
-      for child in 2 * place + 1...2 * place + 2
-      where child < heap.count && heap[child].precedes(heap[least]) { least = child }
-      if least == place { break }
-      heap.swapAt(place, least)
-      place = least
-    }
     return (first.time, event)
   }
 }

@@ -52,9 +52,6 @@ struct MemberTable: Sendable {
     renamings = world.isSymmetric ? all : [all[0]]
   }
 
-  /// Number of computed outcomes.
-  var outcomeCount: Int { outcomes.count }
-
   /// Returns the number of a member state; stores the state if it is new.
   mutating func intern(_ member: ExploredMember) throws(BrokenRaftLaw) -> UInt32 {
     let digests = renamings.map { member.digest(under: $0) }

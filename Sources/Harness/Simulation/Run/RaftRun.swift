@@ -39,13 +39,6 @@ package struct RaftRun: Equatable, Sendable {
     )
   }
 
-  /// The run without its trace.
-  package var withoutTrace: RaftRun {
-    var run = self
-    run.trace = nil
-    return run
-  }
-
   /// The events, one line each; empty if no trace was kept.
   package var eventLines: [String] { trace?.lines ?? [] }
 

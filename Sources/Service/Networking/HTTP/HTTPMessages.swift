@@ -74,14 +74,10 @@ package enum HTTP2ErrorCode: UInt32, Sendable {
   case noError = 0
   /// The peer violated the protocol.
   case protocolError = 1
-  /// An internal error.
-  case internalError = 2
   /// The request was not processed and can be sent again.
   case refusedStream = 7
   /// The stream is not needed any more.
   case cancel = 8
-  /// The peer causes too much load.
-  case enhanceYourCalm = 11
 }
 
 /// The address and certificate of a client.

@@ -1,3 +1,4 @@
+package import BoltFormat
 internal import ByteCoding
 
 /// An editor that damages the bytes of a database file in memory, for tests.
@@ -57,11 +58,6 @@ package struct BoltImageEditor: Sendable {
     var patch: [UInt8] = []
     patch.appendLittleEndian(integer)
     self.patch(id, at: offset, patch)
-  }
-
-  /// Overwrites the header of a page.
-  package mutating func setHeader(_ id: PageID, _ header: PageHeader) {
-    patch(id, at: 0, header.encoded())
   }
 
   /// Returns the meta of page 0 or 1; nil if the file is too short.

@@ -1,3 +1,4 @@
+internal import BoltFormat
 internal import ByteCoding
 
 /// Writes the trees of buckets to consecutive pages, children before parents.

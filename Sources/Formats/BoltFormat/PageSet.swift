@@ -1,10 +1,12 @@
 /// A set of page numbers below a bound, with one bit for each page.
+@usableFromInline
 package struct PageSet: Sendable {
-  private var words: [UInt64]
+  @usableFromInline var words: [UInt64]
+  @usableFromInline var memberCount = 0
   /// Number of pages in the set.
-  package private(set) var count = 0
+  package var count: Int { memberCount }
   /// Page numbers at or above this are never in the set.
-  package let bound: UInt64
+  @usableFromInline package let bound: UInt64
 
   /// Creates an empty set of page numbers below `bound`.
   ///
@@ -16,17 +18,19 @@ package struct PageSet: Sendable {
   }
 
   /// Whether a page is in the set.
+  @inlinable
   package func contains(_ page: UInt64) -> Bool {
     page < bound && words[Int(page >> 6)] & (1 << (page & 63)) != 0
   }
 
   /// Adds a page; false if the set has it already or if it is not below the bound.
+  @inlinable @discardableResult
   package mutating func insert(_ page: UInt64) -> Bool {
     guard page < bound else { return false }
     let bit: UInt64 = 1 << (page & 63)
     guard words[Int(page >> 6)] & bit == 0 else { return false }
     words[Int(page >> 6)] |= bit
-    count += 1
+    memberCount += 1
     return true
   }
 

@@ -1,3 +1,5 @@
+package import BoltFormat
+
 /// A description of a small database file, for tests and for the recipes of damaged fixtures.
 ///
 /// ``encoded()`` writes the file as a single transaction of bbolt would. Pages 0 and 1 are the meta

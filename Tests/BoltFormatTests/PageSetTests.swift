@@ -1,4 +1,4 @@
-import DataDirReading
+import BoltFormat
 import TestSupport
 import Testing
 
