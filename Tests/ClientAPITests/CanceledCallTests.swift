@@ -17,7 +17,10 @@ struct CanceledCallTests {
       call.end()
     }
     let member = served.runner.member
-    var waitingCount: Int { member.reads.current.count + member.reads.next.count }
+    var waitingCount: Int {
+      var rounds = member.readRounds
+      return rounds.remove { _ in true }.count
+    }
     #expect(waitingCount == 3)
     for call in calls.dropLast() { call.cancel() }
     try served.wait { waitingCount == 1 }

@@ -121,7 +121,8 @@ struct BanTests {
   {
     let parts = ["store", "backend", "leases", "revision", "compactRevision", "consistentIndex"]
     let sources = try Sources.shipped().filter { source in
-      ["/EtcdMember/Member+", "/Service/"].contains { source.path.contains($0) }
+      (source.path.contains("/Service/")
+        || source.module == "EtcdMember" && source.path.contains("/Member+"))
         && !source.path.hasSuffix("Member+ApplyThread.swift")
     }
     #expect(sources.count > 100)

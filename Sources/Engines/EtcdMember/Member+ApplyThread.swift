@@ -131,7 +131,7 @@ extension Member {
   package func beginApplyWork() -> BackgroundWork? {
     guard end == nil, !isStoreBusy, let task = applyThread.tasks.first else { return nil }
     // A snapshot needs a moment without a sync and without a task.
-    applyThread.isPostponed = needsSnapshot && isSyncing
+    applyThread.isPostponed = snapshotSchedule.isDue && isSyncing
     guard !applyThread.isPostponed else { return nil }
     applyThread.numbers = storeNumbers
     applyThread.work =

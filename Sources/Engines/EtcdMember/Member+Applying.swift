@@ -73,7 +73,7 @@ extension Member {
     try answerReads()
     try admitDelayed()
     revokeExpiredLeases()
-    if machine.appliedIndex > snapshotIndex + options.snapshotCount { needsSnapshot = true }
+    snapshotSchedule.noteApplied(machine.appliedIndex)
   }
 
   /// Returns the work of applying a slow entry.

@@ -262,10 +262,7 @@ extension Member {
       if let call = waiting[id]?.call { answer(call, .failure(error)) }
     }
     waiting = [:]
-    for id in renewals.keys.sorted(by: { $0.rawValue < $1.rawValue }) {
-      if let renewal = renewals[id] { answer(renewal.call, .failure(error)) }
-    }
-    renewals = [:]
+    for renewal in renewals.removeAll() { answer(renewal.call, .failure(error)) }
     for id in passwords.keys.sorted() {
       if let client = passwords[id] { answer(client.call, .failure(error)) }
     }
@@ -276,13 +273,10 @@ extension Member {
     physicalCompactions = []
     if let transfer { answer(transfer.call, .failure(error)) }
     transfer = nil
-    for call in applyThread.tasks.compactMap(\.call) + largeReads.running.compactMap(\.call) {
+    for call in applyThread.tasks.compactMap(\.call) + readers.running.compactMap(\.call) {
       answer(call, .failure(error))
     }
-    // Those of the next round, too.
-    reads.current += exchange(&largeReads.waiting, with: []) + readyReads + reads.next
-    (readyReads, reads.next) = ([], [])
-    failReads(error)
+    failAllReads(error)
   }
 }
 

@@ -27,7 +27,7 @@ extension Member {
       }
       expireCalls()
       expireReads()
-      reportSlowTransfers()
+      for report in transfers.dueReports(at: now) { announce(report) }
       checkCompactor()
       watches.moveVictims()
       try timerWentOff(.watchers)
@@ -101,7 +101,7 @@ extension Member {
   private func keepHouse() throws(MemberError) {
     let logPath = options.logPath(in: directory)
     let oldSnapshots = try withSnapshots { () throws(SnapError) in
-      try snapshots.purge(keeping: options.keptSnapshotCount, and: durableSnapshotIndex)
+      try snapshots.purge(keeping: options.keptSnapshotCount, and: snapshotSchedule.durableIndex)
     }
     for name in oldSnapshots { announce(.purged(path: "\(directory)/member/snap/\(name)")) }
     let oldSegments = try withLog { () throws(WALError) in

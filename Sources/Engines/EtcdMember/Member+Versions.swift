@@ -68,7 +68,7 @@ extension Member {
       throw .serverTooOld(options.release, cluster: version)
     }
     announce(.versionChanged(version, previous: earlier))
-    if let earlier, version < earlier, !machine.rules.hasV2Store { needsSnapshot = true }
+    if let earlier, version < earlier, !machine.rules.hasV2Store { snapshotSchedule.demand() }
     try updateStorageVersion()
   }
 
@@ -76,7 +76,7 @@ extension Member {
   ///
   /// > Source: features.md ES-24; formats.md §6.2; `monitorStorageVersion`.
   func updateStorageVersion() throws(MemberError) {
-    guard !machine.rules.hasV2Store, !needsSnapshot,
+    guard !machine.rules.hasV2Store, !snapshotSchedule.isDue,
       let version = VersionMonitor(machine.cluster).decideStorageVersion(machine.storageVersion)
     else { return }
     try withState { () throws(ApplyError) in try machine.migrate(to: version) }

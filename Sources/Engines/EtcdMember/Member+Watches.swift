@@ -17,7 +17,7 @@ extension Member {
   /// Closes a stream and cancels its watchers.
   package func closeWatchStream(_ stream: StreamID) {
     watches.closeStream(stream)
-    largeReads.watchResponses[stream] = nil
+    postponedStreams.close(stream)
   }
 
   /// Handles a request on a stream: create, cancel or progress.
@@ -68,16 +68,13 @@ extension Member {
   /// Call this after each event, and then ``nextWatchResponse(on:)`` for each of them until there is
   /// none. Keep their order, so that a stream that has waited for a reader gets its turn.
   package func takeReadyWatchStreams() -> [StreamID] {
-    guard !largeReads.resumedStreams.isEmpty else { return watches.takeReadyStreams() }
-    return exchange(&largeReads.resumedStreams, with: []) + watches.takeReadyStreams()
+    postponedStreams.takeResumed(before: watches.takeReadyStreams())
   }
 
   /// Removes and returns the next response of a stream, in its fragments; nil if there is none now.
   package func nextWatchResponse(on stream: StreamID) -> [WatchResponse]? {
     guard end == nil else { return nil }
-    if !largeReads.watchResponses.isEmpty, let prepared = largeReads.watchResponses[stream] {
-      return prepared.isEmpty ? nil : largeReads.watchResponses.removeValue(forKey: stream)
-    }
+    if postponedStreams.hasReader(stream) { return postponedStreams.takeResponse(of: stream) }
     do throws(MemberError) {
       repeat {
         guard try !postponeResponse(on: stream) else { return nil }
@@ -95,24 +92,19 @@ extension Member {
   }
 
   /// Whether the next response of a stream waits for another thread; later ones queue up behind it.
-  package func isPostponed(_ stream: StreamID) -> Bool {
-    largeReads.waitingStreams.contains(stream) || largeReads.watchResponses[stream] != nil
-  }
+  package func isPostponed(_ stream: StreamID) -> Bool { postponedStreams.contains(stream) }
 
   /// Postpones the next response of a stream if it is large or needs a busy store; else false.
-  ///
-  /// Streams and calls have separate limits, so that neither can starve the other.
   private func postponeResponse(on stream: StreamID) throws(MemberError) -> Bool {
     let count = watches.unpreparedEventCount(on: stream)
     guard count > 0, isStoreBusy || count > options.foregroundRowCountMax else {
-      if !largeReads.waitingStreams.isEmpty { largeReads.waitingStreams.remove(stream) }
+      postponedStreams.stopWaiting(stream)
       return false
     }
-    guard !isStoreBusy,
-      largeReads.running.count(where: { $0.call == nil }) < options.backgroundReadCountMax,
+    guard !isStoreBusy, readers.admitsStream,
       let (response, delivery) = watches.take(from: stream, header: header)
     else {
-      if largeReads.waitingStreams.insert(stream).inserted { largeReads.streamQueue.append(stream) }
+      postponedStreams.wait(stream)
       return true
     }
     let addPreviousPairs = delivery.prevKV ? store.planPreviousPairs(of: response.events) : nil
@@ -122,9 +114,9 @@ extension Member {
       if let addPreviousPairs { response.events = try addPreviousPairs(rows) }
       return delivery.allowsFragments ? response.fragments(byteCountMax: byteCountMax) : [response]
     }
-    largeReads.watchResponses[stream] = []
+    postponedStreams.readerBegan(for: stream)
     try finish(read) { member, fragments in
-      member.largeReads.watchResponses[stream]? = fragments
+      member.postponedStreams.readerEnded(for: stream, with: fragments)
       member.watches.markReady(stream)
     }
     return true

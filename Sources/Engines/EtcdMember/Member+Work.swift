@@ -28,8 +28,8 @@ extension Member {
       }
       steps = nil
       // Between two `Ready`s, raft has advanced past every applied entry, so those may be dropped.
-      if needsSnapshot, !isStoreBusy {
-        needsSnapshot = false
+      if snapshotSchedule.isDue, !isStoreBusy {
+        snapshotSchedule.meetDemand()
         try takeSnapshot()
         continue
       }
@@ -135,7 +135,7 @@ extension Member {
         WALSnapshot(index: metadata.index, term: metadata.term, confState: metadata.confState)
       )
     }
-    snapshotIndex = metadata.index
+    snapshotSchedule.noteSaved(metadata.index)
     try syncLog()
   }
 
@@ -145,11 +145,10 @@ extension Member {
     isSyncing = next != nil
     if let next { return effects.append(.sync(next)) }
     // A snapshot from the leader is valid only when the commit index after it is durable.
-    guard writeAfterSnapshot == nil, durableSnapshotIndex < snapshotIndex else { return }
-    durableSnapshotIndex = snapshotIndex
-    log.release(to: snapshotIndex)
+    guard writeAfterSnapshot == nil, let index = snapshotSchedule.noteLogDurable() else { return }
+    log.release(to: index)
     _ = try withSnapshots { () throws(SnapError) in
-      try snapshots.releaseDatabases(before: snapshotIndex)
+      try snapshots.releaseDatabases(before: index)
     }
   }
 
@@ -165,8 +164,8 @@ extension Member {
     role = new
     if old.state == .leader, new.state != .leader {
       leaderSince = nil
-      pendingRevocations = [:]
-      sentSnapshotCount = 0
+      revocations.abandon()
+      transfers.abandonSending()
       compactor.pause()
       passOnRenewals()
       withLessor { $0.renewalsEnded($0.leases.lessor.demote()) }

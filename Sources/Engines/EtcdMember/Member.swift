@@ -58,8 +58,6 @@ package final class Member {
   /// The next of these steps, if it waits for the apply thread.
   var waitingStep: ReadySteps.Step?
   var unapplied = UnappliedEntries()
-  /// The wait for unapplied entries that is being measured, if any.
-  var backlog: Backlog?
   var applyThread = ApplyThread()
   /// Whether the entries that were known to be committed at the start have been applied.
   var hasStarted = false
@@ -91,20 +89,12 @@ package final class Member {
   var deadlines = DeadlineQueue()
   /// Proposals that wait for a leader.
   var proposals: [(requestID: UInt64, entry: Entry)] = []
-  var reads = ReadQueue()
-  /// Reads that no longer wait for raft, in order.
-  var readyReads: [WaitingRead] = []
-  var largeReads = LargeReads()
-  /// Number of keys that can still be read before a pause.
-  var readAllowance = Member.readAllowanceMax
   /// Requests that wait until an entry is applied.
   var delayedRequests: [DelayedRequest] = []
   /// Clients whose passwords are being hashed or compared, by id.
   var passwords: [UInt64: WaitingPassword] = [:]
   /// Memory that these clients take, in bytes.
   var passwordByteCount = 0
-  /// Clients that wait to renew a lease that has expired or has a checkpoint.
-  var renewals: [RenewalID: (call: CallID, lease: LeaseID)] = [:]
 
   /// Clients that wait until a compaction has deleted its rows, in the order of the revisions.
   var physicalCompactions: [(call: CallID, revision: Int64, response: Applied.Response)] = []
@@ -114,28 +104,19 @@ package final class Member {
   /// A client that waits for a transfer of leadership.
   var transfer: (call: CallID, target: UInt64, deadline: Instant)?
 
-  /// Last entry in the newest snapshot.
-  var snapshotIndex: UInt64
-  /// Last entry in the newest snapshot whose record in the log is durable.
-  var durableSnapshotIndex: UInt64
-  /// Whether to take a snapshot after this `Ready`: enough was applied, or a downgrade needs one.
-  var needsSnapshot = false
-  /// Checks that wait for hashes of other members, by the id of the inquiry.
-  var corruptionChecks: [UInt64: CorruptionCheck] = [:]
-  /// Whether the member is hashing its own keys for such a check.
-  var isHashing = false
-  /// Revision of the newest compaction after which all members had the same keys.
-  var checkedCompaction: Int64 = 0
-  /// Snapshots that are on their way to a member.
-  var sentSnapshotCount = 0
-  /// Until when the log is kept for the member that has received the last snapshot.
-  var logHoldEnd = Instant(milliseconds: .min)
-  /// Snapshots of the database that are being read, for members and for clients.
-  var transfers: [SnapshotTransfer] = []
-  /// Expired leases whose revocation was proposed and not applied, and until when to wait for it.
-  var pendingRevocations: [LeaseID: Instant] = [:]
-  /// Number of expired leases that may still be revoked before the next check.
-  var revocationAllowance = 0
+  var readRounds = ReadRounds()
+  var readyReads = ReadyReads()
+  var readers: Readers
+  var postponedStreams = PostponedStreams()
+
+  var renewals = WaitingRenewals()
+  var revocations = LeaseRevocations()
+  var backlog: Backlog
+
+  var snapshotSchedule: SnapshotSchedule
+  var transfers = SnapshotTransfers()
+  var corruptionChecks = CorruptionChecks()
+
   /// Request id under which name and client URLs were last published.
   var publication: UInt64 = 0
   /// Whether that has been applied since the start; from then on the member can serve clients.
@@ -173,7 +154,12 @@ package final class Member {
     snapshots = parts.snapshots
     machine = parts.machine
     confState = parts.node.raft.tracker.config.confState
-    (snapshotIndex, durableSnapshotIndex) = (parts.snapshotIndex, parts.snapshotIndex)
+    readers = Readers(countMax: options.backgroundReadCountMax)
+    backlog = Backlog(longMilliseconds: options.electionMilliseconds)
+    snapshotSchedule = SnapshotSchedule(
+      startingAt: parts.snapshotIndex,
+      entryCount: options.snapshotCount
+    )
     requestIDs = RequestIDs(memberID: parts.memberID, now: now)
     timers = Timers(options, now)
     compactor = Compactor(options.autoCompaction, now)
@@ -238,7 +224,7 @@ package final class Member {
   package func pass(to now: Instant) {
     handle { () throws(MemberError) in
       noteGap(until: now)
-      if now > self.now { readAllowance = Self.readAllowanceMax }
+      if now > self.now { readyReads.refill() }
       self.now = max(self.now, now)
       machine.now = self.now
       if !isCheckingAtStart { try timersWentOff() }
@@ -248,7 +234,8 @@ package final class Member {
 
   /// The time at which the next timer goes off.
   package var nextDeadline: Instant {
-    readyReads.isEmpty || isStoreBusy ? timers.next : min(timers.next, now.adding(milliseconds: 1))
+    guard readyReads.awaitsTurn, !isStoreBusy else { return timers.next }
+    return min(timers.next, now.adding(milliseconds: 1))
   }
 
   /// Hands leadership over if this member leads, before it is stopped.
@@ -272,7 +259,7 @@ package final class Member {
     guard end == nil else { return }
     do throws(MemberError) {
       try completeApplyWork()
-      for read in largeReads.running { try completeRead(read) }
+      for read in readers.running { try completeRead(read) }
     } catch {
       stop(after: error)
       throw error

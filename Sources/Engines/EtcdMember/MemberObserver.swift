@@ -93,7 +93,7 @@ extension Member {
   package var pendingProposalCount: Int { waiting.count }
   /// Number of open read transactions: the shared one, and those of large reads and of snapshots.
   package var readTransactionCount: Int {
-    1 + largeReads.running.count + transfers.count { !$0.snapshot.isEnded }
+    1 + readers.running.count + transfers.openCount
   }
   /// Number of events that wait in the buffers of watch streams.
   package var pendingEventCount: Int { watches.pendingEventCount }

@@ -5,18 +5,6 @@ package import LeaseCore
 internal import ProtoWire
 internal import RaftCore
 
-/// Entries that wait to be applied; renewals of leases wait behind them.
-struct Backlog {
-  /// The last entry that was waiting at ``start``.
-  var index: UInt64
-  var start: Instant
-  /// Since when all such waits have been long; ``start`` if the previous one was short.
-  var overloadStart: Instant
-
-  /// Whether a long wait extends the leases; not after 10 s of overload, or they would never expire.
-  var extendsLeases: Bool { start.milliseconds(since: overloadStart) < 10_000 }
-}
-
 // Leases: only the leader lets them expire and renews them, without the log.
 extension Member {
   /// Renews a lease at once, if no user must be checked and nothing must be waited for.
@@ -57,9 +45,9 @@ extension Member {
       case .renewed(let ttl):
         counts.renewedLeases += 1
         answer(call, .renewed(ttl: ttl))
-      case .waiting: renewals[renewal] = (call, lease)
+      case .waiting: renewals.add(call, renewing: lease, as: renewal)
       case .proposed(let request):
-        renewals[renewal] = (call, lease)
+        renewals.add(call, renewing: lease, as: renewal)
         proposeOwn(.leaseCheckpoint(request))
       }
     } catch .leaseNotFound {
@@ -88,39 +76,32 @@ extension Member {
     postponeRenewals()
     // A new leader would extend the leases. If this one still leads, it must not revoke them while
     // their renewals wait to be read.
-    if confState.voters.count > 1, backlog == nil { extendLeases(from: now, to: next) }
+    if confState.voters.count > 1, backlog.isEmpty { extendLeases(from: now, to: next) }
   }
 
   /// Measures how long committed entries wait, and extends the leases by a long wait.
-  ///
-  /// A renewal waits for all entries that were committed before it, even if that takes many tasks.
   func followBacklog() {
-    var overloadStart = now
-    if let ended = backlog, ended.index <= machine.appliedIndex {
-      backlog = nil
-      if isLong(from: ended.start, to: now) { overloadStart = ended.overloadStart }
-      if ended.extendsLeases { extendLeases(from: ended.start, to: now) }
+    let (applied, last) = (machine.appliedIndex, unapplied.lastIndex)
+    guard let start = backlog.advance(appliedIndex: applied, lastIndex: last, now: now) else {
+      return
     }
-    guard backlog == nil, let index = unapplied.lastIndex else { return }
-    backlog = Backlog(index: index, start: now, overloadStart: overloadStart)
+    extendLeases(from: start, to: now)
   }
 
   /// Extends all leases by a time in which nobody could renew them, unless it was short.
   private func extendLeases(from start: Instant, to end: Instant) {
-    guard let leaderSince, isLong(from: max(start, leaderSince), to: end) else { return }
-    leases.lessor.pause(from: max(start, leaderSince), to: end)
+    guard let start = leaderSince.map({ max(start, $0) }),
+      end.milliseconds(since: start) >= options.electionMilliseconds
+    else { return }
+    leases.lessor.pause(from: start, to: end)
     // A renewal may be waiting for the revocation of a lease that now lives again.
     renewAgain()
-  }
-
-  private func isLong(from start: Instant, to end: Instant) -> Bool {
-    end.milliseconds(since: start) >= options.electionMilliseconds
   }
 
   /// Tells clients that the leases they wanted to renew are revoked, or no longer this member's.
   func renewalsEnded(_ ids: [RenewalID]) {
     for id in ids {
-      guard let renewal = renewals.removeValue(forKey: id) else { continue }
+      guard let renewal = renewals.remove(id) else { continue }
       answer(renewal.call, .failure(.notLeader(leader: leader)))
     }
   }
@@ -144,10 +125,9 @@ extension Member {
     case .leaseGrant: counts.grantedLeases += 1
     case .leaseRevoke:
       counts.revokedLeases += 1
-      pendingRevocations = pendingRevocations.filter { leases.lessor.contains($0.key) }
-      for (id, renewal) in renewals.sorted(by: { $0.key.rawValue < $1.key.rawValue })
-      where !leases.lessor.contains(renewal.lease) {
-        renewals[id] = nil
+      let leases = leases
+      revocations.noteRevoked(in: leases.lessor)
+      for renewal in renewals.removeAll(where: { !leases.lessor.contains($0) }) {
         answer(renewal.call, .renewed(ttl: 0))
       }
     case .leaseCheckpoint: renewAgain()
@@ -157,8 +137,7 @@ extension Member {
 
   /// Tries the waiting renewals again, after a checkpoint, an election, or an extension of leases.
   func renewAgain() {
-    for (id, renewal) in renewals.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
-      renewals[id] = nil
+    for renewal in renewals.removeAll() {
       do throws(ClientError) {
         try keepAlive(renewal.lease, renewal.call)
       } catch {
@@ -167,19 +146,12 @@ extension Member {
     }
   }
 
-  /// Number of revocations that may be under way.
-  ///
-  /// > Source: features.md ES-5; `maxPendingRevokes`.
-  private static var pendingRevocationCountMax: Int { 16 }
-
   /// Proposes to revoke leases that have expired, and checkpoints the TTLs of the others.
   ///
   /// > Source: features.md ES-5, LS-10, LS-12, LS-13; `revokeExpiredLeases`.
   func checkLeases() {
     guard isLeader else { return }
-    // A revocation that is not applied in time counts as lost; the lessor reports the lease again.
-    pendingRevocations = pendingRevocations.filter { $0.value > now }
-    revocationAllowance = leases.lessor.options.revokesPerCheck
+    revocations.beginCheck(allowing: leases.lessor.options.revokesPerCheck, now: now)
     revokeExpiredLeases()
     for request in leases.lessor.dueCheckpoints(now: now) {
       proposeOwn(.leaseCheckpoint(request))
@@ -188,14 +160,12 @@ extension Member {
 
   /// Proposes further revocations of the last check, as far as earlier ones have been applied.
   func revokeExpiredLeases() {
-    let free = min(revocationAllowance, Self.pendingRevocationCountMax - pendingRevocations.count)
-    guard free > 0, isLeader else { return }
-    if let backlog, backlog.extendsLeases, isLong(from: backlog.start, to: now) { return }
-    let expired = leases.lessor.expiredLeases(now: now, countMax: free)
-    revocationAllowance = expired.count < free ? 0 : revocationAllowance - free
+    guard revocations.hasRoom, isLeader, !backlog.holdsLeases(at: now) else { return }
     let deadline = now.adding(milliseconds: options.requestMilliseconds)
+    let expired = revocations.next(until: deadline) { [leases, now] in
+      leases.lessor.expiredLeases(now: now, countMax: $0)
+    }
     for lease in expired {
-      pendingRevocations[lease] = deadline
       counts.expiredLeases += 1
       // The entry also deletes the keys of the lease, which needs write permission.
       proposeOwn(.leaseRevoke(.with { $0.id = lease.rawValue }), by: machine.auth.root)

@@ -11,17 +11,6 @@ package import SnapStore
 internal import StoreV2
 internal import WatchCore
 
-/// A snapshot of the database that is being sent.
-struct SnapshotTransfer {
-  let snapshot: BackendSnapshot
-  let start: Instant
-  /// When it was last reported as slow; at first its start.
-  var lastReport: Instant
-
-  /// Time between two reports: that of a transfer at 100 MiB/s, but at least 30 s.
-  var reportMilliseconds: Int64 { max(30_000, Int64(snapshot.byteCount >> 20) * 10) }
-}
-
 // Snapshots: to shorten the log, and to bring up a member that is too far behind.
 extension Member {
   /// Saves a snapshot of what is applied, and drops the entries that it makes unnecessary.
@@ -35,9 +24,7 @@ extension Member {
     try save(snapshot.value)
     announce(.snapshotSaved(index: snapshot.index))
     node.offer(snapshot)
-    // While a member receives a snapshot, it will need the entries after it.
-    guard sentSnapshotCount == 0, now >= logHoldEnd, snapshot.index > options.catchUpEntryCount
-    else { return }
+    guard !transfers.holdsLog(at: now), snapshot.index > options.catchUpEntryCount else { return }
     let index = snapshot.index - options.catchUpEntryCount
     guard index >= node.raft.firstIndex else { return }
     do throws(StorageError) { try node.compact(to: index) } catch { throw .storage(error) }
@@ -63,27 +50,16 @@ extension Member {
 
   // MARK: Sending
 
-  /// Number of snapshots that may be on their way.
-  ///
-  /// > Source: `maxInFlightMsgSnap`.
-  private static var sentSnapshotCountMax: Int { 16 }
-
   /// Sends a snapshot of the current state instead of the one that raft knows, with the database.
   ///
   /// > Source: features.md SNAP-5; `createMergedSnapshotMessage`.
   func sendSnapshot(_ message: Message) throws(MemberError) {
     guard isLeader, message.term == node.raft.term else { return }
-    guard sentSnapshotCount < Self.sentSnapshotCountMax else {
-      return node.reportSnapshot(to: message.to, failed: true)
-    }
+    guard transfers.maySend else { return node.reportSnapshot(to: message.to, failed: true) }
     var message = message
     message.snapshot = try currentSnapshot()
-    do throws(BackendError) {
-      effects.append(.sendSnapshot(message, try beginTransfer()))
-    } catch {
-      throw .backend(error)
-    }
-    sentSnapshotCount += 1
+    effects.append(.sendSnapshot(message, try transfers.begin(from: backend, now: now)))
+    transfers.sendingBegan()
   }
 
   /// Begins to send a snapshot of the database to a client.
@@ -99,11 +75,7 @@ extension Member {
   package func beginSnapshot() throws(MemberError) -> BackendSnapshot {
     if let end { throw end }
     var snapshot: BackendSnapshot?
-    handle { () throws(MemberError) in
-      do throws(BackendError) { snapshot = try beginTransfer() } catch {
-        throw .backend(error)
-      }
-    }
+    handle { () throws(MemberError) in snapshot = try transfers.begin(from: backend, now: now) }
     guard let snapshot else { throw end ?? .stopped }
     return snapshot
   }
@@ -118,29 +90,9 @@ extension Member {
   /// Notes how the sending of a snapshot has ended.
   package func snapshotSent(to id: UInt64, isReceived: Bool) {
     handle { () throws(MemberError) in
-      sentSnapshotCount = max(0, sentSnapshotCount - 1)
+      let holdEnd = isReceived ? now.adding(milliseconds: options.logHoldMilliseconds) : nil
+      transfers.sendingEnded(holdingLogUntil: holdEnd)
       node.reportSnapshot(to: id, failed: !isReceived)
-      if isReceived { logHoldEnd = now.adding(milliseconds: options.logHoldMilliseconds) }
-    }
-  }
-
-  /// Begins a snapshot of the database, and notes when.
-  private func beginTransfer() throws(BackendError) -> BackendSnapshot {
-    let snapshot = try backend.beginSnapshot()
-    transfers.append(SnapshotTransfer(snapshot: snapshot, start: now, lastReport: now))
-    return snapshot
-  }
-
-  /// Reports snapshots that stay open for long, because the database grows meanwhile.
-  ///
-  /// > Source: features.md SNAP-8.
-  func reportSlowTransfers() {
-    transfers.removeAll(where: \.snapshot.isEnded)
-    for (position, transfer) in transfers.enumerated()
-    where now.milliseconds(since: transfer.lastReport) >= transfer.reportMilliseconds {
-      transfers[position].lastReport = now
-      let time = now.milliseconds(since: transfer.start)
-      announce(.slowTransfer(byteCount: transfer.snapshot.byteCount, milliseconds: time))
     }
   }
 
@@ -190,7 +142,7 @@ extension Member {
     confState = snapshot.confState
     watches.restore(revision: revision)
     followChanges()
-    needsSnapshot = false
+    snapshotSchedule.meetDemand()
     answerPhysicalCompactions()
     announce(.restoreEnded(snapshot.id))
     effects.append(.membersChanged)

@@ -3,33 +3,12 @@ internal import BackendStore
 internal import EtcdMessages
 internal import LeaseCore
 internal import MVCCStore
-internal import WatchCore
-
-/// The reads that run on other threads, and those that wait for their turn.
-struct LargeReads {
-  var running: [BackgroundWork] = []
-  /// Reads that were found to be large while all readers were busy; they begin anew.
-  var waiting: [WaitingRead] = []
-  /// Watch streams whose next response waits for the store or for a reader.
-  var waitingStreams: Set<StreamID> = []
-  /// `waitingStreams` in first-in, first-out order; may contain streams that stopped waiting.
-  var streamQueue: [StreamID] = []
-  /// Streams taken from `streamQueue` when the store or a reader became free; served first.
-  var resumedStreams: [StreamID] = []
-  /// The next response of the streams that needed a reader; empty until it has finished.
-  var watchResponses: [StreamID: [WatchResponse]] = [:]
-}
 
 // Reads of keys. The member looks them up in the index and reads the first rows. Another thread reads
 // the rest from a read transaction of its own, while writes and small reads continue.
 //
 // > Source: features.md MV-9, BE-11.
 extension Member {
-  /// Whether a further call may read on another thread.
-  var hasFreeReader: Bool {
-    largeReads.running.count(where: { $0.call != nil }) < options.backgroundReadCountMax
-  }
-
   /// Answers a range, or a transaction that only reads.
   func answer(
     _ call: CallID,
@@ -42,7 +21,7 @@ extension Member {
     let planned = try withState { () throws(ApplyError) in
       try machine.read(request, by: read.user, costMax: 8 * options.foregroundRowCountMax)
     }
-    readAllowance -= 1 + (store.counts.readCost - counts.readCost) / 8
+    readyReads.charge(keyCount: 1 + (store.counts.readCost - counts.readCost) / 8)
     let waited = options.requestMilliseconds - read.deadline.milliseconds(since: now)
     switch planned {
     case .failure(let refusal):
@@ -53,9 +32,9 @@ extension Member {
       observer?.workEnded(.read(request, .success(response)))
       observer?.clientWaited(milliseconds: waited)
       answer(call, .applied(response))
-    case .success where !hasFreeReader:
+    case .success where !readers.admitsCall:
       store.counts = counts
-      largeReads.waiting.append(read)
+      readyReads.addLarge(read)
     case .success(let rest):
       try finish(rest, for: call) { member, response in
         member.report(.read(request, .success(response)), since: start)
@@ -67,7 +46,7 @@ extension Member {
 
   /// Answers with the hash of the keys at a revision.
   func answer(_ call: CallID, withHashAt asked: Int64, of read: WaitingRead) throws(MemberError) {
-    guard hasFreeReader else { return largeReads.waiting.append(read) }
+    guard readers.admitsCall else { return readyReads.addLarge(read) }
     let hash: PlannedRead<KeyValueHash>
     do throws(KVError) {
       hash = try store.planHashKV(at: asked)
@@ -100,7 +79,7 @@ extension Member {
         }
         done(member, try result.mapError(MemberError.store).get())
       }
-      largeReads.running.append(work)
+      readers.add(work)
       effects.append(.read(work))
     }
   }
@@ -108,17 +87,16 @@ extension Member {
   /// Waits for a read of another thread, and passes on its result.
   func completeRead(_ work: BackgroundWork) throws(MemberError) {
     try work.complete(for: self)
-    largeReads.running.removeAll { $0 === work }
+    readers.remove(work)
   }
 
   /// Continues with the reads and watch streams that have waited for the store or for a reader.
   func resumeReads() throws(MemberError) {
     guard !isStoreBusy else { return }
-    largeReads.resumedStreams += exchange(&largeReads.streamQueue, with: [])
-    largeReads.waitingStreams = []
-    while hasFreeReader, let read = largeReads.waiting.first {
+    postponedStreams.resume()
+    while readers.admitsCall, let read = readyReads.nextLarge {
       try answer(read)
-      largeReads.waiting.removeFirst()
+      readyReads.removeNextLarge()
     }
     try answerReadyReads()
   }
