@@ -13,7 +13,7 @@ import ToolDriver
 @Suite(.serialized)
 struct FlagEffectTests {
   private func options(_ words: String...) throws -> ServerOptions {
-    try ServerOptions(Settings(words, []) { _ in [] })
+    try ServerOptions(ServerSettings(words, []) { _ in [] })
   }
 
   @Test func `every flag of the specification is known`() throws {
@@ -26,7 +26,8 @@ struct FlagEffectTests {
     let names = text[start..<end].split(separator: "\n").filter { $0.hasPrefix("| `") }
       .map { String($0.split(separator: "`")[1]) }
     #expect(names.count > 140)
-    #expect(names.filter { FlagGroup.flag(named: $0) == nil } == [])
+    let settings = try ServerSettings([])
+    #expect(names.filter { settings.flag(named: $0) == nil } == [])
   }
 
   @Test func `zero stands for the default, and defaults are those of the release`() throws {
@@ -50,7 +51,7 @@ struct FlagEffectTests {
       ("--proxy", "on"), ("--enable-v2", "--etcd-version=3.6.0"),
       ("--enable-v2", "--v2-deprecation=write-only"), ("--discovery=http://a", "--discovery-srv=b"),
     ] {
-      #expect(throws: Settings.Problem.self) { try options(first, second) }
+      #expect(throws: SettingsProblem.self) { try options(first, second) }
     }
   }
 

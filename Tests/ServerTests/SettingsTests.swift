@@ -9,12 +9,12 @@ struct SettingsTests {
     _ words: String...,
     environment: [(name: String, value: String)] = [],
     file: String = ""
-  ) throws(Settings.Problem) -> Settings {
-    try Settings(words, environment) { _ in Array(file.utf8) }
+  ) throws(SettingsProblem) -> ServerSettings {
+    try ServerSettings(words, environment) { _ in Array(file.utf8) }
   }
 
-  private func problem(_ body: () throws(Settings.Problem) -> Settings) -> Settings.Problem? {
-    do throws(Settings.Problem) {
+  private func problem(_ body: () throws(SettingsProblem) -> ServerSettings) -> SettingsProblem? {
+    do throws(SettingsProblem) {
       _ = try body()
       return nil
     } catch {
@@ -31,29 +31,29 @@ struct SettingsTests {
       "--client-cert-auth",
       "--experimental-initial-corrupt-check=true"
     )
-    #expect(found["name"] == "b")
-    #expect(!found.bool("pre-vote"))
-    #expect(found.bool("client-cert-auth"))
-    #expect(found.bool("initial-corrupt-check"))
-    #expect(found["data-dir"] == "" && !found.isSet("data-dir"))
+    #expect(found[\.member.name] == "b")
+    #expect(!found[\.clustering.preVote])
+    #expect(found[\.security.client.clientCertAuth])
+    #expect(found[\.maintenance.initialCorruptCheck])
+    #expect(found[\.member.dataDir] == "" && !found.isSet(\.member.dataDir))
   }
 
   @Test func `a flag that cannot be read ends the server with status 2`() {
-    #expect(problem { () throws(Settings.Problem) in try settings("--nme=a") }?.status == 2)
-    #expect(problem { () throws(Settings.Problem) in try settings("--name") }?.status == 2)
+    #expect(problem { () throws(SettingsProblem) in try settings("--nme=a") }?.status == 2)
+    #expect(problem { () throws(SettingsProblem) in try settings("--name") }?.status == 2)
     #expect(
-      problem { () throws(Settings.Problem) in try settings("--max-snapshots=many") }?.status == 2
+      problem { () throws(SettingsProblem) in try settings("--max-snapshots=many") }?.status == 2
     )
-    #expect(problem { () throws(Settings.Problem) in try settings("start") }?.status == 1)
+    #expect(problem { () throws(SettingsProblem) in try settings("start") }?.status == 1)
   }
 
   @Test func `a number outside its range is refused, whatever it is for`() {
-    for flag in FlagGroup.all.flatMap(\.flags) {
+    for flag in ServerFlags().flags {
       guard case .number(let range) = flag.kind, range.lowerBound > .min else { continue }
-      let problem = problem { () throws(Settings.Problem) in try settings("--\(flag.name)=-1") }
+      let problem = problem { () throws(SettingsProblem) in try settings("--\(flag.name)=-1") }
       #expect(problem?.status == 2, "\(flag.name)")
     }
-    let ttl = problem { () throws(Settings.Problem) in
+    let ttl = problem { () throws(SettingsProblem) in
       try settings("--auth-token-ttl=\(Int64.max)")
     }
     #expect(ttl?.status == 2)
@@ -61,9 +61,9 @@ struct SettingsTests {
 
   @Test func `variables set flags, but never one that is given as well`() throws {
     let variable = (name: "ETCD_DATA_DIR", value: "x")
-    #expect(try settings(environment: [variable])["data-dir"] == "x")
+    #expect(try settings(environment: [variable])[\.member.dataDir] == "x")
     #expect(try settings(environment: [("ETCD_OTHER", "1")]).unknownVariables == ["ETCD_OTHER"])
-    let conflict = problem { () throws(Settings.Problem) in
+    let conflict = problem { () throws(SettingsProblem) in
       try settings("--data-dir=y", environment: [variable])
     }
     #expect(conflict?.message.contains("ETCD_DATA_DIR") == true)
@@ -86,17 +86,24 @@ struct SettingsTests {
       data-dir:
       """
     let found = try settings("--config-file=f", "--snapshot-count=7", file: yaml)
-    #expect(found["name"] == "m1")
-    #expect(found.number("quota-backend-bytes") == 5)
-    #expect(found.list("cipher-suites") == ["A", "B"])
-    #expect(found.list("log-outputs") == ["stderr"])
-    #expect(found.milliseconds("watch-progress-notify-interval") == 2_000)
-    #expect(found["peer-cert-file"] == "p#1.crt")
-    #expect(found["peer-cert-allowed-cn"] == "etcd")
-    #expect(!found.isSet("snapshot-count") && !found.isSet("data-dir"))
+    #expect(found[\.member.name] == "m1")
+    #expect(found[\.member.quotaBackendBytes] == 5)
+    #expect(found[\.security.cipherSuites] == ["A", "B"])
+    #expect(found[\.monitoring.logOutputs] == ["stderr"])
+    #expect(found[\.member.watchProgressNotifyInterval] == 2_000)
+    #expect(found[\.security.peer.certFile] == "p#1.crt")
+    #expect(found[\.security.peerCertAllowedCN] == ["etcd"])
+    #expect(!found.isSet(\.member.snapshotCount) && !found.isSet(\.member.dataDir))
     let json = #"{"name": "m2", "client-transport-security": {"auto-tls": true}}"#
     let other = try settings("--config-file=f", file: json)
-    #expect(other["name"] == "m2" && other.bool("auto-tls"))
+    #expect(other[\.member.name] == "m2" && other[\.security.client.autoTLS])
+  }
+
+  @Test func `every flag is declared once, and the help lists it under its heading`() {
+    let (names, help) = (ServerFlags().flags.map(\.name), ServerFlags().help)
+    #expect(names.count > 140 && Set(names).count == names.count)
+    #expect(help.count { $0.hasPrefix("  --") } == names.count)
+    #expect(help.starts(with: ["Member:", "  --name 'default'", "    Name of this member."]))
   }
 
   @Test func `times are read as Go writes them`() {
@@ -116,7 +123,7 @@ struct SettingsTests {
     ]
     for (flag, reason) in contradictions {
       let settings = try settings(flag)
-      do throws(Settings.Problem) {
+      do throws(SettingsProblem) {
         _ = try ServerOptions(settings)
         Issue.record("\(flag) is accepted")
       } catch {
@@ -137,19 +144,24 @@ struct SettingsTests {
         auto-tls: true
       """
     let found = try settings("--config-file=f", file: yaml)
-    #expect(found.list("log-outputs") == ["stderr", "a:b"])
-    #expect(found.list("client-cert-allowed-cn") == ["alice", "bob"] && found.bool("auto-tls"))
+    #expect(found[\.monitoring.logOutputs] == ["stderr", "a:b"])
+    #expect(
+      found[\.security.clientCertAllowedCN] == ["alice", "bob"] && found[\.security.client.autoTLS]
+    )
   }
 
   @Test func `a configuration file keeps the release, and no group of it is ignored`() throws {
     let found = try settings("--config-file=f", "--etcd-version=3.6.0", file: "name: a")
-    #expect(found["etcd-version"] == "3.6.0")
-    #expect(throws: Settings.Problem.self) {
+    #expect(found[\.member.etcdVersion] == "3.6.0")
+    #expect(throws: SettingsProblem.self) {
       try settings("--config-file=f", file: "client-transport-security: {client-cert-auth: true}")
     }
   }
 
   @Test func `a limit of no streams means no limit`() throws {
-    #expect(try settings("--max-concurrent-streams=0").clientListener.maxConcurrentStreams == .max)
+    #expect(
+      try ServerOptions(settings("--max-concurrent-streams=0")).listener(forPeers: false)
+        .maxConcurrentStreams == .max
+    )
   }
 }

@@ -20,21 +20,23 @@ struct Bootstrap {
   let fail: (String) -> Void
   let start: (MemberOptions.Start) -> Void
 
-  private var settings: Settings { options.settings }
+  private var settings: ServerSettings { options.settings }
 
   /// Begins; in the end, `start` or `fail` is called once.
   func run() {
     do throws(DiscoveryError) {
-      if case let url = settings["discovery"], !url.isEmpty {
-        let service = try V2DiscoveryService(url, proxy: settings["discovery-proxy"], on: loop)
+      if case let url = settings[\.discovery.url], !url.isEmpty {
+        let service = try V2DiscoveryService(url, proxy: settings[\.discovery.proxy], on: loop)
         meet(at: service, token: url)
-      } else if case let token = settings["discovery-token"], !token.isEmpty {
+      } else if case let token = settings[\.discovery.token], !token.isEmpty {
         let client = try discoveryClient()
         meet(at: V3DiscoveryService(client, token: token), token: token, close: client.close)
-      } else if case let domain = settings["discovery-srv"], !domain.isEmpty {
-        let name = settings["discovery-srv-name"]
+      } else if case let domain = settings[\.discovery.srv], !domain.isEmpty {
+        let name = settings[\.discovery.srvName]
         let records = try SRVRecord.servers(of: "etcd-server", name: name, domain: domain)
-        let cluster = try member(token: settings["initial-cluster-token"]).cluster(in: records)
+        let cluster = try member(token: settings[\.clustering.initialClusterToken]).cluster(
+          in: records
+        )
         // The lookups have blocked, so the loop must read its clock before a timer is set.
         loop.post { enter(cluster) }
       } else {
@@ -46,24 +48,23 @@ struct Bootstrap {
   }
 
   private func discoveryClient() throws(DiscoveryError) -> ClientCore {
-    func file(_ flag: String) -> String? { settings[flag].isEmpty ? nil : settings[flag] }
     var tls = TLSOptions()
-    (tls.certificateFile, tls.keyFile) = (file("discovery-cert"), file("discovery-key"))
-    tls.trustedCAFile = file("discovery-cacert")
-    tls.skipsVerification = settings.bool("discovery-insecure-skip-tls-verify")
+    (tls.certificateFile, tls.keyFile) = (settings[\.discovery.cert], settings[\.discovery.key])
+    tls.trustedCAFile = settings[\.discovery.cacert]
+    tls.skipsVerification = settings[\.discovery.insecureSkipTLSVerify]
     var sockets = SocketOptions()
-    if tls != TLSOptions() || !settings.bool("discovery-insecure-transport") { sockets.tls = tls }
-    sockets.connectMilliseconds = settings.positive("discovery-dial-timeout")
+    if tls != TLSOptions() || !settings[\.discovery.insecureTransport] { sockets.tls = tls }
+    sockets.connectMilliseconds = settings.positive(\.discovery.dialTimeout)
     // Go's gRPC has the same minimum; a server closes connections that ping too often.
-    sockets.pingMilliseconds = max(10_000, settings.milliseconds("discovery-keepalive-time"))
-    sockets.pingAnswerMilliseconds = settings.positive("discovery-keepalive-timeout")
+    sockets.pingMilliseconds = max(10_000, settings[\.discovery.keepaliveTime])
+    sockets.pingAnswerMilliseconds = settings.positive(\.discovery.keepaliveTimeout)
     var calls = ClientOptions()
-    calls.timeoutMilliseconds = settings.positive("discovery-request-timeout")
-    if !settings["discovery-user"].isEmpty {
-      calls.user = (settings["discovery-user"], settings["discovery-password"])
+    calls.timeoutMilliseconds = settings.positive(\.discovery.requestTimeout)
+    if !settings[\.discovery.user].isEmpty {
+      calls.user = (settings[\.discovery.user], settings[\.discovery.password])
     }
     do throws(NetworkError) {
-      let endpoints = settings.list("discovery-endpoints")
+      let endpoints = settings[\.discovery.endpoints]
       for endpoint in endpoints { _ = try sockets.address(of: endpoint) }
       return ClientCore(endpoints, on: try SocketNetwork(loop, sockets), calls)
     } catch {
@@ -150,24 +151,27 @@ struct Bootstrap {
 
 extension ServerOptions {
   /// Checks that there is at most one way to find the cluster.
-  static func checkDiscovery(_ settings: Settings, _ release: SemanticVersion) throws(Settings
-    .Problem)
+  static func checkDiscovery(_ settings: ServerSettings, _ release: SemanticVersion)
+    throws(SettingsProblem)
   {
-    let ways = ["initial-cluster", "discovery", "discovery-endpoints", "discovery-srv"]
-    guard ways.count(where: { !settings[$0].isEmpty }) <= 1 else {
+    let unusedWays = [
+      settings[\.clustering.initialCluster].isEmpty, settings[\.discovery.url].isEmpty,
+      settings[\.discovery.endpoints].isEmpty, settings[\.discovery.srv].isEmpty,
+    ]
+    guard unusedWays.count(where: { !$0 }) <= 1 else {
       let service = release.minor >= 7 ? "discovery-endpoints" : "discovery"
-      throw Settings.Problem(
+      throw SettingsProblem(
         message: "multiple discovery or bootstrap flags are set. "
           + #"Choose one of "initial-cluster", "\#(service)" or "discovery-srv""#
       )
     }
-    guard settings["discovery-token"].isEmpty == settings.list("discovery-endpoints").isEmpty else {
-      throw Settings.Problem(
+    guard settings[\.discovery.token].isEmpty == settings[\.discovery.endpoints].isEmpty else {
+      throw SettingsProblem(
         message: "both --discovery-token and --discovery-endpoints must be set"
       )
     }
-    if !settings["discovery-proxy"].isEmpty, settings["discovery"].hasPrefix("https") {
-      throw Settings.Problem(message: "--discovery-proxy is not supported for a URL with TLS")
+    if !settings[\.discovery.proxy].isEmpty, settings[\.discovery.url].hasPrefix("https") {
+      throw SettingsProblem(message: "--discovery-proxy is not supported for a URL with TLS")
     }
   }
 }

@@ -25,10 +25,10 @@ final class Listeners {
   /// > Deviation: A connection above the limit is closed and logged. etcd lets it wait.
   private static let reservedDescriptorCount = 150
 
-  init(_ options: ServerOptions, on loop: EventLoop, _ log: ServerLog) throws(Settings.Problem) {
+  init(_ options: ServerOptions, on loop: EventLoop, _ log: ServerLog) throws(SettingsProblem) {
     (self.options, self.loop, self.log) = (options, loop, log)
     guard descriptorLimit > Self.reservedDescriptorCount else {
-      throw Settings.Problem(
+      throw SettingsProblem(
         message: "file descriptor limit of etcd process is too low; please set higher"
       )
     }

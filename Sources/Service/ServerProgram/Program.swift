@@ -12,14 +12,14 @@ package enum Program {
   /// - Returns: The exit status: 0, 1 for settings with which it cannot start, 2 for a flag that it
   ///   cannot read.
   package static func run(_ words: [String]) -> Int32 {
-    do throws(Settings.Problem) {
+    do throws(SettingsProblem) {
       if let subcommand = Subcommand.all.first(where: { $0.name == words.first }) {
         return try subcommand.run(Array(words.dropFirst()))
       }
-      let settings = try Settings(words, ThisProcess.environment, read: file)
+      let settings = try ServerSettings(words, ThisProcess.environment, read: file)
       let options = try ServerOptions(settings)
-      if settings.bool("help") { return show(help) }
-      if settings.bool("version") { return show(version(options.release)) }
+      if settings[\.monitoring.help] { return show(help) }
+      if settings[\.monitoring.version] { return show(version(options.release)) }
       let log = try options.openLog()
       for name in options.ignoredFlags { log(.warn, "flag has no effect", ["flag": .string(name)]) }
       for name in options.gates.ignored {
@@ -36,12 +36,12 @@ package enum Program {
   }
 
   /// Reads a file, up to 1 MiB.
-  static func file(_ path: String) throws(Settings.Problem) -> [UInt8] {
+  static func file(_ path: String) throws(SettingsProblem) -> [UInt8] {
     do throws(FileError) {
       let file = try DiskFileSystem().open(path)
       return try file.bytes(at: 0, byteCount: min(file.byteCount, 1 << 20))
     } catch {
-      throw Settings.Problem(message: error.message)
+      throw SettingsProblem(message: error.message)
     }
   }
 
@@ -80,6 +80,6 @@ package enum Program {
       "Usage:", "", "  assayd [flags]", "    Starts a server that takes the place of etcd.", "",
       "  assayd --version", "    Prints the version of etcd that is emulated.", "",
     ]
-    return usage + Subcommand.all.flatMap(\.usage) + FlagGroup.all.flatMap(\.help)
+    return usage + Subcommand.all.flatMap(\.usage) + ServerFlags().help
   }
 }

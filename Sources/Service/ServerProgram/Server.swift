@@ -39,7 +39,7 @@ final class Server {
     files = MeasuredFileSystem(
       DiskFileSystem(),
       logDirectory: options.logDirectory,
-      syncs: !options.settings.bool("unsafe-no-fsync")
+      syncs: !options.settings[\.risky.unsafeNoFsync]
     )
   }
 
@@ -50,7 +50,7 @@ final class Server {
     logSettings()
     do throws(NetworkError) {
       let loop = try EventLoop()
-      loop.mayPoll = options.settings.bool("busy-polling") && ThisProcess.hasSeveralProcessors
+      loop.mayPoll = options.settings[\.member.busyPolling] && ThisProcess.hasSeveralProcessors
       self.loop = loop
       try loop.onSignals(EventLoop.stopSignals) { [self] in stop(by: $0) }
       begin(loop)
@@ -70,12 +70,12 @@ final class Server {
         "data-dir": .string(options.dataDirectory),
         "initial-advertise-peer-urls": .strings(options.peerURLs),
         "advertise-client-urls": .strings(options.clientURLs),
-        "initial-cluster": .string(options.settings["initial-cluster"]),
-        "initial-cluster-state": .string(options.settings["initial-cluster-state"]),
-        "snapshot-count": .number(options.settings["snapshot-count"]),
-        "snapshot-catchup-entries": .number(options.settings["snapshot-catchup-entries"]),
-        "heartbeat-interval": .string(options.settings["heartbeat-interval"] + "ms"),
-        "election-timeout": .string(options.settings["election-timeout"] + "ms"),
+        "initial-cluster": .string(options.settings[\.clustering.initialCluster]),
+        "initial-cluster-state": .string(options.settings[\.clustering.initialClusterState]),
+        "snapshot-count": .number("\(options.settings[\.member.snapshotCount])"),
+        "snapshot-catchup-entries": .number("\(options.settings[\.member.snapshotCatchupEntries])"),
+        "heartbeat-interval": .string("\(options.settings[\.member.heartbeatInterval])ms"),
+        "election-timeout": .string("\(options.settings[\.member.electionTimeout])ms"),
       ]
     )
   }
@@ -102,13 +102,13 @@ final class Server {
       clientTLS = try options.clientTLS()
     } catch let error as FileError {
       return fail(error.message)
-    } catch let error as Settings.Problem {
+    } catch let error as SettingsProblem {
       return fail(error.message)
     } catch {
       return fail("\(error)")
     }
     requests.tls = options.outgoingTLS(peerTLS)
-    if options.settings.bool("memory-mlock"), let reason = ThisProcess.lockMemory() {
+    if options.settings[\.member.memoryMlock], let reason = ThisProcess.lockMemory() {
       return fail("cannot lock memory: \(reason)")
     }
     if hasLog { return start(loop, requests, .found(options.initialCluster), isRestart: true) }
@@ -122,10 +122,10 @@ final class Server {
     let (data, wal) = (options.dataDirectory, options.logDirectory)
     try Program.createDirectories(data)
     try Program.createDirectories(wal[..<(wal.lastIndex(of: "/") ?? wal.startIndex)])
-    if options.settings.bool("auto-tls") {
+    if options.settings[\.security.client.autoTLS] {
       try Program.createDirectories(data + "/fixtures/client")
     }
-    if options.settings.bool("peer-auto-tls") {
+    if options.settings[\.security.peer.autoTLS] {
       try Program.createDirectories(data + "/fixtures/peer")
     }
   }
@@ -162,7 +162,7 @@ final class Server {
         release: options.release,
         urls: options.peerURLs
       )
-      own.readMilliseconds = options.settings.milliseconds("raft-read-timeout")
+      own.readMilliseconds = options.settings[\.connections.raftReadTimeout]
       let network = PeerNetwork(runner, own, on: loop, requests, log)
       self.network = network
       try listeners?.openForPeers(peerTLS, network.serve)
@@ -174,7 +174,7 @@ final class Server {
       fail(error.message)
     } catch let error as FileError {
       fail(error.message)
-    } catch let error as Settings.Problem {
+    } catch let error as SettingsProblem {
       fail(error.message)
     } catch {
       fail("\(error)")
@@ -191,11 +191,14 @@ final class Server {
     api.addMetrics { [start = startSeconds] in
       $0.gauge("process_start_time_seconds", "Start of the process, in seconds since 1970.", start)
     }
-    let work = WorkTimes(slowMilliseconds: options.settings.positive("warning-apply-duration"), log)
+    let work = WorkTimes(
+      slowMilliseconds: options.settings.positive(\.monitoring.warningApplyDuration),
+      log
+    )
     runner.member.observer = work
     api.addMetrics(work.write)
     api.addMetrics { traffic.write(to: &$0, of: runner.member.id) }
-    if options.settings.bool("enable-v2") {
+    if options.settings[\.v2.enableV2] {
       let usesNames = options.clientAPI.usesCertificateNames
       let v2 = V2API(on: loop, runner, traffic, usesCertificateNames: usesNames)
       api.serveV2 = v2.handle
@@ -205,13 +208,13 @@ final class Server {
   }
 
   /// Refuses v2 keys if `--v2-deprecation` says that there are none.
-  private func checkStoreV2(of member: Member) throws(Settings.Problem) {
-    let stage = options.settings["v2-deprecation"]
+  private func checkStoreV2(of member: Member) throws(SettingsProblem) {
+    let stage = options.settings[\.v2.v2Deprecation]
     guard stage != "not-yet", stage != "write-only-skip-check",
       let nodes = member.machine.storeV2?.nodes.nodes,
       nodes.contains(where: { $0.path.hasPrefix(V2Path.keys + "/") })
     else { return }
-    throw Settings.Problem(
+    throw SettingsProblem(
       message: "detected disallowed custom content in v2store for stage --v2-deprecation=\(stage)"
     )
   }
@@ -221,7 +224,7 @@ final class Server {
   /// > Source: wire.md §20, `bootstrap-defrag-threshold-megabytes`; `maybeDefragBackend` in
   /// > `server/etcdserver/bootstrap.go`, in etcd.
   private func defragment(_ runner: MemberRunner) {
-    let threshold = options.settings.number("bootstrap-defrag-threshold-megabytes")
+    let threshold = options.settings[\.maintenance.bootstrapDefragThresholdMegabytes]
     guard threshold > 0 else { return }
     let status = runner.member.status
     let freeByteCount = status.databaseByteCount - status.databaseByteCountInUse

@@ -9,9 +9,9 @@ extension ServerOptions {
   ///
   /// - Throws: ``NetworkError`` if no certificate can be made for `--auto-tls`.
   func clientTLS() throws -> TLSOptions? {
-    var tls = try listenerTLS(prefix: "", revoked: "client-crl-file", hosts: clientAddresses)
-    tls?.allowedCommonNames = settings.list("client-cert-allowed-cn")
-    tls?.allowedHostnames = settings.list("client-cert-allowed-hostname")
+    var tls = try listenerTLS(\.security.client, folder: "client", hosts: clientAddresses)
+    tls?.allowedCommonNames = settings[\.security.clientCertAllowedCN]
+    tls?.allowedHostnames = settings[\.security.clientCertAllowedHostname]
     return tls
   }
 
@@ -19,45 +19,48 @@ extension ServerOptions {
   ///
   /// - Throws: ``NetworkError`` if no certificate can be made for `--peer-auto-tls`.
   func peerTLS() throws -> TLSOptions? {
-    var tls = try listenerTLS(prefix: "peer-", revoked: "peer-crl-file", hosts: peerAddresses)
-    tls?.allowedCommonNames = settings.list("peer-cert-allowed-cn")
-    tls?.allowedHostnames = settings.list("peer-cert-allowed-hostname")
-    tls?.checksClientAddress = !settings.bool("peer-skip-client-san-verification")
+    var tls = try listenerTLS(\.security.peer, folder: "peer", hosts: peerAddresses)
+    tls?.allowedCommonNames = settings[\.security.peerCertAllowedCN]
+    tls?.allowedHostnames = settings[\.security.peerCertAllowedHostname]
+    tls?.checksClientAddress = !settings[\.security.peerSkipClientSANVerification]
     return tls
   }
 
   /// TLS settings for connections to other members.
   func outgoingTLS(_ own: TLSOptions?) -> TLSOptions {
     var tls = own ?? TLSOptions()
-    if !settings["peer-client-cert-file"].isEmpty {
-      tls.certificateFile = settings["peer-client-cert-file"]
-      tls.keyFile = settings["peer-client-key-file"]
+    if let file = settings[\.security.peerClientCertFile] {
+      tls.certificateFile = file
+      tls.keyFile = settings[\.security.peerClientKeyFile]
     }
     tls.revocationListFile = nil
     // Anybody can get a public certificate for a host that a forged SRV record names.
-    if !settings["discovery-srv"].isEmpty, tls.trustedCAFile == nil {
-      tls.serverName = settings["discovery-srv"]
+    if !settings[\.discovery.srv].isEmpty, tls.trustedCAFile == nil {
+      tls.serverName = settings[\.discovery.srv]
     }
-    tls.skipsVerification = settings.bool("peer-auto-tls") && settings["peer-cert-file"].isEmpty
+    tls.skipsVerification =
+      settings[\.security.peer.autoTLS] && settings[\.security.peer.certFile] == nil
     return tls
   }
 
   private func listenerTLS(
-    prefix: String,
-    revoked: String,
+    _ flags: KeyPath<ServerFlags, ListenerFlags>,
+    folder: String,
     hosts: [ServerAddress]
   ) throws -> TLSOptions? {
-    func file(_ name: String) -> String? { settings.file(prefix + name) }
-    var tls = try settings.protocolTLS(suites: "cipher-suites")
-    (tls.certificateFile, tls.keyFile) = (file("cert-file"), file("key-file"))
-    tls.trustedCAFile = file("trusted-ca-file")
-    tls.requiresClientCertificate = settings.bool(prefix + "client-cert-auth")
-    tls.revocationListFile = settings.file(revoked)
-    if tls.certificateFile == nil, settings.bool(prefix + "auto-tls") {
+    func value<Value>(_ path: KeyPath<ListenerFlags, Setting<Value>>) -> Value {
+      settings[flags.appending(path: path)]
+    }
+    var tls = try settings.protocolTLS()
+    (tls.certificateFile, tls.keyFile) = (value(\.certFile), value(\.keyFile))
+    tls.trustedCAFile = value(\.trustedCAFile)
+    tls.requiresClientCertificate = value(\.clientCertAuth)
+    tls.revocationListFile = value(\.crlFile)
+    if tls.certificateFile == nil, value(\.autoTLS) {
       let made = try SelfSignedCertificate(
-        in: dataDirectory + "/fixtures/" + (prefix.isEmpty ? "client" : "peer"),
+        in: dataDirectory + "/fixtures/" + folder,
         hosts: hosts.map(\.host),
-        years: Int(settings.number("self-signed-cert-validity"))
+        years: Int(settings[\.security.selfSignedCertValidity])
       )
       (tls.certificateFile, tls.keyFile) = (made.certificateFile, made.keyFile)
     }
@@ -65,28 +68,40 @@ extension ServerOptions {
   }
 }
 
-extension Settings {
-  /// Returns TLS settings with the versions, and with the cipher suites of a flag.
-  func protocolTLS(suites: String) throws(Problem) -> TLSOptions {
-    func version(_ flag: String) throws(Problem) -> TLSVersion? {
-      if self[flag].isEmpty || TLSVersion(name: self[flag]) != nil {
-        return TLSVersion(name: self[flag])
-      }
-      throw Problem(message: "unexpected TLS version \"\(self[flag])\"")
+extension ServerSettings {
+  /// Returns TLS settings with the versions and the cipher suites.
+  func protocolTLS() throws(SettingsProblem) -> TLSOptions {
+    try TLSOptions(
+      minVersion: self[\.security.tlsMinVersion],
+      maxVersion: self[\.security.tlsMaxVersion],
+      cipherSuites: self[\.security.cipherSuites]
+    )
+  }
+}
+
+extension TLSOptions {
+  /// Creates settings from the values of flags; an empty version is the default.
+  init(minVersion low: String, maxVersion high: String, cipherSuites suites: [String])
+    throws(SettingsProblem)
+  {
+    func version(_ name: String) throws(SettingsProblem) -> TLSVersion? {
+      if name.isEmpty || TLSVersion(name: name) != nil { return TLSVersion(name: name) }
+      throw SettingsProblem(message: "unexpected TLS version \"\(name)\"")
     }
-    var tls = TLSOptions()
-    tls.minVersion = try version("tls-min-version") ?? tls.minVersion
-    tls.maxVersion = try version("tls-max-version") ?? tls.maxVersion
-    tls.cipherSuites = list(suites)
-    guard tls.minVersion <= tls.maxVersion else {
-      throw Problem(
-        message: "min version \(tls.minVersion) is greater than max version \(tls.maxVersion)"
+    self.init()
+    minVersion = try version(low) ?? minVersion
+    maxVersion = try version(high) ?? maxVersion
+    cipherSuites = suites
+    guard minVersion <= maxVersion else {
+      throw SettingsProblem(
+        message: "min version \(minVersion) is greater than max version \(maxVersion)"
       )
     }
-    guard tls.minVersion < .v1_3 || tls.cipherSuites.isEmpty else {
-      throw Problem(message: "cipher suites cannot be configured when only TLS1.3 is enabled")
+    guard minVersion < .v1_3 || cipherSuites.isEmpty else {
+      throw SettingsProblem(
+        message: "cipher suites cannot be configured when only TLS1.3 is enabled"
+      )
     }
-    return tls
   }
 }
 

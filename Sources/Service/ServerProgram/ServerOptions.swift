@@ -11,7 +11,7 @@ internal import SystemIO
 ///
 /// > Source: wire.md §20, Validation; `server/embed/config.go`, `Validate`, in etcd.
 struct ServerOptions {
-  let settings: Settings
+  let settings: ServerSettings
   let release: SemanticVersion
   let gates: FeatureGates
   let logLevel: ServerLog.Level
@@ -31,28 +31,29 @@ struct ServerOptions {
 
   /// Checks the settings.
   ///
-  /// - Throws: ``Settings/Problem`` for the first one that is not valid.
-  init(_ settings: Settings) throws(Settings.Problem) {
+  /// - Throws: ``SettingsProblem`` for the first one that is not valid.
+  init(_ settings: ServerSettings) throws(SettingsProblem) {
     self.settings = settings
-    guard let release = SemanticVersion(settings["etcd-version"]), release.major == 3,
+    guard let release = SemanticVersion(settings[\.member.etcdVersion]), release.major == 3,
       (4...8).contains(release.minor)
-    else { throw Settings.Problem(message: "--etcd-version must be a release from 3.4.0 to 3.8") }
+    else { throw SettingsProblem(message: "--etcd-version must be a release from 3.4.0 to 3.8") }
     self.release = release
     gates = try FeatureGates(settings)
-    guard let level = ServerLog.Level(name: settings["log-level"]) else {
-      throw Settings.Problem(message: "unknown log level \"\(settings["log-level"])\"")
+    guard let level = ServerLog.Level(name: settings[\.monitoring.logLevel]) else {
+      throw SettingsProblem(message: "unknown log level \"\(settings[\.monitoring.logLevel])\"")
     }
-    logLevel = settings.bool("debug") ? .debug : level
-    name = settings["name"]
-    dataDirectory = settings["data-dir"].isEmpty ? name + ".etcd" : settings["data-dir"]
-    peerAddresses = try Self.addresses(settings, "listen-peer-urls")
-    clientAddresses = try Self.addresses(settings, "listen-client-urls")
-    httpAddresses = try Self.addresses(settings, "listen-client-http-urls")
-    metricsAddresses = try Self.addresses(settings, "listen-metrics-urls")
-    peerURLs = settings.list("initial-advertise-peer-urls").sorted()
-    clientURLs = settings.list("advertise-client-urls")
-    if settings.isSet("listen-client-urls"), !settings.isSet("advertise-client-urls") {
-      throw Settings.Problem(
+    logLevel = settings[\.monitoring.debug] ? .debug : level
+    name = settings[\.member.name]
+    dataDirectory = settings[\.member.dataDir].isEmpty ? name + ".etcd" : settings[\.member.dataDir]
+    peerAddresses = try Self.addresses(settings, \.member.listenPeerURLs)
+    clientAddresses = try Self.addresses(settings, \.member.listenClientURLs)
+    httpAddresses = try Self.addresses(settings, \.member.listenClientHTTPURLs)
+    metricsAddresses = try Self.addresses(settings, \.monitoring.listenMetricsURLs)
+    peerURLs = settings[\.clustering.initialAdvertisePeerURLs].sorted()
+    clientURLs = settings[\.clustering.advertiseClientURLs]
+    if settings.isSet(\.member.listenClientURLs), !settings.isSet(\.clustering.advertiseClientURLs)
+    {
+      throw SettingsProblem(
         message: "--advertise-client-urls is required when --listen-client-urls is set explicitly"
       )
     }
@@ -60,97 +61,102 @@ struct ServerOptions {
     try Self.checkTLS(settings)
     try Self.checkChoices(settings, release)
     try Self.checkDiscovery(settings, release)
-    let state = settings["initial-cluster-state"]
+    let state = settings[\.clustering.initialClusterState]
     guard state == "new" || state == "existing" else {
-      throw Settings.Problem(message: "unexpected initial cluster state \"\(state)\"")
+      throw SettingsProblem(message: "unexpected initial cluster state \"\(state)\"")
     }
     joinsCluster = state == "existing"
-    let list = settings["initial-cluster"]
+    let list = settings[\.clustering.initialCluster]
     let own = peerURLs.map { [name] in "\(name)=\($0)" }.joined(separator: ",")
     do throws(InitialClusterError) {
       initialCluster = try InitialCluster(
         parsing: list.isEmpty ? own : list,
-        token: settings["initial-cluster-token"]
+        token: settings[\.clustering.initialClusterToken]
       )
     } catch {
-      throw Settings.Problem(message: "error setting up initial cluster: \(error.message)")
+      throw SettingsProblem(message: "error setting up initial cluster: \(error.message)")
     }
   }
 
   private static func addresses(
-    _ settings: Settings,
-    _ flag: String
-  ) throws(Settings.Problem) -> [ServerAddress] {
+    _ settings: ServerSettings,
+    _ flag: KeyPath<ServerFlags, Setting<[String]>>
+  ) throws(SettingsProblem) -> [ServerAddress] {
     var addresses: [ServerAddress] = []
-    for url in settings.list(flag) {
+    for url in settings[flag] {
       let address: ServerAddress
       do throws(NetworkError) { address = try ServerAddress(parsing: url) } catch {
-        throw Settings.Problem(message: "--\(flag): \(error)")
+        throw SettingsProblem(message: "--\(settings.name(flag)): \(error)")
       }
       if case .host(let host, _) = address.place, host != "localhost", !host.isIPAddress {
-        throw Settings.Problem(message: "expected IP in URL for binding (\(url))")
+        throw SettingsProblem(message: "expected IP in URL for binding (\(url))")
       }
       addresses.append(address)
     }
     return addresses
   }
 
-  private static func checkTLS(_ settings: Settings) throws(Settings.Problem) {
-    _ = try settings.protocolTLS(suites: "cipher-suites")
-    for flag in ["listen-client-urls", "listen-metrics-urls", "listen-client-http-urls"]
-    where settings["cert-file"].isEmpty && !settings.bool("auto-tls")
-      && settings.list(flag).contains(where: { $0.hasPrefix("https") })
+  private static func checkTLS(_ settings: ServerSettings) throws(SettingsProblem) {
+    _ = try settings.protocolTLS()
+    let listeners: [KeyPath<ServerFlags, Setting<[String]>>] = [
+      \.member.listenClientURLs, \.monitoring.listenMetricsURLs, \.member.listenClientHTTPURLs,
+    ]
+    for flag in listeners
+    where settings[\.security.client.certFile] == nil && !settings[\.security.client.autoTLS]
+      && settings[flag].contains(where: { $0.hasPrefix("https") })
     {
-      throw Settings.Problem(
-        message: flag == "listen-metrics-urls"
+      throw SettingsProblem(
+        message: flag == \.monitoring.listenMetricsURLs
           ? "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url"
           : "TLS key/cert (--cert-file, --key-file) must be provided for client urls with HTTPs scheme"
       )
     }
   }
 
-  private static func checkChoices(_ settings: Settings, _ release: SemanticVersion) throws(Settings
-    .Problem)
+  private static func checkChoices(_ settings: ServerSettings, _ release: SemanticVersion)
+    throws(SettingsProblem)
   {
-    let choices: KeyValuePairs = [
-      "backend-bbolt-freelist-type": ["map", "array"], "log-format": ["json", "console"],
-      "v2-deprecation": [
+    let choices: KeyValuePairs<KeyPath<ServerFlags, Setting<String>>, [String]> = [
+      \.member.backendBboltFreelistType: ["map", "array"],
+      \.monitoring.logFormat: ["json", "console"],
+      \.v2.v2Deprecation: [
         "not-yet", "write-only", "write-only-skip-check", "write-only-drop-data", "gone",
       ],
-      "proxy": ["off"], "enable-v2v3": [""],
+      \.v2.proxy: ["off"], \.v2.enableV2v3: [""],
     ]
     for (flag, values) in choices where !values.contains(settings[flag]) {
-      throw Settings.Problem(message: "--\(flag) must be one of \(values)", status: 2)
+      throw SettingsProblem(message: "--\(settings.name(flag)) must be one of \(values)", status: 2)
     }
-    guard settings.bool("enable-v2") else { return }
+    guard settings[\.v2.enableV2] else { return }
     guard release.minor <= 5 else {
-      throw Settings.Problem(message: "--enable-v2 needs an --etcd-version up to 3.5", status: 2)
+      throw SettingsProblem(message: "--enable-v2 needs an --etcd-version up to 3.5", status: 2)
     }
-    let stage = settings["v2-deprecation"]
+    let stage = settings[\.v2.v2Deprecation]
     guard stage == "not-yet" else {
-      throw Settings.Problem(
+      throw SettingsProblem(
         message: "--enable-v2 and --v2-deprecation=\(stage) are mutually exclusive"
       )
     }
   }
 
-  private static func checkTimes(_ settings: Settings) throws(Settings.Problem) {
-    let heartbeat = settings.number("heartbeat-interval")
-    let election = settings.number("election-timeout")
-    for flag in ["heartbeat-interval", "election-timeout"] where settings.number(flag) == 0 {
-      throw Settings.Problem(message: "--\(flag) must be >0 (set to 0ms)")
+  private static func checkTimes(_ settings: ServerSettings) throws(SettingsProblem) {
+    let heartbeat = settings[\.member.heartbeatInterval]
+    let election = settings[\.member.electionTimeout]
+    for flag in [\ServerFlags.member.heartbeatInterval, \.member.electionTimeout]
+    where settings[flag] == 0 {
+      throw SettingsProblem(message: "--\(settings.name(flag)) must be >0 (set to 0ms)")
     }
-    guard settings.milliseconds("compact-hash-check-time") > 0 else {
-      throw Settings.Problem(message: "--compact-hash-check-time must be >0 (set to 0s)")
+    guard settings[\.maintenance.compactHashCheckTime] > 0 else {
+      throw SettingsProblem(message: "--compact-hash-check-time must be >0 (set to 0s)")
     }
     guard election / 5 >= heartbeat else {
-      throw Settings.Problem(
+      throw SettingsProblem(
         message: "--election-timeout[\(election)ms] should be at least as 5 times as "
           + "--heartbeat-interval[\(heartbeat)ms]"
       )
     }
     guard election <= 50_000 else {
-      throw Settings.Problem(
+      throw SettingsProblem(
         message:
           "--election-timeout[\(election)ms] is too long, and should be set less than 50000ms"
       )
@@ -164,7 +170,7 @@ struct ServerOptions {
 
   /// Directory of the write-ahead log.
   var logDirectory: String {
-    var path = settings["wal-dir"]
+    var path = settings[\.member.walDir]
     while path.count > 1, path.hasSuffix("/") { path.removeLast() }
     return path.isEmpty ? dataDirectory + "/member/wal" : path
   }
@@ -173,49 +179,50 @@ struct ServerOptions {
   ///
   /// - Parameter start: What it does without a log.
   /// - Returns: The settings.
-  /// - Throws: ``Settings/Problem``
-  func member(_ start: MemberOptions.Start) throws(Settings.Problem) -> MemberOptions {
+  /// - Throws: ``SettingsProblem``
+  func member(_ start: MemberOptions.Start) throws(SettingsProblem) -> MemberOptions {
     let compaction = try autoCompaction()
     let (hasher, tokens) = (try passwordHasher(), try signedTokens())
     return MemberOptions(start) {
       $0.release = release
       ($0.name, $0.clientURLs) = (name, clientURLs)
-      $0.heartbeatMilliseconds = settings.number("heartbeat-interval")
-      $0.electionTicks = Int(settings.number("election-timeout") / $0.heartbeatMilliseconds)
-      $0.preVote = settings.isSet("pre-vote") ? settings.bool("pre-vote") : release.minor >= 5
-      $0.advancesElectionTicks = settings.bool("initial-election-tick-advance")
-      $0.learnerCountMax = Int(settings.number("max-learners"))
+      $0.heartbeatMilliseconds = settings[\.member.heartbeatInterval]
+      $0.electionTicks = Int(settings[\.member.electionTimeout] / $0.heartbeatMilliseconds)
+      $0.preVote =
+        settings.isSet(\.clustering.preVote) ? settings[\.clustering.preVote] : release.minor >= 5
+      $0.advancesElectionTicks = settings[\.clustering.initialElectionTickAdvance]
+      $0.learnerCountMax = Int(settings[\.clustering.maxLearners])
       $0.logDirectory = logDirectory
       $0.electionSeed = ThisProcess.randomSeed()
-      let count = settings.number("snapshot-count")
+      let count = settings[\.member.snapshotCount]
       $0.snapshotCount = count > 0 ? UInt64(count) : release.minor >= 6 ? 10_000 : 100_000
-      $0.catchUpEntryCount = UInt64(max(0, settings.number("snapshot-catchup-entries")))
-      $0.keptSnapshotCount = Int(settings.number("max-snapshots"))
-      $0.keptSegmentCount = Int(settings.number("max-wals"))
-      $0.requestByteCountMax = Int(settings.number("max-request-bytes"))
-      $0.operationCountMax = Int(settings.number("max-txn-ops"))
-      $0.backend.batchLimit = Int(settings.positive("backend-batch-limit"))
-      $0.commitMilliseconds = settings.positive("backend-batch-interval")
-      if settings["backend-bbolt-freelist-type"] == "array" {
+      $0.catchUpEntryCount = UInt64(max(0, settings[\.member.snapshotCatchupEntries]))
+      $0.keptSnapshotCount = Int(settings[\.member.maxSnapshots])
+      $0.keptSegmentCount = Int(settings[\.member.maxWALs])
+      $0.requestByteCountMax = Int(settings[\.member.maxRequestBytes])
+      $0.operationCountMax = Int(settings[\.member.maxTxnOps])
+      $0.backend.batchLimit = Int(settings.positive(\.member.backendBatchLimit))
+      $0.commitMilliseconds = settings.positive(\.member.backendBatchInterval)
+      if settings[\.member.backendBboltFreelistType] == "array" {
         $0.backend.storage.freelistPolicy = .array
       }
-      $0.quota = Quota(quotaBackendBytes: settings.number("quota-backend-bytes"))
-      $0.checksReconfiguration = settings.bool("strict-reconfig-check")
+      $0.quota = Quota(quotaBackendBytes: settings[\.member.quotaBackendBytes])
+      $0.checksReconfiguration = settings[\.clustering.strictReconfigCheck]
       $0.autoCompaction = compaction
       ($0.hasher, $0.signedTokens) = (hasher, tokens)
-      $0.usesTokens = !settings.list("auth-token").isEmpty
-      $0.forcesNewCluster = settings.bool("force-new-cluster")
-      $0.compactionRowCount = Int(settings.positive("compaction-batch-limit"))
-      $0.compactionMilliseconds = settings.positive("compaction-sleep-interval")
-      $0.tokenMilliseconds = settings.positive("auth-token-ttl") * 1_000
+      $0.usesTokens = !settings[\.auth.authToken].isEmpty
+      $0.forcesNewCluster = settings[\.risky.forceNewCluster]
+      $0.compactionRowCount = Int(settings.positive(\.maintenance.compactionBatchLimit))
+      $0.compactionMilliseconds = settings.positive(\.maintenance.compactionSleepInterval)
+      $0.tokenMilliseconds = settings.positive(\.auth.authTokenTTL) * 1_000
       $0.checksCorruptionAtStart = gates[.initialCorruptCheck]
-      $0.corruptionCheckMilliseconds = settings.milliseconds("corrupt-check-time")
+      $0.corruptionCheckMilliseconds = settings[\.maintenance.corruptCheckTime]
       if gates[.compactHashCheck] {
-        $0.compactionCheckMilliseconds = settings.milliseconds("compact-hash-check-time")
+        $0.compactionCheckMilliseconds = settings[\.maintenance.compactHashCheckTime]
       }
       $0.checkpointsLeases = gates[.leaseCheckpoint]
       $0.persistsCheckpoints = gates[.leaseCheckpointPersist]
-      let progress = settings.positive("watch-progress-notify-interval")
+      let progress = settings.positive(\.member.watchProgressNotifyInterval)
       $0.watchProgressMilliseconds = max(100, progress)
     }
   }
@@ -236,22 +243,22 @@ struct ServerOptions {
   /// Settings of automatic compaction.
   ///
   /// > Source: wire.md §18; `parseCompactionRetention` in `server/embed/etcd.go`, in etcd.
-  private func autoCompaction() throws(Settings.Problem) -> MemberOptions.AutoCompaction {
-    let retention = settings["auto-compaction-retention"]
+  private func autoCompaction() throws(SettingsProblem) -> MemberOptions.AutoCompaction {
+    let retention = settings[\.maintenance.autoCompactionRetention]
     let number = Int64(retention)
-    switch settings["auto-compaction-mode"] {
+    switch settings[\.maintenance.autoCompactionMode] {
     case "revision":
       guard let number, number >= 0 else {
-        throw Settings.Problem(message: "error parsing CompactionRetention: \(retention)")
+        throw SettingsProblem(message: "error parsing CompactionRetention: \(retention)")
       }
       return number == 0 ? .off : .revision(count: number)
     case "periodic":
       // A number without a unit means hours.
       guard let time = GoValue.milliseconds(number == nil ? retention : retention + "h") else {
-        throw Settings.Problem(message: "error parsing CompactionRetention: \(retention)")
+        throw SettingsProblem(message: "error parsing CompactionRetention: \(retention)")
       }
       return time == 0 ? .off : .periodic(milliseconds: time)
-    case let mode: throw Settings.Problem(message: "unknown auto-compaction-mode \"\(mode)\"")
+    case let mode: throw SettingsProblem(message: "unknown auto-compaction-mode \"\(mode)\"")
     }
   }
 }

@@ -9,32 +9,45 @@ extension Subcommand {
   static let gateway = Subcommand(
     name: "gateway",
     summary: "Passes TCP connections on to the servers of a cluster, without reading them.",
-    flags: [
-      endpointFlags,
-      FlagGroup(
-        title: "Gateway",
-        flags: [
-          .duration("retry-delay", "1m0s", "Time for which a server that has failed is avoided."),
-          .text("trusted-ca-file", "", "Authorities that must have signed discovered servers."),
-        ]
-      ),
-    ],
     start: startGateway
   )
 }
 
-private func startGateway(_ settings: Settings, _ loop: EventLoop, _ log: ServerLog) throws {
+private struct GatewayFlags: SubcommandFlags {
+  let common = EndpointFlags()
+  let gateway = RelayFlags()
+}
+
+private struct RelayFlags: FlagGroup {
+  static let title = "Gateway"
+
+  let retryDelay = Setting.duration(
+    "retry-delay",
+    "1m0s",
+    "Time for which a server that has failed is avoided."
+  )
+  let trustedCAFile = Setting.file(
+    "trusted-ca-file",
+    "Authorities that must have signed discovered servers."
+  )
+}
+
+private func startGateway(_ settings: Settings<GatewayFlags>, _ loop: EventLoop, _ log: ServerLog)
+  throws
+{
   var servers = try trustedServers(settings, loop, log).map {
     ($0.authority, $0.priority, $0.weight)
   }
-  if settings["discovery-srv"].isEmpty { servers = settings.list("endpoints").map { ($0, 0, 0) } }
-  guard !servers.isEmpty else { throw Settings.Problem(message: "no endpoints found") }
-  let own = try ServerAddress(endpoint: settings["listen-addr"], isSecure: false)
-  var endpoints = GatewayEndpoints(retryMilliseconds: settings.milliseconds("retry-delay"))
+  if settings[\.common.discoverySRV].isEmpty {
+    servers = settings[\.common.endpoints].map { ($0, 0, 0) }
+  }
+  guard !servers.isEmpty else { throw SettingsProblem(message: "no endpoints found") }
+  let own = try ServerAddress(endpoint: settings[\.common.listenAddr], isSecure: false)
+  var endpoints = GatewayEndpoints(retryMilliseconds: settings[\.gateway.retryDelay])
   for (endpoint, priority, weight) in servers {
     let address = try ServerAddress(endpoint: endpoint, isSecure: false)
     guard !own.receives(address) else {
-      throw Settings.Problem(message: "the endpoint \(endpoint) is the gateway itself")
+      throw SettingsProblem(message: "the endpoint \(endpoint) is the gateway itself")
     }
     endpoints.add(address, priority: priority, weight: weight)
   }
@@ -51,14 +64,15 @@ private func startGateway(_ settings: Settings, _ loop: EventLoop, _ log: Server
 }
 
 /// Returns the discovered servers whose certificates are valid for the domain.
-private func trustedServers(_ settings: Settings, _ loop: EventLoop, _ log: ServerLog) throws
+private func trustedServers(_ settings: Settings<GatewayFlags>, _ loop: EventLoop, _ log: ServerLog)
+  throws
   -> [SRVRecord]
 {
   let found = try settings.discoveredServers()
-  if settings.bool("insecure-discovery") { return found }
+  if settings[\.common.insecureDiscovery] { return found }
   var options = HTTPClientOptions()
-  options.tls.trustedCAFile = settings.file("trusted-ca-file")
-  options.tls.serverName = settings["discovery-srv"]
+  options.tls.trustedCAFile = settings[\.gateway.trustedCAFile]
+  options.tls.serverName = settings[\.common.discoverySRV]
   (options.silenceMilliseconds, options.keptConnectionCountMax) = (5_000, 0)
   return try found.filter { server in
     var status: Int?

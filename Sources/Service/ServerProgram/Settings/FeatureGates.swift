@@ -25,26 +25,29 @@ struct FeatureGates {
   }
 
   /// The flags that switched features before there were gates.
-  private static let flags: [Gate: String] = [
-    .compactHashCheck: "compact-hash-check-enabled", .initialCorruptCheck: "initial-corrupt-check",
-    .leaseCheckpoint: "enable-lease-checkpoint",
-    .leaseCheckpointPersist: "enable-lease-checkpoint-persist",
-    .stopGRPCServiceOnDefrag: "stop-grpc-service-on-defrag",
-  ]
+  private static var flags: [Gate: KeyPath<ServerFlags, Setting<Bool>>] {
+    [
+      .compactHashCheck: \.maintenance.compactHashCheckEnabled,
+      .initialCorruptCheck: \.maintenance.initialCorruptCheck,
+      .leaseCheckpoint: \.maintenance.enableLeaseCheckpoint,
+      .leaseCheckpointPersist: \.maintenance.enableLeaseCheckpointPersist,
+      .stopGRPCServiceOnDefrag: \.maintenance.stopGRPCServiceOnDefrag,
+    ]
+  }
 
   /// The gates that were set.
   private var values: [Gate: Bool] = [:]
 
   /// Reads `--feature-gates`, and the older flags for what that leaves open.
-  init(_ settings: Settings) throws(Settings.Problem) {
-    for (gate, flag) in Self.flags where settings.isSet(flag) { values[gate] = settings.bool(flag) }
-    for part in settings.list("feature-gates") {
+  init(_ settings: ServerSettings) throws(SettingsProblem) {
+    for (gate, flag) in Self.flags where settings.isSet(flag) { values[gate] = settings[flag] }
+    for part in settings[\.maintenance.featureGates] {
       let pair = part.split(separator: "=", maxSplits: 1).map(String.init)
       guard let gate = pair.first.flatMap(Gate.init) else {
-        throw Settings.Problem(message: "unrecognized feature gate: \(part)", status: 2)
+        throw SettingsProblem(message: "unrecognized feature gate: \(part)", status: 2)
       }
       guard pair.count == 2, let value = GoValue.bool(pair[1]) else {
-        throw Settings.Problem(message: "invalid value of feature gate \(gate.rawValue)", status: 2)
+        throw SettingsProblem(message: "invalid value of feature gate \(gate.rawValue)", status: 2)
       }
       values[gate] = value
     }

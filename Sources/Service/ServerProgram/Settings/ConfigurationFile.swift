@@ -9,10 +9,10 @@ internal import ByteCoding
 enum ConfigurationFile {
   /// Returns the flags that a file sets, in order.
   ///
-  /// - Throws: ``Settings/Problem`` for a line that cannot be read.
+  /// - Throws: ``SettingsProblem`` for a line that cannot be read.
   static func settings(
     in bytes: [UInt8]
-  ) throws(Settings.Problem) -> [(name: String, value: String)] {
+  ) throws(SettingsProblem) -> [(name: String, value: String)] {
     if bytes.first(where: { $0 > 32 }) == UInt8(ascii: "{") { return try json(bytes) }
     var settings: [(name: String, value: String)] = []
     var group: String?
@@ -39,7 +39,7 @@ enum ConfigurationFile {
         continue
       }
       guard let colon = text.firstIndex(of: ":") else {
-        throw Settings.Problem(message: "config file: line \(number + 1) is not `name: value`")
+        throw SettingsProblem(message: "config file: line \(number + 1) is not `name: value`")
       }
       let name = text[..<colon].trimmed.unquoted
       let value = text[text.index(after: colon)...].trimmed
@@ -51,7 +51,7 @@ enum ConfigurationFile {
           list = (flag(name, in: group), value)
         }
       } else if value.hasPrefix("{"), value != "{}" {
-        throw Settings.Problem(
+        throw SettingsProblem(
           message:
             "config file: line \(number + 1): write the settings of \(name) on indented lines"
         )
@@ -68,7 +68,7 @@ enum ConfigurationFile {
 
   private static func json(
     _ bytes: [UInt8]
-  ) throws(Settings.Problem) -> [(name: String, value: String)] {
+  ) throws(SettingsProblem) -> [(name: String, value: String)] {
     do throws(JSONError) {
       let root = try JSONValue(parsing: bytes.rawSpan)
       return (root.objectValue ?? []).flatMap { member in
@@ -78,7 +78,7 @@ enum ConfigurationFile {
         return group.map { (flag($0.name, in: member.name), $0.value.text) }
       }
     } catch {
-      throw Settings.Problem(message: "config file: \(error.message)")
+      throw SettingsProblem(message: "config file: \(error.message)")
     }
   }
 
