@@ -50,6 +50,7 @@ struct PutEntryTests {
   func `bytes at random are read as the decoder reads them, or not at all`(seed: UInt64) {
     var generator = SeededGenerator(seed: seed)
     let base = request { $0.lease = 7 }.encoded(as: .gogo)
+    var readCount = 0
     for _ in 0..<500 {
       var data = base
       for _ in 0...generator.below(3) {
@@ -68,7 +69,9 @@ struct PutEntryTests {
       #expect(put.key == Array(data[entry.key]) && put.value == Array(data[entry.value]))
       #expect(put.lease == entry.lease && !put.prevKV && !put.ignoreValue && !put.ignoreLease)
       #expect(whole.header?.username ?? "" == "" && whole.header?.id ?? 0 == entry.requestID)
+      readCount += 1
     }
+    #expect(readCount > 10)
   }
 
   private func decoded(_ data: [UInt8]) -> Result<InternalRaftRequest, any Error> {

@@ -87,6 +87,7 @@ struct HostileTests {
   func `no changed byte makes the engine trap or hang`(noFreelistSync: Bool) throws {
     let sample = try sample()
     var generator = SeededGenerator(seed: 1)
+    var outcomes: Set<Bool> = []
     for page in 0..<sample.pageCount {
       for offset in 0..<64 where generator.chance(1, in: 8) {
         var editor = sample
@@ -97,9 +98,10 @@ struct HostileTests {
           guard let meta = editor.meta(page) else { continue }
           editor.patch(page, at: 16, meta.checksummed().encoded())
         }
-        exercise(editor.bytes, noFreelistSync: noFreelistSync)
+        outcomes.insert(exercise(editor.bytes, noFreelistSync: noFreelistSync) == nil)
       }
     }
+    #expect(outcomes == [true, false], "some changes are refused, and some go unnoticed")
   }
 
   @Test func `a file that was cut is refused wherever it was cut`() throws {

@@ -27,10 +27,8 @@ struct DisguisedFileTests {
 
   @Test(arguments: makers)
   func `the printed command restores the backup`(maker: String) throws {
+    try requireProgram(maker.hasPrefix("tar -cJ") ? "xz" : String(maker.prefix { $0 != " " }))
     _ = try scratch.copy(of: Self.backup, as: "backup.db")
-    let program = try #require(maker.split(separator: " ").first)
-    // Skip programs that this machine does not have.
-    guard try shell("command -v \(program)").status == 0 else { return }
     #expect(try shell(maker).status == 0)
     _ = try shell("mkdir d && mv backup.db d/original")
     let name = try #require(try names().first { $0 != "d" })

@@ -79,9 +79,8 @@ struct UsageTests {
     }
   }
 
-  @Test(arguments: Verb.all)
+  @Test(arguments: Verb.all.filter { !$0.command.arguments.contains(where: \.count.isOpen) })
   func `an extra argument gives one line`(verb: Verb) throws {
-    guard !verb.command.arguments.contains(where: { $0.count.isOpen }) else { return }
     let words = verb.command.arguments.map { _ in "/nowhere" }
     let name = verb.testDescription
     try expectUsage(

@@ -36,6 +36,17 @@ struct WALRepairCrashTests {
     return (InMemoryFileSystem(files), path, bytes)
   }
 
+  /// Runs a repair, which may fail only with the error that the disk was told to give.
+  private static func isDone(_ repair: () throws -> Void) -> Bool {
+    do {
+      try repair()
+      return true
+    } catch {
+      #expect("\(error)".contains("told to"))
+      return false
+    }
+  }
+
   @Test(arguments: operations, 1...8)
   func `an interrupted repair in place keeps the old segment under one of two names`(
     operation: InMemoryFileSystem.Operation,
@@ -46,8 +57,9 @@ struct WALRepairCrashTests {
     try #require(!plan.isRefused, "\(plan.verdict)")
     let repair = WALRepair(disk, plan)
     disk.fail(operation, at: count, with: .failed(path: "", operation: "test", reason: "told to"))
-    do { try repair.repairInPlace() } catch {}
+    let isDone = Self.isDone { try repair.repairInPlace() }
     disk.crash()
+    if isDone { #expect(disk.files[path + ".broken"] == bytes && disk.files[path] != bytes) }
     #expect([disk.files[path], disk.files[path + ".broken"]].contains(bytes))
   }
 
@@ -61,10 +73,10 @@ struct WALRepairCrashTests {
     let plan = try WALRepairPlan(disk, path: "demo")
     try #require(!plan.isRefused, "\(plan.verdict)")
     disk.fail(operation, at: count, with: .failed(path: "", operation: "test", reason: "told to"))
-    do { try WALRepair(disk, plan).write(to: "repaired") } catch {}
+    let isDone = Self.isDone { try WALRepair(disk, plan).write(to: "repaired") }
     disk.crash()
     #expect(before.allSatisfy { disk.files[$0.key] == $0.value })
-    guard disk.files.keys.contains(where: { $0.hasPrefix("repaired/") }) else { return }
+    guard isDone || disk.files.keys.contains(where: { $0.hasPrefix("repaired/") }) else { return }
     let result = try WALRepairPlan(InMemoryFileSystem(disk.files), path: "repaired")
     #expect(result.report.parts?.wal?.recordCount == plan.report.parts?.wal?.recordCount)
     guard case .clean = result.verdict else {

@@ -11,6 +11,8 @@ import Replay
 import Testing
 
 /// Whatever is damaged, everything that writes ends with a sound result or with an error.
+///
+/// An error needs a cause: what `verify` finds sound is never refused.
 @Suite
 struct DamagedSourceTests {
   /// A damaged directory or file, below `demo`.
@@ -52,22 +54,34 @@ struct DamagedSourceTests {
   /// Runs a body that may refuse its work, but only for reasons that have a line for people.
   ///
   /// - Returns: Whether it did the work.
-  private func mayRefuse(_ body: () throws -> Void) throws -> Bool {
+  private func work(mayRefuse: Bool, _ body: () throws -> Void) throws -> Bool {
     do {
       try body()
       return true
-    } catch RestoreError.unverified(let path, let reason) {
-      Issue.record("\(path) was written although it is not sound: \(reason)")
-    } catch is FileError {
-    } catch is NotEtcd {
-    } catch is DatabaseRefusal {
-    } catch is MaintenanceRefusal {
-    } catch is ReplayError {
-    } catch is LogMomentError {
-    } catch is RangeError {
-    } catch is BoltBrowserError {
+    } catch let error where mayRefuse {
+      switch error {
+      case is FileError, is NotEtcd, is DatabaseRefusal, is MaintenanceRefusal, is ReplayError,
+        is LogMomentError, is RangeError, is BoltBrowserError:
+        return false
+      default: throw error
+      }
     }
-    return false
+  }
+
+  /// The report on a source that has rows and no error; nil for any other.
+  private func soundReport(_ damage: Damage) throws -> TargetReport? {
+    do {
+      let report = try Verifier(disk(damage), runner: SerialRunner()).verify(damage.path)
+      return report.count(.error) == 0 && report.parts?.backend?.lastRowRevision != nil
+        ? report : nil
+    } catch is NotEtcd {
+      return nil
+    }
+  }
+
+  @Test func `many of the sources must not be refused, and many may`() throws {
+    let soundCount = try Self.damages.count { try soundReport($0) != nil }
+    #expect(soundCount > 30 && Self.damages.count - soundCount > 30)
   }
 
   private func requireSound(_ path: String, _ disk: InMemoryFileSystem) throws {
@@ -82,22 +96,29 @@ struct DamagedSourceTests {
     let founders = try InitialCluster(parsing: "a=http://127.0.0.1:1")
     let disk = disk(damage)
     let before = disk.files
-    let restored = try mayRefuse {
+    let sound = try soundReport(damage)
+    let restored = try work(mayRefuse: sound == nil) {
       let source = try CheckedDatabase(damage.path, on: disk, runner: SerialRunner())
       defer { source.close() }
       try MemberRestore(source, as: founders, on: disk, runner: SerialRunner()).writeAll(to: "new")
     }
     if restored { try requireSound("new/a", disk) }
-    let saved = try mayRefuse {
+    let saved = try work(mayRefuse: sound == nil) {
       let source = try CheckedDatabase(damage.path, on: disk, runner: SerialRunner())
       defer { source.close() }
       _ = try DatabaseBackup(of: source, on: disk, runner: SerialRunner()).write(to: "backup.db")
     }
     if saved { try requireSound("backup.db", disk) }
-    for (name, change) in [("defragmented", .defragment), ("compacted", .compact(at: 2))]
-      as [(String, MaintenanceChange)]
-    {
-      let changed = try mayRefuse {
+    let revision = sound?.parts?.backend?.lastRowRevision ?? 2
+    let isCompacted = sound?.parts?.backend?.scheduledCompactRevision ?? 0 >= revision
+    // A compaction of one member of several would make it differ from the others.
+    let hasOthers = sound?.facts.members.count ?? 0 > 1
+    let changes: [(String, MaintenanceChange, mayRefuse: Bool)] = [
+      ("defragmented", .defragment, sound == nil),
+      ("compacted", .compact(at: revision), sound == nil || isCompacted || hasOthers),
+    ]
+    for (name, change, mayRefuse) in changes {
+      let changed = try work(mayRefuse: mayRefuse) {
         let source = try CheckedDatabase(damage.path, on: disk, runner: SerialRunner())
         defer { source.close() }
         _ = try DatabaseMaintenance(of: source, on: disk, runner: SerialRunner())
@@ -110,17 +131,25 @@ struct DamagedSourceTests {
 
   @Test(arguments: damages) func `keys are exported, or there is a reason`(damage: Damage) throws {
     let disk = disk(damage)
-    let moments: [LogMoment] = [
-      .end, .revision(3), .index(5), .beforeDeletion(of: Array("key".utf8)),
+    let sound = try soundReport(damage)
+    let last = sound?.parts?.backend?.lastRowRevision ?? 3
+    // The other moments may lie before a compaction, or before the beginning of the log.
+    let moments: [(LogMoment, mayRefuse: Bool)] = [
+      (.end, sound == nil), (.revision(last), sound == nil), (.revision(3), true),
+      (.index(5), true), (.beforeDeletion(of: Array("key".utf8)), true),
     ]
-    for moment in moments {
-      _ = try mayRefuse {
+    for (moment, mayRefuse) in moments {
+      _ = try work(mayRefuse: mayRefuse) {
         let keys = try ExportQuery(damage.path, .all, at: moment)
           .run(on: disk, progress: SilentProgress())
         for key in keys.keys { _ = try keys.pair(of: key) }
+        #expect(mayRefuse || keys.damage.isEmpty, "\(moment)")
+        if !mayRefuse, case .revision = moment {
+          #expect(keys.keys.count == sound?.parts?.backend?.keyCount)
+        }
       }
     }
-    _ = try mayRefuse {
+    _ = try work(mayRefuse: true) {
       _ = try ReplayedState.changes(
         of: .all,
         through: .max,

@@ -44,6 +44,7 @@ struct UnconditionalPutTests {
 
   @Test func `every cut ends in a put or in none`() {
     let bytes = data(user: "alice")
+    #expect(UnconditionalPut(decoding: bytes.rawSpan) != nil)
     for count in 0..<bytes.count {
       let cut = Array(bytes[..<count])
       guard let put = UnconditionalPut(decoding: cut.rawSpan) else { continue }

@@ -66,6 +66,7 @@ struct KubectlTests {
   }
 
   @Test func `the filter of a selection passes all its objects, and not all others`() throws {
+    #expect(cluster.printed.count { SelectionFilter($0.0) != nil } > 10)
     for (kind, _) in cluster.printed {
       guard let filter = SelectionFilter(kind) else { continue }
       let keys = cluster.pairs.map { Array("/other".utf8) + $0.key }.filter {

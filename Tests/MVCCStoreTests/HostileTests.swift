@@ -13,8 +13,13 @@ import Testing
 /// Rows that no store would write, in an otherwise sound database.
 @Suite
 struct HostileTests {
-  @Test(arguments: 0..<60)
-  func `rows of any numbers give answers or errors, and no trap`(seed: Int) throws {
+  @Test func `rows of any numbers give answers or errors, and no trap`() throws {
+    let openedCount = try (0..<60).count { try opens(seed: $0) }
+    #expect((1..<60).contains(openedCount))
+  }
+
+  /// Makes a database of random rows and uses it; returns whether a store could be opened on it.
+  private func opens(seed: Int) throws -> Bool {
     var random = SeededGenerator(seed: UInt64(seed))
     let files = InMemoryFileSystem()
     let options = BackendOptions { $0.storage.growthByteCount = 1 << 14 }
@@ -35,8 +40,9 @@ struct HostileTests {
     try backend.close()
     do {
       try use(StoreStage(files: files))
+      return true
     } catch is KVError {
-      // An error is a correct result here.
+      return false
     }
   }
 

@@ -6,7 +6,7 @@ import ToolDriver
 @testable import Explaining
 
 /// The commands that explanations print in general form, carried out on damaged directories.
-@Suite(.serialized, .enabled(if: Release.isLab, "\(Release.labReason)"))
+@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct AdviceTests {
   private let scratch: Scratch
   private let member: AdvisedMember

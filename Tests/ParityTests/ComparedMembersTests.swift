@@ -54,7 +54,7 @@ private struct Comparison: Decodable {
 }
 
 /// Real clusters of three, stopped, damaged and brought back.
-@Suite(.serialized, .enabled(if: Release.isLab, "\(Release.labReason)"))
+@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct ComparedMembersTests {
   /// A cluster that was killed under load, one member after another.
   private func killedCluster(_ release: Release, _ scratch: Scratch) throws -> PeerCluster {
@@ -79,7 +79,7 @@ struct ComparedMembersTests {
     try file.close()
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 1))
   func `a healthy cluster stopped under load shows no difference, and keeps what it confirmed`(
     release: Release
   ) throws {
@@ -93,7 +93,7 @@ struct ComparedMembersTests {
     #expect(try cluster.keys(0).isSuperset(of: cluster.confirmedKeys()))
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 0))
   func `a value that changed on disk is found with its revision, key and entry`(
     release: Release
   ) throws {
@@ -129,7 +129,7 @@ struct ComparedMembersTests {
     return try #require(digits.flatMap { UInt64($0) })
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 1))
   func `a damaged member is replaced by the printed commands`(release: Release) throws {
     let scratch = try Scratch()
     let cluster = try killedCluster(release, scratch)
@@ -150,7 +150,7 @@ struct ComparedMembersTests {
     }
   }
 
-  @Test(arguments: Release.allCases, 2...3)
+  @Test(arguments: Lab.releases(turn: 0), Lab.sample(1, of: [2, 3], caller: "databases"))
   func `damaged databases are made again from the logs, and nothing is lost`(
     release: Release,
     count: Int
@@ -168,7 +168,7 @@ struct ComparedMembersTests {
     try cluster.control(0, "put", "after", "it")
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 1))
   func `the database of a member that is behind serves those whose logs were purged`(
     release: Release
   ) throws {
@@ -196,7 +196,7 @@ struct ComparedMembersTests {
     try cluster.control(0, "put", "after", "it")
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 0))
   func `without a quorum the best member fills the others, and nothing is lost`(
     release: Release
   ) throws {
@@ -221,7 +221,7 @@ struct ComparedMembersTests {
     try cluster.control(0, "put", "after", "it")
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 1))
   func `a database alone is restored by the printed commands, and loses what is said`(
     release: Release
   ) throws {

@@ -7,7 +7,7 @@ import ToolDriver
 ///
 /// The database is made to lag far behind the log, so that much of the log may be lost in a way that
 /// only the log shows.
-@Suite(.serialized, .enabled(if: Release.isLab, "\(Release.labReason)"))
+@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct DamagedLogTests {
   /// One way to damage the last segment of a log.
   struct Damage: Sendable {
@@ -39,7 +39,7 @@ struct DamagedLogTests {
   /// Keys that every member under test was given.
   private static let keyCount = 60
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 0))
   func `etcd serves what is repaired, and does not serve whole what is refused`(
     release: Release
   ) throws {

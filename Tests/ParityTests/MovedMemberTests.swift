@@ -6,9 +6,9 @@ import Testing
 import ToolDriver
 
 /// Members that were told new peer URLs by `assay repair`, with real servers started on them.
-@Suite(.serialized, .enabled(if: Release.isLab, "\(Release.labReason)"))
+@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct MovedMemberTests {
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 1))
   func `a cluster whose hosts have all moved starts again and keeps its keys`(
     release: Release
   ) throws {

@@ -11,10 +11,6 @@ enum Release: String, CaseIterable, Sendable {
 
   /// Whether `Tools/check peers` or `Tools/check lab` asked for these tests.
   static let isWanted = ["1", "lab"].contains(ProcessInfo.processInfo.environment["ASSAY_PEERS"])
-  /// Whether `Tools/check lab` asked for the suites that start hundreds of servers.
-  static let isLab = ProcessInfo.processInfo.environment["ASSAY_PEERS"] == "lab"
-  /// What a test run without the lab says.
-  static let labReason = "starts hundreds of real servers: run Tools/check lab"
   /// What a test run without peers says.
   static let reason = "needs real etcd: run Tools/check peers"
 

@@ -6,7 +6,7 @@ import ToolDriver
 
 /// What `assay verify` prints as steps, carried out as an operator would, with a server started on
 /// the result.
-@Suite(.serialized, .enabled(if: Release.isLab, "\(Release.labReason)"))
+@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct PrintedStepsTests {
   /// Number of directories to treat in parallel; most of the time is waiting for servers.
   private static let runner = ThreadRunner(workerCount: 8)
@@ -28,7 +28,7 @@ struct PrintedStepsTests {
     "gives all files to user",
   ]
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 0))
   func `after the printed steps a server has what they keep, and answers writes`(
     release: Release
   ) throws {
@@ -37,8 +37,8 @@ struct PrintedStepsTests {
     let members = try [true, false].map { hasSnapshots in
       try StartTrial.member(server, scratch.path("b\(hasSnapshots)"), hasSnapshots: hasSnapshots)
     }
-    let damages =
-      StartDamage.remedied + StartDamage.files + StartDamage.log + StartDamage.database
+    let damages = [StartDamage.remedied, StartDamage.files, StartDamage.log, StartDamage.database]
+      .flatMap { Lab.sample(2, of: $0) }
     var failures: [String] = []
     var carriedOut: Set<String> = []
     Self.runner.inOrder(damages.count) { place -> (failure: String?, purposes: [String]) in
@@ -63,10 +63,10 @@ struct PrintedStepsTests {
     let missing = Self.purposes.filter { purpose in
       !carriedOut.contains { $0.hasPrefix(purpose) }
     }
-    #expect(missing == [], "never printed")
+    #expect(Lab.isWhole ? missing.isEmpty : !carriedOut.isEmpty, "never printed: \(missing)")
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 1))
   func `a first start that ended before its first entry is made anew`(release: Release) throws {
     let scratch = try Scratch()
     let server = ServerRelease(version: release.rawValue, program: release.program("etcd"))
@@ -82,7 +82,7 @@ struct PrintedStepsTests {
     #expect(end == .serves(revision: 1, keyCount: 0, firstAnswered: 1))
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 0))
   func `a member is replaced by the steps for its own directory`(release: Release) throws {
     let scratch = try Scratch()
     let cluster = PeerCluster(release, in: scratch.path)
@@ -110,7 +110,7 @@ struct PrintedStepsTests {
     try cluster.control(1, "put", "after", "it")
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 1))
   func `a removed member joins again by the steps for its old directory`(release: Release) throws {
     let scratch = try Scratch()
     let cluster = PeerCluster(release, in: scratch.path)
@@ -130,7 +130,7 @@ struct PrintedStepsTests {
     #expect(try cluster.control(1, "member", "list").split(separator: "\n").count == 3)
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 0))
   func `a member without space takes writes again after the steps`(release: Release) throws {
     let scratch = try Scratch()
     let cluster = PeerCluster(release, in: scratch.path, names: ["m1"])
@@ -154,7 +154,7 @@ struct PrintedStepsTests {
     #expect(try cluster.keys(0) == ["small", "large", "after"])
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 1))
   func `a backup without its digest is restored by the steps`(release: Release) throws {
     let scratch = try Scratch()
     let server = ServerRelease(version: release.rawValue, program: release.program("etcd"))

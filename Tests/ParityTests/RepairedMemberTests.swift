@@ -11,35 +11,41 @@ import Testing
 import ToolDriver
 
 /// Members that `assay repair` has made from damaged ones, with a real server started on each.
-@Suite(.serialized, .enabled(if: Release.isLab, "\(Release.labReason)"))
+@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct RepairedMemberTests {
   /// Damage after which nothing proves what the member held.
   private static let helpless: Set<String> = ["only snapshot files are left"]
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 0))
   func `a server has what the plan promised, whatever was damaged`(release: Release) throws {
-    let damages =
-      StartDamage.remedied + StartDamage.files + StartDamage.log + StartDamage.database
-      + StartDamage.tails
-    let refused = try check(damages, release)
-    #expect(Set(refused) == Self.helpless)
+    let kinds: [[StartDamage]] = [
+      StartDamage.remedied, StartDamage.files, StartDamage.log, StartDamage.database,
+      StartDamage.tails,
+    ]
+    let damages = kinds.flatMap { Lab.sample(2, of: $0) }
+    let ends = try check(damages, release)
+    #expect(Set(ends.refused) == Self.helpless.intersection(damages.map(\.name)))
+    #expect(ends.repairedCount > 0)
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 1))
   func `a server has what the plan promised after random damage`(release: Release) throws {
-    let seed = UInt64.random(in: 0...UInt64.max)
-    let damages = (0..<60).map { StartDamage.random(seed: seed, number: $0) }
-    let refused = try check(damages, release)
-    print("seed \(seed): \(refused.count) of \(damages.count) were not repaired")
+    let damages = (0..<(Lab.isWhole ? 60 : 6)).map {
+      StartDamage.random(seed: Lab.seed, number: $0)
+    }
+    let ends = try check(damages, release)
+    // One file is damaged, so the log or the database is left to make a member from.
+    #expect(ends.refused == [])
+    #expect(ends.repairedCount > 0, "seed \(Lab.seed)")
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 0))
   func `a member of a cluster continues after a repair with the others as proof`(
     release: Release
   ) throws {
-    let seed = UInt64.random(in: 0...UInt64.max)
-    var refusedCount = 0
-    for number in 0..<10 {
+    var repairedCount = 0
+    // Damage may fall on bytes that nothing reads. A sample goes on until one needs a repair.
+    for number in 0..<10 where Lab.isWhole || repairedCount == 0 {
       let scratch = try Scratch()
       let cluster = PeerCluster(release, in: scratch.path)
       try cluster.start(0, 1, 2)
@@ -48,7 +54,7 @@ struct RepairedMemberTests {
       cluster.kill()
       for client in clients { client.waitUntilExit() }
       let paths = cluster.members.map { "\(cluster.folder)/\($0.name)" }
-      let damage = StartDamage.random(seed: seed, number: number)
+      let damage = StartDamage.random(seed: Lab.seed, number: number)
       try damage.damage(DamagedMember(path: paths[1]))
 
       let plan = try RepairPlanner(DiskFileSystem(), runner: SerialRunner())
@@ -56,12 +62,11 @@ struct RepairedMemberTests {
       switch plan.verdict {
       case .sound: break
       case .refused(let refusal):
-        print("\(damage.name): not repaired: \(refusal.reason)")
-        refusedCount += 1
+        Issue.record("\(damage.name): not repaired: \(refusal.reason)")
         continue
       case .repair(let steps, _):
-        print("\(damage.name): \(steps.map(\.action))")
-        #expect(!plan.losesData)
+        repairedCount += 1
+        #expect(!plan.losesData, "\(damage.name): \(steps.map(\.action))")
         try Repair(plan, on: DiskFileSystem(), runner: SerialRunner()).write(to: paths[1] + ".new")
         try FileManager.default.removeItem(atPath: paths[1])
         try FileManager.default.moveItem(atPath: paths[1] + ".new", toPath: paths[1])
@@ -81,10 +86,10 @@ struct RepairedMemberTests {
       }
       #expect(hashes[0] != nil && Set(hashes).count == 1, "\(damage.name): \(hashes)")
     }
-    #expect(refusedCount == 0, "seed \(seed)")
+    #expect(repairedCount > 0, "seed \(Lab.seed)")
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 1))
   func `users can log in to a database that was written anew from the log`(
     release: Release
   ) throws {
@@ -116,7 +121,7 @@ struct RepairedMemberTests {
     #expect(try again.control("get", "k199", user: "root:secret").contains("v"))
   }
 
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 0))
   func `a server runs on the rest of a database that no log can replace`(
     release: Release
   ) throws {
@@ -171,8 +176,11 @@ struct RepairedMemberTests {
 
   /// Repairs a member after each damage, and starts a server on it.
   ///
-  /// - Returns: The damages after which it was not repaired.
-  private func check(_ damages: [StartDamage], _ release: Release) throws -> [String] {
+  /// - Returns: The damages after which a repair was refused, and the number of repairs.
+  private func check(
+    _ damages: [StartDamage],
+    _ release: Release
+  ) throws -> (refused: [String], repairedCount: Int) {
     let scratch = try Scratch()
     let server = ServerRelease(version: release.rawValue, program: release.program("etcd"))
     let members = try [true, false].map { hasSnapshots in
@@ -180,6 +188,7 @@ struct RepairedMemberTests {
     }
     var failures: [String] = []
     var refused: [String] = []
+    var repairedCount = 0
     ThreadRunner(workerCount: 8).inOrder(damages.count) { place in
       let damage = damages[place]
       let path = scratch.path("damaged-\(place)")
@@ -191,7 +200,7 @@ struct RepairedMemberTests {
       } catch { return (damage.name, .failed("\(error)")) }
     } consume: { (name: String, end: RepairTrial.End) in
       switch end {
-      case .kept: break
+      case .kept(let isRepaired): repairedCount += isRepaired ? 1 : 0
       case .refused(let reason):
         print("\(name): not repaired: \(reason)")
         refused.append(name)
@@ -200,7 +209,7 @@ struct RepairedMemberTests {
       return true
     }
     #expect(failures == [])
-    return refused
+    return (refused, repairedCount)
   }
 }
 
@@ -228,14 +237,12 @@ extension StartDamage {
     StartDamage("case \(number) of seed \(seed)", hasSnapshots: number % 2 == 0) { member in
       var mutator = Mutator(seed: seed, number: number)
       let segments = try member.segments()
-      switch mutator.below(5) {
+      let snapshots = try member.snapshots()
+      switch mutator.below(snapshots.isEmpty ? 4 : 5) {
       case 0...1: try member.edit(member.database) { mutator.mutate(&$0) }
       case 2...3:
         try member.editRecords(segments[mutator.below(segments.count)]) { mutator.mutate(&$0) }
-      default:
-        let files = try member.snapshots()
-        guard !files.isEmpty else { return }
-        try member.edit(files[mutator.below(files.count)]) { mutator.mutate(&$0) }
+      default: try member.edit(snapshots[mutator.below(snapshots.count)]) { mutator.mutate(&$0) }
       }
     }
   }
@@ -244,8 +251,8 @@ extension StartDamage {
 /// The repair of one directory, and the start of a server on the result.
 private struct RepairTrial {
   enum End {
-    /// The server has what was promised.
-    case kept
+    /// The server has what was promised, after a repair or without the need for one.
+    case kept(isRepaired: Bool)
     /// The directory was not repaired, and why.
     case refused(String)
     /// Something is wrong with the result.
@@ -296,7 +303,7 @@ private struct RepairTrial {
     guard losesData || revision >= 41 && count == 7 else {
       return .failed("\(done): revision \(revision) with \(count) keys, and no loss was told")
     }
-    guard let promise else { return .kept }
+    guard let promise else { return .kept(isRepaired: false) }
     guard revision >= promise.revision else {
       return .failed("\(done): revision \(revision), not \(promise.revision)")
     }
@@ -304,6 +311,6 @@ private struct RepairTrial {
     guard promise.hashKV == nil || hash == "\(promise.hashKV ?? 0)" else {
       return .failed("\(done): hash \(hash), not \(promise.hashKV ?? 0)")
     }
-    return .kept
+    return .kept(isRepaired: true)
   }
 }

@@ -6,7 +6,7 @@ import Testing
 import ToolDriver
 
 /// The catalogue of messages beside the programs that print them.
-@Suite(.serialized, .enabled(if: Release.isLab, "\(Release.labReason)"))
+@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct ServerMessageTests {
   /// A directory that no server starts on, and what its log must be explained as.
   struct Start: Sendable, CustomTestStringConvertible {
@@ -39,7 +39,7 @@ struct ServerMessageTests {
     ].map { Start(damage: $0.0, id: $0.1) }
   }
 
-  @Test(arguments: Start.all, Release.allCases)
+  @Test(arguments: Lab.sample(4, of: Start.all, caller: "messages"), Lab.releases(turn: 1))
   func `the log of a server that does not start is explained`(
     start: Start,
     release: Release
@@ -106,7 +106,7 @@ struct ServerMessageTests {
   }
 }
 
-@Suite(.enabled(if: Release.isLab, "\(Release.labReason)"))
+@Suite(.enabled(if: Release.isWanted, "\(Release.reason)"))
 struct CatalogueWordTests {
   /// Messages that came to a minor release, or left it, with a patch of its own, and such as are put
   /// together from parts or belong to another architecture.
@@ -162,13 +162,13 @@ struct CatalogueWordTests {
   ]
 
   /// Programs hold their messages as they are, between the values that are put in.
-  @Test(arguments: Release.allCases)
+  @Test(arguments: Lab.releases(turn: 0))
   func `a release says what the catalogue says it does`(release: Release) throws {
     let programs = try ["etcd", "etcdctl", "etcdutl"].map(release.program)
       .filter(Tool.isExecutable).map { try Data(contentsOf: URL(fileURLWithPath: $0)) }
     let messages = Catalogue.explanations.flatMap(\.messages)
       .filter { $0.program == .server || $0.program == .tool }
-    let wrong = messages.filter { message in
+    let wrong = Lab.sample(40, of: messages).filter { message in
       let parts = message.text.split(separator: "…")
         .map { $0.trimmingCharacters(in: .whitespaces) }.filter { $0.count > 3 }
       let isThere = parts.allSatisfy { part in

@@ -7,7 +7,7 @@ internal import ToolDriver
 /// Real servers take over the disks of a simulated cluster.
 @Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct SimulatedClusterTests {
-  @Test(arguments: 0..<(Release.isLab ? 60 : 6))
+  @Test(arguments: 0..<(Lab.isWhole ? 60 : 6))
   func `etcd serves all that a simulated cluster had acknowledged when its power failed`(seed: Int)
     throws
   {

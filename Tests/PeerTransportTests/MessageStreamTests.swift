@@ -78,13 +78,16 @@ struct MessageStreamTests {
   func `a changed bit gives other messages or an error, never a crash`() {
     for kind in StreamKind.allCases {
       let bytes = Self.encoded(kind, .v3_5)
+      var readCount = 0
       for bit in 0..<bytes.count * 8 {
         var damaged = bytes
         damaged[bit / 8] ^= 1 << UInt8(bit % 8)
         var decoder = MessageStreamDecoder(kind, from: 1, to: 2)
         let messages = try? decoder.read(damaged)
         #expect(messages?.count ?? 0 <= bytes.count)
+        if messages?.isEmpty == false { readCount += 1 }
       }
+      #expect((1..<bytes.count * 8).contains(readCount))
     }
   }
 

@@ -31,6 +31,7 @@ struct ConfChangerTests {
   @Test func `after each membership change, old and new quorums overlap`()
     throws
   {
+    var changedCount = 0
     for seed in 0..<100 as Range<UInt64> {
       var random = SeededGenerator(seed: seed)
       var tracker = ProgressTracker(window: Self.window)
@@ -57,8 +58,10 @@ struct ConfChangerTests {
         }
         tracker.adopt(changer)
         try restores(tracker.config)
+        changedCount += 1
       }
     }
+    #expect(changedCount > 500)
   }
 
   /// Checks that a membership can be restored from the form that snapshots store.

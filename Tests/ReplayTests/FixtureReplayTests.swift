@@ -247,6 +247,7 @@ struct HostileEntryTests {
       } catch let error as ApplyError {
         endCount += error.message.isEmpty ? 1000 : 1
       } catch {
+        Issue.record(error)
         return false
       }
       _ = Result { try machine.close() }
@@ -255,6 +256,7 @@ struct HostileEntryTests {
         index = 0
         return true
       } catch {
+        Issue.record(error)
         return false
       }
     }

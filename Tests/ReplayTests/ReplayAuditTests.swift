@@ -59,24 +59,29 @@ struct ReplayAuditTests {
 
   /// The replay of `verify` ends with the last entry that the database has applied, that of
   /// `replay` with the log.
-  @Test(arguments: DatabaseRecipe.all.map(\.name) + DamageRecipe.all.map(\.name))
-  func `verify finds what replay finds`(name: String) throws {
-    let made =
-      DatabaseRecipe.all.first { $0.name == name }?.files()
-      ?? DamageRecipe.all.first { $0.name == name }?.files()
-    let files = InMemoryFileSystem(made ?? [:])
-    guard made?.keys.contains(where: { $0.hasPrefix("member/wal/") }) == true,
-      made?.keys.contains("member/snap/db") == true
-    else { return }
-    let replay: ReplayReport
-    do {
-      replay = try Replayer(files).replay("/")
-    } catch is ReplayError {
-      return
+  @Test func `verify finds what replay finds`() throws {
+    let damaged =
+      DatabaseRecipe.all.map { ($0.name, $0.files()) }
+      + DamageRecipe.all.map { ($0.name, $0.files()) }
+    var (sameCount, differentCount) = (0, 0)
+    for (name, made) in damaged
+    where made["member/snap/db"] != nil && made.keys.contains(where: { $0.hasSuffix(".wal") }) {
+      let files = InMemoryFileSystem(made)
+      let report = try verified(files)
+      do {
+        let replay = try Replayer(files).replay("/")
+        let isDifferent = replay.differentCount > 0 || replay.staleIndex != nil
+        if report.parts?.backend == nil {
+          #expect(!report.findings.isEmpty, "\(name): no database is read, and nothing says why")
+          continue
+        }
+        #expect(isDifferent == !report.replayed.isEmpty, "\(name): \(report.replayed)")
+        if isDifferent { differentCount += 1 } else { sameCount += 1 }
+      } catch let error as ReplayError {
+        let claimsProof = report.summaries.contains { $0.text.hasPrefix("all ") }
+        #expect(!report.findings.isEmpty && !claimsProof, "\(name): \(error.message)")
+      }
     }
-    let report = try verified(files)
-    guard report.parts?.backend != nil else { return }
-    let isDifferent = replay.differentCount > 0 || replay.staleIndex != nil
-    #expect(isDifferent == !report.replayed.isEmpty, "\(report.replayed)")
+    #expect(sameCount > 5 && differentCount > 30, "\(sameCount) same, \(differentCount) different")
   }
 }

@@ -51,6 +51,7 @@ struct ReportPageTests {
   }
 
   @Test func `every damaged page is marked on the map`() throws {
+    var markedCount = 0
     for recipe in DatabaseRecipe.all {
       let files = recipe.files()
       let (page, reports) = try draw(files, [recipe.target(of: files)])
@@ -58,11 +59,14 @@ struct ReportPageTests {
       for finding in reports[0].groups.flatMap(\.causes) where finding.severity > .notice {
         guard let number = finding.place.page, number < states.count else { continue }
         #expect([.damaged, .missing].contains(states[Int(number)]), "\(recipe.name)")
+        markedCount += 1
       }
     }
+    #expect(markedCount > 10)
   }
 
   @Test func `the verdict and the first command come before everything else`() throws {
+    var commandCount = 0
     for recipe in DamageRecipe.all where recipe.subject == .directory {
       let (page, reports) = try draw(recipe.files())
       let header = part(of: page, "<body>\n<header", "</header>")
@@ -70,7 +74,9 @@ struct ReportPageTests {
       guard let step = reports[0].groups.flatMap(\.steps).first else { continue }
       let command: Markup = "\(step.command.text)"
       #expect(Array(part(of: header, "<pre>", "</pre>").utf8) == command.bytes)
+      commandCount += 1
     }
+    #expect(commandCount > 10)
   }
 
   @Test func `damage in a segment is on the timeline`() throws {

@@ -28,7 +28,10 @@ struct HostileDatabaseTests {
       let file = InMemoryFileSystem(["db": bytes])
       do {
         _ = try RowCheck.run("db", on: file, runner: SerialRunner())
-      } catch is NotEtcd {}
+      } catch let error as NotEtcd {
+        // One bit can change the name of a bucket, but it cannot spoil both meta pages.
+        #expect(error.message.contains("not etcd's"), "byte \(offset): \(error.message)")
+      }
     }
   }
 

@@ -74,13 +74,12 @@ struct MemberRepairTests {
     #expect(after.plan?.summary == "Start m1, m2 and m3: no committed entry is missing.")
   }
 
-  @Test(arguments: Damage.allCases, 2...3)
+  /// A database that is only missing is no damage: its server makes it again.
+  @Test(arguments: Damage.allCases.filter { $0 != .missing }, 2...3)
   func `damaged databases cost nothing if the logs reach back to the first entry`(
     damage: Damage,
     count: Int
   ) throws {
-    // A database that is only missing is no damage: its server makes it again.
-    guard damage != .missing else { return }
     var directories = MembersRecipe.healthy
     if count == 2 { directories[2].image.rollBack(to: 10) }
     try checkNothingIsLost(try files(damage, of: 0..<count, in: directories))

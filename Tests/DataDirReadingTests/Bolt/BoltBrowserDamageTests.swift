@@ -126,15 +126,19 @@ struct BoltBrowserDamageTests {
   @Test func `no flipped bit of a small file causes a crash`() throws {
     let file = variedImage().encoded()
     let used = file.indices.filter { file[$0] != 0 || $0 % 512 < 64 }
-    for (turn, place) in used.enumerated() {
+    let readCount = try used.enumerated().count { turn, place in
       var damaged = file
       damaged[place] ^= 1 << (turn % 8)
-      try lookAtEverything(damaged)
+      return try lookAtEverything(damaged)
     }
+    #expect(readCount > used.count / 2)
   }
 
   /// Does what all `bolt` commands do; only the browser's own errors may be thrown.
-  private func lookAtEverything(_ file: [UInt8]) throws {
+  ///
+  /// - Returns: Whether none was.
+  @discardableResult
+  private func lookAtEverything(_ file: [UInt8]) throws -> Bool {
     do {
       let browser = try browse(file)
       for page in 0..<min(browser.filePageCount, 4) {
@@ -145,8 +149,10 @@ struct BoltBrowserDamageTests {
       var damage: [BoltDamage] = []
       let bucket = try browser.findBucket([Array("many".utf8)], damage: &damage)
       _ = try browser.findItem(Array("k120".utf8), in: bucket, damage: &damage)
+      return true
     } catch let error as BoltBrowserError {
       #expect(!error.message.isEmpty)
+      return false
     }
   }
 }

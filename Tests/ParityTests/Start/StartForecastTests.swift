@@ -9,27 +9,29 @@ import Testing
 import ToolDriver
 
 /// The forecast of a start beside the starts of real servers.
-@Suite(.serialized, .enabled(if: Release.isLab, "\(Release.labReason)"))
+@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct StartForecastTests {
   /// Number of servers to run in parallel; most of their time is waiting.
   private static let runner = ThreadRunner(workerCount: 12)
   /// Writes that a trial asks for before it gives up.
   private static let writeCount = 8
 
-  @Test(arguments: ServerRelease.all)
+  @Test(arguments: Lab.sample(1, of: ServerRelease.all, caller: "directories"))
   func `each release starts on a damaged directory as the forecast has it`(
     release: ServerRelease
   ) throws {
-    let damages = StartDamage.files + StartDamage.log + StartDamage.database
+    let damages = [StartDamage.files, StartDamage.log, StartDamage.database].flatMap {
+      Lab.sample(3, of: $0, caller: release.version)
+    }
     let disagreements = try Self.disagreements(release, damages)
     #expect(disagreements == [])
   }
 
-  @Test(arguments: ServerRelease.all)
+  @Test(arguments: Lab.sample(1, of: ServerRelease.all, caller: "tails"))
   func `what is said about a damaged end of the log is what each release does`(
     release: ServerRelease
   ) throws {
-    let disagreements = try Self.disagreements(release, StartDamage.tails)
+    let disagreements = try Self.disagreements(release, Lab.sample(6, of: StartDamage.tails))
     #expect(disagreements == [])
   }
 
