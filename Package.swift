@@ -164,11 +164,13 @@ let package = Package(
     module("DataDir/Replay", engines + directory),
     module("DataDir/DataDirWriting", member + directory + ["Replay"]),
     module("DataDir/KubernetesObjects", cores + ["DataDirReading"]),
-    module("DataDir/DataDirRepair", member + directory + ["DataDirWriting", "Replay"]),
+    module("DataDir/RepairAudit", formats + directory),
+    module("DataDir/DataDirRepair", member + directory + ["DataDirWriting", "RepairAudit", "Replay"]),
     module(
       "DataDir/AssayKit",
       member + directory + [
-        "DataDirComparison", "DataDirRepair", "DataDirWriting", "Replay", "SystemIO",
+        "DataDirComparison", "DataDirRepair", "DataDirWriting", "KubernetesObjects", "RepairAudit",
+ "Replay", "SystemIO",
       ]
     ),
 
@@ -234,8 +236,14 @@ let package = Package(
       ]
     ),
     support(
+      "RepairLaws",
+      member + directory + [
+        "DataDirRepair", "DataDirWriting", "EtcdMember", "MemberDriver", "PropertyTesting", "RepairAudit",
+      ]
+    ),
+    support(
       "LawCatalog",
-      cores + ["EtcdSimulation", "PropertyTesting", "Simulation", "StateLaws", "StorageLaws"]
+      cores + ["EtcdSimulation", "PropertyTesting", "RepairLaws", "Simulation", "StateLaws", "StorageLaws"]
     ),
     support(
       "TestedPrograms",
@@ -292,7 +300,7 @@ let package = Package(
     ),
     tests(
       "DataDirRepair",
-      formats + directory + ["DamageRecipes", "DataDirRepair", "FileImages", "SystemIO"]
+      formats + directory + ["DamageRecipes", "DataDirRepair", "FileImages", "PropertyTesting", "RepairAudit", "RepairLaws", "Replay", "SystemIO"]
     ),
     tests(
       "DataDirWriting",

@@ -7,6 +7,7 @@ import DataDirRepair
 import Environment
 import FileImages
 import Findings
+import RepairAudit
 import SchemaFormat
 import TestSupport
 import Testing
@@ -16,18 +17,21 @@ import Testing
 struct DatabaseSalvageTests {
   /// The result of one salvage.
   private struct Result {
-    var report: SalvageReport
+    var report: JoinedDatabase
+    var losses: [DataLoss]
     var rows: [Revision: (key: [UInt8], value: [UInt8])]
     var findings: [Finding]
   }
 
   private func salvage(_ bytes: [UInt8]) throws -> Result {
     let files = InMemoryFileSystem([SalvageWorld.path: bytes])
-    let salvage = try DatabaseSalvage(SalvageWorld.path, on: files)
+    let salvage = try JoinedDatabase(SalvageWorld.path, on: files)
     try salvage.write(to: "/new", on: files).sync()
     let report = try Verifier(files, runner: SerialRunner()).verify("/new")
     return Result(
-      report: salvage.report,
+      report: salvage,
+      losses: try LossAudit(of: try DirectoryCheck(files, runner: SerialRunner()).run(SalvageWorld.path), on: files)
+.losses(of: salvage.result(lastIndex: salvage.consistentIndex)),
       rows: try files.salvagedRows("/new"),
       findings: report.findings.filter { $0.severity == .error }
     )
@@ -45,9 +49,9 @@ struct DatabaseSalvageTests {
       #expect(world.hasLongValues || row.value == former?.encodedValue, comment)
     }
     let returned = result.rows.keys.filter { world.rows[$0] == nil }
-    #expect(returned.count <= result.report.likelyRowCount, comment)
+    #expect(returned.count <= result.report.counts.freePages, comment)
     #expect(
-      result.rows.count == result.report.certainRowCount + result.report.likelyRowCount,
+      result.rows.count == result.report.counts.own + result.report.counts.freePages,
       comment
     )
     let lost = world.rows.keys.filter { revision in
@@ -59,7 +63,7 @@ struct DatabaseSalvageTests {
       let isSeen = result.rows.keys.contains { $0.main == revision.main && $0 > revision }
       let isPartial = result.rows.keys.contains { $0.main == revision.main }
       guard isSeen || !isPartial else { continue }
-      let isListed = result.report.lostRevisions.contains { $0.contains(revision.main) }
+      let isListed = result.losses.lostRevisions.contains { $0.contains(revision.main) }
       #expect(isListed, "\(comment): revision \(revision)")
     }
   }
@@ -70,8 +74,8 @@ struct DatabaseSalvageTests {
     let result = try salvage(world.bytes)
     try check(result, world, "seed \(seed)")
     #expect(result.rows.count == world.rows.count)
-    #expect(result.report.likelyRowCount == 0)
-    #expect(result.report.lostRevisions == [])
+    #expect(result.report.counts.freePages == 0)
+    #expect(result.losses == [])
     #expect(result.findings.isEmpty)
   }
 
@@ -101,7 +105,7 @@ struct DatabaseSalvageTests {
       do {
         result = try salvage(image.bytes)
       } catch {
-        #expect("\(error)".contains("tells which entries"), comment)
+        #expect((error as? RepairRefusal)?.reason.contains("tells which entries") == true, comment)
         continue
       }
       salvagedCount += 1
@@ -141,7 +145,7 @@ struct DatabaseSalvageTests {
     var image = EtcdImage(StoreHistory.sample())
     image.meta = []
     let files = InMemoryFileSystem([SalvageWorld.path: image.encoded])
-    #expect(throws: (any Error).self) { try DatabaseSalvage(SalvageWorld.path, on: files) }
+    #expect(throws: (any Error).self) { try JoinedDatabase(SalvageWorld.path, on: files) }
   }
 
   @Test(arguments: 0..<4)
@@ -158,12 +162,19 @@ struct DatabaseSalvageTests {
         bytes[page + offset] = UInt8(truncatingIfNeeded: random.next())
       }
       let files = InMemoryFileSystem([SalvageWorld.path: bytes])
-      guard let salvage = try? DatabaseSalvage(SalvageWorld.path, on: files) else { continue }
+      guard let salvage = try? JoinedDatabase(SalvageWorld.path, on: files) else { continue }
       try salvage.write(to: "/new", on: files).sync()
       let report = try DatabaseFile.check("/new", on: files, runner: SerialRunner())
       #expect(report.verdict == .clean)
       writtenCount += 1
     }
     #expect(writtenCount > 0)
+  }
+}
+
+extension [DataLoss] {
+  /// The revisions that are declared lost.
+  var lostRevisions: [ClosedRange<Int64>] {
+    flatMap { if case .revisions(let ranges, _) = $0.subject { ranges } else { [ClosedRange<Int64>]() } }
   }
 }

@@ -32,16 +32,16 @@ struct RealLogRepairTests {
   private func isRepaired(cutTo byteCount: Int) throws -> Bool {
     let cut = Array(Self.segment.prefix(byteCount))
     let disk = InMemoryFileSystem(["demo/member/wal/\(Self.segmentName)": cut])
-    let plan = try WALRepairPlan(disk, path: "demo")
+    let plan = try RepairPlan(ofLog: "demo", on: disk)
     if plan.isRefused {
       // Once the log knows the cluster's version, no server starts without the database.
       #expect(plan.report.findings.contains { $0.severity == .error }, "refused at \(byteCount)")
       return false
     }
-    try WALRepair(disk, plan).write(to: "repaired")
+    try plan.cut(on: disk).write(to: "repaired")
     let repaired = try #require(disk.files["repaired/member/wal/\(Self.segmentName)"])
     #expect(cut.starts(with: repaired))
-    let kept = try WALRepairPlan(disk, path: "repaired").report.parts?.wal?.recordCount
+    let kept = try RepairPlan(ofLog: "repaired", on: disk).report.parts?.wal?.recordCount
     #expect(kept == plan.report.parts?.wal?.recordCount)
     guard repaired.count < cut.count else { return false }
     // The part that was cut off has no complete record.

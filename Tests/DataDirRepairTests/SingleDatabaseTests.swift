@@ -8,18 +8,15 @@ import Testing
 /// Repairs of a database without a data directory.
 @Suite
 struct SingleDatabaseTests {
-  private func repair(_ files: InMemoryFileSystem, _ path: String) throws -> [RepairStep] {
+  private func repair(_ files: InMemoryFileSystem, _ path: String) throws -> RepairPlan {
     let before = files.files
     let plan = try RepairPlanner(files, runner: SerialRunner()).plan(path)
-    guard case .repair(let steps, _) = plan.verdict else {
-      Issue.record("\(plan.verdict)")
-      return []
-    }
+    try #require(!plan.steps.isEmpty, "\(plan.verdict)")
     #expect(plan.losesData)
     try Repair(plan, on: files, runner: SerialRunner()).write(to: "/new.db")
     #expect(before.allSatisfy { files.files[$0.key] == $0.value }, "the source changed")
     #expect(files.files.count == before.count + 1)
-    return steps
+    return plan
   }
 
   @Test
@@ -29,8 +26,7 @@ struct SingleDatabaseTests {
     let root = try #require(image.activeMeta.flatMap { image.meta($0)?.root })
     image.patch(root, at: 0, [UInt8](repeating: 0, count: world.pageByteCount))
     let files = InMemoryFileSystem(["/backup.db": image.bytes])
-    let steps = try repair(files, "/backup.db")
-    #expect(steps.map(\.action.localizedPrefix) == ["takes the database back"])
+    #expect(try repair(files, "/backup.db").steps.map(\.name) == ["older-state"])
     let plan = try RepairPlanner(files, runner: SerialRunner()).plan("/new.db")
     guard case .sound = plan.verdict else {
       Issue.record("\(plan.verdict)")
@@ -58,9 +54,9 @@ struct SingleDatabaseTests {
         && !image.page(PageID(UInt64(page))).contains(UInt8(ascii: "{"))
     }
     let files = InMemoryFileSystem(["/backup.db": image.bytes])
-    let steps = try repair(files, "/backup.db")
-    #expect(steps.count == 1 && steps[0].action.contains("from what can be read"))
-    #expect(steps[0].loss?.contains("revisions \(leaf.revisions[0].main)") == true, "\(steps)")
+    let plan = try repair(files, "/backup.db")
+    #expect(plan.steps.map(\.name) == ["join-rows"])
+    #expect(plan.losses.lostRevisions.first?.lowerBound == leaf.revisions[0].main, "\(plan.losses)")
     guard
       case .refused(let refusal) = try RepairPlanner(files, runner: SerialRunner())
         .plan("/new.db").verdict
@@ -70,8 +66,4 @@ struct SingleDatabaseTests {
     }
     #expect(refusal.reason.contains("lacks rows"))
   }
-}
-
-extension String {
-  fileprivate var localizedPrefix: String { split(separator: " ").prefix(4).joined(separator: " ") }
 }

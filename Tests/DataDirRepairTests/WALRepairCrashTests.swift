@@ -53,9 +53,9 @@ struct WALRepairCrashTests {
     count: Int
   ) throws {
     let (disk, path, bytes) = tornDisk()
-    let plan = try WALRepairPlan(disk, path: "demo")
+    let plan = try RepairPlan(ofLog: "demo", on: disk)
     try #require(!plan.isRefused, "\(plan.verdict)")
-    let repair = WALRepair(disk, plan)
+    let repair = try plan.cut(on: disk)
     disk.fail(operation, at: count, with: .failed(path: "", operation: "test", reason: "told to"))
     let isDone = Self.isDone { try repair.repairInPlace() }
     disk.crash()
@@ -70,16 +70,16 @@ struct WALRepairCrashTests {
   ) throws {
     let (disk, _, _) = tornDisk()
     let before = disk.files
-    let plan = try WALRepairPlan(disk, path: "demo")
+    let plan = try RepairPlan(ofLog: "demo", on: disk)
     try #require(!plan.isRefused, "\(plan.verdict)")
     disk.fail(operation, at: count, with: .failed(path: "", operation: "test", reason: "told to"))
-    let isDone = Self.isDone { try WALRepair(disk, plan).write(to: "repaired") }
+    let isDone = Self.isDone { try plan.cut(on: disk).write(to: "repaired") }
     disk.crash()
     #expect(before.allSatisfy { disk.files[$0.key] == $0.value })
     guard isDone || disk.files.keys.contains(where: { $0.hasPrefix("repaired/") }) else { return }
-    let result = try WALRepairPlan(InMemoryFileSystem(disk.files), path: "repaired")
+    let result = try RepairPlan(ofLog: "repaired", on: InMemoryFileSystem(disk.files))
     #expect(result.report.parts?.wal?.recordCount == plan.report.parts?.wal?.recordCount)
-    guard case .clean = result.verdict else {
+    guard case .sound = result.verdict else {
       Issue.record("the new directory is \(result.verdict)")
       return
     }

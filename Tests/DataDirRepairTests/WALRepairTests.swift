@@ -4,6 +4,7 @@ import DataDirReading
 import DataDirRepair
 import Environment
 import Findings
+import RepairAudit
 import SystemIO
 import TestSupport
 import Testing
@@ -46,8 +47,8 @@ struct WALRepairTests {
     let kept = (Self.log.current.frameOffsets + [bytes.count]).last { $0 <= byteCount } ?? 0
     let disk = disk(cut(byteCount))
     let before = disk.files
-    let plan = try WALRepairPlan(disk, path: "/demo")
-    try WALRepair(disk, plan).write(to: "/repaired")
+    let plan = try RepairPlan(ofLog: "/demo", on: disk)
+    try plan.cut(on: disk).write(to: "/repaired")
     let path = "repaired/" + Self.log.lastPath
     #expect(disk.files[path] == Array(bytes.prefix(kept)))
     #expect(disk.files["repaired/member/snap/db.tmp.1"] == [1, 2, 3])
@@ -58,7 +59,7 @@ struct WALRepairTests {
       #expect(disk.files[path + ".broken"] == Array(bytes.prefix(byteCount)))
     }
     #expect(before.allSatisfy { disk.files[$0.key] == $0.value }, "the source changed")
-    #expect(try WALRepairPlan(disk, path: "/repaired").isClean)
+    #expect(try RepairPlan(ofLog: "/repaired", on: disk).isSound)
   }
 
   @Test(arguments: cuts)
@@ -66,7 +67,7 @@ struct WALRepairTests {
     let bytes = Self.log.current.bytes
     let kept = (Self.log.current.frameOffsets + [bytes.count]).last { $0 <= byteCount } ?? 0
     let disk = disk(cut(byteCount))
-    try WALRepair(disk, try WALRepairPlan(disk, path: "/demo")).repairInPlace()
+    try RepairPlan(ofLog: "/demo", on: disk).cut(on: disk).repairInPlace()
     let path = "demo/" + Self.log.lastPath
     #expect(disk.files[path] == Array(bytes.prefix(kept)))
     #expect(
@@ -76,36 +77,41 @@ struct WALRepairTests {
 
   @Test(arguments: 0..<Self.log.current.frameOffsets[2])
   func `a segment without its head is never cut`(byteCount: Int) throws {
-    #expect(try WALRepairPlan(disk(cut(byteCount)), path: "/demo").isRefused)
+    #expect(try RepairPlan(ofLog: "/demo", on: disk(cut(byteCount))).isRefused)
   }
 
   @Test(arguments: WALRecipes.all.filter { $0.consistentIndex == nil })
-  func `damage that is no torn write is refused or left as it is`(recipe: LogRecipe) throws {
+  func `damage that is no torn write is never just cut off`(recipe: LogRecipe) throws {
     let disk = disk(recipe.make())
     disk.set("/demo/member/snap/db", Self.database)
     let before = disk.files
-    let plan = try WALRepairPlan(disk, path: "/demo")
-    #expect(plan.isRefused == (recipe.severity == "error"), "\(plan.verdict)")
-    guard !plan.isRefused else { return }
-    try WALRepair(disk, plan).write(to: "/repaired")
+    let plan = try RepairPlan(ofLog: "/demo", on: disk)
+    if recipe.severity == "error" {
+      #expect(try LogCut(plan, on: disk) == nil, "\(plan.verdict)")
+      guard !plan.isRefused else { return }
+      #expect(plan.steps.map(\.name) == ["new-log"])
+      try Repair(plan, on: disk, runner: SerialRunner()).write(to: "/repaired")
+    } else {
+      try plan.cut(on: disk).write(to: "/repaired")
+    }
     #expect(before.allSatisfy { disk.files[$0.key] == $0.value })
-    #expect(try WALRepairPlan(disk, path: "/repaired").isClean)
+    #expect(try RepairPlan(ofLog: "/repaired", on: disk).isSound)
   }
 
   @Test func `existing files are never overwritten`() throws {
     var files = cut(Self.cuts.upperBound - 3)
     files[Self.log.lastPath + ".broken"] = [9]
     let disk = disk(files)
-    let repair = WALRepair(disk, try WALRepairPlan(disk, path: "/demo"))
+    let repair = try RepairPlan(ofLog: "/demo", on: disk).cut(on: disk)
     let before = disk.files
-    #expect(throws: WALRepairError.self) { try repair.repairInPlace() }
-    #expect(throws: WALRepairError.self) { try repair.write(to: "/repaired") }
+    #expect(throws: RepairError.self) { try repair.repairInPlace() }
+    #expect(throws: RepairError.self) { try repair.write(to: "/repaired") }
     #expect(disk.files == before)
   }
 
   @Test func `nothing is written into the directory that is repaired`() throws {
     let disk = disk(cut(Self.cuts.upperBound - 3))
-    let repair = WALRepair(disk, try WALRepairPlan(disk, path: "/demo"))
+    let repair = try RepairPlan(ofLog: "/demo", on: disk).cut(on: disk)
     let before = disk.files
     for target in ["/demo", "/demo/x", "/demo/member/wal/x/"] {
       #expect(throws: FileError.self) { try repair.write(to: target) }
@@ -118,7 +124,7 @@ struct WALRepairTests {
     let log = LogBuilder.sound
     var files: [String: [UInt8]] = [:]
     for (path, bytes) in log.files() { files["logs/" + path.dropFirst("member/".count)] = bytes }
-    #expect(try WALRepairPlan(InMemoryFileSystem(files), path: "logs/wal").isRefused)
+    #expect(try RepairPlan(ofLog: "logs/wal", on: InMemoryFileSystem(files)).isRefused)
   }
 }
 
@@ -152,21 +158,14 @@ struct RealMemberRepairTests {
 
   @Test func `the database decides whether the end of the log may be cut`() throws {
     var files = try files()
-    #expect(try WALRepairPlan(InMemoryFileSystem(files), path: "demo").isClean)
+    #expect(try RepairPlan(ofLog: "demo", on: InMemoryFileSystem(files)).isSound)
     let whole = try #require(files[last])
     let end = (whole.lastIndex { $0 != 0 } ?? 0) + 1
     files[last] = Array(whole.prefix(end - 1500))
-    let plan = try WALRepairPlan(InMemoryFileSystem(files), path: "demo")
-    guard case .refused(let refusal) = plan.verdict else {
-      Issue.record("\(plan.verdict)")
-      return
-    }
-    guard case .error(let finding) = refusal.reason else {
-      Issue.record("\(refusal.reason)")
-      return
-    }
-    #expect(finding.problem.id == "W8")
-    #expect(refusal.advice.contains("restore a new cluster"))
+    let plan = try RepairPlan(ofLog: "demo", on: InMemoryFileSystem(files))
+    let applied = try #require(plan.report.facts.consistentIndex)
+    #expect(plan.steps == [.newLog(after: applied, entryCount: 0, from: .own)])
+    #expect(plan.losses.map(\.subject) == [.entriesAfter(applied)])
   }
 
   @Test func `damaged segments that a snapshot covers are moved aside`() throws {
@@ -174,20 +173,16 @@ struct RealMemberRepairTests {
     files[middle]?[5000] ^= 1
     let damaged = try #require(files[middle])
     let disk = InMemoryFileSystem(files)
-    let plan = try WALRepairPlan(disk, path: "demo")
-    guard case .repair(let changes) = plan.verdict else {
-      Issue.record("\(plan.verdict)")
-      return
-    }
-    #expect(changes.cut == nil)
-    #expect(changes.superseded.map(\.name.sequence) == [0, 1])
-    try WALRepair(disk, plan).write(to: "repaired")
-    try WALRepair(disk, plan).repairInPlace()
+    let plan = try RepairPlan(ofLog: "demo", on: disk)
+    #expect(plan.steps == [.dropSegments(count: 2, last: String(middle.suffix(37)))])
+    #expect(!plan.losesData)
+    try plan.cut(on: disk).write(to: "repaired")
+    try plan.cut(on: disk).repairInPlace()
     for root in ["repaired", "demo"] {
       let path = root + middle.dropFirst("demo".count)
       #expect(disk.files[path] == nil)
       #expect(disk.files[path + ".broken"] == damaged)
-      #expect(try WALRepairPlan(disk, path: root).isClean)
+      #expect(try RepairPlan(ofLog: root, on: disk).isSound)
     }
   }
 
@@ -195,13 +190,7 @@ struct RealMemberRepairTests {
     let disk = InMemoryFileSystem(try files())
     let lock = try disk.lock("demo/member/snap/db", .exclusive)
     defer { lock.unlock() }
-    let repair = WALRepair(disk, try WALRepairPlan(disk, path: "demo"))
+    let repair = try RepairPlan(ofLog: "demo", on: disk).cut(on: disk)
     #expect(throws: FileError.self) { try repair.write(to: "repaired") }
-  }
-}
-
-extension WALRepairPlan {
-  fileprivate var isClean: Bool {
-    if case .clean = verdict { true } else { false }
   }
 }

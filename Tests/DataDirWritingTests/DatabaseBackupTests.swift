@@ -65,7 +65,7 @@ struct DatabaseBackupTests {
 
   @Test func `without a log, later writes may be missing`() throws {
     let files = disk(MemberImage()).files.filter { !$0.key.hasSuffix(".wal") }
-    #expect(try backup(InMemoryFileSystem(files)).missing != nil)
+    #expect(try backup(InMemoryFileSystem(files)).log.missing != nil)
   }
 
   @Test(arguments: 0..<8)
@@ -85,7 +85,7 @@ struct DatabaseBackupTests {
       damaged[segment]?[offset] ^= 0x10
       let disk = InMemoryFileSystem(damaged)
       let backup = try backup(disk)
-      if backup.missing != nil || backup.endsInTornWrite { continue }
+      if backup.log.missing != nil || backup.log.endsInTornWrite { continue }
       _ = try backup.write(to: "backup.db")
       #expect(try content("backup.db", disk) == expected, "byte \(offset)")
     }

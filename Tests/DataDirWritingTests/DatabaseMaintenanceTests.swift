@@ -114,7 +114,7 @@ struct DatabaseMaintenanceTests {
     }
     #expect(throws: MaintenanceRefusal.self) { try write(.compact(at: 0), path, disk) }
     #expect(disk.files == before)
-    #expect(try !disk.exists("new" + NewDirectory.partialSuffix))
+    #expect(try !disk.exists("new" + StagedOutput.partialSuffix))
   }
 
   @Test(arguments: [.compact(at: 3), .disarm] as [MaintenanceChange])

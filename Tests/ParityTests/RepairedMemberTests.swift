@@ -170,7 +170,7 @@ struct RepairedMemberTests {
     #expect(plan.losesData)
     try Repair(plan, on: disk, runner: SerialRunner()).write(to: target)
     return (
-      target, steps.map { $0.action + ($0.loss.map { ", loses \($0)" } ?? "") }, promise.revision
+      target, steps.map(\.action), promise.revision
     )
   }
 
@@ -278,7 +278,7 @@ private struct RepairTrial {
       try Repair(plan, on: disk, runner: SerialRunner()).write(to: result)
       let second = try RepairPlanner(disk, runner: SerialRunner()).plan(result)
       guard case .sound = second.verdict else { return .failed("the result needs a repair") }
-      let done = steps.map { $0.action + ($0.loss.map { ", loses \($0)" } ?? "") }
+      let done = steps.map(\.action)
       return try start(
         result,
         promise: promise,

@@ -200,6 +200,12 @@ package protocol WritableFileSystem: FileSystem {
   ///
   /// - Throws: ``FileError``, also if the file system cannot do this.
   func link(_ file: String, as name: String) throws(FileError)
+  /// Creates a symbolic link.
+  ///
+  /// - Throws: ``FileError``, also if the file system has none.
+  func createLink(_ path: String, to target: String) throws(FileError)
+  /// Returns the path of an existing file without `.`, `..` and symbolic links.
+  func realPath(_ path: String) throws(FileError) -> String
   /// Makes a directory's entries durable.
   func syncDirectory(_ path: String) throws(FileError)
   /// Gives a file or directory an owner, a group and permissions.
@@ -222,6 +228,12 @@ extension WritableFileSystem {
 
   package func exchange(_ first: String, with second: String) throws(FileError) {
     throw .failed(path: first, operation: "exchange", reason: "not supported")
+  }
+
+  package func realPath(_ path: String) throws(FileError) -> String { path }
+
+  package func createLink(_ path: String, to target: String) throws(FileError) {
+    throw .failed(path: path, operation: "link", reason: "not supported")
   }
 
   package func link(_ file: String, as name: String) throws(FileError) {

@@ -51,7 +51,7 @@ public struct Assay: Sendable {
   ) throws -> Verification {
     // A wrong directory would look like a lost log.
     if let walDirectory { _ = try fileSystem.list(walDirectory) }
-    let runner = ThreadRunner()
+    let (fileSystem, runner) = (SectorSkippingFileSystem(fileSystem), ThreadRunner())
     let verifier = Verifier(fileSystem, runner: runner, keepsRowSums: replays, progress: progress)
     let audit = ReplayAudit(fileSystem, runner: runner, progress: progress)
     var result = Verification([])
@@ -59,6 +59,7 @@ public struct Assay: Sendable {
       do {
         var report = try verifier.verify(path, walDirectory: walDirectory)
         if replays { try audit.run(on: &report) }
+        report.addUnreadableSectors(of: fileSystem)
         if report.path != path, report.path + "/" != path {
           result.located.append((path, report.path))
         }

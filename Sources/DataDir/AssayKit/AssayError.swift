@@ -12,6 +12,8 @@ public struct AssayError: Error, Equatable, CustomStringConvertible {
   /// The place and the cause, in one line.
   public let description: String
 
+  init(description: String) { self.description = description }
+
   /// Runs work, and turns what it throws into this error.
   static func describing<Value>(_ work: () throws -> Value) throws(AssayError) -> Value {
     do {

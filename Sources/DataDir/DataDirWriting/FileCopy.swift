@@ -12,15 +12,19 @@ package struct FileCopy {
 
   /// Where files are read and written.
   private let fileSystem: any WritableFileSystem
+  /// Where the sources of copies are read.
+  private let reader: any FileSystem
   /// Receives the number of bytes copied.
   private let progress: any ProgressSink
 
   /// Creates a copier.
   package init(
     _ fileSystem: any WritableFileSystem,
+    reading reader: (any FileSystem)? = nil,
     progress: any ProgressSink = SilentProgress()
   ) {
     self.fileSystem = fileSystem
+    self.reader = reader ?? fileSystem
     self.progress = progress
   }
 
@@ -44,7 +48,7 @@ package struct FileCopy {
     to target: String,
     byteCount: Int? = nil
   ) throws(FileError) -> any WritableFile {
-    let input = try fileSystem.open(source)
+    let input = try reader.open(source)
     let output = try fileSystem.create(target)
     let end = min(byteCount ?? input.byteCount, input.byteCount)
     progress.begin("copy", totalByteCount: end)

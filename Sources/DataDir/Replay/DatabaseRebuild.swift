@@ -2,9 +2,8 @@ internal import Applying
 internal import BackendStore
 internal import BoltStore
 internal import ByteCoding
+package import DataDirCheck
 package import Environment
-internal import EtcdMessages
-internal import ProtoWire
 package import SchemaFormat
 
 /// A database that is made anew by applying the log of its member.
@@ -23,9 +22,9 @@ package struct DatabaseRebuild: Sendable {
   /// The rows that it will have in all buckets but `key`.
   ///
   /// In 3.4 each member hashes the passwords itself, so the hashes come from the old database.
-  private let smallBuckets: [EtcdBucket: [StoredRow]]
+  package let smallBuckets: [EtcdBucket: [StoredRow]]
   /// Which rows it will have in bucket `key`.
-  private let remainingRows: RemainingRows
+  private var remainingRows: RemainingRows
 
   /// Rebuilds the database to which a replay has led.
   init(_ replay: FinishedReplay) throws {
@@ -69,17 +68,24 @@ package struct DatabaseRebuild: Sendable {
     }
   }
 
-  /// Number of users whose password is lost, because only a member's database has its hash.
-  package var lostPasswordCount: Int {
-    guard candidate.rules.hashesAtApply else { return 0 }
-    return smallBuckets[.authUsers, default: []].count { row in
-      do throws(ProtoError) {
-        let user = try AuthUser(decoding: row.value.rawSpan)
-        return user.password.isEmpty && user.options?.noPassword != true
+  /// Hands over the checksums of the rows that it will have; they are large, and not kept.
+  package mutating func takeRowSums() -> [RowSum] { exchange(&remainingRows.sums, with: []) }
+
+  /// Applies the log, and calls a body with each row that it will have and its encoded value.
+  ///
+  /// - Throws: ``ReplayError`` or `FileError`.
+  package func forEachRow(_ body: (RevisionKey, RawSpan) -> Void) throws {
+    var failure: RevisionKeyError?
+    try replay { part in
+      guard case .rows(let rows) = part else { return false }
+      do throws(RevisionKeyError) {
+        try rows.visit { key, value throws(RevisionKeyError) in body(try RevisionKey(parsing: key), value) }
       } catch {
-        return true
+        failure = error
       }
+      return failure == nil
     }
+    if let failure { throw failure }
   }
 
   /// Index of the last entry that the database will have applied.

@@ -94,6 +94,9 @@ package struct KeyValueView: Equatable, Sendable {
   /// ID of the lease that the key is attached to; 0 for none.
   package var lease: Int64 = 0
 
+  /// Creates the view of an empty message.
+  package init() {}
+
   /// Decodes an `mvccpb.KeyValue`.
   ///
   /// - Complexity: O(*n*) in the fields of the message, without allocation.

@@ -93,6 +93,18 @@ package struct DiskFileSystem: WritableFileSystem {
     _ = try retryingInterrupts { unsafe Glibc.link(file, name) }.orThrow(file, "link as \(name)")
   }
 
+  package func createLink(_ path: String, to target: String) throws(FileError) {
+    _ = try retryingInterrupts { unsafe symlink(target, path) }.orThrow(path, "link to \(target)")
+  }
+
+  package func realPath(_ path: String) throws(FileError) -> String {
+    guard let real = unsafe realpath(path, nil) else {
+      throw SystemError(code: errno).fileError(path, "resolve")
+    }
+    defer { unsafe free(real) }
+    return unsafe String(cString: real)
+  }
+
   /// Returns how many bytes this user can still write to the disk that has a path.
   package func availableByteCount(at path: String) throws(FileError) -> Int {
     var buffer = statvfs()

@@ -1,6 +1,5 @@
 internal import AssayKit
 internal import DataDirReading
-internal import DataDirRepair
 internal import KubernetesObjects
 internal import Replay
 
@@ -9,4 +8,3 @@ extension LogMomentError: DescribedError {}
 extension RangeError: DescribedError {}
 extension SelectionError: DescribedError {}
 extension UnreadableInput: DescribedError {}
-extension WALRepairError: DescribedError {}

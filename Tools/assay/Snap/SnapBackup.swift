@@ -1,6 +1,8 @@
 internal import ByteCoding
+internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
+internal import Findings
 internal import Replay
 internal import SystemIO
 
@@ -37,6 +39,8 @@ private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> Ex
       walDirectory: arguments.text(.logDirectory),
       on: disk,
       runner: ThreadRunner(),
+      acceptsLoss: arguments.has(acceptLoss),
+      dropsLog: true,
       progress: output.progress
     )
     defer { source.close() }
@@ -46,25 +50,9 @@ private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> Ex
       runner: ThreadRunner(),
       progress: output.progress
     )
-    if let missing = backup.missing {
-      output.line("writes may be missing: \(missing)")
-      guard arguments.has(acceptLoss) else {
-        output.line("nothing was written; --accept-loss writes what there is")
-        return .errorsFound
-      }
-    }
-    if backup.endsInTornWrite {
-      output.line(
-        "the log ends in a torn write, which is left out; without a power cut, writes that"
-      )
-      output.line("succeeded may be missing: compare with another member, with `assay verify`")
-    }
-    if let entries = backup.uncertainEntries {
-      output.line(
-        "entries \(entries.lowerBound) to \(entries.upperBound) may not be committed: if other"
-      )
-      output.line("members are left, compare with them, with `assay verify`")
-    }
+    guard output.accepts(backup.log, of: source, acceptsLoss: arguments.has(acceptLoss)) else {
+ return .errorsFound
+ }
     let target = arguments.one(backupFile)
     guard !target.isEmpty else {
       output.line("the database is sound; nothing was written: give the FILE to write")
@@ -78,13 +66,45 @@ private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> Ex
 }
 
 extension Output {
+  /// Says what a backup or restore would lack; returns whether it may be written.
+  func accepts(_ log: UnappliedLog, of source: CheckedDatabase, acceptsLoss: Bool) -> Bool {
+    for finding in source.report.findings where finding.isOne(of: CheckedDatabase.refutedRows) {
+      line("a row is wrong or missing, which `assay repair` would mend: \(finding.place.text)")
+    }
+    if let missing = log.missing {
+      line("writes may be missing: \(missing)")
+      guard acceptsLoss else {
+        line("nothing was written; --accept-loss writes what there is")
+        return false
+      }
+    }
+    if log.endsInTornWrite {
+      line(
+        "the log ends in a torn write, which is left out; without a power cut, writes that"
+      )
+      line("succeeded may be missing: compare with another member, with `assay verify`")
+    }
+    if let entries = log.uncertainEntries {
+      line(
+        "entries \(entries.lowerBound) to \(entries.upperBound) may not be committed: if other"
+      )
+      line("members are left, compare with them, with `assay verify`")
+    }
+    return true
+  }
+
   /// Says what a backup holds.
   fileprivate func describe(_ summary: BackupSummary, _ target: String) {
+    describeEntries(summary)
+    line("wrote \(target) at revision \(summary.revision), synced and verified")
+    for error in summary.keptErrors { line("it has an error of the database: \(error)") }
+  }
+
+  /// Says which entries of the log were applied, and what that leaves to do.
+  func describeEntries(_ summary: BackupSummary) {
     if let entries = summary.appliedEntries {
       line("applied \(countedGrouped(entries.count, "entry")) of the log to the copy")
     }
-    line("wrote \(target) at revision \(summary.revision), synced and verified")
-    for error in summary.keptErrors { line("it has an error of the database: \(error)") }
     for user in summary.usersWithoutPassword {
       line("set the password of \(printable(Array(user.utf8))) again: only the log has it")
     }

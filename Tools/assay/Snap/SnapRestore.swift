@@ -15,7 +15,8 @@ extension Command {
     "makes the data directories of a new cluster from a backup",
     discussion: """
       PATH is a backup, a database file, or the data directory of a member that is stopped. It
-      is checked first: nothing is written from a damaged database.
+      is checked first: nothing is written from a damaged database. Of a data directory, the
+      entries of the log that its database lacks are applied, too.
 
       With --cluster, it writes the directories of all members at once, and says how to start
       them. With --data-dir, it writes one member, with the options and ids of `etcdutl
@@ -80,7 +81,7 @@ private let skipHashCheck = Option.flag(
 )
 private let acceptLoss = Option.flag(
   "accept-loss",
-  "accept a database that lacks rows, as a salvage leaves it"
+  "accept a database that lacks rows, or a log that lacks entries"
 )
 private let bumpRevision = Option.number(
   "bump-revision",
@@ -171,6 +172,7 @@ private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> E
       runner: ThreadRunner(),
       ignoresChecksum: arguments.has(skipHashCheck),
       acceptsLoss: arguments.has(acceptLoss),
+      dropsLog: true,
       progress: output.progress
     )
     defer { source.close() }
@@ -182,20 +184,25 @@ private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> E
       runner: ThreadRunner(),
       progress: output.progress
     )
+    if source.layout.kind == .dataDir,
+      !output.accepts(restore.log, of: source, acceptsLoss: arguments.has(acceptLoss))
+    {
+      return .errorsFound
+    }
     guard let target = plan.target else {
       output.line("the database is sound, at revision \(restore.revision)")
       output.line("nothing was written; give --data-dir for one member, or --cluster and --output")
       return .clean
     }
     if let member = plan.member {
-      try restore.write(member, to: target, walDirectory: arguments.text(walDirectory))
-      output.describe(restore, [(member, target)])
+      let summary = try restore.write(member, to: target, walDirectory: arguments.text(walDirectory))
+      output.describe(restore, summary, [(member, target)])
     } else {
-      try restore.writeAll(to: target)
+      let summary = try restore.writeAll(to: target)
       let members = plan.founders.members.sorted { $0.name < $1.name }
-      output.describe(restore, members.map { ($0, target + "/" + $0.name) })
+      output.describe(restore, summary, members.map { ($0, target + "/" + $0.name) })
     }
-    output.describeLosses(source)
+    output.describeAlarms(source)
     return .clean
   } catch let refusal as DatabaseRefusal {
     return try output.describe(refusal)
@@ -206,9 +213,11 @@ extension Output {
   /// Says which members were written where, and how to start them.
   fileprivate func describe(
     _ restore: MemberRestore<ThreadRunner>,
+    _ summary: BackupSummary,
     _ written: [(member: MemberRecord, directory: String)]
   ) {
-    line("cluster \(hexadecimal(restore.cluster.id)), revision \(restore.revision)")
+    describeEntries(summary)
+    line("cluster \(hexadecimal(restore.cluster.id)), revision \(summary.revision)")
     for (member, directory) in written {
       line("wrote \(directory) for member \(member.idText), synced and verified")
     }
@@ -223,13 +232,8 @@ extension Output {
     }
   }
 
-  /// Warns about entries that the new cluster lacks, and about alarms that are still on.
-  fileprivate func describeLosses(_ source: CheckedDatabase) {
-    let facts = source.report.facts
-    if let last = facts.walLastIndex, let index = facts.consistentIndex, last > index {
-      remark("entries \(index + 1) to \(last) of the log are not in it: restore from the file that")
-      remark("`assay snap backup` writes, which has them")
-    }
+  /// Warns about alarms that are still on.
+  fileprivate func describeAlarms(_ source: CheckedDatabase) {
     if !source.facts.pairs(.alarm).isEmpty {
       remark("an alarm of the old cluster is on: run `etcdctl alarm disarm` once the new one runs")
     }
@@ -246,7 +250,7 @@ extension Output {
     case .damaged(let finding):
       line("nothing was written, because the database is damaged:")
       for text in finding.lines(form()) { line(text) }
-      line("`assay verify PATH` lists all errors, and says what to do")
+      line("`assay verify PATH` lists all errors, and `assay repair PATH` plans their repair")
       return .errorsFound
     }
   }

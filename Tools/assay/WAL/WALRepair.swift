@@ -1,19 +1,22 @@
-internal import DataDirCheck
-internal import DataDirReading
+internal import AssayKit
+internal import ByteCoding
 internal import DataDirRepair
 internal import Findings
+internal import DataDirWriting
+internal import Environment
 internal import SystemIO
 
 extension Command {
-  /// `assay wal repair`: cuts a torn tail off the log.
+  /// `assay wal repair`: repairs a torn or truncated log.
   static let walRepair = Command(
     "repair",
-    "cuts off a torn write at the end of a log",
+    "repairs a torn or truncated log",
     discussion: """
-      Checks the whole directory first: database, snapshots and log. Two things can be
-      repaired: a torn tail of the log is cut off, and damaged segments that etcd no longer
-      needs, because a snapshot covers them, are moved aside. The old segments are kept as
-      NAME.broken.
+      This is `assay repair`, limited to the log: the database stays as it is. A torn tail is
+      cut off, and damaged segments that a snapshot covers are moved aside; the old segments
+      are kept as NAME.broken. For a log that is truncated or damaged elsewhere, a new one
+      begins after the last entry of the database. If that may lose writes, it says which, and
+      writes only with --accept-loss.
 
       After a power cut, the torn tail is a write that no client was told had succeeded. If
       there was no power cut, acknowledged writes may be lost with it: first compare with
@@ -31,7 +34,7 @@ extension Command {
       remain, and 8 if PATH cannot be read.
       """,
     arguments: [path],
-    options: [outputDirectory, inPlace, .logDirectory],
+    options: [outputDirectory, inPlace, .acceptRepairLoss, .logDirectory, .writeOut],
     examples: [
       Example("wal repair demo.etcd", "shows what a repair would do"),
       Example("wal repair demo.etcd --output repaired.etcd", "writes a repaired copy"),
@@ -54,78 +57,18 @@ private func repairLog(_ arguments: ParsedArguments, _ output: Output) throws ->
     throw UsageError("--output and --in-place cannot be used together")
   }
   let disk = DiskFileSystem()
-  let plan = try WALRepairPlan(
-    disk,
-    path: arguments.one(path),
+  let given = arguments.one(path).trimmingSlashes
+  // The database beside a log decides what may be done to it.
+  let isLog = try given.split(separator: "/").last == "wal" && disk.exists(given.parentDirectory + "/snap")
+  let repair = try Assay(disk, progress: output.progress).planRepair(
+    of: isLog ? given.parentDirectory : given,
+    using: [],
     walDirectory: arguments.text(.logDirectory),
-    runner: ThreadRunner(),
-    progress: output.progress
+    peerURLs: [],
+    scope: .log
   )
-  let isRepaired = output.describe(plan)
-  guard !plan.isRefused else { return .errorsFound }
-  if let target {
-    try WALRepair(disk, plan).write(to: target)
-    output.line("wrote \(target), synced and verified")
-  } else if arguments.has(inPlace) {
-    try WALRepair(disk, plan).repairInPlace()
-    if isRepaired { output.line("repaired in place, synced and verified") }
-  } else {
-    output.line("nothing was written; give --output DIR or --in-place")
-    return isRepaired ? .errorsFound : .clean
-  }
-  return isRepaired ? .repaired : .clean
-}
-
-extension Output {
-  /// Prints the plan; returns whether the log needs a repair that is possible.
-  fileprivate func describe(_ plan: WALRepairPlan) -> Bool {
-    if let log = plan.report.parts?.wal { line("wal     \(log.summaryLine)") }
-    switch plan.verdict {
-    case .clean:
-      line("the log ends cleanly; nothing to repair")
-      return false
-    case .refused(let refusal):
-      switch refusal.reason {
-      case .logAlone: line("not repaired: whether the log may be cut depends on the database")
-      case .error(let finding):
-        line("not repaired, because this error would remain:")
-        for text in finding.lines(form()) { line(text) }
-      case .start(let forecast):
-        line(
-          "not repaired, because etcd \(forecast.release) would still \(forecast.outcome.phrase)"
-        )
-      }
-      line("instead: \(refusal.advice)")
-      return false
-    case .repair(let changes):
-      if let cut = changes.cut {
-        line(
-          "\(cut.segment.fileName): keep \(grouped(cut.keptByteCount)) bytes,"
-            + " cut off \(grouped(cut.droppedByteCount)) after offset \(cut.keptByteCount)"
-        )
-        let last = plan.report.parts?.wal?.lastValidIndex ?? 0
-        line("keeps entries up to \(last); if there was no power cut, later writes may be lost:")
-        line("first compare with another member, with `assay verify PATH OTHER`")
-      }
-      for segment in changes.superseded {
-        line("\(segment.fileName): moved aside; a snapshot covers all that it held")
-      }
-      line("the old segments are kept as NAME.broken")
-      return true
-    }
-  }
-}
-
-extension StartOutcome {
-  /// The outcome as a phrase that follows "would".
-  fileprivate var phrase: String {
-    switch self {
-    case .servesAll: "serve everything"
-    case .lacks(let lack): "fail after its start: it \(lack.text)"
-    case .refusesWrites(let alarm): "refuse writes: \(alarm.text)"
-    case .startsNewCluster: "start alone as a new cluster"
-    case .refuses(let message): "refuse to start: \(message)"
-    case .panics(let message): "panic: \(message)"
-    }
-  }
+  let command: ShellCommand = ["assay", "wal", "repair", given]
+  var run = RepairRun(repair, command, target: target, isInPlace: arguments.has(inPlace), arguments, output)
+  run.cut = try LogCut(repair.plan, on: disk)
+  return try run.run()
 }

@@ -14,6 +14,12 @@ extension RecoveryFacts {
     if parts.backend?.consistentIndex == nil, let wal = parts.wal, case .torn = wal.end {
       loss = .tornWrites(after: wal.lastValidIndex)
     }
+    // A snapshot beyond the log shows that its end is missing.
+    if let last = parts.wal?.lastValidIndex, members.count <= 1,
+      parts.snap?.candidates.contains(where: { $0.metadata?.index ?? 0 > last }) == true
+    {
+      return repair(.rebuildDatabase, loss: .everyEntry(after: last), acceptsLoss: true)
+    }
     return repair(.rebuildDatabase, loss: loss)
   }
 

@@ -23,7 +23,9 @@ extension RecoveryFacts {
       index < WALReport.indexBound, isAlone || wal.lastKnownIndex >= index,
       isAlone || backend.term ?? wal.term(at: index) != nil
     else { return nil }
-    let loss = wal.loss(after: wal.lastIndex(continuing: index))
+    // A log that ends before the database has lost its end, and nothing tells how long that was.
+    let isCut = isAlone && wal.lastKnownIndex < index
+    let loss = wal.loss(after: wal.lastIndex(continuing: index)) ?? (isCut ? .everyEntry(after: index) : nil)
     guard loss == nil && wal.isHardStateCertain || isAlone else { return nil }
     return repair(.newLog(after: index), loss: loss, acceptsLoss: loss != nil)
   }

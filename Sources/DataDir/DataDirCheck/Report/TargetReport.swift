@@ -236,6 +236,11 @@ extension TargetReport {
         "etcd up to 3.5 uses its v2 store instead; after an upgrade, 3.6 uses the data here"
       return finding
     }
+    addDamage(found)
+  }
+
+  /// Adds findings that come after the forecasts; with an error, no server serves everything.
+  package mutating func addDamage(_ found: [Finding]) {
     add(found)
     guard let error = found.first(where: { $0.severity == .error }) else { return }
     for place in start.indices where start[place].severity != .error {

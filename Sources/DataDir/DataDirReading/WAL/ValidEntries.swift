@@ -101,6 +101,28 @@ package struct ValidEntries: Equatable, Sendable {
     return last.baseIndex + 1...last.lastIndex
   }
 
+  /// Every sequence of entries without a gap, also those that do not count, in file order.
+  package var runs: [ValidEntries] {
+    parts.indices.compactMap { place in
+      var part = parts[place]
+      // Later entries with the same indexes have replaced these.
+      let end = parts[(place + 1)...].map(\.baseIndex).min() ?? .max
+      guard end > part.baseIndex, part.lastIndex > part.baseIndex else { return nil }
+      if end < part.lastIndex { part.removeEntries(from: end + 1) }
+      var run = ValidEntries()
+      (run.parts, run.writtenIndex) = ([part], part.lastIndex)
+      return run
+    }
+  }
+
+  /// Returns the entries without those after an index.
+  package func prefix(through index: UInt64) -> ValidEntries {
+    guard let part = valid, index < part.lastIndex else { return self }
+    var entries = self
+    entries.parts[partPosition].removeEntries(from: max(index, part.baseIndex) + 1)
+    return entries
+  }
+
   /// Returns the term of the entry before an index, if that is the last one written.
   package func term(before index: UInt64) -> UInt64? {
     guard let last = parts.last, last.lastIndex == index &- 1 else { return nil }

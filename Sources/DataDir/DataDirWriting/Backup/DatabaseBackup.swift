@@ -1,10 +1,7 @@
-internal import BoltStore
 internal import DataDirAdvice
 internal import DataDirCheck
 package import Environment
 internal import Findings
-internal import Replay
-internal import SchemaFormat
 
 /// What a backup holds.
 package struct BackupSummary: Sendable {
@@ -29,7 +26,8 @@ package struct DatabaseBackup<Runner: WorkRunner> {
   private let fileSystem: any WritableFileSystem
   private let runner: Runner
   private let progress: any ProgressSink
-  private let continuation: DatabaseContinuation?
+  /// What the log beside the database adds to it.
+  package let log: UnappliedLog
 
   /// Prepares a backup.
   ///
@@ -49,38 +47,7 @@ package struct DatabaseBackup<Runner: WorkRunner> {
     self.fileSystem = fileSystem
     self.runner = runner
     self.progress = progress
-    continuation =
-      try source.report.parts?.wal?.segments.isEmpty == false
-      ? DatabaseContinuation(
-        source.layout,
-        after: source.facts.consistentIndex ?? 0,
-        in: fileSystem,
-        progress: progress
-      ) : nil
-  }
-
-  /// Which acknowledged writes the backup may lack; nil if it has all that the member had.
-  package var missing: String? {
-    guard let continuation else { return "there is no log, which may hold later writes" }
-    return continuation.missing
-  }
-
-  /// Whether the log ends in a torn write.
-  ///
-  /// After a power cut, no client was told that this write had succeeded.
-  package var endsInTornWrite: Bool { continuation?.survey.isTorn ?? false }
-
-  /// Entries that the backup holds although the member did not know that they were committed.
-  ///
-  /// A client may have been told that they succeeded. If not, the other members may have replaced
-  /// them. Nil for none, and for the single member of a cluster, which commits all it has.
-  package var uncertainEntries: ClosedRange<UInt64>? {
-    guard let continuation, let entries = continuation.entries,
-      source.report.facts.members.count > 1
-    else { return nil }
-    let commit = continuation.survey.commit
-    guard commit < entries.upperBound else { return nil }
-    return max(entries.lowerBound, commit + 1)...entries.upperBound
+    log = try UnappliedLog(of: source, on: fileSystem, progress: progress)
   }
 
   /// Writes the backup; the file gets its name when it is complete, durable and verified.
@@ -89,14 +56,10 @@ package struct DatabaseBackup<Runner: WorkRunner> {
   /// - Returns: What the backup holds.
   /// - Throws: `FileError`, `ReplayError`, ``MemberFilesError`` or ``RestoreError``.
   package func write(to target: String) throws -> BackupSummary {
-    let file = try NewFile(target, on: fileSystem)
+    let file = try StagedOutput(file: target, on: fileSystem)
     try FileCopy(fileSystem, progress: progress)
       .copy(source.path, to: file.path, byteCount: source.byteCount)
-    var summary = BackupSummary(revision: source.facts.revision)
-    if let continuation, let entries = continuation.entries {
-      summary.usersWithoutPassword = try apply(continuation, to: file.path)
-      summary.appliedEntries = entries
-    }
+    var summary = try log.apply(to: file.path)
     try DatabaseSeal(fileSystem: fileSystem, progress: progress).seal(file.path)
     try file.complete { path in
       let report = try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
@@ -110,31 +73,5 @@ package struct DatabaseBackup<Runner: WorkRunner> {
       summary.revision = report.facts.revision ?? summary.revision
     }
     return summary
-  }
-
-  /// Applies the log's later entries to the copy; returns users whose password is lost.
-  private func apply(_ continuation: DatabaseContinuation, to copy: String) throws -> [String] {
-    let before = try StoredDatabase(try fileSystem.open(copy), path: copy, name: copy)
-    let outcome = try continuation.apply(to: before, .file(copy, on: fileSystem))
-    try DatabaseEdit.run(on: copy, of: fileSystem) { edit throws(BoltStoreError) in
-      for (bucket, rows) in outcome.buckets.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
-        try edit.replace(before.buckets[bucket] ?? [], by: rows, in: bucket)
-      }
-    }
-    return outcome.usersWithoutPassword
-  }
-}
-
-extension DatabaseContinuation.Sink {
-  /// Stores new rows in a database file.
-  static func file(_ path: String, on fileSystem: any WritableFileSystem) -> Self {
-    Self(
-      append: { rows in
-        try DatabaseEdit.run(on: path, of: fileSystem) { edit throws(BoltStoreError) in
-          try edit.append(rows)
-        }
-      },
-      reopen: { try StoredDatabase(try fileSystem.open(path), path: path, name: path) }
-    )
   }
 }

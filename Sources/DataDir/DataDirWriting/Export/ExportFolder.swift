@@ -38,7 +38,7 @@ package struct ExportFolder {
     to target: String,
     reading read: (_ position: Int) throws -> [UInt8]?
   ) throws -> [[UInt8]] {
-    let folder = try NewDirectory(target, on: fileSystem)
+    let folder = try StagedOutput(directory: target, on: fileSystem)
     let paths = KeyPaths(of: names)
     var made: Set<String> = []
     var omitted: [[UInt8]] = []

@@ -37,7 +37,7 @@ package struct ExportedDatabase<Runner: WorkRunner> {
   /// - Returns: The current revision of the backup.
   /// - Throws: `FileError`, ``MemberFilesError`` or ``RestoreError``.
   package func write(_ keys: ExportedKeys, to target: String) throws -> Int64 {
-    let file = try NewFile(target, on: fileSystem)
+    let file = try StagedOutput(file: target, on: fileSystem)
     let rows = keys.keys.sorted { $0.modified < $1.modified }
     let revision = rows.last?.modified.main ?? 1
     var buckets = try keys.buckets()

@@ -5,7 +5,7 @@ package struct TextFile {
   /// Number of bytes that are written at once.
   private static let pieceByteCount = 1 << 20
 
-  private let name: NewFile
+  private let name: StagedOutput
   private let file: any WritableFile
   private var waiting: [UInt8] = []
   private var offset = 0
@@ -14,7 +14,7 @@ package struct TextFile {
   ///
   /// - Throws: `FileError` if the target exists.
   package init(_ target: String, on fileSystem: any WritableFileSystem) throws(FileError) {
-    name = try NewFile(target, on: fileSystem)
+    name = try StagedOutput(file: target, on: fileSystem)
     file = try fileSystem.create(name.path)
   }
 

@@ -54,7 +54,7 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
     try requirePossible(change)
     guard source.layout.kind == .dataDir else { return try writeFile(change, to: target) }
     let root = source.layout.path.trimmingSlashes
-    let new = try NewDirectory(target, on: fileSystem, outside: [root])
+    let new = try StagedOutput(directory: target, on: fileSystem, outside: [root])
     let copier = FileCopy(fileSystem, progress: progress)
     let tree = try copier.tree(root)
     for directory in tree.directories { try fileSystem.createDirectory(new.path + "/" + directory) }
@@ -67,12 +67,7 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
         .write(source.path, to: database)
     } else {
       try propose(change, in: new.path)
-      do {
-        try applyLog(of: new.path, to: database, endingWith: change)
-      } catch let refusal as MaintenanceRefusal {
-        try new.discard()
-        throw refusal
-      }
+      try applyLog(of: new.path, to: database, endingWith: change)
     }
     let byteCount = try fileSystem.status(database).byteCount
     let ownership = try Ownership(directory: root, file: source.path, on: fileSystem)
@@ -162,7 +157,7 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
   }
 
   private func writeFile(_ change: MaintenanceChange, to target: String) throws -> Int {
-    let file = try NewFile(target, on: fileSystem)
+    let file = try StagedOutput(file: target, on: fileSystem)
     try writeDatabase(change, to: file.path)
     let byteCount = try fileSystem.status(file.path).byteCount
     if source.layout.kind == .backup {

@@ -3,6 +3,7 @@ package import DataDirCheck
 package import DataDirReading
 package import Environment
 package import Findings
+internal import Replay
 internal import SchemaFormat
 package import WALStore
 
@@ -27,6 +28,9 @@ package struct CheckedDatabase: Sendable {
   /// Errors of a database that lacks rows, and that etcd serves nevertheless.
   package static let missingRows: [Problem] = [.rowChain, .changeNumbers, .missingRevisions]
 
+  /// Errors of rows that the log proves wrong.
+  package static let refutedRows: [Problem] = [.rowChanged, .rowLost, .rowUnmade]
+
   /// Checks a database.
   ///
   /// - Parameters:
@@ -36,6 +40,7 @@ package struct CheckedDatabase: Sendable {
   ///   - runner: Runs the reading of pages.
   ///   - ignoresChecksum: Whether the SHA-256 checksum of a backup may be wrong.
   ///   - acceptsLoss: Whether rows may be missing, as in a database that was salvaged.
+  ///   - dropsLog: Whether the result has no log, so that the rows must be compared with it now.
   ///   - progress: Receives the number of bytes read.
   /// - Throws: `FileError`, `NotEtcd`, or ``DatabaseRefusal``.
   package init(
@@ -45,6 +50,7 @@ package struct CheckedDatabase: Sendable {
     runner: some WorkRunner,
     ignoresChecksum: Bool = false,
     acceptsLoss: Bool = false,
+    dropsLog: Bool = false,
     progress: any ProgressSink = SilentProgress()
   ) throws {
     let layout = try DataDirLayout(path, walDirectory: walDirectory, on: fileSystem)
@@ -52,8 +58,11 @@ package struct CheckedDatabase: Sendable {
     guard let part = layout.database else { throw DatabaseRefusal.noDatabase(path: path) }
     self.path = part.path
     lock = try Self.locked(part.path, on: fileSystem)
-    report = try Verifier(fileSystem, runner: runner, progress: progress)
+    var report = try Verifier(fileSystem, runner: runner, keepsRowSums: dropsLog, progress: progress)
       .verify(path, walDirectory: walDirectory)
+    if dropsLog { try ReplayAudit(fileSystem, runner: runner, progress: progress).run(on: &report) }
+    report.parts?.rowSums = []
+    self.report = report
     let accepted = acceptsLoss ? Self.missingRows : []
     acceptedProblems = accepted
     let refused = report.findings.first { finding in
@@ -61,7 +70,8 @@ package struct CheckedDatabase: Sendable {
       return switch finding.problem.layer {
       case .bolt, .mvcc: finding.severity == .error
       case .snap: layout.kind == .backup && finding.severity == .error && !ignoresChecksum
-      case .wal, .cross, .members: false
+      case .cross: finding.isOne(of: Self.refutedRows) && finding.severity == .error && !acceptsLoss
+      case .wal, .members: false
       }
     }
     if let refused { throw DatabaseRefusal.damaged(refused) }

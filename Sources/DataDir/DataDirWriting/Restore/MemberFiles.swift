@@ -22,7 +22,7 @@ package import WALStore
 ///     try files.write(to: directory.path + "/member", on: disk)
 ///
 /// The files are durable afterwards, but a crash may leave some of them. So write to a
-/// ``NewDirectory``, which gets its name only when all are there.
+/// ``StagedOutput``, which gets its name only when all are there.
 ///
 /// > Source: formats.md §4.4; `etcdutl/snapshot/v3_snapshot.go`, `Restore`, in etcd.
 /// > Deviation: upstream keeps the old cluster's ConfState in the database and, up to 3.4, its

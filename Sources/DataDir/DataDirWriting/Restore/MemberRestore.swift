@@ -24,6 +24,8 @@ package struct MemberRestore<Runner: WorkRunner> {
   private let fileSystem: any WritableFileSystem
   private let runner: Runner
   private let progress: any ProgressSink
+  /// What the log beside the database adds to it.
+  package let log: UnappliedLog
 
   /// Prepares a restore.
   ///
@@ -49,6 +51,7 @@ package struct MemberRestore<Runner: WorkRunner> {
     if let revisionBump, source.lastRevision.addingReportingOverflow(revisionBump).overflow {
       throw RestoreError.revisionTooHigh
     }
+    log = try UnappliedLog(of: source, on: fileSystem, progress: progress)
     self.source = source
     self.cluster = cluster
     self.revisionBump = revisionBump
@@ -57,7 +60,7 @@ package struct MemberRestore<Runner: WorkRunner> {
     self.progress = progress
   }
 
-  /// The current revision of the new cluster.
+  /// The current revision of the new cluster, before the entries of ``log`` are applied.
   package var revision: Int64 {
     revisionBump.map { source.lastRevision + $0 } ?? source.facts.revision
   }
@@ -68,59 +71,73 @@ package struct MemberRestore<Runner: WorkRunner> {
   ///   - member: One of the cluster's members.
   ///   - target: The data directory; does not exist or is empty.
   ///   - walDirectory: Directory of the log if it is not in the data directory; does not exist.
+  /// - Returns: What the member holds.
   /// - Throws: `FileError`, ``MemberFilesError`` or ``RestoreError``.
+  @discardableResult
   package func write(
     _ member: MemberRecord,
     to target: String,
     walDirectory: String? = nil
-  ) throws {
+  ) throws -> BackupSummary {
     // An empty directory stays, because it may be a mounted disk; `member` in it is then the new one.
     let isThere = try fileSystem.exists(target)
-    if isThere, try fileSystem.list(target).contains(where: { $0.name != "lost+found" }) {
+    if isThere, try fileSystem.list(target).contains(where: { $0.name != "lost+found" && !$0.name.hasPrefix("member" + StagedOutput.partialSuffix) }) {
       throw RestoreError.notEmpty(path: target)
     }
     let name = isThere ? target.trimmingSlashes + "/member" : target
-    let directory = try NewDirectory(name, on: fileSystem)
+    let directory = try StagedOutput(directory: name, on: fileSystem)
     let log = try walDirectory.map { path throws(FileError) in
-      try NewDirectory(path, on: fileSystem)
+      try StagedOutput(directory: path, on: fileSystem)
     }
     let path = isThere ? directory.path : directory.path + "/member"
     if !isThere { try fileSystem.createDirectory(path) }
-    try writeFiles(of: member, to: path, walPath: log?.path)
+    let summary = try writeFiles(of: member, to: path, walPath: log?.path)
     let owner = try ownership(like: isThere ? target : nil)
-    try directory.complete(like: owner) { path in try verify(path, walDirectory: log?.path) }
+    try directory.complete(like: owner) { path in try verify(path, walDirectory: log?.path, summary) }
     try log?.complete(like: owner) { _ in }
+    return summary
   }
 
   /// Writes the data directories of all members into a new directory, each under its name.
   ///
   /// - Parameter target: The new directory; does not exist.
+  /// - Returns: What each member holds.
   /// - Throws: `FileError`, ``MemberFilesError`` or ``RestoreError``.
-  package func writeAll(to target: String) throws {
+  @discardableResult
+  package func writeAll(to target: String) throws -> BackupSummary {
     for member in cluster.members where !member.name.isFileName {
       throw RestoreError.notFileName(member.name)
     }
-    let directory = try NewDirectory(target, on: fileSystem)
+    let directory = try StagedOutput(directory: target, on: fileSystem)
+    var summary = BackupSummary(revision: revision)
     for member in cluster.members {
       let path = directory.path + "/" + member.name
       try fileSystem.createDirectory(path)
       try fileSystem.createDirectory(path + "/member")
-      try writeFiles(of: member, to: path + "/member", walPath: nil)
+      summary = try writeFiles(of: member, to: path + "/member", walPath: nil)
     }
     try directory.complete(like: ownership()) { path in
-      for member in cluster.members { try verify(path + "/" + member.name, walDirectory: nil) }
+      for member in cluster.members { try verify(path + "/" + member.name, walDirectory: nil, summary) }
     }
+    return summary
   }
 
   /// Writes everything below `member`.
-  private func writeFiles(of member: MemberRecord, to path: String, walPath: String?) throws {
+  private func writeFiles(of member: MemberRecord, to path: String, walPath: String?) throws -> BackupSummary {
     try fileSystem.createDirectory(path + "/snap")
     let database = path + "/snap/db"
     try FileCopy(fileSystem, progress: progress)
       .copy(source.path, to: database, byteCount: source.byteCount)
-    if let revisionBump { try raiseRevision(of: database, by: revisionBump) }
+    var summary = try log.apply(to: database)
+    if let revisionBump {
+      let last = summary.appliedEntries == nil ? source.lastRevision : summary.revision
+      guard !last.addingReportingOverflow(revisionBump).overflow else { throw RestoreError.revisionTooHigh }
+      summary.revision = last + revisionBump
+      try raiseRevision(of: database, to: summary.revision)
+    }
     try MemberFiles(of: member.id, in: cluster.members, release: source.release)
       .write(to: path, walPath: walPath, on: fileSystem)
+    return summary
   }
 
   /// Writes a row without a key at the new revision, and schedules the compaction of all others.
@@ -128,8 +145,8 @@ package struct MemberRestore<Runner: WorkRunner> {
   /// The member carries out the compaction when it starts.
   ///
   /// > Source: formats.md §4.4; `modifyLatestRevision` in `etcdutl/snapshot`.
-  private func raiseRevision(of database: String, by count: Int64) throws(MemberFilesError) {
-    let key = RevisionKey(revision: Revision(main: source.lastRevision + count, sub: 0)).encoded
+  private func raiseRevision(of database: String, to main: Int64) throws(MemberFilesError) {
+    let key = RevisionKey(revision: Revision(main: main, sub: 0)).encoded
     try DatabaseEdit.run(on: database, of: fileSystem) { edit throws(BoltStoreError) in
       try edit.put([], for: key, in: .key)
       try edit.put(key, for: .scheduledCompactRev)
@@ -154,7 +171,8 @@ package struct MemberRestore<Runner: WorkRunner> {
   }
 
   /// Throws unless the directory has no error, and the same keys as the source.
-  private func verify(_ path: String, walDirectory: String?) throws {
+  private func verify(_ path: String, walDirectory: String?, _ summary: BackupSummary) throws {
+    let revision = summary.revision
     let result = try Verifier(fileSystem, runner: runner, progress: progress)
       .verify(path, walDirectory: walDirectory)
     let errors = result.findings.lazy.filter { $0.severity == .error }
@@ -164,7 +182,7 @@ package struct MemberRestore<Runner: WorkRunner> {
     guard result.facts.revision == revision else {
       throw RestoreError.unverified(path: path, reason: "its revision is not \(revision)")
     }
-    guard revisionBump != nil || result.facts.hashKV == source.report.facts.hashKV else {
+    guard revisionBump != nil || summary.appliedEntries != nil || result.facts.hashKV == source.report.facts.hashKV else {
       throw RestoreError.unverified(path: path, reason: "its keys differ from those of the source")
     }
   }
@@ -186,7 +204,7 @@ package enum RestoreError: Error, Equatable, Sendable {
   case notFileName(String)
   /// The revision would exceed the highest number.
   case revisionTooHigh
-  /// The result failed its check; it was left for inspection.
+  /// The result failed its check, and did not get its name.
   case unverified(path: String, reason: String)
 
   /// One-line error message.
@@ -195,7 +213,7 @@ package enum RestoreError: Error, Equatable, Sendable {
     case .notEmpty(let path): "\(path): is not empty"
     case .notFileName(let name): "\(printable(Array(name.utf8))) cannot be the name of a directory"
     case .revisionTooHigh: "the revision would be too high"
-    case .unverified(let path, let reason): "\(path): written, but the check failed: \(reason)"
+    case .unverified(let path, let reason): "\(path): not written, because its check failed: \(reason)"
     }
   }
 }

@@ -54,6 +54,7 @@ extension Problem {
     .textMode,
     .otherProgram,
     .tornCopy,
+    .unreadableSectors,
     .otherFormat,
     .revisionKeyFormat,
     .rowDecode,

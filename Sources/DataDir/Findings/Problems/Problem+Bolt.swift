@@ -183,7 +183,7 @@ extension Problem {
   )
   /// B6: keys are not in order.
   package static let keyOrder = Problem(
-    "bolt.key-order",
+    "bolt.keys-unordered",
     "B6",
     "key is not greater than the one before it",
     .error,
@@ -197,7 +197,7 @@ extension Problem {
   )
   /// B6: a key is outside the bounds that the branch pages give.
   package static let keyBounds = Problem(
-    "bolt.key-out-of-bounds",
+    "bolt.keys-out-of-bounds",
     "B6",
     "key is outside the bounds of its page",
     .error,

@@ -76,6 +76,18 @@ extension Problem {
     procedures: .forDatabase,
     redacts: .details
   )
+  /// D8: the disk answers a read with an error.
+  package static let unreadableSectors = Problem(
+    "file.unreadable-sectors",
+    "D8",
+    "sectors of a file cannot be read",
+    .error,
+    .cross,
+    consequence: "etcd fails when it reads them, at the latest for a backup; the disk is dying",
+    repair: .proof,
+    traits: .hasOwnSteps,
+    redacts: .key
+  )
   /// D7: the file in place of the database is compressed, encrypted or of another kind.
   package static let otherFormat = Problem(
     "file.other-format",

@@ -2,7 +2,7 @@
 extension Problem {
   /// M1: a key of bucket `key` is not a revision.
   package static let revisionKeyFormat = Problem(
-    "mvcc.key-malformed",
+    "mvcc.revision-malformed",
     "M1",
     "key of bucket \"key\" is not a revision",
     .error,

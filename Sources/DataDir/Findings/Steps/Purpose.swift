@@ -25,6 +25,8 @@ package enum Purpose: Equatable, Sendable {
 
   /// Lets the server's user use the files.
   case giveFiles(user: UInt32), allowOwner
+  /// Repairs into a directory on another disk.
+  case leaveDisk
   /// Takes a backup of a server that still runs.
   case checkLiveCopy, saveLiveCopy
   /// Makes the original of a file that was converted, packed or encrypted.
@@ -65,6 +67,8 @@ extension Purpose {
       "\(repair.text), in a copy that holds the log, too; then start etcd with the copy, and "
         + "without --wal-dir"
     case .giveFiles(let user): "gives all files to user \(user)"
+    case .leaveDisk:
+      "writes what can be read to NEW, which must be on another disk; it first says what is lost"
     case .allowOwner: "lets the owner use them"
     case .checkLiveCopy: "checks a consistent copy that the running server makes"
     case .saveLiveCopy: "makes a consistent copy, if the server is still running"

@@ -28,6 +28,19 @@ package struct ObjectKey: Equatable, Sendable {
     name = String(last)
   }
 
+  /// Returns kind, namespace and name of a key, such as `Secret shop/db`; nil for no object.
+  package static func title(of key: [UInt8]) -> String? {
+    guard let prefix = ["/registry/", "/kubernetes.io/"].first(where: { key.starts(with: $0.utf8) }),
+      let object = ObjectKey(parsing: key, prefixByteCount: prefix.utf8.count),
+      !internalPaths.contains(object.path)
+    else { return nil }
+    let kind =
+      ResourceKind.builtIn.first { $0.path == object.path }?.kind
+      ?? ResourceKind(path: object.path).fullName
+    let name = [object.namespace, object.name].compactMap { $0 }.joined(separator: "/")
+    return printable(Array("\(kind) \(name)".utf8), limit: .max)
+  }
+
   /// Paths of internal data of API servers.
   static let internalPaths: Set = ["masterleases", "peerserverleases", "ranges"]
 }

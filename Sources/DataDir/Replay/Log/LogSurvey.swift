@@ -65,6 +65,22 @@ package struct LogSurvey: Sendable {
     return later
   }
 
+  /// A survey for each sequence of entries without a gap, also behind damage.
+  package var runs: [LogSurvey] {
+    entries.runs.map { entries in
+      var run = self
+      run.entries = entries
+      return run
+    }
+  }
+
+  /// The survey without the entries that are not known to be committed.
+  package var committed: LogSurvey {
+    var survey = self
+    survey.entries = entries.prefix(through: commit)
+    return survey
+  }
+
   /// Whether the log has entry 1 and no earlier state exists.
   package var reachesBack: Bool { indexes?.lowerBound == 1 && !isRestored }
 }

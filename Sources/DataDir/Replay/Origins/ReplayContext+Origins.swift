@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 internal import ProtoWire

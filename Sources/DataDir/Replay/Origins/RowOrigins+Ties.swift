@@ -38,9 +38,8 @@ extension RowOrigins {
   /// - Returns: The numbers of rows, and where to search for the entries of damaged rows.
   /// - Complexity: O(*n*)
   func verdict(revision: Int64?, isFounding: Bool) -> Verdict {
-    var ties = ties(revision: revision)
+    let ties = trustedTies(revision: revision, isFounding: isFounding)
     var verdict = Verdict()
-    if !isFounding { ties.removeFirst(min(ties.count, Self.doubtfulTieCount)) }
     verdict.firstMain = ties.first?.main
     var next = 0
     for row in rows {
@@ -56,6 +55,11 @@ extension RowOrigins {
       }
     }
     return verdict
+  }
+
+  /// Returns the ties without those at the beginning of a log that may be wrong.
+  func trustedTies(revision: Int64?, isFounding: Bool) -> [Tie] {
+    Array(ties(revision: revision).dropFirst(isFounding ? 0 : Self.doubtfulTieCount))
   }
 
   /// Number of ties at the beginning of a log that may be wrong and are ignored.

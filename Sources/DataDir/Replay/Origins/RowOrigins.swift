@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
+internal import EtcdMessages
 internal import SchemaFormat
 
 /// Finds the log entries that wrote the rows of a database that is older than the log.
@@ -42,6 +43,14 @@ struct RowOrigins {
       self.content = content
     }
 
+    /// Creates the row for an encoded value.
+    init(_ at: RevisionKey, _ view: KeyValueView, in value: RawSpan) {
+      let key = value.extracting(view.key).tableHash
+      let crc = CRC32C.checksum(value.extracting(view.value))
+      let put = RowOrigins.content(key, crc, view.value.count, lease: view.lease)
+      self.init(at, key: key, content: at.isTombstone ? RowOrigins.deletion(of: key) : put)
+    }
+
     /// Key of the row.
     var at: RevisionKey {
       RevisionKey(
@@ -76,16 +85,21 @@ struct RowOrigins {
   ) throws(FileError) {
     var reader = RowReader(database, hasValueChecksums: true)
     progress.begin("rows", totalByteCount: database.byteCount)
-    rows = try reader.reduce(into: [], runner, progress: progress) { rows, row, _ in
+    let rows: [Row] = try reader.reduce(into: [], runner, progress: progress) { rows, row, _ in
       let content =
         row.at.isTombstone
         ? Self.deletion(of: row.keyHash)
         : Self.content(row.keyHash, row.valueCRC, row.valueByteCount, lease: row.lease)
       rows.append(Row(row.at, key: row.keyHash, content: content))
     }
-    isWhole = reader.isWhole
+    self.init(consume rows, isWhole: reader.isWhole)
+  }
+
+  /// Begins with rows in revision order.
+  init(_ all: consuming [Row], isWhole: Bool) {
+    self.isWhole = isWhole
     // Rows are numbered with 32 bits. A database with more rows is not compared.
-    if rows.count >= Int(UInt32.max) { rows = [] }
+    if all.count < Int(UInt32.max) { rows = consume all }
     var slotCount = 1 << 10
     while slotCount < rows.count * 3 / 2 { slotCount *= 2 }
     slots = [UInt32](repeating: 0, count: slotCount)

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirCheck
 internal import SchemaFormat
 
 /// Rows of bucket `key` in revision order, with their bytes in one array.
@@ -44,6 +45,8 @@ struct RemainingRows: Sendable {
   let compactRevision: Int64
   /// Revisions of the other rows that are left, in ascending order.
   var older: ArraySlice<Revision>
+  /// Checksums of all these rows, until somebody takes them.
+  var sums: [RowSum]
 
   /// Moves to a row, and returns whether it is left; rows must come in ascending order.
   ///

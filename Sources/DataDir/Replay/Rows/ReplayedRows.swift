@@ -184,7 +184,7 @@ extension ReplayedRows {
   /// - Complexity: O(*n*) in the rows up to that revision
   func remaining(compactRevision: Int64) -> RemainingRows {
     let older = records.prefix { $0.sum.main <= compactRevision }.map(\.sum.at.revision)
-    return RemainingRows(count: records.count, compactRevision: compactRevision, older: older[...])
+    return RemainingRows(count: records.count, compactRevision: compactRevision, older: older[...], sums: records.map(\.sum))
   }
 
   /// Selects the rows to copy.

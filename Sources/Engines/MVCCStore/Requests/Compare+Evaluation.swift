@@ -1,5 +1,5 @@
 internal import ByteCoding
-internal import EtcdMessages
+package import EtcdMessages
 internal import KeyIndexing
 internal import SchemaFormat
 
@@ -28,7 +28,11 @@ extension Compare {
     }
     let found = try view.range(interval)
     view.store.counts.readCost += found.readCost
-    let pairs = found.pairs
+    return holds(for: found.pairs)
+  }
+
+  /// Whether the condition holds for the pairs that exist in its range.
+  package func holds(for pairs: [KeyValue]) -> Bool {
     if pairs.isEmpty {
       if target == .value { return false }
       return holds(of: KeyValue())
@@ -36,13 +40,16 @@ extension Compare {
     return pairs.allSatisfy(holds)
   }
 
-  /// Whether a pair meets a condition on its value or lease.
+  /// Whether a pair meets the condition.
   ///
   /// An unknown target compares as equal.
   private func holds(of pair: KeyValue) -> Bool {
     switch target {
     case .value: holds(order: pair.value.rawSpan.compare(givenValue.rawSpan))
     case .lease: holds(pair.lease)
+    case .version: holds(pair.version)
+    case .create: holds(pair.createRevision)
+    case .mod: holds(pair.modRevision)
     default: holds(order: 0)
     }
   }

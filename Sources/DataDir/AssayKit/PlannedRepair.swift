@@ -1,0 +1,131 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+package import DataDirRepair
+internal import Environment
+internal import RepairAudit
+package import SchemaFormat
+internal import SystemIO
+
+/// A repair that was planned and audited; nothing is written until it is carried out.
+public struct PlannedRepair: Sendable {
+  /// What the plan has come to.
+  public enum Outcome: Sendable {
+    /// Nothing needs to be repaired.
+    case sound
+    /// The repair can be carried out.
+    case possible
+    /// No repair is safe with these sources; ``text`` says why, and what to do instead.
+    case refused
+  }
+
+  /// The plan.
+  package let plan: RepairPlan
+  let progress: any ProgressSink
+
+  /// What the plan has come to.
+  public var outcome: Outcome {
+    switch plan.verdict {
+    case .sound: .sound
+    case .repair: .possible
+    case .refused: .refused
+    }
+  }
+
+  /// Whether the result lacks something, or may have it wrong.
+  public var losesData: Bool { plan.losesData }
+
+  /// The keys that are lost or in doubt, as far as any source names them, in order.
+  public var affectedKeys: [[UInt8]] {
+    Set(plan.losses.filter(\.isOfKeys).flatMap(\.keys)).sorted { $0.lexicographicallyPrecedes($1) }
+  }
+
+  /// The steps and the losses as `assay repair` prints them.
+  public var text: String { lines.map { $0 + "\n" }.joined() }
+
+  /// The same as `assay repair -w json` prints them.
+  public var json: String {
+    var writer = JSONWriter()
+    writer.beginObject()
+    writeFields(to: &writer)
+    writer.endObject()
+    return String(decoding: writer.bytes, as: UTF8.self)
+  }
+
+  /// Writes the repaired directory or database; it gets its name when it is durable and verified.
+  ///
+  /// - Parameters:
+  ///   - target: Its path; nothing may exist there.
+  ///   - acceptsLoss: Whether to write it although ``losesData`` is true.
+  /// - Throws: ``AssayError``; the sources are then as they were, and nothing is left behind.
+  public func write(to target: String, acceptsLoss: Bool = false) throws(AssayError) {
+    let repair = try repair(acceptsLoss: acceptsLoss)
+    try AssayError.describing { try repair.write(to: target) }
+  }
+
+  /// Exchanges `member` for a repaired one, and keeps the old one as `member.before-repair`.
+  ///
+  /// - Parameter acceptsLoss: Whether to do so although ``losesData`` is true.
+  /// - Throws: ``AssayError``.
+  public func applyInPlace(acceptsLoss: Bool = false) throws(AssayError) {
+    _ = try replaceMember(acceptsLoss: acceptsLoss)
+  }
+
+  /// Does the same, and returns where everything is.
+  package func replaceMember(acceptsLoss: Bool) throws(AssayError) -> ReplacedMember {
+    let repair = try repair(acceptsLoss: acceptsLoss)
+    guard let layout = plan.report.parts?.layout, layout.kind == .dataDir,
+      layout.wal?.path == layout.defaultLogPath
+    else { throw AssayError(description: "\(plan.path): only a data directory with its log in it is repaired in place") }
+    return try AssayError.describing {
+      let snap = layout.snap.map { $0.path + "/.." } ?? plan.path
+      let disk = DiskFileSystem()
+      return try repair.replaceMember(room: try disk.availableByteCount(at: disk.exists(snap) ? snap : plan.path))
+    }
+  }
+
+  private func repair(acceptsLoss: Bool) throws(AssayError) -> Repair<ThreadRunner> {
+    guard outcome == .possible else {
+      throw AssayError(description: "\(plan.path): there is no repair to carry out")
+    }
+    guard acceptsLoss || !losesData else {
+      throw AssayError(description: "\(plan.path): the repair loses data, and that was not accepted")
+    }
+    return Repair(plan, on: DiskFileSystem(), runner: ThreadRunner(), progress: progress)
+  }
+}
+
+extension Assay {
+  /// Does what `assay repair` does before it writes: finds the result that loses least.
+  ///
+  /// - Parameters:
+  ///   - path: A data directory, a database or a backup.
+  ///   - others: Directories of other members, and backups; all that is sound in them is used.
+  ///   - walDirectory: Directory of the log, if the server runs with `--wal-dir`.
+  /// - Returns: The plan.
+  /// - Throws: ``AssayError`` if a path cannot be read.
+  public func planRepair(
+    of path: String,
+    using others: [String] = [],
+    walDirectory: String? = nil
+  ) throws(AssayError) -> PlannedRepair {
+    try planRepair(of: path, using: others, walDirectory: walDirectory, peerURLs: [], scope: .everything)
+  }
+
+  /// Does the same with new peer URLs, or for the log alone.
+  package func planRepair(
+    of path: String,
+    using others: [String],
+    walDirectory: String?,
+    peerURLs: [MemberRecord],
+    scope: RepairScope
+  ) throws(AssayError) -> PlannedRepair {
+    try AssayError.describing {
+      // A wrong directory would look like a lost log.
+      if let walDirectory { _ = try fileSystem.list(walDirectory) }
+      let plan = try RepairPlanner(fileSystem, runner: ThreadRunner(), progress: progress)
+        .plan(path, walDirectory: walDirectory, others: others, peerURLs: peerURLs, scope: scope)
+      return PlannedRepair(plan: plan, progress: progress)
+    }
+  }
+}

@@ -1,0 +1,239 @@
+internal import BoltFormat
+internal import BoltStore
+internal import ByteCoding
+package import DataDirCheck
+internal import DataDirReading
+internal import DataDirWriting
+package import Environment
+package import RepairAudit
+package import Replay
+internal import SchemaFormat
+
+/// A new database with everything that can be read of a damaged one, and of all other sources.
+///
+/// Most rows come from the pages that the tree still reaches. Where damage leaves a gap between
+/// them, or a row is wrong, the ``RowHistory`` has those of the log, of other databases and of free
+/// pages. Rows outside of gaps are never added: they were compacted.
+///
+/// The other buckets come from the newest state of the database in which they are whole.
+package struct JoinedDatabase {
+  /// Raft index of the last entry that the database has applied.
+  package let consistentIndex: UInt64
+  /// Raft term of that entry; nil if it is not stored.
+  let term: UInt64?
+  /// The current revision.
+  package private(set) var revision: Int64
+  /// Where its rows come from.
+  package private(set) var counts = JoinedRowCounts()
+
+  private var history: RowHistory
+  /// Main revisions of which the log has shown every change.
+  private var logged: [ClosedRange<Int64>] = []
+  /// The pairs of all buckets but `key`.
+  private var buckets: [EtcdBucket: [[UInt8]: [UInt8]]] = [:]
+  private var hasDamagedBucket = false
+  private let progress: any ProgressSink
+
+  /// Number of bytes that are written with one commit.
+  private static let batchByteCount = 4 << 20
+  /// Errors that `verify` may report about the result.
+  static let acceptedProblems = CheckedDatabase.missingRows
+
+  /// Joins the sources, without writing anything.
+  ///
+  /// - Parameters:
+  ///   - path: The damaged database.
+  ///   - refuted: Main revisions of its rows that are known to be wrong.
+  ///   - others: Reports on other databases of the same history, damaged or not.
+  ///   - logs: Entries of that history, each sequence without a gap.
+  ///   - fileSystem: File system of all these.
+  ///   - progress: Receives the number of bytes read.
+  /// - Throws: ``RepairRefusal`` if no page has the consistent index, `FileError` if a file cannot
+  ///   be read.
+  /// - Complexity: O(*n*) in the bytes of the files; keeps an index of the rows outside the tree
+  package init(
+    _ path: String,
+    refuted: [Int64] = [],
+    others: [TargetReport] = [],
+    logs: [(log: EntryLog, survey: LogSurvey)] = [],
+    on fileSystem: any FileSystem,
+    progress: any ProgressSink = SilentProgress()
+  ) throws {
+    let trees = try RootSearch(path: path, fileSystem: fileSystem).trees()
+    guard let best = trees.first, let index = best.consistentIndex else {
+      throw RepairRefusal.indexUnreadable
+    }
+    (consistentIndex, term, self.progress) = (index, best.term, progress)
+    revision = max(best.compactRevision, 1)
+    progress.begin("join", totalByteCount: best.file.byteCount)
+    let rows = try SalvagedTreeRows(best, progress: progress)
+    let older = Array(trees.dropFirst())
+    let databases = try others.compactMap { report -> RowHistory.Other? in
+      guard let path = report.parts?.layout.database?.path, try fileSystem.exists(path),
+        let tree = try RootSearch(path: path, fileSystem: fileSystem).trees().first
+      else { return nil }
+      let isSealed = report.kind == .backup && report.firstError == nil
+      return RowHistory.Other(rows: try SalvagedTreeRows(tree, progress: progress), isSealed: isSealed)
+    }
+    let unreached = try UnreachedRows(missingIn: rows, others: older, progress: progress)
+    history = try RowHistory(rows, unreached, databases)
+    let peers = databases.map(\.rows.tree).filter { $0.consistentIndex == index }
+    let hasLeases = try readBuckets(from: [best] + peers + older)
+    var fromLog = RowsFromLog(history, refuted: Set(refuted))
+    for run in logs { try fromLog.take(run, through: index) }
+    (history, logged) = (fromLog.history, fromLog.logged)
+    let leases = buckets[.lease, default: [:]].keys.map { Int64(bitPattern: $0.rawSpan.bigEndian(at: 0)) }
+    try history.removeCompacted(leases: hasLeases ? Set(leases) : nil, logs, through: index)
+    try countRows()
+  }
+
+  /// Whether it has something that the damaged database has not.
+  var addsSomething: Bool {
+    !history.additions.isEmpty || hasDamagedBucket
+      || history.tree.gaps.last?.upper == SalvagedTreeRows.end
+  }
+
+  /// Describes it for the audit.
+  ///
+  /// - Parameter lastIndex: Index of the last entry of the log that continues it.
+  package func result(lastIndex: UInt64) -> RepairResult {
+    var result = RepairResult(
+      .joined(logged: logged),
+      consistentIndex: consistentIndex,
+      lastIndex: lastIndex,
+      revision: revision
+    )
+    (result.compactRevision, result.buckets) = (history.compactRevision, buckets)
+    result.forEachRow = { body in try history.forEachRow { at, _, value, origin in body(at, value, origin) } }
+    return result
+  }
+
+  /// Takes each bucket from the first tree in which it is whole, or else the first that has it.
+  ///
+  /// - Returns: Whether the leases are whole in the first tree.
+  private mutating func readBuckets(from trees: [SalvageTree]) throws -> Bool {
+    var hasLeases = false
+    for bucket in EtcdBucket.allCases where bucket != .key {
+      var isWhole = false
+      // The consistent index and the compaction marks belong to the rows.
+      for (place, tree) in trees.prefix(bucket == .meta ? 1 : .max).enumerated() where !isWhole {
+        var pairs: [[UInt8]: [UInt8]] = [:]
+        guard let found = try tree.forEachPair(of: bucket, { pairs[$0] = $1 }) else { continue }
+        isWhole = found
+        if isWhole || buckets[bucket] == nil { buckets[bucket] = pairs }
+        if bucket == .lease, place == 0 { hasLeases = isWhole }
+      }
+      if !isWhole { hasDamagedBucket = true }
+    }
+    return hasLeases
+  }
+
+  private mutating func countRows() throws {
+    let history = history
+    try history.forEachRow { at, _, _, _ in
+      revision = max(revision, at.revision.main)
+      switch history.additions[at.revision]?.place {
+      case nil: counts.own += 1
+      case .other: counts.others += 1
+      case .made: counts.log += 1
+      case .unreached: counts.freePages += 1
+      }
+    }
+  }
+}
+
+// MARK: - Writing
+
+extension JoinedDatabase {
+  /// Writes the new database, which the caller makes durable.
+  ///
+  /// - Parameters:
+  ///   - path: Path of the new file; nothing may exist there.
+  ///   - fileSystem: File system of the path.
+  /// - Returns: The file, to sync it.
+  /// - Throws: `FileError` or `MemberFilesError`; the file is then not complete.
+  /// - Complexity: O(*n*) in the bytes of the rows
+  package func write(
+    to path: String,
+    on fileSystem: any WritableFileSystem
+  ) throws -> any WritableFile {
+    let options = BoltOptions {
+      $0.pageByteCount = history.tree.tree.browser.pageByteCount
+      $0.noFreelistSync = true
+      // One sync at the end is enough, since an unfinished file is not used.
+      $0.noSync = true
+      // The file then grows only by the pages it needs.
+      $0.release = .v1_3_6
+    }
+    do {
+      let database = try Database.open(path, in: fileSystem, options)
+      do {
+        try copy(to: database)
+      } catch {
+        // The first error tells more than that of closing.
+        _ = Result { () throws(BoltStoreError) in try database.close() }
+        throw error
+      }
+      try database.close()
+    } catch let error as BoltStoreError {
+      throw MemberFilesError.database(error)
+    }
+    return try fileSystem.openForWriting(path)
+  }
+
+  private func copy(to database: Database) throws {
+    try database.update { transaction throws(BoltStoreError) in
+      for bucket in EtcdBucket.allCases {
+        _ = try transaction.createBucket(Array(bucket.rawValue.utf8))
+      }
+    }
+    for bucket in EtcdBucket.allCases {
+      guard let pairs = buckets[bucket] else { continue }
+      var batch = Batch(database, bucket)
+      for (key, value) in pairs.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
+        try batch.put(key, value)
+      }
+      try batch.commit()
+    }
+    progress.begin("write", totalByteCount: history.tree.tree.browser.fileByteCount)
+    var batch = Batch(database, .key)
+    try history.forEachRow { at, _, bytes, _ in
+      let (key, value) = (at.encoded, bytes.array())
+      progress.advance(byteCount: key.count + value.count)
+      try batch.put(key, value)
+    }
+    try batch.commit()
+    // With an empty commit, both meta pages lead to the same rows.
+    try database.update { _ in }
+  }
+
+  /// Pairs of a bucket that are written with one commit.
+  private struct Batch {
+    private let database: Database
+    private let bucket: EtcdBucket
+    private var pairs: [(key: [UInt8], value: [UInt8])] = []
+    private var byteCount = 0
+
+    init(_ database: Database, _ bucket: EtcdBucket) {
+      self.database = database
+      self.bucket = bucket
+    }
+
+    mutating func put(_ key: [UInt8], _ value: [UInt8]) throws(BoltStoreError) {
+      pairs.append((key, value))
+      byteCount += key.count + value.count
+      if byteCount >= JoinedDatabase.batchByteCount { try commit() }
+    }
+
+    mutating func commit() throws(BoltStoreError) {
+      try database.update { transaction throws(BoltStoreError) in
+        let name = Array(bucket.rawValue.utf8)
+        let target = try transaction.createBucketIfNeeded(name)
+        // Rows are only appended, so full pages stay full.
+        target.fillPercent = 0.9
+        for (key, value) in pairs { try target.put(value, for: key) }
+      }
+      (pairs, byteCount) = ([], 0)
+    }
+  }
+}

@@ -1,0 +1,94 @@
+internal import ByteCoding
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+internal import ProtoWire
+internal import RepairAudit
+internal import Replay
+internal import SchemaFormat
+
+/// Keeps additions from bringing back what a compaction has removed.
+///
+/// At or below the compact revision only the last row of each key is left, and no tombstone. So the
+/// tree does not show that a key was deleted there, and an old row of it would revive the key.
+///
+/// > Source: formats.md §7.4.
+extension RowHistory {
+  /// Removes the additions that were overwritten or deleted before the compact revision.
+  ///
+  /// - Parameters:
+  ///   - leases: The leases that exist; nil if that is not known.
+  ///   - runs: The logs, each without a gap.
+  ///   - last: Index of the last entry that the history includes.
+  /// - Throws: `FileError` if a file cannot be read.
+  mutating func removeCompacted(
+    leases: Set<Int64>?,
+    _ runs: [(log: EntryLog, survey: LogSurvey)],
+    through last: UInt64
+  ) throws {
+    let boundary = compactRevision
+    guard additions.keys.contains(where: { $0.main <= boundary }) else { return }
+    var latest: [[UInt8]: (revision: Revision, pair: KeyValue)] = [:]
+    let before = self
+    try before.forEachRow { at, view, value, _ in
+      let revision = at.revision
+      let isAdded = revision.main <= boundary && additions[revision] != nil && tree.isMissing(revision)
+      guard isAdded || !latest.isEmpty else { return }
+      let key = value.array(view.key)
+      if let older = latest.removeValue(forKey: key)?.revision {
+        if revision.main <= boundary || !at.isTombstone && view.version == 1 {
+          additions[older] = nil
+        } else if additions[older]?.origin == .olderSource, view.createRevision <= older.main, view.version == 2, !at.isTombstone {
+          additions[older]?.origin = .page
+        }
+      }
+      guard isAdded else { return }
+      if at.isTombstone {
+        additions[revision] = nil
+      } else {
+        latest[key] = (revision, try KeyValue(decoding: value))
+      }
+    }
+    // A database that is not older than the compaction has the tombstones, or has compacted, too.
+    let open = latest.filter { additions[$0.value.revision]?.origin != .page }
+    var deleted = Set(open.filter { $1.pair.lease != 0 && leases?.contains($1.pair.lease) == false }.keys)
+    deleted.formUnion(try deletedKeys(of: open.mapValues(\.pair), runs, through: last))
+    for key in deleted { if let revision = open[key]?.revision { additions[revision] = nil } }
+  }
+
+  /// Returns the keys that an entry deletes after the last one that writes their row.
+  private func deletedKeys(
+    of rows: [[UInt8]: KeyValue],
+    _ runs: [(log: EntryLog, survey: LogSurvey)],
+    through last: UInt64
+  ) throws(FileError) -> Set<[UInt8]> {
+    guard !rows.isEmpty else { return [] }
+    var keys = KeyStates()
+    keys.pairs = rows
+    var seen: UInt64 = 0
+    for (log, survey) in runs.sorted(by: { $0.survey.baseIndex < $1.survey.baseIndex }) {
+      try log.forEach(of: survey) { entry, data, _ in
+        guard entry.index > seen, entry.type == .normal else { return true }
+        guard entry.index <= last else { return false }
+        seen = entry.index
+        var mayDelete = false
+        LoggedWrite.visit(data) { write in
+          switch write {
+          case .put(let key, let value, _):
+            guard let row = rows[data.array(key)], row.value == data.array(value) else { return }
+            keys.pairs[row.key] = row
+          case .deletion(let key): mayDelete = mayDelete || rows[data.array(key)] != nil
+          case .deletions: mayDelete = true
+          case .update: break
+          }
+        }
+        guard mayDelete, let request = InternalRaftRequest(entry, data)?.request else { return true }
+        for change in keys.apply(request, at: 0) where !change.isTombstone {
+          keys.pairs[change.pair.key] = rows[change.pair.key]
+        }
+        return true
+      }
+    }
+    return Set(rows.keys.filter { keys.pairs[$0] == nil })
+  }
+}

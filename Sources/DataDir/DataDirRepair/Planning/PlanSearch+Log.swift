@@ -1,0 +1,210 @@
+internal import ByteCoding
+internal import ClusterState
+internal import DataDirCheck
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+internal import Findings
+internal import Replay
+internal import SchemaFormat
+internal import SnapFormat
+internal import StoreV2
+internal import WALStore
+
+/// Entries for a new log, from the old one or from that of another member.
+private struct EntrySource {
+  /// The log, and which of its entries count; nil if there are none.
+  var entries: (log: EntryLog, survey: LogSurvey)?
+  /// Index of the last entry.
+  var lastIndex: UInt64
+  /// Whose they are.
+  var owner = RepairStep.Entries.own
+  /// Entries that the member may have acknowledged and that are not among them; nil for none.
+  var missing: Loss?
+}
+
+extension PlanSearch {
+  /// Returns the log with which a member continues from a database, and the steps that make it.
+  ///
+  /// - Throws: ``RepairRefusal`` if the member might forget something on which the others rely;
+  ///   `FileError`.
+  func continuedLog(after database: DatabaseChoice) throws -> (ContinuedLog, [RepairStep]) {
+    let wal = parts.wal
+    let start = database.index
+    var joined = parts
+    if let facts = database.facts { joined.database = .read(facts) }
+    let membership = ([joined] + sources.map(\.parts)).lazy.map { $0.membership(at: start) }
+      .first { !$0.confState.voters.isEmpty }
+    guard let membership else { throw RepairRefusal.membersUnknown }
+    let metadata = try metadata(membership)
+    let source = try entries(after: start, metadata, membership)
+    let isAlone = membership.confState.voters.count == 1
+    if let missing = source.missing, !isAlone { throw RepairRefusal.wouldForget(missing) }
+    guard start < WALReport.indexBound, isAlone || isReached(start) else {
+      throw RepairRefusal.indexUnproven(start)
+    }
+    let isVoteKnown = wal?.isHardStateCertain ?? false
+    guard isVoteKnown || isAlone || hasQuorum(without: metadata.nodeID, of: membership) else {
+      throw RepairRefusal.voteUnknown
+    }
+    var state = wal?.hardState ?? HardState()
+    let terms = witnesses.compactMap(\.parts.wal?.hardState?.term) + [source.lastTerm, database.term ?? 1]
+    let term = max(state.term, terms.max() ?? 1)
+    if term > state.term || !isVoteKnown {
+      // The member may have voted in this term; a vote for itself keeps it from voting again.
+      state.vote = metadata.nodeID
+    }
+    state.term = term
+    state.commit = max(start, min(state.commit, source.lastIndex))
+    let startTerm =
+      database.term ?? wal?.term(at: start)
+      ?? witnesses.lazy.compactMap { $0.parts.wal?.term(at: start) }.first
+      ?? (isAlone ? term : nil)
+    guard let startTerm else {
+      throw RepairRefusal.termUnknown(start)
+    }
+    let move = try moved(membership, at: start)
+    let log = ContinuedLog(
+      start: (start, startTerm),
+      metadata: metadata,
+      state: state,
+      membership: move?.0 ?? membership,
+      entries: source.entries,
+      lastIndex: source.lastIndex,
+      release: report.release,
+      olderStore: try newestStore(upTo: start)
+    )
+    return (log, [move?.1, .newLog(after: start, entryCount: source.lastIndex - start, from: source.owner)].compactMap { $0 })
+  }
+
+  /// Whether a log shows that an entry exists.
+  ///
+  /// If none does, the consistent index may be damaged.
+  /// A member with too high an index could win an election without having all committed entries.
+  private func isReached(_ index: UInt64) -> Bool {
+    let logs = [parts.wal].compactMap { $0 } + witnesses.compactMap(\.parts.wal)
+    return index == 0 || logs.contains { $0.lastKnownIndex >= index }
+  }
+
+  /// Returns the ids of the member and its cluster.
+  private func metadata(_ membership: Membership) throws(RepairRefusal) -> MemberMetadata {
+    let members = membership.members.map(\.id)
+    var metadata = parts.wal?.metadata
+    if metadata == nil || metadata?.clusterID == 0 || metadata?.nodeID == 0 {
+      let others = Set(witnesses.map(\.metadata.nodeID))
+      let left = members.filter { !others.contains($0) }
+      if members.count == 1 {
+        metadata = MemberMetadata(founder: members[0])
+      } else if left.count == 1, let cluster = witnesses.first?.metadata.clusterID {
+        metadata = MemberMetadata(nodeID: left[0], clusterID: cluster)
+      }
+    }
+    guard let metadata, metadata.clusterID != 0 else {
+      throw RepairRefusal.ownerUnknown
+    }
+    guard members.contains(metadata.nodeID) else {
+      throw .removed(member: metadata.nodeID)
+    }
+    return metadata
+  }
+
+  // MARK: - Entries
+
+  /// Finds the entries that follow the database.
+  private func entries(
+    after start: UInt64,
+    _ metadata: MemberMetadata,
+    _ membership: Membership
+  ) throws -> EntrySource {
+    let own = try ownEntries(after: start)
+    guard own.missing != nil else { return own }
+    let newestFirst = witnesses.sorted { $0.lastEntry > $1.lastEntry }
+      .map { ($0, $0.survey.after(snapshot: start)) }
+      .filter { $0.1.baseIndex <= start }
+    if let last = own.entries?.survey.lastWritten, last.index > start,
+      parts.wal?.end.isCorrupt == false
+    {
+      for (witness, survey) in newestFirst
+      where witness.parts.wal?.term(at: last.index) == last.term {
+        return EntrySource(
+          entries: (witness.log, survey),
+          lastIndex: last.index,
+          owner: .matchingLog(last.index)
+        )
+      }
+    }
+    guard hasQuorum(without: metadata.nodeID, of: membership),
+      let (witness, survey) = newestFirst.first
+    else { return own }
+    return EntrySource(
+      entries: (witness.log, survey),
+      lastIndex: max(survey.lastIndex, start),
+      owner: .newestLog(of: witnesses.count)
+    )
+  }
+
+  /// Whether the witnesses have every entry that a majority with this member may have committed.
+  ///
+  /// Each such majority must have at least one witness in it.
+  private func hasQuorum(without member: UInt64, of membership: Membership) -> Bool {
+    let voters = Set(membership.confState.voters)
+    let known = Set(witnesses.map(\.metadata.nodeID)).intersection(voters).subtracting([member])
+    return voters.count > 1 && known.count >= voters.count - voters.count / 2
+  }
+
+  /// Returns the entries of the old log.
+  private func ownEntries(after start: UInt64) throws -> EntrySource {
+    guard let wal = parts.wal, let (log, whole) = try parts.entries(on: fileSystem) else {
+      return EntrySource(lastIndex: start, missing: .everyEntry(after: start))
+    }
+    // A database from before the newest snapshot may be continued by entries that a server skips.
+    guard let survey = ([whole.after(snapshot: start)] + whole.runs).first(where: { $0.baseIndex <= start }) else {
+      return EntrySource(lastIndex: start, missing: wal.loss(after: start))
+    }
+    // A server panics when it applies an entry whose request does not decode, and no log has a
+    // term that falls.
+    let invalid = report.findings.lazy.filter { $0.has(.panicsWhenApplied) || $0.problem == .termBackwards }.compactMap(
+      \.place.index
+    )
+    let end = invalid.filter { $0 > start }.min() ?? .max
+    let last = max(min(survey.lastIndex, end - 1), start)
+    // The log may have lost entries that the damaged database had already applied.
+    let applied = parts.backend?.consistentIndex ?? 0
+    let missing = wal.loss(after: last) ?? (applied > last ? .entries(last + 1...applied) : nil)
+    return EntrySource(entries: (log, survey), lastIndex: last, missing: missing)
+  }
+
+  // MARK: - Snapshot
+
+  /// Returns the v2 store of the newest snapshot that can be read and is not newer than an index.
+  private func newestStore(upTo index: UInt64) throws(FileError) -> (store: V2LiveStore, index: UInt64)? {
+    guard let snap = parts.snap, let layout = parts.layout.snap else { return nil }
+    for file in snap.candidates where file.fault == nil && file.metadata?.index ?? .max <= index {
+      let bytes = try fileSystem.contents(
+        of: "\(layout.path)/\(file.name)",
+        byteCountMax: SnapFile.byteCountMax
+      )
+      do {
+        let data = try SnapFile(decoding: bytes.rawSpan).snapshot.data ?? []
+        return (try V2LiveStore(recovering: data.rawSpan), file.metadata?.index ?? 0)
+      } catch {
+        continue
+      }
+    }
+    return nil
+  }
+}
+
+extension EntrySource {
+  /// Term of the last entry; 0 without entries.
+  fileprivate var lastTerm: UInt64 { entries?.survey.lastTerm ?? 0 }
+}
+
+extension MemberMetadata {
+  /// The ids in the log of a member that founded its cluster alone.
+  ///
+  /// > Source: formats.md §9.6: the cluster's id follows from those of its founders.
+  fileprivate init(founder id: UInt64) {
+    self.init(nodeID: id, clusterID: ClusterIDs.cluster(members: [id]))
+  }
+}

@@ -1,0 +1,207 @@
+internal import BoltFormat
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+internal import Findings
+internal import Replay
+internal import SchemaFormat
+internal import WALStore
+
+// MARK: - Results that keep the log
+
+extension PlanSearch {
+  /// Proposes to change only single keys of the database; nil if that is not enough.
+  func editPlan() throws -> RepairPlan? {
+    guard scope == .everything, report.kind == .dataDir, peerURLs.isEmpty else { return nil }
+    var edits = memberEdits(report)
+    for finding in report.rootFindings where finding.severity == .error || finding.isRepairable {
+      if finding.has(.memberRows) { continue }
+      guard finding.has(.deletable), let deletion = parts.backend?.deletion(at: finding.place)
+      else { return nil }
+      edits.append((.delete(deletion), .delete(key: finding.place.key ?? "a key", bucket: deletion.bucket)))
+    }
+    guard !edits.isEmpty, parts.backend != nil else { return nil }
+    var promise = RepairPromise(report)
+    promise.hashKV = nil
+    return plan(logChanges.steps, promise, logChanges.files, edits: edits)
+  }
+
+  /// Proposes to only cut, leave out, patch or copy files; nil if errors would remain.
+  ///
+  /// - Parameters:
+  ///   - database: Changes to the database.
+  ///   - steps: Their description.
+  /// - Throws: `FileError` if a file cannot be read.
+  func keepingLog(_ database: FileChanges, _ steps: [RepairStep]) throws -> RepairPlan? {
+    let copy = report.hasUnreadableSectors ? [RepairStep.copyReadable] : []
+    let all = logChanges.steps + steps
+    let hasDatabaseError = report.rootFindings.contains { $0.concernsDatabase && $0.severity == .error }
+    guard peerURLs.isEmpty, !(all + copy).isEmpty, !steps.isEmpty || !hasDatabaseError else {
+      return nil
+    }
+    var changes = logChanges.files
+    changes.add(database)
+    let result = try checks.verify(changes)
+    let isRepaired = !result.rootFindings.contains { $0.isRepairable && !$0.has(.memberRows) }
+    guard result.isServable, scope == .log || isRepaired && result.parts?.backend != nil else {
+      return nil
+    }
+    let edits = scope == .log ? [] : memberEdits(result)
+    return plan(all.isEmpty ? copy : all, RepairPromise(result), changes, edits: edits)
+  }
+
+  /// Returns the change that gives a database the members of its log; empty if it has them.
+  private func memberEdits(_ result: TargetReport) -> [(DatabaseChange, RepairStep)] {
+    guard result.kind == .dataDir, result.rootFindings.contains(where: { $0.has(.memberRows) }),
+      let backend = result.parts?.backend, let index = backend.consistentIndex,
+      let membership = result.parts?.membership(at: index), !membership.members.isEmpty
+    else { return [] }
+    let change = DatabaseChange.replaceMembers(membership, hasConfState: report.release != .v3_4)
+    return [(change, .replaceMembers(count: membership.members.count))]
+  }
+
+  private func plan(
+    _ steps: [RepairStep],
+    _ promise: RepairPromise,
+    _ changes: FileChanges,
+    edits: [(change: DatabaseChange, step: RepairStep)]
+  ) -> RepairPlan {
+    var plan = RepairPlan(report, on: fileSystem, .repair(steps + edits.map(\.step), promise))
+    plan.changes = changes
+    plan.edits = edits.map(\.change)
+    return plan
+  }
+}
+
+// MARK: - Databases
+
+extension PlanSearch {
+  /// Whether the member's database can stay as it is.
+  var isOwnDatabaseUsable: Bool {
+    guard report.kind == .dataDir else { return false }
+    return !report.concernsDatabase && parts.backend != nil
+  }
+
+  /// Returns the undamaged databases besides the member's own, the newest first.
+  func otherDatabases() throws -> [DatabaseChoice] {
+    guard let path = parts.layout.database?.path else { return [] }
+    var found: [DatabaseChoice] = []
+    for source in sources where source.hasSoundDatabase {
+      guard let file = source.databasePath, let index = source.parts.backend?.consistentIndex
+      else { continue }
+      var changes = try withoutDigest(file, source.report, as: path)
+      changes.substitutes[path] = file
+      let step = RepairStep.copyDatabase(from: source.report.path, index: index)
+      found += [DatabaseChoice(source.report, changes, [step])].compactMap { $0 }
+    }
+    return [try olderState()].compactMap { $0 } + found.ordered { $0.index > $1.index }
+  }
+
+  /// Returns the cut that takes the SHA-256 off a backup, which would not match after a change.
+  private func withoutDigest(_ file: String, _ report: TargetReport, as path: String) throws(FileError) -> FileChanges {
+    var changes = FileChanges()
+    if report.kind == .backup { changes.cuts[path] = try fileSystem.status(file).byteCount - 32 }
+    return changes
+  }
+
+  /// Returns the state of a damaged database before its last commit; nil if it is damaged, too.
+  private func olderState() throws -> DatabaseChoice? {
+    guard !isOwnDatabaseUsable, let part = parts.layout.database, parts.backend != nil,
+      !report.findings.contains(where: { $0.problem == .otherTreeDamaged })
+    else { return nil }
+    let database = try DatabaseFile(try fileSystem.open(part.path), name: part.name)
+    guard let active = database.activeMeta, let newer = database.metas[active],
+      let older = database.metas[1 - active], older.isValid, older.txid != newer.txid
+    else { return nil }
+    // Both meta pages are then the same, so one is left if the next commit is interrupted.
+    let offset = active * database.pageByteCount + Meta.pageOffset
+    var changes = try withoutDigest(part.path, report, as: part.path)
+    changes.patches[part.path] = FileChanges.Patch(offset: offset, bytes: older.encoded())
+    guard try checks.isDatabaseSound(changes) else { return nil }
+    var all = logChanges.files
+    all.add(changes)
+    let result = try checks.verify(all)
+    guard !result.concernsDatabase else { return nil }
+    return DatabaseChoice(result, changes, [.olderState(transaction: UInt64(older.txid))])
+  }
+
+  /// Joins what can be read of a database with all other sources; nil if that changes nothing.
+  func joined(from path: String) throws -> DatabaseChoice? {
+    let all = [report] + sources.map(\.report)
+    let isPrimary = { (report: TargetReport) in report.parts?.layout.database?.path == path }
+    var logs = try [parts.entries(on: fileSystem)].compactMap { $0 }.flatMap { log, survey in
+      survey.runs.map { (log: log, survey: $0) }
+    }
+    logs += witnesses.map { ($0.log, $0.survey.committed) }
+    let joined = try JoinedDatabase(
+      path,
+      refuted: all.filter(isPrimary).flatMap(\.refutedRevisions),
+      others: all.filter { !isPrimary($0) },
+      logs: logs,
+      on: fileSystem,
+      progress: progress
+    )
+    let hasOtherErrors = report.firstError(except: JoinedDatabase.acceptedProblems) != nil
+    guard joined.addsSomething || hasOtherErrors || !isPrimary(report) else {
+      throw RepairRefusal.rowsAreGone
+    }
+    return DatabaseChoice(joined)
+  }
+}
+
+// MARK: - Results with a new log or a new database
+
+extension PlanSearch {
+  /// Proposes to continue from a database: with the old log if that fits, or else with a new one.
+  ///
+  /// - Throws: ``RepairRefusal`` if the member might forget something on which the others rely.
+  func plan(with database: DatabaseChoice) throws -> RepairPlan {
+    var plan = RepairPlan(report, on: fileSystem, .sound)
+    (plan.database, plan.changes) = (database.source, database.changes)
+    var (steps, lastIndex) = (database.steps, database.index)
+    if case .rebuilt = database.source, isLogUsable, peerURLs.isEmpty {
+      plan.changes.add(logChanges.files)
+      (steps, lastIndex) = (logChanges.steps + steps, parts.wal?.lastValidIndex ?? 0)
+    } else if report.kind == .dataDir {
+      let (log, logSteps) = try continuedLog(after: database)
+      (plan.log, lastIndex) = (log, log.lastIndex)
+      let edits = database.steps.isEmpty && scope == .everything ? memberEdits(report) : []
+      plan.edits = edits.map(\.0)
+      steps += (peerURLs.isEmpty ? edits.map(\.1) : []) + logSteps
+      if !peerURLs.isEmpty {
+        plan.edits = [.replaceMembers(log.membership, hasConfState: report.release != .v3_4)]
+        plan.mustMatchOthers = log.membership.members.count > 1
+      }
+    }
+    let promise = RepairPromise(
+      consistentIndex: database.index,
+      lastIndex: lastIndex,
+      revision: database.revision,
+      hashKV: database.hashKV
+    )
+    plan.verdict = .repair(steps, promise)
+    return plan
+  }
+
+  /// Whether the old log and its snapshots can stay; a torn write is no error.
+  private var isLogUsable: Bool {
+    guard let wal = parts.wal else { return false }
+    let isAhead = parts.snap?.candidates.contains { $0.metadata?.index ?? 0 > wal.lastValidIndex }
+    return isAhead != true
+      && !report.findings.contains { finding in
+        finding.severity == .error && finding.problem != .databaseBehindSnapshot
+          && [.wal, .snap].contains(finding.problem.layer)
+      }
+  }
+}
+
+extension TargetReport {
+  /// Main revisions of rows that are wrong in themselves.
+  fileprivate var refutedRevisions: [Int64] {
+    rootFindings.filter { $0.severity == .error && $0.isOne(of: [.rowChain, .indexRebuild]) }
+      .compactMap { $0.place.revision.flatMap { Int64($0.prefix(while: \.isNumber)) } }
+  }
+}

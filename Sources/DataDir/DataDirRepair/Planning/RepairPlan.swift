@@ -1,0 +1,166 @@
+internal import DataDirAdvice
+package import DataDirCheck
+internal import DataDirReading
+internal import Findings
+internal import Environment
+package import RepairAudit
+internal import Replay
+internal import WALStore
+
+/// What the repaired directory will hold.
+package struct RepairPromise: Equatable, Sendable {
+  /// Index of the last entry that the database has applied.
+  package var consistentIndex: UInt64
+  /// Index of the last entry in the log.
+  package var lastIndex: UInt64
+  /// Current revision of the database, before a server applies later entries.
+  package var revision: Int64
+  /// HashKV at that revision; nil if it is not known before the database is written.
+  package var hashKV: UInt32?
+}
+
+/// A change to single keys of a database.
+enum DatabaseChange: Equatable, Sendable {
+  /// Deletes a key or a nested bucket.
+  case delete(DatabaseDeletion)
+  /// Replaces the members, and raft's ConfState if the release keeps it there.
+  case replaceMembers(Membership, hasConfState: Bool)
+}
+
+/// The repair of a data directory, found without writing anything.
+///
+/// It has a database and a log that continues it. A plan is made only if a server of the release that
+/// wrote the directory starts on the result and serves it.
+package struct RepairPlan: Sendable {
+  /// The decision.
+  package enum Verdict: Sendable {
+    /// Nothing needs to be repaired.
+    case sound
+    /// The directory can be repaired.
+    case repair([RepairStep], RepairPromise)
+    /// A proof is missing.
+    case refused(RepairRefusal)
+  }
+
+  /// Where the database comes from.
+  enum DatabaseSource {
+    /// A file, with the changes of the plan.
+    case file
+    /// The log.
+    case rebuilt(DatabaseRebuild)
+    /// What can be read of a damaged file, and what other sources have.
+    case joined(JoinedDatabase)
+  }
+
+  /// The data directory.
+  package let path: String
+  /// The report on it.
+  package let report: TargetReport
+  /// The decision.
+  package internal(set) var verdict: Verdict
+  /// What the audit has found missing or in doubt in the result.
+  package internal(set) var losses: [DataLoss] = []
+  /// Other paths that were of no use, because they are not of this cluster or of this history.
+  package internal(set) var unusedPaths: [String] = []
+  /// Whether the same must be done to all members before one starts, because peer URLs change.
+  package internal(set) var mustMatchOthers = false
+  /// Changes to files that stay.
+  var changes = FileChanges()
+  /// Where the database comes from.
+  var database = DatabaseSource.file
+  /// Changes to single keys of the database, after it was copied or written.
+  var edits: [DatabaseChange] = []
+  /// The new log; nil if the old one stays.
+  var log: ContinuedLog?
+
+  /// Reads the sources, also around bad sectors.
+  let reader: any FileSystem
+
+  init(_ report: TargetReport, on reader: any FileSystem, _ verdict: Verdict) {
+    self.reader = reader
+    path = report.path
+    self.report = report
+    self.verdict = verdict
+  }
+
+  /// Errors that may remain in the result, because rows are missing that nothing has.
+  var acceptedProblems: [Problem] {
+    if case .joined = database { JoinedDatabase.acceptedProblems } else { [] }
+  }
+
+  /// Whether something is lost that the directory may hold.
+  package var losesData: Bool { !losses.isEmpty }
+
+  /// Whether the disk could not read a part of a source, so that its files must not stay in use.
+  var hasUnreadableSectors: Bool { report.hasUnreadableSectors }
+
+  /// A file of the old directory, whose owner the new files get.
+  var anyFile: String {
+    guard let parts = report.parts else { return path }
+    if case .absent = parts.database {
+      guard let log = parts.layout.wal, let last = parts.wal?.segments.last else { return path }
+      return log.path + "/" + last.name
+    }
+    return parts.layout.database?.path ?? path
+  }
+
+  /// Locks the database against a server; nil if there is none.
+  func lockDatabase(_ mode: LockMode, on fileSystem: any WritableFileSystem) throws(FileError) -> (any FileLock)? {
+    guard let path = report.parts?.layout.database?.path, try fileSystem.exists(path) else {
+      return nil
+    }
+    return try fileSystem.lock(path, mode)
+  }
+}
+
+extension RepairPromise {
+  /// The promise for a directory whose database stays as it was checked.
+  init(_ result: TargetReport) {
+    consistentIndex = result.parts?.backend?.consistentIndex ?? 0
+    lastIndex = result.parts?.wal?.lastValidIndex ?? consistentIndex
+    revision = result.parts?.backend?.revision ?? 1
+    hashKV = result.facts.hashKV
+  }
+}
+
+extension TargetReport {
+  /// Whether an error is about the database and not only about how it fits the log.
+  var concernsDatabase: Bool { rootFindings.contains(where: \.concernsDatabase) }
+
+  /// The findings that do not follow from others.
+  var rootFindings: [Finding] { groups.flatMap(\.causes) }
+
+  /// The first error; nil if there is none.
+  var firstError: Finding? { firstError(except: []) }
+
+  /// The first error that is not one of some problems; nil if there is none.
+  func firstError(except problems: [Problem]) -> Finding? {
+    findings.first { $0.severity == .error && !$0.isOne(of: problems) }
+  }
+
+  /// Whether a server serves everything as it is, and no finding asks for a repair.
+  var needsNoRepair: Bool {
+    isServable && (kind != .dataDir || !rootFindings.contains { $0.isRepairable || $0.has(.memberRows) })
+  }
+
+  /// The release whose files fit the directory.
+  var release: WALRelease {
+    switch facts.etcdVersion {
+    case "3.4": .v3_4
+    case "3.5", "3.6", nil: .v3_5
+    default: .v3_7
+    }
+  }
+
+  /// Whether there is no error, and a server of the release that wrote the directory serves
+  /// everything.
+  ///
+  /// The directory does not say which patch release it belongs to, so all of them count.
+  var isServable: Bool { isServable(despite: []) }
+
+  /// The same, but findings about some problems are ignored.
+  func isServable(despite problems: [Problem]) -> Bool {
+    guard firstError(except: problems) == nil else { return false }
+    return kind != .dataDir || start(despite: problems).allSatisfy { $0.severity != .error }
+  }
+}

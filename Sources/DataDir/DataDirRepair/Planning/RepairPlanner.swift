@@ -1,0 +1,133 @@
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirReading
+package import Environment
+internal import Findings
+internal import RepairAudit
+internal import Replay
+package import SchemaFormat
+
+/// Plans the repair of a data directory, or of a single database.
+///
+/// A ``PlanSearch`` proposes results, those that change least first. The `LossAudit` compares each
+/// with all sources. The first one that loses nothing is the plan, or else the one that loses least.
+package struct RepairPlanner<Runner: WorkRunner> {
+  private let fileSystem: SectorSkippingFileSystem
+  private let runner: Runner
+  private let progress: any ProgressSink
+
+  /// Creates a planner.
+  ///
+  /// - Parameters:
+  ///   - fileSystem: File system with the directory; only read.
+  ///   - runner: Runs the checks, possibly in parallel.
+  ///   - progress: Receives the number of bytes read.
+  package init(
+    _ fileSystem: any FileSystem,
+    runner: Runner,
+    progress: any ProgressSink = SilentProgress()
+  ) {
+    self.fileSystem = SectorSkippingFileSystem(fileSystem)
+    self.runner = runner
+    self.progress = progress
+  }
+
+  /// Verifies a directory and plans its repair.
+  ///
+  /// - Parameters:
+  ///   - path: The data directory, or a single database or backup.
+  ///   - walDirectory: Directory of the log, if the server runs with `--wal-dir`.
+  ///   - others: Directories of other members of the cluster, and backups.
+  ///   - peerURLs: New peer URLs of members whose hosts have moved. The name of a record is that of
+  ///     the member, or its id; other fields do not matter.
+  ///   - scope: What the repair may change.
+  /// - Returns: The plan, or why there is none.
+  /// - Throws: `FileError` or `NotEtcd` if a directory cannot be read.
+  package func plan(
+    _ path: String,
+    walDirectory: String? = nil,
+    others: [String] = [],
+    peerURLs: [MemberRecord] = [],
+    scope: RepairScope = .everything
+  ) throws -> RepairPlan {
+    var (report, replay) = try fileSystem.verify(path, walDirectory: walDirectory, scope, runner, progress)
+    report.addUnreadableSectors(of: fileSystem)
+    let kinds: [TargetKind] = scope == .log ? [.dataDir] : [.dataDir, .database, .backup, .snapDir]
+    guard kinds.contains(report.kind), let parts = report.parts else {
+      return RepairPlan(report, on: fileSystem, .refused(.notWhole))
+    }
+    var (sources, unusedPaths) = ([Source](), [String]())
+    for other in others {
+      var found = try fileSystem.verify(other, scope, runner, progress).report
+      found.addUnreadableSectors(of: fileSystem)
+      let source = try Source(found, for: parts, on: fileSystem)
+      if let source { sources.append(source) } else { unusedPaths.append(other) }
+    }
+    var last: (changes: FileChanges, report: TargetReport)?
+    let checks = PlanSearch.Checks { changes in
+      if let last, last.changes == changes { return last.report }
+      // Two replays at the same time would need too much memory.
+      try replay?.giveUpRun()
+      let view = ChangedView(base: fileSystem, changes: changes)
+      let result = try view.verify(path, walDirectory: walDirectory, scope, runner, progress).report
+      last = (changes, result)
+      return result
+    } isDatabaseSound: { changes in
+      try isDatabaseSound(parts, changes, replay)
+    } rebuild: {
+      defer { replay = nil }
+      return try Replayer(fileSystem, runner: runner, progress: progress)
+        .rebuild(parts.layout, path: path, continuing: replay)
+    }
+    var search = try PlanSearch(report, parts, sources, on: fileSystem, checks, progress: progress)
+    (search.peerURLs, search.scope) = (peerURLs, scope)
+    var plan = try search.best()
+    plan.unusedPaths = unusedPaths
+    return plan
+  }
+
+  /// Checks a database alone, as it would be after some changes.
+  ///
+  /// Most candidates fail here, before the whole directory is verified with them.
+  private func isDatabaseSound(
+    _ parts: DirectoryParts,
+    _ changes: FileChanges,
+    _ replay: FinishedReplay?
+  ) throws -> Bool {
+    guard let path = parts.layout.database?.path else { return false }
+    let view = ChangedView(base: fileSystem, changes: changes)
+    if let replay, try replay.hasSameDamage(as: try view.open(path), path: path) { return false }
+    return try !Verifier(view, runner: runner, progress: progress).verify(path).rootFindings
+      .contains { $0.severity == .error && !$0.has(.deletable) && !$0.has(.memberRows) }
+  }
+}
+
+/// What a repair may change.
+package enum RepairScope: Sendable {
+  /// Log, snapshots and database.
+  case everything
+  /// The log and its snapshots.
+  case log
+}
+
+extension FileSystem {
+  /// Verifies a directory, and compares its rows with its log if they may be repaired.
+  ///
+  /// - Returns: The report, and the replay if the log can give the whole database.
+  func verify(
+    _ path: String,
+    walDirectory: String? = nil,
+    _ scope: RepairScope,
+    _ runner: some WorkRunner,
+    _ progress: any ProgressSink
+  ) throws -> (report: TargetReport, replay: FinishedReplay?) {
+    var report = try Verifier(self, runner: runner, keepsRowSums: scope == .everything, progress: progress)
+      .verify(path, walDirectory: walDirectory)
+    guard scope == .everything else { return (report, nil) }
+    let audit = ReplayAudit(self, runner: runner, showsContents: false, progress: progress)
+    let replay = try audit.run(on: &report)
+    // They are only for the audit, and large.
+    report.parts?.rowSums = []
+    return (report, replay)
+  }
+}

@@ -1,0 +1,101 @@
+internal import ByteCoding
+internal import DataDirReading
+package import Findings
+package import RepairAudit
+package import Replay
+
+/// Why a directory is not repaired.
+package enum RepairRefusal: Error, Sendable {
+  /// The path is only a part of a data directory.
+  case notWhole
+  /// The repair is limited to the log, and the database has a problem.
+  case databaseFirst(Problem?)
+  /// No database can be used, and the log does not make one.
+  case noDatabase(ReplayError?)
+  /// No page of the database tells which entries it has applied.
+  case indexUnreadable
+  /// The database lacks rows that no source has, and nothing else is wrong.
+  case rowsAreGone
+  /// Two sources differ, and nothing proves which is right.
+  case undecided(DataLoss)
+  /// A member of several would lack something that the others have, or rely on.
+  case wouldDiffer(DataLoss)
+  /// A member of several would forget entries that it may have acknowledged.
+  case wouldForget(Loss)
+  /// The log may have lost the last vote of a member of several.
+  case voteUnknown
+  /// No log shows the last entry that the database says it has applied.
+  case indexUnproven(UInt64)
+  /// Nothing tells the term of that entry.
+  case termUnknown(UInt64)
+  /// Nothing names the members.
+  case membersUnknown
+  /// No log names the member and its cluster.
+  case ownerUnknown
+  /// The cluster has removed the member.
+  case removed(member: UInt64)
+  /// New peer URLs are for a member that the cluster does not have; it has the known ones.
+  case noSuchMember(String, known: [String])
+  /// Two members would have the same peer URL.
+  case urlTaken(String, members: [String])
+  /// An entry that the database has not applied changes the members.
+  case membersChange(index: UInt64)
+
+  /// The reason as a clause.
+  package var reason: String {
+    switch self {
+    case .notWhole: "only a whole data directory can be repaired, and this is not one"
+    case .databaseFirst(let problem):
+      "the log is not all that is wrong" + (problem.map { ": \($0.title) (\($0.id))" } ?? "")
+    case .noDatabase(let error): "no database can be used" + (error.map { ", and \($0.reason)" } ?? "")
+    case .indexUnreadable: "the database is damaged, and no page of it tells which entries it has applied"
+    case .rowsAreGone: "the database lacks rows that no page and no log has; etcd runs without them"
+    case .undecided(let loss):
+      "the sources differ in \(counted(loss.keys.count, "key")), and nothing proves which is right"
+    case .wouldDiffer(let loss) where loss.isOfEntries:
+      "this member would forget entries on which the others may rely"
+    case .wouldDiffer: "without some rows this member would answer other than the others"
+    case .wouldForget(let loss): "the others rely on this member to know \(loss.text)"
+    case .voteUnknown: "the log may have lost the member's last vote"
+    case .indexUnproven(let index):
+      "nothing proves that there is an entry \(index), the last one that the database says it has "
+        + "applied"
+    case .termUnknown(let index): "nothing tells the term of entry \(index)"
+    case .membersUnknown: "nothing names the members"
+    case .ownerUnknown: "no log names the member and its cluster"
+    case .removed(let member): "the cluster has no member \(hexadecimal(member)) any more"
+    case .noSuchMember(let name, _): "the cluster has no member \(shown(name))"
+    case .urlTaken(let url, let members): "members \(listed(members)) would both have \(shown(url))"
+    case .membersChange(let index):
+      "entry \(index) changes the members, and the database has not applied it yet"
+    }
+  }
+
+  /// Returns what to do instead, for the directory at a path whose database is at another one.
+  package func advice(for path: String, database: String?) -> String {
+    let repair: ShellCommand = ["assay", "repair", path]
+    let restore: ShellCommand = ["assay", "snap", "restore", path, "--data-dir", "NEW", "--accept-loss"]
+    let salvage: ShellCommand = ["assay", "repair", database ?? path, "--output", "NEW.db"]
+    let others =
+      "name the directories of the other members, too: \(repair.adding(["OTHER", "OTHER"]).text); "
+      + "or remove this member from the cluster, and add it again with an empty directory"
+    switch self {
+    case .notWhole: return "name the directory that holds `member`, with --wal-dir if its log is elsewhere"
+    case .databaseFirst: return "repair all of it: \(repair.text)"
+    case .noDatabase, .indexUnreadable, .rowsAreGone:
+      return "name a backup or another member, too: \(repair.adding(["OTHER"]).text)"
+    case .undecided:
+      return "name a third member or a backup, too; `assay diff` lists the keys that differ"
+    case .wouldDiffer(let loss) where !loss.isOfEntries:
+      return "\(others). If the others are lost, take what can be read for a new cluster: "
+        + salvage.text
+    case .wouldDiffer, .wouldForget, .voteUnknown, .indexUnproven, .termUnknown:
+      return "\(others). If the others are lost, make a new cluster of its data: \(restore.text)"
+    case .membersUnknown, .ownerUnknown, .removed: return "make a new cluster of its data: \(restore.text)"
+    case .noSuchMember(_, let known): return "name these: " + shown(known.joined(separator: ", "))
+    case .urlTaken: return "give each member a URL of its own"
+    case .membersChange:
+      return "start etcd once, so that it applies the entry; it needs no other member for that"
+    }
+  }
+}

@@ -1,0 +1,129 @@
+internal import ByteCoding
+internal import DataDirReading
+
+/// One step of a repair. No step says what it loses: the audit of the result does.
+package enum RepairStep: Equatable, Sendable {
+  /// Where the entries of a new log come from.
+  package enum Entries: Equatable, Sendable {
+    /// From the old log.
+    case own
+    /// From another member, which has the member's last entry, at this index.
+    case matchingLog(UInt64)
+    /// From the most up-to-date of so many other members.
+    case newestLog(of: Int)
+  }
+
+  /// Copies the files without the sectors that cannot be read.
+  case copyReadable
+  /// Leaves out the first segments, up to a damaged one.
+  case dropSegments(count: Int, last: String)
+  /// Cuts a torn write off a segment.
+  case cutTail(segment: String, byteCount: Int, lastIndex: UInt64)
+  /// Begins a new log after the last entry of the database.
+  case newLog(after: UInt64, entryCount: UInt64, from: Entries)
+  /// Takes the database back to the state before its last commit.
+  case olderState(transaction: UInt64)
+  /// Takes the database of another member, or a backup.
+  case copyDatabase(from: String, index: UInt64)
+  /// Writes the database anew from the log, which reaches back as far as the proof says.
+  case rebuild(through: UInt64, proof: String)
+  /// Writes a database with the rows of a damaged one, and those that other places have.
+  case join(JoinedRowCounts)
+  /// Deletes what no server writes.
+  case delete(key: String, bucket: String)
+  /// Writes the members of the log into the database.
+  case replaceMembers(count: Int)
+  /// Replaces the peer URLs of members.
+  case movePeers([String])
+}
+
+/// How many rows of a joined database come from where.
+package struct JoinedRowCounts: Equatable, Sendable {
+  /// From pages of the damaged database that are in use.
+  package var own = 0
+  /// From other members and backups.
+  package var others = 0
+  /// From the log.
+  package var log = 0
+  /// From old copies in free pages.
+  package var freePages = 0
+}
+
+extension RepairStep {
+  /// Stable name of the kind of step.
+  package var name: String {
+    switch self {
+    case .copyReadable: "copy-readable"
+    case .dropSegments: "drop-segments"
+    case .cutTail: "cut-tail"
+    case .newLog: "new-log"
+    case .olderState: "older-state"
+    case .copyDatabase: "copy-database"
+    case .rebuild: "rebuild-database"
+    case .join: "join-rows"
+    case .delete: "delete-key"
+    case .replaceMembers: "replace-members"
+    case .movePeers: "move-peers"
+    }
+  }
+
+  /// What is done.
+  package var action: String {
+    switch self {
+    case .copyReadable: return "copies the files, with zeros for the sectors that cannot be read"
+    case .dropSegments(let count, let last):
+      let segments = count == 1 ? "the first segment" : "the first \(count) segments"
+      return "leaves out \(segments) of the log, up to the damaged \(last)"
+    case .cutTail(let segment, let byteCount, _):
+      return "cuts \(grouped(byteCount)) bytes off the end of \(segment)"
+    case .newLog(let start, let count, let source):
+      let owner = source == .own ? "the old one" : "another member's log"
+      let entries = ", with \(countedGrouped(Int(clamping: count), "later entry")) of \(owner)"
+      return "writes a new log that begins where the database ends, at entry \(start)"
+        + (count > 0 ? entries : "")
+    case .olderState(let transaction):
+      return "takes the database back to transaction \(transaction), the one before its last"
+    case .copyDatabase(let path, let index):
+      return "copies the database of \(shown(path)), which is at entry \(index)"
+    case .rebuild(let index, _): return "writes the database anew from the log, up to entry \(index)"
+    case .join(let counts):
+      let parts = [
+        (counts.others, "from other databases"), (counts.log, "from the log"),
+        (counts.freePages, "from free pages"),
+      ].filter { $0.0 > 0 }.map { ", \(grouped($0.0)) \($0.1)" }
+      return "writes a new database from what can be read: \(countedGrouped(counts.own, "row")) "
+        + "from its pages" + parts.joined()
+    case .delete(let key, let bucket): return "deletes \(key) from bucket \(bucket)"
+    case .replaceMembers(let count): return "writes the \(count) members of the log into the database"
+    case .movePeers(let names):
+      return "replaces the peer URLs of \(names.map(shown).joined(separator: ", ")), in the "
+        + "database and for the new log"
+    }
+  }
+
+  /// Why the result can be trusted.
+  package var proof: String {
+    let applied = "the database holds what the entries before have written"
+    return switch self {
+    case .copyReadable: "the checks find nothing wrong without them"
+    case .dropSegments(let count, _): "a snapshot covers all that \(count == 1 ? "it" : "they") held"
+    case .cutTail(_, _, let last):
+      "they are a torn write, which etcd cuts off, too; entries up to \(last) stay. If there was no "
+        + "power cut, first compare with another member"
+    case .newLog(_, _, .own): applied
+    case .newLog(_, _, .matchingLog(let index)):
+      "\(applied), and entry \(index) has the same term there, so all entries before it are the same"
+    case .newLog(_, _, .newestLog(let count)):
+      "\(applied), and it is the most up-to-date of \(count) other members, and whatever this "
+        + "member and a majority had acknowledged is in it"
+    case .olderState: "its pages are whole"
+    case .copyDatabase: "all members make the same database from the same entries"
+    case .rebuild(_, let proof): proof
+    case .join: "a row never changes once it is written, so any source that has it will do"
+    case .delete: "no server writes such a thing"
+    case .replaceMembers:
+      "servers up to 3.5 take them from the log, too; later ones take them from the database"
+    case .movePeers: "a server takes them from there when it starts; keys and ids stay as they are"
+    }
+  }
+}

@@ -1,0 +1,144 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+internal import ProtoWire
+internal import Replay
+internal import SchemaFormat
+internal import SnapFormat
+internal import SnapStore
+internal import StoreV2
+internal import WALFormat
+internal import WALStore
+
+/// A new log that begins where the database of a member ends.
+///
+/// It has a copy of the entries after the database's consistent index. A new
+/// snapshot stands for the entries before, as on a member that received the database from its leader:
+///
+///     snap/0000000000000005-00000000000003e8.snap     membership and v2 store, as of entry 1000
+///     wal/0000000000000000-0000000000000000.wal       record of that snapshot, entries 1001…
+///
+/// So damage in the old log before that index does not matter.
+struct ContinuedLog {
+  /// Index and term of the last entry that the database has applied.
+  let start: (index: UInt64, term: UInt64)
+  /// Ids of member and cluster.
+  let metadata: MemberMetadata
+  /// Term, vote and commit index.
+  let state: HardState
+  /// The members after entry `start`.
+  let membership: Membership
+  /// The old log, and which of its entries count if there is a snapshot at `start`; nil for none.
+  let entries: (log: EntryLog, survey: LogSurvey)?
+  /// Index of the last entry.
+  let lastIndex: UInt64
+  /// The release that will start with the files.
+  let release: WALRelease
+  /// Contents of the newest snapshot file, from which keys of the v2 API are kept; nil for none.
+  let olderStore: (store: V2LiveStore, index: UInt64)?
+
+  private var confState: ConfState { membership.confState }
+
+  /// Writes the snapshot and the log; both are durable afterwards.
+  ///
+  /// - Parameters:
+  ///   - wal: Directory of the log; must not exist.
+  ///   - snap: Directory of the snapshots.
+  ///   - fileSystem: File system of both.
+  /// - Throws: `WALError`, `SnapError`, `FileError`, or ``RepairError/logChanged``.
+  func write(wal: String, snap: String, on fileSystem: any WritableFileSystem) throws {
+    let log = try WAL.create(
+      wal,
+      metadata: metadata.encoded(as: release.generation),
+      in: fileSystem,
+      WALOptions { $0.release = release }
+    )
+    if start.index > 0 {
+      // From 3.7 on, a server needs only the snapshot record of the log, and no `.snap` file.
+      if release != .v3_7 {
+        try Snapshotter(snap, in: fileSystem, release.generation).save(try snapshot())
+      }
+      // A server ignores the record unless a hard state says that it is committed.
+      try log.save(WALSnapshot(index: start.index, term: start.term, confState: confState))
+    }
+    if let entries { try copy(entries.log, entries.survey, to: log) }
+    try log.save(state, [])
+    log.requireSync()
+    try log.sync()
+    try log.close()
+  }
+
+  /// Appends the entries in pieces, so that little memory is needed.
+  private func copy(
+    _ source: EntryLog,
+    _ survey: LogSurvey,
+    to log: WAL
+  ) throws {
+    let pieceByteCount = 1 << 20
+    var entries: [Entry] = []
+    var byteCount = 0
+    var next = start.index + 1
+    var failure: WALError?
+    let isAsSurveyed = try source.forEach(of: survey) { entry, data, _ in
+      guard entry.index <= lastIndex else { return false }
+      guard entry.index >= next else { return true }
+      next = entry.index + 1
+      entries.append(
+        Entry(type: entry.type, term: entry.term, index: entry.index, data: data.array())
+      )
+      byteCount += data.byteCount
+      guard byteCount >= pieceByteCount else { return true }
+      do throws(WALError) {
+        try log.save(nil, entries)
+        try log.sync()
+      } catch {
+        failure = error
+      }
+      (entries, byteCount) = ([], 0)
+      return failure == nil
+    }
+    if let failure { throw failure }
+    guard isAsSurveyed, next == lastIndex + 1 else { throw RepairError.logChanged }
+    try log.save(nil, entries)
+  }
+
+  // MARK: - Snapshot
+
+  private func snapshot() throws(V2Error) -> RaftSnapshot {
+    var store = olderStore?.store ?? V2LiveStore()
+    try putMembership(into: &store)
+    let metadata = SnapshotMetadata(confState: confState, index: start.index, term: start.term)
+    return RaftSnapshot(data: store.saved, metadata: metadata)
+  }
+
+  /// Replaces members and cluster version in the v2 store, from which servers up to 3.5 take them.
+  ///
+  /// > Source: formats.md §3.4; `server/etcdserver/api/membership/storev2.go` in etcd.
+  private func putMembership(into store: inout V2LiveStore) throws(V2Error) {
+    let now = V2Time(unixNanoseconds: 0)
+    for path in [V2Path.members, V2Path.removedMembers, V2Path.version] {
+      do throws(V2Error) {
+        _ = try store.delete(path, directory: true, recursive: true, now: now)
+      } catch {
+        guard error.code == .keyNotFound else { throw error }
+      }
+    }
+    for member in membership.members {
+      let directory = V2Path.members + "/" + member.idText
+      let raft = String(decoding: member.encodedRaftAttributes, as: UTF8.self)
+      _ = try store.create("\(directory)/\(V2Path.raftAttributes)", value: raft, now: now)
+      guard !member.name.isEmpty else { continue }
+      let own = String(decoding: member.encodedAttributes, as: UTF8.self)
+      _ = try store.create("\(directory)/\(V2Path.attributes)", value: own, now: now)
+    }
+    for id in membership.removed {
+      let path = "\(V2Path.removedMembers)/\(hexadecimal(id))"
+      _ = try store.create(path, value: "removed", now: now)
+    }
+    if let version = membership.version {
+      _ = try store.create(V2Path.version, value: version, now: now)
+    }
+  }
+}

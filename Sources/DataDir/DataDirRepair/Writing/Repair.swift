@@ -1,0 +1,329 @@
+internal import BoltStore
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirReading
+internal import DataDirWriting
+package import Environment
+internal import Findings
+internal import Replay
+internal import SchemaFormat
+
+/// Carries out a plan, on a copy of the data directory or in place.
+///
+/// The result gets its name when everything in it is written, durable and verified, so an error or a
+/// crash leaves nothing that looks whole and is not.
+package struct Repair<Runner: WorkRunner>: Sendable {
+  let plan: RepairPlan
+  let fileSystem: any WritableFileSystem
+  private let runner: Runner
+  private let progress: any ProgressSink
+
+  /// Prepares a repair.
+  package init(
+    _ plan: RepairPlan,
+    on fileSystem: any WritableFileSystem,
+    runner: Runner,
+    progress: any ProgressSink = SilentProgress()
+  ) {
+    self.plan = plan
+    self.fileSystem = fileSystem
+    self.runner = runner
+    self.progress = progress
+  }
+
+  /// Writes the repaired directory, or the repaired database if the source is a single file.
+  ///
+  /// - Parameter target: Path of the new directory or file; nothing may exist there.
+  /// - Throws: `FileError`, ``RepairError``, or the error of what is written anew.
+  /// - Precondition: The plan is a repair.
+  package func write(to target: String) throws {
+    let (promise, parts) = details
+    let lock = try lockDatabase(.shared)
+    defer { lock?.unlock() }
+    guard plan.report.kind == .dataDir else {
+      let file = try StagedOutput(file: target, on: fileSystem)
+      let database = try writeDatabase(to: file.path, isShared: false)
+      try file.complete { path in try verify(path, promise, syncing: database) }
+      return
+    }
+    let sources = [parts.layout.path, parts.wal == nil ? nil : parts.layout.wal?.path].compactMap { $0 }
+    let directory = try StagedOutput(directory: target, on: fileSystem, outside: sources)
+    let member = directory.path + "/member"
+    try fileSystem.createDirectory(member)
+    let database = try writeFiles(to: member, shared: .none)
+    try directory.complete(like: try ownership(parts, parts.layout.rootPath ?? plan.path)) { path in
+      try verify(path, promise, syncing: database)
+    }
+  }
+
+  /// Which files a repaired directory has in common with the old one.
+  enum SharedFiles {
+    /// None: the repaired directory is a copy.
+    case none
+    /// Those that a server never changes.
+    case withoutDatabase
+    /// The database, too, although a server changes it.
+    case withDatabase
+  }
+
+  /// Size of the database if it stays as it is; 0 if a new one is written.
+  var keptDatabaseByteCount: Int {
+    get throws(FileError) {
+      guard case .file = plan.database, plan.edits.isEmpty,
+        let path = details.1.layout.database?.path, isKept(path)
+      else { return 0 }
+      return try fileSystem.status(path).byteCount
+    }
+  }
+
+  /// Whether the plan does not change a file.
+  private func isKept(_ path: String) -> Bool {
+    let changes = plan.changes
+    return changes.cuts[path] == nil && changes.patches[path] == nil
+      && changes.substitutes[path] == nil
+  }
+
+  var details: (RepairPromise, DirectoryParts) {
+    guard case .repair(_, let promise) = plan.verdict, let parts = plan.report.parts else {
+      preconditionFailure("there is nothing to carry out")
+    }
+    return (promise, parts)
+  }
+
+  func lockDatabase(_ mode: LockMode) throws(FileError) -> (any FileLock)? {
+    try plan.lockDatabase(mode, on: fileSystem)
+  }
+
+  /// Writes everything below `member`, the database and the rest at the same time.
+  ///
+  /// - Parameters:
+  ///   - member: The new directory.
+  ///   - log: The empty directory to which its `wal` links; nil if that is no link.
+  ///   - shared: Which files get a second name instead of being copied.
+  /// - Returns: The database, which is not durable yet; nil if there is nothing to sync.
+  /// - Throws: `FileError`, or the error of what is written anew.
+  func writeFiles(
+    to member: String,
+    log: String? = nil,
+    shared: SharedFiles
+  ) throws -> (any WritableFile)? {
+    if try !fileSystem.exists(member + "/snap") { try fileSystem.createDirectory(member + "/snap") }
+    if let log { try fileSystem.remove(log) }
+    return try together {
+      try writeDatabase(to: member + "/snap/db", isShared: shared == .withDatabase)
+    } and: {
+      try writeLog(to: member, at: log ?? member + "/wal", isShared: shared != .none)
+    }
+  }
+
+  /// Runs two pieces of work at the same time.
+  ///
+  /// - Returns: The file of the first.
+  /// - Throws: The error of the first, or else of the second.
+  private func together(
+    _ first: @escaping @Sendable () throws -> (any WritableFile)?,
+    and second: @escaping @Sendable () throws -> Void
+  ) throws -> (any WritableFile)? {
+    var file: (any WritableFile)?
+    var failure: (any Error)?
+    runner.inOrder(2) { place in
+      Result { () throws -> (any WritableFile)? in
+        if place == 0 { return try first() }
+        try second()
+        return nil
+      }
+    } consume: { result in
+      switch result {
+      case .success(let found): file = found ?? file
+      case .failure(let error): failure = failure ?? error
+      }
+      return failure == nil
+    }
+    if let failure { throw failure }
+    return file
+  }
+
+  /// Writes the database, which is not durable yet; returns nil if there is nothing to sync.
+  private func writeDatabase(
+    to newDatabase: String,
+    isShared: Bool
+  ) throws -> (any WritableFile)? {
+    let file: any WritableFile
+    switch plan.database {
+    case .file:
+      guard let path = details.1.layout.database?.path,
+ try ChangedView(base: fileSystem, changes: plan.changes).exists(path) else { return nil }
+      if isShared, isKept(path) {
+        try fileSystem.link(path, as: newDatabase)
+        return nil
+      }
+      file = try copyWithoutSync(path, to: newDatabase)
+    case .rebuilt(let rebuild): file = try rebuild.write(to: newDatabase, on: fileSystem)
+    case .joined(let joined): file = try joined.write(to: newDatabase, on: fileSystem)
+    }
+    guard !plan.edits.isEmpty else { return file }
+    try DatabaseEdit.run(on: newDatabase, of: fileSystem) { edit throws(BoltStoreError) in
+      for change in plan.edits { try change.apply(to: edit) }
+    }
+    return file
+  }
+
+  /// Writes log and snapshots.
+  private func writeLog(to member: String, at target: String, isShared: Bool) throws {
+    let layout = details.1.layout
+    if let log = plan.log {
+      return try log.write(wal: target, snap: member + "/snap", on: fileSystem)
+    }
+    if let snap = layout.snap {
+      try copySnapshots(from: snap.path, to: member + "/snap", isShared: isShared)
+    }
+    if let wal = layout.wal {
+      try copyLog(from: wal.path, to: target, isShared: isShared)
+    }
+  }
+
+  func ownership(_ parts: DirectoryParts, _ directory: String) throws(FileError) -> Ownership? {
+    try Ownership(directory: directory, file: plan.anyFile, on: fileSystem)
+  }
+
+  /// Copies a file with the changes of the plan, and makes it durable.
+  private func copy(_ source: String, to target: String, isShared: Bool) throws(FileError) {
+    if isShared, isKept(source) { return try fileSystem.link(source, as: target) }
+    try copyWithoutSync(source, to: target).sync()
+  }
+
+  /// Copies a file with the changes of the plan; the caller makes it durable.
+  private func copyWithoutSync(
+    _ source: String,
+    to target: String
+  ) throws(FileError) -> any WritableFile {
+    let changes = plan.changes
+    let file = try FileCopy(fileSystem, reading: plan.reader, progress: progress).copyWithoutSync(
+      changes.substitutes[source] ?? source,
+      to: target,
+      byteCount: changes.cuts[source]
+    )
+    if let patch = changes.patches[source] { try file.write(patch.bytes, at: patch.offset) }
+    return file
+  }
+
+  private func copySnapshots(
+    from source: String,
+    to target: String,
+    isShared: Bool
+  ) throws(FileError) {
+    guard try fileSystem.exists(source) else { return }
+    for entry in try fileSystem.list(source)
+    where entry.status.kind == .file && entry.name.contains(".snap") {
+      let path = source + "/" + entry.name
+      guard !plan.changes.hidden.contains(path) else { continue }
+      try copy(path, to: target + "/" + entry.name, isShared: isShared)
+    }
+  }
+
+  private func copyLog(
+    from source: String,
+    to target: String,
+    isShared: Bool
+  ) throws(FileError) {
+    try fileSystem.createDirectory(target)
+    let segments = try WALDirectory(fileSystem: fileSystem, path: source).segments
+      .filter { !plan.changes.hidden.contains($0.path) }
+    for segment in segments {
+      // A server goes on writing to the last one.
+      let isShared = isShared && segment.path != segments.last?.path
+      try copy(segment.path, to: target + "/" + segment.fileName, isShared: isShared)
+    }
+  }
+
+  /// Whether all buckets but `key` are as planned, if the database was written anew from the log;
+  /// otherwise true.
+  private func hasSmallBuckets(_ path: String) throws -> Bool {
+    guard case .rebuilt(let rebuild) = plan.database else { return true }
+    let layout = try DataDirLayout(path, on: fileSystem)
+    guard let path = layout.database?.path else { return false }
+    let edited: [EtcdBucket] = plan.edits.isEmpty ? [] : [.members, .membersRemoved]
+    return try rebuild.hasSmallBuckets(path, on: fileSystem, except: edited)
+  }
+
+  /// Checks the result while the disk writes its database.
+  ///
+  /// - Throws: ``RepairError`` unless the result is what the plan promised; `FileError` if it is not
+  ///   durable.
+  func verify(
+    _ path: String,
+    _ promise: RepairPromise,
+    syncing database: (any WritableFile)?
+  ) throws {
+    _ = try together {
+      try database?.sync()
+      return nil
+    } and: {
+      try verify(path, promise)
+    }
+  }
+
+  /// Throws unless the result is what the plan promised.
+  ///
+  /// The plan has compared the rows with the log. If it has their hash, they are not compared again.
+  private func verify(_ path: String, _ promise: RepairPromise) throws {
+    let result =
+      promise.hashKV == nil
+      ? try fileSystem.verify(path, .everything, runner, progress).report
+      : try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
+    let accepted = plan.acceptedProblems
+    if let error = result.firstError(except: accepted) {
+      throw RepairError.unverified(path: path, reason: error.problem.title)
+    }
+    guard result.isServable(despite: accepted) else {
+      let start =
+        result.start(despite: accepted).first { $0.severity == .error }?.text
+        ?? "no server starts on it"
+      throw RepairError.unverified(path: path, reason: start)
+    }
+    let found = RepairPromise(result)
+    guard found.revision == promise.revision,
+      found.consistentIndex == promise.consistentIndex, found.lastIndex == promise.lastIndex,
+      promise.hashKV == nil || found.hashKV == promise.hashKV,
+      try hasSmallBuckets(path)
+    else {
+      throw RepairError.unverified(path: path, reason: "its contents are not those of the plan")
+    }
+  }
+}
+
+extension DatabaseChange {
+  fileprivate func apply(to edit: DatabaseEdit) throws(BoltStoreError) {
+    switch self {
+    case .delete(let deletion):
+      try edit.delete(deletion.key, isBucket: deletion.isBucket, in: deletion.bucket)
+    case .replaceMembers(let membership, let hasConfState):
+      try edit.replaceMembers(membership.members, removed: membership.removed)
+      if hasConfState {
+        try edit.put(ConfStateRecord.encode(membership.confState), for: .confState)
+      }
+    }
+  }
+}
+
+/// An error that stopped a repair.
+package enum RepairError: Error, Equatable, Sendable {
+  /// The log has other entries than when the repair was planned.
+  case logChanged
+  /// A file to be written already exists, with other content.
+  case occupied(path: String)
+  /// The old files of an earlier repair are in the way.
+  case earlierRepair(path: String)
+  /// The result failed its check, and did not get its name.
+  case unverified(path: String, reason: String)
+
+  /// One-line error message.
+  package var message: String {
+    switch self {
+    case .logChanged: "the log has changed since the repair was planned; is etcd still running?"
+    case .occupied(let path): "\(path): already exists with other content; move it away first"
+    case .earlierRepair(let path): "\(path): already exists, from an earlier repair; move or remove it first"
+    case .unverified(let path, let reason): "\(path): the check of the result failed: \(reason)"
+    }
+  }
+}

@@ -1,0 +1,82 @@
+internal import BoltStore
+internal import DataDirCheck
+internal import Environment
+internal import Replay
+internal import SchemaFormat
+
+/// The entries of a log that its database lacks, for a backup or a restore.
+package struct UnappliedLog {
+  private let source: CheckedDatabase
+  private let fileSystem: any WritableFileSystem
+  private let continuation: DatabaseContinuation?
+
+  /// Reads the log beside a database.
+  init(of source: CheckedDatabase, on fileSystem: any WritableFileSystem, progress: any ProgressSink) throws {
+    (self.source, self.fileSystem) = (source, fileSystem)
+    continuation =
+      try source.report.parts?.wal?.segments.isEmpty == false
+      ? DatabaseContinuation(
+        source.layout,
+        after: source.facts.consistentIndex ?? 0,
+        in: fileSystem,
+        progress: progress
+      ) : nil
+  }
+
+  /// Which acknowledged writes the result may lack; nil if it has all that the member had.
+  package var missing: String? {
+    guard let continuation else { return "there is no log, which may hold later writes" }
+    return continuation.missing
+  }
+
+  /// Whether the log ends in a torn write.
+  ///
+  /// After a power cut, no client was told that this write had succeeded.
+  package var endsInTornWrite: Bool { continuation?.survey.isTorn ?? false }
+
+  /// Entries that the result holds although the member did not know that they were committed.
+  ///
+  /// A client may have been told that they succeeded. If not, the other members may have replaced
+  /// them. Nil for none, and for the single member of a cluster, which commits all it has.
+  package var uncertainEntries: ClosedRange<UInt64>? {
+    guard let continuation, let entries = continuation.entries,
+      source.report.facts.members.count > 1
+    else { return nil }
+    let commit = continuation.survey.commit
+    guard commit < entries.upperBound else { return nil }
+    return max(entries.lowerBound, commit + 1)...entries.upperBound
+  }
+
+  /// Applies the entries to a copy of the database.
+  func apply(to copy: String) throws -> BackupSummary {
+    guard let continuation, let entries = continuation.entries else {
+      return BackupSummary(revision: source.facts.revision)
+    }
+    let before = try StoredDatabase(try fileSystem.open(copy), path: copy, name: copy)
+    let outcome = try continuation.apply(to: before, .file(copy, on: fileSystem))
+    try DatabaseEdit.run(on: copy, of: fileSystem) { edit throws(BoltStoreError) in
+      for (bucket, rows) in outcome.buckets.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
+        try edit.replace(before.buckets[bucket] ?? [], by: rows, in: bucket)
+      }
+    }
+    return BackupSummary(
+      revision: outcome.revision,
+      appliedEntries: entries,
+      usersWithoutPassword: outcome.usersWithoutPassword
+    )
+  }
+}
+
+extension DatabaseContinuation.Sink {
+  /// Stores new rows in a database file.
+  static func file(_ path: String, on fileSystem: any WritableFileSystem) -> Self {
+    Self(
+      append: { rows in
+        try DatabaseEdit.run(on: path, of: fileSystem) { edit throws(BoltStoreError) in
+          try edit.append(rows)
+        }
+      },
+      reopen: { try StoredDatabase(try fileSystem.open(path), path: path, name: path) }
+    )
+  }
+}

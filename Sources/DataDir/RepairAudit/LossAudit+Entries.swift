@@ -1,0 +1,96 @@
+internal import DataDirCheck
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+internal import Findings
+internal import SnapFormat
+internal import WALFormat
+
+/// Compares the end of a result with the marks: signs that an entry once existed.
+extension LossAudit {
+  /// Returns the losses of entries.
+  func entryLosses(of result: RepairResult) throws -> [DataLoss] {
+    var losses = lostV2Keys(in: result)
+    let reached = max(result.lastIndex, result.isAlone ? 0 : indexOfPeers)
+    let marks = own.marks(isAlone: result.isAlone)
+      + (result.isAlone ? others.flatMap { $0.marks(isAlone: false) } : [])
+    let known = max(marks.filter { $0 < WALReport.indexBound }.max() ?? 0, reached)
+    if known > reached {
+      let range = reached + 1...known
+      losses.append(DataLoss(.lost, .entries(range), keys: try logs.keys(writtenBy: [range])))
+    }
+    // The log of another member stands for an end that is missing.
+    let isProven = !result.isAlone && indexOfPeers > 0
+    if !isProven, isEndMissing(result) { losses.append(DataLoss(.mayBeLost, .entriesAfter(known))) }
+    return losses
+  }
+
+  /// The last index that another member can send.
+  private var indexOfPeers: UInt64 {
+    others.compactMap { $0.parts?.wal?.lastValidIndex }.max() ?? 0
+  }
+
+  /// Whether the files do not show where the history ended.
+  ///
+  /// A log that ends before a mark has lost its end, and nothing tells how long that was. A torn
+  /// tail beyond all marks is what a power cut leaves, and no client knows of it.
+  private func isEndMissing(_ result: RepairResult) -> Bool {
+    guard own.kind == .dataDir else {
+      return result.database == .copied && own.parts?.backend?.consistentIndex == nil
+    }
+    guard let wal = own.parts?.wal, let last = wal.segments.last, !wal.end.isCorrupt else {
+      return true
+    }
+    let written = max(wal.lastValidIndex, wal.entries.writtenIndex ?? 0)
+    let marks = own.marks(isAlone: result.isAlone) + [result.consistentIndex]
+    if marks.contains(where: { $0 > written }) { return true }
+    // A server begins the next segment as soon as one is full.
+    if result.isAlone, wal.end == .clean, last.validByteCount >= SegmentEncoder.segmentByteCount {
+      return true
+    }
+    return own.findings.contains { finding in
+      let isInLast = finding.place.file?.hasSuffix(last.name) == true
+      // A record that begins in the sector before may reach into it.
+      return finding.problem == .unreadableSectors && isInLast
+        && last.hasNoEnd(before: finding.place.offset ?? 0, wal.end)
+    }
+  }
+
+  /// A new log has the v2 store of a snapshot, without the requests between the two.
+  private func lostV2Keys(in result: RepairResult) -> [DataLoss] {
+    guard let index = result.newLogStoreIndex else { return [] }
+    let requests = own.parts?.wal?.clientV2Requests ?? []
+    let stores = (own.parts?.snap?.candidates ?? []).filter { $0.store?.customLeafCount ?? 0 > 0 }
+    let isLost =
+      requests.contains { $0.index > index && $0.index <= result.consistentIndex }
+      || index == 0 && !stores.isEmpty
+    return isLost ? [DataLoss(.lost, .v2Keys)] : []
+  }
+}
+
+extension SegmentSummary {
+  /// Whether the records may go on at an offset whose bytes cannot be read, and none follows it.
+  fileprivate func hasNoEnd(before offset: Int, _ end: WALEnd) -> Bool {
+    guard offset + FrameHeader.byteCount > validByteCount || end != .clean else { return false }
+    return end != .clean || offset < validByteCount + FrameHeader.byteCount
+  }
+}
+
+extension TargetReport {
+  /// Indexes of entries that are known to have existed.
+  ///
+  /// - Parameter isAlone: Whether the member is the only voter. Another one may have received a
+  ///   snapshot without ever using it.
+  fileprivate func marks(isAlone: Bool) -> [UInt64] {
+    var marks = [parts?.backend?.consistentIndex ?? 0]
+    if let wal = parts?.wal {
+      marks.append(isAlone ? wal.lastKnownIndex : wal.hardState?.commit ?? 0)
+      if isAlone { marks += wal.segments.map { max($0.firstIndexInName, 1) - 1 } }
+    }
+    for file in parts?.snap?.files ?? [] where isAlone {
+      // The name counts only if the file is damaged: it has no checksum.
+      if case .snapshot(_, let index) = file.kind { marks.append(file.metadata?.index ?? index) }
+    }
+    return marks
+  }
+}

@@ -1,0 +1,14 @@
+import PropertyTesting
+import RepairLaws
+import Testing
+
+@Suite
+struct `repair under damage` {
+  @Test func `a repair names every acknowledged write that it loses`() throws {
+    try RepairLaws.alone().check()
+  }
+
+  @Test func `a repair with the other members loses nothing that they have`() throws {
+    try RepairLaws.withPeers().check()
+  }
+}

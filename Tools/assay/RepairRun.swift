@@ -1,0 +1,108 @@
+internal import AssayKit
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import DataDirRepair
+internal import SystemIO
+
+extension Option {
+  /// `--accept-loss` of the verbs that repair.
+  static let acceptRepairLoss = Option.flag("accept-loss", "write it although data may be lost")
+}
+
+/// Shows a planned repair, and carries it out if the command line asks for that.
+struct RepairRun {
+  private let repair: PlannedRepair
+  /// The command without the options that write.
+  private let command: ShellCommand
+  private let target: String?
+  private let isInPlace: Bool
+  private let acceptsLoss: Bool
+  private let isJSON: Bool
+  private let output: Output
+  /// Carries the plan out instead, if old segments are to stay as `NAME.broken`.
+  var cut: LogCut?
+
+  init(
+    _ repair: PlannedRepair,
+    _ command: ShellCommand,
+    target: String?,
+    isInPlace: Bool,
+    _ arguments: ParsedArguments,
+    _ output: Output
+  ) {
+    (self.repair, self.target, self.isInPlace, self.output) = (repair, target, isInPlace, output)
+    self.command = command.adding(arguments.text(.logDirectory).map { ["--wal-dir", $0] } ?? [])
+    (acceptsLoss, isJSON) = (arguments.has(.acceptRepairLoss), arguments.writeOut == .json)
+  }
+
+  func run() throws -> ExitStatus {
+    for path in repair.plan.unusedPaths {
+      output.remark("\(shown(path)): proves nothing: it is not of this cluster, or of another history")
+    }
+    for line in repair.lines { tell(line) }
+    // The plan is shown before the long work begins.
+    output.flush()
+    let written = try carryOut()
+    if isJSON {
+      output.json { writer in
+        writer.beginObject()
+        repair.writeFields(to: &writer)
+        writer.field("written", written)
+        writer.endObject()
+      }
+    }
+    return repair.outcome == .sound ? .clean : written == nil ? .errorsFound : .repaired
+  }
+
+  private func tell(_ line: String) { if !isJSON { output.line(line) } }
+
+  /// Returns the path that was written; nil for none.
+  private func carryOut() throws -> String? {
+    guard repair.outcome == .possible || cut != nil && target != nil else { return nil }
+    if repair.plan.mustMatchOthers {
+      tell("do the same to all members before you start one, or they do not find each other")
+    }
+    let copying = command.adding(isInPlace ? ["--in-place"] : ["--output", target ?? "DIR"])
+    guard !repair.losesData || acceptsLoss else {
+      tell("nothing was written; to accept the loss: \(copying.text) --accept-loss")
+      return nil
+    }
+    if let target {
+      if let cut { try cut.write(to: target) } else { try repair.write(to: target, acceptsLoss: true) }
+      let restore: ShellCommand = ["assay", "snap", "restore", target, "--accept-loss", "--data-dir", "DIR"]
+      let use =
+        repair.plan.report.kind == .dataDir
+        ? "start etcd with it in place of \(shown(repair.plan.path))"
+        : "make a member of it: \(restore.text)"
+      tell("wrote \(shown(target)), synced and verified; \(use)")
+    } else if isInPlace {
+      try repairInPlace()
+    } else {
+      tell("nothing was written; to carry it out: \(copying.text)" + (repair.losesData ? " --accept-loss" : ""))
+      return nil
+    }
+    if cut != nil, repair.outcome == .possible { tell("the old segments are kept as NAME.broken") }
+    return target ?? repair.plan.path
+  }
+
+  private func repairInPlace() throws {
+    let done = "repaired in place, synced and verified; start etcd as before"
+    if let cut {
+      try cut.repairInPlace()
+      return tell(done)
+    }
+    let member = try repair.replaceMember(acceptsLoss: true)
+    tell(done)
+    for path in member.linkedPaths { tell("a symbolic link now leads to \(shown(path)), on the same disk") }
+    tell(
+      member.isOldKept
+        ? "the old files stay; to put them back:"
+        : "the old files stay, but there was no room for a copy of the database; to put them back"
+          + " before etcd has started:"
+    )
+    let undo = ShellCommand(["mv", member.path, member.path + ".repaired"])
+      .followed(by: .and, ["mv", member.oldPath, member.path])
+    tell(undo.text)
+  }
+}
