@@ -155,6 +155,7 @@ let package = Package(
     ),
 
     module("DataDir/DataDirReading", formats),
+    module("DataDir/Unpacking", system + ["BoltFormat", "CLibraries", "DataDirReading"]),
     module("DataDir/Findings", formats + ["DataDirReading"]),
     module("DataDir/DataDirCheck", formats + ["DataDirReading", "Findings"]),
     module("DataDir/DataDirAdvice", formats + ["DataDirReading", "Findings", "DataDirCheck"]),
@@ -199,7 +200,7 @@ let package = Package(
         "KubernetesObjects", "Linearizability", "PropertyTesting", "RaftInteraction", "Replay",
         "ReportDrawing", "Simulation", "SystemIO", "CStartup", "GRPCFormat", "ClientEngine",
         "Networking", "ClientTransport", "Conformance", "LoadGeneration", "AssayKit",
-        "DataDirComparison",
+        "DataDirComparison", "Unpacking",
       ]
     ),
     tool("assayd", ["ServerProgram", "SystemIO"], linking: [staticRuntime]),
@@ -225,7 +226,7 @@ let package = Package(
     support(
       "FuzzEngine",
       formats + directory + [
-        "BoltStore", "DamageRecipes", "Explaining", "FileImages", "TestSupport",
+        "BoltStore", "DamageRecipes", "Explaining", "FileImages", "TestSupport", "Unpacking",
       ]
     ),
     support("StorageLaws", member + directory + ["FileImages", "PropertyTesting", "TestSupport"]),
@@ -306,6 +307,7 @@ let package = Package(
       "DataDirWriting",
       member + directory + ["DamageRecipes", "DataDirWriting", "Replay", "SystemIO"]
     ),
+    tests("Unpacking", formats + ["DamageRecipes", "FuzzEngine", "Unpacking"]),
     tests("Findings", ["DataDirReading", "Findings"]),
     tests("Explaining", ["Findings", "Explaining"]),
     tests(
@@ -332,6 +334,7 @@ let package = Package(
         "ToolDriver",
       ]
     ),
+    tests("Conformance", messages + ["Conformance", "ToolDriver"]),
     tests("LoadGeneration", ["LoadGeneration"]),
     tests("Fuzz", ["FuzzEngine"]),
     tests("Property", ["PropertyTesting", "StorageLaws"]),

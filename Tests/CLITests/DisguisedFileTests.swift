@@ -18,10 +18,9 @@ struct DisguisedFileTests {
 
   /// Commands that create a file from `backup.db`; each needs the program that it begins with.
   private static let makers = [
-    "gzip -c backup.db > b.db.gz", "gzip -c backup.db > packed", "bzip2 -c backup.db > b.bz2",
+    "bzip2 -c backup.db > b.bz2",
     "xz -c backup.db > b.xz", "zstd -qc backup.db > b.zst", "lz4 -qc backup.db > b.lz4",
-    "base64 backup.db > b.txt", "xxd -p backup.db > b.hex", "tar -cf b.tar backup.db",
-    "tar -czf 'my backup.tgz' backup.db", "tar -cJf b.tar.xz backup.db", "zip -q b.zip backup.db",
+    "base64 backup.db > b.txt", "xxd -p backup.db > b.hex", "tar -cJf 'my b.tar.xz' backup.db",
     "perl -pe 's/\\n/\\r\\n/' backup.db > text.db",
   ]
 

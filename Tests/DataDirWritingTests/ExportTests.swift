@@ -132,11 +132,10 @@ struct ExportTests {
   @Test func `files have the values`() throws {
     let disk = disk()
     let found = try ExportQuery("demo", .all, at: .end).run(on: disk, progress: SilentProgress())
-    let omitted = try ExportFolder(on: disk, progress: SilentProgress()).write(found, to: "folder")
-    #expect(omitted.isEmpty)
+    try ExportFolder(on: disk, progress: SilentProgress()).write(found, to: "folder")
     let paths = KeyPaths(of: found.keys.map(\.bytes))
     for key in found.keys {
-      let path = try #require(paths.path(of: key.bytes))
+      let path = paths.file(of: key.bytes).path
       #expect(try disk.files["folder/" + path] == found.pair(of: key).value)
     }
   }
@@ -145,11 +144,11 @@ struct ExportTests {
     let expected = try keys(disk(), at: .end).map(\.value)
     try PowerLoss(disk: { disk() }, target: "folder").tryAll { disk in
       let found = try ExportQuery("demo", .all, at: .end).run(on: disk, progress: SilentProgress())
-      _ = try ExportFolder(on: disk, progress: SilentProgress()).write(found, to: "folder")
+      try ExportFolder(on: disk, progress: SilentProgress()).write(found, to: "folder")
     } _: { crashed in
       let paths = KeyPaths(of: try keys(crashed, at: .end).map(\.key))
       let found = try keys(crashed, at: .end).map { pair in
-        let path = try #require(paths.path(of: pair.key))
+        let path = paths.file(of: pair.key).path
         return try crashed.contents(of: "folder/" + path, byteCountMax: 1 << 20)
       }
       #expect(found == expected)
@@ -165,7 +164,7 @@ struct ExportTests {
 
   @Test func `different keys have different files inside the folder`() {
     let paths = KeyPaths(of: Self.hostileKeys)
-    let found = Self.hostileKeys.compactMap(paths.path)
+    let found = Self.hostileKeys.map { paths.file(of: $0).path }
     #expect(found.count == Self.hostileKeys.count)
     #expect(Set(found).count == found.count, "\(found)")
     for path in found {
@@ -173,13 +172,54 @@ struct ExportTests {
       #expect(parts.allSatisfy { !["", ".", ".."].contains($0) && $0.utf8.count < 256 }, "\(path)")
       #expect(!found.contains { $0.hasPrefix(path + "/") }, "\(path) is also a folder")
     }
-    #expect(KeyPaths(of: []).path(of: Array(repeating: 0, count: 5000)) == nil)
+  }
+
+  /// Finds the key of a file by the rules of the manual.
+  private func pair(at path: String, _ content: [UInt8], hasSlashes: Bool) -> [[UInt8]] {
+    var (text, value) = (path, content)
+    if path.hasPrefix("%#/") {
+      let line = content.prefix { $0 != 0x0A }
+      (text, value) = (
+        String(decoding: line.dropFirst(2), as: UTF8.self), Array(content[(line.count + 1)...])
+      )
+    } else {
+      text = path.hasPrefix("%=/") ? String(path.dropFirst(3)) : (hasSlashes ? "/" : "") + path
+    }
+    let parts = text.replacing("%+/", with: "").split(
+      separator: "%",
+      omittingEmptySubsequences: false
+    )
+    let key = parts.dropFirst().reduce(Array(parts[0].utf8)) { key, part in
+      UInt8(part.prefix(2), radix: 16).map { key + [$0] + part.dropFirst(2).utf8 } ?? key
+        + part.utf8
+    }
+    return [key, value]
+  }
+
+  @Test(arguments: [[true], [false], [true, false]])
+  func `every key has a file that leads back to it`(beginsWithSlash: [Bool]) throws {
+    let long = [200, 201, 2950, 3000, 5000].flatMap { count in
+      ["", ".", "..", "/", "/%+"].map { Array((String(repeating: "a", count: count) + $0).utf8) }
+    }
+    let all =
+      Self.hostileKeys + long + long.map { [0x2F] + $0 } + [[UInt8](repeating: 10, count: 1020)]
+    let keys = Set(all).filter { beginsWithSlash.contains($0.first == 0x2F) }.map(\.self)
+    let disk = InMemoryFileSystem()
+    try ExportFolder(on: disk, progress: SilentProgress()).write(keys, to: "out") {
+      keys[$0] + [10]
+    }
+    let hasSlashes = try !disk.exists("out/%=") || !disk.list("out/%=").isEmpty
+    let found = disk.files.map {
+      pair(at: String($0.key.dropFirst(4)), $0.value, hasSlashes: hasSlashes)
+    }
+    #expect(found.count == keys.count && Set(found) == Set(keys.map { [$0, $0 + [10]] }))
+    #expect(!disk.files.keys.contains { $0.hasSuffix("/.") || $0.hasSuffix("/..") })
   }
 
   @Test func `a key such as those of Kubernetes is its path`() {
     let key = Array("/registry/pods/kube-system/coredns-5d78c9869d-abcde".utf8)
     #expect(
-      KeyPaths(of: [key]).path(of: key) == "registry/pods/kube-system/coredns-5d78c9869d-abcde"
+      KeyPaths(of: [key]).file(of: key).path == "registry/pods/kube-system/coredns-5d78c9869d-abcde"
     )
   }
 }

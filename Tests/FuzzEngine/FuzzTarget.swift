@@ -20,6 +20,10 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
   case verify
   /// Lines of logs, through what explains them.
   case explain
+  /// gzip, zip, tar and backups in text, through what unpacks them.
+  case archive
+  /// Text in its encodings, through the reader of text.
+  case text
 
   /// Small inputs that need no file.
   package var samples: [[UInt8]] {
@@ -31,6 +35,8 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case .messages: MessageFuzz.samples
     case .verify: VerifyFuzz.samples
     case .explain: ExplainFuzz.samples
+    case .archive: ArchiveFuzz.samples
+    case .text: TextFuzz.samples
     }
   }
 
@@ -45,7 +51,9 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
         return path.hasSuffix("db") && bytes.count <= BoltFuzz.byteCountMax ? [bytes] : []
       case .messages where path.hasSuffix(".wal"): return MessageFuzz.samples(of: bytes)
       case .explain where path.hasSuffix(".log"): return [bytes]
-      case .wal, .snap, .messages, .verify, .explain: return []
+      case .archive where [".gz", ".tgz", ".tar", ".zip"].contains(where: path.hasSuffix):
+        return [bytes]
+      case .wal, .snap, .messages, .verify, .explain, .archive, .text: return []
       }
     }
   }
@@ -65,6 +73,8 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case .messages: MessageFuzz.run(sample, &mutator)
     case .verify: VerifyFuzz.run(sample, &mutator)
     case .explain: ExplainFuzz.run(sample, &mutator)
+    case .archive: ArchiveFuzz.run(sample, &mutator)
+    case .text: TextFuzz.run(sample, &mutator)
     }
   }
 }

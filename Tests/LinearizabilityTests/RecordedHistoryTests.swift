@@ -89,8 +89,30 @@ struct RecordedHistoryTests {
       "1 :invoke :read nil\n1 :invoke :read nil",
       "line 2: process 1 still waits for the answer to line 1"
     ),
+    ("1 :invoke :read nil", "line 1: no operation has an answer, so there is nothing to check"),
+    (
+      "0 :invoke :write 1 0 :ok :write 1",
+      "line 1: expected one event: process, type, function, value"
+    ),
+    ("{:process \"0\", :type :ok, :f :read}", "line 1: :process must be a number or :nemesis"),
+    ("{:process 0, :type :ok, :f :read, :Value 1}", "line 1: unknown key :Value, expected :value"),
+    (
+      #"{"process":0,"start":1,"End":2,"f":"read"}"#,
+      #"line 1: unknown field "End", expected process, start, end, f, key, value, ok"#
+    ),
+    (
+      #"{"process":0,"start":1,"start":2,"f":"read"}"#, #"line 1: the field "start" is there twice"#
+    ),
+    (
+      #"{"process":0,"start":1,"end":2,"f":"write","ok":false}"#,
+      #"line 1: "ok" is true, or false for a cas that found another value"#
+    ),
+    (
+      #"{"process":0,"start":1,"range":{},"response":{}}"#,
+      #"line 1: an operation with a "response" needs an "end""#
+    ),
     ("1 :invoke :cas 3", "line 1: :cas needs a value [expected new]"),
-    ("{\"process\":0}", "line 1: an operation needs the numbers \"process\" and \"start\""),
+    ("{\"process\":0}", "line 1: an operation needs the whole numbers \"process\" and \"start\""),
     (
       "{\"process\":0,\"start\":2,\"end\":1,\"f\":\"read\"}",
       "line 1: \"end\" must be a number that is not less than \"start\""

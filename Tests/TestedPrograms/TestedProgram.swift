@@ -1,4 +1,5 @@
-internal import Dispatch
+internal import ByteCoding
+import Dispatch
 internal import Foundation
 internal import PropertyTesting
 internal import ToolDriver
@@ -58,7 +59,8 @@ struct TestedProgram: Sendable {
       let errors = try scratch.text("errors").split(separator: "\n").last ?? "no error"
       throw Fault(description: "the program prints nothing; status \(status), \(errors)")
     }
-    return output
+    var decoder = TextDecoder()
+    return String(decoding: decoder.decode(Array(output.utf8), isLast: true), as: UTF8.self)
   }
 
   private static func start(of output: String) -> String {

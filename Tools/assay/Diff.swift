@@ -216,7 +216,7 @@ private func showJSON(
     }
     writer.endObject()
     if place > 0 { output.write(",") }
-    output.write(writer.bytes)
+    output.write(json: writer.bytes)
   }
   output.line("]}")
 }
@@ -227,7 +227,7 @@ private func write(_ side: Side, _ output: Output) {
   writer.field("path", side.path)
   writer.field("revision", side.revision)
   writer.endObject()
-  output.write(writer.bytes)
+  output.write(json: writer.bytes)
 }
 
 extension JSONWriter {

@@ -1,7 +1,9 @@
 internal import AssayKit
+internal import ByteCoding
 internal import Environment
 internal import Explaining
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay explain`: explains a message or a finding, and says what to do.
@@ -58,28 +60,27 @@ private func explainText(_ arguments: ParsedArguments, _ output: Output) throws 
 /// Reads standard input, a log file or the text of the command line.
 private func read(_ words: [String], _ output: Output) throws -> Reading {
   var explainer = LogExplainer()
-  let disk = DiskFileSystem()
-  if words.isEmpty || words == ["-"] {
-    if StandardInput.isTerminal { output.remark("Paste the text, then press Enter and Ctrl-D.") }
-    while case let piece = try StandardInput.next(), !piece.isEmpty { explainer.take(piece) }
-  } else if let path = try logFile(words) {
-    let file = try disk.open(path)
-    var offset = 0
-    while case let piece = try file.bytes(at: offset, byteCount: 1 << 20), !piece.isEmpty {
-      explainer.take(piece)
-      offset += piece.count
-    }
+  if let path = words.isEmpty ? "-" : try logFile(words) {
+    var input = try TextInput(path)
+    if input.isTerminal { output.remark("Paste the text, then press Enter and Ctrl-D.") }
+    while let piece = try input.nextPiece() { explainer.take(piece) }
   } else {
-    explainer.take(Array(words.joined(separator: " ").utf8))
+    explainer.take(words.joined(separator: " ").systemBytes)
   }
   return explainer.finish()
 }
 
 /// Returns the path of the log file; nil if the words are a message.
 private func logFile(_ words: [String]) throws -> String? {
-  guard words.count == 1, let word = words.first, !word.contains(" ") else { return nil }
-  let disk = DiskFileSystem()
-  guard try disk.exists(word) || word.contains("/") || word.hasSuffix(".log") else { return nil }
-  if try disk.status(word).kind != .directory { return word }
-  throw UnreadableInput("\(word) is a directory: run 'assay verify \(word)'")
+  guard words.count == 1, let word = words.first else { return nil }
+  if SequentialInput.isPipe(word) { return word }
+  do throws(FileError) {
+    if try userFiles.status(word).kind != .directory { return word }
+  } catch {
+    // A message may hold a path, but then it has spaces, too.
+    let isPath = word.contains("/") || word.hasSuffix(".log") || word.hasSuffix(".gz")
+    guard isPath, !word.contains(" ") else { return nil }
+    throw error
+  }
+  throw UnreadableInput("\(word) is a directory: run 'assay verify \(shellWord(word))'")
 }

@@ -4,6 +4,7 @@ internal import DataDirWriting
 internal import EtcdMessages
 internal import Replay
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay export`: takes the keys out of a data directory or backup.
@@ -70,7 +71,7 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
     bytes(of: prefix, arguments).map { $0.isEmpty ? .all : .prefix($0) } ?? .all,
     at: moment(arguments),
     walDirectory: arguments.text(.logDirectory)
-  ).run(on: DiskFileSystem(), progress: output.progress)
+  ).run(on: userFiles, progress: output.progress)
   for line in keys.damage { output.remark(line) }
   try write(arguments.has(.redact) ? keys.redacted : keys, as: kind, to: target, output)
   return keys.damage.isEmpty ? .clean : .errorsFound
@@ -96,12 +97,11 @@ private func write(
   to target: String?,
   _ output: Output
 ) throws {
-  let disk = DiskFileSystem()
+  let disk = userFiles
   let count = keys.keys.count
   switch (kind, target) {
   case ("files", let target?):
-    let omitted = try ExportFolder(on: disk, progress: output.progress).write(keys, to: target)
-    for key in omitted { output.remark("left out, too long for a path: \(printable(key))") }
+    try ExportFolder(on: disk, progress: output.progress).write(keys, to: target)
   case ("db", let target?):
     _ = try ExportedDatabase(on: disk, runner: ThreadRunner(), progress: output.progress)
       .write(keys, to: target)

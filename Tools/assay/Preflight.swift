@@ -3,6 +3,7 @@ internal import DataDirAdvice
 internal import DataDirCheck
 internal import Findings
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay preflight`: what goes wrong under another release.
@@ -48,9 +49,9 @@ private func checkRelease(_ arguments: ParsedArguments, _ output: Output) throws
   let log = arguments.text(.logDirectory)
   if let log {
     guard arguments.all(paths).count == 1 else { throw UsageError("--wal-dir takes only one PATH") }
-    _ = try DiskFileSystem().list(log)
+    _ = try userFiles.list(log)
   }
-  let verifier = Verifier(DiskFileSystem(), runner: ThreadRunner(), progress: output.progress)
+  let verifier = Verifier(userFiles, runner: ThreadRunner(), progress: output.progress)
   let reports = try arguments.all(paths).map { try verifier.verify($0, walDirectory: log) }
   guard let target = asked ?? TargetRelease(after: reports) else {
     throw UnreadableInput("\(arguments.one(paths)): the next release is not known; give --to")

@@ -6,6 +6,7 @@ internal import DataDirReading
 internal import DataDirRepair
 internal import SchemaFormat
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay repair`: makes a directory on which etcd starts from a damaged one.
@@ -94,7 +95,7 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
     throw UsageError("--in-place cannot be used together with --output or --wal-dir")
   }
   let moved = try movedMembers(arguments)
-  let repair = try Assay(DiskFileSystem(), progress: output.progress).planRepair(
+  let repair = try Assay(userFiles, progress: output.progress).planRepair(
     of: arguments.one(path),
     using: arguments.all(others),
     walDirectory: arguments.text(.logDirectory),

@@ -4,6 +4,7 @@ internal import Environment
 internal import Replay
 internal import SchemaFormat
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay replay`: applies the log in memory and compares the result with the database.
@@ -48,7 +49,7 @@ extension Command {
 
 private func replayLog(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let path = arguments.one(.dataDirectory)
-  var report = try Replayer(DiskFileSystem(), runner: ThreadRunner(), progress: output.progress)
+  var report = try Replayer(userFiles, runner: ThreadRunner(), progress: output.progress)
     .replay(path, walDirectory: arguments.text(.logDirectory))
   report.differences = report.differences.map(output.redaction.difference)
   switch arguments.writeOut {

@@ -5,6 +5,7 @@ internal import DataDirWriting
 internal import Environment
 internal import ReportDrawing
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay verify`: checks a data directory completely.
@@ -64,10 +65,10 @@ private let noReplay = Option.flag(
 
 private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   // A wrong --html is an error before anything is checked.
-  if let path = arguments.text(html), try DiskFileSystem().exists(path) {
+  if let path = arguments.text(html), try userFiles.exists(path) {
     throw FileError.alreadyExists(path: path)
   }
-  let result = try Assay(DiskFileSystem(), progress: output.progress).verify(
+  let result = try Assay(userFiles, progress: output.progress).verify(
     arguments.all(.verifiedPaths),
     walDirectory: arguments.text(.logDirectory),
     replays: !arguments.has(noReplay),
@@ -94,7 +95,7 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
 }
 
 private func write(_ page: ReportPage, to path: String, _ output: Output) throws {
-  let disk = DiskFileSystem()
+  let disk = userFiles
   let bytes = try page.bytes(reading: disk, redaction: output.redaction, progress: output.progress)
   var file = try TextFile(path, on: disk)
   try file.append(bytes)

@@ -3,7 +3,7 @@ internal import SystemIO
 ThisProcess.ignoreClosedPipes()
 let output = Output()
 var launch = Launch(.assay, output)
-var exitStatus = launch.run(Array(CommandLine.arguments.dropFirst()))
+var exitStatus = launch.run(ThisProcess.arguments)
 output.flush()
 if let reason = output.failure {
   output.remark("assay: standard output: \(reason)")

@@ -38,6 +38,36 @@ package func printable(_ bytes: [UInt8], limit: Int = 256) -> String {
   printable(bytes.rawSpan, limit: limit)
 }
 
+/// Returns a finished text in which nothing can act on a terminal.
+///
+/// What `printable` would escape becomes `\xNN`, and so does each kept byte of a path. Line feeds,
+/// tabs and backslashes stay, so a text that was made with `printable` does not change.
+///
+/// - Parameters:
+///   - text: The text.
+///   - replacement: Returns what to write for a scalar that would be escaped; nil to escape it.
+/// - Returns: The text to write.
+/// - Complexity: O(*n*)
+package func harmless(
+  _ text: some StringProtocol,
+  replacing replacement: (Unicode.Scalar) -> String? = { _ in nil }
+) -> String {
+  guard text.utf8.contains(where: { $0 >= 0x7f || $0 < 0x20 && $0 != 0x0A }) else {
+    return String(text)
+  }
+  var shown = ""
+  for scalar in text.unicodeScalars {
+    if scalar == "\n" || scalar == "\t" || isPrintable(scalar) {
+      shown.unicodeScalars.append(scalar)
+    } else {
+      let bytes = scalar.keptByte.map { [$0] } ?? Array(scalar.utf8)
+      shown +=
+        replacement(scalar) ?? bytes.map { "\\x" + hexadecimal(UInt64($0), digits: 2) }.joined()
+    }
+  }
+  return shown
+}
+
 /// Renders a number in lowercase hexadecimal, padded with zeros to a minimum width.
 package func hexadecimal(_ value: UInt64, digits: Int = 1) -> String {
   let text = String(value, radix: 16)

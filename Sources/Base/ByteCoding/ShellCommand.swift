@@ -60,7 +60,7 @@ package struct ShellCommand: Equatable, Sendable, ExpressibleByArrayLiteral {
 }
 
 /// Quotes a word for a POSIX shell, unless it needs no quotes.
-package func shellWord(_ word: String) -> String { shellWord(bytes: Array(word.utf8)) }
+package func shellWord(_ word: String) -> String { shellWord(bytes: word.systemBytes) }
 
 /// Quotes any bytes but zero for a POSIX shell.
 ///

@@ -33,4 +33,4 @@ package func listed(_ names: [String]) -> String {
 }
 
 /// Escapes a path or a name, so that it cannot control the terminal.
-package func shown(_ text: String) -> String { printable(Array(text.utf8), limit: 4096) }
+package func shown(_ text: String) -> String { printable(text.systemBytes, limit: 4096) }

@@ -12,26 +12,34 @@ struct EtcdctlScript {
   var firstRevision: Int64 = 0
   private let endpoint: String
   private let prefix: [UInt8]
+  /// What `$P` begins with: the prefix of the run, which begins with the user's `--prefix`.
+  private let runPrefix: String
   private var leases: [Int64] = []
 
-  init(endpoint: String, prefix: String) {
-    (self.endpoint, self.prefix) = (endpoint, Array(prefix.utf8))
+  init(endpoint: String, prefix: String, runPrefix: String) {
+    (self.endpoint, self.prefix, self.runPrefix) = (endpoint, Array(prefix.utf8), runPrefix)
   }
 
   /// Returns all commands; they set `$REV` if they or the text of the violation need it.
   func commands(explaining text: String) -> [String] {
-    var start = ["export ETCDCTL_ENDPOINTS=\(endpoint) P=assay-conform-$(date +%s%N)"]
+    var start = [
+      "export ETCDCTL_ENDPOINTS=\(shellWord(endpoint)) P=\(shellWord(runPrefix))-$(date +%s%N)"
+    ]
     if (lines + [text]).contains(where: { $0.contains("REV") }) {
       start.append(
-        #"REV=$(etcdctl get $P -w fields | awk '/^"Revision"/ {print $3}'); echo REV=$REV"#
+        #"REV=$(etcdctl get ${P} -w fields | awk '/^"Revision"/ {print $3}'); echo REV=$REV"#
       )
     }
     let wait = lines.contains { $0.hasSuffix(Self.inBackground) } ? ["wait"] : []
     // A delete that is pasted without the first line must fail, and not hit the keys below `/`.
-    return (start + lines + wait + ["etcdctl del ${P}/ --prefix >/dev/null"]).map {
-      $0.contains("del ") ? $0.replacing("${P}", with: "${P:?}") : $0
+    return (start + lines + wait + ["etcdctl del ${P}/ --prefix >/dev/null"]).map { line in
+      let variable = line.contains("del ") ? "${P:?}" : "${P}"
+      return line.replacing("${P}", with: isPrefixPlain ? variable : "\"\(variable)\"")
     }
   }
+
+  /// Whether a shell and `etcdctl txn` take the prefix as part of one word without quotes.
+  private var isPrefixPlain: Bool { shellWord(runPrefix) == runPrefix }
 
   /// Lets the last command, a grant, keep the ID of its lease.
   mutating func name(lease: Int64) {
@@ -57,7 +65,8 @@ struct EtcdctlScript {
 
   private mutating func note(_ what: String) {
     let text = what.replacing(String(decoding: prefix, as: UTF8.self), with: "$P")
-    lines.append("# etcdctl cannot send: \(text)")
+    // A line feed would end the comment.
+    lines.append("# etcdctl cannot send: \(harmless(String(systemBytes: Array(text.utf8))))")
   }
 
   // MARK: Words
@@ -139,7 +148,8 @@ struct EtcdctlScript {
       branch.map { $0.request.flatMap { keyCommand($0.message) } }
     }
     let text = ([txn.compare.map(condition)] + branches).flatMap { $0 + [""] }
-    guard !text.contains(nil) else { return note(txn.describe()) }
+    // etcdctl splits these lines itself, and could take a part of the prefix for another key.
+    guard isPrefixPlain, !text.contains(nil) else { return note(txn.describe()) }
     var body: [String] = []
     for line in text.compactMap(\.self) {
       let count = line.isEmpty ? 1 : text.count { $0 == line }

@@ -26,7 +26,11 @@ final class Trial {
   init(_ run: ConformanceRun, _ law: APILaw, endpoint: Int, prefix: String) {
     (self.run, self.law, self.prefix, client) = (run, law, prefix, run.clients[endpoint])
     waitMillisecondsMax = run.options.waitMillisecondsMax
-    shell = EtcdctlScript(endpoint: run.runner.endpoints[endpoint], prefix: prefix)
+    shell = EtcdctlScript(
+      endpoint: run.runner.endpoints[endpoint],
+      prefix: prefix,
+      runPrefix: run.options.prefix
+    )
     let keys = DeleteRangeRequest.with { ($0.key, $0.rangeEnd) = (key(""), end) }
     removeLater("the keys below \(prefix)/", keys)
   }

@@ -43,6 +43,22 @@ extension Directive {
   /// Returns an error at the line of this command.
   package func fault(_ reason: String) -> DirectiveFault { DirectiveFault(line: line, reason) }
 
+  /// Throws if the command has an argument with a value, or input, that it would not look at.
+  package func refuseAll(but keys: Set<String>, takesInput: Bool = false) throws(DirectiveFault) {
+    if let other = arguments.first(where: { !$0.values.isEmpty && !keys.contains($0.key) }) {
+      throw fault("\(command) has no argument \(other.key)")
+    }
+    guard takesInput || input.isEmpty else {
+      throw fault("\(command) takes no input; is a line ---- missing after it?")
+    }
+  }
+
+  /// Returns the answer to an unknown command, which is an error unless the file expects it.
+  package func answerAsUnknown() throws(DirectiveFault) -> String {
+    guard expected == "unknown command\n" else { throw fault("unknown command") }
+    return "unknown command"
+  }
+
   /// Reads a number.
   package func number<N: FixedWidthInteger>(_ text: String) throws(DirectiveFault) -> N {
     guard let number = N(text) else { throw fault("'\(text)' is no number") }

@@ -42,7 +42,11 @@ package struct DirectiveFile: Sendable {
   /// - Complexity: O(*n*)
   package init(parsing text: String, takesBareLines: Bool = false) throws(DirectiveFault) {
     // The line end at the end of the file does not start another line.
-    lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+    lines = text.utf8.split(separator: 0x0A, omittingEmptySubsequences: false).map { bytes in
+      let line = String(decoding: bytes, as: UTF8.self)
+      // With a blank after it, a separator would make the next command the input of this one.
+      return line.hasPrefix("----") && trimmed(line) == "----" ? "----" : line
+    }
     if lines.last == "" { lines.removeLast() }
     if takesBareLines, !lines.contains("----") {
       lines = lines.flatMap { line in
@@ -104,7 +108,12 @@ package struct DirectiveFile: Sendable {
       defer { next += 2 }
       return joined(lines[first..<next])
     }
-    while next < lines.count, !trimmed(lines[next]).isEmpty { next += 1 }
+    while next < lines.count, !trimmed(lines[next]).isEmpty {
+      guard lines[next] != "----" else {
+        throw DirectiveFault(line: next, "a blank line must stand between an answer and a command")
+      }
+      next += 1
+    }
     return joined(lines[start..<next])
   }
 

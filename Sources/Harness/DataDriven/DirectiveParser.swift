@@ -5,6 +5,9 @@ struct DirectiveParser {
   private var rest: Substring.UnicodeScalarView
   private let line: Int
 
+  /// Greatest number of arguments of a command, and of values of an argument.
+  private static let countMax = 1000
+
   /// Creates a parser of a line; continuation lines are already joined to it.
   init(_ text: String, line: Int) {
     rest = Substring(text).unicodeScalars
@@ -18,6 +21,10 @@ struct DirectiveParser {
     skipBlanks()
     while !rest.isEmpty {
       arguments.append(try argument())
+      guard max(arguments.count, arguments[arguments.count - 1].values.count) <= Self.countMax
+      else {
+        throw DirectiveFault(line: line, "past the limit of \(Self.countMax) arguments or values")
+      }
       skipBlanks()
     }
     return (command, arguments)

@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import SystemIO
 
 /// A command-line program that lists laws, and runs them on all cores, for hours if you want.
@@ -191,9 +192,9 @@ package struct LawOutput: Sendable {
   /// The standard streams of this process.
   static var standard: LawOutput {
     var output = LawOutput { line in
-      _ = StandardStream.output.write(Array("\(line)\n".utf8))
+      _ = StandardStream.output.write(Array("\(harmless(line))\n".utf8))
     } complain: { line in
-      _ = StandardStream.error.write(Array("\(line)\n".utf8))
+      _ = StandardStream.error.write(Array("\(harmless(line))\n".utf8))
     }
     guard StandardStream.error.isTerminal else { return output }
     output.progress = { line in

@@ -68,10 +68,10 @@ enum ReportText {
     return "\(module).*\\W\(String(pattern))`?\\("
   }
 
-  /// Returns a text as one word of a shell command.
+  /// Returns a text as one word of a shell command, in quotes even if it needs none.
   static func quoted(_ text: String) -> String {
-    let parts = text.split(separator: "'", omittingEmptySubsequences: false)
-    return "'\(parts.joined(separator: #"'\''"#))'"
+    let word = shellWord(text)
+    return word == text ? "'\(text)'" : word
   }
 }
 

@@ -31,6 +31,7 @@ package struct ConfChangeScript {
   }
 
   private mutating func perform(_ directive: Directive) throws {
+    try directive.refuseAll(but: ["autoleave"], takesInput: true)
     let changes = try confChanges(directive.input)
     var changer = ConfChanger(tracker, lastIndex: lastIndex)
     switch directive.command {
@@ -41,7 +42,7 @@ package struct ConfChangeScript {
     case "leave-joint":
       if !changes.isEmpty { throw CommandError("this command takes no input") }
       try changer.leaveJoint()
-    default: throw CommandError("unknown command")
+    default: throw CommandError(try directive.answerAsUnknown())
     }
     tracker.adopt(changer)
   }

@@ -3,12 +3,18 @@ internal import EtcdMessages
 internal import RaftCore
 
 extension InteractionEnvironment {
+  /// Greatest number of nodes; each knows all others, so memory grows with the square.
+  private static let nodeCountMax = 1000
+
   /// Creates nodes that are empty or start from a snapshot.
   ///
   /// > Source: raft-interaction.md §2.5, `add-nodes`.
   mutating func addNodes(_ directive: Directive) throws {
     guard let first = directive.arguments.first else { throw directive.fault("how many nodes?") }
     let count: Int = try directive.number(first.key)
+    guard count <= Self.nodeCountMax - nodes.count else {
+      throw directive.fault("past the limit of \(Self.nodeCountMax) nodes")
+    }
     let config = try config(directive)
     let confState = ConfState(
       voters: try ids("voters", directive),

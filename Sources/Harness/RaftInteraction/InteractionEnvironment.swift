@@ -67,7 +67,24 @@ package struct InteractionEnvironment {
     return output.text.isEmpty ? "ok" : output.text
   }
 
+  /// The arguments with values that each command takes.
+  private static let keys: [String: Set<String>] = [
+    "add-nodes": [
+      "voters", "learners", "index", "content", "inflight", "async-storage-writes", "prevote",
+      "checkquorum", "max-committed-size-per-ready", "max-size-per-msg",
+      "max-uncommitted-entries-size", "max-inflight-bytes", "disable-proposal-forwarding",
+      "disable-conf-change-validation", "step-down-on-removal", "read-only",
+    ],
+    "deliver-msgs": ["drop", "type"], "propose-conf-change": ["v1", "transition"],
+    "report-snapshot": ["failed"], "set-randomized-election-timeout": ["timeout"],
+    "stabilize": ["log-level"], "transfer-leadership": ["from", "to"],
+  ]
+
   private mutating func perform(_ directive: Directive) throws {
+    try directive.refuseAll(
+      but: Self.keys[directive.command] ?? [],
+      takesInput: directive.command == "propose-conf-change"
+    )
     switch directive.command {
     case "_breakpoint": break
     case "add-nodes": try addNodes(directive)
@@ -100,7 +117,7 @@ package struct InteractionEnvironment {
       let position = try onePosition(directive)
       tick(position, nodes[position].config.heartbeatTick)
     case "transfer-leadership": try transferLeadership(directive)
-    default: throw CommandError("unknown command")
+    default: throw CommandError(try directive.answerAsUnknown())
     }
   }
 

@@ -13,6 +13,7 @@ package struct QuorumScript {
   /// - Returns: The committed index with a drawing, or the result of the vote.
   /// - Throws: ``DirectiveFault`` if the command is invalid
   package func run(_ directive: Directive) throws(DirectiveFault) -> String {
+    try directive.refuseAll(but: ["cfg", "cfgj", "idx", "votes"])
     let incoming = try ids("cfg", directive)
     let outgoing = directive.argument("cfgj")?.values == ["zero"] ? [] : try ids("cfgj", directive)
     let voters = JointConfig(

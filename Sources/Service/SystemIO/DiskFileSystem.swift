@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import CSystemCalls
 package import Environment
 internal import Glibc
@@ -13,12 +14,12 @@ package struct DiskFileSystem: WritableFileSystem {
 
   package func status(_ path: String) throws(FileError) -> FileStatus {
     var buffer = stat()
-    _ = try retryingInterrupts { unsafe stat(path, &buffer) }.orThrow(path, "stat")
+    _ = try retryingInterrupts { unsafe stat(path.systemPath, &buffer) }.orThrow(path, "stat")
     return FileStatus(buffer)
   }
 
   package func list(_ path: String) throws(FileError) -> [DirectoryEntry] {
-    guard let directory = unsafe opendir(path) else {
+    guard let directory = unsafe opendir(path.systemPath) else {
       throw SystemError(code: errno).fileError(path, "open")
     }
     defer { unsafe closedir(directory) }
@@ -27,17 +28,17 @@ package struct DiskFileSystem: WritableFileSystem {
       errno = 0
       guard let entry = unsafe readdir(directory) else { break }
       let name = unsafe withUnsafeBytes(of: &entry.pointee.d_name) { bytes in
-        unsafe String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
+        String(systemBytes: unsafe Array(bytes.prefix { $0 != 0 }))
       }
       if name == "." || name == ".." { continue }
       // The target of a dangling link cannot be read, but the link's name must be listed.
       var buffer = stat()
-      let found = unsafe fstatat(dirfd(directory), name, &buffer, 0) == 0
+      let found = unsafe fstatat(dirfd(directory), name.systemPath, &buffer, 0) == 0
       let status = found ? FileStatus(buffer) : FileStatus(kind: .other, byteCount: 0)
       entries.append(DirectoryEntry(name: name, status: status))
     }
     if errno != 0 { throw SystemError(code: errno).fileError(path, "list") }
-    return entries.sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
+    return entries.sorted { $0.name.systemBytes.lexicographicallyPrecedes($1.name.systemBytes) }
   }
 
   package func open(_ path: String) throws(FileError) -> any ReadableFile {
@@ -50,7 +51,7 @@ package struct DiskFileSystem: WritableFileSystem {
 
   package func details(_ path: String) throws(FileError) -> FileDetails? {
     var buffer = stat()
-    _ = try retryingInterrupts { unsafe stat(path, &buffer) }.orThrow(path, "stat")
+    _ = try retryingInterrupts { unsafe stat(path.systemPath, &buffer) }.orThrow(path, "stat")
     return FileDetails(buffer)
   }
 
@@ -60,7 +61,7 @@ package struct DiskFileSystem: WritableFileSystem {
   }
 
   package func createDirectory(_ path: String) throws(FileError) {
-    _ = try retryingInterrupts { unsafe mkdir(path, 0o700) }.orThrow(path, "create")
+    _ = try retryingInterrupts { unsafe mkdir(path.systemPath, 0o700) }.orThrow(path, "create")
   }
 
   package func create(_ path: String) throws(FileError) -> any WritableFile {
@@ -75,7 +76,7 @@ package struct DiskFileSystem: WritableFileSystem {
   }
 
   package func rename(_ source: String, to target: String) throws(FileError) {
-    let outcome = retryingInterrupts { unsafe Glibc.rename(source, target) }
+    let outcome = retryingInterrupts { unsafe Glibc.rename(source.systemPath, target.systemPath) }
     guard let error = outcome.failure else { return }
     // These errors are about the target, not the source.
     let isAboutTarget = [EISDIR, ENOTDIR, EEXIST].contains(error.code)
@@ -84,13 +85,16 @@ package struct DiskFileSystem: WritableFileSystem {
 
   package func exchange(_ first: String, with second: String) throws(FileError) {
     let outcome = retryingInterrupts {
-      unsafe renameat2(AT_FDCWD, first, AT_FDCWD, second, exchangeFlag)
+      unsafe renameat2(AT_FDCWD, first.systemPath, AT_FDCWD, second.systemPath, exchangeFlag)
     }
     _ = try outcome.orThrow(first, "exchange with \(second)")
   }
 
   package func link(_ file: String, as name: String) throws(FileError) {
-    _ = try retryingInterrupts { unsafe Glibc.link(file, name) }.orThrow(file, "link as \(name)")
+    _ = try retryingInterrupts { unsafe Glibc.link(file.systemPath, name.systemPath) }.orThrow(
+      file,
+      "link as \(name)"
+    )
   }
 
   package func createLink(_ path: String, to target: String) throws(FileError) {
@@ -108,7 +112,7 @@ package struct DiskFileSystem: WritableFileSystem {
   /// Returns how many bytes this user can still write to the disk that has a path.
   package func availableByteCount(at path: String) throws(FileError) -> Int {
     var buffer = statvfs()
-    _ = try retryingInterrupts { unsafe statvfs(path, &buffer) }.orThrow(path, "stat")
+    _ = try retryingInterrupts { unsafe statvfs(path.systemPath, &buffer) }.orThrow(path, "stat")
     return Int(clamping: buffer.f_bavail) * Int(clamping: buffer.f_frsize)
   }
 
@@ -120,19 +124,21 @@ package struct DiskFileSystem: WritableFileSystem {
   package func setOwnership(of path: String, to details: FileDetails) throws(FileError) {
     let now = try self.details(path)
     if now?.owner != details.owner || now?.group != details.group {
-      _ = try retryingInterrupts { unsafe chown(path, details.owner, details.group) }
+      _ = try retryingInterrupts { unsafe chown(path.systemPath, details.owner, details.group) }
         .orThrow(path, "change the owner")
     }
-    _ = try retryingInterrupts { unsafe chmod(path, mode_t(details.permissions)) }
+    _ = try retryingInterrupts { unsafe chmod(path.systemPath, mode_t(details.permissions)) }
       .orThrow(path, "change the permissions")
   }
 
   package func remove(_ path: String) throws(FileError) {
     var buffer = stat()
-    _ = try retryingInterrupts { unsafe lstat(path, &buffer) }.orThrow(path, "remove")
+    _ = try retryingInterrupts { unsafe lstat(path.systemPath, &buffer) }.orThrow(path, "remove")
     let isDirectory = buffer.st_mode & S_IFMT == S_IFDIR
-    _ = try retryingInterrupts { unsafe isDirectory ? rmdir(path) : unlink(path) }
-      .orThrow(path, "remove")
+    _ = try retryingInterrupts {
+      unsafe isDirectory ? rmdir(path.systemPath) : unlink(path.systemPath)
+    }
+    .orThrow(path, "remove")
   }
 
   package func lock(_ path: String, _ mode: LockMode) throws(FileError) -> any FileLock {

@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import Environment
 internal import Glibc
 
@@ -14,6 +15,11 @@ func retryingInterrupts<Value: SignedInteger>(
     let code = errno
     if code != EINTR { return .failure(SystemError(code: code)) }
   }
+}
+
+extension String {
+  /// The path as the C library takes it: its bytes and a zero.
+  var systemPath: [CChar] { systemBytes.map { CChar(truncatingIfNeeded: $0) } + [0] }
 }
 
 /// The error of a system call.
@@ -64,8 +70,10 @@ final class Descriptor: Sendable {
     _ flags: Int32,
     mode: mode_t = 0
   ) -> Result<Descriptor, SystemError> {
-    retryingInterrupts { unsafe Glibc.open(path, flags | O_CLOEXEC | O_NONBLOCK | O_NOCTTY, mode) }
-      .map(Descriptor.init)
+    retryingInterrupts {
+      unsafe Glibc.open(path.systemPath, flags | O_CLOEXEC | O_NONBLOCK | O_NOCTTY, mode)
+    }
+    .map(Descriptor.init)
   }
 
   /// Returns kind and size of the file.

@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import CSystemCalls
 internal import Glibc
 
@@ -5,6 +6,15 @@ internal import Glibc
 package enum ThisProcess {
   /// Makes a write to a closed pipe return an error instead of killing the process.
   package static func ignoreClosedPipes() { _ = signal(SIGPIPE, SIG_IGN) }
+
+  /// The words of the command line after the program's name, each with all its bytes.
+  package static var arguments: [String] {
+    (1..<max(1, Int(CommandLine.argc))).compactMap { position in
+      guard let word = unsafe CommandLine.unsafeArgv[position] else { return nil }
+      let bytes = unsafe UnsafeRawBufferPointer(start: word, count: strlen(word))
+      return String(systemBytes: unsafe Array(bytes))
+    }
+  }
 
   /// The value of an environment variable; nil if unset.
   package static func environment(_ name: String) -> String? {

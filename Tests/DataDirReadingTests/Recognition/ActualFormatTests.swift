@@ -60,33 +60,24 @@ struct ActualFormatTests {
     #expect(ActualFormat(head: [UInt8](repeating: 0, count: 8192)) == nil)
   }
 
-  /// The data were made by zlib: the same bytes stored and with fixed codes.
-  @Test func `the head of compressed data is read`() {
-    let text = Array("hello hello hello hello".utf8)
-    let stored: [UInt8] = [1, 23, 0, 232, 255] + text
-    let fixed: [UInt8] = [0xCB, 0x48, 0xCD, 0xC9, 0xC9, 0x57, 0xC8, 0x40, 0x27, 0x01]
-    for data in [stored, fixed] {
-      #expect(Inflate.prefix(of: data, byteCountMax: 100) == text)
-      #expect(Inflate.prefix(of: data, byteCountMax: 7) == Array(text.prefix(7)))
-      for count in data.indices {
-        let found = Inflate.prefix(of: Array(data.prefix(count)), byteCountMax: 100)
-        #expect(text.starts(with: found))
-      }
-    }
+  @Test(
+    arguments: [
+      (0, Array("XFSB".utf8), "XFS"), (0, [0x51, 0x46, 0x49, 0xFB], "qcow2"),
+      (512, Array("EFI PART".utf8), "GPT partitions"),
+      (1024, [1] + [UInt8](repeating: 0, count: 55) + [0x53, 0xEF], "ext2, ext3 or ext4"),
+      (450, [0x83] + [UInt8](repeating: 0, count: 59) + [0x55, 0xAA], "MBR partitions"),
+    ] as [(Int, [UInt8], String)]
+  )
+  func `a disk image is named`(offset: Int, mark: [UInt8], format: String) {
+    var head = [UInt8](repeating: 0, count: 8192)
+    head.replaceSubrange(offset..<offset + mark.count, with: mark)
+    #expect(ActualFormat(head: head)?.description == "a disk image (\(format))")
   }
 
-  @Test func `no compressed bytes cause a crash`() {
-    var word: UInt32 = 1
-    for _ in 0..<3000 {
-      var data: [UInt8] = []
-      for _ in 0..<60 {
-        word = word &* 1_664_525 &+ 1_013_904_223
-        data.append(UInt8(truncatingIfNeeded: word >> 24))
-      }
-      // Each kind of block, by its first three bits.
-      data[0] = data[0] & 0xF8 | UInt8((word >> 8) % 8)
-      #expect(Inflate.prefix(of: data, byteCountMax: 500).count <= 500)
-      #expect(ActualFormat(head: [0x1F, 0x8B, 8, 0, 0, 0, 0, 0, 0, 3] + data) != nil)
-    }
+  @Test func `two bytes alone make no disk image`() {
+    var head = (0..<8192).map { UInt8(truncatingIfNeeded: $0 &* 2_654_435_761 >> 9) }
+    head.replaceSubrange(510...511, with: [0x55, 0xAA])
+    head.replaceSubrange(1080...1081, with: [0x53, 0xEF])
+    #expect(ActualFormat(head: head) == nil)
   }
 }

@@ -1,6 +1,7 @@
 internal import DataDirCheck
 internal import DataDirReading
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay bolt check`: checks the pages of a database.
@@ -17,7 +18,7 @@ extension Command {
   ) { path, progress in
     try DatabaseFile.check(
       path,
-      on: DiskFileSystem(),
+      on: userFiles,
       runner: ThreadRunner(),
       progress: progress
     )

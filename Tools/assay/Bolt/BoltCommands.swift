@@ -2,6 +2,7 @@ internal import BoltFormat
 internal import ByteCoding
 internal import DataDirReading
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay bolt`: verbs about the pages and buckets of the database file.
@@ -33,7 +34,7 @@ extension Option {
 extension BoltBrowser {
   /// Opens the database of the command line, with the meta page of `--meta`.
   init(_ arguments: ParsedArguments) throws {
-    try self.init(opening: arguments.one(.dataDirectory), in: DiskFileSystem())
+    try self.init(opening: arguments.one(.dataDirectory), in: userFiles)
     if let page = arguments.text(.meta) { try follow(meta: page == "0" ? 0 : 1) }
   }
 }
@@ -62,7 +63,7 @@ extension Output {
   func document(_ write: (inout JSONWriter) -> Void) {
     var json = JSONWriter(layout: .indented)
     write(&json)
-    self.write(json.bytes)
+    self.write(json: json.bytes)
     line("")
   }
 

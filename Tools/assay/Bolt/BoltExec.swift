@@ -3,6 +3,7 @@ internal import BoltStore
 internal import ByteCoding
 internal import Environment
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay bolt exec`: runs a script of reads and writes.
@@ -12,7 +13,8 @@ extension Command {
     discussion: """
       Runs the commands of SCRIPT or standard input, one per line, and prints each with
       ` => ` and its answer; longer answers follow on indented lines. FILE must be a bolt
-      database that no other process has open; --create creates a new one.
+      database that no other process has open. A new one is created with --create, or if the
+      script creates a bucket.
 
       \(commands)
 
@@ -81,11 +83,17 @@ private let commands: String = {
 
 private func runScript(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let path = arguments.one(file)
-  let input = try CommandFile(arguments.one(script))
+  var input = try TextInput(arguments.all(script).first ?? "-")
+  input.willWait = output.flush
   let options = try options(arguments)
   let fillPercent = try share(arguments.text(fillPercent))
-  guard try arguments.has(create) || DiskFileSystem().exists(path) else {
-    throw UnreadableInput("\(path): no such file; --create creates a new database")
+  var firstLines: [String] = []
+  if try !arguments.has(create) && !DiskFileSystem().exists(path) {
+    guard let lines = try linesUpToNewBucket(&input) else {
+      throw UnreadableInput("\(path): no such file; --create creates a new database")
+    }
+    output.remark("\(path): no such file, so a new database is created")
+    firstLines = lines
   }
   let runner: ScriptRunner
   do throws(BoltStoreError) {
@@ -99,13 +107,28 @@ private func runScript(_ arguments: ParsedArguments, _ output: Output) throws ->
   } catch {
     throw UnreadableInput(opening(path, error))
   }
-  try input.run(on: output) { runner.take(String(decoding: $1, as: UTF8.self)) }
+  for line in firstLines { runner.take(line) }
+  while !output.isClosed, let line = try input.nextText() { runner.take(line) }
   runner.finish()
   return switch runner.outcome {
   case .clean: .clean
   case .errorsFound: .errorsFound
   case .failed: .unreadable
   }
+}
+
+/// Reads a script up to its first `create-bucket`; nil if there is none.
+///
+/// Somebody who types the script waits for an answer, so there it must be the first command.
+private func linesUpToNewBucket(_ input: inout TextInput) throws -> [String]? {
+  var lines: [String] = []
+  while lines.count < 10_000, let line = try input.nextText() {
+    lines.append(line)
+    let verb = line.split(whereSeparator: \.isWhitespace).first ?? "#"
+    if verb == ScriptVerb.createBucket.rawValue { return lines }
+    if input.isTerminal, !verb.hasPrefix("#") { break }
+  }
+  return nil
 }
 
 private func options(_ arguments: ParsedArguments) throws -> BoltOptions {

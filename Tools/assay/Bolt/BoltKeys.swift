@@ -112,7 +112,7 @@ private func keys(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
   case .json:
     lister.json.damage(lister.damage)
     lister.json.endObject()
-    output.write(lister.json.bytes)
+    output.write(json: lister.json.bytes)
     output.line("")
     return lister.damage.isEmpty ? .clean : .errorsFound
   }

@@ -60,7 +60,7 @@ private func page(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
   }
   json.endArray()
   if arguments.writeOut == .json {
-    output.write(json.bytes)
+    output.write(json: json.bytes)
     output.line("")
   }
   return isDamaged ? .errorsFound : .clean

@@ -63,7 +63,7 @@ private func pages(_ arguments: ParsedArguments, _ output: Output) throws -> Exi
   case .simple: break
   case .table: table.write(to: output)
   case .json:
-    output.write(json.bytes)
+    output.write(json: json.bytes)
     output.line("")
     return damage.isEmpty ? .clean : .errorsFound
   }

@@ -4,6 +4,7 @@ internal import DataDirReading
 internal import EtcdMessages
 internal import SchemaFormat
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay cluster`: lists what a database stores besides keys.
@@ -155,7 +156,7 @@ extension Command {
     ) { arguments, output in
       let records = try ClusterRecords(
         arguments.one(.databasePath),
-        on: DiskFileSystem(),
+        on: userFiles,
         runner: ThreadRunner(),
         progress: output.progress
       )

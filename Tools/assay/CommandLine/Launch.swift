@@ -1,5 +1,9 @@
 internal import AssayKit
 internal import DataDirReading
+internal import Unpacking
+
+/// The files that verbs read and write; a stored backup on the command line appears unpacked.
+let userFiles = UnpackingFileSystem()
 
 /// One run of the tool, from the command line to an exit status.
 struct Launch {
@@ -39,7 +43,9 @@ struct Launch {
         var parser = ArgumentParser(command, rest)
         let arguments = try parser.parse()
         if arguments.has(.redact) { output.redaction = .on }
-        return arguments.has(.help) ? showHelp() : try run(arguments, output)
+        if arguments.has(.help) { return showHelp() }
+        unpackSources(arguments)
+        return try run(arguments, output)
       case .group(let verbs):
         guard let word = rest.popFirst(), word != "-h", word != "--help" else { return showHelp() }
         let isRoot = path == Command.assay.name
@@ -47,6 +53,13 @@ struct Launch {
         if isRoot, word == "--version" || word == "version" { return showVersion() }
         try enter(word, of: verbs)
       }
+    }
+  }
+
+  private func unpackSources(_ arguments: ParsedArguments) {
+    for source in command.arguments.filter({ WordKind.of($0) == .source }).flatMap(arguments.all) {
+      guard let remark = userFiles.unpack(source, progress: output.progress) else { continue }
+      output.remark("\(path): \(remark)")
     }
   }
 

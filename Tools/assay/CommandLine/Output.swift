@@ -6,7 +6,7 @@ internal import SystemIO
 /// Writes results to stdout through a buffer, and remarks and progress to stderr.
 ///
 /// A closed pipe is no error: later output is discarded, and long-running verbs check ``isClosed``
-/// and stop. Writing never ends the process, so `| head` cannot interrupt a repair.
+/// and stop. Text is made harmless here, so no key, name or path acts on a terminal. Writing never ends the process, so `| head` cannot interrupt a repair.
 final class Output {
   /// Whether the reader of stdout closed the pipe.
   private(set) var isClosed = false
@@ -33,7 +33,7 @@ final class Output {
 
   /// Writes text without a line end.
   func write(_ text: some StringProtocol) {
-    buffer.append(contentsOf: text.utf8)
+    buffer.append(contentsOf: harmless(text, replacing: colorCode).utf8)
     if buffer.count >= Self.bufferByteCount { flush() }
   }
 
@@ -53,14 +53,35 @@ final class Output {
   func json(_ body: (inout JSONWriter) throws -> Void) rethrows {
     var writer = JSONWriter()
     try body(&writer)
-    write(writer.bytes)
+    write(json: writer.bytes)
     write("\n")
+  }
+
+  /// Writes JSON, or a part of it, with all control characters escaped.
+  ///
+  /// A control byte of a path is the character itself. One that is no UTF-8 stays U+10FF00 plus
+  /// its value, so that the path can be restored.
+  func write(json bytes: [UInt8]) {
+    guard bytes.contains(where: { $0 == 0x7f || $0 == 0xC2 || $0 == 0xF4 }) else {
+      return write(bytes)
+    }
+    var text = ""
+    for scalar in String(decoding: bytes, as: UTF8.self).unicodeScalars {
+      if let byte = scalar.keptByte, byte < 0x80 {
+        text += "\\u" + hexadecimal(UInt64(byte), digits: 4)
+      } else if (0x7f...0x9f).contains(scalar.value) {
+        text += "\\u" + hexadecimal(UInt64(scalar.value), digits: 4)
+      } else {
+        text.unicodeScalars.append(scalar)
+      }
+    }
+    write(Array(text.utf8))
   }
 
   /// Writes a line to stderr, after flushing stdout.
   func remark(_ text: String) {
     flush()
-    _ = StandardStream.error.write(Array("\(text)\n".utf8))
+    _ = StandardStream.error.write(Array("\(harmless(text))\n".utf8))
   }
 
   /// Writes the buffered results to stdout.
@@ -91,6 +112,16 @@ extension Output {
 
   /// Returns the text in a color if ``isColored`` is true, and unchanged otherwise.
   func painted(_ text: String, _ color: Color) -> String {
-    isColored ? "\u{1B}[\(color.rawValue)m\(text)\u{1B}[0m" : text
+    isColored ? Self.mark(color.rawValue) + text + Self.mark(0) : text
+  }
+
+  /// Returns the scalar that stands for an ANSI code until the text is written.
+  private static func mark(_ code: Int) -> String {
+    Unicode.Scalar(String.reservedScalars.lowerBound + UInt32(code)).map(String.init) ?? ""
+  }
+
+  private func colorCode(_ mark: Unicode.Scalar) -> String? {
+    let code = Int(mark.value) - Int(String.reservedScalars.lowerBound)
+    return isColored && (code == 0 || Color(rawValue: code) != nil) ? "\u{1B}[\(code)m" : nil
   }
 }

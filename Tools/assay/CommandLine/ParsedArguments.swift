@@ -1,5 +1,5 @@
 internal import DataDirReading
-internal import SystemIO
+internal import Unpacking
 
 /// The arguments and options of a verb's command line; every value is valid for its option.
 struct ParsedArguments: Sendable {
@@ -52,12 +52,13 @@ struct ParsedArguments: Sendable {
 
   /// Adds a value of an option.
   mutating func append(_ value: String, to option: Option) {
-    values[option.name, default: []].append(value)
+    let kind = WordKind(placeholder: option.placeholder ?? "")
+    values[option.name, default: []].append(kind.value(of: value))
   }
 
   /// Adds a word of an argument.
   mutating func append(_ word: String, to argument: Argument) {
-    words[argument.name, default: []].append(word)
+    words[argument.name, default: []].append(WordKind.of(argument).value(of: word))
   }
 }
 
@@ -81,6 +82,6 @@ extension UInt64 {
 extension ParsedArguments {
   /// Returns the path of an argument, or the only data directory below that path.
   func located(_ argument: Argument) throws -> String {
-    try DataDirLayout.located(one(argument), on: DiskFileSystem())
+    try DataDirLayout.located(one(argument), on: userFiles)
   }
 }

@@ -1,3 +1,5 @@
+internal import ByteCoding
+
 /// A text table with aligned columns, headings and a rule.
 ///
 ///     ID  TYPE  ITEMS
@@ -30,7 +32,12 @@ struct TextTable {
   /// Adds a row, one cell for each column.
   mutating func append(_ cells: [String]) {
     precondition(cells.count == columns.count, "\(cells.count) cells in \(columns.count) columns")
-    rows.append(cells)
+    rows.append(cells.map { harmless(Self.oneLine($0)) })
+  }
+
+  private static func oneLine(_ cell: String) -> String {
+    guard cell.utf8.contains(where: { $0 == 0x0A || $0 == 0x09 }) else { return cell }
+    return String(systemBytes: cell.systemBytes)
   }
 
   /// The heading, the rule and the rows, without trailing spaces.

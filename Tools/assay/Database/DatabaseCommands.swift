@@ -2,6 +2,7 @@ internal import DataDirCheck
 internal import DataDirWriting
 internal import Replay
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay db`: verbs that make a smaller or writable database, for a full disk or quota.
@@ -86,7 +87,7 @@ private func maintain(
   _ arguments: ParsedArguments,
   _ output: Output
 ) throws -> ExitStatus {
-  let disk = DiskFileSystem()
+  let disk = userFiles
   do {
     let source = try CheckedDatabase(
       arguments.one(.databasePath),

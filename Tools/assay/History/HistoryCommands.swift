@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 internal import Linearizability
+internal import Unpacking
 
 extension Command {
   /// `assay history`: recorded histories of clients.
@@ -22,7 +23,9 @@ extension Command {
       other; with 8 if a file cannot be read, or a history is undecided after --limit steps.
 
       A file has the format of Jepsen, as EDN or as lines of its log, or one JSON object per
-      operation. Without "end" the answer is unknown. Times are numbers of any unit.
+      operation. Without "end" the answer is unknown. Times are whole numbers of any unit.
+      An unknown field of JSON is an error. The verdict counts what it does not rest on:
+      operations without an answer, skipped lines, and unknown keys of EDN.
 
         {:process 0, :type :invoke, :f :write, :value 3}
         0  :ok  :write  3
@@ -72,7 +75,8 @@ private func checkHistories(
   var isUnreadable = false
   for path in arguments.all(files) {
     if output.isClosed { break }
-    let bytes = try CommandFile(path).contents()
+    var input = try TextInput(path)
+    let bytes = try input.contents(byteCountMax: 1 << 30)
     let start = clock.now
     do throws(HistoryError) {
       let history = try RecordedHistory(parsing: bytes)

@@ -53,7 +53,7 @@ struct HistoryReport {
     let objects = verdicts.count == 1 ? "" : " on \(grouped(verdicts.count)) keys"
     output.line(
       "\(path): \(output.painted(verdict.rawValue, color)), "
-        + "\(grouped(history.operations.count)) operations\(objects)"
+        + "\(grouped(history.operations.count)) operations\(objects)\(reservations)"
     )
     for (place, found) in contradictions.enumerated() {
       let operation = history.operations[found.contradiction.operation]
@@ -62,6 +62,15 @@ struct HistoryReport {
       output.line("    \(found.contradiction.reason)")
       if place == 0 { showCore(found.contradiction, on: output) }
     }
+  }
+
+  /// What the verdict does not rest on, as the end of its line.
+  private var reservations: String {
+    let (unanswered, skipped) = (history.unansweredCount, history.unread.skippedCount)
+    let keys = printable(Array(history.unread.keys.sorted().joined(separator: " ").utf8))
+    return (unanswered == 0 ? "" : ", \(grouped(unanswered)) without an answer")
+      + (skipped == 0 ? "" : "; skipped \(grouped(skipped)) line\(skipped == 1 ? "" : "s")")
+      + (keys.isEmpty ? "" : "; ignored the unknown keys \(keys)")
   }
 
   /// Draws the operations of a contradiction below each other, with time from left to right.
@@ -114,6 +123,9 @@ struct HistoryReport {
     json.field("verdict", verdict.rawValue)
     json.field("operations", history.operations.count)
     json.field("objects", verdicts.count)
+    json.field("unanswered", history.unansweredCount)
+    json.field("skipped", history.unread.skippedCount)
+    json.strings("unknownKeys", history.unread.keys.sorted())
     json.objects("contradictions", contradictions) { json, found in
       json.field("key", found.key)
       json.field("line", history.operations[found.contradiction.operation].endLine)

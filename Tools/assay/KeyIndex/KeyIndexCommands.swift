@@ -2,6 +2,7 @@ internal import Environment
 internal import KeyIndexing
 internal import SchemaFormat
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay keyindex`: the MVCC index of a single key.
@@ -53,11 +54,13 @@ private func runScript(_ arguments: ParsedArguments, _ output: Output) throws ->
   let path = arguments.one(script)
   var transcript = KeyIndexTranscript(rules: rules)
   var status = ExitStatus.clean
-  try CommandFile(path).run(on: output) { number, line in
-    let answer = transcript.answer(line)
+  var input = try TextInput(path)
+  input.willWait = output.flush
+  while !output.isClosed, let line = try input.nextLine() {
+    let answer = transcript.answer(line[...])
     output.line(answer.line)
-    guard let complaint = answer.complaint else { return }
-    output.remark("\(path):\(number): \(complaint)")
+    guard let complaint = answer.complaint else { continue }
+    output.remark("\(path):\(input.lineNumber): \(complaint)")
     status = .errorsFound
   }
   return status

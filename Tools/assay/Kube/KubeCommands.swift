@@ -4,6 +4,7 @@ internal import EtcdMessages
 internal import KubernetesObjects
 internal import Replay
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay kube`: commands for the Kubernetes objects in a data directory.
@@ -55,7 +56,7 @@ struct ClusterObjects {
     }
     var query = ExportQuery(path, .all, at: moment, walDirectory: arguments.text(.logDirectory))
     if let selection, let filter = SelectionFilter(selection) { query.isWanted = filter.passes }
-    let keys = try query.run(on: DiskFileSystem(), progress: output.progress)
+    let keys = try query.run(on: userFiles, progress: output.progress)
     for line in keys.damage { output.remark(line) }
     self.keys = keys
     catalog = ObjectCatalog(keys.keys.map(\.bytes)) { try keys.pair(of: keys.keys[$0]).value }

@@ -67,7 +67,7 @@ struct ObjectPrinter {
       guard let value = isList ? ShownObject.list(listed) : listed.first?.json else { return }
       var writer = JSONWriter(layout: .indented)
       writer.value(value.withSortedMembers)
-      output.write(writer.bytes + [UInt8(ascii: "\n")])
+      output.write(json: writer.bytes + [UInt8(ascii: "\n")])
     } else if isList {
       output.write("kind: List\nmetadata:\n  resourceVersion: \"\"\n")
     }
@@ -99,7 +99,7 @@ struct AppliedFolder {
     }
     var omittedCount = 0
     var writtenCount = 0
-    let tooLong = try ExportFolder(on: DiskFileSystem(), progress: output.progress)
+    try ExportFolder(on: DiskFileSystem(), progress: output.progress)
       .write(names, to: target) { position in
         let entry = entries[position]
         guard let object = try cluster.object(entry, output, isDamaged: &isDamaged) else {
@@ -112,7 +112,6 @@ struct AppliedFolder {
         writtenCount += 1
         return YAMLWriter.document(AppliedObject(object).json)
       }
-    for name in tooLong { output.remark("left out, too long for a path: \(printable(name))") }
     output.line(
       "wrote \(grouped(writtenCount)) objects to \(target); left out \(grouped(omittedCount)) "
         + "that a control plane makes itself"

@@ -3,6 +3,7 @@ internal import DataDirReading
 internal import EtcdMessages
 internal import SchemaFormat
 internal import SystemIO
+internal import Unpacking
 
 extension Argument {
   /// A user key.
@@ -32,7 +33,7 @@ func openRows(_ arguments: ParsedArguments) throws -> RowStream {
 /// Opens bucket `key` of the database at a path.
 func openRows(of path: String) throws -> RowStream {
   try RowStream(
-    try BoltBrowser(opening: path, acceptsOtherPrograms: false, in: DiskFileSystem())
+    try BoltBrowser(opening: path, acceptsOtherPrograms: false, in: userFiles)
   )
 }
 

@@ -1,5 +1,6 @@
 internal import DataDirCheck
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay mvcc check`: checks the rows of a database.
@@ -14,6 +15,6 @@ extension Command {
     argument: .databasePath,
     example: Example("mvcc check demo.etcd", "the rows of a data directory")
   ) { path, progress in
-    try RowCheck.run(path, on: DiskFileSystem(), runner: ThreadRunner(), progress: progress)
+    try RowCheck.run(path, on: userFiles, runner: ThreadRunner(), progress: progress)
   }
 }

@@ -3,6 +3,7 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import Findings
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay mvcc hash`: computes the HashKV of a database.
@@ -44,7 +45,7 @@ private func hash(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
       path,
       at: arguments.number(revision).map { Int64(clamping: $0) },
       compactedAt: arguments.number(compactRevision).map { Int64(clamping: $0) },
-      on: DiskFileSystem(),
+      on: userFiles,
       runner: ThreadRunner(),
       progress: output.progress
     )

@@ -5,6 +5,7 @@ internal import EtcdMessages
 internal import Replay
 internal import SchemaFormat
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay mvcc history`: lists every revision of a key.
@@ -81,7 +82,7 @@ func loggedChanges(
   _ arguments: ParsedArguments,
   _ output: Output
 ) throws -> [LoggedChange] {
-  let disk = DiskFileSystem()
+  let disk = userFiles
   do {
     return try ReplayedState.changes(
       of: interval,
@@ -102,7 +103,7 @@ func loggedChanges(
 
 /// Opens the log that belongs to the database; nil if the path has none.
 func openLog(_ arguments: ParsedArguments) throws -> LogEntries? {
-  let disk = DiskFileSystem()
+  let disk = userFiles
   var path = arguments.text(.logDirectory)
   if path == nil { path = try DataDirLayout(arguments.one(.dataDirectory), on: disk).wal?.path }
   guard let path else { return nil }

@@ -1,7 +1,7 @@
 internal import DataDriven
 internal import Environment
 internal import RaftInteraction
-internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// Declares a verb `exec`, which runs the commands of a file and prints the file with their
@@ -28,7 +28,8 @@ extension Command {
       examples: [example]
     ) { arguments, output in
       let path = arguments.one(transcript)
-      let text = String(decoding: try CommandFile(path).contents(), as: UTF8.self)
+      var input = try TextInput(path)
+      let text = String(decoding: try input.contents(byteCountMax: 16 << 20), as: UTF8.self)
       let file: DirectiveFile
       do throws(DirectiveFault) {
         file = try DirectiveFile(parsing: text, takesBareLines: takesBareLines)

@@ -3,7 +3,7 @@ internal import ByteCoding
 internal import DataDirReading
 internal import Environment
 internal import EtcdSimulation
-internal import SystemIO
+internal import Unpacking
 
 /// A part of a simulation: every `count`th seed, from the one at `index` on.
 struct Shard {
@@ -57,6 +57,14 @@ struct ShardedSimulation: Equatable {
     return writer.bytes + [UInt8(ascii: "\n")]
   }
 
+  /// Whether a line begins as those of shards do, and is no complete JSON.
+  static func isCut(_ line: [UInt8]) -> Bool {
+    let beginning = Array(#"{"schema":"#.utf8)
+    guard line.starts(with: beginning.prefix(line.count)) else { return false }
+    if case .failure = Result(catching: { try JSONValue(parsing: line.rawSpan) }) { return true }
+    return false
+  }
+
   /// Reads a line; nil if no shard can have written it.
   static func parse(_ line: [UInt8]) -> (ShardedSimulation, ClusterRun)? {
     // Sums of numbers of 32 bits cannot overflow.
@@ -92,8 +100,8 @@ struct ShardedSimulation: Equatable {
 
 /// Joins the lines of shards into the report of the whole simulation.
 ///
-/// A run counts once, even if a scheduler has repeated its shard. A last line without a line feed
-/// comes from a shard that was killed, and is ignored.
+/// A run counts once, even if a scheduler has repeated its shard. A line that is cut comes from a
+/// shard that was killed; its run counts as missing.
 ///
 /// - Throws: ``UnreadableInput`` for foreign lines, or if runs are missing and no law was broken.
 func mergeShards(_ paths: [String], _ arguments: ParsedArguments, _ output: Output) throws
@@ -102,11 +110,16 @@ func mergeShards(_ paths: [String], _ arguments: ParsedArguments, _ output: Outp
   var merged: (whole: ShardedSimulation, report: ClusterReport)?
   var seen: Set<UInt64> = []
   for path in paths {
-    let bytes = try DiskFileSystem().contents(of: path, byteCountMax: 1 << 31)
-    let lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-    for (number, line) in zip(1..., lines.dropLast()) {
-      guard let (whole, run) = ShardedSimulation.parse(Array(line)) else {
-        throw UnreadableInput("\(path): line \(number) was not written by `simulate --shard`")
+    var input = try TextInput(path)
+    while let line = try input.nextLine() {
+      let number = input.lineNumber
+      if line.allSatisfy({ $0 == 0x20 || $0 == 0x09 }) { continue }
+      guard let (whole, run) = ShardedSimulation.parse(line) else {
+        guard ShardedSimulation.isCut(line) else {
+          throw UnreadableInput("\(path): line \(number) was not written by `simulate --shard`")
+        }
+        output.remark("\(path): line \(number) is cut, as by a job that was killed, and is skipped")
+        continue
       }
       if merged == nil {
         merged = (whole, ClusterReport(simulation: whole.simulation, firstSeed: whole.firstSeed))

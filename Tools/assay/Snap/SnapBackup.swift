@@ -5,6 +5,7 @@ internal import DataDirWriting
 internal import Findings
 internal import Replay
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay snap backup`: makes a backup from the data directory of a stopped member.
@@ -32,7 +33,7 @@ private let backupFile = Argument("FILE", "the backup to write; must not exist",
 private let acceptLoss = Option.flag("accept-loss", "write the backup even if writes are missing")
 
 private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  let disk = DiskFileSystem()
+  let disk = userFiles
   do {
     let source = try CheckedDatabase(
       arguments.one(.dataDirectory),

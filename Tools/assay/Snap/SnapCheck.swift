@@ -1,6 +1,7 @@
 internal import DataDirAdvice
 internal import DataDirCheck
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay snap check`: checks snapshots or a backup.
@@ -14,7 +15,7 @@ extension Command {
     argument: path,
     example: Example("snap check backup.db", "whether a backup can be restored")
   ) { path, progress in
-    try SnapCheck(DiskFileSystem(), runner: ThreadRunner(), progress: progress).check(path)
+    try SnapCheck(userFiles, runner: ThreadRunner(), progress: progress).check(path)
   }
 }
 

@@ -3,6 +3,7 @@ internal import DataDirReading
 internal import EtcdMessages
 internal import SnapFormat
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay snap list`: lists the files of `member/snap`.
@@ -23,7 +24,7 @@ extension Command {
 private let path = Argument("PATH", "data directory, member directory or snap directory")
 
 private func list(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  let scanner = SnapScanner(DiskFileSystem())
+  let scanner = SnapScanner(userFiles)
   let directory = try scanner.directory(at: arguments.located(path))
   let files = try scanner.files(in: directory)
   switch arguments.writeOut {
@@ -36,7 +37,7 @@ private func list(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
     ])
     for file in files {
       table.append([
-        printable(Array(file.name.utf8)), file.kindName, file.term.map { "\($0)" } ?? "",
+        printable(file.name.systemBytes), file.kindName, file.term.map { "\($0)" } ?? "",
         file.index.map { "\($0)" } ?? "", "\(file.byteCount)", file.verdict ?? "",
       ])
     }
@@ -65,7 +66,7 @@ private func write(_ files: [SnapFileReport], to writer: inout JSONWriter) {
 extension SnapFileReport {
   /// The file in one line.
   fileprivate var line: String {
-    var parts = ["\(printable(Array(name.utf8))): \(kindName)"]
+    var parts = ["\(printable(name.systemBytes)): \(kindName)"]
     if let term { parts.append("term \(term)") }
     if let index { parts.append("index \(index)") }
     parts.append("\(byteCount) bytes")

@@ -7,6 +7,7 @@ internal import DataDirWriting
 internal import Findings
 internal import SchemaFormat
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay snap restore`: makes the data directories of a new cluster from a database.
@@ -164,7 +165,7 @@ private struct RestorePlan {
 
 private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let plan = try RestorePlan(arguments)
-  let disk = DiskFileSystem()
+  let disk = userFiles
   do {
     let source = try CheckedDatabase(
       arguments.one(.databasePath),

@@ -5,6 +5,7 @@ internal import Environment
 internal import EtcdMessages
 internal import SnapFormat
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay snap show`: shows the content of one `.snap` file.
@@ -29,7 +30,7 @@ private let path = Argument("PATH", "a .snap file, or a directory with such file
 private let nodes = Option.flag("nodes", "list every node of the v2 store")
 
 private func show(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  let fileSystem = DiskFileSystem()
+  let fileSystem = userFiles
   let file = try snapshotFile(at: arguments.located(path), fileSystem)
   let open = try fileSystem.open(file)
   guard open.byteCount <= SnapFile.byteCountMax else {
@@ -70,7 +71,7 @@ private func show(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
 }
 
 /// Returns the path itself, or the newest valid file of a directory.
-private func snapshotFile(at path: String, _ fileSystem: DiskFileSystem) throws -> String {
+private func snapshotFile(at path: String, _ fileSystem: any FileSystem) throws -> String {
   guard try fileSystem.status(path).kind == .directory else { return path }
   let scanner = SnapScanner(fileSystem)
   let directory = try scanner.directory(at: path)

@@ -3,6 +3,7 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import Findings
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay snap status`: shows hash, revision, keys and size of a database.
@@ -29,7 +30,7 @@ extension Argument {
 private func showStatus(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let status = try SnapStatus(
     arguments.one(.databasePath),
-    on: DiskFileSystem(),
+    on: userFiles,
     runner: ThreadRunner(),
     progress: output.progress
   )

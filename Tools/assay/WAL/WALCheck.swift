@@ -1,6 +1,7 @@
 internal import DataDirCheck
 internal import DataDirReading
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay wal check`: checks a log.
@@ -14,7 +15,7 @@ extension Command {
     argument: .walPath,
     example: Example("wal check demo.etcd", "whether the log has errors")
   ) { path, progress in
-    let disk = DiskFileSystem()
+    let disk = userFiles
     let path = try DataDirLayout.located(path, on: disk)
     return try WALCheck.run(path, on: disk, runner: ThreadRunner(), progress: progress)
   }

@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirReading
 internal import EtcdMessages
 internal import SystemIO
+internal import Unpacking
 internal import WALFormat
 
 extension Command {
@@ -70,7 +71,7 @@ private func dump(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
   guard !path.isEmpty else { throw UsageError("missing argument PATH") }
   path = try arguments.located(dumpedPath)
   let filter = try RecordFilter(arguments)
-  let disk = DiskFileSystem()
+  let disk = userFiles
   let directory = try WALDirectory.find(disk, at: path)
   let printer = DumpPrinter(output, arguments.writeOut)
   printer.begin()

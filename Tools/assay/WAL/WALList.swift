@@ -3,6 +3,7 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
 internal import SystemIO
+internal import Unpacking
 internal import WALFormat
 
 extension Command {
@@ -23,7 +24,7 @@ extension Command {
 }
 
 private func list(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  let disk = DiskFileSystem()
+  let disk = userFiles
   let directory = try WALDirectory.find(disk, at: arguments.located(.walPath))
   let report = try WALScan(fileSystem: disk, directory: directory, displayPrefix: "")
     .run(runner: ThreadRunner(), progress: output.progress)

@@ -5,6 +5,7 @@ internal import Findings
 internal import DataDirWriting
 internal import Environment
 internal import SystemIO
+internal import Unpacking
 
 extension Command {
   /// `assay wal repair`: repairs a torn or truncated log.
@@ -56,7 +57,7 @@ private func repairLog(_ arguments: ParsedArguments, _ output: Output) throws ->
   if target != nil, arguments.has(inPlace) {
     throw UsageError("--output and --in-place cannot be used together")
   }
-  let disk = DiskFileSystem()
+  let disk = userFiles
   let given = arguments.one(path).trimmingSlashes
   // The database beside a log decides what may be done to it.
   let isLog = try given.split(separator: "/").last == "wal" && disk.exists(given.parentDirectory + "/snap")

@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirReading
 internal import EtcdMessages
 internal import SystemIO
+internal import Unpacking
 internal import WALFormat
 
 extension Command {
@@ -21,7 +22,7 @@ extension Command {
 }
 
 private func stats(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  let disk = DiskFileSystem()
+  let disk = userFiles
   let directory = try WALDirectory.find(disk, at: arguments.located(.walPath))
   var statistics = WALStatistics()
   let coverage = try WALWalk(disk, directory).forEach(progress: output.progress) {

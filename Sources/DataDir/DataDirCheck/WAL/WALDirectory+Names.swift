@@ -60,7 +60,7 @@ extension WALDirectory {
   }
 
   /// A file name as one line of text.
-  private func shown(_ name: String) -> String { printable(Array(name.utf8)) }
+  private func shown(_ name: String) -> String { printable(name.systemBytes) }
 
   /// Findings about directories that the creation of a log may leave beside it.
   func siblingFindings(_ fileSystem: some FileSystem) throws(FileError) -> [Finding] {

@@ -17,6 +17,23 @@ package struct ActualFormat: Equatable, Sendable {
 
     /// Whether the command writes the original to its output.
     package var writesFile: Bool { command?.split(separator: " ").suffix(2) == [">", "ORIGINAL"] }
+
+    /// Unpacks a tar archive, compressed or not.
+    package static let untar = unpack("mkdir DIRECTORY && tar -xf FILE -C DIRECTORY")
+    /// Unpacks a zip archive.
+    package static let unzip = unpack("unzip FILE -d DIRECTORY")
+    /// Unpacks gzip data.
+    package static let gunzip = unpack("gzip -dc < FILE > ORIGINAL")
+
+    /// Copies a range of the file.
+    package static func cut(_ range: Range<Int>) -> Remedy {
+      let command = "tail -c +\(range.lowerBound + 1) FILE | head -c \(range.count) > ORIGINAL"
+      return Remedy(advice: "cut it out", command: command)
+    }
+
+    fileprivate static func unpack(_ command: String) -> Remedy {
+      Remedy(advice: "unpack it", command: command)
+    }
   }
 
   /// What the file is, such as `gzip data`.
@@ -32,11 +49,12 @@ package struct ActualFormat: Equatable, Sendable {
   /// - Parameters:
   ///   - head: At most ``headByteCount`` bytes.
   ///   - name: Name of the file; used only to see whether compressed data is a tar archive.
-  ///   - looksInside: Whether to describe the content of compressed data, one level deep.
+  ///   - looksInside: Whether to describe the content of encoded text, one level deep.
   /// - Complexity: O(*n*)
   package init?(head: [UInt8], name: String = "", looksInside: Bool = true) {
     let found =
-      Self.packed(head, name, looksInside) ?? Self.encrypted(head) ?? Self.text(head, looksInside)
+      Self.packed(head, name: name) ?? Self.diskImage(head) ?? Self.encrypted(head)
+      ?? Self.text(head, looksInside)
     guard let found else { return nil }
     self = found
   }
@@ -47,22 +65,22 @@ package struct ActualFormat: Equatable, Sendable {
     remedy = advice.map { Remedy(advice: $0, command: command) }
   }
 
+  private init(_ description: String, remedy: Remedy) {
+    self.description = description
+    self.remedy = remedy
+  }
+
   // MARK: Packed
 
-  private static func packed(
-    _ head: [UInt8],
-    _ name: String,
-    _ looksInside: Bool
-  ) -> ActualFormat? {
+  /// Recognizes an archive or compressed data by its first bytes and its name.
+  package static func packed(_ head: [UInt8], name: String) -> ActualFormat? {
     if isTar(head) {
-      let first = firstName(head[..<100])
-      return ActualFormat("a tar archive\(first)", "unpack it", untar)
+      return ActualFormat("a tar archive\(firstName(head[..<100]))", remedy: .untar)
     }
-    if head.starts(with: [0x1F, 0x8B, 8]) { return gzip(head, looksInside) }
     if head.starts(with: [0x50, 0x4B, 3, 4]), head.count > 30 {
       let nameByteCount = Int(head.rawSpan.littleEndian(at: 26, as: UInt16.self))
       let first = firstName(head.dropFirst(30).prefix(nameByteCount))
-      return ActualFormat("a zip archive\(first)", "unpack it", "unzip FILE -d DIRECTORY")
+      return ActualFormat("a zip archive\(first)", remedy: .unzip)
     }
     if head.starts(with: Array("SQLite format 3\0".utf8)) {
       return ActualFormat("a SQLite database, which k3s uses when it runs without etcd")
@@ -72,50 +90,24 @@ package struct ActualFormat: Equatable, Sendable {
     }
     for (mark, format, program) in filters where head.starts(with: mark) {
       let isTar = name.contains(".tar.") || name.hasSuffix(".t\(format.prefix(2))")
-      let unpack = isTar ? untar : "\(program) -dc < FILE > ORIGINAL"
-      return ActualFormat("\(format) data", "unpack it", unpack)
+      let remedy: Remedy = isTar ? .untar : .unpack("\(program) -dc < FILE > ORIGINAL")
+      return ActualFormat("\(format) data", remedy: remedy)
     }
     return nil
   }
 
-  private static let untar = "mkdir DIRECTORY && tar -xf FILE -C DIRECTORY"
-  private static let gunzip = "gzip -dc < FILE > ORIGINAL"
-
   /// First bytes of formats that hold a single stream, with the program that unpacks each.
   private static let filters: [(mark: [UInt8], format: String, program: String)] = [
+    ([0x1F, 0x8B, 8], "gzip", "gzip"),
     (Array("BZh".utf8), "bzip2", "bzip2"),
     ([0xFD, 0x37, 0x7A, 0x58, 0x5A, 0], "xz", "xz"),
     ([0x28, 0xB5, 0x2F, 0xFD], "zstd", "zstd"),
     ([0x04, 0x22, 0x4D, 0x18], "lz4", "lz4"),
   ]
 
-  private static func isTar(_ head: [UInt8]) -> Bool {
+  /// Whether bytes begin with the header of a tar archive.
+  package static func isTar(_ head: [UInt8]) -> Bool {
     head.count >= 512 && head[257..<262].elementsEqual("ustar".utf8)
-  }
-
-  private static func gzip(_ head: [UInt8], _ looksInside: Bool) -> ActualFormat {
-    guard looksInside else { return ActualFormat("gzip data", "unpack it", gunzip) }
-    let inside = Inflate.prefix(of: deflated(head), byteCountMax: 1024)
-    if isTar(inside) {
-      let first = firstName(inside[..<100])
-      return ActualFormat("a tar archive in gzip\(first)", "unpack it", untar)
-    }
-    return ActualFormat("gzip data" + contents(inside), "unpack it", gunzip)
-  }
-
-  /// Returns the compressed bytes after the header of a gzip file.
-  ///
-  /// > Source: RFC 1952, section 2.3.
-  private static func deflated(_ head: [UInt8]) -> [UInt8] {
-    guard head.count > 12 else { return [] }
-    let flags = head[3]
-    var start = 10
-    if flags & 4 != 0 { start += 2 + Int(head.rawSpan.littleEndian(at: 10, as: UInt16.self)) }
-    for flag: UInt8 in [8, 16] where flags & flag != 0 {
-      start = (head.dropFirst(start).firstIndex(of: 0) ?? head.count) + 1
-    }
-    if flags & 2 != 0 { start += 2 }
-    return Array(head.dropFirst(start))
   }
 
   /// Returns `, which holds …` if the format of the content is known, and an empty text otherwise.
@@ -132,6 +124,38 @@ package struct ActualFormat: Equatable, Sendable {
   private static func firstName(_ bytes: ArraySlice<UInt8>) -> String {
     let name = printable(Array(bytes.prefix { $0 != 0 }), limit: 80)
     return name.isEmpty ? "" : " that begins with \(name)"
+  }
+
+  // MARK: Disk images
+
+  /// Marks of file systems, partition tables and virtual disks, with their offsets.
+  private static let diskMarks: [(offset: Int, mark: [UInt8], format: String)] = [
+    (0, Array("XFSB".utf8), "XFS"), (0, Array("QFI".utf8) + [0xFB], "qcow2"),
+    (0, Array("KDMV".utf8), "VMDK"), (0, Array("vhdxfile".utf8), "VHDX"),
+    (0, Array("conectix".utf8), "VHD"), (0, Array("LUKS".utf8) + [0xBA, 0xBE], "LUKS"),
+    (512, Array("EFI PART".utf8), "GPT partitions"), (512, Array("LABELONE".utf8), "LVM"),
+  ]
+
+  private static func diskImage(_ head: [UInt8]) -> ActualFormat? {
+    var format = diskMarks.first { head.dropFirst($0.offset).starts(with: $0.mark) }?.format
+    // Two bytes could stand in a damaged file by chance, so the fields around them must fit, too.
+    if format == nil, head.count >= 2048 {
+      func word(_ offset: Int) -> UInt32 { head.rawSpan.littleEndian(at: offset) }
+      let partitions = stride(from: 446, to: 510, by: 16)
+      if head[1080...1081] == [0x53, 0xEF], word(1048) <= 6, word(1100) <= 1, word(1024) > 0 {
+        format = "ext2, ext3 or ext4"
+      } else if head[510...511] == [0x55, 0xAA], partitions.allSatisfy({ head[$0] & 0x7F == 0 }),
+        partitions.contains(where: { head[$0 + 4] != 0 })
+      {
+        format = "MBR partitions"
+      }
+    }
+    return format.map {
+      ActualFormat(
+        "a disk image (\($0))",
+        "mount a copy of it, and name the data directory in that"
+      )
+    }
   }
 
   // MARK: Encrypted

@@ -31,18 +31,31 @@ extension ActualFormat {
   package func command(for path: String, on fileSystem: any FileSystem) throws(FileError)
     -> ShellCommand?
   {
-    guard let template = remedy?.command else { return nil }
+    try remedy?.command(for: path, on: fileSystem)
+  }
+}
+
+extension ActualFormat.Remedy {
+  /// Returns the command for a file; nil if there is none.
+  ///
+  /// - Throws: `FileError` if it cannot be told whether a name is free.
+  package func command(for path: String, on fileSystem: any FileSystem) throws(FileError)
+    -> ShellCommand?
+  {
+    guard let template = command else { return nil }
     let slash = path.lastIndex(of: "/")
     let name = slash.map { String(path[path.index(after: $0)...]) } ?? path
     let folder = slash.map { $0 == path.startIndex ? "/" : String(path[..<$0]) } ?? "."
-    let made = try Self.freeName(for: path, on: fileSystem)
+    let made = try ActualFormat.freeName(for: path, on: fileSystem)
     let paths = ["FILE": path, "NAME": name, "FOLDER": folder, "ORIGINAL": made, "DIRECTORY": made]
     return template.split(separator: " ").map(String.init).reduce([]) { command, word in
       ShellCommand.Operator(rawValue: word).map { command.followed(by: $0, []) }
         ?? command.adding([paths[word] ?? word])
     }
   }
+}
 
+extension ActualFormat {
   /// Extensions that compression, encryption or encoding adds to a name; longer ones come before
   /// their own endings.
   private static let endings = [

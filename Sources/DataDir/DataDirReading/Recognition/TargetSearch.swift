@@ -100,6 +100,12 @@ struct TargetSearch {
           + " assay verify \(shellWord(newest))"
       )
     }
+    if let packed, [.gunzip, .unzip].contains(packed.actual.remedy) {
+      throw NotEtcd(
+        message: "\(packed.path): \(packed.actual.description); name it:"
+          + " assay verify \(shellWord(packed.path))"
+      )
+    }
     if let packed { throw try NotEtcd(packed.path, packed.actual, on: fileSystem) }
     throw NotEtcd(message: "\(root): \(try description())")
   }

@@ -19,9 +19,8 @@ package struct ExportFolder {
   /// - Parameters:
   ///   - keys: The keys.
   ///   - target: The new folder; does not exist.
-  /// - Returns: Keys that are too long for a path, and were left out.
   /// - Throws: `FileError`.
-  package func write(_ keys: ExportedKeys, to target: String) throws -> [[UInt8]] {
+  package func write(_ keys: ExportedKeys, to target: String) throws {
     try write(keys.keys.map(\.bytes), to: target) { try keys.pair(of: keys.keys[$0]).value }
   }
 
@@ -31,25 +30,22 @@ package struct ExportFolder {
   ///   - names: Names, from which ``KeyPaths`` makes paths.
   ///   - target: The new folder; does not exist.
   ///   - read: Returns the content for the name at a position; nil for no file.
-  /// - Returns: Names that are too long for a path, and were left out.
   /// - Throws: `FileError`, and what `read` throws.
   package func write(
     _ names: [[UInt8]],
     to target: String,
     reading read: (_ position: Int) throws -> [UInt8]?
-  ) throws -> [[UInt8]] {
+  ) throws {
     let folder = try StagedOutput(directory: target, on: fileSystem)
     let paths = KeyPaths(of: names)
     var made: Set<String> = []
-    var omitted: [[UInt8]] = []
     var files: [any WritableFile] = []
+    if let name = paths.emptyFolder { try fileSystem.createDirectory(folder.path + "/" + name) }
     progress.begin("export", total: names.count, in: .things("keys"))
     for (position, name) in names.enumerated() {
-      guard let path = paths.path(of: name) else {
-        omitted.append(name)
-        continue
-      }
-      guard let content = try read(position) else { continue }
+      guard let value = try read(position) else { continue }
+      let (path, head) = paths.file(of: name)
+      let content = head + value
       try createDirectories(of: path, in: folder.path, &made)
       let file = try fileSystem.create(folder.path + "/" + path)
       if !content.isEmpty { try file.write(content, at: 0) }
@@ -59,7 +55,6 @@ package struct ExportFolder {
     }
     try Self.sync(&files)
     try folder.complete { _ in }
-    return omitted
   }
 
   /// Number of files that are written before they are synced, which is faster than one by one.

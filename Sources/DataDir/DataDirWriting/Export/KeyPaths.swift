@@ -8,7 +8,9 @@ internal import ByteCoding
 ///     a, if there is a/b   a%                      a directory has the name
 ///
 /// Different keys have different paths, and no path leaves the folder. A component that is too long
-/// for a file system is divided; each part but the last ends in `%+`.
+/// for a file system is divided; each part but the last ends in `%+`. A key that is too long for a
+/// path is the first line of its file, `%#/` and its SHA-256. Keys without a slash at the beginning
+/// are in the folder `%=`, if there are others; if not, that folder is empty.
 package struct KeyPaths {
   /// Highest length of a component, in bytes; file systems allow 255.
   private static let componentByteCountMax = 200
@@ -18,14 +20,17 @@ package struct KeyPaths {
   private static let relativeMark = "%="
 
   private let isMixed: Bool
+  /// A folder that must be made although it has no file; nil if there is none.
+  let emptyFolder: String?
   private var directories: Set<String> = []
 
   /// Prepares the paths of all keys of an export.
   package init(of keys: [[UInt8]]) {
     let slashCount = keys.count { $0.first == UInt8(ascii: "/") }
     isMixed = slashCount > 0 && slashCount < keys.count
+    emptyFolder = slashCount == 0 && !keys.isEmpty ? Self.relativeMark : nil
     for key in keys {
-      var components = components(of: key)
+      var components = components(of: key) ?? []
       while components.count > 1 {
         components.removeLast()
         if !directories.insert(components.joined(separator: "/")).inserted { break }
@@ -33,36 +38,41 @@ package struct KeyPaths {
     }
   }
 
-  /// Returns the path of a key's file, below the folder; nil if it would be too long.
-  package func path(of key: [UInt8]) -> String? {
-    let path = components(of: key).joined(separator: "/")
-    guard path.utf8.count <= Self.byteCountMax else { return nil }
-    return directories.contains(path) ? path + "%" : path
+  /// Returns the path of a key's file below the folder, and what stands in it before the value.
+  package func file(of key: [UInt8]) -> (path: String, head: [UInt8]) {
+    guard let path = components(of: key)?.joined(separator: "/") else {
+      let digest = SHA256.hash(key.rawSpan).map { hexadecimal(UInt64($0), digits: 2) }.joined()
+      let text = key.map { Self.isPlain($0) ? String(UnicodeScalar($0)) : Self.escaped($0) }
+        .joined()
+      return ("%#/" + digest, Array("# \(text)\n".utf8))
+    }
+    return (directories.contains(path) ? path + "%" : path, [])
   }
 
-  private func components(of key: [UInt8]) -> [String] {
+  /// Returns the components of a key's path; nil if that would be too long.
+  private func components(of key: [UInt8]) -> [String]? {
+    guard key.count <= Self.byteCountMax + 1 else { return nil }
     var parts = key.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
     let hasSlash = key.first == UInt8(ascii: "/")
     if hasSlash { parts.removeFirst() }
     var texts = parts.flatMap { Self.components(ofPart: Array($0)) }
     if isMixed, !hasSlash { texts.insert(Self.relativeMark, at: 0) }
-    return texts
+    return texts.reduce(-1) { $0 + $1.utf8.count + 1 } <= Self.byteCountMax ? texts : nil
   }
 
   /// Returns the encoded component, divided if it is too long.
   private static func components(ofPart part: [UInt8]) -> [String] {
     if part.isEmpty { return ["%"] }
-    let isDots = part.count <= 2 && part.allSatisfy { $0 == UInt8(ascii: ".") }
     var texts = [""]
     for byte in part {
-      let text = isPlain(byte) && !isDots ? String(UnicodeScalar(byte)) : escaped(byte)
+      let text = isPlain(byte) ? String(UnicodeScalar(byte)) : escaped(byte)
       if texts[texts.count - 1].utf8.count + text.utf8.count > componentByteCountMax {
         texts[texts.count - 1] += "%+"
         texts.append("")
       }
       texts[texts.count - 1] += text
     }
-    return texts
+    return texts.map { $0 == "." ? "%2E" : $0 == ".." ? "%2E%2E" : $0 }
   }
 
   private static func isPlain(_ byte: UInt8) -> Bool {

@@ -45,7 +45,7 @@ extension Place {
   package var text: String {
     var parts: [String] = []
     // File names can contain control characters, which would break or hide a line.
-    if let file { parts.append(printable(Array(file.utf8), limit: 4096)) }
+    if let file { parts.append(printable(file.systemBytes, limit: 4096)) }
     if let page { parts.append("page \(page)") }
     if let offset { parts.append("offset \(offset)") }
     if let bucket { parts.append("bucket \"\(bucket)\"") }

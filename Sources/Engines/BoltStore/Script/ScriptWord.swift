@@ -18,7 +18,8 @@ struct ScriptWord: Equatable {
   /// Returns the names in a bucket path, which `/` separates.
   func path() throws(ScriptError) -> [[UInt8]] {
     var names: [[UInt8]] = []
-    for part in text.split(separator: "/", omittingEmptySubsequences: false) {
+    for scalars in text.unicodeScalars.split(separator: "/", omittingEmptySubsequences: false) {
+      let part = Substring(scalars)
       names.append(isQuoted ? Array(part.utf8) : try Self.bytes(ofBare: part))
     }
     return names
@@ -46,9 +47,12 @@ struct ScriptWord: Equatable {
 
 extension ScriptWord {
   /// Splits a line into words.
+  ///
+  /// It goes by scalars, because a quotation mark and a combining mark are one `Character`.
   static func words(of line: Substring) throws(ScriptError) -> [ScriptWord] {
     var words: [ScriptWord] = []
-    var rest = line.drop(while: isSpace)
+    func isSpace(_ scalar: Unicode.Scalar) -> Bool { Self.isSpace(Character(scalar)) }
+    var rest = line.unicodeScalars.drop(while: isSpace)
     while let first = rest.first {
       let word: ScriptWord
       if first == "\"" {
@@ -56,14 +60,15 @@ extension ScriptWord {
         guard let end = inner.firstIndex(of: "\"") else {
           throw ScriptError("a quotation mark is not closed")
         }
-        word = ScriptWord(text: inner[..<end], isQuoted: true)
+        word = ScriptWord(text: Substring(inner[..<end]), isQuoted: true)
         rest = inner[inner.index(after: end)...]
         guard rest.first.map(isSpace) ?? true else {
           throw ScriptError("no space stands behind a closing quotation mark")
         }
       } else {
-        word = ScriptWord(text: rest.prefix { !isSpace($0) }, isQuoted: false)
-        rest = rest[word.text.endIndex...]
+        let bare = rest.prefix { !isSpace($0) }
+        word = ScriptWord(text: Substring(bare), isQuoted: false)
+        rest = rest[bare.endIndex...]
       }
       words.append(word)
       rest = rest.drop(while: isSpace)

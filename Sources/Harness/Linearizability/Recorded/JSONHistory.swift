@@ -7,10 +7,11 @@ enum JSONHistory {
   /// Reads all operations, in order of their requests.
   static func operations(_ bytes: [UInt8]) throws(HistoryError) -> [RecordedOperation] {
     var operations: [RecordedOperation] = []
-    for (number, text) in bytes.split(separator: 0x0a, omittingEmptySubsequences: false)
-      .enumerated() where text.contains(where: { $0 > 0x20 })
-    {
-      let line = number + 1
+    var (rest, line) = (bytes[...], 0)
+    while !rest.isEmpty {
+      let text = rest.prefix { $0 != 0x0a }
+      (rest, line) = (rest.dropFirst(text.count + 1), line + 1)
+      guard text.contains(where: { $0 > 0x20 }) else { continue }
       let json: JSONValue
       do throws(JSONError) {
         json = try JSONValue(parsing: Array(text).rawSpan)
@@ -25,8 +26,12 @@ enum JSONHistory {
     _ line: Int
   ) throws(HistoryError) -> RecordedOperation {
     guard let process = json["process"]?.int64Value, let start = json["start"]?.int64Value else {
-      throw HistoryError(line: line, "an operation needs the numbers \"process\" and \"start\"")
+      throw HistoryError(
+        line: line,
+        "an operation needs the whole numbers \"process\" and \"start\""
+      )
     }
+    try checkFields(json, line)
     let (request, answer) = try json["f"] == nil ? keySpace(json, line) : object(json, line)
     var operation = RecordedOperation(
       process: Int(process),
@@ -41,6 +46,34 @@ enum JSONHistory {
     }
     (operation.answer, operation.end, operation.endLine) = (answer, Int(end), line)
     return operation
+  }
+
+  /// Throws for a field that would not be looked at, since the verdict may depend on it.
+  private static func checkFields(_ json: JSONValue, _ line: Int) throws(HistoryError) {
+    let requests = ["f", "range", "put", "delete_range", "txn", "revoke"]
+    guard let request = requests.first(where: { json[$0] != nil }) else { return }
+    let known =
+      ["process", "start", "end", request]
+      + (request == "f" ? ["key", "value", "ok"] : ["response"])
+    var seen: Set<String> = []
+    for member in json.objectValue ?? [] {
+      let name = printable(Array(member.name.utf8), limit: 40)
+      guard known.contains(member.name) else {
+        let names = known.joined(separator: ", ")
+        throw HistoryError(line: line, "unknown field \"\(name)\", expected \(names)")
+      }
+      guard seen.insert(name).inserted else {
+        throw HistoryError(line: line, "the field \"\(name)\" is there twice")
+      }
+    }
+    let isAnswered = json["end"] ?? .null != .null
+    if !isAnswered, json["response"] ?? .null != .null {
+      throw HistoryError(line: line, "an operation with a \"response\" needs an \"end\"")
+    }
+    guard let flag = json["ok"], isAnswered, flag != .bool(true) else { return }
+    guard flag == .bool(false), json["f"] == .string("cas") else {
+      throw HistoryError(line: line, "\"ok\" is true, or false for a cas that found another value")
+    }
   }
 
   /// Reads an operation on a register or a text.

@@ -27,7 +27,10 @@ struct JepsenEvent {
     guard let process = map[":process"], let type = map[":type"], let function = map[":f"] else {
       throw HistoryError(line: line, "an event needs :process, :type and :f")
     }
-    guard case .word(let number) = process, let process = Int(number) else { return nil }
+    guard case .word(let number) = process, let process = Int(number) else {
+      guard process != .word(":nemesis"), type != .word(Kind.info.rawValue) else { return nil }
+      throw HistoryError(line: line, ":process must be a number or :nemesis")
+    }
     guard let kind = Kind(type) else {
       throw HistoryError(line: line, "unknown :type \(type.text ?? "nil")")
     }
@@ -62,20 +65,41 @@ extension JepsenEvent.Kind {
 }
 
 extension JepsenEvent {
+  /// The keys of an event that are read, or that say nothing about its outcome.
+  private static let knownKeys = [
+    ":process", ":type", ":f", ":key", ":value", ":error", ":time", ":index",
+  ]
+
   /// Reads the events of an EDN file: maps, one after the other or in a vector.
-  static func edn(_ bytes: [UInt8]) throws(HistoryError) -> [JepsenEvent] {
+  static func edn(_ bytes: [UInt8], _ unread: inout RecordedHistory.Unread) throws(HistoryError)
+    -> [JepsenEvent]
+  {
     var reader = EDNReader(bytes, in: bytes.indices, line: 1)
     var events: [JepsenEvent] = []
     while let (value, line) = try reader.next() {
-      if let event = try JepsenEvent(value, line: line) { events.append(event) }
+      guard let event = try JepsenEvent(value, line: line), case .map(let items) = value else {
+        unread.skippedCount += 1
+        continue
+      }
+      events.append(event)
+      for place in stride(from: 0, to: items.count, by: 2) {
+        let key = items[place].text ?? "nil"
+        guard !knownKeys.contains(key) else { continue }
+        guard !knownKeys.contains(key.lowercased()) else {
+          throw HistoryError(line: line, "unknown key \(key), expected \(key.lowercased())")
+        }
+        unread.keys.insert(key)
+      }
     }
     return events
   }
 
   /// Reads the events of a log: columns for process, type, function and value.
   ///
-  /// The columns follow `jepsen.util` and a mark, or begin the line. Other lines are skipped.
-  static func log(_ bytes: [UInt8]) throws(HistoryError) -> [JepsenEvent] {
+  /// The columns follow `jepsen.util` and a mark, or begin the line. Other lines are counted.
+  static func log(_ bytes: [UInt8], _ unread: inout RecordedHistory.Unread) throws(HistoryError)
+    -> [JepsenEvent]
+  {
     var events: [JepsenEvent] = []
     var start = 0
     var line = 0
@@ -83,11 +107,17 @@ extension JepsenEvent {
       line += 1
       let end = bytes[start...].firstIndex(of: UInt8(ascii: "\n")) ?? bytes.count
       defer { start = end + 1 }
-      guard let columns = columnsStart(bytes[start..<end]) else { continue }
+      guard let columns = columnsStart(bytes[start..<end]) else {
+        if bytes[start..<end].contains(where: { $0 > 0x20 }) { unread.skippedCount += 1 }
+        continue
+      }
       var reader = EDNReader(bytes, in: columns..<end, line: line)
       var values: [EDNValue] = []
-      while values.count < 5, let value = try reader.value() { values.append(value) }
-      if let event = JepsenEvent(columns: values, line: line) { events.append(event) }
+      while values.count < 6, let value = try reader.value() { values.append(value) }
+      guard let event = JepsenEvent(columns: values, line: line),
+        values.count < 6 || Kind(values[5]) == nil
+      else { throw HistoryError(line: line, "expected one event: process, type, function, value") }
+      events.append(event)
     }
     return events
   }

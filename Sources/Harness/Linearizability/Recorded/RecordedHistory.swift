@@ -2,29 +2,53 @@
 package struct RecordedHistory: Sendable {
   /// The operations, in order of their requests.
   package var operations: [RecordedOperation]
+  /// What the file has besides.
+  package private(set) var unread = Unread()
+
+  /// The parts of a file that are no operations, and so have no say in the verdict.
+  package struct Unread: Equatable, Sendable {
+    /// Number of lines of a log, or of events of EDN, that are not those of a client.
+    package var skippedCount = 0
+    /// Unknown keys of EDN.
+    package var keys: Set<String> = []
+  }
+
+  /// Number of operations without an answer, which may have happened or not.
+  package var unansweredCount: Int { operations.count { $0.end == nil || $0.answer == nil } }
 
   /// Reads a history in any of the known formats.
   ///
   /// - Parameter bytes: The file; may be damaged.
   /// - Throws: ``HistoryError`` for the first line that cannot be understood.
   package init(parsing bytes: [UInt8]) throws(HistoryError) {
+    var unread = Unread()
     let start = bytes.firstIndex { $0 > 0x20 } ?? bytes.endIndex
     let marks = bytes[start...].lazy.filter { $0 > 0x20 }.prefix(2)
     if marks.elementsEqual("{\"".utf8) {
       operations = try JSONHistory.operations(bytes)
     } else if let first = marks.first, "{[(#;".utf8.contains(first) {
       operations = try JepsenHistory.operations(
-        of: try JepsenEvent.edn(bytes),
+        of: try JepsenEvent.edn(bytes, &unread),
         failedSwap: .hadNoEffect
       )
     } else {
       operations = try JepsenHistory.operations(
-        of: try JepsenEvent.log(bytes),
+        of: try JepsenEvent.log(bytes, &unread),
         failedSwap: .foundOtherValue
       )
     }
-    guard !operations.isEmpty else { throw HistoryError(line: 1, "the file has no operation") }
+    guard !operations.isEmpty else {
+      let cause = "; no line is an event of Jepsen, and JSON must begin in the first line"
+      throw HistoryError(
+        line: 1,
+        "the file has no operation" + (unread.skippedCount > 0 ? cause : "")
+      )
+    }
+    self.unread = unread
     try checkKinds()
+    guard unansweredCount < operations.count else {
+      throw HistoryError(line: 1, "no operation has an answer, so there is nothing to check")
+    }
   }
 
   /// Throws if one key has operations of different kinds: on a register, on a text, or on etcd.

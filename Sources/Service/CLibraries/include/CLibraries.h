@@ -6,6 +6,7 @@
 #pragma once
 
 #include "bcrypt.h"
+#include "inflate.h"
 #include "nghttp2.h"
 #include "openssl.h"
 #include "signing.h"

@@ -8,6 +8,9 @@
 int renameat2(int old_directory, const char *old_path, int new_directory, const char *new_path,
               unsigned int flags);
 
+/// Creates a file in memory that has no path; with flag 1, `MFD_CLOEXEC`, programs do not inherit it.
+int memfd_create(const char *name, unsigned int flags);
+
 /// An epoll event: its flags, and a number that the caller chose.
 struct epoll_event {
   uint32_t events;

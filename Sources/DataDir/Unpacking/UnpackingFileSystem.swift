@@ -1,0 +1,212 @@
+internal import ByteCoding
+internal import DataDirReading
+package import Environment
+internal import Synchronization
+internal import SystemIO
+
+/// The files of this machine, where a stored backup appears as what it holds.
+///
+/// After ``unpack(_:progress:)``, the path of `backup.db.gz` is the backup, and that of
+/// `member.tar.gz` is a folder with `member` in it. These are read-only.
+package final class UnpackingFileSystem: Sendable {
+  /// What appears at a path, or why nothing does.
+  private struct Mount {
+    var path: [UInt8]
+    var tree: Result<ArchiveTree, FileError>
+  }
+
+  private let disk = DiskFileSystem()
+  private let mounts = Mutex<[Mount]>([])
+
+  /// Creates the file system, with nothing unpacked.
+  package init() {}
+
+  /// Unpacks a file, or reads a pipe to its end; any other path stays as it is.
+  ///
+  /// If that fails, every later use of the path throws the reason.
+  ///
+  /// - Returns: A remark for the user, if other programs cannot take the file as it is.
+  package func unpack(_ path: String, progress: any ProgressSink) -> String? {
+    guard !isUnpacked(path) else { return nil }
+    var unpacker = Unpacker(progress: progress) { () throws(FileError) in try AnonymousFile() }
+    let isPipe = SequentialInput.isPipe(path)
+    let tree: Result<ArchiveTree, FileError>
+    do throws(UnpackError) {
+      guard let file = try isPipe ? stored(path, unpacker) : regularFile(path) else { return nil }
+      tree = .success(try unpacker.unpack(file))
+    } catch {
+      // The verb reports what it cannot read of a plain file.
+      if case .file = error, !isPipe, unpacker.layers.isEmpty { return nil }
+      tree = .failure(failure(error, of: path, unpacker.layers))
+    }
+    let layers = unpacker.layers
+    if case .success = tree, !isPipe, layers.isEmpty { return nil }
+    mounts.withLock { $0.append(Mount(path: path.systemBytes, tree: tree)) }
+    guard case .success = tree, !layers.isEmpty else { return nil }
+    return "\(path): read as \(Self.name(of: layers)); etcd and its tools need the plain files"
+      + (command(for: path, layers).map { ": " + $0 } ?? "")
+  }
+
+  private func failure(_ error: UnpackError, of path: String, _ layers: [Unpacker.Layer])
+    -> FileError
+  {
+    if case .file(let error) = error { return error }
+    var advice = "unpack what can be unpacked"
+    if case .tooLarge = error { advice = "if you trust it and have the room, unpack it" }
+    let way = command(for: path, layers).map { "; \(advice): \($0)" } ?? ""
+    return .failed(path: path, operation: Self.name(of: layers), reason: error.message + way)
+  }
+
+  /// Whether a path is, or lies in, what ``unpack(_:progress:)`` has read.
+  package func isUnpacked(_ path: String) -> Bool { mount(of: path) != nil }
+
+  /// Returns how many bytes this user can still write to the disk that has a path.
+  package func availableByteCount(at path: String) throws(FileError) -> Int {
+    try writable(path).availableByteCount(at: path)
+  }
+
+  private func stored(_ path: String, _ unpacker: Unpacker) throws(UnpackError) -> any ReadableFile
+  {
+    let input = try UnpackError.wrapping { () throws(FileError) in try SequentialInput(path) }
+    guard !input.isTerminal else {
+      throw .file(.failed(path: path, operation: "read", reason: "standard input is a terminal"))
+    }
+    return try unpacker.store(input.next)
+  }
+
+  private func regularFile(_ path: String) throws(UnpackError) -> (any ReadableFile)? {
+    try UnpackError.wrapping { () throws(FileError) in
+      try disk.status(path).kind == .file ? try disk.open(path) : nil
+    }
+  }
+
+  private static func name(of layers: [Unpacker.Layer]) -> String {
+    let names = layers.reversed().map { layer in
+      switch layer {
+      case .gzip: "gzip data"
+      case .tar: "a tar archive"
+      case .zip: "a zip archive"
+      case .text: "a backup with text around it, proven by its SHA-256"
+      }
+    }
+    return names.isEmpty ? "read" : names.joined(separator: " in ")
+  }
+
+  /// Returns the command that removes the outermost form; nil if there is none.
+  private func command(for path: String, _ layers: [Unpacker.Layer]) -> String? {
+    guard !SequentialInput.isPipe(path) else { return nil }
+    let remedy: ActualFormat.Remedy
+    switch layers.first {
+    case nil: return nil
+    case .gzip: remedy = layers.dropFirst().first == .tar ? .untar : .gunzip
+    case .tar: remedy = .untar
+    case .zip: remedy = .unzip
+    case .text(let range): remedy = .cut(range)
+    }
+    do throws(FileError) {
+      return try remedy.command(for: path, on: disk)?.text
+    } catch {
+      // No free name can be found in a folder that cannot be read.
+      return nil
+    }
+  }
+
+  private func mount(of path: String) -> (tree: Result<ArchiveTree, FileError>, rest: [UInt8])? {
+    mounts.withLock { mounts in
+      guard !mounts.isEmpty else { return nil }
+      let bytes = path.systemBytes
+      let mount = mounts.first { (bytes + [0x2F]).starts(with: $0.path + [0x2F]) }
+      return mount.map { ($0.tree, Array(bytes.dropFirst($0.path.count))) }
+    }
+  }
+
+  /// Returns what is unpacked at a path; nil if the path is one of the disk.
+  private func entry(_ path: String) throws(FileError) -> (ArchiveTree.Entry, in: ArchiveTree)? {
+    guard let mount = mount(of: path) else { return nil }
+    let tree = try mount.tree.get()
+    guard let entry = tree[mount.rest] else { throw .notFound(path: path) }
+    return (entry, tree)
+  }
+
+  /// Returns the disk, unless one of the paths is unpacked.
+  private func writable(_ paths: String...) throws(FileError) -> DiskFileSystem {
+    for path in paths where isUnpacked(path) {
+      let reason = "an archive or a pipe is only read; write to another path with --output"
+      throw .failed(path: path, operation: "write", reason: reason)
+    }
+    return disk
+  }
+}
+
+extension UnpackingFileSystem: WritableFileSystem {
+  package func status(_ path: String) throws(FileError) -> FileStatus {
+    guard let (entry, _) = try entry(path) else { return try disk.status(path) }
+    return entry.status
+  }
+
+  package func list(_ path: String) throws(FileError) -> [DirectoryEntry] {
+    guard let (entry, tree) = try entry(path) else { return try disk.list(path) }
+    guard entry.kind == .directory else { throw .wrongKind(path: path, wanted: .directory) }
+    return tree.list(entry)
+  }
+
+  package func open(_ path: String) throws(FileError) -> any ReadableFile {
+    guard let (entry, _) = try entry(path) else { return try disk.open(path) }
+    guard let file = entry.file else {
+      throw .wrongKind(path: path, wanted: entry.kind == .directory ? .file : .other)
+    }
+    return file
+  }
+
+  package func details(_ path: String) throws(FileError) -> FileDetails? {
+    guard let (entry, _) = try entry(path) else { return try disk.details(path) }
+    return entry.details
+  }
+
+  package func lockHolders(of path: String) throws(FileError) -> [LockHolder] {
+    isUnpacked(path) ? [] : try disk.lockHolders(of: path)
+  }
+
+  package func lock(_ path: String, _ mode: LockMode) throws(FileError) -> any FileLock {
+    try entry(path) == nil ? try disk.lock(path, mode) : NeedlessLock()
+  }
+
+  package func createDirectory(_ path: String) throws(FileError) {
+    try writable(path).createDirectory(path)
+  }
+
+  package func create(_ path: String) throws(FileError) -> any WritableFile {
+    try writable(path).create(path)
+  }
+
+  package func openForWriting(_ path: String) throws(FileError) -> any WritableFile {
+    try writable(path).openForWriting(path)
+  }
+
+  package func rename(_ source: String, to target: String) throws(FileError) {
+    try writable(source, target).rename(source, to: target)
+  }
+
+  package func exchange(_ first: String, with second: String) throws(FileError) {
+    try writable(first, second).exchange(first, with: second)
+  }
+
+  package func link(_ file: String, as name: String) throws(FileError) {
+    try writable(file, name).link(file, as: name)
+  }
+
+  package func syncDirectory(_ path: String) throws(FileError) {
+    try writable(path).syncDirectory(path)
+  }
+
+  package func setOwnership(of path: String, to details: FileDetails) throws(FileError) {
+    try writable(path).setOwnership(of: path, to: details)
+  }
+
+  package func remove(_ path: String) throws(FileError) { try writable(path).remove(path) }
+}
+
+/// The lock on an unpacked file, which no other process can reach.
+private final class NeedlessLock: FileLock {
+  func unlock() {}
+}

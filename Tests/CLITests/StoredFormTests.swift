@@ -1,0 +1,113 @@
+import Foundation
+import TestSupport
+import Testing
+import ToolDriver
+
+/// Backups and members as they are stored, made by the real programs.
+@Suite
+struct StoredFormTests {
+  private let scratch: Scratch
+
+  init() throws {
+    scratch = try Scratch()
+    _ = try scratch.copy(of: Repository.path("Fixtures/etcd-3.5-snapshot.db"), as: "backup.db")
+    _ = try scratch.copy(of: Repository.path("Fixtures/etcd-3.5"), as: "etcd")
+    #expect(try shell("mkdir plain stored space").status == 0)
+  }
+
+  private func shell(_ line: String) throws -> Run {
+    try Tool.shell("cd '\(scratch.path)' && export TMPDIR=$PWD/space && \(line)")
+  }
+
+  /// Checks that verbs print the same for `stored/x` as for `plain/x`, and leave nothing behind.
+  private func expectSame(_ verbs: [String]) throws {
+    for verb in verbs {
+      let plain = try shell("cd plain && \"$ASSAY\" \(verb) x")
+      let stored = try shell("cd stored && \"$ASSAY\" \(verb) x")
+      #expect(plain.status == 0 && !plain.output.isEmpty, "\(verb): \(plain.errors)")
+      #expect(stored.status == 0 && stored.output == plain.output, "\(verb): \(stored.errors)")
+      #expect(stored.errors.contains("x: read as "))
+    }
+    #expect(try shell("find stored space -mindepth 1").output == "stored/x\n")
+  }
+
+  @Test(arguments: [
+    "gzip -c backup.db", "zip -q - backup.db", "zip -q - backup.db | cat", "zip -q0 - backup.db",
+    "zip -q -fz x.zip backup.db && cat x.zip", "tar -c backup.db", "tar -cz backup.db",
+    "echo 'Defaulted container \"etcd\"'; cat backup.db; echo 'Snapshot saved at /dev/stdout'",
+  ])
+  func `a stored backup gives the report of the plain file`(maker: String) throws {
+    try requireProgram(maker.hasPrefix("zip") ? "zip" : "gzip")
+    #expect(try shell("cp backup.db plain/x && (\(maker)) > stored/x").status == 0)
+    try expectSame(["verify", "snap status", "export --prefix /registry/pods/ns1/"])
+  }
+
+  @Test(arguments: [
+    "tar -c etcd", "tar -cz -C etcd .", "tar -c -C etcd member", "zip -qr - etcd",
+    "mkdir -p $LONG && mv etcd $LONG && tar -c --format=gnu $LONG/etcd",
+    "mkdir -p $LONG && mv etcd $LONG && tar -c --format=pax $LONG/etcd",
+    "mkdir -p $LONG && mv etcd $LONG && tar -c --format=ustar $LONG/etcd",
+  ])
+  func `a stored member gives the report of its directory`(maker: String) throws {
+    try requireProgram(maker.hasPrefix("zip") ? "zip" : "gzip")
+    let long = String(repeating: "long/", count: 25) + "name"
+    #expect(try shell("LONG=\(long); cp -a etcd plain/x && (\(maker)) > stored/x").status == 0)
+    try expectSame(["verify --no-replay", "wal list"])
+  }
+
+  @Test(arguments: ["cat backup.db", "gzip -c backup.db"])
+  func `a backup is read from standard input`(source: String) throws {
+    try requireProgram("gzip")
+    let plain = try shell("cp backup.db ./- && \"$ASSAY\" snap status -w json ./- && rm ./-")
+    let piped = try shell("\(source) | \"$ASSAY\" snap status -w json -")
+    #expect(piped.status == 0 && piped.output == plain.output.replacing("./-", with: "-"))
+    #expect(try shell("\(source) | \"$ASSAY\" verify -").output.hasSuffix("clean\n"))
+    #expect(try shell("\(source) | \"$ASSAY\" snap restore - --data-dir new").status == 0)
+    #expect(try shell("\"$ASSAY\" verify new").status == 0)
+  }
+
+  @Test(arguments: [
+    "gzip -c backup.db", "tar -cz backup.db", "tar -c backup.db", "zip -q - backup.db",
+    "echo before; cat backup.db; echo after",
+  ])
+  func `the command in the remark makes the plain file`(maker: String) throws {
+    for program in maker.hasPrefix("zip") ? ["zip", "unzip"] : ["gzip"] {
+      try requireProgram(program)
+    }
+    let remark = try shell("(\(maker)) > 'my file' && \"$ASSAY\" snap status 'my file'").errors
+    let command = try #require(remark.firstMatch(of: /plain files: (.*)/)).output.1
+    #expect(try shell(String(command)).status == 0)
+    #expect(try shell("cmp backup.db \"$(find 'my file.unpacked' -type f)\"").status == 0)
+  }
+
+  @Test func `a truncated backup is named, and other paths are still verified`() throws {
+    try requireProgram("gzip")
+    let run = try shell("gzip -c backup.db | head -c 3000 > b.gz; \"$ASSAY\" verify b.gz backup.db")
+    #expect(run.status == 8 && run.output.hasSuffix("clean\n"))
+    #expect(run.errors.contains("b.gz: gzip data: truncated: it ends after "))
+  }
+
+  @Test func `a member in an archive is repaired into a new directory, never in place`() throws {
+    let damage = "dd if=/dev/zero of=etcd/member/snap/db bs=4096 count=2 conv=notrunc"
+    #expect(try shell("\(damage) && tar -cf m.tar etcd && cp m.tar before").status == 0)
+    let inPlace = try shell("\"$ASSAY\" repair m.tar --in-place")
+    #expect(inPlace.status == 8 && inPlace.errors.contains("is only read"), "\(inPlace)")
+    #expect(try shell("\"$ASSAY\" repair m.tar --output new").status == 1)
+    #expect(try shell("\"$ASSAY\" verify new && cmp m.tar before").status == 0)
+  }
+
+  @Test func `a path in Latin-1 opens, and control bytes are shown as escapes`() throws {
+    let name = #"N=$(printf 'caf\351\033[2J\nx'); mkdir "$N" && mv etcd "$N/$N" && "#
+    let run = try shell(name + #""$ASSAY" verify "$N" backup.db; s=$?; rm -r "$N"; exit $s"#)
+    #expect(run.status == 0, "\(run)")
+    #expect(run.output.contains(#"caf\xe9\x1b[2J\x0ax/caf\xe9\x1b[2J\x0ax:"#))
+    #expect(!(run.output + run.errors).utf8.contains(0x1B))
+  }
+
+  @Test func `a path that begins with a dash is printed so that it can be pasted`() throws {
+    let damage = "dd if=/dev/zero of=etcd/member/snap/db bs=4096 count=2 conv=notrunc"
+    let report = try shell("\(damage) && mv etcd ./-d && \"$ASSAY\" verify -- -d").output
+    let words = try #require(report.firstMatch(of: /\n +assay (repair .*)/)).output.1
+    #expect(try shell("\"$ASSAY\" \(words)").status == 1)
+  }
+}
