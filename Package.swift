@@ -166,12 +166,15 @@ let package = Package(
     module("DataDir/DataDirWriting", member + directory + ["Replay"]),
     module("DataDir/KubernetesObjects", cores + ["DataDirReading"]),
     module("DataDir/RepairAudit", formats + directory),
-    module("DataDir/DataDirRepair", member + directory + ["DataDirWriting", "RepairAudit", "Replay"]),
+    module(
+      "DataDir/DataDirRepair",
+      member + directory + ["DataDirWriting", "RepairAudit", "Replay"]
+    ),
     module(
       "DataDir/AssayKit",
       member + directory + [
         "DataDirComparison", "DataDirRepair", "DataDirWriting", "KubernetesObjects", "RepairAudit",
- "Replay", "SystemIO",
+        "Replay", "SystemIO",
       ]
     ),
 
@@ -239,12 +242,15 @@ let package = Package(
     support(
       "RepairLaws",
       member + directory + [
-        "DataDirRepair", "DataDirWriting", "EtcdMember", "MemberDriver", "PropertyTesting", "RepairAudit",
+        "DataDirRepair", "DataDirWriting", "EtcdMember", "MemberDriver", "PropertyTesting",
+        "RepairAudit",
       ]
     ),
     support(
       "LawCatalog",
-      cores + ["EtcdSimulation", "PropertyTesting", "RepairLaws", "Simulation", "StateLaws", "StorageLaws"]
+      cores + [
+        "EtcdSimulation", "PropertyTesting", "RepairLaws", "Simulation", "StateLaws", "StorageLaws",
+      ]
     ),
     support(
       "TestedPrograms",
@@ -301,7 +307,10 @@ let package = Package(
     ),
     tests(
       "DataDirRepair",
-      formats + directory + ["DamageRecipes", "DataDirRepair", "FileImages", "PropertyTesting", "RepairAudit", "RepairLaws", "Replay", "SystemIO"]
+      formats + directory + [
+        "DamageRecipes", "DataDirRepair", "FileImages", "PropertyTesting", "RepairAudit",
+        "RepairLaws", "Replay", "SystemIO",
+      ]
     ),
     tests(
       "DataDirWriting",
@@ -352,6 +361,7 @@ let package = Package(
         "MemberDriver", "PropertyTesting", "Replay", "SystemIO", "ToolDriver",
       ]
     ),
+    tests("Life", client + ["assay", "PropertyTesting", "ToolDriver"]),
     tests("Mutants", ["LawCatalog"], exclude: ["Mutants"]),
     tests("Manual", ["assay", "laws", "Findings", "ToolDriver"]),
     tests("Tidy", ["ToolDriver"]),

@@ -195,6 +195,15 @@ extension DamageRecipe {
     DamageRecipe(.startFails, .error, "the member was removed from the cluster") { image in
       image.append(.removeNode, 0x1a)
     },
+    DamageRecipe(.votersNeverStarted, .warning, "three added voters never started") { image in
+      let ids: [UInt64] = [0x4d, 0x5e, 0x6f]
+      for id in ids {
+        let member = MemberRecord(id: id, peerURLs: ["http://127.0.0.1:\(id)"])
+        image.append(.addNode, id, member)
+        image.set(member)
+      }
+      image.setVoters(MemberImage.members.map(\.id) + ids)
+    },
     DamageRecipe(.noVoter, .error, "the first start ended before its first entry") { image in
       image.records = []
       image.snapFiles = []

@@ -10,7 +10,7 @@ import Findings
 import SchemaFormat
 import Testing
 
-/// Directories like those that real servers left in `Tools/zoo` after they were killed.
+/// Directories like those that real servers leave after they are killed.
 @Suite
 struct CrashLeftoverTests {
   @Test func `a snapshot file without its record after a crash is a notice`() throws {

@@ -30,8 +30,11 @@ struct DatabaseSalvageTests {
     let report = try Verifier(files, runner: SerialRunner()).verify("/new")
     return Result(
       report: salvage,
-      losses: try LossAudit(of: try DirectoryCheck(files, runner: SerialRunner()).run(SalvageWorld.path), on: files)
-.losses(of: salvage.result(lastIndex: salvage.consistentIndex)),
+      losses: try LossAudit(
+        of: try DirectoryCheck(files, runner: SerialRunner()).run(SalvageWorld.path),
+        on: files
+      )
+      .losses(of: salvage.result(lastIndex: salvage.consistentIndex)),
       rows: try files.salvagedRows("/new"),
       findings: report.findings.filter { $0.severity == .error }
     )
@@ -175,6 +178,8 @@ struct DatabaseSalvageTests {
 extension [DataLoss] {
   /// The revisions that are declared lost.
   var lostRevisions: [ClosedRange<Int64>] {
-    flatMap { if case .revisions(let ranges, _) = $0.subject { ranges } else { [ClosedRange<Int64>]() } }
+    flatMap {
+      if case .revisions(let ranges, _) = $0.subject { ranges } else { [ClosedRange<Int64>]() }
+    }
   }
 }

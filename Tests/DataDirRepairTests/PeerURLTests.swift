@@ -41,7 +41,9 @@ struct PeerURLTests {
       return
     }
     #expect(refusal.reason.contains("nobody"))
-    for member in MemberImage.members { #expect(refusal.advice(for: "", database: nil).contains(member.name)) }
+    for member in MemberImage.members {
+      #expect(refusal.advice(for: "", database: nil).contains(member.name))
+    }
   }
 
   @Test func `a URL of another member is refused`() throws {

@@ -72,6 +72,18 @@ struct LogTests {
     #expect(answers.last?.lastLine == 7)
   }
 
+  @Test(arguments: [
+    ("open db: permission denied", "permission-denied"), ("errno 524", "database-not-opened"),
+    ("invalid database", "database-invalid"),
+  ])
+  func `the error of a line decides, although the panic after it has only the message`(
+    error: String,
+    id: String
+  ) {
+    let line = LogForm.all[0].line("failed to open database", error)
+    #expect(ids(line + "\npanic: failed to open database\n\ngoroutine 1 [running]:\n") == [id])
+  }
+
   @Test func `a panic is read with its stack trace`() {
     let text = """
       panic: runtime error: slice bounds out of range [:8] with capacity 5

@@ -22,7 +22,11 @@ package enum LawCatalog {
     suite("cluster state", "cluster", cluster), suite("v2 store", "v2", storeV2),
     suite("state machine", "apply", apply),
     suite("replay", "replay", ["rows": ReplayLaws.rows()]),
-    suite("repair under damage", "repair", ["alone": RepairLaws.alone(), "peers": RepairLaws.withPeers()]),
+    suite(
+      "repair under damage",
+      "repair",
+      ["alone": RepairLaws.alone(), "peers": RepairLaws.withPeers()]
+    ),
     LawSuite(
       "cluster under faults",
       ClusterFocus.allCases.map { LawSuite.Member("etcd \($0)", EtcdClusterLaws.survival($0)) }

@@ -11,7 +11,8 @@ package enum FileDamage: CaseIterable, Sendable {
 
   /// Whether the log stays as it is.
   package var sparesLog: Bool {
-    [.zeroPage, .zeroSector, .flipValue, .cutDatabase, .removeDatabase, .badDatabaseSector].contains(self)
+    [.zeroPage, .zeroSector, .flipValue, .cutDatabase, .removeDatabase, .badDatabaseSector]
+      .contains(self)
   }
 
   /// Damages a member at a random place.
@@ -21,7 +22,9 @@ package enum FileDamage: CaseIterable, Sendable {
     let isAtEnd = [.cutLog, .zeroLogTail, .removeLastSegment, .removeLog].contains(self)
     let segment = isAtEnd || segments.isEmpty ? segments.last : choices.element(of: segments)
     let path = sparesLog ? database : segment ?? ""
-    guard var bytes = disk.files[path], let last = bytes.lastIndex(where: { $0 != 0 }) else { return }
+    guard var bytes = disk.files[path], let last = bytes.lastIndex(where: { $0 != 0 }) else {
+      return
+    }
     var offset = choices.int(in: 0...last)
     switch self {
     case .zeroPage, .zeroSector, .zeroLogTail:
@@ -85,7 +88,9 @@ private struct DyingFile: ReadableFile {
 
   var byteCount: Int { base.byteCount }
 
-  func read(at offset: Int, into buffer: inout [UInt8], from start: Int, byteCount: Int) throws(FileError) -> Int {
+  func read(at offset: Int, into buffer: inout [UInt8], from start: Int, byteCount: Int)
+    throws(FileError) -> Int
+  {
     let wanted = offset..<max(offset, min(offset + byteCount, base.byteCount))
     if badSectors.contains(where: { wanted.overlaps($0 * 512..<$0 * 512 + 512) }) {
       throw .failed(path: path, operation: "read", reason: "Input/output error")

@@ -91,7 +91,9 @@ package struct LivedCluster {
     case 6, 7, 8:
       // As Kubernetes writes; one in three has an outdated revision.
       let known = (revisions[key] ?? 0) + (kind == 8 ? 1 : 0)
-      let compare = Compare.with { ($0.key, $0.target, $0.targetUnion) = (key, .mod, .modRevision(known)) }
+      let compare = Compare.with {
+        ($0.key, $0.target, $0.targetUnion) = (key, .mod, .modRevision(known))
+      }
       try ask(.txn(.with { ($0.compare, $0.success) = ([compare], [RequestOp(.put(put))]) }), group)
       if kind != 8 { note(put) }
     case 9:
@@ -103,7 +105,9 @@ package struct LivedCluster {
       try ask(.put(put), group)
       note(put)
     case 11:
-      guard let lease = leases.keys.min(), let keys = leases.removeValue(forKey: lease) else { return }
+      guard let lease = leases.keys.min(), let keys = leases.removeValue(forKey: lease) else {
+        return
+      }
       try ask(.leaseRevoke(.with { $0.id = lease }), group)
       noteDeletion(Array(keys))
     case _:

@@ -18,7 +18,9 @@ package enum RepairLaws {
   package typealias Server = @Sendable (InMemoryFileSystem) throws -> LivedCluster.Ledger
 
   /// Returns the law for a member that is alone, with or without a backup.
-  package static func alone(cases: Int = 30, server: @escaping Server = ownServer(isForced: false)) -> Law {
+  package static func alone(cases: Int = 30, server: @escaping Server = ownServer(isForced: false))
+    -> Law
+  {
     Law("a repair names every acknowledged write that it loses", cases: cases) { choices in
       let cluster = try LivedCluster(choices, memberCount: 1)
       var disk = DamagedFiles(cluster.files)
@@ -27,7 +29,12 @@ package enum RepairLaws {
         damages.append(choices.element(of: FileDamage.allCases))
         damages.last?.apply(to: "m1", in: &disk, choices)
       }
-      let trial = try RepairTrial(cluster, disk, others: cluster.hasBackup ? ["backup.db"] : [], choices)
+      let trial = try RepairTrial(
+        cluster,
+        disk,
+        others: cluster.hasBackup ? ["backup.db"] : [],
+        choices
+      )
       // A log from the first entry on has every write.
       let isWhole = damages.allSatisfy(\.sparesLog) && trial.plan.report.facts.walFirstIndex == 1
       try trial.check(mustBeWhole: isWhole, damages, server)
@@ -42,7 +49,9 @@ package enum RepairLaws {
       let damage = choices.element(of: FileDamage.allCases)
       damage.apply(to: "m1", in: &disk, choices)
       let arePeersSound = choices.bool()
-      for peer in ["m2", "m3"] where !arePeersSound { FileDamage.zeroPage.apply(to: peer, in: &disk, choices) }
+      for peer in ["m2", "m3"] where !arePeersSound {
+        FileDamage.zeroPage.apply(to: peer, in: &disk, choices)
+      }
       let trial = try RepairTrial(cluster, disk, others: ["m2", "m3"], choices)
       try trial.check(mustBeWhole: arePeersSound, [damage], ownServer(isForced: true))
     }
@@ -70,15 +79,20 @@ private struct RepairTrial {
   let plan: RepairPlan
   let choices: Choices
 
-  init(_ cluster: LivedCluster, _ files: DamagedFiles, others: [String], _ choices: Choices) throws {
+  init(_ cluster: LivedCluster, _ files: DamagedFiles, others: [String], _ choices: Choices) throws
+  {
     (self.cluster, self.choices, disk) = (cluster, choices, InMemoryFileSystem(files.files))
     for folder in ["m1", "m1/member", "m1/member/snap"] where try !disk.exists(folder) {
       try disk.createDirectory(folder)
     }
     let reader = DyingDisk(disk, badSectors: files.badSectors)
     plan = try RepairPlanner(reader, runner: SerialRunner()).plan("m1", others: others)
-    choices.note("findings: \(plan.report.groups.map(\.first.problem)); unused: \(plan.unusedPaths)")
-    choices.note("losses: \(plan.losses.map { "\($0.kind) \($0.subject) \($0.keys.map { printable($0) })" })")
+    choices.note(
+      "findings: \(plan.report.groups.map(\.first.problem)); unused: \(plan.unusedPaths)"
+    )
+    choices.note(
+      "losses: \(plan.losses.map { "\($0.kind) \($0.subject) \($0.keys.map { printable($0) })" })"
+    )
   }
 
   func check(mustBeWhole: Bool, _ damages: [FileDamage], _ server: RepairLaws.Server) throws {
@@ -86,7 +100,10 @@ private struct RepairTrial {
     switch plan.verdict {
     case .refused(let refusal):
       choices.tally("refused")
-      return try choices.hold(!mustBeWhole, "refused, although the files have all: \(refusal.reason)")
+      return try choices.hold(
+        !mustBeWhole,
+        "refused, although the files have all: \(refusal.reason)"
+      )
     case .sound:
       choices.tally("sound")
       try disk.rename("m1", to: "new")
@@ -122,9 +139,15 @@ private struct RepairTrial {
     for key in keys.sorted(by: { $0.lexicographicallyPrecedes($1) })
     where served[key] != cluster.ledger[key] {
       if let value = served[key], cluster.written[key]?.contains(value) != true {
-        try choices.hold(isUnchecked(key, damages), "\(printable(key)) has a value that was never written")
+        try choices.hold(
+          isUnchecked(key, damages),
+          "\(printable(key)) has a value that was never written"
+        )
       } else {
-        try choices.hold(hasUnnamed || isCutUnseen(damages), "\(printable(key)) is lost, and not declared")
+        try choices.hold(
+          hasUnnamed || isCutUnseen(damages),
+          "\(printable(key)) is lost, and not declared"
+        )
       }
     }
   }

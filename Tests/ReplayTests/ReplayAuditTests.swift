@@ -12,11 +12,11 @@ import Testing
 
 extension TargetReport {
   /// The findings of the replay.
-  fileprivate var replayed: [Finding] { findings.filter { $0.problem.id == "C2" } }
+  var replayed: [Finding] { findings.filter { $0.problem.id == "C2" } }
 }
 
 /// Verifies files in memory, including the replay.
-private func verified(_ files: InMemoryFileSystem) throws -> TargetReport {
+func verified(_ files: InMemoryFileSystem) throws -> TargetReport {
   var report = try Verifier(files, runner: SerialRunner()).verify("/")
   try ReplayAudit(files).run(on: &report)
   return report

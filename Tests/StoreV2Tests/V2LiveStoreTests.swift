@@ -1,3 +1,4 @@
+import ByteCoding
 import EtcdMessages
 import StoreV2
 import Testing
@@ -173,5 +174,17 @@ struct V2LiveStoreTests {
     #expect(try store.get("/1/a/a", now: now).listed.count == 1)
     _ = try store.delete("/1/a", recursive: true, now: now)
     #expect(store.nodeCount == 3)
+  }
+
+  /// Each directory is two levels of JSON, and Go's decoder allows 10,000.
+  @Test(arguments: [100, 600])
+  func `a snapshot with a deep path can be read again`(depth: Int) throws {
+    var store = V2LiveStore()
+    _ = try store.set("/1" + String(repeating: "/a", count: depth), value: "", now: now)
+    let json = store.saved
+    #expect(try V2LiveStore(recovering: json.rawSpan).nodeCount == store.nodeCount)
+    #expect(throws: V2RecoveryError.self) {
+      try V2LiveStore(recovering: Array(json.dropLast()).rawSpan)
+    }
   }
 }

@@ -110,7 +110,14 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
   let command = ShellCommand(["assay", "repair", arguments.one(path)] + arguments.all(others))
     .adding(arguments.text(peerURLs).map { ["--peer-urls", $0] } ?? [])
   let target = arguments.text(outputDirectory)
-  return try RepairRun(repair, command, target: target, isInPlace: arguments.has(inPlace), arguments, output).run()
+  return try RepairRun(
+    repair,
+    command,
+    target: target,
+    isInPlace: arguments.has(inPlace),
+    arguments,
+    output
+  ).run()
 }
 
 /// Returns the members of `--peer-urls` with their new URLs.

@@ -38,7 +38,9 @@ struct RepairRun {
 
   func run() throws -> ExitStatus {
     for path in repair.plan.unusedPaths {
-      output.remark("\(shown(path)): proves nothing: it is not of this cluster, or of another history")
+      output.remark(
+        "\(shown(path)): proves nothing: it is not of this cluster, or of another history"
+      )
     }
     for line in repair.lines { tell(line) }
     // The plan is shown before the long work begins.
@@ -69,8 +71,14 @@ struct RepairRun {
       return nil
     }
     if let target {
-      if let cut { try cut.write(to: target) } else { try repair.write(to: target, acceptsLoss: true) }
-      let restore: ShellCommand = ["assay", "snap", "restore", target, "--accept-loss", "--data-dir", "DIR"]
+      if let cut {
+        try cut.write(to: target)
+      } else {
+        try repair.write(to: target, acceptsLoss: true)
+      }
+      let restore: ShellCommand = [
+        "assay", "snap", "restore", target, "--accept-loss", "--data-dir", "DIR",
+      ]
       let use =
         repair.plan.report.kind == .dataDir
         ? "start etcd with it in place of \(shown(repair.plan.path))"
@@ -79,7 +87,10 @@ struct RepairRun {
     } else if isInPlace {
       try repairInPlace()
     } else {
-      tell("nothing was written; to carry it out: \(copying.text)" + (repair.losesData ? " --accept-loss" : ""))
+      tell(
+        "nothing was written; to carry it out: \(copying.text)"
+          + (repair.losesData ? " --accept-loss" : "")
+      )
       return nil
     }
     if cut != nil, repair.outcome == .possible { tell("the old segments are kept as NAME.broken") }
@@ -94,7 +105,9 @@ struct RepairRun {
     }
     let member = try repair.replaceMember(acceptsLoss: true)
     tell(done)
-    for path in member.linkedPaths { tell("a symbolic link now leads to \(shown(path)), on the same disk") }
+    for path in member.linkedPaths {
+      tell("a symbolic link now leads to \(shown(path)), on the same disk")
+    }
     tell(
       member.isOldKept
         ? "the old files stay; to put them back:"

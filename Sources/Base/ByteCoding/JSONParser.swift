@@ -24,6 +24,21 @@ struct JSONParser {
 
   private var offset = 0
   private var open: [Container] = []
+  private let depthMax: Int
+  /// The whole document, so that ``release()`` is the one to free it.
+  private var last = JSONValue.null
+
+  init(depthMax: Int = JSONValue.depthMax) { self.depthMax = depthMax }
+
+  /// Frees what was read, level by level; freeing a nested value at once is a recursion.
+  mutating func release() {
+    var pending = [last] + open.map(\.finished)
+    (last, open) = (.null, [])
+    while let value = pending.popLast() {
+      if case .array(let values) = value { pending += values }
+      if case .object(let members) = value { pending += members.map(\.value) }
+    }
+  }
 
   /// Reads a document that fills all of the bytes.
   mutating func document(_ bytes: RawSpan) throws(JSONError) -> JSONValue {
@@ -31,11 +46,17 @@ struct JSONParser {
       guard var value = try valueOrOpening(bytes) else { continue }
       while let ended = try closing(value, bytes) { value = ended }
       if open.isEmpty {
+        last = value
         skipBlanks(bytes)
         guard offset == bytes.byteCount else { throw unexpected(bytes, "the end") }
         return value
       }
     }
+  }
+
+  /// Reads a document, or returns why it is none.
+  mutating func result(of bytes: RawSpan) -> Result<JSONValue, JSONError> {
+    do throws(JSONError) { return .success(try document(bytes)) } catch { return .failure(error) }
   }
 
   /// Reads a value; returns nil after the opening of an array or object that is not empty.
@@ -89,7 +110,7 @@ struct JSONParser {
   }
 
   private mutating func enter() throws(JSONError) {
-    guard open.count < JSONValue.depthMax else { throw .tooDeep(at: offset) }
+    guard open.count < depthMax else { throw .tooDeep(at: offset) }
     offset += 1
   }
 

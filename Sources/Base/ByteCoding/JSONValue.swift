@@ -45,6 +45,23 @@ extension JSONValue {
     self = try parser.document(bytes)
   }
 
+  /// Lends a document that may be nested as deeply as Go's decoder allows, 10,000 levels.
+  ///
+  /// - Parameters:
+  ///   - bytes: The document's text; may be damaged.
+  ///   - body: Receives the value or the error; it must neither keep the value nor recurse into it.
+  /// - Returns: The result of `body`.
+  /// - Throws: The error of `body`.
+  /// - Complexity: O(*n*)
+  package static func withDeepDocument<Value, Failure>(
+    _ bytes: RawSpan,
+    _ body: (Result<JSONValue, JSONError>) throws(Failure) -> Value
+  ) throws(Failure) -> Value {
+    var parser = JSONParser(depthMax: 10_000)
+    defer { parser.release() }
+    return try body(parser.result(of: bytes))
+  }
+
   /// The string; nil if the value is of another type.
   package var stringValue: String? {
     if case .string(let text) = self { text } else { nil }
@@ -93,7 +110,7 @@ package enum JSONError: Error, Equatable, Sendable {
   case invalidUTF8(at: Int, found: UInt8)
   /// A `\u` escape is one half of a surrogate pair, and the other half is missing.
   case loneSurrogate(at: Int)
-  /// Arrays and objects are nested deeper than ``JSONValue/depthMax``.
+  /// Arrays and objects are nested deeper than the reader allows.
   case tooDeep(at: Int)
 
   /// Byte offset of the error.
@@ -116,7 +133,7 @@ package enum JSONError: Error, Equatable, Sendable {
     case .loneSurrogate(let at):
       "json byte \(at) starts an incomplete surrogate pair"
     case .tooDeep(let at):
-      "json at byte \(at) is nested deeper than \(JSONValue.depthMax) levels"
+      "json at byte \(at) is nested too deeply"
     }
   }
 }

@@ -117,12 +117,17 @@ package protocol FileSystem: Sendable {
   func details(_ path: String) throws(FileError) -> FileDetails?
   /// Returns the processes that hold a lock on a file, without taking a lock.
   func lockHolders(of path: String) throws(FileError) -> [LockHolder]
+  /// Returns how many bytes can still be written to the disk of a path; nil if it is unknown, or
+  /// the disk is read-only.
+  func room(at path: String) throws(FileError) -> Int?
 }
 
 extension FileSystem {
   package func details(_ path: String) throws(FileError) -> FileDetails? { nil }
 
   package func lockHolders(of path: String) throws(FileError) -> [LockHolder] { [] }
+
+  package func room(at path: String) throws(FileError) -> Int? { nil }
 }
 
 /// A file open for reading; several threads can read at the same time.

@@ -40,6 +40,8 @@ package final class SectorSkippingFileSystem: FileSystem {
     try base.lockHolders(of: path)
   }
 
+  package func room(at path: String) throws(FileError) -> Int? { try base.room(at: path) }
+
   package func open(_ path: String) throws(FileError) -> any ReadableFile {
     SectorSkippingFile(base: try base.open(path), path: path, owner: self)
   }
@@ -52,7 +54,9 @@ private struct SectorSkippingFile: ReadableFile {
 
   var byteCount: Int { base.byteCount }
 
-  func nextData(from offset: Int) throws(FileError) -> Range<Int>? { try base.nextData(from: offset) }
+  func nextData(from offset: Int) throws(FileError) -> Range<Int>? {
+    try base.nextData(from: offset)
+  }
 
   func read(
     at offset: Int,
@@ -74,7 +78,9 @@ private struct SectorSkippingFile: ReadableFile {
     for sector in sectors {
       let part = max(sector * size, offset)..<min((sector + 1) * size, end)
       let place = start + part.lowerBound - offset
-      if !known.contains(sector), try read(part, of: sector, into: &buffer, from: place) { continue }
+      if !known.contains(sector), try read(part, of: sector, into: &buffer, from: place) {
+        continue
+      }
       buffer.replaceSubrange(place..<place + part.count, with: repeatElement(0, count: part.count))
     }
     return max(end - offset, 0)

@@ -2,7 +2,7 @@
 ///
 /// The defaults are the rules of the latest release. Logs of older releases are replayed with
 /// theirs.
-package struct AuthRules: Equatable, Sendable {
+package struct AuthRules: Hashable, Sendable {
   /// Whether a permission needs a key and a valid range end; since 3.4.25 and 3.5.8.
   package var validatesRanges = true
   /// Whether nested transactions are checked; older releases check only the outer one.
@@ -11,6 +11,15 @@ package struct AuthRules: Equatable, Sendable {
   ///
   /// Then `prev_kv` needs permission to read, and a lease needs permission to write all its keys.
   package var checksTxnPutsFully = true
+  /// Whether role `root` may use a lease with keys at any auth revision; since 3.4.27 and 3.5.10.
+  package var exemptsRootFromLeaseKeys = true
+  /// Whether a user without a password gets one by a change of the password; 3.4 only.
+  package var changesMissingPassword = false
+  /// Whether a range is denied if its end is not above its key, and a permission lies between them.
+  ///
+  /// All releases do either: the shape of their interval tree decides whether the search gets past
+  /// that permission.
+  package var missesInvertedRanges = false
   /// Whether the request `AuthStatus` needs role `root`, until 3.6.
   package var statusNeedsAdmin = false
   /// Lifetime of a simple token after its last use, in nanoseconds.

@@ -1,4 +1,5 @@
 package import EtcdMessages
+internal import ProtoWire
 
 /// Permission checks.
 ///
@@ -27,7 +28,7 @@ extension AuthStore {
       try checkKeys(ofLease: revoke.id, by: info, keysOfLease)
     case .authUserGet(let get): try checkAdmin(info, unless: get.name == info.username)
     case .authRoleGet(let get):
-      let own = users[key(info.username)].map { has($0, Array(get.role.utf8)) }
+      let own = users[key(info.username)].map { has($0, get.role.nameBytes) }
       try checkAdmin(info, unless: own == true)
     case .authStatus: try checkAdmin(info, unless: !rules.statusNeedsAdmin)
     case .authEnable, .authDisable, .authUserAdd, .authUserDelete,
@@ -85,8 +86,14 @@ extension AuthStore {
     guard let user else { throw .permissionDenied }
     if isRoot(user) { return }
     let range = KeyRange(key: name, rangeEnd: rangeEnd)
-    guard let known = permissions[user.name], allowed(known).contains(range) else {
-      throw .permissionDenied
+    let known = permissions[user.name] ?? lookUpPermissions(user)
+    guard allowed(known).contains(range) else { throw .permissionDenied }
+    guard rules.missesInvertedRanges, range.isEmpty else { return }
+    for permission in granted(to: user) {
+      let other = KeyRange(key: permission.key, rangeEnd: permission.rangeEnd)
+      if !KeyRange.precedes(other.begin, range.end), !KeyRange.precedes(range.begin, other.end) {
+        throw .permissionDenied
+      }
     }
   }
 }
@@ -119,8 +126,7 @@ extension AuthStore {
     by info: AuthInfo,
     _ keysOfLease: KeysOfLease
   ) throws(AuthError) {
-    // Users with role `root` may do this at any auth revision.
-    guard isEnabled, !isAdmin(info) else { return }
+    guard isEnabled, !(rules.exemptsRootFromLeaseKeys && isAdmin(info)) else { return }
     for key in keysOfLease(lease) { try checkWrite(info, key: key) }
   }
 

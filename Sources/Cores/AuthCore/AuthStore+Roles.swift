@@ -1,4 +1,3 @@
-internal import ByteCoding
 package import EtcdMessages
 internal import ProtoWire
 package import SchemaFormat
@@ -12,7 +11,7 @@ extension AuthStore {
     _ request: AuthRoleAddRequest,
     into changes: inout [RowChange]
   ) throws(AuthError) -> AuthRoleAddResponse {
-    let name = Array(request.name.utf8)
+    let name = request.name.nameBytes
     if name.isEmpty { throw .roleEmpty }
     if roles[name] != nil { throw .roleAlreadyExist }
     put(AuthRole.with { $0.name = name }, into: &changes)
@@ -27,13 +26,13 @@ extension AuthStore {
     _ request: AuthRoleDeleteRequest,
     into changes: inout [RowChange]
   ) throws(AuthError) -> AuthRoleDeleteResponse {
-    let name = Array(request.role.utf8)
+    let name = request.role.nameBytes
     if isEnabled, name == Self.root { throw .invalidAuthMgmt }
     guard roles.removeValue(forKey: name) != nil else { throw .roleNotFound }
     changes.append(RowChange(.authRoles, key: name, value: nil))
     for userName in sortedNames(users.keys) {
       guard var user = users[userName], has(user, name) else { continue }
-      user.roles.removeAll { $0.utf8.elementsEqual(name) }
+      user.roles.removeAll { $0.nameBytes == name }
       put(user, into: &changes)
       refreshPermissions(of: userName)
     }
@@ -48,27 +47,19 @@ extension AuthStore {
     _ request: AuthRoleGrantPermissionRequest,
     into changes: inout [RowChange]
   ) throws(AuthError) -> AuthRoleGrantPermissionResponse {
-    guard let permission = request.perm else { throw .permissionNotGiven }
-    if rules.validatesRanges, !Self.isValidRange(permission) { throw .invalidAuthMgmt }
-    let name = Array(request.name.utf8)
-    guard var role = roles[name] else { throw .roleNotFound }
-    // Like upstream, compares only the first permission whose key is not less than the new one.
-    let index =
-      role.keyPermission.firstIndex { $0.key.rawSpan.compare(permission.key.rawSpan) >= 0 }
-      ?? role.keyPermission.endIndex
-    if index < role.keyPermission.endIndex, role.keyPermission[index].key == permission.key,
-      role.keyPermission[index].rangeEnd == permission.rangeEnd
-    {
+    let permission = try permission(of: request)
+    let name = request.name.nameBytes
+    guard var role = roles.removeValue(forKey: name) else { throw .roleNotFound }
+    // Like upstream, compares only the first permission with the same key.
+    let same = role.positions(of: permission.key)
+    if let index = same.first, role.keyPermission[index].rangeEnd == permission.rangeEnd {
       role.keyPermission[index].permType = permission.permType
     } else {
-      let end =
-        role.keyPermission.firstIndex { $0.key.rawSpan.compare(permission.key.rawSpan) > 0 }
-        ?? role.keyPermission.endIndex
       let added = AuthPermission.with {
         ($0.key, $0.rangeEnd, $0.permType) =
           (permission.key, permission.rangeEnd, permission.permType)
       }
-      role.keyPermission.insert(added, at: end)
+      role.keyPermission.insert(added, at: same.upperBound)
     }
     put(role, into: &changes)
     commitRevision(into: &changes)
@@ -76,16 +67,27 @@ extension AuthStore {
     return AuthRoleGrantPermissionResponse()
   }
 
+  /// Returns the permission of a grant, unless the release rejects it.
+  package func permission(
+    of request: AuthRoleGrantPermissionRequest
+  ) throws(AuthError) -> AuthPermission {
+    guard let permission = request.perm else { throw .permissionNotGiven }
+    if rules.validatesRanges, !Self.isValidRange(permission) { throw .invalidAuthMgmt }
+    return permission
+  }
+
   /// Revokes a permission from a role.
   package mutating func roleRevokePermission(
     _ request: AuthRoleRevokePermissionRequest,
     into changes: inout [RowChange]
   ) throws(AuthError) -> AuthRoleRevokePermissionResponse {
-    let name = Array(request.role.utf8)
-    guard var role = roles[name] else { throw .roleNotFound }
-    let count = role.keyPermission.count
-    role.keyPermission.removeAll { $0.key == request.key && $0.rangeEnd == request.rangeEnd }
-    if role.keyPermission.count == count { throw .permissionNotGranted }
+    let name = request.role.nameBytes
+    guard let same = roles[name]?.positions(of: request.key) else { throw .roleNotFound }
+    let kept = roles[name]?.keyPermission[same].filter { $0.rangeEnd != request.rangeEnd } ?? []
+    guard kept.count < same.count, var role = roles.removeValue(forKey: name) else {
+      throw .permissionNotGranted
+    }
+    role.keyPermission.replaceSubrange(same, with: kept)
     put(role, into: &changes)
     commitRevision(into: &changes)
     refreshPermissions(withRole: name)
@@ -96,7 +98,7 @@ extension AuthStore {
   package func roleGet(
     _ request: AuthRoleGetRequest
   ) throws(AuthError) -> AuthRoleGetResponse {
-    guard let role = roles[Array(request.role.utf8)] else { throw .roleNotFound }
+    guard let role = roles[request.role.nameBytes] else { throw .roleNotFound }
     let everything = AuthPermission.with {
       ($0.permType, $0.rangeEnd) = (AuthPermissionType(rawValue: 2), [0])
     }
@@ -105,7 +107,7 @@ extension AuthStore {
 
   /// Returns the names of all roles, ascending.
   package func roleList() -> AuthRoleListResponse {
-    .with { $0.roles = sortedNames(roles.keys).map { String(decoding: $0, as: UTF8.self) } }
+    .with { $0.roles = sortedNames(roles.keys).map { String(nameBytes: $0) } }
   }
 
   /// Whether a permission has a key and a valid range end.
@@ -114,5 +116,20 @@ extension AuthStore {
   static func isValidRange(_ permission: AuthPermission) -> Bool {
     guard !permission.key.isEmpty else { return false }
     return !KeyRange(key: permission.key, rangeEnd: permission.rangeEnd).isEmpty
+  }
+}
+
+extension AuthRole {
+  /// Returns the positions of the permissions with a key, or the empty range where they belong.
+  ///
+  /// - Complexity: O(log *n*), and O(1) for each permission with the key
+  func positions(of key: [UInt8]) -> Range<Int> {
+    var (low, high) = (0, keyPermission.count)
+    while low < high {
+      let middle = (low + high) / 2
+      let isBelow = keyPermission[middle].key.lexicographicallyPrecedes(key)
+      if isBelow { low = middle + 1 } else { high = middle }
+    }
+    return low..<low + keyPermission[low...].prefix { $0.key == key }.count
   }
 }

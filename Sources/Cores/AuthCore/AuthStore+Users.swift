@@ -52,7 +52,7 @@ extension AuthStore {
     let name = key(request.name)
     guard var user = users[name] else { throw .userNotFound }
     user.password =
-      user.options?.noPassword == true
+      user.options?.noPassword == true && !rules.changesMissingPassword
       ? [] : try password(request.password, request.hashedPassword, hasher)
     put(user, into: &changes)
     commitRevision(into: &changes)
@@ -66,12 +66,12 @@ extension AuthStore {
     into changes: inout [RowChange]
   ) throws(AuthError) -> AuthUserGrantRoleResponse {
     let name = key(request.user)
-    let role = Array(request.role.utf8)
+    let role = request.role.nameBytes
     guard var user = users[name] else { throw .userNotFound }
     // Role `root` can be granted without existing.
     if role != Self.root, roles[role] == nil { throw .roleNotFound }
     guard !has(user, role) else { return AuthUserGrantRoleResponse() }
-    let position = user.roles.firstIndex { role.lexicographicallyPrecedes($0.utf8) }
+    let position = user.roles.firstIndex { role.lexicographicallyPrecedes($0.nameBytes) }
     user.roles.insert(request.role, at: position ?? user.roles.endIndex)
     put(user, into: &changes)
     commitRevision(into: &changes)
@@ -85,11 +85,11 @@ extension AuthStore {
     into changes: inout [RowChange]
   ) throws(AuthError) -> AuthUserRevokeRoleResponse {
     let name = key(request.name)
-    let role = Array(request.role.utf8)
+    let role = request.role.nameBytes
     if isEnabled, name == Self.root, role == Self.root { throw .invalidAuthMgmt }
     guard var user = users[name] else { throw .userNotFound }
     guard has(user, role) else { throw .roleNotGranted }
-    user.roles.removeAll { $0.utf8.elementsEqual(role) }
+    user.roles.removeAll { $0.nameBytes == role }
     put(user, into: &changes)
     commitRevision(into: &changes)
     refreshPermissions(of: name)
@@ -106,7 +106,7 @@ extension AuthStore {
 
   /// Returns the names of all users, ascending.
   package func userList() -> AuthUserListResponse {
-    .with { $0.users = sortedNames(users.keys).map { String(decoding: $0, as: UTF8.self) } }
+    .with { $0.users = sortedNames(users.keys).map { String(nameBytes: $0) } }
   }
 
   /// Returns the hash to store: the one in the log, or a new one for logs of 3.4.

@@ -14,7 +14,7 @@ package import SchemaFormat
 /// > Source: wire.md §9, formats.md §6.1; `server/auth/store.go`, `authStore`, in etcd.
 package struct AuthStore: Equatable, Sendable {
   /// Rules of the emulated release.
-  package let rules: AuthRules
+  package var rules: AuthRules
   /// Whether authentication is enabled.
   package internal(set) var isEnabled = false
   /// Whether the row `authEnabled` exists, which is written when authentication is first enabled.
@@ -27,6 +27,8 @@ package struct AuthStore: Equatable, Sendable {
   var roles: [[UInt8]: AuthRole] = [:]
   /// Permissions of each user, upstream's range permission cache.
   var permissions: [[UInt8]: UserPermissions] = [:]
+  /// Roles whose rows are behind; nil if each change returns its row, as a server needs it.
+  var deferredRoles: Set<[UInt8]>?
   /// Simple tokens of logged-in users.
   package internal(set) var tokens = SimpleTokens()
 
@@ -142,6 +144,7 @@ extension AuthStore {
 
   mutating func put(_ role: AuthRole, into changes: inout [RowChange]) {
     roles[role.name] = role
+    guard deferredRoles?.insert(role.name) == nil else { return }
     changes.append(RowChange(.authRoles, key: role.name, value: role.encoded(as: .gogo)))
   }
 
@@ -170,7 +173,7 @@ extension AuthStore {
 
   /// Key of a user in ``users``.
   func key(_ name: String) -> [UInt8] {
-    Array(name.utf8)
+    name.nameBytes
   }
 }
 
@@ -192,14 +195,21 @@ extension AuthStore {
 
   /// Updates the cached permissions of all users with a role.
   mutating func refreshPermissions(withRole role: [UInt8]) {
-    for (name, user) in users where has(user, role) { permissions[name] = lookUpPermissions(user) }
+    for (name, user) in users where has(user, role) {
+      permissions[name] = deferredRoles == nil ? lookUpPermissions(user) : nil
+    }
+  }
+
+  /// The permissions of all roles of a user.
+  func granted(to user: AuthUser) -> [AuthPermission] {
+    user.roles.flatMap { roles[$0.nameBytes]?.keyPermission ?? [] }
   }
 
   /// Computes a user's permissions from all the user's roles.
   func lookUpPermissions(_ user: AuthUser) -> UserPermissions {
     var read: [KeyRange] = []
     var write: [KeyRange] = []
-    for permission in user.roles.flatMap({ roles[Array($0.utf8)]?.keyPermission ?? [] }) {
+    for permission in granted(to: user) {
       let range = KeyRange(key: permission.key, rangeEnd: permission.rangeEnd)
       let type = permission.permType.rawValue
       if type == 0 || type == 2 { read.append(range) }
@@ -212,7 +222,7 @@ extension AuthStore {
   }
 
   func has(_ user: AuthUser, _ role: [UInt8]) -> Bool {
-    user.roles.contains { $0.utf8.elementsEqual(role) }
+    user.roles.contains { $0.nameBytes == role }
   }
 
   func isRoot(_ user: AuthUser) -> Bool { has(user, Self.root) }
@@ -238,7 +248,7 @@ extension AuthStore {
       guard let user = users[name] else { continue }
       try require(user.name == name, "user \(name) is stored under another name")
       let isSorted = zip(user.roles, user.roles.dropFirst()).allSatisfy {
-        $0.utf8.lexicographicallyPrecedes($1.utf8)
+        $0.nameBytes.lexicographicallyPrecedes($1.nameBytes)
       }
       try require(isSorted, "roles of \(name) are out of order: \(user.roles)")
       try require(
@@ -246,7 +256,7 @@ extension AuthStore {
         "cached permissions of \(name) do not match the roles \(user.roles)"
       )
       for role in user.roles {
-        let bytes = Array(role.utf8)
+        let bytes = role.nameBytes
         try require(bytes == Self.root || roles[bytes] != nil, "\(name) has no role \(role)")
       }
     }

@@ -1,12 +1,9 @@
 /// The keys that a user may read, or write, according to all roles of the user.
 ///
-/// - Invariant: `intervals` is sorted by its first keys; `merged` is sorted, and its ranges neither
-///   overlap nor touch.
+/// - Invariant: `merged` is sorted, and its ranges neither overlap nor touch.
 ///
 /// > Source: `server/auth/range_perm_cache.go`, `unifiedRangePermissions`, in etcd.
 package struct RangePermissions: Equatable, Sendable {
-  /// The granted ranges, one for each permission.
-  private var intervals: [KeyRange] = []
   /// The granted ranges, merged where they overlap or touch.
   private(set) var merged: [KeyRange] = []
 
@@ -16,7 +13,7 @@ package struct RangePermissions: Equatable, Sendable {
   ///
   /// - Complexity: O(*n* log *n*)
   init(_ ranges: [KeyRange]) {
-    intervals = ranges.filter { !$0.isEmpty }.sorted { KeyRange.precedes($0.begin, $1.begin) }
+    let intervals = ranges.filter { !$0.isEmpty }.sorted { KeyRange.precedes($0.begin, $1.begin) }
     for interval in intervals {
       guard let last = merged.last, joins(last, interval) else {
         merged.append(interval)
@@ -32,16 +29,11 @@ package struct RangePermissions: Equatable, Sendable {
 
   /// Whether every key of a range is allowed.
   ///
-  /// A request whose end is not above its key contains no key. Upstream still needs one permission
-  /// that spans both bounds.
+  /// A request whose end is not above its key contains no key. Upstream still needs a permission
+  /// for its key.
   ///
-  /// - Complexity: O(log *n*), or O(*n*) for an empty range
+  /// - Complexity: O(log *n*)
   package func contains(_ range: KeyRange) -> Bool {
-    guard !range.isEmpty else {
-      return intervals.contains { interval in
-        KeyRange.precedes(interval.begin, range.end) && KeyRange.precedes(range.begin, interval.end)
-      }
-    }
     guard let interval = interval(at: range.begin) else { return false }
     return range.isPoint || !KeyRange.precedes(interval.end, range.end)
   }

@@ -1,3 +1,5 @@
+internal import ProtoWire
+
 /// Simple tokens with their users and deadlines, the same on every member.
 ///
 /// Times are in nanoseconds of a monotonic clock.
@@ -34,7 +36,7 @@ package struct SimpleTokens: Equatable, Sendable {
     guard isEnabled else { return }
     let deadline = now.addingReportingOverflow(ttl)
     tokens[Array(token.utf8)] = Token(
-      user: Array(user.utf8),
+      user: user.nameBytes,
       deadline: deadline.overflow ? .max : deadline.partialValue
     )
   }
@@ -45,11 +47,11 @@ package struct SimpleTokens: Equatable, Sendable {
     guard let found = tokens[key] else { return nil }
     assign(
       token,
-      to: String(decoding: found.user, as: UTF8.self),
+      to: String(nameBytes: found.user),
       now: now,
       ttl: rules.tokenTTL
     )
-    return String(decoding: found.user, as: UTF8.self)
+    return String(nameBytes: found.user)
   }
 
   /// Removes expired tokens; upstream does this every second.

@@ -14,7 +14,7 @@ package struct ClusterRules: Equatable, Sendable {
   package var learnerCountMax = 1
   /// How the row of a member changes when the member changes.
   package var memberRows = MemberRowPolicy.rewritten
-  /// Whether a learner stays a learner when its peer URLs change; not before etcd#21694.
+  /// Whether a learner stays a learner when its peer URLs change; since 3.5.31 and 3.6.12.
   package var updateKeepsLearner = true
 
   /// Creates the rules of the latest release.

@@ -6,6 +6,8 @@ package import EtcdMessages
 package struct Quota: Equatable, Sendable {
   /// Maximum size of the database in bytes; nil for no limit.
   package let byteCountMax: Int64?
+  /// Whether puts in nested transactions have a cost; since 3.5.33, 3.6.14 and 3.7.1.
+  package var countsNestedPuts = true
 
   /// Default maximum size, in bytes.
   package static let defaultByteCount: Int64 = 2 << 30
@@ -44,7 +46,7 @@ package struct Quota: Equatable, Sendable {
     Self.keyOverhead + put.key.count + put.value.count
   }
 
-  /// The cost of the more expensive branch, including nested transactions.
+  /// The cost of the more expensive branch.
   ///
   /// The decoder limits the depth of the recursion.
   private func cost(of txn: TxnRequest) -> Int {
@@ -57,7 +59,7 @@ package struct Quota: Equatable, Sendable {
     operations.reduce(0) { sum, operation in
       switch operation.request {
       case .put(let put): sum + cost(of: put)
-      case .txn(let txn): sum + cost(of: txn)
+      case .txn(let txn): countsNestedPuts ? sum + cost(of: txn) : sum
       case .range, .deleteRange, nil: sum
       }
     }

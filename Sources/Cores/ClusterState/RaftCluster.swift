@@ -9,7 +9,7 @@ package import SchemaFormat
 /// > in etcd.
 package struct RaftCluster: Equatable, Sendable {
   /// Rules of the emulated release.
-  package let rules: ClusterRules
+  package var rules: ClusterRules
   /// Members by ascending id.
   package private(set) var members: [MemberRecord] = []
   /// Ids of removed members, ascending; they cannot be used again.
@@ -137,7 +137,7 @@ extension RaftCluster {
   }
 
   /// Key of a member's row.
-  static func key(_ id: UInt64) -> [UInt8] { Array(hexadecimal(id).utf8) }
+  package static func key(_ id: UInt64) -> [UInt8] { Array(hexadecimal(id).utf8) }
 }
 
 /// A violated invariant of the cluster state.

@@ -93,8 +93,12 @@ extension V2LiveStore {
   /// > history can pass its previous node on to a new event in the same slot. Here the old state is
   /// > replaced completely.
   package mutating func recover(_ bytes: RawSpan) throws(V2RecoveryError) {
-    let json: JSONValue
-    do throws(JSONError) { json = try JSONValue(parsing: bytes) } catch { throw .json(error) }
+    try JSONValue.withDeepDocument(bytes) { document throws(V2RecoveryError) in
+      try recover(document.mapError(V2RecoveryError.json).get())
+    }
+  }
+
+  private mutating func recover(_ json: JSONValue) throws(V2RecoveryError) {
     let store: V2Store
     do throws(V2StoreError) { store = try V2Store(json: json) } catch { throw .store(error) }
     guard store.currentIndex <= UInt64(Int64.max) else { throw .index(store.currentIndex) }

@@ -48,7 +48,10 @@ extension Assay {
   public func forEachRecord(inLogAt path: String, _ body: (Record) -> Bool) throws(AssayError) {
     let damageCount = try AssayError.describing {
       let directory = try WALDirectory.find(fileSystem, at: path)
-      return try WALWalk(fileSystem, directory).forEach(progress: progress) { segment, step, window in
+      return try WALWalk(fileSystem, directory).forEach(progress: progress) {
+        segment,
+        step,
+        window in
         guard case .record(let found) = step else { return true }
         let record = LogRecord(found, in: window)
         return body(
@@ -77,7 +80,9 @@ extension Assay {
   /// - Throws: ``AssayError`` if there is no database, or after the last row if damage hid some.
   public func forEachRow(at path: String, _ body: (Row) -> Bool) throws(AssayError) {
     let damageCount = try AssayError.describing {
-      var rows = try RowStream(BoltBrowser(opening: path, acceptsOtherPrograms: false, in: fileSystem))
+      var rows = try RowStream(
+        BoltBrowser(opening: path, acceptsOtherPrograms: false, in: fileSystem)
+      )
       try rows.forEach(progress: progress) { row, bytes in
         body(
           Row(
@@ -95,7 +100,8 @@ extension Assay {
     try Self.requireWhole(path, "database", damageCount)
   }
 
-  private static func requireWhole(_ path: String, _ part: String, _ count: Int) throws(AssayError) {
+  private static func requireWhole(_ path: String, _ part: String, _ count: Int) throws(AssayError)
+  {
     guard count > 0 else { return }
     throw AssayError(description: "\(path): the \(part) is damaged in \(counted(count, "place"))")
   }

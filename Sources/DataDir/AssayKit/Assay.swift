@@ -10,14 +10,14 @@ internal import SystemIO
 ///
 /// Calls block until they are done, and use all cores. Only a ``PlannedRepair`` writes.
 public struct Assay: Sendable {
-  let fileSystem: any FileSystem
+  let fileSystem: any WritableFileSystem
   let progress: any ProgressSink
 
   /// Works on the disks of this machine.
   public init() { self.init(DiskFileSystem(), progress: SilentProgress()) }
 
   /// Works on a file system, and reports the number of bytes read.
-  package init(_ fileSystem: any FileSystem, progress: any ProgressSink) {
+  package init(_ fileSystem: any WritableFileSystem, progress: any ProgressSink) {
     self.fileSystem = fileSystem
     self.progress = progress
   }

@@ -20,7 +20,9 @@ extension PlannedRepair {
     case .refused(let refusal):
       return ["not repaired: \(refusal.reason)", "instead: \(advice(refusal))"]
     case .repair(let steps, let promise):
-      let told = steps.enumerated().flatMap { ["\($0 + 1). \($1.action)", "   because \($1.proof)"] }
+      let told = steps.enumerated().flatMap {
+        ["\($0 + 1). \($1.action)", "   because \($1.proof)"]
+      }
       return told + plan.losses.flatMap(\.lines) + ["result: \(promise.text)"]
     }
   }
@@ -89,7 +91,8 @@ extension DataLoss {
       "      " + (isOfKeys ? ObjectKey.title(of: key) ?? printable(key) : name(of: key))
     }
     let rest = keys.count - names.count
-    return ["LOSES \(how)\(text); \(countedGrouped(keys.count, isOfKeys ? "key" : "item")):"] + names
+    return ["LOSES \(how)\(text); \(countedGrouped(keys.count, isOfKeys ? "key" : "item")):"]
+      + names
       + (rest > 0 ? ["      and \(grouped(rest)) more, which -w json lists"] : [])
   }
 
@@ -101,10 +104,13 @@ extension DataLoss {
   private var text: String {
     switch subject {
     case .entries(let range): Loss.entries(range).text + " of the log"
-    case .entriesAfter(let index): "later writes: the end of the log is missing after entry \(index)"
+    case .entriesAfter(let index):
+      "later writes: the end of the log is missing after entry \(index)"
     case .revisions(let ranges, let count):
       "the changes of \(Self.text(ranges))"
-        + (count == 0 ? "" : ", which may have overwritten or deleted any of \(countedGrouped(count, "older key"))")
+        + (count == 0
+          ? ""
+          : ", which may have overwritten or deleted any of \(countedGrouped(count, "older key"))")
     case .unreadableRows(let ranges): "what damaged pages held of \(Self.text(ranges))"
     case .rows(let path): "rows that \(shown(path)) has"
     case .keptRows(let doubt): "rows \(doubt.text)"

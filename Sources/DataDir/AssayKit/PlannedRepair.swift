@@ -21,6 +21,7 @@ public struct PlannedRepair: Sendable {
 
   /// The plan.
   package let plan: RepairPlan
+  let fileSystem: any WritableFileSystem
   let progress: any ProgressSink
 
   /// What the plan has come to.
@@ -76,11 +77,15 @@ public struct PlannedRepair: Sendable {
     let repair = try repair(acceptsLoss: acceptsLoss)
     guard let layout = plan.report.parts?.layout, layout.kind == .dataDir,
       layout.wal?.path == layout.defaultLogPath
-    else { throw AssayError(description: "\(plan.path): only a data directory with its log in it is repaired in place") }
+    else {
+      throw AssayError(
+        description: "\(plan.path): only a data directory with its log in it is repaired in place"
+      )
+    }
     return try AssayError.describing {
       let snap = layout.snap.map { $0.path + "/.." } ?? plan.path
-      let disk = DiskFileSystem()
-      return try repair.replaceMember(room: try disk.availableByteCount(at: disk.exists(snap) ? snap : plan.path))
+      let room = try fileSystem.room(at: fileSystem.exists(snap) ? snap : plan.path)
+      return try repair.replaceMember(room: room ?? .max)
     }
   }
 
@@ -89,9 +94,11 @@ public struct PlannedRepair: Sendable {
       throw AssayError(description: "\(plan.path): there is no repair to carry out")
     }
     guard acceptsLoss || !losesData else {
-      throw AssayError(description: "\(plan.path): the repair loses data, and that was not accepted")
+      throw AssayError(
+        description: "\(plan.path): the repair loses data, and that was not accepted"
+      )
     }
-    return Repair(plan, on: DiskFileSystem(), runner: ThreadRunner(), progress: progress)
+    return Repair(plan, on: fileSystem, runner: ThreadRunner(), progress: progress)
   }
 }
 
@@ -109,7 +116,13 @@ extension Assay {
     using others: [String] = [],
     walDirectory: String? = nil
   ) throws(AssayError) -> PlannedRepair {
-    try planRepair(of: path, using: others, walDirectory: walDirectory, peerURLs: [], scope: .everything)
+    try planRepair(
+      of: path,
+      using: others,
+      walDirectory: walDirectory,
+      peerURLs: [],
+      scope: .everything
+    )
   }
 
   /// Does the same with new peer URLs, or for the log alone.
@@ -125,7 +138,7 @@ extension Assay {
       if let walDirectory { _ = try fileSystem.list(walDirectory) }
       let plan = try RepairPlanner(fileSystem, runner: ThreadRunner(), progress: progress)
         .plan(path, walDirectory: walDirectory, others: others, peerURLs: peerURLs, scope: scope)
-      return PlannedRepair(plan: plan, progress: progress)
+      return PlannedRepair(plan: plan, fileSystem: fileSystem, progress: progress)
     }
   }
 }

@@ -8,7 +8,7 @@ extension TargetReport {
   /// Whether the disk could not read a part of a file.
   package var hasUnreadableSectors: Bool { findings.contains { $0.problem == .unreadableSectors } }
 
-  /// D8: adds the sectors of this path's files that could not be read while it was verified.
+  /// D10: adds the sectors of this path's files that could not be read while it was verified.
   package mutating func addUnreadableSectors(of disk: SectorSkippingFileSystem) {
     let layout = parts?.layout
     let places = [layout?.database, layout?.wal, layout?.snap].compactMap { $0 }

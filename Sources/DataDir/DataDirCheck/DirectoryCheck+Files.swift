@@ -32,7 +32,33 @@ extension DirectoryCheck {
     }
     report.add([last.ownershipFinding, last.changeFinding(since: first)].compactMap { $0 })
     try addLocks(layout, &report)
+    if layout.kind == .dataDir { report.add(try fullDisks(layout)) }
     return report
+  }
+
+  /// D8: reports the first part whose disk has no room for what a server writes next.
+  ///
+  /// A server allocates the next segment at its start, in a temporary file that may be left over.
+  /// Bolt grows a database by up to 16 MiB at a time.
+  private func fullDisks(_ layout: DataDirLayout) throws(FileError) -> [Finding] {
+    for (part, wanted) in [(layout.wal, 64_000_000), (layout.snap, 16 << 20)] {
+      guard let part, try fileSystem.exists(part.path),
+        let room = try fileSystem.room(at: part.path), room < wanted
+      else { continue }
+      let spare = try fileSystem.list(part.path).filter { $0.name.hasSuffix(".tmp") }
+      guard
+        part.path != layout.wal?.path || !spare.contains(where: { $0.status.byteCount >= wanted })
+      else { continue }
+      return [
+        Finding(
+          .diskFull,
+          at: Place(file: part.name),
+          observed: "\(grouped(room)) free bytes",
+          expected: "at least \(grouped(wanted))"
+        )
+      ]
+    }
+    return []
   }
 
   /// D2: reports the process that has locked the database or the single segment.

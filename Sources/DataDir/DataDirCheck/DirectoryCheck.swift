@@ -71,6 +71,7 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     parts.rowSums = walk?.rowSums ?? []
     parts.wal = wal
     parts.snap = snap
+    if absent.log != nil { parts.isLogLinkBroken = try isListed(layout.wal?.path) }
     report.take(parts)
     report.add(absent, parts)
     return report
@@ -88,6 +89,11 @@ package struct DirectoryCheck<Runner: WorkRunner> {
       database = try DatabaseFile(try fileSystem.open(part.path), name: part.name)
     } catch .notFound {
       absent.database = part.name
+      return nil
+    }
+    guard database.byteCount > 0 || layout.kind != .dataDir else {
+      // A server treats an empty file as no file.
+      (absent.database, state) = (part.name, .empty)
       return nil
     }
     report.covered.byteCount += database.byteCount
@@ -143,6 +149,14 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     report.covered.byteCount += wal.byteCount
     report.covered.readByteCount += wal.byteCount
     return wal
+  }
+
+  /// Whether a path is in its folder, as a link is even if its target is missing.
+  private func isListed(_ path: String?) throws(FileError) -> Bool {
+    guard let path, let slash = path.lastIndex(of: "/") else { return false }
+    let (folder, name) = (String(path[..<slash]), path[slash...].dropFirst())
+    guard try fileSystem.exists(folder) else { return false }
+    return try fileSystem.list(folder).contains { $0.name == name }
   }
 
   private func checkSnapshots(

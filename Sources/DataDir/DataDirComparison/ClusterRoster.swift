@@ -62,7 +62,7 @@ extension ComparedMember {
     let start = parts.snap?.loaded
     guard let log, log.isWhole, log.firstIndex.map({ $0 - 1 <= start?.index ?? 0 }) ?? true
     else { return membershipOfDatabase }
-    var state = start.map { MembershipState($0) } ?? MembershipState()
+    var state = parts.initialMembership
     for entry in log.keptEntries where entry.index > start?.index ?? 0 {
       if entry.index <= committedIndex { _ = state.apply(entry.payload) }
     }

@@ -35,9 +35,15 @@ package final class StagedOutput: Sendable {
     let target = target.trimmingSlashes
     if try fileSystem.exists(target) { throw .alreadyExists(path: target) }
     for source in sources.map(\.trimmingSlashes) {
-      let (inner, outer) = (try fileSystem.realPath(target.parentDirectory), try fileSystem.realPath(source))
+      let (inner, outer) = (
+        try fileSystem.realPath(target.parentDirectory), try fileSystem.realPath(source)
+      )
       guard (inner + "/").hasPrefix(outer + "/") else { continue }
-      throw .failed(path: target, operation: "create", reason: "lies inside \(source), which is only read")
+      throw .failed(
+        path: target,
+        operation: "create",
+        reason: "lies inside \(source), which is only read"
+      )
     }
     let folder: String
     (folder, lock) = try Self.claimFolder(for: target, on: fileSystem)
@@ -56,7 +62,8 @@ package final class StagedOutput: Sendable {
 
   deinit {
     // If this fails, the next run removes the folder.
-    _ = Result { () throws(FileError) in try Self.removeFolder(path.parentDirectory, on: fileSystem) }
+    _ = Result { () throws(FileError) in try Self.removeFolder(path.parentDirectory, on: fileSystem)
+    }
     lock.unlock()
   }
 
@@ -126,14 +133,18 @@ package final class StagedOutput: Sendable {
   }
 
   /// Removes the output, then the lock, then the folder; it follows no symbolic link.
-  private static func removeFolder(_ folder: String, on fileSystem: any WritableFileSystem) throws(FileError) {
+  private static func removeFolder(_ folder: String, on fileSystem: any WritableFileSystem)
+    throws(FileError)
+  {
     func remove(_ path: String, depth: Int) throws(FileError) {
       do throws(FileError) {
         try fileSystem.remove(path)
       } catch {
         if case .notFound = error { return }
         guard depth > 0 else { throw error }
-        for entry in try fileSystem.list(path) { try remove(path + "/" + entry.name, depth: depth - 1) }
+        for entry in try fileSystem.list(path) {
+          try remove(path + "/" + entry.name, depth: depth - 1)
+        }
         try fileSystem.remove(path)
       }
     }

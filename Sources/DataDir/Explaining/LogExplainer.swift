@@ -12,6 +12,8 @@ package struct LogExplainer {
   /// Greatest length of a line in bytes; longer lines are read as several.
   package static let lineByteCountMax = 64 << 10
 
+  /// Beginning of a panic.
+  private static let panic = Array("panic: ".utf8)
   /// Beginning of a panic that occurred while another one was handled.
   private static let innerPanic = Array("\tpanic: ".utf8)
 
@@ -91,6 +93,8 @@ package struct LogExplainer {
       // Lines of a stack trace have no level, except for panics in it. A line with a level belongs
       // to the log of the next start.
       let isTrace = level == nil || bytes[line].firstRange(of: Self.innerPanic) != nil
+      // The line of the logger has the cause; the panic that follows has only its message.
+      if repeatsLastWords(bytes[line]) { return }
       if isTrace, lastWords.count + line.count < Self.lineByteCountMax {
         lastWords.append(UInt8(ascii: "\n"))
         lastWords += bytes[line]
@@ -104,6 +108,16 @@ package struct LogExplainer {
     } else {
       judge(bytes, line, level, number: lineCount)
     }
+  }
+
+  /// Whether a line is the panic with which the logger ends the program after its own line.
+  private func repeatsLastWords(_ line: ArraySlice<UInt8>) -> Bool {
+    guard lineCount == lastWordsLine + 1, let panic = line.firstRange(of: Self.panic) else {
+      return false
+    }
+    let message = line[panic.upperBound...].prefix { $0 != UInt8(ascii: "\\") && $0 >= 0x20 }
+    return !message.isEmpty && lastWords.firstRange(of: Self.panic + message) == nil
+      && lastWords.firstRange(of: message) != nil
   }
 
   private mutating func endLastWords() {

@@ -60,10 +60,12 @@ struct BucketAudit {
     if isRefuted || own.isDamaged && backend.pairs(bucket).isEmpty { return false }
     switch bucket {
     // 3.4 changes leases without moving the consistent index.
-    case .lease: return index == result.consistentIndex && (backend.term != nil || index == result.lastIndex)
+    case .lease:
+      return index == result.consistentIndex && (backend.term != nil || index == result.lastIndex)
     // Up to 3.5 nothing reads this bucket.
     case .members where !backend.isAuthoritative: return false
-    case _: return index <= result.consistentIndex && parts.wal?.keptEntries.last?.index ?? 0 <= index
+    case _:
+      return index <= result.consistentIndex && parts.wal?.keptEntries.last?.index ?? 0 <= index
     }
   }
 

@@ -80,7 +80,8 @@ package struct DataLoss: Equatable, Sendable {
   private var size: Double {
     switch subject {
     case .entries(let range): Double(range.upperBound - range.lowerBound) + 1
-    case .revisions(let ranges, _): ranges.reduce(0) { $0 + Double($1.upperBound - $1.lowerBound) + 1 }
+    case .revisions(let ranges, _):
+      ranges.reduce(0) { $0 + Double($1.upperBound - $1.lowerBound) + 1 }
     case .database: .infinity
     case .entriesAfter, .unreadableRows, .rows, .keptRows, .bucket, .passwords, .v2Keys:
       Double(max(keys.count, 1))

@@ -12,7 +12,8 @@ extension LossAudit {
   func entryLosses(of result: RepairResult) throws -> [DataLoss] {
     var losses = lostV2Keys(in: result)
     let reached = max(result.lastIndex, result.isAlone ? 0 : indexOfPeers)
-    let marks = own.marks(isAlone: result.isAlone)
+    let marks =
+      own.marks(isAlone: result.isAlone)
       + (result.isAlone ? others.flatMap { $0.marks(isAlone: false) } : [])
     let known = max(marks.filter { $0 < WALReport.indexBound }.max() ?? 0, reached)
     if known > reached {

@@ -12,7 +12,10 @@ extension ResultComparison {
     var losses: [DataLoss] = []
     let holes = holes
     if let last = holes.last {
-      let subject = DataLoss.Subject.revisions(holes, olderKeyCount: keyCount(upTo: last.upperBound))
+      let subject = DataLoss.Subject.revisions(
+        holes,
+        olderKeyCount: keyCount(upTo: last.upperBound)
+      )
       losses.append(DataLoss(.lost, subject, keys: try keys(in: holes, writes)))
     }
     var open = unreadable[0].map { max($0.lowerBound, 2)...max($0.upperBound, 2) }

@@ -9,14 +9,14 @@ package import SchemaFormat
 /// A database that is made anew by applying the log of its member.
 ///
 /// It begins empty, or with a database that the member received as a snapshot, and gets the rows that
-/// the server wrote, by the rules of the release that fits the old database best.
+/// the server wrote, with the outcomes that fit the old database best.
 ///
 /// The log is applied twice. The first replay writes nothing, and tells what the database will hold.
 /// The second one gives the bytes of the rows, which another thread writes. Rows that a later entry
 /// compacts are never written.
 package struct DatabaseRebuild: Sendable {
   private let context: ReplayContext
-  private let candidate: ReplayContext.Candidate
+  private let assumptions: Assumptions
   /// What the database will hold; compared with what can be read of the old one.
   package let report: ReplayReport
   /// The rows that it will have in all buckets but `key`.
@@ -31,17 +31,10 @@ package struct DatabaseRebuild: Sendable {
     var context = replay.context
     context.verified = nil
     self.context = context
-    candidate = replay.candidate
+    assumptions = replay.assumptions
     report = replay.report
     remainingRows = replay.remainingRows()
-    var buckets = try replay.smallBuckets()
-    for (place, user) in buckets[.authUsers, default: []].enumerated() {
-      guard let old = context.stored?.buckets[.authUsers]?.first(where: { $0.key == user.key }),
-        BucketProof.differsInHashAlone(old.value, user.value)
-      else { continue }
-      buckets[.authUsers]?[place] = old
-    }
-    smallBuckets = buckets
+    smallBuckets = try replay.smallBuckets()
   }
 
   /// Rebuilds the database from a replay that has ended with the old database's last entry.
@@ -79,7 +72,9 @@ package struct DatabaseRebuild: Sendable {
     try replay { part in
       guard case .rows(let rows) = part else { return false }
       do throws(RevisionKeyError) {
-        try rows.visit { key, value throws(RevisionKeyError) in body(try RevisionKey(parsing: key), value) }
+        try rows.visit { key, value throws(RevisionKeyError) in
+          body(try RevisionKey(parsing: key), value)
+        }
       } catch {
         failure = error
       }
@@ -147,10 +142,8 @@ package struct DatabaseRebuild: Sendable {
 
   /// Applies the log, and hands on the parts of the database until `send` returns false.
   private func replay(to send: (RebuiltFile.Part) -> Bool) throws {
-    let run = try ReplayRun(context, candidate)
+    let run = try ReplayRun(context, assumptions)
     guard try run.copy(remainingRows, through: lastIndex, to: { send(.rows($0)) }) else { return }
-    var buckets = try run.smallBuckets()
-    if candidate.rules.hashesAtApply { buckets[.authUsers] = smallBuckets[.authUsers] }
-    _ = send(.smallBuckets(buckets))
+    _ = send(.smallBuckets(try run.smallBuckets()))
   }
 }

@@ -80,6 +80,7 @@ extension ReplayReport {
     guard rows.unproven > 0 else { return nil }
     let what = rows.unproven == 1 ? "1 row matches" : "\(grouped(rows.unproven)) rows match"
     let text = "whether \(what) the entries of the log: "
+    if let untraced { return text + untraced.text + " (C2)" }
     if endsBeforeDatabase {
       return text + "the log's valid entries end with \(lastIndex), at revision \(revision) (C2)"
     }
@@ -105,6 +106,24 @@ extension ReplayReport {
           at: Place(file: file, bucket: EtcdBucket.meta.rawValue, index: staleIndex),
           observed: "consistent index \(staleIndex), and all rows up to entry \(provenIndex)",
           expected: "consistent index \(provenIndex)"
+        )
+      )
+    }
+    found += refusedWrites.map { index in
+      Finding(
+        .refusedWriteApplied,
+        at: Place(file: file, bucket: EtcdBucket.key.rawValue, index: index),
+        observed: "the writes of a transaction that is refused for one of its ranges",
+        expected: "no row"
+      )
+    }
+    if let untraced {
+      found.append(
+        Finding(
+          .outcomesUnknown,
+          at: Place(file: file, bucket: EtcdBucket.key.rawValue, index: untraced.firstIndex),
+          observed: untraced.text,
+          expected: "outcomes that lead to the revision of the database"
         )
       )
     }

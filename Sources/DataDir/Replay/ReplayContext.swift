@@ -9,7 +9,7 @@ internal import ProtoWire
 internal import SchemaFormat
 internal import StoreV2
 
-/// Everything that stays the same when a replay is repeated under other rules.
+/// Everything that stays the same when a replay is repeated under other assumptions.
 struct ReplayContext {
   let path: String
   let log: EntryLog
@@ -27,8 +27,8 @@ struct ReplayContext {
   let runner: any WorkRunner
   let progress: any ProgressSink
 
-  /// The rules that fit the database, if an earlier replay has found them.
-  var knownCandidate: Candidate?
+  /// The assumptions that fit the database, if an earlier replay has found them.
+  var knownAssumptions: Assumptions?
 
   /// Whether differences are reported with the contents of the rows, which takes another replay.
   var showsContents = true
@@ -36,84 +36,53 @@ struct ReplayContext {
   /// Whether entries after the database's consistent index are left out.
   var endsWithDatabase: Bool { verified != nil }
 
-  /// The rules of a release, and settings that the servers may have had.
-  struct Candidate {
-    /// The rules.
-    var rules: ApplyRules
-    /// Least TTL of a lease in seconds, which depends on the election timeout; nil for the default.
-    var minTTL: Int64?
+  /// The most common release that writes such a database.
+  var rules: ApplyRules { .common(minor: isOld ? 4 : stored?.schema?.minor ?? 5) }
 
-    init(_ patch: Int, _ minor: Int) {
-      rules = ApplyRules(SemanticVersion(major: 3, minor: minor, patch: patch))
-    }
-  }
-
-  /// Applies the log under the rules of one release after the other, until the rows match.
+  /// Applies the log with other outcomes of the entries in doubt, until the rows match.
   ///
   /// - Returns: The replay with the fewest differences; their contents are not in its report.
-  func replayByBestRules() throws -> FinishedReplay {
-    var best: FinishedReplay?
-    for candidate in candidates {
+  func replayFollowingDatabase() throws -> FinishedReplay {
+    var best = try replay(knownAssumptions ?? Assumptions())
+    guard knownAssumptions == nil else { return best }
+    var search = OutcomeSearch(
+      entryCount: best.run?.entryCount ?? 0,
+      byteCount: best.run?.byteCount ?? 0
+    )
+    search.add(best.assumptions, best.report)
+    while best.report.mayHaveOtherOutcomes, let assumptions = search.next(after: best.report) {
       // Two replays at the same time would need too much memory.
-      try best?.giveUpRun()
-      let run = try ReplayRun(self, candidate)
-      let report = try run.run()
-      if best.map({ report.fitsBetter(than: $0.report) }) ?? true {
-        best = FinishedReplay(self, candidate, report, run)
-      }
-      if !report.mayBeOtherRules { break }
+      if best.run != nil { try best.giveUpRun() }
+      let other = try replay(assumptions)
+      search.add(assumptions, other.report)
+      if other.report.fitsBetter(than: best.report) { best = other }
     }
-    guard let best else { throw ReplayError.noLog(path: path) }
+    if search.isCutShort, best.report.drift != 0, let first = best.report.decisions.first?.doubt,
+      first.revision < best.report.mismatches.first?.at.revision.main ?? .max
+    {
+      let count = best.report.decisions.count
+      best.report.untraced = UntracedRevisions(doubtCount: count, firstIndex: first.index)
+    }
     return best
   }
 
-  /// The rules to try, those of the most common releases first.
-  ///
-  /// > Source: formats.md §6.1, §7.2: the patch releases in which rows came to be kept differently.
-  var candidates: [Candidate] {
-    if let knownCandidate { return [knownCandidate] }
-    let minor = isOld ? 4 : stored?.schema?.minor ?? 5
-    var candidates: [Candidate]
-    switch minor {
-    case ...4: candidates = [Candidate(23, 4), Candidate(45, 4)]
-    case 5:
-      // Members that 3.4 wrote, or wrote before an upgrade.
-      var upgraded = Candidate(1, 5)
-      upgraded.rules.memberRows = .rewritten
-      candidates = [Candidate(1, 5), upgraded, Candidate(18, 5), Candidate(33, 5)]
-    default: candidates = [Candidate(0, minor)]
-    }
-    if stored?.buckets[.authUsers]?.isEmpty == false {
-      // These patch releases refuse transactions that earlier ones allowed; see `ApplyRules.auth`.
-      let patches = [4: [42], 5: [28], 6: [9, 11]][minor] ?? []
-      candidates += patches.map { Candidate($0, minor) }
-    }
-    if let shortest = leases.map(\.ttl).min(), shortest > 2, var slow = candidates.first {
-      slow.minTTL = shortest
-      candidates.append(slow)
-    }
-    return candidates
+  /// Applies the log once.
+  func replay(_ assumptions: Assumptions) throws -> FinishedReplay {
+    let run = try ReplayRun(self, assumptions)
+    return FinishedReplay(self, assumptions, try run.run(), run)
   }
 
-  /// Returns the options of the state machine that applies the entries.
-  func options(_ candidate: Candidate) -> ApplyOptions {
+  /// The options of the state machine that applies the entries.
+  var options: ApplyOptions {
     var options = ApplyOptions()
-    options.rules = candidate.rules
+    options.rules = rules
     options.memberID = survey.metadata?.nodeID ?? 0
     options.snapshot = snapshot
-    options.persistsCheckpoints = hasCheckpoints
-    if let minTTL = candidate.minTTL { options.lease.minTTL = minTTL }
+    let leases = stored?.leases ?? []
+    options.persistsCheckpoints = leases.contains { $0.remainingTTL > 0 }
+    // A longer least TTL is allowed for when the rows are compared.
+    if leases.contains(where: { $0.ttl == 1 }) { options.lease.minTTL = 1 }
     return options
-  }
-
-  /// Whether the servers wrote lease checkpoints, which some lease of the database then has.
-  var hasCheckpoints: Bool { leases.contains { $0.remainingTTL > 0 } }
-
-  /// The readable leases of the database.
-  private var leases: [Lease] {
-    (stored?.buckets[.lease] ?? []).compactMap { row in
-      do throws(ProtoError) { return try Lease(decoding: row.value.rawSpan) } catch { return nil }
-    }
   }
 
   /// Whether 3.4 wrote the directory, in cases where the schema does not show it.

@@ -4,89 +4,17 @@ internal import BoltStore
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
-package import Environment
+internal import Environment
 internal import EtcdMessages
 internal import LeaseCore
 internal import SchemaFormat
 
-/// A replay that has ended, and can proceed.
+/// One replay under one set of assumptions.
 ///
-/// A repair that writes the database anew from the log first has to know what the log leads to. If
-/// the directory was verified before, that replay already tells most of it.
-package struct FinishedReplay {
-  private(set) var context: ReplayContext
-  /// The rules that were applied.
-  let candidate: ReplayContext.Candidate
-  /// What the replay found.
-  var report: ReplayReport
-  /// The replay; nil if it was given up to free memory.
-  private(set) var run: ReplayRun?
-  private var lastBuckets: [EtcdBucket: [StoredRow]] = [:]
-  private var lastRows: RemainingRows?
-
-  init(
-    _ context: ReplayContext,
-    _ candidate: ReplayContext.Candidate,
-    _ report: ReplayReport,
-    _ run: ReplayRun
-  ) {
-    self.context = context
-    self.candidate = candidate
-    self.report = report
-    self.run = run
-  }
-
-  /// Frees most of the memory; the replay cannot proceed then.
-  package mutating func giveUpRun() throws {
-    lastBuckets = try smallBuckets()
-    if !context.endsWithDatabase { lastRows = remainingRows() }
-    run = nil
-    context.verified?.rowSums = []
-  }
-
-  /// Returns whether another state of the database has a row with the same wrong contents.
-  ///
-  /// A row never changes once it is written, so that state differs from the log, too.
-  ///
-  /// - Parameters:
-  ///   - other: A file with the other state.
-  ///   - path: Its path, for errors.
-  /// - Returns: Whether it has such a row; false if it cannot be read as a database.
-  /// - Throws: `FileError` if a file cannot be read.
-  package func hasSameDamage(as other: any ReadableFile, path: String) throws -> Bool {
-    let changed = report.mismatches.filter { $0.kind == .changed }
-    guard let stored = context.stored, !changed.isEmpty else { return false }
-    do {
-      let other = try StoredDatabase(other, path: path, name: stored.name)
-      return try changed.contains { try stored.value(of: $0.at) == other.value(of: $0.at) }
-    } catch is BoltBrowserError {
-      return false
-    }
-  }
-
-  /// Returns the rows of all buckets but `key`, as of the last entry.
-  func smallBuckets() throws -> [EtcdBucket: [StoredRow]] {
-    try run?.smallBuckets() ?? lastBuckets
-  }
-
-  /// Returns which rows of bucket `key` are left after the last entry.
-  ///
-  /// - Precondition: If the replay was part of a check, it was not given up.
-  func remainingRows() -> RemainingRows {
-    guard let rows = run?.remainingRows() ?? lastRows else {
-      preconditionFailure("the replay of the check of \(context.path) was given up")
-    }
-    return rows
-  }
-}
-
-/// One replay under one set of rules.
-///
-/// Compactions are carried out at once, except one that the database has begun and not finished:
-/// its rows stay until they were compared with the database.
+/// A compaction that the database has begun and not finished waits until the rows were compared.
 final class ReplayRun {
   private let context: ReplayContext
-  private let rules: ApplyRules
+  private let arbiter: DatabaseArbiter
   private let machine: StateMachine
   private let rows: ReplayedRows
   private let files = InMemoryFileSystem()
@@ -94,16 +22,18 @@ final class ReplayRun {
   private var proof: DatabaseProof?
   /// The segment that was read last; a replay that proceeds goes on there.
   private var segmentStart = EntryLog.SegmentStart()
-  /// Whether an entry could not be applied.
-  private var isStopped = false
+  /// Number of entries so far.
+  private(set) var entryCount = 0
+  /// Number of bytes in these entries.
+  private(set) var byteCount = 0
   /// Whether to stop when the database's last entry was applied, and the rows were compared.
   private var endsWithDatabase: Bool
 
-  /// Prepares a replay.
-  init(_ context: ReplayContext, _ candidate: ReplayContext.Candidate) throws {
+  /// Prepares a replay, which `compares` the database if it begins with the first entry.
+  init(_ context: ReplayContext, _ assumptions: Assumptions, compares: Bool = true) throws {
     self.context = context
     endsWithDatabase = context.endsWithDatabase
-    rules = candidate.rules
+    arbiter = DatabaseArbiter(assumptions, following: context.stored)
     var firstIndex: UInt64 = 1
     var base: StoredDatabase?
     if case .database(let file, let index) = context.base {
@@ -123,15 +53,20 @@ final class ReplayRun {
     rows = ReplayedRows(context.log, base: base)
     report = ReplayReport(path: context.path, firstIndex: firstIndex)
     do throws(ApplyError) {
-      var options = context.options(candidate)
+      var options = context.options
       // The database has only the small buckets. With a server's map it would start at 16 MiB.
       options.backend.storage.initialMapByteCount = 0
-      machine = try StateMachine(in: files, path: "db", options, storage: rows)
+      machine = try StateMachine(in: files, path: "db", options, storage: rows, arbiter: arbiter)
     } catch {
       throw ReplayError.failed(path: context.path, index: firstIndex &- 1, error)
     }
-    if let stored = context.stored, context.base == .nothing {
-      proof = DatabaseProof(stored, rules) { try context.rowSums(of: stored) }
+    if let stored = context.stored {
+      rows.keepsTombstones = { [unowned machine] tombstones in
+        machine.mayDropTombstones ? stored.keeps(tombstones) : true
+      }
+    }
+    if compares, let stored = context.stored, context.base == .nothing {
+      proof = DatabaseProof(stored, machine.rules) { try context.rowSums(of: stored) }
     }
   }
 
@@ -139,7 +74,7 @@ final class ReplayRun {
   func run() throws -> ReplayReport {
     report.commit = context.survey.commit
     report.base = context.base.text
-    report.rules = "etcd \(rules.version.majorMinor)"
+    report.rules = "etcd \(machine.rules.version.majorMinor)"
     try proof?.reach(machine, rows, 0)
     try applyEntries(after: baseIndex, through: context.lastIndex) { entry, data, place in
       try self.apply(entry, data, at: place)
@@ -155,8 +90,7 @@ final class ReplayRun {
   /// - Throws: ``ReplayError`` or `FileError`.
   func proceed(through last: UInt64) throws -> ReplayReport {
     endsWithDatabase = false
-    if report.lastIndex < last, !isStopped {
-      try machine.finishCompactions()
+    if report.lastIndex < last, !report.isStopped {
       try applyEntries(after: report.lastIndex, through: last) { entry, data, place in
         try self.apply(entry, data, at: place)
       }
@@ -166,9 +100,23 @@ final class ReplayRun {
   }
 
   /// Returns the rows of all buckets but `key`, as of the last entry.
+  ///
+  /// A row that means the same as that of the database has the database's bytes. So a password that
+  /// a member of 3.4 has hashed itself is kept.
   func smallBuckets() throws -> [EtcdBucket: [StoredRow]] {
     try machine.commit()
-    return try StoredDatabase(try files.open("db"), path: "db", name: "db").buckets
+    var buckets = try StoredDatabase(try files.open("db"), path: "db", name: "db").buckets
+    guard let stored = context.stored else { return buckets }
+    let meaning = RowMeaning(of: stored, hasRestarted: machine.hasRestarted)
+    for bucket in BucketProof.buckets {
+      buckets[bucket] = buckets[bucket]?.map { row in
+        guard let old = stored.value(row.key, in: bucket),
+          meaning.match(old, row.value, in: bucket) != .different
+        else { return row }
+        return StoredRow(row.key, old)
+      }
+    }
+    return buckets
   }
 
   /// Returns which rows of bucket `key` are left after the last entry.
@@ -195,17 +143,16 @@ final class ReplayRun {
     rows.select(remaining)
     try rows.copyBase(while: sendIfFull)
     guard wantsMore else { return false }
-    // The first database may be in the middle of a compaction.
-    try machine.finishCompactions()
     try applyEntries(after: baseIndex, through: last) { entry, data, _ in
       do throws(ApplyError) {
         _ = try machine.apply(entry, data, isAnswered: false)
-        try machine.finishCompactions()
+        if rows.hasGrown { try machine.finishCompactions() }
       } catch {
         throw ReplayError.failed(path: context.path, index: entry.index, error)
       }
       return sendIfFull()
     }
+    try machine.finishCompactions()
     return wantsMore && send(rows.takeCopies())
   }
 
@@ -219,6 +166,7 @@ final class ReplayRun {
     rows.wanted = wanted
     try applyEntries(after: baseIndex, through: last) { entry, data, _ in
       _ = try machine.apply(entry, data, isAnswered: false)
+      if rows.hasGrown { try machine.finishCompactions() }
       return true
     }
     return rows.originals
@@ -260,13 +208,16 @@ final class ReplayRun {
 
   /// Applies an entry; returns false if the replay ends with it.
   private func apply(_ entry: EntryView, _ data: RawSpan, at place: EntryPlace) throws -> Bool {
+    let revision = machine.revision
+    entryCount &+= 1
+    byteCount &+= data.byteCount
     do throws(ApplyError) {
       _ = try machine.apply(entry, data, isAnswered: false)
     } catch .undecodable(let reason) {
       report.faults.append(
         "\(context.log.text(place)): entry \(entry.index) cannot be applied: \(reason)"
       )
-      isStopped = true
+      report.isStopped = true
       return false
     } catch {
       throw ReplayError.failed(path: context.path, index: entry.index, error)
@@ -274,8 +225,13 @@ final class ReplayRun {
     guard entry.index >= report.firstIndex else { return true }
     report.lastIndex = entry.index
     report.term = entry.term
+    if let last = arbiter.decisions.last, last.doubt.index == entry.index,
+      last.doubt.kind.isDroppedRange, machine.revision > revision
+    {
+      report.refusedWrites.append(entry.index)
+    }
     try proof?.reach(machine, rows, entry.index, term: entry.term)
-    if proof?.wantsCompaction(of: machine) ?? true { try machine.finishCompactions() }
+    if rows.hasGrown { try machine.finishCompactions(through: proof?.compactionLimit ?? .max) }
     return !endsWithDatabase || proof?.isFinished(machine) != true
   }
 
@@ -284,8 +240,10 @@ final class ReplayRun {
     try proof?.finish(machine, rows, lastIndex: report.lastIndex)
     try reportState()
     addFaults()
+    report.decisions = arbiter.decisions
     guard let proof else { return }
     report.provenIndex = proof.index
+    report.refusedWrites.removeAll { $0 > proof.index ?? 0 }
     report.endsBeforeDatabase = proof.isAtEnd
     report.rows = proof.rows
     report.mismatches = proof.rowProof?.mismatches ?? []

@@ -30,9 +30,8 @@ package struct Replayer {
 
   /// Replays the log of a directory.
   ///
-  /// The directory does not say which patch release wrote the database, and some releases keep
-  /// other rows than others. If rows differ under the rules of one release, the next is tried; the
-  /// report is that of the rules with the fewest differences.
+  /// The directory does not say which patch releases wrote the database, or with which flags. Where
+  /// that decides the outcome of an entry, the replay follows the database: see `OutcomeSearch`.
   ///
   /// - Parameters:
   ///   - path: A data directory, its `member`, or its log.
@@ -102,11 +101,18 @@ package struct Replayer {
     if case .database = base, let database = stored.database {
       return (try context.replayLater(than: database), nil)
     }
-    var replay = try context.replayByBestRules()
+    var replay = try context.replayFollowingDatabase()
+    if let untraced = replay.report.untraced, let database = stored.database {
+      // No difference from this replay is a proof, but a row that no entry writes still is.
+      try replay.giveUpRun()
+      var report = try context.replayLater(than: database)
+      report.untraced = untraced
+      return (report, nil)
+    }
     var report = replay.report
     // The contents take another replay; two at the same time would need too much memory.
     if showsContents { try replay.giveUpRun() }
-    report.differences = try context.differences(of: report, replay.candidate)
+    report.differences = try context.differences(of: report, replay.assumptions)
     if let fault = stored.fault { report.faults.append(fault) }
     return (report, replay)
   }
@@ -114,7 +120,8 @@ package struct Replayer {
   /// Prepares to make the database of a directory anew from its log.
   ///
   /// The log is applied once, to tell what the new database will hold, unless the check of the
-  /// directory has done that already. If that replay was given up, it still tells the rules.
+  /// directory has done that already. If that replay was given up, it still tells the outcomes
+  /// of the entries in doubt.
   ///
   /// - Parameters:
   ///   - layout: The parts of the directory; its database may be damaged or missing.
@@ -129,7 +136,11 @@ package struct Replayer {
     path: String,
     continuing replay: FinishedReplay? = nil
   ) throws -> DatabaseRebuild {
-    if let replay, let rebuild = try DatabaseRebuild(continuing: replay) { return rebuild }
+    if let replay, replay.report.refusedWrites.isEmpty,
+      let rebuild = try DatabaseRebuild(continuing: replay)
+    {
+      return rebuild
+    }
     let directory = try logDirectory(layout, path: path)
     guard EntryPlace.canHold(directory) else { throw ReplayError.logTooLarge(path: directory.path) }
     let log = EntryLog(directory, in: files)
@@ -151,8 +162,14 @@ package struct Replayer {
       runner: runner,
       progress: progress
     )
-    context.knownCandidate = replay?.candidate
-    return try DatabaseRebuild(try context.replayByBestRules())
+    context.knownAssumptions = replay?.assumptions.withoutDroppedRanges
+    var found = try context.replayFollowingDatabase()
+    if !found.report.refusedWrites.isEmpty {
+      // The client was told that these transactions have failed.
+      try found.giveUpRun()
+      found = try context.replay(found.assumptions.withoutDroppedRanges)
+    }
+    return try DatabaseRebuild(found)
   }
 
   private func logDirectory(_ layout: DataDirLayout, path: String) throws -> WALDirectory {

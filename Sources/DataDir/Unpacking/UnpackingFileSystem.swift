@@ -60,11 +60,6 @@ package final class UnpackingFileSystem: Sendable {
   /// Whether a path is, or lies in, what ``unpack(_:progress:)`` has read.
   package func isUnpacked(_ path: String) -> Bool { mount(of: path) != nil }
 
-  /// Returns how many bytes this user can still write to the disk that has a path.
-  package func availableByteCount(at path: String) throws(FileError) -> Int {
-    try writable(path).availableByteCount(at: path)
-  }
-
   private func stored(_ path: String, _ unpacker: Unpacker) throws(UnpackError) -> any ReadableFile
   {
     let input = try UnpackError.wrapping { () throws(FileError) in try SequentialInput(path) }
@@ -165,6 +160,18 @@ extension UnpackingFileSystem: WritableFileSystem {
 
   package func lockHolders(of path: String) throws(FileError) -> [LockHolder] {
     isUnpacked(path) ? [] : try disk.lockHolders(of: path)
+  }
+
+  package func room(at path: String) throws(FileError) -> Int? {
+    isUnpacked(path) ? nil : try disk.room(at: path)
+  }
+
+  package func realPath(_ path: String) throws(FileError) -> String {
+    isUnpacked(path) ? path : try disk.realPath(path)
+  }
+
+  package func createLink(_ path: String, to target: String) throws(FileError) {
+    try writable(path).createLink(path, to: target)
   }
 
   package func lock(_ path: String, _ mode: LockMode) throws(FileError) -> any FileLock {

@@ -1,3 +1,4 @@
+internal import AuthCore
 internal import ClusterState
 internal import EtcdMessages
 
@@ -7,7 +8,7 @@ internal import EtcdMessages
 ///
 /// > Source: wire.md §8, §10; `server/etcdserver/apply`, `uberApplier`, and `apply.go` before 3.6,
 /// > in etcd.
-struct ApplierChain: Equatable {
+struct ApplierChain: Hashable {
   /// Whether the CORRUPT alarm is active, which blocks requests about keys and leases.
   var isCorrupt = false
   /// Whether the NOSPACE alarm is active, which blocks puts and lease grants.
@@ -29,8 +30,8 @@ struct ApplierChain: Equatable {
   /// Up to 3.5, raising an alarm replaces the whole chain with that alarm's applier. Disarming the
   /// last alarm of one type restores the default chain, even if another alarm is active. Only a
   /// restart builds the chain from all active alarms.
-  mutating func alarmsChanged(from before: AlarmStore, to alarms: AlarmStore, _ rules: ApplyRules) {
-    guard rules.alarmsReplaceAppliers else {
+  mutating func alarmsChanged(from before: AlarmStore, to alarms: AlarmStore, replaces: Bool) {
+    guard replaces else {
       self = ApplierChain(alarms)
       return
     }
@@ -49,7 +50,8 @@ struct ApplierChain: Equatable {
 
   /// Throws if an active alarm blocks the request.
   func refuse(
-    _ request: InternalRaftRequest.Request
+    _ request: InternalRaftRequest.Request,
+    countsNestedPuts: Bool
   ) throws(ApplyRefusal) {
     switch request {
     case .put, .leaseGrant:
@@ -57,7 +59,7 @@ struct ApplierChain: Equatable {
       if hasNoSpaceAlarm { throw .noSpace }
     case .txn(let txn):
       if isCorrupt { throw .corrupt }
-      if hasNoSpaceAlarm, !txn.putsNothing { throw .noSpace }
+      if hasNoSpaceAlarm, txn.hasPut(nested: countsNestedPuts) { throw .noSpace }
     case .deleteRange:
       if isCorrupt { throw .corrupt }
     case .range, .compaction, .leaseRevoke:
@@ -73,15 +75,30 @@ struct ApplierChain: Equatable {
 }
 
 extension TxnRequest {
-  /// Whether no branch contains a put, including nested transactions, whose depth the decoder
-  /// limits.
-  fileprivate var putsNothing: Bool {
-    (success + failure).allSatisfy { operation in
+  /// Whether a branch contains a put; the decoder limits the depth of nested transactions.
+  fileprivate func hasPut(nested: Bool) -> Bool {
+    (success + failure).contains { operation in
       switch operation.request {
-      case .put: false
-      case .txn(let txn): txn.putsNothing
-      case .range, .deleteRange, nil: true
+      case .put: true
+      case .txn(let txn): nested && txn.hasPut(nested: true)
+      case .range, .deleteRange, nil: false
       }
     }
+  }
+}
+
+/// All that decides whether a request gets to the backend, besides the state.
+struct Admission: Hashable {
+  /// The appliers that are in place.
+  var chain: ApplierChain
+  /// Rules of the auth applier.
+  var auth: AuthRules
+  /// Whether the NOSPACE alarm blocks puts in nested transactions.
+  var countsNestedPuts: Bool
+
+  init(_ chain: ApplierChain, _ auth: AuthRules, countsNestedPuts: Bool) {
+    self.chain = chain
+    self.auth = auth
+    self.countsNestedPuts = countsNestedPuts
   }
 }

@@ -14,8 +14,6 @@ package struct ApplyRules: Hashable, Sendable {
   package let version: SemanticVersion
   /// Rules of the key space.
   package let store: StoreRules
-  /// Overrides what happens to a member's row when the member changes; nil to follow the version.
-  package var memberRows: MemberRowPolicy?
 
   /// Rules of the newest release.
   package static let latest = ApplyRules(SemanticVersion(major: 3, minor: 8))
@@ -49,6 +47,8 @@ package struct ApplyRules: Hashable, Sendable {
       $0.validatesRanges = isSince((4, 25), (5, 8))
       $0.checksNestedTxns = isSince((4, 42), (5, 28), (6, 9))
       $0.checksTxnPutsFully = isSince((4, 44), (5, 30), (6, 11))
+      $0.exemptsRootFromLeaseKeys = isSince((4, 27), (5, 10))
+      $0.changesMissingPassword = hashesAtApply
       $0.statusNeedsAdmin = !isAtLeast(7)
     }
   }
@@ -67,10 +67,13 @@ package struct ApplyRules: Hashable, Sendable {
     ClusterRules {
       // 3.5.1 to 3.5.19 never rewrite the row of a member that the database already has.
       let keepsFirst = isAtLeast(5, 1) && !isAtLeast(5, 20)
-      $0.memberRows = memberRows ?? (keepsFirst ? .writtenOnce : .rewritten)
-      $0.updateKeepsLearner = isAtLeast(7)
+      $0.memberRows = keepsFirst ? .writtenOnce : .rewritten
+      $0.updateKeepsLearner = isSince((5, 31), (6, 12))
     }
   }
+
+  /// Whether a flag can allow more than one learner.
+  var limitsLearnersByFlag: Bool { isAtLeast(6) }
 
   /// Whether v2 requests are applied to a v2 store.
   ///
@@ -87,6 +90,19 @@ package struct ApplyRules: Hashable, Sendable {
   ///
   /// > Source: `server/etcdserver/apply.go`, `applierV3backend.Alarm`, release-3.5; seen on 3.5.1.
   package var alarmsReplaceAppliers: Bool { !isAtLeast(6) }
+
+  /// Whether the quota and the NOSPACE alarm see puts in nested transactions.
+  ///
+  /// > Source: `server/storage/quota.go`, `costTxnReq`, in etcd; seen on 3.5.1.
+  package var countsNestedPuts: Bool { isSince((5, 33), (6, 14), (7, 1)) }
+
+  /// Whether a member drops the ranges of a transaction for which no client of its own waits.
+  ///
+  /// It then carries out a transaction that another member refuses for a range (etcd#18667).
+  /// ``StateMachine`` does not emulate this bug; only a replay asks for it.
+  ///
+  /// > Source: `server/etcdserver/server.go`, `removeNeedlessRangeReqs`, in etcd release-3.6.
+  var dropsUnansweredRanges: Bool { !isAtLeast(7) }
 
   /// Whether the log holds plain passwords, which each member hashes with its own salt.
   package var hashesAtApply: Bool { !isAtLeast(5) }

@@ -1,5 +1,6 @@
 internal import AuthCore
 internal import ByteCoding
+internal import ClusterState
 package import EtcdMessages
 internal import KeyIndexing
 internal import MVCCStore
@@ -58,7 +59,7 @@ extension StateMachine {
 
   /// Whether a put can skip the applier chain: auth off, no alarm, no quota.
   private var canSkipApplierChain: Bool {
-    !auth.isEnabled && !chain.hasNoSpaceAlarm && !chain.isCorrupt && quota == nil
+    !auth.isEnabled && alarms.alarms.isEmpty && quota == nil
   }
 
   private func applyNormal(

@@ -48,6 +48,7 @@ extension StateMachine {
     }
     applied.requestID = change.id
     guard isNew || entry.index > memoryIndex else { return }
+    inferRules(for: change, at: entry.index)
     var effects = ClusterEffects()
     do throws(MembershipError) {
       let made = try cluster.apply(change, scope: isNew ? .both : .storeV2Only, into: &effects)
@@ -68,7 +69,7 @@ extension StateMachine {
 
   /// Writes the rows and v2 nodes that follow from a change of the cluster.
   private func carryOut(_ effects: ClusterEffects) throws(RequestFailure) {
-    try write(effects.rows)
+    try write(try writtenMemberRows(of: effects.rows))
     guard storeV2 != nil else { return }
     for write in effects.storeWrites {
       // The store rejects a write whose effect is already there.
@@ -100,6 +101,7 @@ extension StateMachine {
       throw .failed(.undecodable(error.text))
     }
     try carryOut(effects)
+    if inference != nil { inferProcess(from: effects) }
     return isOurs
   }
 

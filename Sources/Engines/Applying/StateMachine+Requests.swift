@@ -21,6 +21,7 @@ extension StateMachine {
     at index: UInt64,
     _ isAnswered: Bool
   ) throws(RequestFailure) -> Applied.Response {
+    guard inference == nil else { return try infer(request, header, at: index) }
     try admit(request, header)
     return try applyAdmitted(request, at: index, isAnswered)
   }
@@ -30,12 +31,32 @@ extension StateMachine {
     _ request: InternalRaftRequest.Request,
     _ header: RequestHeader?
   ) throws(RequestFailure) {
+    let admission = Admission(chain, auth.rules, countsNestedPuts: rules.countsNestedPuts)
+    if let refusal = refusal(of: request, header, by: admission) { throw .refused(refusal) }
+  }
+
+  /// Returns why the appliers in front of the backend refuse a request; nil if they admit it.
+  func refusal(
+    of request: InternalRaftRequest.Request,
+    _ header: RequestHeader?,
+    by admission: Admission
+  ) -> ApplyRefusal? {
+    var auth = auth
+    auth.rules = admission.auth
     do throws(ApplyRefusal) {
-      try chain.refuse(request)
-      if chain.checksAuthAndQuota { try checkUser(request, header) }
+      try admission.chain.refuse(request, countsNestedPuts: admission.countsNestedPuts)
+      do throws(AuthError) {
+        if admission.chain.checksAuthAndQuota {
+          try auth.check(request, by: AuthInfo(header)) { leases.lessor.keys(of: LeaseID($0)) }
+        }
+        if case .authRoleGrantPermission(let grant) = request { _ = try auth.permission(of: grant) }
+      } catch {
+        throw .auth(error)
+      }
     } catch {
-      throw .refused(error)
+      return error
     }
+    return nil
   }
 
   /// Sends a request through the rest of the chain.
@@ -48,19 +69,6 @@ extension StateMachine {
     let response = try carryOut(request, at: index, isAnswered)
     guard fits else { throw .refused(.noSpace) }
     return response
-  }
-
-  private func checkUser(
-    _ request: InternalRaftRequest.Request,
-    _ header: RequestHeader?
-  ) throws(ApplyRefusal) {
-    do throws(AuthError) {
-      try auth.check(request, by: AuthInfo(header)) { lease in
-        leases.lessor.keys(of: LeaseID(lease))
-      }
-    } catch {
-      throw .auth(error)
-    }
   }
 
   private func hasRoom(for request: InternalRaftRequest.Request) -> Bool {
@@ -105,7 +113,8 @@ extension StateMachine {
     let before = alarms
     var changes: [RowChange] = []
     let response = alarms.apply(request, into: &changes)
-    chain.alarmsChanged(from: before, to: alarms, rules)
+    chain.alarmsChanged(from: before, to: alarms, replaces: rules.alarmsReplaceAppliers)
+    inference?.alarmsChanged(from: before, to: alarms)
     try write(changes)
     return response
   }
@@ -183,7 +192,8 @@ extension StateMachine {
 
   private func checkpoint(_ request: LeaseCheckpointRequest) throws(RequestFailure) {
     let isWhole = cluster.version.map { $0 >= SemanticVersion(major: 3, minor: 6) } ?? false
-    leases.lessor.persistsCheckpoints = persistsCheckpoints || isWhole
+    let persists = persistsCheckpoints || isWhole
+    leases.lessor.persistsCheckpoints = persists || inference != nil
     let rows = request.checkpoints.compactMap { checkpoint in
       leases.lessor.checkpoint(
         LeaseID(checkpoint.id),
@@ -191,10 +201,8 @@ extension StateMachine {
         now: now
       )
     }
-    guard !rows.isEmpty else { return }
-    try write { batch throws(BackendError) in
-      for row in rows { try batch.apply(.put(row)) }
-    }
+    let changes = rows.map(LeaseChange.put).map { RowChange(.lease, key: $0.key, value: $0.value) }
+    try write(try written(of: changes, usually: persists))
   }
 
   /// Writes rows in a critical section that belongs to the current entry.

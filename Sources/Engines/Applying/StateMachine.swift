@@ -55,7 +55,9 @@ package final class StateMachine {
   /// Hashes passwords.
   let hasher: any PasswordHasher & Sendable
   /// Quota of the database; nil for none.
-  let quota: Quota?
+  package let quota: Quota?
+  /// The releases that may have applied the log, in a replay; nil in a server.
+  var inference: Inference?
   /// Raft's membership.
   package internal(set) var confState: ConfStateTracker
   /// Id of this member.
@@ -74,18 +76,23 @@ package final class StateMachine {
   ///   - path: Path of the database.
   ///   - options: The emulated release and other options.
   ///   - storage: Where rows of keys are kept instead of the database; nil for the database.
+  ///   - arbiter: Decides outcomes on which releases, flags or restarts disagree; nil to follow
+  ///     the options.
   /// - Throws: ``ApplyError`` for a database that no member wrote.
   /// - Complexity: O(*n* log *n*) in the rows
   package init(
     in files: any WritableFileSystem,
     path: String,
     _ options: ApplyOptions,
-    storage: (any RowStorage)? = nil
+    storage: (any RowStorage)? = nil,
+    arbiter: (any Arbiter)? = nil
   ) throws(ApplyError) {
     rules = options.rules
     memberID = options.memberID
     hasher = options.hasher
-    quota = options.quota
+    var limit = options.quota
+    limit?.countsNestedPuts = options.rules.countsNestedPuts
+    quota = limit
     persistsCheckpoints = options.persistsCheckpoints
     let storeRules = options.rules.store
     let index = ConsistentIndex(rules: storeRules)
@@ -131,6 +138,7 @@ package final class StateMachine {
     } catch {
       throw .store(error)
     }
+    if let arbiter { beginInference(by: arbiter) }
   }
 
   /// Loads the auth store; a new database gets its initial row.
@@ -191,7 +199,7 @@ package final class StateMachine {
     }
   }
 
-  /// Writes the rows that a start creates, before any entry is applied.
+  /// Writes rows that belong to no entry.
   private static func write(
     _ changes: [RowChange],
     to backend: Backend
@@ -249,13 +257,18 @@ extension StateMachine {
     do throws(KVError) { return try store.hashKV(at: revision).hash } catch { throw .store(error) }
   }
 
-  /// Runs all scheduled compactions to their end.
-  package func finishCompactions() throws(ApplyError) {
+  /// Runs the scheduled compactions up to a revision to their end.
+  package func finishCompactions(through revision: Int64 = .max) throws(ApplyError) {
     do throws(KVError) {
-      while store.isCompacting { try store.compactBatch() }
+      try store.finishCompactions(through: revision)
     } catch {
       throw .store(error)
     }
+  }
+
+  /// Writes the rows of roles that a replay has deferred.
+  package func writeDeferredRows() throws(ApplyError) {
+    try Self.write(auth.takeDeferredRows(), to: backend)
   }
 
   /// Makes all applied entries durable and closes the database.
@@ -265,6 +278,7 @@ extension StateMachine {
 
   /// Makes all applied entries durable.
   package func commit() throws(ApplyError) {
+    try writeDeferredRows()
     do throws(KVError) { try store.commit() } catch { throw .store(error) }
   }
 }

@@ -90,7 +90,8 @@ extension Member {
     _ user: AuthInfo?
   ) throws(ClientError) -> UInt64 {
     guard !machine.isLearner(id) else { throw .notSupportedForLearner }
-    guard options.quota.isAvailable(request, byteCount: Int64(storeNumbers.byteCount)) else {
+    guard machine.quota?.isAvailable(request, byteCount: Int64(storeNumbers.byteCount)) != false
+    else {
       raiseNoSpace()
       throw .refused(.noSpace)
     }

@@ -34,7 +34,7 @@ package struct AuthUser: ProtoMessage {
     "authpb.User",
     [
       .scalar(1, "name", \.name), .scalar(2, "password", \.password),
-      .strings(3, "roles", \.roles), .message(4, "options", \.options),
+      .names(3, "roles", \.roles), .message(4, "options", \.options),
     ]
   )
 }

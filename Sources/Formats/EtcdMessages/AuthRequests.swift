@@ -53,7 +53,7 @@ package struct InternalAuthenticateRequest: ProtoMessage {
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.InternalAuthenticateRequest",
     [
-      .scalar(1, "name", \.name), .scalar(2, "password", \.password),
+      .name(1, "name", \.name), .scalar(2, "password", \.password),
       .scalar(3, "simple_token", \.simpleToken),
     ]
   )

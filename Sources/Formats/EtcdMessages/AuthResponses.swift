@@ -63,7 +63,7 @@ package struct AuthenticateRequest: ProtoMessage {
 
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthenticateRequest",
-    [.scalar(1, "name", \.name), .scalar(2, "password", \.password)]
+    [.name(1, "name", \.name), .scalar(2, "password", \.password)]
   )
 }
 

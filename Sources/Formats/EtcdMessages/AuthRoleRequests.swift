@@ -24,7 +24,7 @@ package struct AuthRoleAddRequest: ProtoMessage {
 
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthRoleAddRequest",
-    [.scalar(1, "name", \.name)]
+    [.name(1, "name", \.name)]
   )
 }
 
@@ -38,7 +38,7 @@ package struct AuthRoleDeleteRequest: ProtoMessage {
 
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthRoleDeleteRequest",
-    [.scalar(1, "role", \.role)]
+    [.name(1, "role", \.role)]
   )
 }
 
@@ -52,7 +52,7 @@ package struct AuthRoleGetRequest: ProtoMessage {
 
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthRoleGetRequest",
-    [.scalar(1, "role", \.role)]
+    [.name(1, "role", \.role)]
   )
 }
 
@@ -68,7 +68,7 @@ package struct AuthRoleGrantPermissionRequest: ProtoMessage {
 
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthRoleGrantPermissionRequest",
-    [.scalar(1, "name", \.name), .message(2, "perm", \.perm)]
+    [.name(1, "name", \.name), .message(2, "perm", \.perm)]
   )
 }
 
@@ -86,6 +86,6 @@ package struct AuthRoleRevokePermissionRequest: ProtoMessage {
 
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthRoleRevokePermissionRequest",
-    [.scalar(1, "role", \.role), .scalar(2, "key", \.key), .scalar(3, "range_end", \.rangeEnd)]
+    [.name(1, "role", \.role), .scalar(2, "key", \.key), .scalar(3, "range_end", \.rangeEnd)]
   )
 }

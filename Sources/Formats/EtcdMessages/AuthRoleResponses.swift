@@ -44,7 +44,7 @@ package struct AuthRoleListResponse: ProtoMessage {
 
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthRoleListResponse",
-    [.message(1, "header", \.header), .strings(2, "roles", \.roles)]
+    [.message(1, "header", \.header), .names(2, "roles", \.roles)]
   )
 }
 

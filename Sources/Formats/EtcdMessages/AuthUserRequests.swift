@@ -19,7 +19,7 @@ package struct AuthUserAddRequest: ProtoMessage {
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthUserAddRequest",
     [
-      .scalar(1, "name", \.name), .scalar(2, "password", \.password),
+      .name(1, "name", \.name), .scalar(2, "password", \.password),
       .message(3, "options", \.options), .scalar(4, "hashedPassword", \.hashedPassword),
     ]
   )
@@ -35,7 +35,7 @@ package struct AuthUserDeleteRequest: ProtoMessage {
 
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthUserDeleteRequest",
-    [.scalar(1, "name", \.name)]
+    [.name(1, "name", \.name)]
   )
 }
 
@@ -49,7 +49,7 @@ package struct AuthUserGetRequest: ProtoMessage {
 
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthUserGetRequest",
-    [.scalar(1, "name", \.name)]
+    [.name(1, "name", \.name)]
   )
 }
 
@@ -68,7 +68,7 @@ package struct AuthUserChangePasswordRequest: ProtoMessage {
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthUserChangePasswordRequest",
     [
-      .scalar(1, "name", \.name), .scalar(2, "password", \.password),
+      .name(1, "name", \.name), .scalar(2, "password", \.password),
       .scalar(3, "hashedPassword", \.hashedPassword),
     ]
   )
@@ -86,7 +86,7 @@ package struct AuthUserGrantRoleRequest: ProtoMessage {
 
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthUserGrantRoleRequest",
-    [.scalar(1, "user", \.user), .scalar(2, "role", \.role)]
+    [.name(1, "user", \.user), .name(2, "role", \.role)]
   )
 }
 
@@ -102,7 +102,7 @@ package struct AuthUserRevokeRoleRequest: ProtoMessage {
 
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthUserRevokeRoleRequest",
-    [.scalar(1, "name", \.name), .scalar(2, "role", \.role)]
+    [.name(1, "name", \.name), .name(2, "role", \.role)]
   )
 }
 

@@ -28,7 +28,7 @@ package struct AuthUserGetResponse: ProtoMessage {
 
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthUserGetResponse",
-    [.message(1, "header", \.header), .strings(2, "roles", \.roles)]
+    [.message(1, "header", \.header), .names(2, "roles", \.roles)]
   )
 }
 
@@ -44,7 +44,7 @@ package struct AuthUserListResponse: ProtoMessage {
 
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.AuthUserListResponse",
-    [.message(1, "header", \.header), .strings(2, "users", \.users)]
+    [.message(1, "header", \.header), .names(2, "users", \.users)]
   )
 }
 

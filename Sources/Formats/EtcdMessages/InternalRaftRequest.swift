@@ -15,7 +15,7 @@ package struct RequestHeader: ProtoMessage {
   package static let schema = MessageSchema<Self>(
     "etcdserverpb.RequestHeader",
     [
-      .scalar(1, "ID", \.id), .scalar(2, "username", \.username),
+      .scalar(1, "ID", \.id), .name(2, "username", \.username),
       .scalar(3, "auth_revision", \.authRevision),
     ]
   )

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import ProtoWire
 
 /// The range of keys that the fields `key` and `range_end` of a request describe.
 ///
@@ -65,7 +66,7 @@ package enum KeyInterval: Equatable, Sendable {
 func phrase(_ key: [UInt8]) -> String { key.isEmpty ? "\"\"" : printable(key) }
 
 /// Returns a string in printable form; an empty string as `""`.
-func phrase(_ text: String) -> String { phrase(Array(text.utf8)) }
+func phrase(_ text: String) -> String { phrase(text.nameBytes) }
 
 /// Returns an ID as etcd prints it: lowercase hexadecimal without padding.
 func phrase(id: UInt64) -> String { hexadecimal(id) }

@@ -109,3 +109,10 @@ extension AlarmRequest: RequestMessage {
     "alarm \(action.description.lowercased()) \(alarm) member \(phrase(id: memberID))"
   }
 }
+
+extension Lease {
+  /// The least TTL in seconds under the longest election timeout that etcd allows, 50 seconds.
+  ///
+  /// > Source: wire.md §6; `server/embed/config.go`, `maxElectionMs`, in etcd.
+  package static let minTTLMax: Int64 = 75
+}

@@ -104,11 +104,9 @@ package struct V2Store: Equatable, Sendable {
   ///
   /// - Complexity: O(*n* log *n*)
   package init(parsing bytes: RawSpan) throws(V2StoreError) {
-    let json: JSONValue
-    do throws(JSONError) {
-      json = try JSONValue(parsing: bytes)
-    } catch { throw .json(error) }
-    try self.init(json: json)
+    self = try JSONValue.withDeepDocument(bytes) { document throws(V2StoreError) in
+      try V2Store(json: document.mapError(V2StoreError.json).get())
+    }
   }
 
   /// Reads the store from JSON that is already parsed.

@@ -98,21 +98,26 @@ package struct DiskFileSystem: WritableFileSystem {
   }
 
   package func createLink(_ path: String, to target: String) throws(FileError) {
-    _ = try retryingInterrupts { unsafe symlink(target, path) }.orThrow(path, "link to \(target)")
+    _ = try retryingInterrupts { unsafe symlink(target.systemPath, path.systemPath) }.orThrow(
+      path,
+      "link to \(target)"
+    )
   }
 
   package func realPath(_ path: String) throws(FileError) -> String {
-    guard let real = unsafe realpath(path, nil) else {
+    guard let real = unsafe realpath(path.systemPath, nil) else {
       throw SystemError(code: errno).fileError(path, "resolve")
     }
     defer { unsafe free(real) }
-    return unsafe String(cString: real)
+    let bytes = unsafe UnsafeRawBufferPointer(start: real, count: strlen(real))
+    return String(systemBytes: unsafe Array(bytes))
   }
 
-  /// Returns how many bytes this user can still write to the disk that has a path.
-  package func availableByteCount(at path: String) throws(FileError) -> Int {
+  package func room(at path: String) throws(FileError) -> Int? {
     var buffer = statvfs()
     _ = try retryingInterrupts { unsafe statvfs(path.systemPath, &buffer) }.orThrow(path, "stat")
+    // Some file systems in user space report no size at all.
+    guard buffer.f_flag & UInt(ST_RDONLY) == 0, buffer.f_blocks > 0 else { return nil }
     return Int(clamping: buffer.f_bavail) * Int(clamping: buffer.f_frsize)
   }
 

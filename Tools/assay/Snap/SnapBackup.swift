@@ -52,8 +52,8 @@ private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> Ex
       progress: output.progress
     )
     guard output.accepts(backup.log, of: source, acceptsLoss: arguments.has(acceptLoss)) else {
- return .errorsFound
- }
+      return .errorsFound
+    }
     let target = arguments.one(backupFile)
     guard !target.isEmpty else {
       output.line("the database is sound; nothing was written: give the FILE to write")

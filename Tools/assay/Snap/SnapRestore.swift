@@ -196,7 +196,11 @@ private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> E
       return .clean
     }
     if let member = plan.member {
-      let summary = try restore.write(member, to: target, walDirectory: arguments.text(walDirectory))
+      let summary = try restore.write(
+        member,
+        to: target,
+        walDirectory: arguments.text(walDirectory)
+      )
       output.describe(restore, summary, [(member, target)])
     } else {
       let summary = try restore.writeAll(to: target)

@@ -1,9 +1,9 @@
 internal import AssayKit
 internal import ByteCoding
 internal import DataDirRepair
-internal import Findings
 internal import DataDirWriting
 internal import Environment
+internal import Findings
 internal import SystemIO
 internal import Unpacking
 
@@ -60,7 +60,8 @@ private func repairLog(_ arguments: ParsedArguments, _ output: Output) throws ->
   let disk = userFiles
   let given = arguments.one(path).trimmingSlashes
   // The database beside a log decides what may be done to it.
-  let isLog = try given.split(separator: "/").last == "wal" && disk.exists(given.parentDirectory + "/snap")
+  let isLog =
+    try given.split(separator: "/").last == "wal" && disk.exists(given.parentDirectory + "/snap")
   let repair = try Assay(disk, progress: output.progress).planRepair(
     of: isLog ? given.parentDirectory : given,
     using: [],
@@ -69,7 +70,14 @@ private func repairLog(_ arguments: ParsedArguments, _ output: Output) throws ->
     scope: .log
   )
   let command: ShellCommand = ["assay", "wal", "repair", given]
-  var run = RepairRun(repair, command, target: target, isInPlace: arguments.has(inPlace), arguments, output)
+  var run = RepairRun(
+    repair,
+    command,
+    target: target,
+    isInPlace: arguments.has(inPlace),
+    arguments,
+    output
+  )
   run.cut = try LogCut(repair.plan, on: disk)
   return try run.run()
 }

@@ -64,6 +64,13 @@ extension RecoveryFacts {
     return [RecoveryStep(["etcd", "--data-dir", root, "--force-new-cluster"], .startCopy)]
   }
 
+  /// Removes the voters that never started, if no other voter can have a write that this one lacks.
+  var dropAbsentVoters: [RecoveryStep]? {
+    let started = members.filter { !$0.isLearner && !parts.absentVoters.contains($0) }
+    guard let root, isLogSound, let owner, started == [owner] else { return nil }
+    return [RecoveryStep(["etcd", "--data-dir", root, "--force-new-cluster"], .dropAbsentVoters)]
+  }
+
   /// Makes a new cluster from the database of a copy, because a start with its log would drop
   /// writes.
   var restoreCopy: [RecoveryStep]? {

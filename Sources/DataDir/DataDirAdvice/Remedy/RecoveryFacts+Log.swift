@@ -25,7 +25,8 @@ extension RecoveryFacts {
     else { return nil }
     // A log that ends before the database has lost its end, and nothing tells how long that was.
     let isCut = isAlone && wal.lastKnownIndex < index
-    let loss = wal.loss(after: wal.lastIndex(continuing: index)) ?? (isCut ? .everyEntry(after: index) : nil)
+    let loss =
+      wal.loss(after: wal.lastIndex(continuing: index)) ?? (isCut ? .everyEntry(after: index) : nil)
     guard loss == nil && wal.isHardStateCertain || isAlone else { return nil }
     return repair(.newLog(after: index), loss: loss, acceptsLoss: loss != nil)
   }

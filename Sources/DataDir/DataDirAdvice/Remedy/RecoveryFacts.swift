@@ -53,7 +53,7 @@ package struct RecoveryFacts {
   /// Minor version of etcd 3 by the database, or by the version the cluster agreed on in the log.
   var minorVersion: Int? {
     if let version = parts.backend?.schemaVersion { return version.minor }
-    var state = parts.snap?.loaded.map { MembershipState($0) } ?? MembershipState()
+    var state = parts.initialMembership
     for entry in parts.wal?.keptEntries ?? [] { _ = state.apply(entry.payload) }
     let text = state.clusterVersion.map { Array($0.utf8) }
     return text.flatMap { SemanticVersion(parsing: $0.rawSpan)?.minor }

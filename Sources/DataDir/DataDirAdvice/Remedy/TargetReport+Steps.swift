@@ -26,6 +26,7 @@ extension RecoveryFacts {
     case .deleteFromDatabase: delete(finding)
     case .restoreBackup: restoreBackup
     case .startCopy: startCopy
+    case .dropAbsentVoters: dropAbsentVoters
     case .restoreCopy: restoreCopy
     case .fillBackup: fillBackup
     }

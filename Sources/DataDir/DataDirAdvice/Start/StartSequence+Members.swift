@@ -48,8 +48,10 @@ extension StartSequence {
     if usesRows { try checkLearners(snapshot) }
     members.electors = members.voters
     let commit = max(log.state.commit, log.start.index)
+    let refused = parts.refusedAdditions
     for entry in parts.wal?.keptEntries ?? []
     where entry.index > log.start.index && entry.index <= log.lastIndex {
+      guard !refused.contains(entry.index) else { continue }
       try apply(entry, to: &members, isStored: entry.index <= consistentIndex)
       if usesRows, let id = entry.payload.publishedRecord?.id, !members.known.contains(id),
         !members.removed.contains(id)
@@ -204,6 +206,23 @@ extension StartSequence {
     do throws(RecordError) {
       return try MemberRecord(parsing: context.rawSpan).isPromote ?? false
     } catch { return false }
+  }
+}
+
+extension DirectoryParts {
+  /// Indexes of the entries that add a new member in vain: its peer URL is taken, or it is one
+  /// learner too many.
+  fileprivate var refusedAdditions: Set<UInt64> {
+    var state = initialMembership
+    var refused: Set<UInt64> = []
+    for entry in wal?.keptEntries ?? [] where entry.index > snap?.loaded?.index ?? 0 {
+      guard !state.apply(entry.payload), case .confChange(let change) = entry.payload,
+        [.addNode, .addLearnerNode].contains(change.type), change.nodeID != 0,
+        state.members[change.nodeID] == nil, !state.removed.contains(change.nodeID)
+      else { continue }
+      refused.insert(entry.index)
+    }
+    return refused
   }
 }
 

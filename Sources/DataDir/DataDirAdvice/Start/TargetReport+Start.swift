@@ -11,6 +11,7 @@ extension TargetReport {
   /// be an error that says so.
   mutating func forecastStart() {
     guard kind == .dataDir, let parts else { return }
+    add([parts.quorumFinding].compactMap { $0 })
     start = Self.forecasts(parts, findings, writer: facts.etcdVersion)
     // The directory does not show the patch release, so the newest one counts: an upgrade leads to
     // it.

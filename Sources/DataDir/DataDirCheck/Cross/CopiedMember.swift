@@ -14,7 +14,7 @@ struct CopiedMember: Equatable, Sendable {
   /// Recognizes a copy; nil if the directory is not one, or if a server has already used it.
   init?(wal: WALReport?, snap: SnapReport?, backend: BackendFacts?) {
     guard let wal, let metadata = wal.metadata else { return nil }
-    var members = snap?.loaded.map { MembershipState($0) } ?? MembershipState()
+    var members = MembershipState(snap: snap, wal: wal, backend: backend)
     let voters = snap?.loaded?.confState.map { MembershipIDs($0).all } ?? []
     for entry in wal.keptEntries { _ = members.apply(entry.payload) }
     let owner = metadata.nodeID

@@ -74,7 +74,7 @@ extension CrossCheck {
     _ backend: BackendFacts,
     _ place: Place
   ) {
-    if !isAscending(user.roles, by: { $0.utf8.lexicographicallyPrecedes($1.utf8) }) {
+    if !isAscending(user.roles, by: { $0.nameBytes.lexicographicallyPrecedes($1.nameBytes) }) {
       add(
         .authReference,
         at: place,
@@ -84,11 +84,11 @@ extension CrossCheck {
       )
     }
     guard backend.isWhole else { return }
-    for role in user.roles where role != AuthKey.rootName && !known.contains(Array(role.utf8)) {
+    for role in user.roles where role != AuthKey.rootName && !known.contains(role.nameBytes) {
       add(
         .authReference,
         at: place,
-        observed: "role \(printable(Array(role.utf8), limit: 64)), which does not exist",
+        observed: "role \(printable(role.nameBytes, limit: 64)), which does not exist",
         expected: "a row of that name in bucket authRoles",
         consequence: "this role gives the user no permission"
       )

@@ -19,7 +19,12 @@ extension CrossCheck {
     else { return }
     for member in rows {
       if let other = expected.members[member.id] {
-        checkAttributes(backend, member, other)
+        checkAttributes(
+          backend,
+          member,
+          other,
+          wasMoved: expected.movedLearners.contains(member.id)
+        )
       } else {
         addExtra(backend, member, wasRemoved: expected.removed.contains(member.id))
       }
@@ -73,10 +78,20 @@ extension CrossCheck {
   private mutating func checkAttributes(
     _ backend: BackendFacts,
     _ row: MemberRecord,
-    _ expected: MemberRecord
+    _ expected: MemberRecord,
+    wasMoved: Bool
   ) {
     let place = memberPlace(backend, row.id)
-    if row.isLearner != expected.isLearner {
+    if wasMoved, expected.isLearner, !row.isLearner {
+      add(
+        .membersDiffer,
+        at: place,
+        observed: "a voter since `member update`",
+        expected: "a learner, as the log added it",
+        consequence: "a bug of etcd before 3.5.31 and 3.6.12 (etcd#21694): the member is listed as "
+          + "a voter, but raft does not count its vote; remove it, and add it again"
+      )
+    } else if row.isLearner != expected.isLearner {
       let isDemoted = row.isLearner && !backend.isAuthoritative
       add(
         .membersDiffer,

@@ -119,7 +119,7 @@ extension CrossCheck {
       result.unproven.append("membership: the snapshot of index \(start) does not name members")
       return nil
     }
-    var state = snap?.loaded.map { MembershipState($0) } ?? MembershipState()
+    var state = MembershipState(snap: snap, wal: wal, backend: backend)
     var states: [MembershipState] = []
     for entry in wal.keptEntries where entry.index > start {
       let before = state

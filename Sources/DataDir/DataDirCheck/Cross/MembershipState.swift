@@ -18,11 +18,18 @@ package struct MembershipState: Equatable, Sendable {
   /// Cluster version; nil if it is not known.
   package var clusterVersion: String?
 
-  /// Creates the state before the first entry.
+  /// Learners whose peer URLs were changed; some releases then store them as voters.
+  private(set) var movedLearners: Set<UInt64> = []
+  /// Ids that some part of the directory shows to have been members.
+  private var admitted: Set<UInt64> = []
+
+  /// Creates a state without members.
   package init() {}
 
-  /// Creates the state at a snapshot.
-  package init(_ snapshot: LoadedSnapshot) {
+  /// Creates the state with which a server begins to apply a log: that of its snapshot, if any.
+  package init(snap: SnapReport?, wal: WALReport?, backend: BackendFacts?) {
+    admitted = Self.admitted(wal, backend)
+    guard let snapshot = snap?.loaded else { return }
     if let membership = snapshot.membership {
       for member in membership.members { members[member.id] = member }
       removed = Set(membership.removed)
@@ -32,6 +39,24 @@ package struct MembershipState: Equatable, Sendable {
       for id in ids.voters { members[id] = MemberRecord(id: id) }
       for id in ids.learners { members[id] = MemberRecord(id: id, isLearner: true) }
     }
+  }
+
+  /// Returns the ids that the database knows, and those of the servers that have run.
+  ///
+  /// A promotion is proposed only for a learner that runs, so it counts, too.
+  private static func admitted(_ wal: WALReport?, _ backend: BackendFacts?) -> Set<UInt64> {
+    let rows = [EtcdBucket.members, .membersRemoved].flatMap { backend?.pairs($0) ?? [] }
+    var ids = Set(rows.compactMap { parseHexID(String(decoding: $0.key, as: UTF8.self)) })
+    let states = [backend?.confState] + (wal?.snapshots ?? []).map(\.snapshot.confState)
+    for case let state? in states { ids.formUnion(MembershipIDs(state).all) }
+    if let owner = wal?.metadata?.nodeID { ids.insert(owner) }
+    for entry in wal?.keptEntries ?? [] {
+      if let record = entry.payload.publishedRecord { ids.insert(record.id) }
+      if case .confChange(let change) = entry.payload, change.type == .addNode {
+        ids.insert(change.nodeID)
+      }
+    }
+    return ids
   }
 
   /// Ids of voters and learners.
@@ -60,6 +85,9 @@ package struct MembershipState: Equatable, Sendable {
         return true
       }
       guard members[id] == nil, !isTaken(context.peerURLs, by: id) else { return false }
+      // A flag that no file records can allow more than one learner.
+      let isSurplus = change.type == .addLearnerNode && members.values.contains(where: \.isLearner)
+      guard !isSurplus || admitted.contains(id) else { return false }
       members[id] = context
       if change.type == .addLearnerNode { members[id]?.isLearner = true }
     case .removeNode:
@@ -69,6 +97,7 @@ package struct MembershipState: Equatable, Sendable {
       let peerURLs = record(of: change).peerURLs
       guard members[id] != nil, !isTaken(peerURLs, by: id) else { return false }
       members[id]?.peerURLs = peerURLs
+      if members[id]?.isLearner == true { movedLearners.insert(id) }
     default: return false
     }
     return true

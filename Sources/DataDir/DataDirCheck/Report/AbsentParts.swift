@@ -20,13 +20,14 @@ extension TargetReport {
   mutating func add(_ absent: AbsentParts, _ parts: DirectoryParts) {
     let hasSnapshots = parts.snap?.candidates.isEmpty == false
     if let name = absent.database, facts.etcdVersion?.hasPrefix("2.") != true {
-      addUnproven("the database: it does not exist")
+      let isEmpty = if case .empty = parts.database { true } else { false }
+      addUnproven("the database: it \(isEmpty ? "is an empty file" : "does not exist")")
       if absent.log == nil || hasSnapshots {
         add([
           Finding(
             .noDatabase,
             at: Place(file: name),
-            observed: "no file",
+            observed: isEmpty ? "an empty file" : "no file",
             expected: "the member's database"
           )
         ])
@@ -34,9 +35,21 @@ extension TargetReport {
     }
     if let name = absent.log {
       addUnproven("the log: it does not exist")
+      guard !parts.isLogLinkBroken else { return addBrokenLink(name) }
       let isUnused = parts.backend.map { $0.isWhole && $0.isUnused } ?? (absent.database != nil)
       addMissingLog(name, isNew: isUnused && !hasSnapshots)
     }
+  }
+
+  private mutating func addBrokenLink(_ name: String) {
+    add([
+      Finding(
+        .brokenLogLink,
+        at: Place(file: name),
+        observed: "a link whose target does not exist",
+        expected: "the member's log"
+      )
+    ])
   }
 
   private mutating func addMissingLog(_ name: String, isNew: Bool) {
@@ -45,7 +58,7 @@ extension TargetReport {
         .noSegments,
         at: Place(file: name),
         observed: "no directory",
-        expected: "the member's log",
+        expected: "the member's log; if etcd runs with --wal-dir, give verify that option, too",
         severity: isNew ? .notice : .error,
         consequence: isNew
           ? "the member never finished its first start; the next start creates the log" : nil

@@ -29,6 +29,8 @@ package struct DirectoryParts: Sendable {
   package var rowSums: [RowSum] = []
   /// The log; nil if its directory is missing, and without segments if the directory is empty.
   @Indirect package var wal: WALReport? = nil
+  /// Whether the log's directory is a link whose target is missing.
+  package var isLogLinkBroken = false
   /// The snapshot files; nil if their directory is missing.
   @Indirect package var snap: SnapReport? = nil
 
@@ -95,7 +97,7 @@ extension DirectoryParts {
     upTo last: UInt64
   ) -> (state: MembershipState, removedOwner: MemberRecord?) {
     let start = snap?.loaded?.index ?? 0
-    var state = snap?.loaded.map { MembershipState($0) } ?? MembershipState()
+    var state = initialMembership
     let ownID = wal?.metadata?.nodeID ?? 0
     var removedOwner: MemberRecord?
     for entry in wal?.keptEntries ?? [] where entry.index > start && entry.index <= last {
@@ -131,16 +133,9 @@ package struct Membership: Equatable, Sendable {
 }
 
 extension DirectoryParts {
-  /// Raft's membership in the database; nil if it has none, or none that can be read.
-  private var storedConfState: ConfState? {
-    guard let pair = backend?.value(MetaKey.confState.rawValue, in: EtcdBucket.meta.rawValue) else {
-      return nil
-    }
-    do throws(RecordError) {
-      return try ConfStateRecord.parse(pair.value.rawSpan)
-    } catch {
-      return nil
-    }
+  /// The membership with which a server begins to apply the log.
+  package var initialMembership: MembershipState {
+    MembershipState(snap: snap, wal: wal, backend: backend)
   }
 
   /// The membership after an entry.
@@ -167,7 +162,7 @@ extension DirectoryParts {
       }
     }
     var members = storedMembers
-    if let state = storedConfState {
+    if let state = backend?.confState {
       for id in members.keys { members[id]?.isLearner = state.learners.contains(id) }
     }
     let removed = backend?.pairs(.membersRemoved) ?? []
@@ -180,6 +175,18 @@ extension DirectoryParts {
       removed: removed.compactMap { parseHexID(String(decoding: $0.key, as: UTF8.self)) }.sorted(),
       version: version.map { String(decoding: $0.value, as: UTF8.self) }
     )
+  }
+}
+
+extension BackendFacts {
+  /// Raft's membership in the database; nil if it has none, or none that can be read.
+  var confState: ConfState? {
+    guard let pair = meta(.confState) else { return nil }
+    do throws(RecordError) {
+      return try ConfStateRecord.parse(pair.value.rawSpan)
+    } catch {
+      return nil
+    }
   }
 }
 

@@ -166,9 +166,28 @@ private struct SegmentDigests: Sendable {
     var hasher = Hasher()
     hasher.combine(entry.term)
     hasher.combine(entry.type.rawValue)
-    hasher.combine(payload.tableHash)
+    hasher.combine(Self.hash(of: payload, entry.type))
     digests.append(UInt64(truncatingIfNeeded: hasher.finalize()))
     if entry.index > appliedIndex { takeChange(payload, entry) }
+  }
+
+  /// Hashes the data of an entry, or the meaning of a membership change.
+  ///
+  /// Each founder of a cluster writes the first entries itself. Up to 3.6 they have the fields that
+  /// are zero, too; since 3.7 they do not.
+  private static func hash(of payload: RawSpan, _ type: EntryType) -> UInt64 {
+    guard type == .confChange else { return payload.tableHash }
+    do throws(ProtoError) {
+      let change = try ConfChange(decoding: payload)
+      let same = ConfChange.with {
+        ($0.id, $0.type, $0.nodeID) = (change.id, change.type, change.nodeID)
+        $0.context = change.context ?? []
+      }
+      let bytes = same.encoded(as: .gogo)
+      return bytes.rawSpan.tableHash
+    } catch {
+      return payload.tableHash
+    }
   }
 
   private mutating func takeChange(_ payload: RawSpan, _ entry: EntryView) {

@@ -31,6 +31,8 @@ struct BucketComparison: Sendable {
     var bucket: EtcdBucket
     var subject: Subject
     var value: String
+    /// TTL of a lease.
+    var ttl: Int64?
   }
 
   /// What was possibly changed by entries that only one side has applied.
@@ -59,11 +61,21 @@ struct BucketComparison: Sendable {
     return names.compactMap { name in
       let pair = items.map { $0[name] }
       guard let item = pair[0] ?? pair[1], pair[0]?.value != pair[1]?.value,
-        !changed.contains(item.subject),
+        !changed.contains(item.subject), !Self.isMinTTL(of: name, items),
         one.isComplete(item.bucket.rawValue), other.isComplete(item.bucket.rawValue)
       else { return nil }
       return Difference(bucket: item.bucket, name: name, values: pair.map { $0?.value })
     }
+  }
+
+  /// Whether the longer TTL of a lease can be the least TTL of its member.
+  ///
+  /// That is one and a half election timeouts, which are a flag of each member.
+  private static func isMinTTL(of name: String, _ items: [[String: Item]]) -> Bool {
+    guard let one = items[0][name]?.ttl, let other = items[1][name]?.ttl else { return false }
+    let longer = max(one, other)
+    return longer <= Lease.minTTLMax
+      && items[one > other ? 0 : 1].values.allSatisfy { $0.ttl ?? longer >= longer }
   }
 
   private static func subject(of kind: RequestKind) -> Subject? {
@@ -96,6 +108,7 @@ struct BucketComparison: Sendable {
       guard let lease = decoded(Lease.self, pair.value) else { continue }
       let id = hexadecimal(UInt64(bitPattern: lease.id))
       add(.lease, .lease(lease.id), "lease \(id)", "\(lease.ttl) s")
+      items["lease \(id)"]?.ttl = lease.ttl
     }
     for pair in backend.pairs(.authUsers) {
       // Passwords are not compared: before 3.5 each member hashes them with its own salt.
@@ -108,7 +121,9 @@ struct BucketComparison: Sendable {
       let permissions = role.keyPermission.map { permission in
         "\(permission.permType) \(printable(permission.key)) to \(printable(permission.rangeEnd))"
       }
-      let value = permissions.isEmpty ? "no permission" : permissions.joined(separator: ", ")
+      // Upstream's sort is not stable, so members differ in the order and repeats of one key.
+      let value =
+        permissions.isEmpty ? "no permission" : Set(permissions).sorted().joined(separator: ", ")
       add(.authRoles, .auth, "role \(printable(pair.key))", value)
     }
     if let enabled = backend.auth(.authEnabled) {

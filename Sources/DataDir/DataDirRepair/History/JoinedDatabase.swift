@@ -73,7 +73,10 @@ package struct JoinedDatabase {
         let tree = try RootSearch(path: path, fileSystem: fileSystem).trees().first
       else { return nil }
       let isSealed = report.kind == .backup && report.firstError == nil
-      return RowHistory.Other(rows: try SalvagedTreeRows(tree, progress: progress), isSealed: isSealed)
+      return RowHistory.Other(
+        rows: try SalvagedTreeRows(tree, progress: progress),
+        isSealed: isSealed
+      )
     }
     let unreached = try UnreachedRows(missingIn: rows, others: older, progress: progress)
     history = try RowHistory(rows, unreached, databases)
@@ -82,7 +85,9 @@ package struct JoinedDatabase {
     var fromLog = RowsFromLog(history, refuted: Set(refuted))
     for run in logs { try fromLog.take(run, through: index) }
     (history, logged) = (fromLog.history, fromLog.logged)
-    let leases = buckets[.lease, default: [:]].keys.map { Int64(bitPattern: $0.rawSpan.bigEndian(at: 0)) }
+    let leases = buckets[.lease, default: [:]].keys.map {
+      Int64(bitPattern: $0.rawSpan.bigEndian(at: 0))
+    }
     try history.removeCompacted(leases: hasLeases ? Set(leases) : nil, logs, through: index)
     try countRows()
   }
@@ -104,7 +109,9 @@ package struct JoinedDatabase {
       revision: revision
     )
     (result.compactRevision, result.buckets) = (history.compactRevision, buckets)
-    result.forEachRow = { body in try history.forEachRow { at, _, value, origin in body(at, value, origin) } }
+    result.forEachRow = { body in
+      try history.forEachRow { at, _, value, origin in body(at, value, origin) }
+    }
     return result
   }
 

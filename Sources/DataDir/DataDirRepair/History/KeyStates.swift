@@ -24,7 +24,11 @@ struct KeyStates {
   ///   - revision: The revision that it makes if it changes something.
   ///   - isForced: Whether it is known to make one, whatever the keys say about its conditions.
   /// - Returns: Its changes, in the order of their rows.
-  mutating func apply(_ request: InternalRaftRequest.Request, at revision: Int64, isForced: Bool = false) -> [Change] {
+  mutating func apply(
+    _ request: InternalRaftRequest.Request,
+    at revision: Int64,
+    isForced: Bool = false
+  ) -> [Change] {
     var operations: [RequestOp.Request] = []
     switch request {
     case .put(let put): operations = [.put(put)]
@@ -42,7 +46,8 @@ struct KeyStates {
     }
     let isRefused = operations.contains { operation in
       guard case .put(let put) = operation else { return false }
-      return revoked.contains(put.lease) || (put.ignoreValue || put.ignoreLease) && pairs[put.key] == nil
+      return revoked.contains(put.lease)
+        || (put.ignoreValue || put.ignoreLease) && pairs[put.key] == nil
     }
     return isRefused ? [] : operations.flatMap { run($0, at: revision) }
   }
@@ -68,7 +73,9 @@ struct KeyStates {
       let old = pairs[put.key]
       let pair = KeyValue.with {
         ($0.key, $0.modRevision) = (put.key, revision)
-        ($0.createRevision, $0.version) = (old?.createRevision ?? revision, (old?.version ?? 0) &+ 1)
+        ($0.createRevision, $0.version) = (
+          old?.createRevision ?? revision, (old?.version ?? 0) &+ 1
+        )
         $0.value = put.ignoreValue ? old?.value ?? [] : put.value
         $0.lease = put.ignoreLease ? old?.lease ?? 0 : put.lease
       }
@@ -137,12 +144,18 @@ struct TouchedKeys {
         add(compare.key, compare.rangeEnd)
         needsValues = needsValues || compare.target == .value
       }
-      for operation in (txn.success + txn.failure).compactMap(\.request) { add(operation: operation) }
+      for operation in (txn.success + txn.failure).compactMap(\.request) {
+        add(operation: operation)
+      }
     }
   }
 
   private mutating func add(_ key: [UInt8], _ end: [UInt8]) {
     let interval = KeyInterval(key: key, rangeEnd: end)
-    if end.isEmpty { keys.insert(key) } else if !intervals.contains(interval) { intervals.append(interval) }
+    if end.isEmpty {
+      keys.insert(key)
+    } else if !intervals.contains(interval) {
+      intervals.append(interval)
+    }
   }
 }

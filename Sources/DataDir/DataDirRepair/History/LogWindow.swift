@@ -70,7 +70,8 @@ struct LogWindow {
       windows[next].take(request, hasAlarm: hasAlarm)
       return true
     }
-    return byteCount <= byteCountMax ? windows : Array(windows[..<min(next, windows.count) ].dropLast(next < windows.count ? 0 : 1))
+    return byteCount <= byteCountMax
+      ? windows : Array(windows[..<min(next, windows.count)].dropLast(next < windows.count ? 0 : 1))
   }
 
   private init?(around range: ClosedRange<Int64>, _ ties: LogTies) {

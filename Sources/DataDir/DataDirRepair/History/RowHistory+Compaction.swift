@@ -32,13 +32,16 @@ extension RowHistory {
     let before = self
     try before.forEachRow { at, view, value, _ in
       let revision = at.revision
-      let isAdded = revision.main <= boundary && additions[revision] != nil && tree.isMissing(revision)
+      let isAdded =
+        revision.main <= boundary && additions[revision] != nil && tree.isMissing(revision)
       guard isAdded || !latest.isEmpty else { return }
       let key = value.array(view.key)
       if let older = latest.removeValue(forKey: key)?.revision {
         if revision.main <= boundary || !at.isTombstone && view.version == 1 {
           additions[older] = nil
-        } else if additions[older]?.origin == .olderSource, view.createRevision <= older.main, view.version == 2, !at.isTombstone {
+        } else if additions[older]?.origin == .olderSource, view.createRevision <= older.main,
+          view.version == 2, !at.isTombstone
+        {
           additions[older]?.origin = .page
         }
       }
@@ -51,7 +54,9 @@ extension RowHistory {
     }
     // A database that is not older than the compaction has the tombstones, or has compacted, too.
     let open = latest.filter { additions[$0.value.revision]?.origin != .page }
-    var deleted = Set(open.filter { $1.pair.lease != 0 && leases?.contains($1.pair.lease) == false }.keys)
+    var deleted = Set(
+      open.filter { $1.pair.lease != 0 && leases?.contains($1.pair.lease) == false }.keys
+    )
     deleted.formUnion(try deletedKeys(of: open.mapValues(\.pair), runs, through: last))
     for key in deleted { if let revision = open[key]?.revision { additions[revision] = nil } }
   }
@@ -82,7 +87,9 @@ extension RowHistory {
           case .update: break
           }
         }
-        guard mayDelete, let request = InternalRaftRequest(entry, data)?.request else { return true }
+        guard mayDelete, let request = InternalRaftRequest(entry, data)?.request else {
+          return true
+        }
         for change in keys.apply(request, at: 0) where !change.isTombstone {
           keys.pairs[change.pair.key] = rows[change.pair.key]
         }

@@ -155,7 +155,9 @@ private struct RowCursor {
     }
     guard row < page.rows.count else { return }
     let (bytes, element) = (page.bytes, page.rows[row].element)
-    hash = bytes.rawSpan.extracting(element.key).tableHash &* 31 &+ bytes.rawSpan.extracting(element.value).tableHash
+    hash =
+      bytes.rawSpan.extracting(element.key).tableHash &* 31
+      &+ bytes.rawSpan.extracting(element.value).tableHash
   }
 }
 
@@ -166,7 +168,9 @@ private struct AdditionReader {
   var last: (database: Int, leaf: Int, page: [UInt8], rows: [LeafRows.Row])?
 
   /// Returns the key and the encoded value of a row; nil if it can no longer be read.
-  mutating func read(_ place: RowHistory.Addition.Place) throws(FileError) -> (RevisionKey, [UInt8])? {
+  mutating func read(_ place: RowHistory.Addition.Place) throws(FileError) -> (
+    RevisionKey, [UInt8]
+  )? {
     switch place {
     case .made(let at, let value): return (at, value)
     case .unreached(let row):

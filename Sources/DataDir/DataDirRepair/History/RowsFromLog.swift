@@ -42,7 +42,13 @@ struct RowsFromLog {
     }
     let gaps = history.tree.gaps.map { $0.lower.main...$0.upper.main }
     let lacksEnd = gaps.last?.upperBound == .max
-    let ties = try LogTies(rows, run.log, run.survey, through: last, revision: lacksEnd ? nil : revision)
+    let ties = try LogTies(
+      rows,
+      run.log,
+      run.survey,
+      through: last,
+      revision: lacksEnd ? nil : revision
+    )
     refuted.formUnion(ties.contradicted)
     let wanted = (gaps + refuted.map { $0...$0 }).filter { !isLogged($0) }
     let windows = try LogWindow.all(around: wanted, ties, in: run)
@@ -53,7 +59,9 @@ struct RowsFromLog {
   }
 
   private func isLogged(_ range: ClosedRange<Int64>) -> Bool {
-    logged.contains { $0.lowerBound <= max(range.lowerBound, 2) && range.upperBound <= $0.upperBound }
+    logged.contains {
+      $0.lowerBound <= max(range.lowerBound, 2) && range.upperBound <= $0.upperBound
+    }
   }
 
   private mutating func readRows(for windows: [LogWindow]) throws {
@@ -90,7 +98,12 @@ struct RowsFromLog {
       var change = change
       let later = versions[change.pair.key]?.first { $0.revision > revision }?.change
       let existed = versions[change.pair.key]?.contains { $0.revision.main <= window.base } ?? false
-      let isNumbered = lives.number(&change, hint: known[revision]?.change, later: later, existed: existed)
+      let isNumbered = lives.number(
+        &change,
+        hint: known[revision]?.change,
+        later: later,
+        existed: existed
+      )
       guard known[revision]?.isTrusted != true else { continue }
       let at = RevisionKey(revision: revision, isTombstone: change.isTombstone)
       history.additions[revision] = RowHistory.Addition(
@@ -109,7 +122,9 @@ struct RowsFromLog {
   /// Whether the history has the state of every key at a revision.
   private func knowsKeys(at revision: Int64) -> Bool {
     revision >= history.compactRevision
-      && history.tree.gaps.allSatisfy { $0.lower.main >= revision || isLogged($0.lower.main...$0.upper.main) }
+      && history.tree.gaps.allSatisfy {
+        $0.lower.main >= revision || isLogged($0.lower.main...$0.upper.main)
+      }
   }
 
   /// Returns the rows that the requests of a window make; nil if they do not fit what is known.
@@ -165,13 +180,19 @@ private struct NumberedLives {
     if change.isTombstone {
       last[key] = (change, true)
       return true
-    } else if let hint, !hint.isTombstone, hint.pair.key == key || hint.pair.value == change.pair.value {
-      (change.pair.createRevision, change.pair.version) = (hint.pair.createRevision, hint.pair.version)
+    } else if let hint, !hint.isTombstone,
+      hint.pair.key == key || hint.pair.value == change.pair.value
+    {
+      (change.pair.createRevision, change.pair.version) = (
+        hint.pair.createRevision, hint.pair.version
+      )
     } else if let (previous, wasProven) = last[key] {
       change.pair.createRevision = previous.isTombstone ? main : previous.pair.createRevision
       change.pair.version = previous.isTombstone ? 1 : previous.pair.version &+ 1
       isProven = wasProven
-    } else if let later, !later.isTombstone, later.pair.createRevision <= main, later.pair.version > 1 {
+    } else if let later, !later.isTombstone, later.pair.createRevision <= main,
+      later.pair.version > 1
+    {
       change.pair.createRevision = later.pair.createRevision
       isProven = later.pair.createRevision == main
       change.pair.version = isProven ? 1 : later.pair.version - 1

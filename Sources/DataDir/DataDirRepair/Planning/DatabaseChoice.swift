@@ -26,18 +26,25 @@ struct DatabaseChoice {
   let hashKV: UInt32?
 
   /// Uses a verified database; nil if it is damaged, or has no consistent index.
-  init?(_ result: TargetReport, _ changes: FileChanges = FileChanges(), _ steps: [RepairStep] = []) {
+  init?(_ result: TargetReport, _ changes: FileChanges = FileChanges(), _ steps: [RepairStep] = [])
+  {
     guard let backend = result.parts?.backend, backend.isWhole, let index = backend.consistentIndex
     else { return nil }
     (self.changes, self.steps, facts) = (changes, steps, backend)
-    (self.index, term, revision, hashKV) = (index, backend.term, backend.revision, result.facts.hashKV)
+    (self.index, term, revision, hashKV) = (
+      index, backend.term, backend.revision, result.facts.hashKV
+    )
   }
 
   /// Uses a database that is rebuilt from the log.
   init(_ rebuild: DatabaseRebuild) {
     let report = rebuild.report
-    (source, steps) = (.rebuilt(rebuild), [.rebuild(through: report.lastIndex, proof: rebuild.proof)])
-    (index, term, revision, hashKV) = (report.lastIndex, report.term, report.revision, report.hashKV)
+    (source, steps) = (
+      .rebuilt(rebuild), [.rebuild(through: report.lastIndex, proof: rebuild.proof)]
+    )
+    (index, term, revision, hashKV) = (
+      report.lastIndex, report.term, report.revision, report.hashKV
+    )
   }
 
   /// Uses a database that is joined from what can be read.

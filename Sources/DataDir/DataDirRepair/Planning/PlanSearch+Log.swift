@@ -48,7 +48,8 @@ extension PlanSearch {
       throw RepairRefusal.voteUnknown
     }
     var state = wal?.hardState ?? HardState()
-    let terms = witnesses.compactMap(\.parts.wal?.hardState?.term) + [source.lastTerm, database.term ?? 1]
+    let terms =
+      witnesses.compactMap(\.parts.wal?.hardState?.term) + [source.lastTerm, database.term ?? 1]
     let term = max(state.term, terms.max() ?? 1)
     if term > state.term || !isVoteKnown {
       // The member may have voted in this term; a vote for itself keeps it from voting again.
@@ -74,7 +75,11 @@ extension PlanSearch {
       release: report.release,
       olderStore: try newestStore(upTo: start)
     )
-    return (log, [move?.1, .newLog(after: start, entryCount: source.lastIndex - start, from: source.owner)].compactMap { $0 })
+    return (
+      log,
+      [move?.1, .newLog(after: start, entryCount: source.lastIndex - start, from: source.owner)]
+        .compactMap { $0 }
+    )
   }
 
   /// Whether a log shows that an entry exists.
@@ -158,12 +163,18 @@ extension PlanSearch {
       return EntrySource(lastIndex: start, missing: .everyEntry(after: start))
     }
     // A database from before the newest snapshot may be continued by entries that a server skips.
-    guard let survey = ([whole.after(snapshot: start)] + whole.runs).first(where: { $0.baseIndex <= start }) else {
+    guard
+      let survey = ([whole.after(snapshot: start)] + whole.runs).first(where: {
+        $0.baseIndex <= start
+      })
+    else {
       return EntrySource(lastIndex: start, missing: wal.loss(after: start))
     }
     // A server panics when it applies an entry whose request does not decode, and no log has a
     // term that falls.
-    let invalid = report.findings.lazy.filter { $0.has(.panicsWhenApplied) || $0.problem == .termBackwards }.compactMap(
+    let invalid = report.findings.lazy.filter {
+      $0.has(.panicsWhenApplied) || $0.problem == .termBackwards
+    }.compactMap(
       \.place.index
     )
     let end = invalid.filter { $0 > start }.min() ?? .max
@@ -177,7 +188,9 @@ extension PlanSearch {
   // MARK: - Snapshot
 
   /// Returns the v2 store of the newest snapshot that can be read and is not newer than an index.
-  private func newestStore(upTo index: UInt64) throws(FileError) -> (store: V2LiveStore, index: UInt64)? {
+  private func newestStore(upTo index: UInt64) throws(FileError) -> (
+    store: V2LiveStore, index: UInt64
+  )? {
     guard let snap = parts.snap, let layout = parts.layout.snap else { return nil }
     for file in snap.candidates where file.fault == nil && file.metadata?.index ?? .max <= index {
       let bytes = try fileSystem.contents(

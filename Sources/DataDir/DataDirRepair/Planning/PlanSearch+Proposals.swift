@@ -21,7 +21,9 @@ extension PlanSearch {
       if finding.has(.memberRows) { continue }
       guard finding.has(.deletable), let deletion = parts.backend?.deletion(at: finding.place)
       else { return nil }
-      edits.append((.delete(deletion), .delete(key: finding.place.key ?? "a key", bucket: deletion.bucket)))
+      edits.append(
+        (.delete(deletion), .delete(key: finding.place.key ?? "a key", bucket: deletion.bucket))
+      )
     }
     guard !edits.isEmpty, parts.backend != nil else { return nil }
     var promise = RepairPromise(report)
@@ -38,7 +40,9 @@ extension PlanSearch {
   func keepingLog(_ database: FileChanges, _ steps: [RepairStep]) throws -> RepairPlan? {
     let copy = report.hasUnreadableSectors ? [RepairStep.copyReadable] : []
     let all = logChanges.steps + steps
-    let hasDatabaseError = report.rootFindings.contains { $0.concernsDatabase && $0.severity == .error }
+    let hasDatabaseError = report.rootFindings.contains {
+      $0.concernsDatabase && $0.severity == .error
+    }
     guard peerURLs.isEmpty, !(all + copy).isEmpty, !steps.isEmpty || !hasDatabaseError else {
       return nil
     }
@@ -101,7 +105,9 @@ extension PlanSearch {
   }
 
   /// Returns the cut that takes the SHA-256 off a backup, which would not match after a change.
-  private func withoutDigest(_ file: String, _ report: TargetReport, as path: String) throws(FileError) -> FileChanges {
+  private func withoutDigest(_ file: String, _ report: TargetReport, as path: String)
+    throws(FileError) -> FileChanges
+  {
     var changes = FileChanges()
     if report.kind == .backup { changes.cuts[path] = try fileSystem.status(file).byteCount - 32 }
     return changes

@@ -79,7 +79,13 @@ struct PlanSearch {
   }
 
   private var audit: LossAudit {
-    LossAudit(of: report, others: sources.map(\.report), isReplayed: scope == .everything, on: fileSystem, progress: progress)
+    LossAudit(
+      of: report,
+      others: sources.map(\.report),
+      isReplayed: scope == .everything,
+      on: fileSystem,
+      progress: progress
+    )
   }
 
   private var needsNoRepair: Bool {
@@ -135,7 +141,9 @@ struct PlanSearch {
   private mutating func consider(_ propose: (PlanSearch) throws -> RepairPlan?) throws {
     guard !isSettled else { return }
     do {
-      guard var plan = try propose(self), case .repair(_, let promise) = plan.verdict else { return }
+      guard var plan = try propose(self), case .repair(_, let promise) = plan.verdict else {
+        return
+      }
       let result = try plan.result(promise)
       plan.losses = try audit.losses(of: result)
       if !result.isAlone, let loss = plan.losses.first(where: \.splitsCluster) {

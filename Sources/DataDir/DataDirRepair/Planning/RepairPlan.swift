@@ -1,8 +1,8 @@
 internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
-internal import Findings
 internal import Environment
+internal import Findings
 package import RepairAudit
 internal import Replay
 internal import WALStore
@@ -105,7 +105,9 @@ package struct RepairPlan: Sendable {
   }
 
   /// Locks the database against a server; nil if there is none.
-  func lockDatabase(_ mode: LockMode, on fileSystem: any WritableFileSystem) throws(FileError) -> (any FileLock)? {
+  func lockDatabase(_ mode: LockMode, on fileSystem: any WritableFileSystem) throws(FileError) -> (
+    any FileLock
+  )? {
     guard let path = report.parts?.layout.database?.path, try fileSystem.exists(path) else {
       return nil
     }
@@ -140,7 +142,8 @@ extension TargetReport {
 
   /// Whether a server serves everything as it is, and no finding asks for a repair.
   var needsNoRepair: Bool {
-    isServable && (kind != .dataDir || !rootFindings.contains { $0.isRepairable || $0.has(.memberRows) })
+    isServable
+      && (kind != .dataDir || !rootFindings.contains { $0.isRepairable || $0.has(.memberRows) })
   }
 
   /// The release whose files fit the directory.

@@ -50,7 +50,13 @@ package struct RepairPlanner<Runner: WorkRunner> {
     peerURLs: [MemberRecord] = [],
     scope: RepairScope = .everything
   ) throws -> RepairPlan {
-    var (report, replay) = try fileSystem.verify(path, walDirectory: walDirectory, scope, runner, progress)
+    var (report, replay) = try fileSystem.verify(
+      path,
+      walDirectory: walDirectory,
+      scope,
+      runner,
+      progress
+    )
     report.addUnreadableSectors(of: fileSystem)
     let kinds: [TargetKind] = scope == .log ? [.dataDir] : [.dataDir, .database, .backup, .snapDir]
     guard kinds.contains(report.kind), let parts = report.parts else {
@@ -121,8 +127,13 @@ extension FileSystem {
     _ runner: some WorkRunner,
     _ progress: any ProgressSink
   ) throws -> (report: TargetReport, replay: FinishedReplay?) {
-    var report = try Verifier(self, runner: runner, keepsRowSums: scope == .everything, progress: progress)
-      .verify(path, walDirectory: walDirectory)
+    var report = try Verifier(
+      self,
+      runner: runner,
+      keepsRowSums: scope == .everything,
+      progress: progress
+    )
+    .verify(path, walDirectory: walDirectory)
     guard scope == .everything else { return (report, nil) }
     let audit = ReplayAudit(self, runner: runner, showsContents: false, progress: progress)
     let replay = try audit.run(on: &report)

@@ -47,8 +47,10 @@ package enum RepairRefusal: Error, Sendable {
     case .notWhole: "only a whole data directory can be repaired, and this is not one"
     case .databaseFirst(let problem):
       "the log is not all that is wrong" + (problem.map { ": \($0.title) (\($0.id))" } ?? "")
-    case .noDatabase(let error): "no database can be used" + (error.map { ", and \($0.reason)" } ?? "")
-    case .indexUnreadable: "the database is damaged, and no page of it tells which entries it has applied"
+    case .noDatabase(let error):
+      "no database can be used" + (error.map { ", and \($0.reason)" } ?? "")
+    case .indexUnreadable:
+      "the database is damaged, and no page of it tells which entries it has applied"
     case .rowsAreGone: "the database lacks rows that no page and no log has; etcd runs without them"
     case .undecided(let loss):
       "the sources differ in \(counted(loss.keys.count, "key")), and nothing proves which is right"
@@ -74,13 +76,16 @@ package enum RepairRefusal: Error, Sendable {
   /// Returns what to do instead, for the directory at a path whose database is at another one.
   package func advice(for path: String, database: String?) -> String {
     let repair: ShellCommand = ["assay", "repair", path]
-    let restore: ShellCommand = ["assay", "snap", "restore", path, "--data-dir", "NEW", "--accept-loss"]
+    let restore: ShellCommand = [
+      "assay", "snap", "restore", path, "--data-dir", "NEW", "--accept-loss",
+    ]
     let salvage: ShellCommand = ["assay", "repair", database ?? path, "--output", "NEW.db"]
     let others =
       "name the directories of the other members, too: \(repair.adding(["OTHER", "OTHER"]).text); "
       + "or remove this member from the cluster, and add it again with an empty directory"
     switch self {
-    case .notWhole: return "name the directory that holds `member`, with --wal-dir if its log is elsewhere"
+    case .notWhole:
+      return "name the directory that holds `member`, with --wal-dir if its log is elsewhere"
     case .databaseFirst: return "repair all of it: \(repair.text)"
     case .noDatabase, .indexUnreadable, .rowsAreGone:
       return "name a backup or another member, too: \(repair.adding(["OTHER"]).text)"
@@ -91,7 +96,8 @@ package enum RepairRefusal: Error, Sendable {
         + salvage.text
     case .wouldDiffer, .wouldForget, .voteUnknown, .indexUnproven, .termUnknown:
       return "\(others). If the others are lost, make a new cluster of its data: \(restore.text)"
-    case .membersUnknown, .ownerUnknown, .removed: return "make a new cluster of its data: \(restore.text)"
+    case .membersUnknown, .ownerUnknown, .removed:
+      return "make a new cluster of its data: \(restore.text)"
     case .noSuchMember(_, let known): return "name these: " + shown(known.joined(separator: ", "))
     case .urlTaken: return "give each member a URL of its own"
     case .membersChange:

@@ -85,7 +85,8 @@ extension RepairStep {
       return "takes the database back to transaction \(transaction), the one before its last"
     case .copyDatabase(let path, let index):
       return "copies the database of \(shown(path)), which is at entry \(index)"
-    case .rebuild(let index, _): return "writes the database anew from the log, up to entry \(index)"
+    case .rebuild(let index, _):
+      return "writes the database anew from the log, up to entry \(index)"
     case .join(let counts):
       let parts = [
         (counts.others, "from other databases"), (counts.log, "from the log"),
@@ -94,7 +95,8 @@ extension RepairStep {
       return "writes a new database from what can be read: \(countedGrouped(counts.own, "row")) "
         + "from its pages" + parts.joined()
     case .delete(let key, let bucket): return "deletes \(key) from bucket \(bucket)"
-    case .replaceMembers(let count): return "writes the \(count) members of the log into the database"
+    case .replaceMembers(let count):
+      return "writes the \(count) members of the log into the database"
     case .movePeers(let names):
       return "replaces the peer URLs of \(names.map(shown).joined(separator: ", ")), in the "
         + "database and for the new log"
@@ -106,7 +108,8 @@ extension RepairStep {
     let applied = "the database holds what the entries before have written"
     return switch self {
     case .copyReadable: "the checks find nothing wrong without them"
-    case .dropSegments(let count, _): "a snapshot covers all that \(count == 1 ? "it" : "they") held"
+    case .dropSegments(let count, _):
+      "a snapshot covers all that \(count == 1 ? "it" : "they") held"
     case .cutTail(_, _, let last):
       "they are a torn write, which etcd cuts off, too; entries up to \(last) stay. If there was no "
         + "power cut, first compare with another member"

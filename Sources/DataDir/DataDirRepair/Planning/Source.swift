@@ -45,7 +45,9 @@ struct Source {
   /// Whether its database can take the place of another one as it is.
   var hasSoundDatabase: Bool {
     parts.backend?.isWhole == true && !report.concernsDatabase
-      && !report.findings.contains { $0.severity == .error && $0.isOne(of: [.backupDigest, .backupSize]) }
+      && !report.findings.contains {
+        $0.severity == .error && $0.isOne(of: [.backupDigest, .backupSize])
+      }
   }
 
   /// Whether a backup has a member of the damaged directory; it has no cluster id.
@@ -63,11 +65,15 @@ struct Source {
     else { return true }
     guard let run = survey.runs.first(where: { $0.baseIndex < index && index <= $0.lastIndex })
     else { return !survey.isRestored || index <= survey.lastIndex }
-    if let term = backend.term, let logged = own.wal?.term(at: index), term != logged { return false }
+    if let term = backend.term, let logged = own.wal?.term(at: index), term != logged {
+      return false
+    }
     guard let path = databasePath, backend.isWhole else { return true }
     var rows = LogTies.Rows()
     var stream = try RowStream(try BoltBrowser(file: try fileSystem.open(path), path: path))
-    try stream.forEach(from: max(backend.revision - 64, 0), progress: SilentProgress()) { row, value in
+    try stream.forEach(from: max(backend.revision - 64, 0), progress: SilentProgress()) {
+      row,
+      value in
       rows.append(row.at, row.view, in: value)
       return true
     }
@@ -76,7 +82,9 @@ struct Source {
     guard ties.writeIndexes.isEmpty || ties.ties.count > 1 || ties.contradicted.isEmpty else {
       return false
     }
-    return ties.contradicted.count <= 1 && (!survey.isRestored || ties.ties.count > 1 || ties.writeIndexes.isEmpty && backend.term ?? 2 > 1)
+    return ties.contradicted.count <= 1
+      && (!survey.isRestored || ties.ties.count > 1
+        || ties.writeIndexes.isEmpty && backend.term ?? 2 > 1)
   }
 }
 
@@ -110,7 +118,9 @@ struct Witness {
 
 extension DirectoryParts {
   /// Reads the log once; nil if there is none.
-  func entries(on fileSystem: any FileSystem) throws(FileError) -> (log: EntryLog, survey: LogSurvey)? {
+  func entries(on fileSystem: any FileSystem) throws(FileError) -> (
+    log: EntryLog, survey: LogSurvey
+  )? {
     guard wal?.segments.isEmpty == false, let path = layout.wal?.path else { return nil }
     let log = EntryLog(try WALDirectory(fileSystem: fileSystem, path: path), in: fileSystem)
     return (log, try log.survey())

@@ -35,9 +35,15 @@ struct WALChanges: Sendable {
 
   /// The changes as steps.
   var steps: [RepairStep] {
-    let drop = superseded.last.map { RepairStep.dropSegments(count: superseded.count, last: $0.fileName) }
+    let drop = superseded.last.map {
+      RepairStep.dropSegments(count: superseded.count, last: $0.fileName)
+    }
     let cut = cut.map { segment, kept in
-      RepairStep.cutTail(segment: segment.fileName, byteCount: segment.byteCount - kept, lastIndex: lastIndex)
+      RepairStep.cutTail(
+        segment: segment.fileName,
+        byteCount: segment.byteCount - kept,
+        lastIndex: lastIndex
+      )
     }
     return [drop, cut].compactMap { $0 }
   }

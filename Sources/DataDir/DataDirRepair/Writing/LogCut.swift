@@ -17,7 +17,9 @@ package struct LogCut: Sendable {
 
   /// Prepares the cut, or a plain copy of a sound directory; nil if the plan does more.
   package init?(_ plan: RepairPlan, on fileSystem: any WritableFileSystem) throws(FileError) {
-    guard let parts = plan.report.parts, parts.wal != nil, !plan.hasUnreadableSectors else { return nil }
+    guard let parts = plan.report.parts, parts.wal != nil, !plan.hasUnreadableSectors else {
+      return nil
+    }
     changes = try WALChanges(parts, on: fileSystem)
     switch plan.verdict {
     case .sound: break
@@ -93,20 +95,26 @@ package struct LogCut: Sendable {
   /// Copies a directory and everything below it; of a segment to cut, both versions.
   private func copyTree(_ source: String, to target: String) throws {
     let (tree, files) = (try copier.tree(source), changes.files)
-    for directory in [""] + tree.directories where try !fileSystem.exists(target + "/" + directory) {
+    for directory in [""] + tree.directories where try !fileSystem.exists(target + "/" + directory)
+    {
       try fileSystem.createDirectory(target + "/" + directory)
     }
     for file in tree.files {
       let (old, new) = (source + "/" + file, target + "/" + file)
       if !files.hidden.contains(old) { try copier.copy(old, to: new, byteCount: files.cuts[old]) }
       let isChanged = files.hidden.contains(old) || files.cuts[old] != nil
-      if isChanged, !tree.files.contains(file + ".broken") { try copier.copy(old, to: new + ".broken") }
+      if isChanged, !tree.files.contains(file + ".broken") {
+        try copier.copy(old, to: new + ".broken")
+      }
     }
   }
 
   /// Checks the result: it must have no error, a clean end, and all records that should remain.
   private func verify(_ path: String, walDirectory: String? = nil) throws {
-    let result = try Verifier(fileSystem, runner: SerialRunner()).verify(path, walDirectory: walDirectory)
+    let result = try Verifier(fileSystem, runner: SerialRunner()).verify(
+      path,
+      walDirectory: walDirectory
+    )
     if let error = result.firstError {
       throw RepairError.unverified(path: path, reason: error.problem.title)
     }

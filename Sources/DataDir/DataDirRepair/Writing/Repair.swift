@@ -46,7 +46,9 @@ package struct Repair<Runner: WorkRunner>: Sendable {
       try file.complete { path in try verify(path, promise, syncing: database) }
       return
     }
-    let sources = [parts.layout.path, parts.wal == nil ? nil : parts.layout.wal?.path].compactMap { $0 }
+    let sources = [parts.layout.path, parts.wal == nil ? nil : parts.layout.wal?.path].compactMap {
+      $0
+    }
     let directory = try StagedOutput(directory: target, on: fileSystem, outside: sources)
     let member = directory.path + "/member"
     try fileSystem.createDirectory(member)
@@ -152,7 +154,8 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     switch plan.database {
     case .file:
       guard let path = details.1.layout.database?.path,
- try ChangedView(base: fileSystem, changes: plan.changes).exists(path) else { return nil }
+        try ChangedView(base: fileSystem, changes: plan.changes).exists(path)
+      else { return nil }
       if isShared, isKept(path) {
         try fileSystem.link(path, as: newDatabase)
         return nil
@@ -322,7 +325,8 @@ package enum RepairError: Error, Equatable, Sendable {
     switch self {
     case .logChanged: "the log has changed since the repair was planned; is etcd still running?"
     case .occupied(let path): "\(path): already exists with other content; move it away first"
-    case .earlierRepair(let path): "\(path): already exists, from an earlier repair; move or remove it first"
+    case .earlierRepair(let path):
+      "\(path): already exists, from an earlier repair; move or remove it first"
     case .unverified(let path, let reason): "\(path): the check of the result failed: \(reason)"
     }
   }

@@ -11,7 +11,11 @@ package struct UnappliedLog {
   private let continuation: DatabaseContinuation?
 
   /// Reads the log beside a database.
-  init(of source: CheckedDatabase, on fileSystem: any WritableFileSystem, progress: any ProgressSink) throws {
+  init(
+    of source: CheckedDatabase,
+    on fileSystem: any WritableFileSystem,
+    progress: any ProgressSink
+  ) throws {
     (self.source, self.fileSystem) = (source, fileSystem)
     continuation =
       try source.report.parts?.wal?.segments.isEmpty == false

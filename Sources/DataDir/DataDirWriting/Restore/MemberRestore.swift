@@ -81,7 +81,11 @@ package struct MemberRestore<Runner: WorkRunner> {
   ) throws -> BackupSummary {
     // An empty directory stays, because it may be a mounted disk; `member` in it is then the new one.
     let isThere = try fileSystem.exists(target)
-    if isThere, try fileSystem.list(target).contains(where: { $0.name != "lost+found" && !$0.name.hasPrefix("member" + StagedOutput.partialSuffix) }) {
+    if isThere,
+      try fileSystem.list(target).contains(where: {
+        $0.name != "lost+found" && !$0.name.hasPrefix("member" + StagedOutput.partialSuffix)
+      })
+    {
       throw RestoreError.notEmpty(path: target)
     }
     let name = isThere ? target.trimmingSlashes + "/member" : target
@@ -93,7 +97,8 @@ package struct MemberRestore<Runner: WorkRunner> {
     if !isThere { try fileSystem.createDirectory(path) }
     let summary = try writeFiles(of: member, to: path, walPath: log?.path)
     let owner = try ownership(like: isThere ? target : nil)
-    try directory.complete(like: owner) { path in try verify(path, walDirectory: log?.path, summary) }
+    try directory.complete(like: owner) { path in try verify(path, walDirectory: log?.path, summary)
+    }
     try log?.complete(like: owner) { _ in }
     return summary
   }
@@ -117,13 +122,17 @@ package struct MemberRestore<Runner: WorkRunner> {
       summary = try writeFiles(of: member, to: path + "/member", walPath: nil)
     }
     try directory.complete(like: ownership()) { path in
-      for member in cluster.members { try verify(path + "/" + member.name, walDirectory: nil, summary) }
+      for member in cluster.members {
+        try verify(path + "/" + member.name, walDirectory: nil, summary)
+      }
     }
     return summary
   }
 
   /// Writes everything below `member`.
-  private func writeFiles(of member: MemberRecord, to path: String, walPath: String?) throws -> BackupSummary {
+  private func writeFiles(of member: MemberRecord, to path: String, walPath: String?) throws
+    -> BackupSummary
+  {
     try fileSystem.createDirectory(path + "/snap")
     let database = path + "/snap/db"
     try FileCopy(fileSystem, progress: progress)
@@ -131,7 +140,9 @@ package struct MemberRestore<Runner: WorkRunner> {
     var summary = try log.apply(to: database)
     if let revisionBump {
       let last = summary.appliedEntries == nil ? source.lastRevision : summary.revision
-      guard !last.addingReportingOverflow(revisionBump).overflow else { throw RestoreError.revisionTooHigh }
+      guard !last.addingReportingOverflow(revisionBump).overflow else {
+        throw RestoreError.revisionTooHigh
+      }
       summary.revision = last + revisionBump
       try raiseRevision(of: database, to: summary.revision)
     }
@@ -182,7 +193,10 @@ package struct MemberRestore<Runner: WorkRunner> {
     guard result.facts.revision == revision else {
       throw RestoreError.unverified(path: path, reason: "its revision is not \(revision)")
     }
-    guard revisionBump != nil || summary.appliedEntries != nil || result.facts.hashKV == source.report.facts.hashKV else {
+    guard
+      revisionBump != nil || summary.appliedEntries != nil
+        || result.facts.hashKV == source.report.facts.hashKV
+    else {
       throw RestoreError.unverified(path: path, reason: "its keys differ from those of the source")
     }
   }
@@ -213,7 +227,8 @@ package enum RestoreError: Error, Equatable, Sendable {
     case .notEmpty(let path): "\(path): is not empty"
     case .notFileName(let name): "\(printable(Array(name.utf8))) cannot be the name of a directory"
     case .revisionTooHigh: "the revision would be too high"
-    case .unverified(let path, let reason): "\(path): not written, because its check failed: \(reason)"
+    case .unverified(let path, let reason):
+      "\(path): not written, because its check failed: \(reason)"
     }
   }
 }

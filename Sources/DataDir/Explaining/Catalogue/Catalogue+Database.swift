@@ -13,8 +13,6 @@ extension Catalogue {
         KnownMessage("both meta pages are invalid", since: "3.5"),
         KnownMessage("bolt.DB.meta(): invalid meta pages", since: "3.1"),
         KnownMessage("file size too small", since: "3.1"),
-        KnownMessage("failed to open database", since: "3.4", as: .context),
-        KnownMessage("cannot open database at", through: "3.4", as: .context),
         KnownMessage("freepages: failed to open read only tx", since: "3.1"),
       ],
       "Neither of the two meta pages at the start of the database is valid: the file is empty, "
@@ -23,6 +21,24 @@ extension Catalogue {
       findings: ["B1", "B2"],
       advice: [.rebuildDatabase, .replaceMember, .restoreBackup],
       threads: ["etcd#9214", "bbolt#778"]
+    ),
+    Explanation(
+      "database-not-opened",
+      .error,
+      [
+        KnownMessage("failed to open database", since: "3.4", as: .context),
+        KnownMessage("cannot open database at", through: "3.4", as: .context),
+      ],
+      "etcd could not open, lock or map its database. The field `error` of the same line says "
+        + "why. An error of the system, such as a file system without locks or memory maps, does "
+        + "not mean that the file is damaged.",
+      check: "assay verify DIR",
+      advice: [
+        Advice(
+          "If the directory is sound, start etcd with a copy of it on a local disk.",
+          ["cp -a DIR NEW", "etcd --name NAME --data-dir NEW"]
+        )
+      ]
     ),
     Explanation(
       "database-unreachable-pages",

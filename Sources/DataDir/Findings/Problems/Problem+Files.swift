@@ -76,10 +76,10 @@ extension Problem {
     procedures: .forDatabase,
     redacts: .details
   )
-  /// D8: the disk answers a read with an error.
+  /// D10: the disk answers a read with an error.
   package static let unreadableSectors = Problem(
     "file.unreadable-sectors",
-    "D8",
+    "D10",
     "sectors of a file cannot be read",
     .error,
     .cross,
@@ -101,5 +101,29 @@ extension Problem {
     procedures: .forDatabase,
     traits: .hasOwnSteps,
     redacts: .details
+  )
+  /// D8: the disk has no room for the next segment of the log.
+  package static let diskFull = Problem(
+    "file.disk-full",
+    "D8",
+    "the disk is full",
+    .warning,
+    .cross,
+    consequence: "etcd stops with \"no space left on device\" as soon as its database grows or it "
+      + "needs the next segment; free some space, but delete nothing in this directory",
+    references: ["etcd#3591", "etcd#8935"],
+    redacts: .key
+  )
+  /// D9: the directory of the log is a link whose target is missing.
+  package static let brokenLogLink = Problem(
+    "file.broken-log-link",
+    "D9",
+    "the log is on a disk that is not there",
+    .error,
+    .cross,
+    consequence: "etcd replaces the link with a new, empty log; do not start it, but mount that "
+      + "disk, or give verify the log's directory with --wal-dir",
+    evidence: .stage(0, loses: .log),
+    redacts: .key
   )
 }

@@ -126,4 +126,15 @@ extension Problem {
     procedures: .always(.startAnew, .replaceMember, .restoreFromDatabase),
     redacts: .detailsOfKey
   )
+  /// C10: the voters that have ever run are no quorum.
+  package static let votersNeverStarted = Problem(
+    "member.voters-never-started",
+    "C10",
+    "there is no quorum without voters that never started",
+    .warning,
+    .cross,
+    consequence: "etcd elects no leader and answers no request until they are started",
+    procedures: .always(.dropAbsentVoters),
+    redacts: .key
+  )
 }

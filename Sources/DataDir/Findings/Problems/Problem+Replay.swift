@@ -102,4 +102,32 @@ extension Problem {
     traits: .foundByReplay,
     redacts: .details
   )
+  /// C2: the database has the writes of a transaction that is refused for one of its ranges.
+  package static let refusedWriteApplied = Problem(
+    "replay.refused-write-applied",
+    "C2",
+    "a known bug of etcd has applied a refused transaction",
+    .error,
+    .cross,
+    consequence: "up to 3.6 only the member that answers the client checks the ranges of a "
+      + "transaction (etcd#18667), so its keys and revisions can differ from this member's; "
+      + "verify all members together",
+    repair: .proof,
+    references: ["etcd#18667"],
+    evidence: .stage(90, reliesOn: [.content, .log]),
+    traits: .foundByReplay,
+    redacts: .key
+  )
+  /// C2: revisions differ from the log, but releases disagree on too many entries to be sure.
+  package static let outcomesUnknown = Problem(
+    "replay.outcomes-unknown",
+    "C2",
+    "the revisions could not be traced to the log",
+    .warning,
+    .cross,
+    consequence: "either entries were skipped or applied twice, or releases, flags and restarts "
+      + "explain it; verify all members together",
+    evidence: .stage(90, reliesOn: [.content, .log]),
+    redacts: .key
+  )
 }

@@ -28,6 +28,8 @@ package enum Procedure: Sendable {
   case restoreBackup
   /// Starts a copy as a cluster with a single member.
   case startCopy
+  /// Starts the only voter that has ever run as a cluster with a single member.
+  case dropAbsentVoters
   /// Makes a new cluster from the database of a copy.
   case restoreCopy
   /// Extends a truncated backup that lacks only free pages.

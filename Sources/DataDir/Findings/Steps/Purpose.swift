@@ -54,6 +54,7 @@ package enum Purpose: Equatable, Sendable {
   /// Starts a server.
   case startThisMember, startNewMember(name: String), startEmptyMember(name: String), startCopy
   /// Frees space in a running cluster.
+  case dropAbsentVoters
   case compact, defragmentCluster, disarm
 }
 
@@ -120,6 +121,9 @@ extension Purpose {
     case .startCopy:
       "starts the copy as a cluster with one member; add your other flags, and leave out "
         + "--force-new-cluster at later starts"
+    case .dropAbsentVoters:
+      "only if they never ran and are not going to: removes all other members; add your other "
+        + "flags, and leave out --force-new-cluster at later starts"
     case .compact: "while etcd runs: removes overwritten and deleted values"
     case .defragmentCluster: "returns the free space to the disk, one member after the other"
     case .disarm: "allows writes again"

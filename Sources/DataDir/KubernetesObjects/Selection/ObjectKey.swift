@@ -30,7 +30,8 @@ package struct ObjectKey: Equatable, Sendable {
 
   /// Returns kind, namespace and name of a key, such as `Secret shop/db`; nil for no object.
   package static func title(of key: [UInt8]) -> String? {
-    guard let prefix = ["/registry/", "/kubernetes.io/"].first(where: { key.starts(with: $0.utf8) }),
+    guard
+      let prefix = ["/registry/", "/kubernetes.io/"].first(where: { key.starts(with: $0.utf8) }),
       let object = ObjectKey(parsing: key, prefixByteCount: prefix.utf8.count),
       !internalPaths.contains(object.path)
     else { return nil }

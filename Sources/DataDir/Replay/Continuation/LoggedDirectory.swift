@@ -86,7 +86,13 @@ struct LoggedDirectory {
     options.memberID = survey.metadata?.nodeID ?? 0
     if base != nil { options.snapshot = try search.snapshot(upTo: index) }
     do throws(ApplyError) {
-      return try StateMachine(in: memory, path: "db", options, storage: storage)
+      return try StateMachine(
+        in: memory,
+        path: "db",
+        options,
+        storage: storage,
+        arbiter: DatabaseArbiter()
+      )
     } catch {
       throw ReplayError.failed(path: path, index: index, error)
     }
@@ -135,8 +141,6 @@ extension ApplyRules {
   static func common(in schema: SchemaVersion?, _ survey: LogSurvey) -> ApplyRules {
     // Snapshots without membership are those of 3.4.
     let isOld = survey.snapshots.contains { $0.index > 0 && $0.confState == nil }
-    let minor = schema?.minor ?? (isOld ? 4 : 5)
-    let patch = minor <= 4 ? 23 : minor == 5 ? 1 : 0
-    return ApplyRules(SemanticVersion(major: 3, minor: minor, patch: patch))
+    return .common(minor: schema?.minor ?? (isOld ? 4 : 5))
   }
 }

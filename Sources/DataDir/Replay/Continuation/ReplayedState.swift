@@ -146,7 +146,7 @@ package final class ReplayedState {
       rows.entry = (entry.index, place)
       do throws(ApplyError) {
         _ = try machine.apply(entry, data, isAnswered: false)
-        if machine.store.isCompacting { try machine.finishCompactions() }
+        if rows.hasGrown { try machine.finishCompactions() }
       } catch {
         throw ReplayError.failed(path: directory.path, index: entry.index, error)
       }
@@ -254,6 +254,7 @@ extension ReplayedState {
 
   /// Returns the rows of all buckets but `key`.
   package func buckets() throws -> [EtcdBucket: [StoredRow]] {
+    try machine.finishCompactions()
     try machine.commit()
     return try StoredDatabase(try memory.open("db"), path: "db", name: "db").buckets
   }

@@ -14,9 +14,7 @@ extension ReplayContext {
   /// database.
   func replayLater(than stored: StoredDatabase) throws -> ReplayReport {
     var report = ReplayReport(path: path, firstIndex: stored.consistentIndex &+ 1)
-    if !endsWithDatabase, let candidate = candidates.first {
-      report = try ReplayRun(self, candidate).run()
-    }
+    if !endsWithDatabase { report = try ReplayRun(self, Assumptions(), compares: false).run() }
     let last = stored.consistentIndex
     var origins = try RowOrigins(of: stored.file, runner, progress: progress)
     let isAsSurveyed = try log.forEach(of: survey, progress: progress) { entry, data, _ in

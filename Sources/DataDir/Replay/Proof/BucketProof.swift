@@ -1,8 +1,6 @@
 internal import BackendStore
 internal import ByteCoding
 internal import DataDirReading
-internal import EtcdMessages
-internal import ProtoWire
 package import SchemaFormat
 
 /// The comparison of one small bucket with the replay.
@@ -29,7 +27,8 @@ package struct BucketProof: Equatable, Sendable {
   init(
     _ bucket: EtcdBucket,
     of stored: StoredDatabase,
-    against backend: Backend
+    against backend: Backend,
+    _ meaning: RowMeaning
   ) throws(BackendError) {
     self.bucket = bucket
     let found = stored.buckets[bucket] ?? []
@@ -41,23 +40,17 @@ package struct BucketProof: Equatable, Sendable {
         place += 1
       }
       if place < found.count, found[place].key == row.key {
-        take(row.key, stored: found[place].value, replayed: row.value)
+        switch meaning.match(found[place].value, row.value, in: bucket) {
+        case .proven: counts.proven += 1
+        case .unproven: counts.unproven += 1
+        case .different: add(row.key, stored: found[place].value, replayed: row.value)
+        }
         place += 1
       } else {
         add(row.key, stored: nil, replayed: row.value)
       }
     }
     for row in found[place...] { add(row.key, stored: row.value, replayed: nil) }
-  }
-
-  private mutating func take(_ key: [UInt8], stored: [UInt8], replayed: [UInt8]) {
-    if stored == replayed {
-      counts.proven += 1
-    } else if bucket == .authUsers, Self.differsInHashAlone(stored, replayed) {
-      counts.unproven += 1
-    } else {
-      add(key, stored: stored, replayed: replayed)
-    }
   }
 
   private mutating func add(_ key: [UInt8], stored: [UInt8]?, replayed: [UInt8]?) {
@@ -76,24 +69,6 @@ package struct BucketProof: Equatable, Sendable {
     guard let value else { return "no row" }
     let row = BackendRow(key: key.rawSpan, value: value.rawSpan, bucket: bucket.rawValue)
     return row.fields.isEmpty ? "a row" : row.summary
-  }
-
-  /// Returns whether two users differ only in the hash of their passwords.
-  ///
-  /// In 3.4 the log holds the password, and each member hashes it with its own salt. So the hash
-  /// cannot be found from the log.
-  ///
-  /// > Source: wire.md §9, Password.
-  static func differsInHashAlone(_ stored: [UInt8], _ replayed: [UInt8]) -> Bool {
-    do throws(ProtoError) {
-      var one = try AuthUser(decoding: stored.rawSpan)
-      let other = try AuthUser(decoding: replayed.rawSpan)
-      guard other.password.isEmpty, other.options?.noPassword != true else { return false }
-      one.password = []
-      return one == other
-    } catch {
-      return false
-    }
   }
 }
 

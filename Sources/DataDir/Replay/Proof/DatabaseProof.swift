@@ -98,10 +98,8 @@ struct DatabaseProof {
   /// Whether the database has not applied any entry yet, so that buckets may still be missing.
   private var isNew: Bool { stored.consistentIndex == 0 }
 
-  /// Returns whether the replay may carry out its last compaction now.
-  func wantsCompaction(of machine: StateMachine) -> Bool {
-    index != nil && isSettled || machine.compactRevision <= stored.finishedCompactRevision
-  }
+  /// The revision up to which the replay may carry out compactions now.
+  var compactionLimit: Int64 { isSettled ? .max : stored.finishedCompactRevision }
 
   /// Completes the comparison at the end of the log.
   mutating func finish(
@@ -128,6 +126,7 @@ struct DatabaseProof {
     last: Int64?
   ) throws {
     revision = machine.revision
+    try machine.finishCompactions(through: compactionLimit)
     let found = try readSums()
     if !found.isWhole, !isNew {
       faults.append(stored.unreadableRows)
@@ -191,8 +190,10 @@ struct DatabaseProof {
   }
 
   private func compareBuckets(_ machine: StateMachine) throws -> [BucketProof] {
-    try BucketProof.buckets.map { bucket in
-      let proof = try BucketProof(bucket, of: stored, against: machine.backend)
+    try machine.writeDeferredRows()
+    let meaning = RowMeaning(of: stored, hasRestarted: machine.hasRestarted)
+    return try BucketProof.buckets.map { bucket in
+      let proof = try BucketProof(bucket, of: stored, against: machine.backend, meaning)
       return isNew && stored.buckets[bucket, default: []].isEmpty ? BucketProof(bucket) : proof
     }
   }

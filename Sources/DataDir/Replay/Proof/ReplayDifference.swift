@@ -126,21 +126,23 @@ package struct ReplayDifference: Equatable, Sendable {
 }
 
 extension ReplayReport {
-  /// Whether the rules of another release may explain the differences.
+  /// Whether other outcomes of the entries in doubt may explain what is wrong.
   ///
-  /// The rules decide which rows exist, not their contents: a few rows of bucket `key` with other
-  /// contents are damaged under all rules. If there are many, a row too much may have shifted them.
-  var mayBeOtherRules: Bool {
-    unpairedCount > 0 || differentCount > rows.different
-      || rows.different - rows.missing > RowProof.listedCountMax
+  /// They do not explain rows that are missing because their pages are damaged.
+  var mayHaveOtherOutcomes: Bool {
+    unpairedCount > 0 || differentCount > rows.missing || drift != 0 || isStopped
+      || staleIndex != nil
   }
 
-  /// Whether the rules of this replay explain the database better than those of another.
+  /// Whether this replay explains the database better than another.
   ///
   /// Of two that leave as many differences, the one with the same rows in both is right: damage
-  /// changes contents, rules do not.
-  func fitsBetter(than other: ReplayReport) -> Bool {
-    (differentCount, unpairedCount) < (other.differentCount, other.unpairedCount)
+  /// changes contents, outcomes do not.
+  func fitsBetter(than other: ReplayReport) -> Bool { misfit < other.misfit }
+
+  private var misfit: (Int, Int, Int) {
+    let others = faults.count + (drift != 0 ? 1 : 0) + (staleIndex != nil ? 1 : 0)
+    return (isStopped ? 1 : 0, differentCount + others, unpairedCount)
   }
 }
 
@@ -150,7 +152,7 @@ extension ReplayContext {
   /// The replay keeps only checksums, so the log is applied once more to get these rows.
   func differences(
     of report: ReplayReport,
-    _ candidate: Candidate
+    _ assumptions: Assumptions
   ) throws -> [ReplayDifference] {
     let others = report.buckets.compactMap(\.first)
     guard let stored, let last = report.provenIndex, !report.mismatches.isEmpty else {
@@ -159,7 +161,7 @@ extension ReplayContext {
     guard showsContents else { return report.mismatches.map { ReplayDifference($0) } + others }
     let wanted = Set(report.mismatches.lazy.filter { $0.kind != .extra }.map(\.at))
     let originals =
-      wanted.isEmpty ? [:] : try ReplayRun(self, candidate).originals(of: wanted, upTo: last)
+      wanted.isEmpty ? [:] : try ReplayRun(self, assumptions).originals(of: wanted, upTo: last)
     return try report.mismatches.map { mismatch in
       let original = originals[mismatch.at]
       var difference = ReplayDifference(

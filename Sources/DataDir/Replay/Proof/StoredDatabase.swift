@@ -4,6 +4,7 @@ internal import ByteCoding
 internal import DataDirCheck
 package import DataDirReading
 package import Environment
+internal import EtcdMessages
 package import SchemaFormat
 
 /// A key and its value in a bucket of the database, copied out.
@@ -95,6 +96,34 @@ package struct StoredDatabase: Sendable {
   package func value(_ key: String, in bucket: EtcdBucket) -> [UInt8]? {
     buckets[bucket]?.first { $0.key == Array(key.utf8) }?.value
   }
+
+  /// Returns the value of a key in a bucket whose rows are in order; nil if there is none.
+  ///
+  /// - Complexity: O(log *n*)
+  func value(_ key: [UInt8], in bucket: EtcdBucket) -> [UInt8]? {
+    let rows = buckets[bucket] ?? []
+    var (low, high) = (0, rows.count)
+    while low < high {
+      let middle = (low + high) / 2
+      if rows[middle].key.lexicographicallyPrecedes(key) { low = middle + 1 } else { high = middle }
+    }
+    return low < rows.count && rows[low].key == key ? rows[low].value : nil
+  }
+
+  /// Returns whether the database has kept the tombstones at the revision of a compaction.
+  ///
+  /// - Returns: nil if it has not reached that compaction.
+  func keeps(_ tombstones: [RevisionKey]) -> Bool? {
+    guard let main = tombstones.first?.revision.main, main <= scheduledCompactRevision
+    else { return nil }
+    return tombstones.contains { row in
+      // The comparison of the rows reads the same page, and throws.
+      do throws(FileError) { return try !value(of: row).isEmpty } catch { return true }
+    }
+  }
+
+  /// The leases that can be read.
+  var leases: [Lease] { (buckets[.lease] ?? []).compactMap { Lease(ifValid: $0.value) } }
 }
 
 // MARK: - Copying

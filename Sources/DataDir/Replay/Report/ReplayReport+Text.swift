@@ -31,6 +31,10 @@ extension ReplayReport {
     if unlisted > 0 {
       lines.append("  and \(countedGrouped(unlisted, "more row")) in bucket \"key\"")
     }
+    lines += refusedWrites.map { index in
+      "  \(paint("error", .error)) entry \(index) is refused for one of its ranges, but the database"
+        + " has its writes: a known bug of etcd (etcd#18667)"
+    }
     lines += faults.map { "  " + paint("error", .error) + " " + $0 }
     lines += remarks.map { "  " + $0 }
     lines.append(verdict(paint))
@@ -75,8 +79,12 @@ extension ReplayReport {
       return paint("The consistent index is lower than the rows require.", .error)
         + " Nothing was written."
     }
-    if !faults.isEmpty {
+    if !faults.isEmpty || !refusedWrites.isEmpty {
       return paint("There are errors in the log or the database.", .error) + " Nothing was written."
+    }
+    if let untraced {
+      return paint("The revisions could not be traced to the log:", .warning)
+        + " \(untraced.text). Nothing was written."
     }
     guard provenIndex != nil else { return "There is no database to compare it with." }
     if rows.unproven > 0 {

@@ -1,3 +1,4 @@
+internal import DataDirReading
 internal import SchemaFormat
 
 /// The result of replaying a log, and its comparison with the database.
@@ -46,6 +47,16 @@ package struct ReplayReport: Sendable {
   /// Number of rows of bucket `key` that only the database or only the replay has, unless damage
   /// of the database explains it.
   var unpairedCount = 0
+  /// The entries in doubt, with the outcomes that the replay gave them.
+  var decisions: [Decision] = []
+  /// Whether the log ends for the replay with an entry that cannot be applied.
+  var isStopped = false
+  /// Set if the revisions differ, and not all outcomes of the entries in doubt could be tried.
+  var untraced: UntracedRevisions?
+  /// Indexes of transactions that are refused for a range, and whose writes the database has.
+  ///
+  /// > Source: etcd#18667.
+  package var refusedWrites: [UInt64] = []
   /// The first rows of bucket `key` that differ, without their contents.
   var mismatches: [RowMismatch] = []
   /// The first rows that differ: of bucket `key` in revision order, then one of each other bucket.
@@ -71,5 +82,21 @@ package struct ReplayReport: Sendable {
   }
 
   /// Whether there are no errors and no differences; unproven rows are no error.
-  package var isClean: Bool { faults.isEmpty && differentCount == 0 && staleIndex == nil }
+  package var isClean: Bool {
+    faults.isEmpty && differentCount == 0 && staleIndex == nil && refusedWrites.isEmpty
+      && untraced == nil
+  }
+}
+
+/// Revisions that differ from those of the log, which entries in doubt may explain.
+struct UntracedRevisions: Sendable {
+  /// Number of entries in doubt.
+  var doubtCount: Int
+  /// Index of the first of them.
+  var firstIndex: UInt64
+
+  /// The reason as a clause.
+  var text: String {
+    "releases, flags or restarts decide \(grouped(doubtCount)) entries, too many to try all outcomes"
+  }
 }

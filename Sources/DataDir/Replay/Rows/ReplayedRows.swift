@@ -47,6 +47,17 @@ final class ReplayedRows: RowStorage {
   private(set) var copies = EncodedRows()
   /// Whether some rows of the database are unreadable.
   private(set) var lacksRows = false
+  /// Tells whether a compaction keeps the tombstones at its own revision; nil if it is unknown.
+  ///
+  /// > Source: formats.md §7.2: releases do since 3.4.34 and 3.5.16.
+  var keepsTombstones: ([RevisionKey]) -> Bool? = { _ in nil }
+
+  /// Whether enough rows were added since the last compaction to pay for the next one.
+  ///
+  /// A compaction visits all keys, so carrying out each one would take quadratic time.
+  var hasGrown: Bool { records.count > compactedCount + compactedCount / 4 + 1_000 }
+  /// Number of rows that the last compaction left.
+  private var compactedCount = 0
 
   private let log: EntryLog
   /// Database with the rows from before the first entry; nil if there were none.
@@ -133,9 +144,16 @@ final class ReplayedRows: RowStorage {
     var kept = 0
     var place = 0
     let revisions = available.sorted
+    let first = position(
+      of: RowSum(RevisionKey(revision: Revision(main: main)), crc: 0, byteCount: 0)
+    )
+    let tombstones = records[first...].prefix { $0.sum.main == main }.map(\.sum.at)
+    let keepsTombstones = keepsTombstones(tombstones.filter(\.isTombstone))
     for index in records.indices {
       let record = records[index]
-      if record.sum.main <= main {
+      if record.sum.main == main, record.sum.at.isTombstone, let keepsTombstones {
+        guard keepsTombstones else { continue }
+      } else if record.sum.main <= main {
         let revision = record.sum.at.revision
         while place < revisions.count, revisions[place] < revision { place += 1 }
         guard place < revisions.count, revisions[place] == revision else { continue }
@@ -144,11 +162,14 @@ final class ReplayedRows: RowStorage {
       kept += 1
     }
     records.removeLast(records.count - kept)
+    compactedCount = kept
   }
 
   func hash(of scope: HashKVScope) -> UInt32 {
     var hash = CRC32C.checksum(Array("key".utf8).rawSpan)
     for record in records where scope.counts(record.sum.at) {
+      // The releases that keep such a tombstone do not hash it.
+      if record.sum.at.isTombstone, record.sum.main == scope.compactRevision { continue }
       hash = CRC32C.combine(hash, record.sum.crc, secondByteCount: Int(record.sum.byteCount))
     }
     return hash
@@ -184,7 +205,12 @@ extension ReplayedRows {
   /// - Complexity: O(*n*) in the rows up to that revision
   func remaining(compactRevision: Int64) -> RemainingRows {
     let older = records.prefix { $0.sum.main <= compactRevision }.map(\.sum.at.revision)
-    return RemainingRows(count: records.count, compactRevision: compactRevision, older: older[...], sums: records.map(\.sum))
+    return RemainingRows(
+      count: records.count,
+      compactRevision: compactRevision,
+      older: older[...],
+      sums: records.map(\.sum)
+    )
   }
 
   /// Selects the rows to copy.

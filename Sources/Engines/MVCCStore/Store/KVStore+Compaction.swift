@@ -120,6 +120,17 @@ extension KVStore {
     }
   }
 
+  /// Runs the scheduled compactions up to a revision to their end.
+  ///
+  /// A compaction removes all that earlier ones would. If the rows are not in the backend, no hash
+  /// of a compaction is kept, so only the last one runs.
+  package func finishCompactions(through revision: Int64) throws(KVError) {
+    if storage != nil {
+      compactions.removeFirst(max(0, compactions.prefix { $0.revision <= revision }.count - 1))
+    }
+    while let job = compactions.first, job.revision <= revision { try compactBatch() }
+  }
+
   /// Deletes the unavailable rows if they are not in the backend.
   private func compact(
     _ storage: any RowStorage,

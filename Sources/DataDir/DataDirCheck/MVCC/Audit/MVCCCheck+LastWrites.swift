@@ -53,11 +53,13 @@ extension MVCCCheck {
   private func isCertain(_ put: RecentPut, _ wal: WALReport) -> Bool {
     let isRoot = put.user == Array(AuthKey.rootName.utf8)
     guard isRoot || (put.user.isEmpty && !mayAuthenticate(wal)) else { return false }
-    if let first = wal.firstIndex, first > 1 {
-      // A purged entry may have raised an alarm or changed permissions, so that the put failed.
+    if let first = wal.firstIndex, first > 1 || isRestored(wal) {
+      // An entry that was purged, or came before the backup, may have raised an alarm or changed
+      // permissions, so that the put failed.
       let mayHaveAlarm =
         !backend.pairs(.alarm).isEmpty || wal.keptEntries.contains { $0.payload.kind == .alarm }
-      if mayHaveAlarm || isRoot && put.index - first < Self.flightEntryCountMax { return false }
+      let mayBeStale = isRoot && first > 1 && put.index - first < Self.flightEntryCountMax
+      if mayHaveAlarm || mayBeStale { return false }
     }
     return !wal.keptEntries.contains { entry in
       guard entry.index <= put.index else { return false }
@@ -78,7 +80,7 @@ extension MVCCCheck {
   /// Whether auth may have been on at any time, by the database and the log.
   private func mayAuthenticate(_ wal: WALReport) -> Bool {
     backend.auth(.authEnabled)?.value.first == 1
-      || wal.firstIndex != 1 && !backend.pairs(.authUsers).isEmpty
+      || (wal.firstIndex != 1 || isRestored(wal)) && !backend.pairs(.authUsers).isEmpty
       || wal.keptEntries.contains { $0.payload.kind == .authEnable }
   }
 }

@@ -173,7 +173,7 @@ package struct MVCCCheck {
   }
 
   /// Whether a restore created the log: its snapshot has term 1, which no elected leader has.
-  private func isRestored(_ wal: WALReport) -> Bool {
+  func isRestored(_ wal: WALReport) -> Bool {
     wal.snapshots.contains { $0.snapshot.index > 0 && $0.snapshot.term <= 1 }
   }
 

@@ -19,8 +19,8 @@ extension RowAudit {
       )
     }
     // `snapshot restore --bump-revision` writes a row without a key at the revision that it
-    // compacts.
-    if key.byteCount == 0, row.modRevision == 0, row.main == boundary { return }
+    // compacts. Later compactions keep it, as the newest row of the empty key.
+    if key.byteCount == 0, row.modRevision == 0, row.main <= boundary, row.version == 0 { return }
     if row.modRevision != row.main {
       add(
         .modRevision,

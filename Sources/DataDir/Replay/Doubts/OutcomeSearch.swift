@@ -1,0 +1,141 @@
+internal import Applying
+internal import SchemaFormat
+
+/// Looks for outcomes of the entries in doubt with which the log leads to the database.
+///
+/// The first replay gives each entry its usual outcome, which is nearly always enough. If rows
+/// differ, the search changes one decision of the best replay so far, and applies the log again. A
+/// compaction may have removed the rows of the entry in doubt, so only later rows show its outcome.
+struct OutcomeSearch {
+  /// A replay, and the changes of its decisions that were not tried yet.
+  private struct Attempt {
+    var assumptions: Assumptions
+    var decisions: [Decision]
+    /// Revision of the first row that differs.
+    var firstRevision: Int64
+    /// Number of differences, and of revisions too many or too few.
+    var differentCount: Int
+    /// The next one is the last.
+    var untried: [Change]
+  }
+
+  /// Another outcome for a decision.
+  private struct Change {
+    var position: Int
+    var outcome: Int
+    /// Whether the later doubts of its kind keep their outcomes.
+    var isSingle: Bool
+  }
+
+  private var attempts: [Attempt] = []
+  /// The decisions that were replayed or proposed.
+  private var seen: Set<[Int]> = []
+  /// Number of replays that may still be proposed.
+  private var replayCount: Int
+
+  /// Whether replays were left untried for lack of time.
+  private(set) var isCutShort = false
+
+  /// Creates a search that takes at most about a second, or eight replays of a long log.
+  init(entryCount: Int, byteCount: Int) {
+    let cost = 2_000 + entryCount + byteCount / 1_000
+    replayCount = max(8, 500_000 / cost)
+  }
+
+  /// Adds the result of a replay.
+  ///
+  /// - Complexity: O(*n* log *n*) in its doubts
+  mutating func add(_ assumptions: Assumptions, _ report: ReplayReport) {
+    let decisions = report.decisions
+    let isNew = seen.insert(Self.signature(of: decisions)).inserted
+    guard isNew || !attempts.contains(where: { $0.decisions == decisions }) else { return }
+    let first = report.mismatches.first?.at.revision.main ?? .max
+    let changes = Self.changes(of: decisions, before: first)
+    if changes.count > replayCount + 1 { isCutShort = true }
+    attempts.append(
+      Attempt(
+        assumptions: assumptions,
+        decisions: decisions,
+        firstRevision: first,
+        differentCount: report.differentCount + report.faults.count
+          + Int(min(report.drift.magnitude, 1 << 40)),
+        untried: changes.prefix(replayCount + 1).reversed()
+      )
+    )
+  }
+
+  /// Returns the changes of some decisions, the most promising first.
+  ///
+  /// Releases and flags change at a start, so the first doubt of a kind after each start comes
+  /// first. Otherwise those nearest before the first row that differs do.
+  private static func changes(of decisions: [Decision], before revision: Int64) -> [Change] {
+    var startCounts: [Doubt.Kind: Int] = [:]
+    let isFirst = decisions.map(\.doubt).map { doubt in
+      startCounts.updateValue(doubt.startCount, forKey: doubt.kind) != doubt.startCount
+    }
+    let split = decisions.prefix { $0.doubt.revision < revision }.count
+    let nearest = Array(decisions.indices[..<split].reversed()) + decisions.indices[split...]
+    let all = nearest.flatMap { position in
+      let decision = decisions[position]
+      return (0..<decision.doubt.outcomeCount).filter { $0 != decision.outcome }.flatMap { other in
+        [false, true].map { Change(position: position, outcome: other, isSingle: $0) }
+      }
+    }
+    func isAtStart(_ change: Change) -> Bool { isFirst[change.position] && !change.isSingle }
+    return all.filter(isAtStart) + all.filter { !isAtStart($0) }
+  }
+
+  /// Returns the assumptions of the next replay; nil if all were tried, or the time is up.
+  ///
+  /// - Parameter best: The best replay so far. If only some rows of keys differ and the later ones
+  ///   match, that is most likely damage, and gets an eighth of the time.
+  /// - Returns: The assumptions.
+  mutating func next(after best: ReplayReport) -> Assumptions? {
+    let isLocal = best.drift == 0 && best.differentCount == best.mismatches.count
+    while let place = bestAttempt, let change = attempts[place].untried.popLast() {
+      let (assumptions, decisions) = Self.apply(change, to: attempts[place])
+      guard seen.insert(Self.signature(of: decisions)).inserted else { continue }
+      guard replayCount > 0 else {
+        isCutShort = true
+        return nil
+      }
+      replayCount = max(0, replayCount - (isLocal ? 8 : 1))
+      return assumptions
+    }
+    return nil
+  }
+
+  /// Position of the replay that got furthest, of those with untried changes.
+  private var bestAttempt: Int? {
+    attempts.indices.filter { !attempts[$0].untried.isEmpty }.min { left, right in
+      (attempts[right].firstRevision, attempts[left].differentCount)
+        < (attempts[left].firstRevision, attempts[right].differentCount)
+    }
+  }
+
+  /// Returns changed assumptions, and the decisions that they give if the doubts stay the same.
+  private static func apply(_ change: Change, to attempt: Attempt) -> (Assumptions, [Decision]) {
+    var (assumptions, decisions) = (attempt.assumptions, attempt.decisions)
+    let doubt = decisions[change.position].doubt
+    for later in decisions.indices[(change.position + 1)...]
+    where decisions[later].doubt.kind == doubt.kind {
+      guard !change.isSingle else {
+        assumptions[decisions[later].doubt] = decisions[later].outcome
+        break
+      }
+      assumptions[decisions[later].doubt] = nil
+      decisions[later].outcome = min(change.outcome, decisions[later].doubt.outcomeCount - 1)
+    }
+    assumptions[doubt] = change.outcome
+    decisions[change.position].outcome = change.outcome
+    return (assumptions, decisions)
+  }
+
+  /// The entries with an unusual outcome, and these outcomes; they determine a replay.
+  private static func signature(of decisions: [Decision]) -> [Int] {
+    decisions.filter { $0.outcome > 0 }.flatMap { decision in
+      let kind = decision.doubt.kind.isDroppedRange ? -1 : 1
+      return [Int(truncatingIfNeeded: decision.doubt.index), kind * decision.outcome]
+    }
+  }
+}

@@ -1,0 +1,87 @@
+internal import ByteCoding
+internal import EtcdMessages
+internal import ProtoWire
+internal import SchemaFormat
+
+/// Compares a row of a small bucket with that of the replay, where bytes may differ without damage.
+struct RowMeaning {
+  /// How a row of the database relates to that of the replay.
+  enum Match {
+    /// Some server writes it for the same entries.
+    case proven
+    /// The log does not hold all of it; the rest is the same.
+    case unproven
+    /// No server writes it for these entries.
+    case different
+  }
+
+  /// The shortest TTL of a lease in the database.
+  private let shortestTTL: Int64?
+  /// Whether the member may have run with several election timeouts.
+  private let hasRestarted: Bool
+
+  init(of stored: StoredDatabase, hasRestarted: Bool) {
+    shortestTTL = stored.leases.map(\.ttl).min()
+    self.hasRestarted = hasRestarted
+  }
+
+  /// Compares two values of one key.
+  func match(_ stored: [UInt8], _ replayed: [UInt8], in bucket: EtcdBucket) -> Match {
+    if stored == replayed { return .proven }
+    return switch bucket {
+    case .authUsers: Self.differsInHashAlone(stored, replayed) ? .unproven : .different
+    case .authRoles: Self.hasSamePermissions(stored, replayed) ? .proven : .different
+    case .lease: differsInMinTTLAlone(stored, replayed) ? .proven : .different
+    default: .different
+    }
+  }
+
+  /// Returns whether two users differ only in the hash of their passwords.
+  ///
+  /// In 3.4 the log holds the password, and each member hashes it with its own salt. So the hash
+  /// cannot be found from the log. That release also stores a new password for a user without one.
+  ///
+  /// > Source: wire.md §9, Password.
+  private static func differsInHashAlone(_ stored: [UInt8], _ replayed: [UInt8]) -> Bool {
+    guard var one = AuthUser(ifValid: stored), let other = AuthUser(ifValid: replayed),
+      other.password.isEmpty,
+      other.options?.noPassword != true || one.password.starts(with: "$2".utf8)
+    else { return false }
+    one.password = []
+    return one == other
+  }
+
+  /// Returns whether two roles differ only in the order and number of permissions with one key.
+  ///
+  /// Upstream sorts them by key alone, and not stably. That order also decides whether a repeated
+  /// grant adds its permission again.
+  private static func hasSamePermissions(_ stored: [UInt8], _ replayed: [UInt8]) -> Bool {
+    guard var one = AuthRole(ifValid: stored), var other = AuthRole(ifValid: replayed),
+      zip(one.keyPermission, one.keyPermission.dropFirst())
+        .allSatisfy({ !$1.key.lexicographicallyPrecedes($0.key) })
+    else { return false }
+    let sets = [one, other].map { Set($0.keyPermission.map { $0.encoded(as: .gogo) }) }
+    (one.keyPermission, other.keyPermission) = ([], [])
+    return one == other && sets[0] == sets[1]
+  }
+
+  /// Returns whether a lease has a longer TTL only because the server's least TTL was longer.
+  ///
+  /// That TTL is one and a half election timeouts, and holds for all leases until a restart.
+  ///
+  /// > Source: wire.md §6.
+  private func differsInMinTTLAlone(_ stored: [UInt8], _ replayed: [UInt8]) -> Bool {
+    guard var one = Lease(ifValid: stored), let other = Lease(ifValid: replayed),
+      other.ttl < one.ttl, one.ttl <= Lease.minTTLMax, hasRestarted || one.ttl == shortestTTL
+    else { return false }
+    one.ttl = other.ttl
+    return one == other
+  }
+}
+
+extension ProtoMessage {
+  /// Decodes the value of a row; nil if it is damaged, which the checks of the database report.
+  init?(ifValid value: [UInt8]) {
+    do throws(ProtoError) { try self.init(decoding: value.rawSpan) } catch { return nil }
+  }
+}

@@ -1,0 +1,51 @@
+package import SchemaFormat
+
+/// An entry whose outcome depends on something that no file records.
+///
+/// A data directory does not say which patch release applied an entry, with which flags, or whether
+/// the server had restarted.
+package struct Doubt: Hashable, Sendable {
+  /// What the outcome depends on.
+  package enum Kind: Hashable, Sendable {
+    /// Whether an alarm blocks the request: the release, and restarts since the alarm.
+    case alarm
+    /// Whether the user may make the request: the release, and restarts since an alarm.
+    case permission
+    /// Whether one more learner is allowed: flag `max-learners`.
+    case learnerCount
+    /// Whether a learner stays one when its peer URLs change: the release.
+    case learnerUpdate
+    /// Which permission a grant replaces: the release of Go.
+    case permissionOrder
+    /// Whether a transaction that is refused for a range writes all the same (etcd#18667).
+    ///
+    /// It does if no client waits at this member, which is always so if another one proposed it.
+    case droppedRange(isOwnProposal: Bool)
+  }
+
+  /// What the outcome depends on.
+  package var kind: Kind
+  /// Index of the entry.
+  package var index: UInt64
+  /// Revision before the entry.
+  package var revision: Int64
+  /// Number of starts of the member that the log shows before the entry.
+  package var startCount: Int
+  /// Number of possible outcomes; outcome 0 is the usual one.
+  package var outcomeCount: Int
+}
+
+/// Decides for a replay what the log leaves open.
+package protocol Arbiter: AnyObject {
+  /// Returns which outcome an entry had; 0 for the usual one.
+  func outcome(of doubt: Doubt) -> Int
+
+  /// Returns whether a row was rewritten that some releases or flags leave as it is.
+  ///
+  /// - Parameters:
+  ///   - change: The new row.
+  ///   - old: The value that it would replace.
+  ///   - index: Index of the entry.
+  /// - Returns: Whether it was rewritten; nil if nothing shows it.
+  func isWritten(_ change: RowChange, over old: [UInt8], at index: UInt64) -> Bool?
+}

@@ -1,0 +1,55 @@
+import DamageRecipes
+import DataDirAdvice
+import DataDirCheck
+import Environment
+import Findings
+import Testing
+
+/// Files in memory on a disk with some room, and with links whose targets are missing.
+private struct Disk: FileSystem {
+  var files: InMemoryFileSystem
+  var room: Int?
+  /// Names of such links in `d/member`.
+  var brokenLinks: [String] = []
+
+  init(keeping isKept: (String) -> Bool = { _ in true }) {
+    let kept = MemberImage().files().filter { isKept($0.key) }
+    files = InMemoryFileSystem(Dictionary(uniqueKeysWithValues: kept.map { ("d/" + $0, $1) }))
+  }
+
+  func status(_ path: String) throws(FileError) -> FileStatus { try files.status(path) }
+  func open(_ path: String) throws(FileError) -> any ReadableFile { try files.open(path) }
+  func room(at path: String) throws(FileError) -> Int? { room }
+
+  func list(_ path: String) throws(FileError) -> [DirectoryEntry] {
+    let links = path == "d/member" ? brokenLinks : []
+    return try files.list(path)
+      + links.map { DirectoryEntry(name: $0, status: FileStatus(kind: .other, byteCount: 0)) }
+  }
+
+  func findings() throws -> [Finding] {
+    try Verifier(self, runner: SerialRunner()).verify("d").findings
+  }
+}
+
+@Suite
+struct FullDiskTests {
+  @Test(arguments: [(0, true), (63_999_999, true), (64_000_000, false)])
+  func `a disk without room for the next segment is reported`(room: Int, isFull: Bool) throws {
+    var disk = Disk()
+    disk.room = room
+    #expect(try disk.findings().map(\.problem) == (isFull ? [.diskFull] : []))
+  }
+
+  @Test func `a log behind a broken link is not given up`() throws {
+    var disk = Disk { !$0.hasPrefix("member/wal") }
+    disk.brokenLinks = ["wal"]
+    let errors = try disk.findings().filter { $0.severity == .error }
+    #expect(errors.map(\.problem) == [.brokenLogLink] && errors.allSatisfy { $0.steps.isEmpty })
+  }
+
+  @Test func `a missing log points to the option for a log elsewhere`() throws {
+    let findings = try Disk { !$0.hasPrefix("member/wal") }.findings()
+    #expect(findings.contains { $0.problem == .noSegments && $0.expected.contains("--wal-dir") })
+  }
+}

@@ -1,0 +1,86 @@
+import EtcdMessages
+import Foundation
+import PropertyTesting
+import ToolDriver
+
+/// Holds `assay` to directories that nothing has damaged.
+struct Judge {
+  /// Faults of etcd itself that a life can bring about; an error must name one of them.
+  private static let knownBugs = ["etcd#18667", "etcd#14685", "etcd#13766"]
+
+  /// Commands that only look, and must do so without a complaint.
+  private static let looks = [
+    ["bolt", "check"], ["bolt", "info"], ["bolt", "stats"], ["mvcc", "check"], ["mvcc", "hash"],
+    ["mvcc", "space"], ["snap", "check"], ["snap", "list"], ["wal", "check"],
+  ]
+
+  let choices: Choices
+  /// Receives copies of the directories about which `assay` is wrong; nil to keep none.
+  let keptFolder: String?
+
+  /// Verifies directories of one cluster, or a backup.
+  ///
+  /// - Parameters:
+  ///   - paths: What to verify.
+  ///   - said: The hash that the server of the only directory reported before it stopped.
+  /// - Throws: `Falsified` if `assay` is wrong.
+  func verify(_ paths: [String], said: HashKVResponse? = nil) throws {
+    let run = try Tool.assay(["verify", "-w", "json"] + paths)
+    try hold([0, 4].contains(run.status), "verify ends with \(run.status): \(run.errors)", paths)
+    let report = try JSONDecoder().decode(VerifyOutput.self, from: Data(run.output.utf8))
+    choices.sometimes("a directory is verified")
+    let findings = report.targets.flatMap(\.findings) + (report.comparison?.findings ?? [])
+    for finding in findings where finding.severity != "notice" {
+      let text = "\(finding.severity) \(finding.id) \(finding.title)"
+      let details = "\(text): \(finding.observed), expected \(finding.expected)"
+      let bug = Self.knownBugs.first { (details + finding.consequence).contains($0) }
+      choices.tally(text + (bug.map { " (\($0))" } ?? ""))
+      try hold(finding.severity == "warning" || bug != nil, details, paths)
+    }
+    // A lease may have expired, or a compaction gone on, after the server's answer.
+    guard let said, let facts = report.targets.first?.facts, run.status == 0,
+      facts.revision == said.header?.revision, facts.compactRevision ?? 0 <= 0
+    else { return }
+    try hold(facts.hashKV == said.hash, "the server's hash is \(said.hash): \(facts)", paths)
+  }
+
+  /// Runs one of the commands that only look.
+  func look(at path: String) throws {
+    let words = choices.element(of: Self.looks)
+    let run = try Tool.assay(words + [path])
+    guard run.status != 0, try Tool.assay("verify", path).status == 0 else { return }
+    try hold(false, "\(words) ends with \(run.status): \(run.output)\(run.errors)", [path])
+  }
+
+  private func hold(_ condition: Bool, _ message: String, _ paths: [String]) throws {
+    guard !condition else { return }
+    guard let keptFolder, !FileManager.default.fileExists(atPath: keptFolder) else {
+      throw Falsified(message)
+    }
+    try FileManager.default.createDirectory(atPath: keptFolder, withIntermediateDirectories: true)
+    try message.write(toFile: keptFolder + "/failure", atomically: false, encoding: .utf8)
+    _ = try Tool.run("/bin/cp", ["-a", "--sparse=always"] + paths + [keptFolder])
+    throw Falsified(message)
+  }
+}
+
+/// What is used of `assay verify -w json`.
+private struct VerifyOutput: Decodable {
+  struct Finding: Decodable {
+    var id, severity, title, observed, expected, consequence: String
+  }
+
+  struct Facts: Decodable {
+    var revision: Int64?
+    var compactRevision: Int64?
+    var hashKV: UInt32?
+  }
+
+  struct Subject: Decodable {
+    var findings: [Finding]
+    var facts: Facts?
+  }
+
+  var targets: [Subject]
+  var comparison: Subject?
+}

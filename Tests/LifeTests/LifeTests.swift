@@ -1,0 +1,58 @@
+import Foundation
+import PropertyTesting
+import Testing
+
+/// Random lives of real servers: `verify` never accuses a healthy member.
+@Suite(
+  .serialized,
+  .enabled(
+    if: ["1", "lab"].contains(ProcessInfo.processInfo.environment["ASSAY_PEERS"]),
+    "needs real etcd: run Tools/check peers"
+  )
+)
+struct LifeTests {
+  /// Folder for a survey, which keeps the directories of all lives that fail.
+  private static let survey = ProcessInfo.processInfo.environment["ASSAY_LIVES"]
+
+  private static func law(keepingFailuresIn folder: String? = nil) throws -> Law {
+    let releases = try InstalledRelease.all()
+    try #require(!releases.isEmpty)
+    return Law(
+      "an error in an undamaged directory names a known bug of etcd",
+      cases: 12,
+      reaching: ["a directory is verified", "a request is answered", "a request is refused"]
+    ) { choices in
+      let life = Life(choices, releases: releases)
+      do {
+        try LifeRun(choices, keepingFailuresIn: folder).live(life)
+      } catch let failure as ServerFailure where folder == nil {
+        // The directories were judged when their servers stopped.
+        choices.note(failure.description)
+        choices.tally("a server does not start")
+      }
+    }
+  }
+
+  @Test(.disabled(if: survey != nil))
+  func `an error in an undamaged directory names a known bug of etcd`() throws {
+    try Self.law().check()
+  }
+
+  /// Goes on after a failure and does not shrink; also reports servers that do not start.
+  @Test(.enabled(if: survey != nil))
+  func `a survey of many lives finds no false error`() throws {
+    let variables = ProcessInfo.processInfo.environment
+    let seed = variables["ASSAY_SEED"].flatMap { UInt64($0) } ?? 1
+    let end = Date(timeIntervalSinceNow: variables["ASSAY_TIME"].flatMap { Double($0) } ?? 600)
+    var number = 0
+    while Date() < end {
+      let law = try Self.law(keepingFailuresIn: "\(Self.survey ?? "")/\(seed)-\(number)")
+      if let failure = law.search(seed: seed, case: number, shrinkRuns: 0) {
+        let lines = ["seed \(seed), case \(number): \(failure.message)"] + failure.notes
+        Issue.record("\(lines.joined(separator: "\n"))")
+      }
+      number += 1
+    }
+    print("\(number) lives of seed \(seed)")
+  }
+}

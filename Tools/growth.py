@@ -1,0 +1,123 @@
+"""Directories of several shapes at one and ten times their size, for Tools/bench growth."""
+
+import http.client
+import json
+import os
+import shutil
+import sys
+from collections.abc import Callable
+from typing import Any
+
+from etcd_peer import Server, encoded
+
+FACTOR = 10
+# A sort adds a logarithm, and the larger input no longer fits into the processor's cache.
+RATIO_MAX = 20
+
+Measure = Callable[[list[str]], tuple[float, int, int, float]]
+
+
+class Client:
+    """One connection to the JSON gateway of a server."""
+
+    def __init__(self, url: str) -> None:
+        self.connection = http.client.HTTPConnection(url.removeprefix("http://"))
+
+    def call(self, path: str, **body: object) -> Any:
+        self.connection.request("POST", "/v3/" + path, json.dumps(body))
+        response = self.connection.getresponse()
+        answer = json.load(response)
+        if response.status != 200:
+            raise SystemExit(f"{path}: {answer}")
+        return answer
+
+    def put(self, keys: list[str], size: int = 0) -> int:
+        """Puts keys in one transaction, and returns the revision."""
+        value = encoded("v" * size)
+        puts = [{"request_put": {"key": encoded(key), "value": value}} for key in keys]
+        return int(self.call("kv/txn", success=puts)["header"]["revision"])
+
+
+def tiny_keys(client: Client, scale: int) -> None:
+    for batch in range(500 * scale):
+        client.put([f"{batch}.{number}" for number in range(100)])
+
+
+def versions(client: Client, scale: int) -> None:
+    for _ in range(500 * scale):
+        client.put([str(number) for number in range(100)])
+
+
+def leases(client: Client, scale: int) -> None:
+    for lease in range(1, 2_000 * scale):
+        client.call("lease/grant", ID=lease, TTL=86_400)
+        client.call("kv/put", key=encoded(str(lease)), lease=lease)
+
+
+def compactions(client: Client, scale: int) -> None:
+    for batch in range(50 * scale):
+        client.put([f"{batch}.{number}" for number in range(100)])
+    for _ in range(150 * scale):
+        client.call("kv/compaction", revision=client.put(["c"]))
+
+
+def permissions(client: Client, scale: int) -> None:
+    client.call("auth/role/add", name="r")
+    for number in range(500 * scale):
+        client.call("auth/role/grant", name="r", perm={"key": encoded(str(number))})
+
+
+def segments(client: Client, scale: int) -> None:
+    for _ in range(100 * scale):
+        client.call("kv/compaction", revision=client.put(["large"], 1_000_000))
+
+
+def kubernetes(client: Client, scale: int) -> None:
+    """Objects of 4 kB, nodes that renew their leases, and a compaction after each round."""
+    before = 1
+    for turn in range(20 * scale):
+        for batch in range(10):
+            client.put([f"/registry/pods/n{turn}/p{batch}-{n}" for n in range(50)], 4_000)
+        for node in range(100):
+            revision = client.put([f"/registry/leases/kube-node-lease/{node}"], 500)
+        client.call("kv/compaction", revision=before)
+        before = revision
+
+
+SHAPES = [tiny_keys, versions, leases, compactions, permissions, segments, kubernetes]
+
+
+def directory(shape: Callable[[Client, int], None], scale: int) -> str:
+    """Returns a directory that a real server has written; it is made once."""
+    base = os.environ.get("ASSAY_BENCH_DIR", os.path.expanduser("~/.cache/assay/bench"))
+    data = os.path.join(base, f"{shape.__name__}-{scale}")
+    if not os.path.exists(data):
+        print(f"making {data}", file=sys.stderr)
+        os.makedirs(base, exist_ok=True)
+        shutil.rmtree(data + ".new", ignore_errors=True)
+        flags = ["--unsafe-no-fsync", "--max-wals=0", f"--quota-backend-bytes={16 << 30}"]
+        server = Server("3.5.1", data + ".new", 24600, options=flags)
+        server.start()
+        shape(Client(server.client), scale)
+        server.process.terminate()
+        server.process.wait()
+        os.rename(data + ".new", data)
+    return data
+
+
+def bench_growth(assay: str, measure: Measure, rounds: int, scale: int) -> list[str]:
+    """Prints the table, and returns the limits that were missed."""
+    missed = []
+    print(f"{'SHAPE':<14}{'PROCESSOR':>10}{f'× {FACTOR}':>9}{'RATIO':>8}{'PEAK MB':>9}")
+    for shape in SHAPES:
+        name, seconds = shape.__name__.replace("_", " "), []
+        for size in (scale, FACTOR * scale):
+            command = [assay, "verify", directory(shape, size)]
+            runs = [measure(command) for _ in range(rounds)]
+            seconds.append(min(run[3] for run in runs))
+            missed += [f"verify of {name} ended with {run[2]}" for run in runs[:1] if run[2]]
+        ratio, peak = seconds[1] / seconds[0], max(run[1] for run in runs) >> 20
+        print(f"{name:<14}{seconds[0]:>10.2f}{seconds[1]:>9.2f}{ratio:>8.1f}{peak:>9}")
+        if ratio > RATIO_MAX:
+            missed.append(f"{FACTOR} times the {name} took {ratio:.0f} times as long")
+    return missed
