@@ -302,7 +302,7 @@ let package = Package(
       "DataDirCheck",
       formats + directory + [
         "DamageRecipes", "DataDirComparison", "DataDirRepair", "FileImages", "PropertyTesting",
-        "SystemIO",
+        "RepairLaws", "SystemIO",
       ]
     ),
     tests(
@@ -358,9 +358,10 @@ let package = Package(
       member + directory + [
         "assay", "DamageRecipes", "DataDirRepair", "EtcdMember", "EtcdSimulation", "Explaining",
         "FuzzEngine", "HTTPDriver", "Networking",
-        "MemberDriver", "PropertyTesting", "Replay", "SystemIO", "ToolDriver",
+        "MemberDriver", "PropertyTesting", "RepairLaws", "Replay", "SystemIO", "ToolDriver",
       ]
     ),
+    tests("AssayKit", ["ToolDriver"]),
     tests("Life", client + ["assay", "PropertyTesting", "ToolDriver"]),
     tests("Mutants", ["LawCatalog"], exclude: ["Mutants"]),
     tests("Manual", ["assay", "laws", "Findings", "ToolDriver"]),

@@ -7,6 +7,7 @@ internal import ToolDriver
 struct ClusterSimulationTests {
   private static let words = ["simulate", "--cluster", "--nodes", "3", "--seconds", "1"]
   private static let range = words + ["--seeds", "5..<10"]
+  private static let cutRemark = "1: line 2 is cut, as by a job that was killed, and is skipped\n"
   private static let shards = Result {
     try (0..<3).map { try Tool.assay(range + ["--shard", "\($0)/3"]).output }
   }
@@ -16,9 +17,11 @@ struct ClusterSimulationTests {
     for (number, text) in contents.enumerated() {
       try scratch.write(Array(text.utf8), to: "\(number)")
     }
-    return try Tool.assay(
+    var run = try Tool.assay(
       ["simulate", "merge"] + contents.indices.map { scratch.path("\($0)") } + options
     )
+    run.errors.replace(scratch.path + "/", with: "")
+    return run
   }
 
   @Test func `the same seed gives the same report, trace and picture in another process`() throws {
@@ -42,14 +45,16 @@ struct ClusterSimulationTests {
     #expect(shards.map { $0.split(separator: "\n").count } == [2, 2, 1])
     let killed = String(shards[0].dropLast(20))
     let merged = try merge([shards[2], killed, shards[1] + shards[0]], ["-w", format])
-    #expect(try merged == Tool.assay(Self.range + ["-w", format]))
+    var whole = try Tool.assay(Self.range + ["-w", format])
+    whole.errors = Self.cutRemark + whole.errors
+    #expect(merged == whole)
   }
 
   @Test func `a merge without all runs names the shard, and gives no verdict`() throws {
     let shards = try Self.shards.get()
     let errors = "assay simulate: 1 of 5 runs are missing, the first from --shard 1/3\n"
     let run = try merge([shards[0], String(shards[1].dropLast(20)), shards[2]])
-    #expect(run == Run(status: 8, output: "", errors: errors))
+    #expect(run == Run(status: 8, output: "", errors: Self.cutRemark + errors))
   }
 
   @Test func `a law that one shard broke is broken in the merge`() throws {

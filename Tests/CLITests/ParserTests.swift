@@ -49,7 +49,8 @@ struct ParserTests {
   }
 
   @Test func `after two dashes everything is a word`() throws {
-    #expect(try parse("--", "--from").one(Self.path) == "--from")
+    // The same file, in a form that no printed command takes for an option.
+    #expect(try parse("--", "--from").one(Self.path) == "./--from")
   }
 
   @Test func `a lone dash is a word`() throws {

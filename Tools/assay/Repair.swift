@@ -4,6 +4,7 @@ internal import ClusterState
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
+internal import Environment
 internal import SchemaFormat
 internal import SystemIO
 internal import Unpacking
@@ -107,6 +108,7 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
   if isFile, arguments.has(inPlace) {
     throw UsageError("--in-place repairs only a data directory; use --output FILE")
   }
+  if arguments.has(inPlace) { try remarkOnLink(in: repair.plan.path, output) }
   let command = ShellCommand(["assay", "repair", arguments.one(path)] + arguments.all(others))
     .adding(arguments.text(peerURLs).map { ["--peer-urls", $0] } ?? [])
   let target = arguments.text(outputDirectory)
@@ -118,6 +120,14 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
     arguments,
     output
   ).run()
+}
+
+/// Says where a repair in place would write, if that is outside of the directory.
+private func remarkOnLink(in directory: String, _ output: Output) throws {
+  guard try userFiles.exists(directory + "/member") else { return }
+  let real = try userFiles.realPath(directory + "/member")
+  guard try real != userFiles.realPath(directory) + "/member" else { return }
+  output.remark("member is a link, which stays; any repair is made in \(shown(real))")
 }
 
 /// Returns the members of `--peer-urls` with their new URLs.

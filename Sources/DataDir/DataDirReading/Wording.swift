@@ -10,7 +10,7 @@ package func countedGrouped(_ number: Int, _ noun: String) -> String {
 
 private func form(_ noun: String, _ number: Int) -> String {
   if number == 1 { return noun }
-  return noun.hasSuffix("y") ? "\(noun.dropLast())ies" : "\(noun)s"
+  return noun.hasSuffix("y") && !noun.hasSuffix("ey") ? "\(noun.dropLast())ies" : "\(noun)s"
 }
 
 /// Returns a number with thousands separators, for sizes; numbers for commands have none.

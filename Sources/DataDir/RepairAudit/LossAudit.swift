@@ -73,6 +73,18 @@ package struct LossAudit {
     ]
     guard result.usesOwnPages else { return [] }
     return own.groups.map(\.first).filter { $0.severity == .error && $0.isOne(of: problems) }
+      .filter { $0.problem != .lastWritesMissing || !hasLastWritesFromLog(result) }
       .map { DataLoss(.doubtful, .database($0.problem)) }
+  }
+
+  /// Whether the log has shown all revisions that its last puts can have made.
+  private func hasLastWritesFromLog(_ result: RepairResult) -> Bool {
+    guard case .joined(let logged) = result.database,
+      let oldest = own.parts?.wal?.recentPuts.first?.index, oldest <= result.lastIndex
+    else { return false }
+    let first = result.revision - Int64(clamping: result.lastIndex - oldest)
+    return logged.contains {
+      $0.lowerBound <= max(first, result.compactRevision + 1) && $0.upperBound >= result.revision
+    }
   }
 }

@@ -10,6 +10,10 @@ package struct ApplyOptions: Sendable {
   package var rules = ApplyRules.latest
   /// Id of this member.
   package var memberID: UInt64 = 0
+  /// Whether the removal of the last voter is ignored, where a server panics.
+  ///
+  /// `--force-new-cluster` logs it on a removed member, whose keys can still be rescued.
+  package var keepsLastVoter = false
   /// Options of the lessor.
   package var lease = LeaseOptions(
     minTTL: LeaseOptions.minTTL(electionTicks: 10, heartbeatMilliseconds: 100)

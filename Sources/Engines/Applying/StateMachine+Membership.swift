@@ -48,6 +48,9 @@ extension StateMachine {
     }
     applied.requestID = change.id
     guard isNew || entry.index > memoryIndex else { return }
+    if keepsLastVoter, change.type == .removeNode, confState.confState.voters == [change.nodeID] {
+      return
+    }
     inferRules(for: change, at: entry.index)
     var effects = ClusterEffects()
     do throws(MembershipError) {

@@ -62,6 +62,8 @@ package final class StateMachine {
   package internal(set) var confState: ConfStateTracker
   /// Id of this member.
   package let memberID: UInt64
+  /// Whether the removal of the last voter is ignored.
+  let keepsLastVoter: Bool
   /// Index of the last entry passed to `apply`, whether it was new or already applied.
   package internal(set) var appliedIndex: UInt64
   /// The current time, set by the caller; used for leases, auth tokens and the v2 store.
@@ -88,7 +90,7 @@ package final class StateMachine {
     arbiter: (any Arbiter)? = nil
   ) throws(ApplyError) {
     rules = options.rules
-    memberID = options.memberID
+    (memberID, keepsLastVoter) = (options.memberID, options.keepsLastVoter)
     hasher = options.hasher
     var limit = options.quota
     limit?.countsNestedPuts = options.rules.countsNestedPuts

@@ -31,11 +31,15 @@ extension RecoveryFacts {
       directory: root
     )
     let isRemoved = others.count == members.count
+    let restore: ShellCommand = [
+      "assay", "snap", "restore", root, "--data-dir", root + ".restored",
+    ]
     let urls = (own.peerURLs ?? []).joined(separator: ",")
     return [
       RecoveryStep(
         ["mv", root + "/member", root + "/" + aside],
-        isRemoved ? .moveRemovedAside : .moveDamagedAside
+        isRemoved ? .moveRemovedAside : .moveDamagedAside,
+        hints: isRemoved && isDatabaseSound ? [.ifAlone(restore)] : []
       ),
       RecoveryStep(
         controlOfOthers.adding(["member", "add", own.name, "--peer-urls=" + urls]),

@@ -1,6 +1,8 @@
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
+internal import EtcdMessages
 internal import Findings
 internal import RepairAudit
 internal import Replay
@@ -61,6 +63,9 @@ struct PlanSearch {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   mutating func best() throws -> RepairPlan {
+    if scope == .everything, let member = removedMember {
+      return RepairPlan(report, on: fileSystem, .refused(.removed(member: member)))
+    }
     var doubts: [DataLoss] = []
     if peerURLs.isEmpty, needsNoRepair {
       var plan = RepairPlan(report, on: fileSystem, .sound)
@@ -90,6 +95,14 @@ struct PlanSearch {
 
   private var needsNoRepair: Bool {
     scope == .log ? report.isServable && logChanges.isEmpty : report.needsNoRepair
+  }
+
+  /// Id of the member if its cluster has removed it; no change of its files makes it start.
+  private var removedMember: UInt64? {
+    let forecasts = report.start(despite: [])
+    guard isOwnDatabaseUsable, !forecasts.isEmpty, forecasts.allSatisfy({ $0.outcome == .removed })
+    else { return nil }
+    return parts.wal?.metadata?.nodeID
   }
 
   private var isSettled: Bool { least?.losses.isEmpty == true }

@@ -35,6 +35,11 @@ extension Catalogue {
         Advice(
           "Copy the directory to another disk before anything else, then look at the copy.",
           ["cp -a DIR NEW", "assay verify NEW"]
+        ),
+        Advice(
+          "If cp reports a read error, it has cut that file off. Remove the copy; this goes on "
+            + "after bad sectors, and says what they cost.",
+          ["assay repair DIR --output NEW"]
         ), .replaceMember, .restoreBackup,
       ]
     ),

@@ -13,6 +13,8 @@ package struct RecoveryStep: Equatable, Sendable {
     case repeatUntilHealthy
     /// The directories to start after this step.
     case thenStart([String])
+    /// What keeps the data instead, if the cluster is gone.
+    case ifAlone(ShellCommand)
   }
 
   /// The command, with the paths, names and ids of the directory.
@@ -71,6 +73,7 @@ extension RecoveryStep.Hint {
     case .addCertificates: " (add --cacert, --cert and --key)"
     case .repeatUntilHealthy: "; repeat it while etcd says \"unhealthy cluster\""
     case .thenStart(let paths): "; then start \(listed(paths))"
+    case .ifAlone(let command): "; if no other member is left, keep its data: \(command.text)"
     }
   }
 }

@@ -84,6 +84,7 @@ struct LoggedDirectory {
     var options = ApplyOptions()
     options.rules = .common(in: base?.schema, survey)
     options.memberID = survey.metadata?.nodeID ?? 0
+    options.keepsLastVoter = true
     if base != nil { options.snapshot = try search.snapshot(upTo: index) }
     do throws(ApplyError) {
       return try StateMachine(

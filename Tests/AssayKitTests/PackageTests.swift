@@ -1,0 +1,44 @@
+import Foundation
+import TestSupport
+import Testing
+import ToolDriver
+
+@Suite(
+  .enabled(
+    if: ["1", "lab"].contains(ProcessInfo.processInfo.environment["ASSAY_PEERS"]),
+    "builds the library once more, and needs git: run Tools/check peers"
+  )
+)
+struct AssayKitPackageTests {
+  @Test func `the program of the article builds against a tagged version, and repairs`() throws {
+    let scratch = try Scratch()
+    let page = Repository.path("Sources/DataDir/AssayKit/AssayKit.docc/AssayKit.md")
+    let blocks = try String(contentsOfFile: page, encoding: .utf8)
+      .components(separatedBy: "```swift\n").dropFirst()
+      .compactMap { $0.components(separatedBy: "```").first }
+    try #require(blocks.count == 2)
+    let manifest = blocks[0].replacing("URL-OF-ASSAY", with: "file://" + scratch.path("assay"))
+    let files = ["Package.swift": manifest, "Sources/doctor/main.swift": blocks[1]]
+    _ = try scratch.write(files.mapValues { Array($0.utf8) }, below: "doctor")
+    let script = """
+      set -e
+      mkdir "$WORK/assay"
+      cd "$CHECKOUT"
+      cp -R Package.swift Sources Tests Tools "$WORK/assay"
+      cp -R Fixtures/etcd-3.5 "$WORK/torn"
+      cd "$WORK"
+      truncate -s 1396965 torn/member/wal/*.wal
+      git -C assay init --quiet
+      git -C assay add --all
+      git -C assay -c user.name=test -c user.email=test@example.com commit --quiet -m release
+      git -C assay tag 0.1.0
+      swift build --package-path doctor --disable-dependency-cache --disable-index-store \
+        -debug-info-format none >&2
+      doctor/.build/debug/doctor torn repaired
+      """
+    let places = ["WORK": scratch.path, "CHECKOUT": Repository.path("")]
+    let run = try Tool.run("/bin/sh", ["-c", script], environment: places)
+    try #require(run.status == 0, "\(run.errors.suffix(4000))")
+    #expect(run.output == "warning wal.torn-tail\nrepaired: 7063 entries, 812 rows\n")
+  }
+}
