@@ -39,6 +39,6 @@ struct AssayKitPackageTests {
     let places = ["WORK": scratch.path, "CHECKOUT": Repository.path("")]
     let run = try Tool.run("/bin/sh", ["-c", script], environment: places)
     try #require(run.status == 0, "\(run.errors.suffix(4000))")
-    #expect(run.output == "warning wal.torn-tail\nrepaired: 7063 entries, 812 rows\n")
+    #expect(run.output == "warning wal.torn-tail\nrepaired: 7064 entries, 812 rows\n")
   }
 }

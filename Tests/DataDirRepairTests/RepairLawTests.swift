@@ -8,6 +8,10 @@ struct `repair under damage` {
     try RepairLaws.alone().check()
   }
 
+  @Test func `a repair of lost pages names every write that it loses`() throws {
+    try RepairLaws.pages().check()
+  }
+
   @Test func `a repair with the other members loses nothing that they have`() throws {
     try RepairLaws.withPeers().check()
   }

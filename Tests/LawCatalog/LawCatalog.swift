@@ -25,7 +25,7 @@ package enum LawCatalog {
     suite(
       "repair under damage",
       "repair",
-      ["alone": RepairLaws.alone(), "peers": RepairLaws.withPeers()]
+      ["alone": RepairLaws.alone(), "pages": RepairLaws.pages(), "peers": RepairLaws.withPeers()]
     ),
     LawSuite(
       "cluster under faults",

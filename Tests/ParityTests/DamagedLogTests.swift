@@ -55,7 +55,9 @@ struct DamagedLogTests {
       switch run.status {
       case 0, 1:
         let server = try Peer(release, data: repaired)
-        #expect(try server.keyCount() == Self.putCount(repaired), "\(damage): \(run.output)")
+        // A new log lacks the puts that the database has; it is written only if none is lost.
+        let count = run.output.contains("a new log") ? Self.keyCount : try Self.putCount(repaired)
+        #expect(try server.keyCount() == count, "\(damage): \(run.output)")
         #expect(server.takesWrite(), "\(damage): \(run.output)")
       case 4:
         #expect(!FileManager.default.fileExists(atPath: repaired))

@@ -32,13 +32,15 @@ package struct LivedCluster {
   private var count = 0
 
   /// Lives a life: young or with a purged log, alone or as three, stopped or killed.
-  package init(_ choices: Choices, memberCount: Int) throws {
+  ///
+  /// An old member has purged most of its log, so that many rows are only in its database.
+  package init(_ choices: Choices, memberCount: Int, isOld: Bool = false) throws {
     self.memberCount = memberCount
-    let isPurged = choices.bool()
+    let isPurged = isOld || choices.bool()
     choices.note("\(memberCount) members, \(isPurged ? "purged" : "whole") log")
     let group = try MemberGroup(memberCount) { options in
-      options.segmentByteCount = isPurged ? 12 << 10 : 1 << 20
-      if isPurged { (options.snapshotCount, options.keptSegmentCount) = (15, 2) }
+      options.segmentByteCount = isOld ? 2 << 10 : isPurged ? 12 << 10 : 1 << 20
+      if isPurged { (options.snapshotCount, options.keptSegmentCount) = (isOld ? 5 : 15, 2) }
     }
     for phase in 0..<3 {
       try choices.steps(8...30) { _ in try write(choices, group) }

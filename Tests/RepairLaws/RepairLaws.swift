@@ -41,6 +41,18 @@ package enum RepairLaws {
     }
   }
 
+  /// Returns the law for lost pages without a backup, where rows must often be joined one by one.
+  package static func pages(cases: Int = 15) -> Law {
+    Law("a repair of lost pages names every write that it loses", cases: cases) { choices in
+      let cluster = try LivedCluster(choices, memberCount: 1, isOld: true)
+      var disk = DamagedFiles(cluster.files)
+      choices.steps(2...4) { _ in FileDamage.zeroPage.apply(to: "m1", in: &disk, choices) }
+      let trial = try RepairTrial(cluster, disk, others: [], choices)
+      let isWhole = trial.plan.report.facts.walFirstIndex == 1
+      try trial.check(mustBeWhole: isWhole, [.zeroPage], ownServer(isForced: false))
+    }
+  }
+
   /// Returns the law for a member of three whose databases are damaged in different places.
   package static func withPeers(cases: Int = 8) -> Law {
     Law("a repair with the other members loses nothing that they have", cases: cases) { choices in
