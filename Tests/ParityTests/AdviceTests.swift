@@ -91,14 +91,11 @@ struct AdviceTests {
   }
 
   /// Adds a member; a cluster refuses that until all its members have been connected for 5 s.
-  ///
-  /// Until then 3.5.1 also answers that it does not find a member.
   private func addMember(_ name: String, _ peer: String) throws -> String {
-    let refusals = ["unhealthy cluster", "member not found"]
     for _ in 0..<20 {
       do {
         return try member.control("member", "add", name, "--peer-urls=\(peer)")
-      } catch let error as PeerError where refusals.contains(where: error.description.contains) {
+      } catch let error as PeerError where isTooEarly(error.description) {
         Thread.sleep(forTimeInterval: 0.5)
       }
     }
@@ -158,10 +155,12 @@ private final class AdvisedMember {
         continue
       }
       let folder = URL(fileURLWithPath: release.program("etcd")).deletingLastPathComponent().path
-      let run = try Tool.run(
-        "/bin/sh",
-        ["-c", "PATH='\(folder)':$PATH; assay() { '\(Tool.path)' \"$@\"; }; \(line)"]
-      )
+      let script = "PATH='\(folder)':$PATH; assay() { '\(Tool.path)' \"$@\"; }; \(line)"
+      var run = try Tool.run("/bin/sh", ["-c", script])
+      for _ in 0..<15 where line.contains(" member add ") && isTooEarly(run.errors) {
+        Thread.sleep(forTimeInterval: 1)
+        run = try Tool.run("/bin/sh", ["-c", script])
+      }
       // `assay verify` may find errors, and `assay repair` says 1 for repaired.
       let isDone = run.status == 1 && line.hasPrefix("assay repair")
       guard run.status == 0 || isDone || line.hasPrefix("assay verify") else {

@@ -1,6 +1,11 @@
 import Foundation
 import ToolDriver
 
+/// Whether an error is one with which etcd refuses a new member until all have been connected for 5 s.
+func isTooEarly(_ error: String) -> Bool {
+  error.contains("unhealthy cluster") || error.contains("member not found")
+}
+
 /// Three real servers that form one cluster; they die with this value.
 final class PeerCluster {
   /// One of the servers, running or not.
@@ -107,12 +112,12 @@ final class PeerCluster {
     }
   }
 
-  /// Repeats a command while etcd says "unhealthy cluster", as the steps tell.
+  /// Repeats a command while etcd says that it is too early, as the steps tell.
   private func runUntilHealthy(_ command: String) throws {
     for _ in 0..<15 {
       do {
         return try run(command)
-      } catch let error as PeerError where error.description.contains("unhealthy cluster") {
+      } catch let error as PeerError where isTooEarly(error.description) {
         Thread.sleep(forTimeInterval: 1)
       }
     }

@@ -4,6 +4,7 @@ import DataDirCheck
 import DataDirComparison
 import DataDirRepair
 import Environment
+import EtcdMessages
 import Findings
 import TestSupport
 import Testing
@@ -58,6 +59,23 @@ struct MemberRepairTests {
         if words[0] == "mv" { files[path] = nil }
       }
     }
+  }
+
+  @Test func `entries behind damage count as lost, although no commit index reaches them`() throws {
+    var directories = MembersRecipe.healthy
+    for place in directories.indices {
+      for index in UInt64(13)...15 {
+        let entry = Entry(type: .normal, term: 2, index: index, data: nil)
+        directories[place].image.records.append(.entry(entry))
+      }
+    }
+    var files = MembersRecipe.files(of: directories)
+    for path in files.keys where path.hasSuffix(".wal") {
+      let put = try #require(files[path]?.firstRange(of: Array("/0/version".utf8)))
+      files[path]?[put.lowerBound] ^= 1
+    }
+    let best = try #require(try compared(files, ["m1", "m2", "m3"]).sources.first)
+    #expect(best.keptIndex == 12 && best.lostEntryCount == 3)
   }
 
   /// Checks that a plan loses nothing, and that every member can start once it was carried out.

@@ -1,4 +1,6 @@
 internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
 
 /// What a recovery from one directory keeps and loses.
 package struct RecoverySource: Equatable, Sendable {
@@ -63,8 +65,12 @@ extension RecoverySource {
     tails: [Int: UInt64],
     committedIndex: UInt64
   ) -> [RecoverySource] {
-    let newest = places.filter { faults[$0] == nil }.map { members[$0].lastEntry }.max()
-    let last = max(newest?.index ?? 0, committedIndex)
+    let trusted = places.filter { faults[$0] == nil }.map { members[$0] }
+    let newest = trusted.map(\.lastEntry).max()
+    // Entries behind damage cannot be kept, but a client may have been told of them.
+    let hidden = trusted.compactMap { $0.log?.entries.laterIndexes?.upperBound }
+      .filter { $0 < WALReport.indexBound }
+    let last = max(newest?.index ?? 0, committedIndex, hidden.max() ?? 0)
     let sources = places.map { place in
       var source = RecoverySource(
         members[place],

@@ -6,7 +6,8 @@ extension Advice {
   /// For one damaged member of a cluster that still works.
   static let replaceMember = Advice(
     "While the other members have a quorum, replace this one: it gets everything from them. "
-      + "CLUSTER is what `member add` prints as ETCD_INITIAL_CLUSTER.",
+      + "CLUSTER is what `member add` prints as ETCD_INITIAL_CLUSTER; repeat that command for some "
+      + "seconds if it is refused.",
     [
       "etcdctl --endpoints ENDPOINT member remove ID",
       "mv DIR/member DIR/member.damaged",

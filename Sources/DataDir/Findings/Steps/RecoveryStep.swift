@@ -71,7 +71,8 @@ extension RecoveryStep.Hint {
     switch self {
     case .replaceEndpoint: "; replace ENDPOINT by the client URL of one of them"
     case .addCertificates: " (add --cacert, --cert and --key)"
-    case .repeatUntilHealthy: "; repeat it while etcd says \"unhealthy cluster\""
+    case .repeatUntilHealthy:
+      "; repeat it while etcd says \"unhealthy cluster\" or \"member not found\""
     case .thenStart(let paths): "; then start \(listed(paths))"
     case .ifAlone(let command): "; if no other member is left, keep its data: \(command.text)"
     }
