@@ -327,7 +327,10 @@ let package = Package(
       "ReportDrawing",
       formats + directory + ["DamageRecipes", "DataDirComparison", "ReportDrawing"]
     ),
-    tests("Replay", engines + directory + ["DamageRecipes", "Replay", "SystemIO"]),
+    tests(
+      "Replay",
+      engines + directory + ["DataDirComparison", "DamageRecipes", "Replay", "SystemIO"]
+    ),
     tests("PropertyTesting", system + ["PropertyTesting"]),
     tests("TestedPrograms", ["assay", "laws", "ToolDriver"]),
     tests("DataDriven", ["DataDriven"]),
