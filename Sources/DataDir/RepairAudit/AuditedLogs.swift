@@ -47,6 +47,8 @@ struct AuditedLogs {
   /// Reads the puts.
   ///
   /// - Parameter wanted: The hashes of interest; nil for those of all contents.
+  /// - Returns: Where each content was written.
+  /// - Throws: `FileError` if a log cannot be read.
   func writes(only wanted: Set<UInt64>?) throws(FileError) -> Writes {
     var writes = Writes()
     try forEachEntry { index, data in

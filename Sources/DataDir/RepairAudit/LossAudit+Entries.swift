@@ -82,6 +82,7 @@ extension TargetReport {
   ///
   /// - Parameter isAlone: Whether the member is the only voter. Another one may have received a
   ///   snapshot without ever using it.
+  /// - Returns: The indexes, in no order.
   fileprivate func marks(isAlone: Bool) -> [UInt64] {
     var marks = [parts?.backend?.consistentIndex ?? 0]
     if let wal = parts?.wal {

@@ -57,6 +57,8 @@ struct ResultComparison {
   /// Returns the losses of rows.
   ///
   /// - Parameter checksLog: Whether each row is compared with the log, because `verify` has not.
+  /// - Returns: What is lost, changed or in doubt.
+  /// - Throws: `FileError` if a source cannot be read.
   mutating func losses(checksLog: Bool) throws -> [DataLoss] {
     var losses = try unprovenDifferences() + changesBeyondDatabase()
     guard result.usesOwnPages || !doubts.isEmpty else { return losses }

@@ -101,6 +101,7 @@ package struct JoinedDatabase {
   /// Describes it for the audit.
   ///
   /// - Parameter lastIndex: Index of the last entry of the log that continues it.
+  /// - Returns: Its rows with their origins, and its other buckets.
   package func result(lastIndex: UInt64) -> RepairResult {
     var result = RepairResult(
       .joined(logged: logged),

@@ -161,13 +161,14 @@ private struct NumberedLives {
   /// The last row of each key so far, and whether its numbers are proven.
   var last: [[UInt8]: (change: KeyStates.Change, isProven: Bool)] = [:]
 
-  /// Corrects the numbers of a row; returns whether they are proven.
+  /// Corrects the numbers of a row.
   ///
   /// - Parameters:
   ///   - change: The row.
   ///   - hint: What the history has at the same revision, although it may be damaged.
   ///   - later: The next row of the same key that the history has.
   ///   - existed: Whether the history has a row of the key from before the window.
+  /// - Returns: Whether the numbers are proven.
   mutating func number(
     _ change: inout KeyStates.Change,
     hint: KeyStates.Change?,

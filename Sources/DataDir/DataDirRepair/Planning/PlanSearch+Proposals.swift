@@ -31,11 +31,12 @@ extension PlanSearch {
     return plan(logChanges.steps, promise, logChanges.files, edits: edits)
   }
 
-  /// Proposes to only cut, leave out, patch or copy files; nil if errors would remain.
+  /// Proposes to only cut, leave out, patch or copy files.
   ///
   /// - Parameters:
   ///   - database: Changes to the database.
   ///   - steps: Their description.
+  /// - Returns: The proposal; nil if errors would remain.
   /// - Throws: `FileError` if a file cannot be read.
   func keepingLog(_ database: FileChanges, _ steps: [RepairStep]) throws -> RepairPlan? {
     let copy = report.hasUnreadableSectors ? [RepairStep.copyReadable] : []

@@ -1,7 +1,9 @@
 internal import ByteCoding
 internal import DataDirReading
 
-/// One step of a repair. No step says what it loses: the audit of the result does.
+/// One step of a repair.
+///
+/// No step says what it loses: the audit of the result does.
 package enum RepairStep: Equatable, Sendable {
   /// Where the entries of a new log come from.
   package enum Entries: Equatable, Sendable {
