@@ -99,6 +99,7 @@ def directory(shape: Callable[[Client, int], None], scale: int) -> str:
         server = Server("3.5.1", data + ".new", 24600, options=flags)
         server.start()
         shape(Client(server.client), scale)
+        assert server.process is not None
         server.process.terminate()
         server.process.wait()
         os.rename(data + ".new", data)
