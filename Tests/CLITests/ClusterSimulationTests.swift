@@ -7,7 +7,7 @@ internal import ToolDriver
 struct ClusterSimulationTests {
   private static let words = ["simulate", "--cluster", "--nodes", "3", "--seconds", "1"]
   private static let range = words + ["--seeds", "5..<10"]
-  private static let cutRemark = "1: line 2 is cut, as by a job that was killed, and is skipped\n"
+  private static let cutRemark = "/1: line 2 is cut, as by a job that was killed, and is skipped\n"
   private static let shards = Result {
     try (0..<3).map { try Tool.assay(range + ["--shard", "\($0)/3"]).output }
   }
@@ -20,7 +20,7 @@ struct ClusterSimulationTests {
     var run = try Tool.assay(
       ["simulate", "merge"] + contents.indices.map { scratch.path("\($0)") } + options
     )
-    run.errors.replace(scratch.path + "/", with: "")
+    run.errors.replace(scratch.path, with: "")
     return run
   }
 
