@@ -47,7 +47,7 @@ final class ScriptedMember {
     return try StateMachine(in: disk, path: "db", options)
   }
 
-  /// Stops the member and starts it again; one that `isSilent` does not get to publish itself.
+  /// Restarts the member; with `isSilent`, it does not publish its attributes afterwards.
   func restart(
     _ release: String,
     isSilent: Bool = false,
@@ -111,7 +111,7 @@ final class ScriptedMember {
     return if case .refused = outcome { false } else { true }
   }
 
-  /// Overwrites or deletes a row behind the back of the log.
+  /// Overwrites or deletes a row directly in the database, without a log entry.
   func tamper(_ bucket: EtcdBucket, _ key: [UInt8], _ value: [UInt8]?) throws {
     try machine.backend.write { batch throws(BackendError) in
       guard let value else { return try batch.delete(key, in: bucket) }

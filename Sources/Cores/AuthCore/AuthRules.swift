@@ -15,7 +15,7 @@ package struct AuthRules: Hashable, Sendable {
   package var exemptsRootFromLeaseKeys = true
   /// Whether a user without a password gets one by a change of the password; 3.4 only.
   package var changesMissingPassword = false
-  /// Whether a range is denied if its end is not above its key, and a permission lies between them.
+  /// Whether an inverted range (end ≤ key) is denied if a permission lies between end and key.
   ///
   /// All releases do either: the shape of their interval tree decides whether the search gets past
   /// that permission.

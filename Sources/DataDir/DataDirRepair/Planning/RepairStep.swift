@@ -11,7 +11,7 @@ package enum RepairStep: Equatable, Sendable {
     case own
     /// From another member, which has the member's last entry, at this index.
     case matchingLog(UInt64)
-    /// From the most up-to-date of so many other members.
+    /// From the most up-to-date log of the other members; the value is the number of these members.
     case newestLog(of: Int)
   }
 

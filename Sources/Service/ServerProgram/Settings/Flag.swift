@@ -28,7 +28,7 @@ struct Flag: Sendable {
 /// A flag and the type of its value.
 struct Setting<Value>: FlagList {
   let flag: Flag
-  /// Returns the value of a text that is valid for the flag's kind.
+  /// Parses the flag's text, which must already have been validated.
   let value: @Sendable (String) -> Value
 
   var flags: [Flag] { [flag] }
