@@ -15,6 +15,10 @@ struct Judge {
   ]
 
   let choices: Choices
+  /// Whether a release was killed that can commit rows without their consistent index.
+  var mayHaveStaleIndex = false
+  /// Whether an alarm met auth up to 3.5: members that have restarted then refuse what others apply.
+  var mayDiverge = false
   /// Receives copies of the directories about which `assay` is wrong; nil to keep none.
   let keptFolder: String?
 
@@ -29,11 +33,13 @@ struct Judge {
     try hold([0, 4].contains(run.status), "verify ends with \(run.status): \(run.errors)", paths)
     let report = try JSONDecoder().decode(VerifyOutput.self, from: Data(run.output.utf8))
     choices.sometimes("a directory is verified")
-    let findings = report.targets.flatMap(\.findings) + (report.comparison?.findings ?? [])
+    let between = (report.comparison?.findings ?? []).filter { !mayDiverge || $0.id != "N2" }
+    let findings = report.targets.flatMap(\.findings) + between
     for finding in findings where finding.severity != "notice" {
       let text = "\(finding.severity) \(finding.id) \(finding.title)"
       let details = "\(text): \(finding.observed), expected \(finding.expected)"
-      let bug = Self.knownBugs.first { (details + finding.consequence).contains($0) }
+      let cited = mayHaveStaleIndex ? finding.references.joined() : ""
+      let bug = Self.knownBugs.first { (details + finding.consequence + cited).contains($0) }
       choices.tally(text + (bug.map { " (\($0))" } ?? ""))
       try hold(finding.severity == "warning" || bug != nil, details, paths)
     }
@@ -68,6 +74,7 @@ struct Judge {
 private struct VerifyOutput: Decodable {
   struct Finding: Decodable {
     var id, severity, title, observed, expected, consequence: String
+    var references: [String]
   }
 
   struct Facts: Decodable {

@@ -51,10 +51,13 @@ struct Life {
   var steps: [Step] = []
   /// Whether the last stop is a kill.
   var endsWithKill: Bool
+  /// Whether auth and alarms may both be on.
+  let hasAlarmsUnderAuth: Bool
 
   /// Draws a life.
   init(_ choices: Choices, releases: [InstalledRelease]) {
     let features = choices.swarm(Feature.allCases)
+    hasAlarmsUnderAuth = features.contains(.auth) && features.contains(.alarms)
     var release = choices.element(of: releases)
     let first = Launch(release, choices)
     founders = Array(repeating: first, count: choices.chance(1, in: 5) ? 3 : 1)

@@ -9,7 +9,7 @@ import ToolDriver
 final class LifeRun {
   private let scratch: Scratch
   private let choices: Choices
-  private let judge: Judge
+  private var judge: Judge
   /// The members of the cluster.
   private var servers: [LiveServer] = []
   /// Number of servers so far, which gives each a new name.
@@ -27,6 +27,7 @@ final class LifeRun {
   func live(_ life: Life) throws {
     defer { for server in servers { server.stop(isKilled: true) } }
     choices.note("\(life.founders.count) × \(life.founders[0])")
+    judge.mayDiverge = life.hasAlarmsUnderAuth && life.founders[0].release.minor < 6
     servers = life.founders.map(newServer)
     for server in servers { try server.start(nil, [initialCluster]) }
     for server in servers { try server.waitUntilReady() }
@@ -147,13 +148,19 @@ final class LifeRun {
   /// Stops a member; its directory must be sound, and have the hash that it has last reported.
   private func stop(_ server: LiveServer, isKilled: Bool) throws {
     let said = isKilled ? nil : server.call(HashKVRequest())
-    server.stop(isKilled: isKilled)
+    halt(server, isKilled: isKilled)
     try judge.verify([server.directory], said: said)
+  }
+
+  private func halt(_ server: LiveServer, isKilled: Bool) {
+    let release = server.launch.release
+    if isKilled, release.minor == 5, release.patch < 6 { judge.mayHaveStaleIndex = true }
+    server.stop(isKilled: isKilled)
   }
 
   private func stopAll(isKilled: Bool) throws {
     guard servers.count > 1 else { return try stop(servers[0], isKilled: isKilled) }
-    for server in servers { server.stop(isKilled: isKilled) }
+    for server in servers { halt(server, isKilled: isKilled) }
     try judge.verify(servers.map(\.directory))
   }
 }

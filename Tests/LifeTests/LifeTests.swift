@@ -33,9 +33,18 @@ struct LifeTests {
     }
   }
 
+  /// The seed is fixed, so that a failure in CI comes from the change under test.
   @Test(.disabled(if: survey != nil))
   func `an error in an undamaged directory names a known bug of etcd`() throws {
-    try Self.law().check()
+    let seed = ProcessInfo.processInfo.environment["ASSAY_LAB_SEED"].flatMap { UInt64($0) } ?? 1
+    let report = try Self.law().run(RunSettings(seed: seed, cases: 12, shrinkRuns: 30))
+    if case .falsified(_, let failure) = report {
+      Issue.record(
+        "\((["seed \(seed): \(failure.message)"] + failure.notes).joined(separator: "\n"))"
+      )
+    } else {
+      #expect(report.isPassed, "seed \(seed): \(report)")
+    }
   }
 
   /// Goes on after a failure and does not shrink; also reports servers that do not start.

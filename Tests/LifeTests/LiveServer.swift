@@ -4,7 +4,6 @@ import EtcdMessages
 import Foundation
 import GRPCFormat
 import ProtoWire
-import Synchronization
 import ToolDriver
 
 /// A release of etcd whose programs are in a folder.
@@ -50,16 +49,8 @@ final class LiveServer {
   private var connection: (runner: ClientRunner, client: ClientCore)?
   private var tokens: [String: String] = [:]
 
-  /// The first of this process's 200 ports: above those of the other suites, and below those that
-  /// the system hands out.
-  private static let firstPort = 29_000 + Int(ProcessInfo.processInfo.processIdentifier) % 18 * 200
-  private static let lastOffset = Mutex(0)
-
   init(_ name: String, in folder: String, _ launch: Life.Launch) {
-    let port = Self.lastOffset.withLock { offset in
-      offset = (offset + 2) % 200
-      return Self.firstPort + offset
-    }
+    let port = Ports.takeTwo()
     (self.name, directory, self.launch) = (name, "\(folder)/\(name)", launch)
     (clientURL, peerURL) = ("http://127.0.0.1:\(port)", "http://127.0.0.1:\(port + 1)")
   }

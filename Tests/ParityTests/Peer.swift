@@ -37,7 +37,7 @@ final class Peer {
   /// Starts a server, with flags besides addresses and the data directory, and waits until it leads.
   init(_ release: Release, data: String, name: String = "default", options: [String] = []) throws {
     self.release = release
-    let port = Self.takePorts()
+    let port = Ports.takeTwo()
     endpoint = "http://127.0.0.1:\(port)"
     log = data + ".log"
     let peer = "http://127.0.0.1:\(port + 1)"
@@ -124,18 +124,6 @@ final class Peer {
     }
     throw PeerError(description: "etcd \(release.rawValue) has no leader after 30 s")
   }
-
-  /// The lower of two ports that no other test of this run uses.
-  static func takePorts() -> Int {
-    lastPort.withLock { port in
-      port = port >= 25_498 ? 24_700 : port + 2
-      return port
-    }
-  }
-
-  private static let lastPort = Mutex(
-    24_700 + 2 * Int(ProcessInfo.processInfo.processIdentifier % 400)
-  )
 }
 
 /// `etcdctl endpoint hashkv -w json`.

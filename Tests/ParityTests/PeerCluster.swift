@@ -37,7 +37,7 @@ final class PeerCluster {
     self.release = release
     self.folder = folder
     members = names.enumerated().map { place, name in
-      Member(name: name, port: firstPort.map { $0 + 2 * place } ?? Peer.takePorts())
+      Member(name: name, port: firstPort.map { $0 + 2 * place } ?? Ports.takeTwo())
     }
   }
 

@@ -90,7 +90,7 @@ struct ServerMessageTests {
 
   /// Starts a server on `data` and returns what it printed until it ended by itself.
   private func log(of release: Release, _ scratch: Scratch) throws -> [UInt8] {
-    let port = Peer.takePorts()
+    let port = Ports.takeTwo()
     let (client, peer) = ("http://127.0.0.1:\(port)", "http://127.0.0.1:\(port + 1)")
     let run = try Tool.run(
       "/usr/bin/timeout",

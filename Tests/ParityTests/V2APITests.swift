@@ -9,7 +9,7 @@ import ToolDriver
 struct V2APITests {
   /// Runs `body` against a new real server and a new `assayd` with the same URLs, and compares.
   private func compare(_ release: Release, _ body: (WebClient, String) throws -> [String]) throws {
-    let port = Peer.takePorts()
+    let port = Ports.takeTwo()
     let results = try [PeerCluster.Program.etcd, .assayd].map { program in
       let scratch = try Scratch()
       let cluster = PeerCluster(release, in: scratch.path, names: ["m1"], firstPort: port)

@@ -3,6 +3,7 @@ import Networking
 import SystemIO
 import TestSupport
 import Testing
+import ToolDriver
 
 /// Attacks on a real server, after which it must serve, with bounded memory and no connection left.
 @Suite(.serialized)
@@ -115,7 +116,7 @@ struct HostileInputTests {
   }
 
   @Test func `handshakes that stay half open keep nobody out`() throws {
-    let secure = "https://127.0.0.1:\(ServerCluster.takePorts())"
+    let secure = "https://127.0.0.1:\(Ports.takeTwo())"
     var tls = TLSOptions()
     tls.skipsVerification = true
     try survives(["--auto-tls", "--listen-client-urls=\(url),\(secure)"]) {

@@ -1,6 +1,7 @@
 import Foundation
 import Networking
 import Testing
+import ToolDriver
 
 /// What three members log while an operator does a little of everything.
 private struct LoggedSession {
@@ -62,7 +63,7 @@ private struct LoggedSession {
   }
 
   private func changeMembers(_ place: Int) throws {
-    let urls = (0..<2).map { _ in #""peerURLs":["http://127.0.0.1:\#(ServerCluster.takePorts())"]"#
+    let urls = (0..<2).map { _ in #""peerURLs":["http://127.0.0.1:\#(Ports.takeTwo())"]"#
     }
     let added = try cluster.call(place, "cluster/member/add", #"{\#(urls[0]),"isLearner":true}"#)
     let id = #""ID":"\#(try #require(added.jsonValue("ID")))""#

@@ -28,7 +28,7 @@ final class ServerCluster {
     let scratch = try Scratch()
     (self.scratch, self.options, loop) = (scratch, options, try EventLoop())
     members = (1...count).map { number in
-      let port = Self.takePorts()
+      let port = Ports.takeTwo()
       return Member(
         name: "m\(number)",
         clientURL: "http://127.0.0.1:\(port)",
@@ -96,18 +96,6 @@ final class ServerCluster {
     kill(try #require(members[place].process).processIdentifier, SIGTERM)
     try wait(place, toLog: "received signal")
   }
-
-  /// The lower of two ports that no other test of this run uses.
-  static func takePorts() -> Int {
-    lastPort.withLock { port in
-      port += 2
-      return port
-    }
-  }
-
-  private static let lastPort = Mutex(
-    26_000 + 400 * Int(ProcessInfo.processInfo.processIdentifier % 15)
-  )
 }
 
 // MARK: - Waiting

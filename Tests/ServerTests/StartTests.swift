@@ -23,7 +23,7 @@ struct StartTests {
 
   @Test func `each URL has a listener, and one port serves gRPC and HTTP`() throws {
     let cluster = try ServerCluster(1)
-    let (member, port) = (cluster.members[0], ServerCluster.takePorts())
+    let (member, port) = (cluster.members[0], Ports.takeTwo())
     let clients = [member.clientURL, "http://127.0.0.1:\(port)"]
     let peers = [member.peerURL, "http://127.0.0.1:\(port + 1)"]
     try cluster.start(
@@ -54,7 +54,7 @@ struct StartTests {
 
   @Test func `without a quorum peers and metrics are served, and clients wait`() throws {
     let cluster = try ServerCluster(2)
-    let metrics = "http://127.0.0.1:\(ServerCluster.takePorts())"
+    let metrics = "http://127.0.0.1:\(Ports.takeTwo())"
     try cluster.start(0, ["--listen-metrics-urls", metrics])
     try cluster.wait(0, toLog: "serving metrics traffic")
     let answer = CollectedAnswer()

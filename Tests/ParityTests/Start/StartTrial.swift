@@ -34,7 +34,7 @@ struct StartTrial {
 
   /// Runs the trial; the server is gone afterwards.
   func run() throws -> StartEnd {
-    let port = Self.takePorts()
+    let port = Ports.takeTwo()
     let endpoint = "http://127.0.0.1:\(port)"
     let process = try launch(endpoint, peer: "http://127.0.0.1:\(port + 1)")
     defer { end(process) }

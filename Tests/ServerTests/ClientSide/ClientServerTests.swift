@@ -179,7 +179,7 @@ struct ClientServerTests {
     func file(_ name: String) -> String {
       Repository.path("Tests/NetworkingTests/Certificates/" + name)
     }
-    let url = "https://127.0.0.1:\(ServerCluster.takePorts())"
+    let url = "https://127.0.0.1:\(Ports.takeTwo())"
     let cluster = try ServerCluster(1)
     (cluster.members[0].command, cluster.members[0].clientURL) = ([program], url)
     // This is the fixed limit of etcd 3.5.1, which lacks the flag.

@@ -113,7 +113,7 @@ struct ProxyServerTests {
     throws
   {
     let cluster = try ServerCluster.running()
-    let metrics = "http://127.0.0.1:\(ServerCluster.takePorts())"
+    let metrics = "http://127.0.0.1:\(Ports.takeTwo())"
     let proxy = try ProxyProcess(for: cluster, ["--metrics-addr", metrics])
     try cluster.wait("it is healthy") { try cluster.get("/health", at: metrics).contains("true") }
     let runner = try ClientRunner([proxy.url])

@@ -32,7 +32,7 @@ extension ServerCluster {
 
 /// A running `assayd grpc-proxy` or `assayd gateway`; killed when this object is released.
 final class ProxyProcess {
-  let address = "127.0.0.1:\(ServerCluster.takePorts())"
+  let address = "127.0.0.1:\(Ports.takeTwo())"
   private let process = Process()
 
   var url: String { "http://" + address }
