@@ -148,6 +148,25 @@ struct Life: Sendable, CustomTestStringConvertible {
       try member.apply(.lease(2, ttl: 3))
       return member
     },
+    Life("a start drops a lease with a negative id") {
+      let member = try ScriptedMember("3.5.1")
+      try member.apply(.lease(-4, ttl: 100))
+      try member.apply(.put("k", "v", lease: -4))
+      try member.restart("3.5.1")
+      _ = try member.machine.leases.lessor.revoke(LeaseID(-4))
+      #expect(try !member.apply(.put("l", "v", lease: -4)))
+      #expect(try !member.apply(.leaseRevoke(.with { $0.id = -4 })))
+      return member
+    },
+    Life("a start of 3.4 applies a refused put again, after its lease was granted") {
+      let member = try ScriptedMember("3.4.23")
+      let early = ScriptedMember.Request.put("k", "v", lease: 7)
+      _ = try member.machine.leases.lessor.grant(LeaseID(7), ttl: 100, now: .init(milliseconds: 0))
+      #expect(try member.apply(early))
+      _ = try member.machine.leases.lessor.revoke(LeaseID(7))
+      try member.apply(.lease(7, ttl: 100))
+      return member
+    },
     Life("checkpoints are persisted until a restart") {
       let member = try ScriptedMember("3.5.2") { $0.persistsCheckpoints = true }
       func checkpoint(_ id: Int64, _ left: Int64) throws {

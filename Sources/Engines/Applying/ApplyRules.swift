@@ -104,6 +104,11 @@ package struct ApplyRules: Hashable, Sendable {
   /// > Source: `server/etcdserver/server.go`, `removeNeedlessRangeReqs`, in etcd release-3.6.
   var dropsUnansweredRanges: Bool { !isAtLeast(7) }
 
+  /// Whether a start loads the leases with negative ids; if not, their rows stay for ever.
+  ///
+  /// > Source: `server/lease/lessor.go`, `initAndRecover`, in etcd v3.5.2 and v3.5.3.
+  var loadsNegativeLeases: Bool { isSince((4, 20), (5, 3)) }
+
   /// Whether the log holds plain passwords, which each member hashes with its own salt.
   package var hashesAtApply: Bool { !isAtLeast(5) }
 }

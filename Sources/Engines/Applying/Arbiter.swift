@@ -9,14 +9,22 @@ package struct Doubt: Hashable, Sendable {
   package enum Kind: Hashable, Sendable {
     /// Whether an alarm blocks the request: the release, and restarts since the alarm.
     case alarm
-    /// Whether the user may make the request: the release, and restarts since an alarm.
+    /// Whether the user may make the request: the release.
     case permission
+    /// Whether permissions are checked under an alarm: restarts since it was raised.
+    case permissionUnderAlarm
+    /// Whether a permission without any key is granted: the release.
+    case permissionRange
     /// Whether one more learner is allowed: flag `max-learners`.
     case learnerCount
     /// Whether a learner stays one when its peer URLs change: the release.
     case learnerUpdate
     /// Which permission a grant replaces: the release of Go.
     case permissionOrder
+    /// Whether a restart has dropped a lease with a negative id: the release (etcd#14239).
+    case negativeLease
+    /// Whether a put that lacked its lease is applied again at a start of 3.4, and then finds it.
+    case laterLease
     /// Whether a transaction that is refused for a range writes all the same (etcd#18667).
     ///
     /// It does if no client waits at this member, which is always so if another one proposed it.

@@ -18,6 +18,10 @@ struct Inference {
   private(set) var admissions: [Admission] = []
   /// Number of times that the member has published its attributes, which each start does.
   private(set) var startCount = 0
+  /// Leases that a put has found before the entry that grants them.
+  var earlyLeases: Set<Int64> = []
+  /// The usual number of learners that a cluster may have.
+  var learnerCountMax = 1
   /// Whether the rows that only some servers rewrite were last seen to be rewritten, by bucket.
   var rewrites: [EtcdBucket: Bool] = [:]
 
@@ -72,6 +76,11 @@ struct Inference {
     add(usual, hasRestarted: hasRestarted)
     for release in releases {
       for hasRestarted in [false, true] { add(release, hasRestarted: hasRestarted) }
+    }
+    // An alarm may have been disarmed before an entry was applied again.
+    for release in releases where !release.indexFollowsEveryEntry {
+      let admission = Admission(ApplierChain(), release.auth, countsNestedPuts: false)
+      if !admissions.contains(admission) { admissions.append(admission) }
     }
     for var admission in admissions {
       admission.auth.missesInvertedRanges = true

@@ -69,7 +69,12 @@ extension StateMachine {
     _ applied: inout Applied
   ) throws(ApplyError) {
     if isNew, !isAnswered, canSkipApplierChain {
-      if let put = PutEntry(decoding: data) { return try applyPut(put, data, &applied) }
+      // A lease that is negative or missing can be a doubt of a replay.
+      if let put = PutEntry(decoding: data),
+        put.lease == 0 || put.lease > 0 && leases.exists(put.lease)
+      {
+        return try applyPut(put, data, &applied)
+      }
       if let txn = TxnEntry(decoding: data), try applyTxn(txn, data, &applied) { return }
     }
     let payload: EntryPayload
@@ -108,10 +113,6 @@ extension StateMachine {
     _ applied: inout Applied
   ) throws(ApplyError) {
     applied.requestID = put.requestID
-    guard put.lease == 0 || leases.exists(put.lease) else {
-      applied.outcome = .refused(.kv(.leaseNotFound))
-      return
-    }
     do throws(KVError) {
       let transaction = try store.beginWrite()
       do throws(KVError) {
@@ -141,7 +142,8 @@ extension StateMachine {
     for operation in operations {
       switch operation {
       case .range: continue
-      case .put(let put): guard put.lease == 0 || leases.exists(put.lease) else { return false }
+      case .put(let put):
+        guard put.lease == 0 || put.lease > 0 && leases.exists(put.lease) else { return false }
       case .deleteRange: break
       }
       isWriting = true

@@ -3,6 +3,7 @@ internal import BackendStore
 internal import ClusterState
 internal import EtcdMessages
 internal import KeyIndexing
+internal import LeaseCore
 internal import MVCCStore
 internal import SchemaFormat
 
@@ -23,6 +24,7 @@ extension StateMachine {
   /// Hands the decisions to an arbiter.
   func beginInference(by arbiter: any Arbiter) {
     inference = Inference(arbiter, rules, alarms)
+    inference?.learnerCountMax = cluster.rules.learnerCountMax
     if let version = cluster.version { inference?.clusterVersionChanged(to: version) }
     auth.deferRoles()
     // Every change yields its row; `writtenMemberRows(of:)` decides whether it is written.
@@ -52,10 +54,11 @@ extension StateMachine {
   ) throws(RequestFailure) -> Applied.Response {
     guard request.mayWrite else { return .done }
     auth.cachePermissions(of: AuthInfo(header))
+    inferNegativeLeases(of: request, at: index)
     do throws(RequestFailure) {
       auth.rules = try admission(of: request, header, at: index).auth
       if case .authRoleGrantPermission(let grant) = request { arrangeRole(for: grant, at: index) }
-      return try applyAdmitted(request, at: index, false)
+      return try applyWithEarlyLeases(request, at: index)
     } catch {
       guard case .refused(let refusal) = error, case .txn(let txn) = request,
         let rest = withoutRanges(txn, header, refusedFor: refusal)
@@ -64,6 +67,40 @@ extension StateMachine {
       guard outcome(of: .droppedRange(isOwnProposal: isOwn), at: index) > 0 else { throw error }
       return try applyAdmitted(rest, at: index, false)
     }
+  }
+
+  /// Applies an admitted request, also as 3.4 does for the second time.
+  ///
+  /// Its consistent index stays at the last write, so a start applies the refused requests after
+  /// that again. The database then has the leases of later entries.
+  private func applyWithEarlyLeases(
+    _ request: InternalRaftRequest.Request,
+    at index: UInt64
+  ) throws(RequestFailure) -> Applied.Response {
+    if case .leaseGrant(let grant) = request, inference?.earlyLeases.remove(grant.id) != nil {
+      let keys = drop(grant.id)
+      defer { for key in keys { _ = leases.attach(key, to: grant.id) } }
+      return try applyAdmitted(request, at: index, false)
+    }
+    do {
+      return try applyAdmitted(request, at: index, false)
+    } catch {
+      guard case .refused(.kv(.leaseNotFound)) = error,
+        inference?.releases.contains(where: { !$0.indexFollowsEveryEntry }) == true,
+        outcome(of: .laterLease, at: index) > 0
+      else { throw error }
+      for id in request.leaseIDs where id != 0 && !leases.exists(id) {
+        _ = Result { () throws(LeaseError) in try leases.lessor.grant(LeaseID(id), ttl: 1, now: now)
+        }
+        inference?.earlyLeases.insert(id)
+      }
+      return try applyAdmitted(request, at: index, false)
+    }
+  }
+
+  /// Takes a lease out of the lessor, and returns its keys; they stay, and so does its row.
+  private func drop(_ id: Int64) -> [[UInt8]] {
+    do throws(LeaseError) { return try leases.lessor.revoke(LeaseID(id)).keys } catch { return [] }
   }
 
   /// Returns the appliers that have admitted a request, or throws their refusal.
@@ -79,7 +116,11 @@ extension StateMachine {
     for other in isPlain(request, header) ? [] : admissions.dropFirst() {
       let otherRefusal = self.refusal(of: request, header, by: other)
       guard (refusal == nil) != (otherRefusal == nil) else { continue }
-      let kind: Doubt.Kind = if case .auth = refusal ?? otherRefusal { .permission } else { .alarm }
+      var kind = Doubt.Kind.alarm
+      if case .auth = refusal ?? otherRefusal {
+        kind = if case .authRoleGrantPermission = request { .permissionRange } else { .permission }
+        if other.chain != chosen.chain { kind = .permissionUnderAlarm }
+      }
       if outcome(of: kind, at: index) > 0 { (chosen, refusal) = (other, otherRefusal) }
       break
     }
@@ -97,6 +138,15 @@ extension StateMachine {
     return user.revision >= auth.revision && auth.isAdmin(user)
   }
 
+  /// Drops the leases of a request that the server had not loaded when it started.
+  private func inferNegativeLeases(of request: InternalRaftRequest.Request, at index: UInt64) {
+    let named = request.leaseIDs.filter { $0 < 0 && leases.exists($0) }
+    guard !named.isEmpty, inference?.releases.contains(where: { !$0.loadsNegativeLeases }) == true,
+      outcome(of: .negativeLease, at: index) > 0
+    else { return }
+    for id in named { _ = drop(id) }
+  }
+
   private func arrangeRole(for grant: AuthRoleGrantPermissionRequest, at index: UInt64) {
     let types = auth.replaceableTypes(of: grant)
     guard !types.isEmpty else { return }
@@ -112,8 +162,9 @@ extension StateMachine {
     _ header: RequestHeader?,
     refusedFor refusal: ApplyRefusal
   ) -> InternalRaftRequest.Request? {
+    let isOfUser = if case .auth = refusal { true } else { false }
     guard let inference, inference.releases.contains(where: \.dropsUnansweredRanges),
-      [.kv(.compacted), .kv(.futureRevision), .auth(.permissionDenied)].contains(refusal)
+      isOfUser || [.kv(.compacted), .kv(.futureRevision)].contains(refusal)
     else { return nil }
     func isRange(_ one: RequestOp) -> Bool { if case .range = one.request { true } else { false } }
     var rest = txn
@@ -131,7 +182,7 @@ extension StateMachine {
   func inferRules(for change: ConfChange, at index: UInt64) {
     guard let inference else { return }
     var usual = inference.usual.cluster
-    usual.memberRows = .rewritten
+    (usual.memberRows, usual.learnerCountMax) = (.rewritten, inference.learnerCountMax)
     var other = usual
     other.learnerCountMax = .max
     other.updateKeepsLearner.toggle()
@@ -197,7 +248,31 @@ extension StateMachine {
   }
 }
 
+extension [RequestOp] {
+  /// The leases of all puts; the decoder limits the depth of nested transactions.
+  fileprivate var leaseIDs: [Int64] {
+    flatMap { operation in
+      switch operation.request {
+      case .put(let put): put.lease == 0 ? [] : [put.lease]
+      case .txn(let txn): txn.success.leaseIDs + txn.failure.leaseIDs
+      case .range, .deleteRange, nil: [Int64]()
+      }
+    }
+  }
+}
+
 extension InternalRaftRequest.Request {
+  /// The leases that the request names.
+  fileprivate var leaseIDs: [Int64] {
+    switch self {
+    case .put(let put): [put.lease]
+    case .txn(let txn): txn.success.leaseIDs + txn.failure.leaseIDs
+    case .leaseGrant(let grant): [grant.id]
+    case .leaseRevoke(let revoke): [revoke.id]
+    default: []
+    }
+  }
+
   /// Whether the request can change a row; a replay has no client to answer.
   fileprivate var mayWrite: Bool {
     switch self {

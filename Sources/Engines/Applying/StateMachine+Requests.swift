@@ -1,7 +1,7 @@
-internal import AuthCore
+package import AuthCore
 internal import BackendStore
 internal import ClusterState
-internal import EtcdMessages
+package import EtcdMessages
 internal import LeaseCore
 internal import MVCCStore
 internal import SchemaFormat
@@ -33,6 +33,23 @@ extension StateMachine {
   ) throws(RequestFailure) {
     let admission = Admission(chain, auth.rules, countsNestedPuts: rules.countsNestedPuts)
     if let refusal = refusal(of: request, header, by: admission) { throw .refused(refusal) }
+  }
+
+  /// Returns why auth refuses a request that an alarm would let pass unchecked; nil if it does not.
+  ///
+  /// Up to 3.5 an alarm takes auth out of the appliers. A member refuses such a request before it
+  /// proposes it, so that all members of a mixed cluster still apply the same.
+  package func refusalUnderAlarm(
+    of request: InternalRaftRequest.Request,
+    by user: AuthInfo?
+  ) -> ApplyRefusal? {
+    guard !chain.checksAuthAndQuota, auth.isEnabled else { return nil }
+    do throws(AuthError) {
+      try auth.check(request, by: user ?? AuthInfo(nil)) { leases.lessor.keys(of: LeaseID($0)) }
+      return nil
+    } catch {
+      return .auth(error)
+    }
   }
 
   /// Returns why the appliers in front of the backend refuse a request; nil if they admit it.

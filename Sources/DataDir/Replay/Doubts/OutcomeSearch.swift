@@ -134,8 +134,10 @@ struct OutcomeSearch {
   /// The entries with an unusual outcome, and these outcomes; they determine a replay.
   private static func signature(of decisions: [Decision]) -> [Int] {
     decisions.filter { $0.outcome > 0 }.flatMap { decision in
-      let kind = decision.doubt.kind.isDroppedRange ? -1 : 1
-      return [Int(truncatingIfNeeded: decision.doubt.index), kind * decision.outcome]
+      // An entry can have a doubt of each of these kinds, and one of any other.
+      let own = [Doubt.Kind.negativeLease, .laterLease].firstIndex(of: decision.doubt.kind)
+      let kind = decision.doubt.kind.isDroppedRange ? 2 : own ?? 3
+      return [Int(truncatingIfNeeded: decision.doubt.index), kind, decision.outcome]
     }
   }
 }
