@@ -87,4 +87,29 @@ struct MembershipTests {
       group.pass(5_000)
     }
   }
+
+  @Test func `a lone member keeps its last write through a kill and a forced new cluster`() throws {
+    let group = try MemberGroup(1)
+    try group.put("k", "v")
+    let member = try LoneMember(in: group.disks[0].afterKill(), "") { $0.forcesNewCluster = true }
+    #expect(member.member.machine.revision == 2)
+  }
+
+  @Test func `an alarm does not let a client without a user delete keys`() throws {
+    let group = try MemberGroup(1) { $0.release = SemanticVersion(major: 3, minor: 5, patch: 30) }
+    try group.put("k", "v")
+    let alarm = AlarmRequest.with { ($0.action, $0.memberID, $0.alarm) = (.activate, 1, .noSpace) }
+    let user = AuthUserAddRequest.with {
+      ($0.name, $0.options) = ("root", .with { $0.noPassword = true })
+    }
+    let role = AuthUserGrantRoleRequest.with { ($0.user, $0.role) = ("root", "root") }
+    let setup: [InternalRaftRequest.Request] = [
+      .alarm(alarm), .authUserAdd(user), .authUserGrantRole(role), .authEnable(.init()),
+    ]
+    for request in setup { _ = try group.ask(0, .request(request)) }
+    #expect(throws: (any Error).self) {
+      try group.ask(0, .request(.deleteRange(.with { $0.key = [0x6b] })))
+    }
+    #expect(group.members[0]?.machine.revision == 2)
+  }
 }

@@ -98,6 +98,7 @@ extension Member {
     guard withNode({ $0.raft.committed }) <= machine.appliedIndex + Self.backlogMax else {
       throw .tooManyRequests
     }
+    if let refusal = machine.refusalUnderAlarm(of: request, by: user) { throw .refused(refusal) }
     guard request.hasStorableName else { throw .refused(.kv(.requestTooLarge)) }
     let requestID = requestIDs.next()
     let data = encoded(request, requestID, user)

@@ -11,8 +11,9 @@ internal import WALStore
 extension MemberStart {
   /// Removes all other members, with entries that count as committed.
   ///
-  /// Entries that were not committed are dropped: the others might have decided otherwise. The new
-  /// entries are durable before the member starts.
+  /// Entries that were not committed are dropped: the others might have decided otherwise. The only
+  /// voter has committed its whole log, although the commit index there trails. The new entries are
+  /// durable before the member starts.
   ///
   /// - Parameters:
   ///   - id: Id of this member.
@@ -32,17 +33,21 @@ extension MemberStart {
   ) throws(MemberError) {
     guard var state = contents.state else { return }
     state.commit = max(state.commit, applied)
-    contents.entries.removeAll { $0.index > state.commit }
-    var members = Set(membership.voters + membership.learners)
+    var (voters, learners) = (Set(membership.voters), Set(membership.learners))
     for entry in contents.entries {
+      guard entry.index <= state.commit || voters == [id] else { break }
+      state.commit = max(state.commit, entry.index)
       for change in try changes(in: entry) {
         switch change.type {
-        case .addNode, .addLearnerNode: members.insert(change.nodeID)
-        case .removeNode: members.remove(change.nodeID)
+        case .addNode: voters.insert(change.nodeID)
+        case .addLearnerNode: learners.insert(change.nodeID)
+        case .removeNode: (_, _) = (voters.remove(change.nodeID), learners.remove(change.nodeID))
         default: break
         }
       }
     }
+    contents.entries.removeAll { $0.index > state.commit }
+    let members = voters.union(learners)
     var changes: [ConfChange] = []
     if !members.contains(id) {
       let own = MemberRecord(id: id, peerURLs: ["http://localhost:2380"])
