@@ -8,12 +8,13 @@ import ToolDriver
 struct SignerTests {
   private let text = Array("header.claims".utf8)
 
+  private func file(_ path: String) throws -> (path: String, bytes: [UInt8]) {
+    (path, [UInt8](try Data(contentsOf: URL(fileURLWithPath: path))))
+  }
+
   @Test
   func `a signature belongs to its text and its key alone`() throws {
     let scratch = try Scratch()
-    func file(_ path: String) throws -> (path: String, bytes: [UInt8]) {
-      (path, [UInt8](try Data(contentsOf: URL(fileURLWithPath: path))))
-    }
     func signer(_ folder: String) throws -> KeySigner {
       let path = scratch.path(folder)
       try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
@@ -31,6 +32,22 @@ struct SignerTests {
       #expect(!own.matches(signature, text + [0]))
       #expect(!own.matches(signature.dropLast(), text))
       #expect(!other.matches(signature, text))
+    }
+  }
+
+  @Test func `a private key is enough, and a public key must be its own`() throws {
+    let (one, other) = (try Scratch(), try Scratch())
+    let made = try [one, other].map {
+      try SelfSignedCertificate(in: $0.path, hosts: ["a"], years: 1)
+    }
+    let signer = try KeySigner(method: "ES512", publicKey: nil, privateKey: file(made[0].keyFile))
+    #expect(signer.matches(try #require(signer.signature(of: text)), text))
+    #expect(throws: CryptographyError.keyMismatch) {
+      try KeySigner(
+        method: "ES512",
+        publicKey: file(made[1].certificateFile),
+        privateKey: file(made[0].keyFile)
+      )
     }
   }
 

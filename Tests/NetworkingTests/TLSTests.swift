@@ -79,6 +79,16 @@ struct TLSTests {
       $0.server.revocationListFile = TLSOptions.path("revoked.crl")
       $0.client = TLSOptions(certificate: "revoked", authority: "ca")
     },
+    Case("a revoked authority", clientError: "", serverError: "certificate serial 04 revoked") {
+      $0.server.trustedCAFile = TLSOptions.path("second-ca.crt")
+      $0.server.revocationListFile = TLSOptions.path("revoked.crl")
+      $0.client = TLSOptions(certificate: "chained", authority: "ca")
+    },
+    Case("the last of two names counts, in any type of string") {
+      $0.server.trustedCAFile = TLSOptions.path("second-ca.crt")
+      $0.server.allowedCommonNames = ["alice"]
+      $0.client = TLSOptions(certificate: "chained", authority: "ca")
+    },
     Case("a list of revoked others") {
       $0.server.trustedCAFile = TLSOptions.path("ca.crt")
       $0.server.revocationListFile = TLSOptions.path("revoked.crl")

@@ -6,6 +6,8 @@ package enum CryptographyError: Error, Equatable, Sendable {
   case unknownMethod(String)
   /// The file contains no key for the method.
   case invalidKey(path: String)
+  /// The public key does not belong to the private key.
+  case keyMismatch
 
   /// One-line error message.
   package var message: String {
@@ -13,6 +15,7 @@ package enum CryptographyError: Error, Equatable, Sendable {
     case .missingLibrary(let name, let package): "\(name) is missing: install \(package)"
     case .unknownMethod(let name): "unknown signing method \"\(name)\""
     case .invalidKey(let path): "\(path) holds no key for this signing method"
+    case .keyMismatch: "auth: public and private keys don't match"
     }
   }
 }

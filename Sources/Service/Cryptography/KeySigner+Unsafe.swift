@@ -56,21 +56,28 @@ internal import Synchronization
       keys = unsafe Mutex(Keys(publicKey: key, privateKey: key))
       return
     }
-    guard let publicKey, let key = unsafe Self.publicKey(in: publicKey.bytes) else {
-      throw .invalidKey(path: publicKey?.path ?? "pub-key")
-    }
     guard let privateKey else {
+      guard let publicKey, let key = unsafe Self.publicKey(in: publicKey.bytes) else {
+        throw .invalidKey(path: publicKey?.path ?? "pub-key")
+      }
       keys = unsafe Mutex(Keys(publicKey: key, privateKey: nil))
       return
     }
     let own = unsafe Self.read(privateKey.bytes) {
       unsafe PEM_read_bio_PrivateKey($0, nil, nil, nil)
     }
-    guard let own = unsafe own else {
-      unsafe EVP_PKEY_free(key)
-      throw .invalidKey(path: privateKey.path)
+    guard let own = unsafe own else { throw .invalidKey(path: privateKey.path) }
+    if let publicKey {
+      let given = unsafe Self.publicKey(in: publicKey.bytes)
+      let isSame = unsafe given.map { unsafe EVP_PKEY_eq($0, own) == 1 }
+      if let given = unsafe given { unsafe EVP_PKEY_free(given) }
+      guard isSame == true else {
+        unsafe EVP_PKEY_free(own)
+        throw isSame == nil ? .invalidKey(path: publicKey.path) : .keyMismatch
+      }
     }
-    keys = unsafe Mutex(Keys(publicKey: key, privateKey: own))
+    // A private key has its public key.
+    keys = unsafe Mutex(Keys(publicKey: own, privateKey: own))
   }
 
   deinit {

@@ -148,8 +148,13 @@ static const uint64_t SSL_OP_NO_RENEGOTIATION = 1 << 30;
   F(X509 *_Nullable, X509_new, (void), ())                                                         \
   F(void, X509_free, (X509 * certificate), (certificate))                                          \
   F(X509_NAME *_Nonnull, X509_get_subject_name, (const X509 *certificate), (certificate))          \
-  F(int, X509_NAME_get_text_by_NID, (X509_NAME * name, int nid, char *buffer, int length),         \
-    (name, nid, buffer, length))                                                                   \
+  F(int, X509_NAME_get_index_by_NID, (X509_NAME * name, int nid, int last), (name, nid, last))     \
+  F(void *_Nonnull, X509_NAME_get_entry, (X509_NAME * name, int place), (name, place))             \
+  F(ASN1_STRING *_Nonnull, X509_NAME_ENTRY_get_data, (const void *entry), (entry))                 \
+  F(int, ASN1_STRING_to_UTF8, (uint8_t *_Nullable *_Nonnull text, const ASN1_STRING *string),      \
+    (text, string))                                                                                \
+  F(void, CRYPTO_free, (void *_Nullable bytes, const char *file, int line), (bytes, file, line))   \
+  F(OPENSSL_STACK *_Nullable, SSL_get_peer_cert_chain, (const SSL *ssl), (ssl))                    \
   F(ASN1_STRING *_Nonnull, X509_get_serialNumber, (X509 * certificate), (certificate))             \
   F(OPENSSL_STACK *_Nullable, X509_get_ext_d2i,                                                    \
     (const X509 *certificate, int nid, int *_Nullable critical, int *_Nullable index),             \

@@ -25,6 +25,7 @@ static const int EVP_PKEY_HMAC = 855, RSA_PKCS1_PSS_PADDING = 6, RSA_PSS_SALTLEN
   F(EVP_PKEY *_Nullable, EVP_PKEY_new_raw_private_key,                                             \
     (int type, void *_Nullable engine, const uint8_t *key, size_t length),                         \
     (type, engine, key, length))                                                                   \
+  F(int, EVP_PKEY_eq, (const EVP_PKEY *one, const EVP_PKEY *other), (one, other))                  \
   F(EVP_MD_CTX *_Nullable, EVP_MD_CTX_new, (void), ())                                             \
   F(void, EVP_MD_CTX_free, (EVP_MD_CTX * context), (context))                                      \
   F(int, EVP_DigestSignInit_ex,                                                                    \

@@ -57,12 +57,22 @@ enum Certificate {
     return nil
   }
 
+  /// Returns the last common name, as Go's parser does, whatever type of string it has.
   private static func commonName(_ certificate: OpaquePointer) -> String {
-    var text = [CChar](repeating: 0, count: 256)
     let name = unsafe X509_get_subject_name(certificate)
-    let count = unsafe X509_NAME_get_text_by_NID(name, NID_commonName, &text, 256)
-    let bytes = text.prefix(Int(max(0, count))).map(UInt8.init(bitPattern:))
-    return String(decoding: bytes, as: UTF8.self)
+    var last: Int32 = -1
+    while case let next = unsafe X509_NAME_get_index_by_NID(name, NID_commonName, last), next >= 0 {
+      last = next
+    }
+    guard last >= 0 else { return "" }
+    var text: UnsafeMutablePointer<UInt8>?
+    let value = unsafe X509_NAME_ENTRY_get_data(X509_NAME_get_entry(name, last))
+    let count = unsafe ASN1_STRING_to_UTF8(&text, value)
+    defer { unsafe CRYPTO_free(text, "", 0) }
+    return unsafe String(
+      decoding: UnsafeBufferPointer(start: text, count: Int(max(count, 0))),
+      as: UTF8.self
+    )
   }
 
   private static func bytes(_ string: OpaquePointer) -> [UInt8] {

@@ -79,6 +79,13 @@ internal import CLibraries
       defer { unsafe X509_free(certificate) }
       if let file = context.options.revocationListFile {
         try unsafe Certificate.checkRevocation(certificate, file: file)
+        // The authorities that the peer has sent count, too.
+        if let chain = unsafe SSL_get_peer_cert_chain(session) {
+          for place in 0..<max(0, unsafe OPENSSL_sk_num(chain)) {
+            guard let authority = unsafe OPENSSL_sk_value(chain, place) else { continue }
+            try unsafe Certificate.checkRevocation(authority, file: file)
+          }
+        }
       }
       peer = unsafe Certificate.names(certificate)
     }
