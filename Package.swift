@@ -128,6 +128,7 @@ let package = Package(
     module("Service/SystemIO", base + ["CSystemCalls"]),
     module("Service/Monitoring", system),
     .target(name: "CLibraries", path: "Sources/Service/CLibraries"),
+    module("Service/YAMLReading", ["ByteCoding", "CLibraries"]),
     module("Service/Networking", system + ["CLibraries", "CSystemCalls"], lifetimes),
     module("Service/ClientTransport", messages + ["ClientEngine", "SystemIO", "Networking"]),
     module("Service/ClientV3", client),
@@ -150,7 +151,7 @@ let package = Package(
       "Service/ServerProgram",
       running + [
         "ClientAPI", "ClientAPIV2", "ClientEngine", "ClientTransport", "Cryptography", "Discovery",
-        "MemberRunning", "Monitoring", "PeerTransport", "Proxying",
+        "MemberRunning", "Monitoring", "PeerTransport", "Proxying", "YAMLReading",
       ]
     ),
 
@@ -164,7 +165,11 @@ let package = Package(
     module("DataDir/ReportDrawing", formats + directory + ["DataDirComparison"]),
     module("DataDir/Replay", engines + directory),
     module("DataDir/DataDirWriting", member + directory + ["Replay"]),
-    module("DataDir/KubernetesObjects", cores + ["DataDirReading"]),
+    module("DataDir/KubernetesObjects", cores + ["Cryptography", "DataDirReading"]),
+    module(
+      "DataDir/Deployments",
+      base + ["DataDirReading", "KubernetesObjects", "Unpacking", "YAMLReading"]
+    ),
     module("DataDir/RepairAudit", formats + directory),
     module(
       "DataDir/DataDirRepair",
@@ -173,8 +178,8 @@ let package = Package(
     module(
       "DataDir/AssayKit",
       member + directory + [
-        "DataDirComparison", "DataDirRepair", "DataDirWriting", "KubernetesObjects", "RepairAudit",
-        "Replay", "SystemIO",
+        "DataDirComparison", "DataDirRepair", "DataDirWriting", "Deployments", "KubernetesObjects",
+        "RepairAudit", "Replay", "SystemIO", "Unpacking",
       ]
     ),
 
@@ -203,7 +208,7 @@ let package = Package(
         "KubernetesObjects", "Linearizability", "PropertyTesting", "RaftInteraction", "Replay",
         "ReportDrawing", "Simulation", "SystemIO", "CStartup", "GRPCFormat", "ClientEngine",
         "Networking", "ClientTransport", "Conformance", "LoadGeneration", "AssayKit",
-        "DataDirComparison", "Unpacking",
+        "DataDirComparison", "Deployments", "Unpacking", "YAMLReading",
       ]
     ),
     tool("assayd", ["ServerProgram", "SystemIO"], linking: [staticRuntime]),
@@ -229,7 +234,9 @@ let package = Package(
     support(
       "FuzzEngine",
       formats + directory + [
-        "BoltStore", "DamageRecipes", "Explaining", "FileImages", "TestSupport", "Unpacking",
+        "BoltStore", "DamageRecipes", "Deployments", "Explaining", "FileImages",
+        "KubernetesObjects",
+        "TestSupport", "Unpacking",
       ]
     ),
     support("StorageLaws", member + directory + ["FileImages", "PropertyTesting", "TestSupport"]),
@@ -243,7 +250,7 @@ let package = Package(
       "RepairLaws",
       member + directory + [
         "DataDirRepair", "DataDirWriting", "EtcdMember", "MemberDriver", "PropertyTesting",
-        "RepairAudit",
+        "RepairAudit", "Replay",
       ]
     ),
     support(
@@ -317,6 +324,7 @@ let package = Package(
       member + directory + ["DamageRecipes", "DataDirWriting", "Replay", "SystemIO"]
     ),
     tests("Unpacking", formats + ["DamageRecipes", "FuzzEngine", "Unpacking"]),
+    tests("Deployments", base + ["Deployments", "YAMLReading"]),
     tests("Findings", ["DataDirReading", "Findings"]),
     tests("Explaining", ["Findings", "Explaining"]),
     tests(
@@ -343,7 +351,7 @@ let package = Package(
       running + [
         "assay", "ServerProgram", "ClientAPI", "Cryptography", "HTTPDriver", "Linearizability",
         "ClientEngine", "ClientTransport", "ClientV3",
-        "ToolDriver",
+        "ToolDriver", "YAMLReading",
       ]
     ),
     tests("Conformance", messages + ["Conformance", "ToolDriver"]),
@@ -353,7 +361,7 @@ let package = Package(
     tests("StateProperty", ["PropertyTesting", "StateLaws", "StorageLaws"]),
     tests(
       "CLI",
-      formats + ["assay", "AssayKit", "DamageRecipes", "ToolDriver"],
+      formats + ["assay", "AssayKit", "DamageRecipes", "ToolDriver", "YAMLReading"],
       exclude: ["Transcripts"]
     ),
     tests(
@@ -365,6 +373,7 @@ let package = Package(
       ]
     ),
     tests("AssayKit", ["ToolDriver"]),
+    tests("Drill", ["assay", "ToolDriver"]),
     tests("Life", client + ["assay", "PropertyTesting", "ToolDriver"]),
     tests("Mutants", ["LawCatalog"], exclude: ["Mutants"]),
     tests("Manual", ["assay", "laws", "Findings", "ToolDriver"]),

@@ -71,7 +71,8 @@ struct KubeHistoryTests {
   @Test(arguments: ["deploy/web", "ns/shop"])
   func `the newest version is the object that kube get prints`(object: String) throws {
     let words = [object, Repository.path("Fixtures/kubernetes/cluster.db"), "-o", "yaml"]
-    let newest = try Tool.assay(["kube", "history", "--limit", "1", "-n", "shop"] + words).output
+    let options = ["--limit", "1", "-n", "shop", "--show-status"]
+    let newest = try Tool.assay(["kube", "history"] + options + words).output
     let lines = try Tool.assay(["kube", "get"] + words).output.split(separator: "\n")
     #expect(lines.count > 5)
     #expect(

@@ -27,8 +27,9 @@ struct KubeTests {
 
   @Test func `an encrypted object is named with its provider`() throws {
     let run = try Tool.assay("kube", "get", "secret/sealed", path, "-o", "yaml")
-    #expect(run.errors == "/registry/secrets/shop/sealed: encrypted by aescbc\n")
-    #expect(run.output == "" && run.status == 0)
+    let named = "/registry/secrets/shop/sealed: encrypted by aescbc; give --encryption-config\n"
+    #expect(run.errors.hasPrefix(named))
+    #expect(run.output == "" && run.status == 4)
   }
 
   @Test func `what is not there gives one line and exit status 8`() throws {
@@ -53,7 +54,7 @@ struct KubeTests {
     let scratch = try Scratch()
     let folder = scratch.path + "/objects"
     let run = try Tool.assay("kube", "get", "--all", path, "--output", folder)
-    #expect(run.status == 0)
+    #expect(run.status == 4 && run.errors.contains("shop/sealed: encrypted"))
     let deployment = folder + "/shop/deployments.apps/web.yaml"
     let text = try String(contentsOfFile: deployment, encoding: .utf8)
     #expect(text.contains("replicas: 5") && !text.contains("status:") && !text.contains("uid:"))

@@ -37,7 +37,11 @@ struct RedactionTests {
   func `no format of a verb has keys or values when it is redacted`(line: String) throws {
     let verb = try #require(Verb.all.first { line.hasPrefix($0.words.joined(separator: " ")) })
     let option = try #require(verb.command.options.first { ["w", "o"].contains($0.shorthand) })
-    let formats = (option.placeholder ?? "").replacing("|", with: " ")
+    let ofObjects = "table wide yaml json name 'jsonpath={.items[*].metadata}'"
+    let formats = (option.placeholder ?? "").replacing("|", with: " ").replacing(
+      "FORM",
+      with: ofObjects
+    )
     func run(_ flag: String) throws -> String {
       let command =
         "\"$ASSAY\" \(line) --\(option.name) $format \(flag) 2>&1 || test $? = 4 || exit"

@@ -1,6 +1,7 @@
 import Foundation
 import Testing
 import ToolDriver
+import YAMLReading
 
 /// Cancels the test case, with the reason, on a machine that lacks a program.
 ///
@@ -11,4 +12,11 @@ func requireProgram(_ name: String) throws {
     try Test.cancel("\(name) is not installed")
   }
   try #require(isThere, "\(name) is not installed")
+}
+
+/// Cancels the test case on a machine without libyaml, unless `ASSAY_ALL_PROGRAMS` is set.
+func requireYAML() throws {
+  if !YAMLReader.isAvailable, ProcessInfo.processInfo.environment["ASSAY_ALL_PROGRAMS"] == nil {
+    try Test.cancel("libyaml is not installed")
+  }
 }

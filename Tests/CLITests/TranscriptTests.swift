@@ -105,6 +105,7 @@ struct TranscriptTests {
   private func answer(to example: Command.Example) throws -> String {
     let scratch = try Scratch()
     _ = try scratch.copy(of: Repository.path("Fixtures/etcd-3.5"), as: "demo.etcd")
+    try scratch.write(Array("ETCD_NAME=m1\nETCD_DATA_DIR=/var/lib/etcd\n".utf8), to: "etcd.env")
     _ = try scratch.copy(of: Repository.path("Fixtures/etcd-3.5-snapshot.db"), as: "backup.db")
     _ = try scratch.copy(of: Repository.path("Fixtures/kubernetes/cluster.db"), as: "cluster.db")
     for (original, name) in Self.scripts {

@@ -5,7 +5,10 @@ import Testing
 extension RepairPlan {
   /// Plans what `assay wal repair` does.
   init(ofLog path: String, on disk: InMemoryFileSystem) throws {
-    self = try RepairPlanner(disk, runner: SerialRunner()).plan(path, scope: .log)
+    self = try RepairPlanner(disk, runner: SerialRunner()).plan(
+      path,
+      goal: RepairGoal { $0.scope = .log }
+    )
   }
 
   var isSound: Bool { if case .sound = verdict { true } else { false } }

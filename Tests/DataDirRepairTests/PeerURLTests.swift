@@ -13,7 +13,10 @@ struct PeerURLTests {
   private func plan(_ disk: InMemoryFileSystem, _ path: String, _ name: String) throws -> RepairPlan
   {
     let members = [MemberRecord(id: 0, peerURLs: [Self.url], name: name)]
-    return try RepairPlanner(disk, runner: SerialRunner()).plan(path, peerURLs: members)
+    return try RepairPlanner(disk, runner: SerialRunner()).plan(
+      path,
+      goal: RepairGoal { $0.peerURLs = members }
+    )
   }
 
   @Test(arguments: [false, true])
@@ -42,7 +45,7 @@ struct PeerURLTests {
     }
     #expect(refusal.reason.contains("nobody"))
     for member in MemberImage.members {
-      #expect(refusal.advice(for: "", database: nil).contains(member.name))
+      #expect(refusal.advice(for: "").contains(member.name))
     }
   }
 
@@ -50,7 +53,10 @@ struct PeerURLTests {
     let members = MemberImage.members
     let taken = MemberRecord(id: 0, peerURLs: members[1].peerURLs, name: members[0].name)
     let disk = InMemoryFileSystem(MemberImage().files())
-    let plan = try RepairPlanner(disk, runner: SerialRunner()).plan("/", peerURLs: [taken])
+    let plan = try RepairPlanner(disk, runner: SerialRunner()).plan(
+      "/",
+      goal: RepairGoal { $0.peerURLs = [taken] }
+    )
     guard case .refused = plan.verdict else {
       Issue.record("\(plan.verdict)")
       return

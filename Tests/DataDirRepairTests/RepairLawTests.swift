@@ -12,6 +12,14 @@ struct `repair under damage` {
     try RepairLaws.pages().check()
   }
 
+  @Test func `a member that goes on alone names every write that it loses`() throws {
+    try RepairLaws.survivor().check()
+  }
+
+  @Test func `a repair to a revision has its keys, and names all later changes`() throws {
+    try RepairLaws.moments().check()
+  }
+
   @Test func `a repair with the other members loses nothing that they have`() throws {
     try RepairLaws.withPeers().check()
   }

@@ -1,5 +1,6 @@
 import DamageRecipes
 import DataDirRepair
+import DataDirWriting
 import Environment
 import EtcdMessages
 import Synchronization

@@ -140,8 +140,7 @@ struct DamagedSourceTests {
     ]
     for (moment, mayRefuse) in moments {
       _ = try work(mayRefuse: mayRefuse) {
-        let keys = try ExportQuery(damage.path, .all, at: moment)
-          .run(on: disk, progress: SilentProgress())
+        let keys = try ExportQuery(ClusterHistory(damage.path, in: disk), .all, at: moment).run()
         for key in keys.keys { _ = try keys.pair(of: key) }
         #expect(mayRefuse || keys.damage.isEmpty, "\(moment)")
         if !mayRefuse, case .revision = moment {
@@ -153,9 +152,7 @@ struct DamagedSourceTests {
       _ = try ReplayedState.changes(
         of: .all,
         through: .max,
-        in: try DataDirLayout(damage.path, on: disk),
-        disk,
-        progress: SilentProgress()
+        in: try ClusterHistory(damage.path, in: disk)
       )
     }
   }

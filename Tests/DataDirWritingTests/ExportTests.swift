@@ -26,16 +26,17 @@ struct ExportTests {
     at moment: LogMoment,
     _ interval: KeyInterval = .all
   ) throws -> [KeyValue] {
-    let found = try ExportQuery("demo", interval, at: moment)
-      .run(on: disk, progress: SilentProgress())
+    let found = try ExportQuery(ClusterHistory("demo", in: disk), interval, at: moment).run()
     #expect(found.damage.isEmpty)
     return try found.keys.map { try found.pair(of: $0) }
   }
 
   /// Pairs of a state that is replayed, whatever the database holds.
   private func replayed(_ disk: InMemoryFileSystem, _ moment: LogMoment) throws -> [KeyValue] {
-    let layout = try DataDirLayout("demo", on: disk)
-    let found = ExportedKeys(try ReplayedState.at(moment, of: layout, in: disk), .all)
+    let found = ExportedKeys(
+      try ReplayedState.at(moment, in: ClusterHistory("demo", in: disk)),
+      .all
+    )
     return try found.keys.map { try found.pair(of: $0) }
   }
 
@@ -75,9 +76,7 @@ struct ExportTests {
     let changes = try ReplayedState.changes(
       of: .all,
       through: rows.currentRevision,
-      in: try DataDirLayout("demo", on: logOnly),
-      logOnly,
-      progress: SilentProgress()
+      in: try ClusterHistory("demo", in: logOnly)
     )
     #expect(!expected.isEmpty)
     #expect(Set(changes.map(\.at)).isSuperset(of: expected))
@@ -98,11 +97,11 @@ struct ExportTests {
 
   @Test func `before its deletion, a key is there`() throws {
     let disk = disk()
-    let layout = try DataDirLayout("demo", on: disk)
-    let all = ExportedKeys(try ReplayedState.at(.end, of: layout, in: disk), .all)
+    let history = try ClusterHistory("demo", in: disk)
+    let all = ExportedKeys(try ReplayedState.at(.end, in: history), .all)
     var deleted: Set<[UInt8]> = []
     for index in 1...40 as ClosedRange<UInt64> {
-      let state = try ReplayedState.at(.index(index), of: layout, in: disk)
+      let state = try ReplayedState.at(.index(index), in: history)
       deleted.formUnion(ExportedKeys(state, .all).keys.map(\.bytes))
     }
     deleted.subtract(all.keys.map(\.bytes))
@@ -110,7 +109,7 @@ struct ExportTests {
     for key in deleted {
       #expect(try keys(disk, at: .beforeDeletion(of: key), .key(key)).map(\.key) == [key])
     }
-    #expect(throws: LogMomentError.neverDeleted) {
+    #expect(throws: LogMomentError.neverDeleted(try history.reach())) {
       try keys(disk, at: .beforeDeletion(of: Array("/later/0".utf8)))
     }
   }
@@ -122,16 +121,16 @@ struct ExportTests {
 
   @Test func `an exported database has the same pairs`() throws {
     let disk = disk()
-    let found = try ExportQuery("demo", .all, at: .end).run(on: disk, progress: SilentProgress())
-    _ = try ExportedDatabase(on: disk, runner: SerialRunner(), progress: SilentProgress())
+    let found = try ExportQuery(ClusterHistory("demo", in: disk), .all, at: .end).run()
+    try ExportedDatabase(on: disk, runner: SerialRunner(), progress: SilentProgress())
       .write(found, to: "new.db")
-    let copy = try ExportQuery("new.db", .all, at: .end).run(on: disk, progress: SilentProgress())
+    let copy = try ExportQuery(ClusterHistory("new.db", in: disk), .all, at: .end).run()
     #expect(try copy.keys.map { try copy.pair(of: $0) } == keys(disk, at: .end))
   }
 
   @Test func `files have the values`() throws {
     let disk = disk()
-    let found = try ExportQuery("demo", .all, at: .end).run(on: disk, progress: SilentProgress())
+    let found = try ExportQuery(ClusterHistory("demo", in: disk), .all, at: .end).run()
     try ExportFolder(on: disk, progress: SilentProgress()).write(found, to: "folder")
     let paths = KeyPaths(of: found.keys.map(\.bytes))
     for key in found.keys {
@@ -143,7 +142,7 @@ struct ExportTests {
   @Test func `after a power cut there is a whole folder or none`() throws {
     let expected = try keys(disk(), at: .end).map(\.value)
     try PowerLoss(disk: { disk() }, target: "folder").tryAll { disk in
-      let found = try ExportQuery("demo", .all, at: .end).run(on: disk, progress: SilentProgress())
+      let found = try ExportQuery(ClusterHistory("demo", in: disk), .all, at: .end).run()
       try ExportFolder(on: disk, progress: SilentProgress()).write(found, to: "folder")
     } _: { crashed in
       let paths = KeyPaths(of: try keys(crashed, at: .end).map(\.key))

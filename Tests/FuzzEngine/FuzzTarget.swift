@@ -24,6 +24,10 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
   case archive
   /// Text in its encodings, through the reader of text.
   case text
+  /// Manifests and settings, through the readers of YAML and of environment files.
+  case settings
+  /// Custom resources in CBOR.
+  case cbor
 
   /// Small inputs that need no file.
   package var samples: [[UInt8]] {
@@ -37,6 +41,8 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case .explain: ExplainFuzz.samples
     case .archive: ArchiveFuzz.samples
     case .text: TextFuzz.samples
+    case .settings: SettingsFuzz.samples
+    case .cbor: CBORFuzz.samples
     }
   }
 
@@ -53,7 +59,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
       case .explain where path.hasSuffix(".log"): return [bytes]
       case .archive where [".gz", ".tgz", ".tar", ".zip"].contains(where: path.hasSuffix):
         return [bytes]
-      case .wal, .snap, .messages, .verify, .explain, .archive, .text: return []
+      case .wal, .snap, .messages, .verify, .explain, .archive, .text, .settings, .cbor: return []
       }
     }
   }
@@ -75,6 +81,8 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case .explain: ExplainFuzz.run(sample, &mutator)
     case .archive: ArchiveFuzz.run(sample, &mutator)
     case .text: TextFuzz.run(sample, &mutator)
+    case .settings: SettingsFuzz.run(sample, &mutator)
+    case .cbor: CBORFuzz.run(sample, &mutator)
     }
   }
 }

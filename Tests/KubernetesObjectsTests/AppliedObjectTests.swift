@@ -78,19 +78,63 @@ struct AppliedObjectTests {
     #expect(try applied(headless).contains("clusterIP: None\n"))
   }
 
-  @Test(arguments: [
-    (#"{"kind":"Pod","metadata":{"name":"a","ownerReferences":[{"controller":true}]}}"#, true),
-    (#"{"kind":"Pod","metadata":{"name":"a","ownerReferences":[{"controller":false}]}}"#, false),
-    (#"{"kind":"Node","metadata":{"name":"a"}}"#, true),
-    (#"{"kind":"Namespace","metadata":{"name":"kube-system"}}"#, true),
-    (#"{"kind":"Namespace","metadata":{"name":"shop"}}"#, false),
-    (#"{"kind":"ClusterRole","metadata":{"labels":{"kubernetes.io/bootstrapping":"x"}}}"#, true),
-    (
-      #"{"kind":"ClusterRole","metadata":{"labels":{"kubernetes.io/bootstrapping":"x"},"#
-        + #""annotations":{"rbac.authorization.kubernetes.io/autoupdate":"false"}}}"#, false
-    ),
-  ])
-  func `what a control plane makes itself is known`(text: String, isMadeByCluster: Bool) throws {
-    #expect(AppliedObject.isMadeByCluster(try json(text)) == isMadeByCluster)
+  private static func object(_ type: String, _ metadata: String, _ rest: String = "") -> String {
+    let parts = type.split(separator: " ")
+    return #"{"apiVersion":"\#(parts[0])","kind":"\#(parts[1])","metadata":{\#(metadata)}\#(rest)}"#
+  }
+
+  private static func owner(_ version: String, _ kind: String) -> String {
+    #""ownerReferences":[{"apiVersion":"\#(version)","kind":"\#(kind)","controller":true}]"#
+  }
+
+  private static let role = "rbac.authorization.k8s.io/v1 ClusterRole"
+  private static let made = #""labels":{"kubernetes.io/bootstrapping":"x"}"#
+
+  @Test(
+    arguments: [
+      (object("v1 Pod", owner("apps/v1", "ReplicaSet")), Omission.madeByOwner),
+      (object("v1 Pod", owner("example.com/v1", "ReplicaSet")), nil),
+      (object("v1 Secret", owner("cert-manager.io/v1", "Certificate")), nil),
+      (object("v1 PersistentVolumeClaim", owner("apps/v1", "StatefulSet")), nil),
+      (object("v1 Pod", "", #","status":{"phase":"Succeeded"}"#), .finished),
+      (object("v1 Node", ""), .madeByNode), (object("example.com/v1 Node", ""), nil),
+      (object("v1 Namespace", #""name":"kube-system""#), .madeByCluster),
+      (object("v1 Namespace", #""name":"kube-system","labels":{"a":"b"}"#), nil),
+      (object("v1 Namespace", #""name":"kube-flannel""#), nil),
+      (object("v1 Service", #""name":"kubernetes","namespace":"shop""#), nil),
+      (object("v1 ServiceAccount", #""name":"default""#), .madeByCluster),
+      (object("v1 ServiceAccount", #""name":"default""#, #","imagePullSecrets":[{}]"#), nil),
+      (object("v1 Secret", "", #","type":"kubernetes.io/service-account-token""#), nil),
+      (object(role, made), .madeByCluster),
+      (
+        object(
+          role,
+          made + #","annotations":{"rbac.authorization.kubernetes.io/autoupdate":"false"}"#
+        ), nil
+      ),
+    ] as [(String, Omission?)]
+  )
+  func `only what a controller makes again is left out`(text: String, reason: Omission?) throws {
+    #expect(Omission(of: try json(text)) == reason)
+  }
+
+  @Test func `a finished job does not run again`() throws {
+    func job(_ type: String) -> String {
+      Self.object(
+        "batch/v1 Job",
+        "",
+        #","spec":{},"status":{"conditions":[{"type":"\#(type)","status":"True"}]}"#
+      )
+    }
+    #expect(try applied(job("Complete")).contains("suspend: true"))
+    #expect(try !applied(job("Other")).contains("suspend"))
+  }
+
+  @Test func `what can refuse other objects is applied after them`() throws {
+    let stages = try [
+      Self.object("v1 ServiceAccount", ""), Self.object("v1 Pod", ""),
+      Self.object("admissionregistration.k8s.io/v1 ValidatingWebhookConfiguration", ""),
+    ].map { AppliedObject(try json($0)).stage.rawValue + "zzz" }
+    #expect(stages == stages.sorted() && Set(stages).count == 3)
   }
 }

@@ -25,7 +25,10 @@ package enum LawCatalog {
     suite(
       "repair under damage",
       "repair",
-      ["alone": RepairLaws.alone(), "pages": RepairLaws.pages(), "peers": RepairLaws.withPeers()]
+      [
+        "alone": RepairLaws.alone(), "pages": RepairLaws.pages(), "peers": RepairLaws.withPeers(),
+        "survivor": RepairLaws.survivor(), "moments": RepairLaws.moments(),
+      ]
     ),
     LawSuite(
       "cluster under faults",

@@ -126,7 +126,7 @@ private final class AdvisedMember {
   private var server: Process?
 
   init(name: String, directory: String) throws {
-    let port = Peer.takePorts()
+    let port = Ports.takeTwo()
     client = "http://127.0.0.1:\(port)"
     peer = "http://127.0.0.1:\(port + 1)"
     words = ["NAME": name, "DIR": directory, "URL": peer, "ENDPOINT": client]

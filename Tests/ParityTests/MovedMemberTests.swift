@@ -25,8 +25,9 @@ struct MovedMemberTests {
     let list = moved.members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ",")
     for member in moved.members {
       let disk = DiskFileSystem()
+      let moved = try InitialCluster(parsing: list).members
       let plan = try RepairPlanner(disk, runner: ThreadRunner())
-        .plan("\(scratch.path)/\(member.name)", peerURLs: try InitialCluster(parsing: list).members)
+        .plan("\(scratch.path)/\(member.name)", goal: RepairGoal { $0.peerURLs = moved })
       guard case .repair = plan.verdict else {
         Issue.record("\(member.name): \(plan.verdict)")
         return

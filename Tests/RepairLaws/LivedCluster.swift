@@ -1,5 +1,7 @@
 internal import ByteCoding
 internal import ClusterState
+internal import DataDirAdvice
+internal import DataDirCheck
 internal import DataDirWriting
 internal import Environment
 internal import EtcdMember
@@ -22,6 +24,14 @@ package struct LivedCluster {
   package private(set) var ledger = Ledger()
   /// Every value that was ever written, by key.
   package private(set) var written: [[UInt8]: Set<[UInt8]>] = [:]
+  /// The keys at each revision, from 1.
+  package private(set) var ledgers: [Ledger] = [[:]]
+  /// The revision at which each key was last written or deleted.
+  package private(set) var changes: [[UInt8]: Int64] = [:]
+  /// The revision of the backup; nil if there is none, or if the member was restored since.
+  package private(set) var backupRevision: Int64?
+  /// Whether the member was restored, so that its log does not have the first rows.
+  package private(set) var isRestored = false
   /// Whether there is a backup.
   package var hasBackup: Bool { files["backup.db"] != nil }
 
@@ -31,7 +41,7 @@ package struct LivedCluster {
   private var compacted: Int64 = 0
   private var count = 0
 
-  /// Lives a life: young or with a purged log, alone or as three, stopped or killed.
+  /// Lives a life: young, restored or with a purged log, alone or as three, stopped or killed.
   ///
   /// An old member has purged most of its log, so that many rows are only in its database.
   package init(_ choices: Choices, memberCount: Int, isOld: Bool = false) throws {
@@ -55,13 +65,43 @@ package struct LivedCluster {
       guard phase < 2, choices.chance(1, in: 3) else { continue }
       choices.note("backup at revision \(revision)")
       files["backup.db"] = try Self.backup(of: group.disks[0].afterKill())
+      backupRevision = revision
+      if memberCount == 1, phase == 0, choices.chance(1, in: 3) { try restore(group, choices) }
     }
     for (place, disk) in group.disks.enumerated() {
-      for (path, bytes) in disk.afterKill().files where !path.hasSuffix(".tmp") {
+      for (path, bytes) in disk.afterKill().files
+      where path.hasPrefix("member/") && !path.hasSuffix(".tmp") {
         files["m\(place + 1)/" + path] = Self.trimmed(bytes, path)
       }
     }
     for place in group.members.indices { try group.stop(place) }
+    if isRestored, backupRevision == nil, try hardlyOverlapsLog() { files["backup.db"] = nil }
+  }
+
+  /// Whether the backup ends where the log begins: then nothing shows that its history is another.
+  private func hardlyOverlapsLog() throws -> Bool {
+    let verifier = Verifier(InMemoryFileSystem(files), runner: SerialRunner())
+    let first = try verifier.verify("m1").facts.walFirstIndex ?? 1
+    let index = try verifier.verify("backup.db").facts.consistentIndex ?? 0
+    return first > 1 && (first - 1..<first + 8).contains(index)
+  }
+
+  /// Goes on with a new cluster from the backup.
+  private mutating func restore(_ group: MemberGroup, _ choices: Choices) throws {
+    choices.note("restore")
+    try group.stop(0)
+    let (disk, cluster) = (group.disks[0], try InitialCluster(parsing: "m1=http://m1:2380"))
+    disk.set("backup.db", files["backup.db"] ?? [])
+    let source = try CheckedDatabase("backup.db", on: disk, runner: SerialRunner())
+    defer { source.close() }
+    try MemberRestore(source, as: cluster, on: disk, runner: SerialRunner())
+      .write(cluster.members[0], to: "restored")
+    try disk.remove("backup.db")
+    try disk.rename("member", to: "old")
+    try disk.rename("restored/member", to: "member")
+    try group.start(0)
+    group.pass(10_000)
+    (isRestored, backupRevision) = (true, nil)
   }
 
   /// Cuts off most of the zeros that a server has allocated ahead, which only take time.
@@ -124,11 +164,16 @@ package struct LivedCluster {
     written[put.key, default: []].insert(put.value)
     leases = leases.mapValues { $0.subtracting([put.key]) }
     if put.lease != 0 { leases[put.lease] = [put.key] }
+    changes[put.key] = revision
+    ledgers.append(ledger)
   }
 
   private mutating func noteDeletion(_ keys: [[UInt8]]) {
-    if keys.contains(where: { ledger[$0] != nil }) { revision += 1 }
-    for key in keys { (ledger[key], revisions[key]) = (nil, nil) }
+    let deleted = keys.filter { ledger[$0] != nil }
+    guard !deleted.isEmpty else { return }
+    revision += 1
+    for key in deleted { (ledger[key], revisions[key], changes[key]) = (nil, nil, revision) }
+    ledgers.append(ledger)
     leases = leases.mapValues { $0.subtracting(keys) }
   }
 }

@@ -1,5 +1,7 @@
 import Networking
+import SchemaFormat
 import Testing
+import YAMLReading
 
 @testable import ServerProgram
 
@@ -69,7 +71,8 @@ struct SettingsTests {
     #expect(conflict?.message.contains("ETCD_DATA_DIR") == true)
   }
 
-  @Test func `a file takes the place of all flags`() throws {
+  @Test(.enabled(if: YAMLReader.isAvailable, "needs libyaml"))
+  func `a file takes the place of all flags`() throws {
     let yaml = """
       # a comment
       name: 'm1'   # another
@@ -132,7 +135,8 @@ struct SettingsTests {
     }
   }
 
-  @Test func `a list in a file may have a line for each item`() throws {
+  @Test(.enabled(if: YAMLReader.isAvailable, "needs libyaml"))
+  func `a list in a file may have a line for each item`() throws {
     let yaml = """
       log-outputs:
       - stderr
@@ -150,12 +154,18 @@ struct SettingsTests {
     )
   }
 
-  @Test func `a configuration file keeps the release, and no group of it is ignored`() throws {
+  @Test(.enabled(if: YAMLReader.isAvailable, "needs libyaml"))
+  func `a configuration file keeps the release, and no group of it is ignored`() throws {
     let found = try settings("--config-file=f", "--etcd-version=3.6.0", file: "name: a")
     #expect(found[\.member.etcdVersion] == "3.6.0")
-    #expect(throws: SettingsProblem.self) {
-      try settings("--config-file=f", file: "client-transport-security: {client-cert-auth: true}")
+    let text =
+      "\u{FEFF}data-dir:\r\n  d\r\nx: &x {client-cert-auth: yes}\r\npeer-transport-security: {<<: *x}"
+    let merged = try settings("--config-file=f", file: text)
+    #expect(merged[\.member.dataDir] == "d" && merged[\.security.peer.clientCertAuth])
+    for wrong in ["client-transport-security: true", "name: {a: b}", "name", "name: 'a"] {
+      #expect(throws: SettingsProblem.self) { try settings("--config-file=f", file: wrong) }
     }
+    #expect(try ServerOptions(settings("--etcd-version=3.6")).release.minor == 6)
   }
 
   @Test func `a limit of no streams means no limit`() throws {

@@ -18,7 +18,7 @@ extension Command {
       Without a choice of time, the export has the last state of the member: that of the
       database with all later entries of the log. With --revision, --index or --before-delete,
       it has an earlier one. What was compacted since comes from the log, as far as that
-      reaches back.
+      reaches back. If its beginning is purged, give an older backup with --source.
 
       --as json      a line of JSON for each key, with etcdctl's fields; on stdout by default
       --as files     a file for each value, in folders; unusual bytes of a name become %XX
@@ -30,7 +30,7 @@ extension Command {
       the same digest in all members; whoever guesses one can confirm it by its digest.
       """,
     arguments: [.dataDirectory],
-    options: [prefix, revision, index, beforeDelete, form, outputPath, .redact, .logDirectory],
+    options: [prefix] + Option.moments + [.source, form, outputPath, .redact, .logDirectory],
     examples: [
       Example("export demo.etcd --prefix /registry/pods/ns1/", "the last state as JSON"),
       Example("export demo.etcd --revision 6410 --as db --output old.db", "an earlier state"),
@@ -42,13 +42,6 @@ extension Command {
 }
 
 private let prefix = Option.text("prefix", "TEXT", "only keys with this prefix; or 0x and hex")
-private let revision = Option.number("revision", "N", "the state at this revision")
-private let index = Option.number("index", "N", "the state after this entry of the log")
-private let beforeDelete = Option.text(
-  "before-delete",
-  "KEY",
-  "the state just before KEY was deleted for the last time"
-)
 private let form = Option.choice(
   "as",
   ["json", "files", "etcdctl", "db"],
@@ -57,38 +50,22 @@ private let form = Option.choice(
 private let outputPath = Option.text("output", "NEW", "file or folder to write; must not exist")
 
 private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  let times = [revision, index, beforeDelete].filter(arguments.has).map { "--\($0.name)" }
-  guard times.count <= 1 else {
-    throw UsageError("\(times.joined(separator: " and ")) cannot be used together")
-  }
+  let moment = try arguments.moment()
   let kind = arguments.text(form) ?? "json"
   let target = arguments.text(outputPath)
   if target == nil, kind == "files" || kind == "db" {
     throw UsageError("--as \(kind) needs --output")
   }
-  let keys = try ExportQuery(
-    arguments.one(.dataDirectory),
-    bytes(of: prefix, arguments).map { $0.isEmpty ? .all : .prefix($0) } ?? .all,
-    at: moment(arguments),
-    walDirectory: arguments.text(.logDirectory)
-  ).run(on: userFiles, progress: output.progress)
+  var query = ExportQuery(
+    try arguments.history(of: arguments.one(.dataDirectory), output),
+    arguments.bytes(of: prefix).map { $0.isEmpty ? .all : .prefix($0) } ?? .all,
+    at: moment
+  )
+  query.needsAllBuckets = kind == "db"
+  let keys = try query.run()
   for line in keys.damage { output.remark(line) }
   try write(arguments.has(.redact) ? keys.redacted : keys, as: kind, to: target, output)
   return keys.damage.isEmpty ? .clean : .errorsFound
-}
-
-/// The moment that the command line names.
-private func moment(_ arguments: ParsedArguments) throws -> LogMoment {
-  if let wanted = try arguments.integer(revision) {
-    if wanted == 0 { throw UsageError("--revision must be at least 1") }
-    return .revision(Int64(wanted))
-  }
-  if let wanted = arguments.number(index) { return .index(wanted) }
-  return bytes(of: beforeDelete, arguments).map { .beforeDeletion(of: $0) } ?? .end
-}
-
-private func bytes(of option: Option, _ arguments: ParsedArguments) -> [UInt8]? {
-  arguments.text(option).map { BackendRow.bytes(hexadecimalText: $0) ?? Array($0.utf8) }
 }
 
 private func write(
@@ -103,7 +80,7 @@ private func write(
   case ("files", let target?):
     try ExportFolder(on: disk, progress: output.progress).write(keys, to: target)
   case ("db", let target?):
-    _ = try ExportedDatabase(on: disk, runner: ThreadRunner(), progress: output.progress)
+    try ExportedDatabase(on: disk, runner: ThreadRunner(), progress: output.progress)
       .write(keys, to: target)
   case (_, let target?):
     var file = try TextFile(target, on: disk)

@@ -5,6 +5,7 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
 internal import Environment
+internal import Replay
 internal import SchemaFormat
 internal import SystemIO
 internal import Unpacking
@@ -23,8 +24,9 @@ extension Command {
       directory has the same member and cluster ids, and belongs to the owner of PATH.
 
       --in-place exchanges `member` for a repaired one in one step, and keeps the old one beside
-      it as `member.before-repair`. If the disk has no room for a copy of the database, and the
-      database does not change, both have the same file until etcd writes to it.
+      it as `member.before-repair`; a log under --wal-dir likewise. If the disk has no room for
+      a copy of the database, and the database does not change, both have the same file until
+      etcd writes to it.
 
       A torn write is cut off the log. A damaged database goes back to the state before its
       last commit, or is written anew from the log. If the log is damaged where the database
@@ -42,6 +44,13 @@ extension Command {
       they prove what a damaged log has held, and give rows or a whole database. A backup that
       reaches into the log loses nothing.
 
+      --alone is for the survivor of a lost quorum: it becomes the only member of its cluster,
+      and starts with its usual flags. Then add new members one by one.
+
+      --revision, --index and --before-delete take the only member of a cluster back to an
+      earlier state, also from behind a compaction. Its revision goes forward by a billion, so
+      that clients with a cache notice. The later writes are the loss.
+
       --peer-urls is for members whose hosts have moved, so that they do not find each other.
       Stop all members, repair each with the same --peer-urls, then start them. While a
       majority runs, use `etcdctl member update` instead.
@@ -54,7 +63,8 @@ extension Command {
       errors remain or nothing was written, and 8 if PATH cannot be read.
       """,
     arguments: [path, others],
-    options: [outputDirectory, inPlace, .acceptRepairLoss, peerURLs, .logDirectory, .writeOut],
+    options: [outputDirectory, inPlace, .acceptRepairLoss, alone] + Option.moments
+      + [peerURLs, .logDirectory, .deployment, .writeOut],
     examples: [
       Example("repair demo.etcd", "shows the plan"),
       Example("repair demo.etcd --output repaired.etcd", "carries it out on a copy"),
@@ -69,7 +79,12 @@ extension Command {
   )
 }
 
-private let path = Argument("PATH", "data directory of a stopped member, or a database")
+private let path = Argument(
+  "PATH",
+  "data directory of a stopped member, or a database",
+  count: .optional
+)
+private let alone = Option.flag("alone", "make it the only member of its cluster")
 private let others = Argument(
   "OTHER",
   "other members and backups, as further sources",
@@ -91,26 +106,35 @@ private let peerURLs = Option.text(
 )
 
 private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  let isCopied = arguments.has(outputDirectory) || arguments.has(.logDirectory)
-  if arguments.has(inPlace), isCopied {
-    throw UsageError("--in-place cannot be used together with --output or --wal-dir")
-  }
-  let moved = try movedMembers(arguments)
-  let repair = try Assay(userFiles, progress: output.progress).planRepair(
-    of: arguments.one(path),
-    using: arguments.all(others),
-    walDirectory: arguments.text(.logDirectory),
-    peerURLs: moved,
-    scope: .everything
+  if arguments.has(inPlace) { try arguments.refuse([outputDirectory], with: "--in-place") }
+  let given = arguments.all(path) + arguments.all(others)
+  if given.isEmpty, !arguments.has(.deployment) { throw UsageError("missing argument PATH") }
+  let (moved, moment) = (try movedMembers(arguments), try arguments.moment())
+  let assay = Assay(userFiles, progress: output.progress)
+  let member = try DeployedPaths(
+    given,
+    arguments.text(.logDirectory),
+    deployment: arguments.text(.deployment),
+    assay
+  )
+  let repair = try assay.planRepair(
+    of: member.paths[0],
+    using: Array(member.paths.dropFirst()),
+    walDirectory: member.walDirectory,
+    mayLackLog: member.isLogOfDeployment,
+    goal: RepairGoal { goal in
+      (goal.peerURLs, goal.moment, goal.flags) = (moved, moment, member.flags)
+      goal.goesOnAlone = arguments.has(alone)
+    }
   )
   let isFile = repair.plan.report.kind != .dataDir
-  if isFile, !moved.isEmpty { throw UsageError("--peer-urls changes only a data directory") }
+  if isFile { try arguments.refuse([peerURLs, alone] + Option.moments, with: "a single database") }
   if isFile, arguments.has(inPlace) {
     throw UsageError("--in-place repairs only a data directory; use --output FILE")
   }
   if arguments.has(inPlace) { try remarkOnLink(in: repair.plan.path, output) }
-  let command = ShellCommand(["assay", "repair", arguments.one(path)] + arguments.all(others))
-    .adding(arguments.text(peerURLs).map { ["--peer-urls", $0] } ?? [])
+  let command = ShellCommand(["assay", "repair"] + given)
+    .adding(arguments.words(of: [alone, peerURLs, .deployment] + Option.moments))
   let target = arguments.text(outputDirectory)
   return try RepairRun(
     repair,

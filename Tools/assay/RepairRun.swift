@@ -1,8 +1,10 @@
 internal import AssayKit
 internal import ByteCoding
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
+internal import DataDirWriting
 internal import SystemIO
 
 extension Option {
@@ -37,11 +39,7 @@ struct RepairRun {
   }
 
   func run() throws -> ExitStatus {
-    for path in repair.plan.unusedPaths {
-      output.remark(
-        "\(shown(path)): proves nothing: it is not of this cluster, or of another history"
-      )
-    }
+    output.remark(unused: repair.plan.unusedPaths)
     for line in repair.lines { tell(line) }
     // The plan is shown before the long work begins.
     output.flush()
@@ -76,9 +74,7 @@ struct RepairRun {
       } else {
         try repair.write(to: target, acceptsLoss: true)
       }
-      let restore: ShellCommand = [
-        "assay", "snap", "restore", target, "--accept-loss", "--data-dir", "DIR",
-      ]
+      let restore = ShellCommand.restore(target, to: "DIR").adding(["--accept-loss"])
       let use =
         repair.plan.report.kind == .dataDir
         ? "start etcd with it in place of \(shown(repair.plan.path))"
@@ -104,18 +100,23 @@ struct RepairRun {
       return tell(done)
     }
     let member = try repair.replaceMember(acceptsLoss: true)
-    tell(done)
-    for path in member.linkedPaths {
-      tell("a symbolic link now leads to \(shown(path)), on the same disk")
+    for line in [done] + member.lines { tell(line) }
+  }
+}
+
+extension ReplacedMember {
+  /// Where the old files are, and the command that puts them back.
+  var lines: [String] {
+    let links = linkedPaths.map { "a symbolic link now leads to \(shown($0)), on the same disk" }
+    let kept =
+      isOldKept
+      ? "the old files stay; to put them back:"
+      : "the old files stay, but there was no room for a copy of the database; to put them back"
+        + " before etcd has started:"
+    let undo = [member, log].compactMap { $0 }.map { part in
+      ShellCommand(["mv", part.path, part.path + ".undone"])
+        .followed(by: .and, ["mv", part.oldPath, part.path]).text
     }
-    tell(
-      member.isOldKept
-        ? "the old files stay; to put them back:"
-        : "the old files stay, but there was no room for a copy of the database; to put them back"
-          + " before etcd has started:"
-    )
-    let undo = ShellCommand(["mv", member.path, member.path + ".repaired"])
-      .followed(by: .and, ["mv", member.oldPath, member.path])
-    tell(undo.text)
+    return links + [kept] + undo
   }
 }

@@ -29,7 +29,8 @@ extension Output {
     var facts = TextTable([.left("FACT"), .left("VALUE")])
     for (name, value) in report.facts.listed { facts.append([name, value]) }
     for forecast in report.relevantStart.joined { facts.append(["start", forecast.text]) }
-    var lines = facts.lines(fitting: columnCount) + [""]
+    var lines =
+      (report.impact.map { [$0.text, ""] } ?? []) + facts.lines(fitting: columnCount) + [""]
     if !report.findings.isEmpty {
       var table = TextTable([
         .left("ID"), .left("SEVERITY"), .right("COUNT"), .left("FINDING"), .left("PLACE"),
@@ -79,7 +80,7 @@ extension Command {
       examples: [example]
     ) { arguments, output in
       let report = try check(arguments.one(argument), output.progress)
-      return output.show(Verification([report]).redacted(output.redaction), arguments)
+      return output.show(Verification([report]).completed.redacted(output.redaction), arguments)
     }
   }
 }

@@ -57,7 +57,7 @@ extension Command {
       """,
     [
       verify, repair, preflight, diff, wal, snap.orCalled("snapshot"), database, export, bolt, mvcc,
-      cluster, kube, replay, explain,
+      cluster, member, kube, replay, explain,
       raft,
       quorum, confchange, keyindex, simulate, recordedHistories, conform, bench,
       completion, man,

@@ -27,6 +27,9 @@ extension Command {
       together, whether their logs and rows are the same, and which one would lose the least.
       The commands that bring the cluster back are printed last.
 
+      With --deployment, the printed steps stop and start etcd by its supervisor, and have its
+      certificates. The file also gives PATH and --wal-dir.
+
       --html also writes the report as one self-contained page, with a map of the database's
       pages, a timeline of the log, the space by prefix, and the members side by side.
 
@@ -36,7 +39,7 @@ extension Command {
       Exits with 0 if no error was found, 4 if errors were found, 8 if PATH cannot be read.
       """,
     arguments: [.verifiedPaths],
-    options: [.writeOut, .failOn, .listAll, noReplay, html, .redact, .logDirectory],
+    options: [.writeOut, .failOn, .listAll, noReplay, html, .redact, .logDirectory, .deployment],
     examples: [
       Example("verify demo.etcd", "whether the member has errors"),
       Example("verify -w json backup.db", "a check of a backup, as JSON for scripts"),
@@ -53,7 +56,7 @@ extension Argument {
   fileprivate static let verifiedPaths = Argument(
     "PATH",
     "data directory, part of one, database or backup",
-    count: .oneOrMore
+    count: .any
   )
 }
 
@@ -64,6 +67,9 @@ private let noReplay = Option.flag(
 )
 
 private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
+  if arguments.all(.verifiedPaths).isEmpty, !arguments.has(.deployment) {
+    throw UsageError("missing argument PATH")
+  }
   // A wrong --html is an error before anything is checked.
   if let path = arguments.text(html), try userFiles.exists(path) {
     throw FileError.alreadyExists(path: path)
@@ -71,6 +77,7 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
   let result = try Assay(userFiles, progress: output.progress).verify(
     arguments.all(.verifiedPaths),
     walDirectory: arguments.text(.logDirectory),
+    deployment: arguments.text(.deployment),
     replays: !arguments.has(noReplay),
     redacts: output.redaction == .on
   )
@@ -85,7 +92,8 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
       let page = ReportPage(
         result.reports,
         comparison: result.comparison,
-        failures: result.failures
+        failures: result.failures,
+        headline: result.headline
       )
       try write(page, to: path, output)
     }

@@ -98,6 +98,17 @@ extension JSONValue {
   package subscript(name: String) -> JSONValue? {
     objectValue?.last { $0.name == name }?.value
   }
+
+  /// Returns the object with another value of a member, or with one more; nil removes the member.
+  ///
+  /// - Complexity: O(members)
+  package func setting(_ name: String, to value: JSONValue?) -> JSONValue {
+    guard var members = objectValue else { return self }
+    let place = members.firstIndex { $0.name == name } ?? members.count
+    members.removeAll { $0.name == name }
+    if let value { members.insert(JSONMember(name: name, value: value), at: place) }
+    return .object(members)
+  }
 }
 
 /// An error in a JSON document, with its byte offset.

@@ -48,6 +48,11 @@ package struct ShellCommand: Equatable, Sendable, ExpressibleByArrayLiteral {
     return command
   }
 
+  /// The first program; nil for an empty command.
+  package var program: String? {
+    if case .word(let word) = parts.first { word } else { nil }
+  }
+
   /// The line to paste.
   package var text: String {
     parts.map { part in

@@ -1,23 +1,30 @@
+internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirComparison
 internal import DataDirReading
+internal import DataDirRepair
+internal import Deployments
 package import Environment
+internal import Findings
 internal import Replay
+internal import SchemaFormat
 internal import SystemIO
+package import Unpacking
 
 /// Reads, verifies and repairs the files of a stopped etcd member.
 ///
-/// Calls block until they are done, and use all cores. Only a ``PlannedRepair`` writes.
+/// Calls block until they are done, and use all cores. Only a ``PlannedRepair`` writes. A path may
+/// be compressed or an archive; it is then unpacked once, into space without a name.
 public struct Assay: Sendable {
-  let fileSystem: any WritableFileSystem
+  let fileSystem: UnpackingFileSystem
   let progress: any ProgressSink
 
   /// Works on the disks of this machine.
-  public init() { self.init(DiskFileSystem(), progress: SilentProgress()) }
+  public init() { self.init(UnpackingFileSystem(), progress: SilentProgress()) }
 
-  /// Works on a file system, and reports the number of bytes read.
-  package init(_ fileSystem: any WritableFileSystem, progress: any ProgressSink) {
+  /// Works with what was unpacked before, and reports the number of bytes read.
+  package init(_ fileSystem: UnpackingFileSystem, progress: any ProgressSink) {
     self.fileSystem = fileSystem
     self.progress = progress
   }
@@ -26,40 +33,53 @@ public struct Assay: Sendable {
   ///
   /// - Parameters:
   ///   - paths: Data directories, parts of them, databases or backups.
-  ///   - walDirectory: Directory of the log, if the server runs with `--wal-dir`.
-  ///   - replays: Whether the rows are compared with a replay of the log.
+  ///   - walDirectory: Directory of the first path's log, if the server runs with `--wal-dir`.
+  ///   - deployment: Path of the static pod manifest, configuration file or environment file that
+  ///     starts the first path's member. Its data directory is added if no path is one.
+  ///   - replays: Whether the rows are compared with a replay of the log, and a repair is planned.
   ///   - redacts: Whether digests take the place of keys and values.
   /// - Returns: What was found. Damage is no error, and neither is a path that cannot be read; both
   ///   are in the result.
-  /// - Throws: ``AssayError`` if a file cannot be read a second time for the comparison.
+  /// - Throws: ``AssayError`` if the deployment is not understood, or a file cannot be read a second
+  ///   time.
   public func verify(
     _ paths: [String],
     walDirectory: String? = nil,
+    deployment: String? = nil,
     replays: Bool = true,
     redacts: Bool = false
   ) throws(AssayError) -> Verification {
     try AssayError.describing {
-      try verification(paths, walDirectory: walDirectory, replays: replays)
-        .redacted(redacts ? .on : .off)
+      let member = try DeployedPaths(paths, walDirectory, deployment: deployment, self)
+      return try verification(member, replays: replays).redacted(redacts ? .on : .off)
     }
   }
 
-  private func verification(
-    _ paths: [String],
-    walDirectory: String?,
-    replays: Bool
-  ) throws -> Verification {
+  /// Unpacks those of some paths that are compressed, archives or pipes.
+  func unpack(_ paths: [String]) {
+    for path in paths { _ = fileSystem.unpack(path, progress: progress) }
+  }
+
+  /// Verifies one path.
+  func report(_ path: String, walDirectory: String?, replays: Bool) throws -> TargetReport {
+    let (files, runner) = (SectorSkippingFileSystem(fileSystem), ThreadRunner())
+    var report = try Verifier(files, runner: runner, keepsRowSums: replays, progress: progress)
+      .verify(path, walDirectory: walDirectory)
+    if replays { try ReplayAudit(files, runner: runner, progress: progress).run(on: &report) }
+    // They are only for the replay, and large.
+    report.parts?.rowSums = []
+    report.addUnreadableSectors(of: files)
+    return report
+  }
+
+  private func verification(_ member: DeployedPaths, replays: Bool) throws -> Verification {
     // A wrong directory would look like a lost log.
-    if let walDirectory { _ = try fileSystem.list(walDirectory) }
-    let (fileSystem, runner) = (SectorSkippingFileSystem(fileSystem), ThreadRunner())
-    let verifier = Verifier(fileSystem, runner: runner, keepsRowSums: replays, progress: progress)
-    let audit = ReplayAudit(fileSystem, runner: runner, progress: progress)
+    if let log = member.walDirectory, !member.isLogOfDeployment { _ = try fileSystem.list(log) }
     var result = Verification([])
-    for path in paths {
+    for (place, path) in member.paths.enumerated() {
       do {
-        var report = try verifier.verify(path, walDirectory: walDirectory)
-        if replays { try audit.run(on: &report) }
-        report.addUnreadableSectors(of: fileSystem)
+        let log = place == 0 ? member.walDirectory : nil
+        let report = try report(path, walDirectory: log, replays: replays)
         if report.path != path, report.path + "/" != path {
           result.located.append((path, report.path))
         }
@@ -70,8 +90,37 @@ public struct Assay: Sendable {
         result.failures.append(error.message)
       }
     }
+    let (files, runner) = (SectorSkippingFileSystem(fileSystem), ThreadRunner())
     result.comparison =
-      try MemberComparer(fileSystem, runner: runner, progress: progress).compare(result.reports)
+      try MemberComparer(files, runner: runner, progress: progress).compare(result.reports)
+    if replays {
+      try Recommendation(
+        planner: RepairPlanner(fileSystem, runner: runner, progress: progress),
+        goal: RepairGoal { $0.flags = member.flags },
+        isDeployed: member.deployment != nil,
+        isPacked: fileSystem.isUnpacked,
+        progress: progress
+      ).revise(&result)
+    }
+    result.complete(try supervision(of: member, result.reports.first), unpacking: unpacking)
     return result
+  }
+
+  private func supervision(of member: DeployedPaths, _ own: TargetReport?) throws -> Supervision {
+    guard let deployment = member.deployment, let parts = own?.parts else { return Supervision() }
+    let others = parts.members.filter { $0.id != parts.owner?.id && $0.name != deployment["name"] }
+    return try Supervision(
+      deployment,
+      root: parts.layout.rootPath,
+      otherPeerURLs: others.compactMap(\.peerURLs?.first),
+      on: fileSystem
+    )
+  }
+
+  /// Returns the step that makes plain files of a path; nil if it has plain files.
+  private func unpacking(_ path: String) -> [RecoveryStep]? {
+    guard fileSystem.isUnpacked(path) else { return nil }
+    let purpose = Purpose.recoverOriginal(how: "unpack it; verify the result for further steps")
+    return fileSystem.unpackingCommand(for: path).map { [RecoveryStep($0, purpose)] } ?? []
   }
 }

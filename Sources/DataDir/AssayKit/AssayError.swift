@@ -2,6 +2,7 @@ internal import BoltStore
 internal import DataDirReading
 internal import DataDirRepair
 internal import DataDirWriting
+internal import Deployments
 internal import Environment
 internal import Replay
 internal import SnapStore
@@ -36,9 +37,12 @@ extension AssayError: DescribedError {
 
 extension BoltBrowserError: DescribedError {}
 extension BoltStoreError: DescribedError {}
+extension DeploymentError: DescribedError {}
 extension FileError: DescribedError {}
+extension LogMomentError: DescribedError {}
 extension MemberFilesError: DescribedError {}
 extension NotEtcd: DescribedError {}
+extension RangeError: DescribedError {}
 extension RepairError: DescribedError {}
 extension ReplayError: DescribedError {}
 extension RestoreError: DescribedError {}

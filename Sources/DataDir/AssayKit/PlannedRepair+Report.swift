@@ -53,9 +53,7 @@ extension PlannedRepair {
     writer.objects("losses", plan.losses) { writer, loss in loss.writeFields(to: &writer) }
   }
 
-  private func advice(_ refusal: RepairRefusal) -> String {
-    refusal.advice(for: plan.path, database: plan.report.parts?.layout.database?.path)
-  }
+  private func advice(_ refusal: RepairRefusal) -> String { refusal.advice(for: plan.path) }
 }
 
 extension RepairPromise {
@@ -72,13 +70,8 @@ extension DataLoss {
   /// Greatest number of keys and of ranges in the text form.
   private static let listedCountMax = 8
 
-  /// Whether ``keys`` are keys of clients.
-  var isOfKeys: Bool {
-    if case .bucket = subject { false } else { subject != .passwords }
-  }
-
-  /// What is lost, then the first keys.
-  fileprivate var lines: [String] {
+  /// What is lost, as the object of "loses".
+  var clause: String {
     let how =
       switch kind {
       case .lost: ""
@@ -86,12 +79,17 @@ extension DataLoss {
       case .mayBeLost: "perhaps "
       case .doubtful: "certainty about "
       }
-    guard !keys.isEmpty else { return ["LOSES \(how)\(text)"] }
+    return how + text
+  }
+
+  /// What is lost, then the first keys.
+  fileprivate var lines: [String] {
+    guard !keys.isEmpty else { return ["LOSES \(clause)"] }
     let names = keys.prefix(Self.listedCountMax).map { key in
       "      " + (isOfKeys ? ObjectKey.title(of: key) ?? printable(key) : name(of: key))
     }
     let rest = keys.count - names.count
-    return ["LOSES \(how)\(text); \(countedGrouped(keys.count, isOfKeys ? "key" : "item")):"]
+    return ["LOSES \(clause); \(countedGrouped(keys.count, isOfKeys ? "key" : "item")):"]
       + names
       + (rest > 0 ? ["      and \(grouped(rest)) more, which -w json lists"] : [])
   }
@@ -106,6 +104,7 @@ extension DataLoss {
     case .entries(let range): Loss.entries(range).text + " of the log"
     case .entriesAfter(let index):
       "later writes: the end of the log is missing after entry \(index)"
+    case .writesOfOthers(let names): "the last writes, which only \(listed(names.map(shown))) had"
     case .revisions(let ranges, let count):
       "the changes of \(Self.text(ranges))"
         + (count == 0
@@ -150,7 +149,7 @@ extension DataLoss {
     case .bucket(let bucket): writer.field("bucket", bucket.rawValue)
     case .passwords: writer.field("bucket", EtcdBucket.authUsers.rawValue)
     case .database(let problem): writer.field("finding", problem.name)
-    case .v2Keys: break
+    case .v2Keys, .writesOfOthers: break
     }
     writer.field("keyCount", keys.count)
     writer.objects("keys", keys) { writer, key in

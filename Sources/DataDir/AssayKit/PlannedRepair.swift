@@ -2,10 +2,13 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 package import DataDirRepair
+package import DataDirWriting
 internal import Environment
 internal import RepairAudit
-package import SchemaFormat
+package import Replay
+internal import SchemaFormat
 internal import SystemIO
+internal import Unpacking
 
 /// A repair that was planned and audited; nothing is written until it is carried out.
 public struct PlannedRepair: Sendable {
@@ -37,9 +40,7 @@ public struct PlannedRepair: Sendable {
   public var losesData: Bool { plan.losesData }
 
   /// The keys that are lost or in doubt, as far as any source names them, in order.
-  public var affectedKeys: [[UInt8]] {
-    Set(plan.losses.filter(\.isOfKeys).flatMap(\.keys)).sorted { $0.lexicographicallyPrecedes($1) }
-  }
+  public var affectedKeys: [[UInt8]] { plan.affectedKeys }
 
   /// The steps and the losses as `assay repair` prints them.
   public var text: String { lines.map { $0 + "\n" }.joined() }
@@ -75,12 +76,8 @@ public struct PlannedRepair: Sendable {
   /// Does the same, and returns where everything is.
   package func replaceMember(acceptsLoss: Bool) throws(AssayError) -> ReplacedMember {
     let repair = try repair(acceptsLoss: acceptsLoss)
-    guard let layout = plan.report.parts?.layout, layout.kind == .dataDir,
-      layout.wal?.path == layout.defaultLogPath
-    else {
-      throw AssayError(
-        description: "\(plan.path): only a data directory with its log in it is repaired in place"
-      )
+    guard let layout = plan.report.parts?.layout, layout.kind == .dataDir else {
+      throw AssayError(description: "\(plan.path): only a data directory is repaired in place")
     }
     return try AssayError.describing {
       let snap = layout.snap.map { $0.path + "/.." } ?? plan.path
@@ -116,29 +113,37 @@ extension Assay {
     using others: [String] = [],
     walDirectory: String? = nil
   ) throws(AssayError) -> PlannedRepair {
-    try planRepair(
-      of: path,
-      using: others,
-      walDirectory: walDirectory,
-      peerURLs: [],
-      scope: .everything
-    )
+    try planRepair(of: path, using: others, walDirectory: walDirectory, goal: RepairGoal())
   }
 
-  /// Does the same with new peer URLs, or for the log alone.
+  /// Does the same with another goal.
   package func planRepair(
     of path: String,
     using others: [String],
     walDirectory: String?,
-    peerURLs: [MemberRecord],
-    scope: RepairScope
+    mayLackLog: Bool = false,
+    goal: RepairGoal
   ) throws(AssayError) -> PlannedRepair {
     try AssayError.describing {
+      unpack([path] + others)
       // A wrong directory would look like a lost log.
-      if let walDirectory { _ = try fileSystem.list(walDirectory) }
+      if let walDirectory, !mayLackLog { _ = try fileSystem.list(walDirectory) }
       let plan = try RepairPlanner(fileSystem, runner: ThreadRunner(), progress: progress)
-        .plan(path, walDirectory: walDirectory, others: others, peerURLs: peerURLs, scope: scope)
+        .plan(path, walDirectory: walDirectory, others: others, goal: goal)
       return PlannedRepair(plan: plan, fileSystem: fileSystem, progress: progress)
     }
+  }
+
+  /// Verifies some paths, and reads the state of their cluster at a moment from the sound parts.
+  package func state(
+    at moment: LogMoment,
+    of path: String,
+    using others: [String],
+    walDirectory: String?
+  ) throws -> (keys: ExportedKeys, unusedPaths: [String]) {
+    let own = try report(path, walDirectory: walDirectory, replays: true)
+    let reports = try others.map { try report($0, walDirectory: nil, replays: true) }
+    return try EarlierState(at: moment, of: own, others: reports)
+      .read(in: SectorSkippingFileSystem(fileSystem), progress: progress)
   }
 }

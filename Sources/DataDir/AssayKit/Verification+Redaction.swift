@@ -8,7 +8,10 @@ extension Verification {
   /// Returns the result with digests in the place of all that may hold a part of a key or value.
   package func redacted(_ redaction: Redaction) -> Verification {
     var copy = self
-    for place in reports.indices { copy.reports[place].revise { $0 = redaction.finding($0) } }
+    for place in reports.indices where redaction == .on {
+      copy.reports[place].revise { $0 = redaction.finding($0) }
+      copy.reports[place].impact?.example = nil
+    }
     copy.comparison = comparison.map(redaction.comparison)
     return copy
   }

@@ -4,7 +4,7 @@ package import DataDirComparison
 internal import DataDirReading
 package import Findings
 
-/// What ``Assay/verify(_:walDirectory:replays:redacts:)`` has found.
+/// What ``Assay/verify(_:walDirectory:deployment:replays:redacts:)`` has found.
 public struct Verification: Sendable {
   /// One thing that is wrong, or worth knowing.
   public struct Issue: Equatable, Sendable {
@@ -82,7 +82,12 @@ extension Verification {
     _ form: ReportForm,
     each layout: (TargetReport, ReportForm) -> [String] = { $0.lines($1) }
   ) -> [String] {
-    let parts = reports.map { (reports.count > 1 ? [shown($0.path) + ":"] : []) + layout($0, form) }
+    var form = form
+    form.laterSteps = comparison?.plan?.steps ?? []
+    var parts = reports.map { (reports.count > 1 ? [shown($0.path) + ":"] : []) + layout($0, form) }
+    if reports.count > 1, let headline {
+      parts.insert([form.paint(headline, worstSeverity)], at: 0)
+    }
     return Array((parts + [comparison?.lines(form)].compactMap { $0 }).joined(separator: [""]))
   }
 
@@ -94,6 +99,7 @@ extension Verification {
     writer.field("schema", ReportForm.schemaVersion)
     writer.field("tool", "assay")
     writer.field("version", Version.current)
+    writer.field("summary", headline)
     writer.key("targets")
     writer.beginArray()
     for report in reports { report.write(to: &writer) }

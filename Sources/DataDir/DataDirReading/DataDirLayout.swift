@@ -38,6 +38,9 @@ package struct DataDirLayout: Equatable, Sendable {
   /// Path of the log where a server without `--wal-dir` has it: beside the snapshots.
   package var defaultLogPath: String? { snap.map { $0.path.dropLast("/snap".count) + "/wal" } }
 
+  /// Path of the log if that is not beside the snapshots, as with `--wal-dir`; otherwise nil.
+  package var outerLogPath: String? { wal?.path == defaultLogPath ? nil : wal?.path }
+
   /// Whether the path is a single database file, which may be a backup with a SHA-256 trailer.
   package var isSealable: Bool { kind == .backup || kind == .database }
 
@@ -167,7 +170,9 @@ package struct DataDirLayout: Equatable, Sendable {
       return DataDirLayout(base, .walDir, wal: Part(path: base, name: ""))
     }
     // Backups often end in `.snap` too, but their names are not a term and an index.
-    if entries.contains(where: { $0.name == "db" || SnapName($0.name).isNumbered }) {
+    if !hasDirectory("db", entries),
+      entries.contains(where: { $0.name == "db" || SnapName($0.name).isNumbered })
+    {
       let database = Part(path: "\(base)/db", name: "db")
       return DataDirLayout(base, .snapDir, snap: Part(path: base, name: ""), database: database)
     }

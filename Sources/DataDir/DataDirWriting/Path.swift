@@ -1,3 +1,5 @@
+internal import Environment
+
 extension String {
   /// The path without slashes at its end.
   package var trimmingSlashes: String {
@@ -10,5 +12,17 @@ extension String {
   package var parentDirectory: String {
     guard let slash = lastIndex(of: "/") else { return "." }
     return slash == startIndex ? "/" : String(self[..<slash])
+  }
+}
+
+extension FileSystem {
+  /// Returns a path, or the first one with a number after it at which nothing exists.
+  func freeName(_ path: String) throws(FileError) -> String {
+    var (name, number) = (path, 1)
+    while try exists(name) {
+      number += 1
+      name = "\(path)-\(number)"
+    }
+    return name
   }
 }

@@ -206,4 +206,10 @@ package struct Ownership: Sendable {
     self.directory = directory
     self.file = file
   }
+
+  /// Takes the owner of a directory, with the permissions that etcd gives; nil if there is none.
+  init?(inside path: String, on fileSystem: any FileSystem) throws(FileError) {
+    try self.init(directory: path, file: path, on: fileSystem)
+    (directory.permissions, file.permissions) = (0o700, 0o600)
+  }
 }

@@ -21,6 +21,8 @@ package struct DataLoss: Equatable, Sendable {
     case entries(ClosedRange<UInt64>)
     /// Whatever was written after an entry.
     case entriesAfter(UInt64)
+    /// Writes that only members have whose logs are not at hand; with their names.
+    case writesOfOthers([String])
     /// Revisions of which changes are missing; so many keys were last written before their end.
     case revisions([ClosedRange<Int64>], olderKeyCount: Int)
     /// Rows that lay in pages which cannot be read; a range ends at `.max` if no row follows.
@@ -71,9 +73,14 @@ package struct DataLoss: Equatable, Sendable {
   /// Whether it is about the log, so that another database cannot make up for it.
   package var isOfEntries: Bool {
     switch subject {
-    case .entries, .entriesAfter, .v2Keys: true
+    case .entries, .entriesAfter, .writesOfOthers, .v2Keys: true
     case .revisions, .unreadableRows, .rows, .keptRows, .bucket, .passwords, .database: false
     }
+  }
+
+  /// Whether ``keys`` are keys of clients.
+  package var isOfKeys: Bool {
+    if case .bucket = subject { false } else { subject != .passwords }
   }
 
   /// About how many writes it concerns.
@@ -83,7 +90,8 @@ package struct DataLoss: Equatable, Sendable {
     case .revisions(let ranges, _):
       ranges.reduce(0) { $0 + Double($1.upperBound - $1.lowerBound) + 1 }
     case .database: .infinity
-    case .entriesAfter, .unreadableRows, .rows, .keptRows, .bucket, .passwords, .v2Keys:
+    case .entriesAfter, .writesOfOthers, .unreadableRows, .rows, .keptRows, .bucket, .passwords,
+      .v2Keys:
       Double(max(keys.count, 1))
     }
   }

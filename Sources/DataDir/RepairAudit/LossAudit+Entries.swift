@@ -3,6 +3,7 @@ internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 internal import Findings
+internal import SchemaFormat
 internal import SnapFormat
 internal import WALFormat
 
@@ -23,7 +24,22 @@ extension LossAudit {
     // The log of another member stands for an end that is missing.
     let isProven = !result.isAlone && indexOfPeers > 0
     if !isProven, isEndMissing(result) { losses.append(DataLoss(.mayBeLost, .entriesAfter(known))) }
+    if result.isAlone { losses += writesOfOthers }
     return losses
+  }
+
+  /// What a member that goes on alone may lack: the others can have been a quorum without it.
+  private var writesOfOthers: [DataLoss] {
+    guard own.kind == .dataDir, let parts = own.parts else { return [] }
+    let voters = parts.members.filter { !$0.isLearner }
+    let logs = ([own] + others).compactMap(\.parts?.wal).filter(\.isWhole)
+    let unseen = voters.filter { voter in !logs.contains { $0.metadata?.nodeID == voter.id } }
+    let isOwner = voters.count == 1 && parts.removedOwner == nil && parts.owner?.isLearner != true
+    guard !isOwner, unseen.count > voters.count / 2 else { return [] }
+    let rest = unseen.filter { $0.id != parts.wal?.metadata?.nodeID }
+    return [
+      DataLoss(.mayBeLost, .writesOfOthers(rest.map { $0.name.isEmpty ? $0.idText : $0.name }))
+    ]
   }
 
   /// The last index that another member can send.
@@ -58,7 +74,7 @@ extension LossAudit {
   }
 
   /// A new log has the v2 store of a snapshot, without the requests between the two.
-  private func lostV2Keys(in result: RepairResult) -> [DataLoss] {
+  func lostV2Keys(in result: RepairResult) -> [DataLoss] {
     guard let index = result.newLogStoreIndex else { return [] }
     let requests = own.parts?.wal?.clientV2Requests ?? []
     let stores = (own.parts?.snap?.candidates ?? []).filter { $0.store?.customLeafCount ?? 0 > 0 }

@@ -1,6 +1,8 @@
+internal import ByteCoding
 package import DataDirCheck
 internal import DataDirReading
 package import Environment
+internal import EtcdMessages
 internal import Findings
 internal import SchemaFormat
 
@@ -40,6 +42,9 @@ package struct LossAudit {
   /// - Complexity: O(*n* log *n*) in the rows of all sources; O(1) for the member's own sound
   ///   database with its own log
   package func losses(of result: RepairResult) throws -> [DataLoss] {
+    if case .earlier(let revision, let index) = result.database {
+      return try changes(after: revision, index: index) + lostV2Keys(in: result)
+    }
     var losses = try entryLosses(of: result) + unexplainedFindings(in: result)
     if !hasNothingToCompare(result) {
       let sources = try ([own] + others).map { try AuditedDatabase($0, on: fileSystem) }
@@ -48,6 +53,43 @@ package struct LossAudit {
       losses += try BucketAudit(result, sources).losses()
     }
     return DataLoss.Kind.allCases.flatMap { kind in losses.filter { $0.kind == kind } }
+  }
+
+  /// Returns the keys that the member's own database has lost or has wrong, and a result has.
+  ///
+  /// - Throws: `FileError` if a source cannot be read.
+  /// - Complexity: O(*n* log *n*) in the rows; memory grows with them
+  package func mendedKeys(of result: RepairResult) throws -> [[UInt8]] {
+    guard result.database != .own, let last = own.parts?.backend?.revision else { return [] }
+    var sound: [Revision: UInt32] = [:]
+    _ = try AuditedDatabase(own, on: fileSystem).forEachRow(progress: progress) { row, _ in
+      sound[row.sum.at.revision] = row.sum.crc
+    }
+    var keys: Set<[UInt8]> = []
+    try result.forEachRow { at, value, _ in
+      let key = value.array(ResultComparison.view(value).key)
+      let crc = CRC32C.update(CRC32C.checksum(at.encoded.rawSpan), value)
+      // Only the newest row of a key is what clients read.
+      if at.isTombstone || at.revision.main > last || sound[at.revision] == crc {
+        if at.revision.main <= last || at.isTombstone { keys.remove(key) }
+      } else {
+        keys.insert(key)
+      }
+    }
+    return keys.sorted { $0.lexicographicallyPrecedes($1) }
+  }
+
+  /// Returns what any source has changed after a revision.
+  private func changes(after revision: Int64, index: UInt64?) throws -> [DataLoss] {
+    var (keys, applied) = (Set<[UInt8]>(), UInt64(0))
+    for source in try ([own] + others).map({ try AuditedDatabase($0, on: fileSystem) }) {
+      if !source.isDamaged { applied = max(applied, source.consistentIndex ?? 0) }
+      _ = try source.forEachRow(progress: progress) { row, value in
+        if row.sum.main > revision { keys.insert(value.array(row.view.key)) }
+      }
+    }
+    keys.formUnion(try logs.keys(writtenBy: [min(index ?? applied, .max - 1) + 1 ... .max]))
+    return [DataLoss(.lost, .revisions([revision + 1 ... .max], olderKeyCount: 0), keys: keys)]
   }
 
   /// The logs of all sources.

@@ -13,6 +13,8 @@ package struct RepairResult {
     case replayed
     /// Row by row from several sources; the log has shown all that these revisions did.
     case joined(logged: [ClosedRange<Int64>])
+    /// With the keys of an earlier revision, and the index of that moment if it is known.
+    case earlier(revision: Int64, index: UInt64?)
   }
 
   /// Where a row comes from, the weakest first.
@@ -67,7 +69,7 @@ package struct RepairResult {
   var usesOwnPages: Bool {
     switch database {
     case .own, .joined: true
-    case .copied, .replayed: false
+    case .copied, .replayed, .earlier: false
     }
   }
 

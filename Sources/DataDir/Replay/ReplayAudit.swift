@@ -132,9 +132,9 @@ extension ReplayReport {
         Finding(
           drift > 0 ? .surplusRevisions : .writesSkipped,
           at: first.place(in: file),
-          observed: "revision \(revision + drift) and \(grouped(rows.different)) rows that"
+          observed: "revision \(provenRevision + drift) and \(grouped(rows.different)) rows that"
             + " differ, from here on",
-          expected: "revision \(revision)"
+          expected: "revision \(provenRevision)"
         )
       )
     }

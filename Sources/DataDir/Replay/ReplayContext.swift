@@ -9,6 +9,17 @@ internal import ProtoWire
 internal import SchemaFormat
 internal import StoreV2
 
+/// The flags of a server that decide what an entry does, and that no file records.
+package struct ApplyFlags: Equatable, Sendable {
+  /// `--max-learners`; nil if it is not known.
+  package var learnerCountMax: Int?
+  /// `--election-timeout` in milliseconds, which decides the least TTL of a lease; nil if unknown.
+  package var electionMilliseconds: Int64?
+
+  /// Creates flags that are all unknown.
+  package init() {}
+}
+
 /// Everything that stays the same when a replay is repeated under other assumptions.
 struct ReplayContext {
   let path: String
@@ -29,6 +40,9 @@ struct ReplayContext {
 
   /// The assumptions that fit the database, if an earlier replay has found them.
   var knownAssumptions: Assumptions?
+
+  /// The flags to assume.
+  var flags = ApplyFlags()
 
   /// Whether differences are reported with the contents of the rows, which takes another replay.
   var showsContents = true
@@ -82,6 +96,10 @@ struct ReplayContext {
     options.persistsCheckpoints = leases.contains { $0.remainingTTL > 0 }
     // A longer least TTL is allowed for when the rows are compared.
     if leases.contains(where: { $0.ttl == 1 }) { options.lease.minTTL = 1 }
+    if let count = flags.learnerCountMax { options.learnerCountMax = count }
+    if let milliseconds = flags.electionMilliseconds {
+      options.lease.minTTL = (min(max(milliseconds, 1), 50_000) * 3 / 2 + 999) / 1_000
+    }
     return options
   }
 

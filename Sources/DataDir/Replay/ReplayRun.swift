@@ -249,7 +249,7 @@ final class ReplayRun {
     report.mismatches = proof.rowProof?.mismatches ?? []
     report.unpairedCount = proof.rowProof?.unpairedCount ?? 0
     report.buckets = proof.buckets
-    report.drift = proof.drift
+    (report.drift, report.provenRevision) = (proof.drift, proof.revision)
     report.staleIndex = proof.staleIndex
     report.faults += proof.faults
     if let remark = proof.remark { report.remarks.append(remark) }

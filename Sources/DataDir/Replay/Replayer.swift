@@ -127,6 +127,7 @@ package struct Replayer {
   ///   - layout: The parts of the directory; its database may be damaged or missing.
   ///   - path: Path of the directory, for errors.
   ///   - replay: The replay that was part of the check; nil if there was none.
+  ///   - flags: Decide the outcomes that no database shows.
   /// - Returns: The rebuild, which ends with the last entry that is known to be committed.
   /// - Throws: ``ReplayError`` if the log has not every entry since the first one, or since a
   ///   database that was received as a snapshot; `FileError`.
@@ -134,7 +135,8 @@ package struct Replayer {
   package func rebuild(
     _ layout: DataDirLayout,
     path: String,
-    continuing replay: FinishedReplay? = nil
+    continuing replay: FinishedReplay? = nil,
+    flags: ApplyFlags = ApplyFlags()
   ) throws -> DatabaseRebuild {
     if let replay, replay.report.refusedWrites.isEmpty,
       let rebuild = try DatabaseRebuild(continuing: replay)
@@ -162,6 +164,7 @@ package struct Replayer {
       runner: runner,
       progress: progress
     )
+    if stored == nil { context.flags = flags }
     context.knownAssumptions = replay?.assumptions.withoutDroppedRanges
     var found = try context.replayFollowingDatabase()
     if !found.report.refusedWrites.isEmpty {

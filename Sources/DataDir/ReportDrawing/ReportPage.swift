@@ -12,6 +12,7 @@ package struct ReportPage {
   private let reports: [TargetReport]
   private let comparison: MembersReport?
   private let failures: [String]
+  private let headline: String?
 
   /// Prepares a page.
   ///
@@ -19,7 +20,14 @@ package struct ReportPage {
   ///   - reports: One for each path that could be read.
   ///   - comparison: Their comparison as members.
   ///   - failures: Why the other paths could not be read.
-  package init(_ reports: [TargetReport], comparison: MembersReport?, failures: [String] = []) {
+  ///   - headline: What the worst finding means; nil to name that finding.
+  package init(
+    _ reports: [TargetReport],
+    comparison: MembersReport?,
+    failures: [String] = [],
+    headline: String? = nil
+  ) {
+    self.headline = headline
     self.reports = reports
     self.comparison = comparison
     self.failures = failures
@@ -55,7 +63,7 @@ package struct ReportPage {
     if reports.count > 1 { html.add(members) }
     for (place, report) in reports.enumerated() {
       html.add("<section id='path-\(place)'><h2>\(report.path)</h2>\n")
-      for group in report.groups { html.add(Self.markup(group)) }
+      for group in report.groups { html.add(markup(group)) }
       html.add(Self.facts(report))
       if let log = report.parts?.wal, !log.segments.isEmpty {
         html.add("<h3>Write-ahead log</h3>\(LogChart(report, log).markup)")
@@ -78,6 +86,12 @@ package struct ReportPage {
     comparison?.findings.map { FindingGroup(causes: [$0]) } ?? []
   }
 
+  /// The steps at the top of the page, which no finding repeats.
+  private var firstSteps: [RecoveryStep] {
+    let groups = reports.flatMap(\.groups).ordered { $0.first.severity > $1.first.severity }
+    return comparison?.plan?.steps ?? groups.first { !$0.steps.isEmpty }?.steps ?? []
+  }
+
   private func verdict(of paths: String) -> Markup {
     let groups = (reports.flatMap(\.groups) + comparisonGroups)
       .ordered { $0.first.severity > $1.first.severity }
@@ -85,9 +99,11 @@ package struct ReportPage {
     let style = failures.isEmpty ? worst?.severity.rawValue ?? "clean" : "error"
     var title = groups.verdictText + (worst.map { ": \($0.problem.title)" } ?? "")
     if groups.count > 1 { title += ", and more" }
+    if let headline { title = headline }
     if !failures.isEmpty { title = "\(counted(failures.count, "path")) could not be read" }
     var html: Markup =
       "<header class='\(style)'><code>assay verify \(paths)</code><h1>\(title)</h1>"
+    if headline != nil { html.add("<p>\(groups.verdictText)</p>") }
     for failure in failures { html.add("<p>\(failure)</p>") }
     if reports.count == 1 {
       for forecast in reports[0].relevantStart.joined { html.add("<p>\(forecast.text)</p>") }
@@ -98,12 +114,15 @@ package struct ReportPage {
     html.add("<h3>Next step</h3>")
     if let plan = comparison?.plan {
       html.add("<p>\(plan.summary)</p>\(Self.markup(plan.steps))")
-    } else if let group = groups.first(where: { !$0.steps.isEmpty }) {
-      html.add(Self.markup(group.steps))
+    } else if !firstSteps.isEmpty {
+      html.add(Self.markup(firstSteps))
     } else if let worst, worst.severity > .notice {
       html.add("<p>Repair: \(worst.repairText).</p><pre>assay explain \(worst.problem.id)</pre>")
     } else {
       html.add(failures.isEmpty ? "<p>Nothing needs to be done.</p>" : "<p>Check these paths.</p>")
+    }
+    if let steps = reports.first?.wayOut, !steps.isEmpty {
+      html.add("<p>Only if the other members are lost for good:</p>\(Self.markup(steps))")
     }
     html.add("</header>\n")
     return html
@@ -151,7 +170,7 @@ package struct ReportPage {
     html.add(term: "best source", comparison?.bestMember)
     for text in comparison?.unproven ?? [] { html.add(term: "unproven", text) }
     html.add("</dl>\(LogChart(reports, comparison).markup)")
-    for group in comparisonGroups { html.add(Self.markup(group)) }
+    for group in comparisonGroups { html.add(markup(group)) }
     html.add("</section>\n")
     return html
   }
@@ -198,16 +217,17 @@ package struct ReportPage {
     return html
   }
 
-  private static func markup(_ group: FindingGroup) -> Markup {
-    var html: Markup = "<article class='\(group.first.severity.rawValue)'>\(markup(group.first))"
-    html.add(markup(group.steps))
+  private func markup(_ group: FindingGroup) -> Markup {
+    var html: Markup = "<article class='\(group.first.severity.rawValue)'>"
+    html.add(Self.markup(group.first))
+    if group.steps != firstSteps { html.add(Self.markup(group.steps)) }
     let lists = [
       ("More of this kind", group.causes.dropFirst()), ("Consequences", group.consequences[...]),
     ]
     for (name, findings) in lists where !findings.isEmpty {
       let count = findings.reduce(0) { $0 + $1.count }
       html.add("<details><summary>\(name): \(grouped(count))</summary>")
-      for finding in findings { html.add(markup(finding)) }
+      for finding in findings { html.add(Self.markup(finding)) }
       html.add("</details>")
     }
     html.add("</article>\n")

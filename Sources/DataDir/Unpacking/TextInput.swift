@@ -145,3 +145,19 @@ package struct TextInput {
     .failed(path: path, operation: "read", reason: reason)
   }
 }
+
+extension FileSystem {
+  /// Returns the text of a small file, whatever form it was saved in.
+  ///
+  /// - Throws: `FileError`, also if it is too long or is not Unicode text.
+  package func text(of path: String, byteCountMax: Int) throws(FileError) -> [UInt8] {
+    let file = try open(path)
+    var offset = 0
+    var input = TextInput(path) { () throws(FileError) in
+      let piece = try file.bytes(at: offset, byteCount: 64 << 10)
+      offset += piece.count
+      return piece
+    }
+    return try input.contents(byteCountMax: byteCountMax)
+  }
+}

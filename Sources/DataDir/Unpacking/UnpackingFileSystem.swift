@@ -1,4 +1,4 @@
-internal import ByteCoding
+package import ByteCoding
 internal import DataDirReading
 package import Environment
 internal import Synchronization
@@ -13,6 +13,8 @@ package final class UnpackingFileSystem: Sendable {
   private struct Mount {
     var path: [UInt8]
     var tree: Result<ArchiveTree, FileError>
+    /// What makes plain files of it; nil for a pipe.
+    var command: ShellCommand?
   }
 
   private let disk = DiskFileSystem()
@@ -41,10 +43,11 @@ package final class UnpackingFileSystem: Sendable {
     }
     let layers = unpacker.layers
     if case .success = tree, !isPipe, layers.isEmpty { return nil }
-    mounts.withLock { $0.append(Mount(path: path.systemBytes, tree: tree)) }
+    let command = command(for: path, layers)
+    mounts.withLock { $0.append(Mount(path: path.systemBytes, tree: tree, command: command)) }
     guard case .success = tree, !layers.isEmpty else { return nil }
     return "\(path): read as \(Self.name(of: layers)); etcd and its tools need the plain files"
-      + (command(for: path, layers).map { ": " + $0 } ?? "")
+      + (command.map { ": " + $0.text } ?? "")
   }
 
   private func failure(_ error: UnpackError, of path: String, _ layers: [Unpacker.Layer])
@@ -53,12 +56,19 @@ package final class UnpackingFileSystem: Sendable {
     if case .file(let error) = error { return error }
     var advice = "unpack what can be unpacked"
     if case .tooLarge = error { advice = "if you trust it and have the room, unpack it" }
-    let way = command(for: path, layers).map { "; \(advice): \($0)" } ?? ""
+    let way = command(for: path, layers).map { "; \(advice): \($0.text)" } ?? ""
     return .failed(path: path, operation: Self.name(of: layers), reason: error.message + way)
   }
 
   /// Whether a path is, or lies in, what ``unpack(_:progress:)`` has read.
   package func isUnpacked(_ path: String) -> Bool { mount(of: path) != nil }
+
+  /// Returns the command that makes plain files of what a path is, or lies in; nil if there is none.
+  package func unpackingCommand(for path: String) -> ShellCommand? {
+    guard let rest = mount(of: path)?.rest else { return nil }
+    let outer = path.systemBytes.dropLast(rest.count)
+    return mounts.withLock { $0.last { outer.starts(with: $0.path) }?.command }
+  }
 
   private func stored(_ path: String, _ unpacker: Unpacker) throws(UnpackError) -> any ReadableFile
   {
@@ -88,7 +98,7 @@ package final class UnpackingFileSystem: Sendable {
   }
 
   /// Returns the command that removes the outermost form; nil if there is none.
-  private func command(for path: String, _ layers: [Unpacker.Layer]) -> String? {
+  private func command(for path: String, _ layers: [Unpacker.Layer]) -> ShellCommand? {
     guard !SequentialInput.isPipe(path) else { return nil }
     let remedy: ActualFormat.Remedy
     switch layers.first {
@@ -99,7 +109,7 @@ package final class UnpackingFileSystem: Sendable {
     case .text(let range): remedy = .cut(range)
     }
     do throws(FileError) {
-      return try remedy.command(for: path, on: disk)?.text
+      return try remedy.command(for: path, on: disk)
     } catch {
       // No free name can be found in a folder that cannot be read.
       return nil

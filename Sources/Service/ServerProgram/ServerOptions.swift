@@ -29,12 +29,18 @@ struct ServerOptions {
   let initialCluster: InitialCluster
   let joinsCluster: Bool
 
+  /// The patch release that a line of releases stands for.
+  private static let patchReleases = [
+    "3.4": "3.4.44", "3.5": "3.5.30", "3.6": "3.6.14", "3.7": "3.7.1", "3.8": "3.8.0",
+  ]
+
   /// Checks the settings.
   ///
   /// - Throws: ``SettingsProblem`` for the first one that is not valid.
   init(_ settings: ServerSettings) throws(SettingsProblem) {
     self.settings = settings
-    guard let release = SemanticVersion(settings[\.member.etcdVersion]), release.major == 3,
+    let named = settings[\.member.etcdVersion]
+    guard let release = SemanticVersion(Self.patchReleases[named] ?? named), release.major == 3,
       (4...8).contains(release.minor)
     else { throw SettingsProblem(message: "--etcd-version must be a release from 3.4.0 to 3.8") }
     self.release = release

@@ -44,9 +44,10 @@ struct MemberRepairTests {
     for step in plan.steps {
       let words = step.command.text.split(separator: " ").map(String.init)
       if words[0] == "assay" {
-        try #require(words.count == 4 && words[1] == "repair" && words[3] == "--in-place")
+        try #require(words[1] == "repair" && words.last == "--in-place")
         let disk = InMemoryFileSystem(files)
-        let repair = try RepairPlanner(disk, runner: SerialRunner()).plan(words[2])
+        let repair = try RepairPlanner(disk, runner: SerialRunner())
+          .plan(words[2], others: Array(words[3...].dropLast()))
         try Repair(repair, on: disk, runner: SerialRunner()).replaceMember()
         files = disk.files
         continue

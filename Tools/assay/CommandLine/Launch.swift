@@ -57,7 +57,8 @@ struct Launch {
   }
 
   private func unpackSources(_ arguments: ParsedArguments) {
-    for source in command.arguments.filter({ WordKind.of($0) == .source }).flatMap(arguments.all) {
+    let sources = command.arguments.filter { WordKind.of($0) == .source }.flatMap(arguments.all)
+    for source in sources + arguments.texts(.source) {
       guard let remark = userFiles.unpack(source, progress: output.progress) else { continue }
       output.remark("\(path): \(remark)")
     }

@@ -1,11 +1,3 @@
-internal import DataDirReading
-internal import DataDirWriting
-internal import EtcdMessages
-internal import KubernetesObjects
-internal import Replay
-internal import SystemIO
-internal import Unpacking
-
 extension Command {
   /// `assay kube`: commands for the Kubernetes objects in a data directory.
   static let kube = Command(
@@ -15,7 +7,7 @@ extension Command {
       For a control plane that does not start: its Deployments, Secrets and all other objects,
       read from the data directory of its etcd, or from a backup.
       """,
-    [kubeGet, kubeList, kubeHistory]
+    [kubeGet, kubeList, kubeHistory, kubeUndelete]
   )
 }
 
@@ -32,36 +24,10 @@ extension Option {
     "show-managed-fields",
     "keep metadata.managedFields, as in kubectl"
   )
-  /// `--revision` of the verbs about objects.
-  static let objectRevision = Option.number("revision", "N", "the objects as of this revision")
-}
-
-/// The objects of a cluster at one moment.
-struct ClusterObjects {
-  /// Their keys.
-  let keys: ExportedKeys
-  /// The objects by kind, namespace and name.
-  let catalog: ObjectCatalog
-
-  /// Reads the keys of a member or backup; prints to stderr which rows could not be read.
-  ///
-  /// With a selection, the catalog may lack the objects of other kinds.
-  init(_ path: String, for selection: String? = nil, _ arguments: ParsedArguments, _ output: Output)
-    throws
-  {
-    var moment = LogMoment.end
-    if let revision = try arguments.integer(.objectRevision) {
-      if revision == 0 { throw UsageError("--revision must be at least 1") }
-      moment = .revision(Int64(revision))
-    }
-    var query = ExportQuery(path, .all, at: moment, walDirectory: arguments.text(.logDirectory))
-    if let selection, let filter = SelectionFilter(selection) { query.isWanted = filter.passes }
-    let keys = try query.run(on: userFiles, progress: output.progress)
-    for line in keys.damage { output.remark(line) }
-    self.keys = keys
-    catalog = ObjectCatalog(keys.keys.map(\.bytes)) { try keys.pair(of: keys.keys[$0]).value }
-  }
-
-  /// The exit status: errors were found if rows could not be read.
-  var status: ExitStatus { keys.damage.isEmpty ? .clean : .errorsFound }
+  /// `--encryption-config`, the file that an API server gets as `--encryption-provider-config`.
+  static let encryption = Option.text(
+    "encryption-config",
+    "FILE",
+    "the API server's EncryptionConfiguration, to decrypt objects"
+  )
 }

@@ -24,10 +24,16 @@ extension Command {
                             so a write that etcd refused, as under a NOSPACE alarm, can be
                             shown in place of the one that succeeded.
 
-      --show-managed-fields shows which client changed a field, and when.
+      An older backup as --source lets the log be replayed from there.
+
+      The status of an object is left out, and so are versions that change nothing else, unless
+      you give --show-status. --show-managed-fields shows which client changed a field.
       """,
     arguments: [object, .dataDirectory],
-    options: [.namespace, limit, context, .managedFields, .logDirectory, .redact, format],
+    options: [
+      .namespace, limit, context, status, .managedFields, .encryption, .source, .logDirectory,
+      .redact, format,
+    ],
     examples: [
       Example("kube history deploy/web cluster.db -n shop --limit 1", "the last change")
     ],
@@ -37,6 +43,7 @@ extension Command {
 
 private let object = Argument("OBJECT", "kind/name, such as configmap/settings")
 private let limit = Option.number("limit", "COUNT", "show the newest COUNT versions; 0 for all")
+private let status = Option.flag("show-status", "keep the status, and versions that change only it")
 private let context = Option.number(
   "unified",
   "COUNT",
@@ -56,14 +63,33 @@ private func history(_ arguments: ParsedArguments, _ output: Output) throws -> E
   guard parts.count == 2 else { throw UsageError("'\(word)' is not of the form kind/name") }
   let contextCount = try arguments.integer(context) ?? 3
   let shownCount = try arguments.integer(limit) ?? 0
-  let cluster = try ClusterObjects(arguments.one(.dataDirectory), for: word, arguments, output)
+  let objects = try ObjectReader(arguments, output)
+  let sources = try arguments.history(of: arguments.one(.dataDirectory), output)
+  let cluster = try ClusterObjects(sources, at: .end, for: word, objects, output)
   let key = try cluster.catalog.key(kind: parts[0], name: parts[1], in: arguments.text(.namespace))
-  let versions = try versions(of: key, arguments, output)
-  guard !versions.isEmpty else {
+  var all = try versions(of: key, sources, arguments, output)
+  guard !all.isEmpty else {
     let hint = arguments.has(.namespace) ? "" : "; if it was deleted, give --namespace"
     throw UnreadableInput("there is no version of '\(word)'" + hint)
   }
-  var reader = VersionReader(output.redaction, hasManagedFields: arguments.has(.managedFields))
+  for place in all.indices {
+    all[place].value = all[place].value.map { objects.plain($0, of: key) ?? $0 }
+  }
+  var reader = VersionReader(output.redaction, arguments)
+  var last: [String]?
+  let versions = all.filter { version in
+    let lines = reader.lines(of: version)
+    defer { last = lines }
+    return lines != last || arguments.has(status) || version.isCreation
+  }
+  defer {
+    let count = all.count - versions.count
+    if count > 0 {
+      output.line(
+        "# not shown: \(counted(count, "version")) with no other change than of the status"
+      )
+    }
+  }
   let first = shownCount > 0 ? max(versions.count - shownCount, 0) : 0
   var before = first > 0 ? reader.lines(of: versions[first - 1]) : []
   for place in first..<versions.count where !output.isClosed {
@@ -84,11 +110,12 @@ private func history(_ arguments: ParsedArguments, _ output: Output) throws -> E
 /// Collects the versions of a key from the rows, a replay and the requests, the oldest first.
 private func versions(
   of key: [UInt8],
+  _ sources: ClusterHistory,
   _ arguments: ParsedArguments,
   _ output: Output
 ) throws -> [ObjectVersion] {
   var found: [Revision: ObjectVersion] = [:]
-  for change in try loggedChanges(of: .key(key), through: .max, arguments, output) {
+  for change in try loggedChanges(of: .key(key), through: .max, sources, output) {
     found[change.at.revision] = ObjectVersion(
       change.at.isTombstone ? nil : change.pair.value,
       isCreation: change.pair.version == 1,
@@ -125,10 +152,11 @@ private struct VersionReader {
   private(set) var isDamaged = false
   private let redaction: Redaction
   private let hasManagedFields: Bool
+  private let hasStatus: Bool
 
-  init(_ redaction: Redaction, hasManagedFields: Bool) {
+  init(_ redaction: Redaction, _ arguments: ParsedArguments) {
     self.redaction = redaction
-    self.hasManagedFields = hasManagedFields
+    (hasManagedFields, hasStatus) = (arguments.has(.managedFields), arguments.has(status))
   }
 
   /// Returns no lines for a deletion, and one comment for a value that cannot be shown.
@@ -138,11 +166,16 @@ private struct VersionReader {
     do throws(ObjectError) {
       switch try StoredObject(decoding: value.rawSpan) {
       case .object(let object):
-        let shown = ShownObject(object, modRevision: nil, hasManagedFields: hasManagedFields)
+        let shown = ShownObject(
+          hasStatus ? object : object.setting("status", to: nil),
+          modRevision: nil,
+          hasManagedFields: hasManagedFields
+        )
         let text = YAMLWriter.document(redaction.object(shown.json)).dropLast()
         let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         return lines.map { String(decoding: $0, as: UTF8.self) }
-      case .encrypted(let provider): reason = "encrypted by \(printable(Array(provider.utf8)))"
+      case .encrypted(let provider):
+        (reason, isDamaged) = ("encrypted by \(printable(Array(provider.utf8)))", true)
       case .other: reason = "not a Kubernetes object"
       }
     } catch {

@@ -13,7 +13,9 @@ extension Command {
       digest in all members, and whoever guesses a name can confirm it by its digest.
       """,
     arguments: [.dataDirectory],
-    options: [.namespace, .objectRevision, .logDirectory, .redact, .writeOut],
+    options: [.namespace] + Option.moments + [
+      .source, .encryption, .logDirectory, .redact, .writeOut,
+    ],
     examples: [
       Example("kube list cluster.db -n shop", "what a namespace consists of"),
       Example("kube list cluster.db -n shop --redact", "the same for a bug report"),

@@ -14,7 +14,18 @@ struct ObjectTable {
     var age: String
     /// Provider that encrypted the object; nil if it is not encrypted.
     var provider: String?
+    /// The cells of ``wideColumns``; they are empty unless they were asked for.
+    var details: [String]
   }
+
+  /// What `-o wide` adds, with the template of each column; those without any value are left out.
+  private static let wideColumns = [
+    ("STATUS", "{.status.phase}"), ("REPLICAS", "{.spec.replicas}"),
+    ("TYPE", "{.spec.type}{.type}"),
+    ("IP", "{.status.podIP}{.spec.clusterIP}"), ("NODE", "{.spec.nodeName}"),
+    ("VOLUME", "{.spec.volumeName}"),
+    ("IMAGES", "{.spec.containers[*].image}{.spec.template.spec.containers[*].image}"),
+  ].map { (name: $0.0, template: JSONPath($0.1)) }
 
   private let rows: [Row]
   private let moment: String?
@@ -24,14 +35,18 @@ struct ObjectTable {
   init(
     _ entries: [ObjectCatalog.Entry],
     of cluster: ClusterObjects,
-    _ redaction: Redaction
+    _ redaction: Redaction,
+    isWide: Bool = false
   ) throws {
     func shown(_ text: String) -> String {
-      printable(redaction.value(Array(text.utf8)), limit: .max)
+      text.isEmpty ? "" : printable(redaction.value(Array(text.utf8)), limit: .max)
     }
     let age = try ObjectAge(in: cluster.catalog) { cluster.keys.keys[$0].modified.main }
     rows = try entries.map { entry in
-      let value = try cluster.catalog.value(of: entry)
+      let stored = try cluster.catalog.value(of: entry)
+      let value =
+        cluster.reader.plain(stored, of: cluster.keys.keys[entry.position].bytes) ?? stored
+      let object = isWide ? try cluster.object(entry) : nil
       let created = StoredObject.creationTimestamp(in: value.rawSpan)
       let kind = cluster.catalog.kind(of: entry)
       return Row(
@@ -41,7 +56,10 @@ struct ObjectTable {
         name: shown(entry.key.name),
         created: created,
         age: age.text(since: created),
-        provider: StoredObject.provider(of: value.rawSpan)
+        provider: StoredObject.provider(of: stored.rawSpan),
+        details: Self.wideColumns.map { column in
+          shown(object.flatMap { column.template?.text(of: $0) } ?? "")
+        }
       )
     }
     moment = age.moment
@@ -58,6 +76,10 @@ struct ObjectTable {
   func write(to output: Output, hasKinds: Bool, hasRule: Bool) {
     var columns: [TextTable.Column] = [.left("NAMESPACE"), .left("NAME"), .left("AGE")]
     if hasKinds { columns.insert(.left("KIND"), at: 1) }
+    let wide = Self.wideColumns.indices.filter { place in
+      rows.contains { !$0.details[place].isEmpty }
+    }
+    columns += wide.map { .left(Self.wideColumns[$0].name) }
     let isEncrypted = rows.contains { $0.provider != nil }
     if isEncrypted { columns.append(.left("NOTE")) }
     var table = TextTable(columns)
@@ -65,7 +87,7 @@ struct ObjectTable {
       let note = row.provider.map { "encrypted by \($0)" } ?? ""
       table.append(
         [row.namespace] + (hasKinds ? [row.kind] : []) + [row.name, row.age]
-          + (isEncrypted ? [note] : [])
+          + wide.map { row.details[$0] } + (isEncrypted ? [note] : [])
       )
     }
     for (position, line) in table.lines.enumerated() where hasRule || position != 1 {

@@ -18,12 +18,13 @@ extension Command {
       entry that wrote it. It is found by matching rows with log entries, backwards from the
       consistent index; where that is not possible, a remark says why. Revisions that were
       compacted come from the log, as far as it reaches back; `assay export --revision` reads
-      them. Log entries that the database has not applied yet come last.
+      them. If the beginning of the log is purged, that takes an older backup as --source.
+      Log entries that the database has not applied yet come last.
 
       Times and users cannot be shown: for most requests the log has neither.
       """,
     arguments: [.dataDirectory, .userKey],
-    options: [.keyPrefix, limit, .logDirectory, .writeOut, .redact],
+    options: [.keyPrefix, limit, .source, .logDirectory, .writeOut, .redact],
     examples: [
       Example("mvcc history demo.etcd /registry/pods/ns1/obj-22", "what happened to a pod"),
       Example("mvcc history demo.etcd --prefix / --limit 50 -w table", "the last 50 changes"),
@@ -71,7 +72,8 @@ private func compactedChanges(
 ) throws -> [LoggedChange] {
   guard history.compactRevision > 0 else { return [] }
   let known = Set(history.revisions.map(\.at))
-  return try loggedChanges(of: query.interval, through: history.compactRevision, arguments, output)
+  let sources = try arguments.history(of: arguments.one(.dataDirectory), output)
+  return try loggedChanges(of: query.interval, through: history.compactRevision, sources, output)
     .filter { !known.contains($0.at) }
 }
 
@@ -79,22 +81,11 @@ private func compactedChanges(
 func loggedChanges(
   of interval: KeyInterval,
   through revision: Int64,
-  _ arguments: ParsedArguments,
+  _ history: ClusterHistory,
   _ output: Output
 ) throws -> [LoggedChange] {
-  let disk = userFiles
   do {
-    return try ReplayedState.changes(
-      of: interval,
-      through: revision,
-      in: DataDirLayout(
-        arguments.one(.dataDirectory),
-        walDirectory: arguments.text(.logDirectory),
-        on: disk
-      ),
-      disk,
-      progress: output.progress
-    )
+    return try ReplayedState.changes(of: interval, through: revision, in: history)
   } catch let error as ReplayError {
     output.remark("the log cannot be replayed, so revisions may be missing: \(error.message)")
     return []

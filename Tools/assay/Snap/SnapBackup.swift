@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
@@ -21,9 +22,13 @@ extension Command {
       example because the log is damaged; --accept-loss writes what there is. Other members of
       the cluster can have later writes: compare them with `assay verify PATH PATH...`, and
       back up the one that is ahead.
+
+      With --revision, --index or --before-delete, FILE has an earlier state. With --source, an
+      older backup stands in for what is compacted or damaged. FILE then has the keys of that
+      moment, without their history.
       """,
     arguments: [.dataDirectory, backupFile],
-    options: [.logDirectory, acceptLoss],
+    options: [.logDirectory, acceptLoss] + Option.moments + [.source],
     examples: [Example("snap backup demo.etcd new.db", "a backup without a running etcd")],
     run: backUp
   )
@@ -34,6 +39,21 @@ private let acceptLoss = Option.flag("accept-loss", "write the backup even if wr
 
 private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let disk = userFiles
+  let target = arguments.one(backupFile)
+  if arguments.namesHistory {
+    let isAccepted = arguments.has(acceptLoss)
+    let (path, log) = (arguments.one(.dataDirectory), arguments.text(.logDirectory))
+    guard let keys = try output.state(of: path, walDirectory: log, arguments, isAccepted)
+    else { return .errorsFound }
+    guard !target.isEmpty else {
+      output.line("nothing was written: give the FILE to write")
+      return .clean
+    }
+    try ExportedDatabase(on: disk, runner: ThreadRunner(), progress: output.progress)
+      .write(keys, to: target)
+    output.line("wrote \(target) at revision \(keys.revision), synced and verified")
+    return .clean
+  }
   do {
     let source = try CheckedDatabase(
       arguments.one(.dataDirectory),
@@ -54,7 +74,6 @@ private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> Ex
     guard output.accepts(backup.log, of: source, acceptsLoss: arguments.has(acceptLoss)) else {
       return .errorsFound
     }
-    let target = arguments.one(backupFile)
     guard !target.isEmpty else {
       output.line("the database is sound; nothing was written: give the FILE to write")
       return .clean
@@ -66,7 +85,37 @@ private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> Ex
   }
 }
 
+extension ParsedArguments {
+  /// Whether the command line names a moment or a further source.
+  var namesHistory: Bool { (Option.moments + [.source]).contains(where: has) }
+}
+
 extension Output {
+  /// Reads the state that the command line names; nil if it lacks writes, and that is not accepted.
+  func state(
+    of path: String,
+    walDirectory: String?,
+    _ arguments: ParsedArguments,
+    _ acceptsLoss: Bool
+  ) throws -> ExportedKeys? {
+    let (keys, unused) = try Assay(userFiles, progress: progress).state(
+      at: try arguments.moment(),
+      of: path,
+      using: arguments.texts(.source),
+      walDirectory: walDirectory
+    )
+    remark(unused: unused)
+    let source = keys.databasePath.map(shown) ?? "the log"
+    line(
+      "\(countedGrouped(keys.keys.count, "key")) as of revision \(keys.revision), from \(source)"
+    )
+    if keys.index == nil { line("users, roles and leases are as that database has them now") }
+    for text in keys.damage { line(text) }
+    if keys.damage.isEmpty || acceptsLoss { return keys }
+    line("nothing was written; --accept-loss writes what there is")
+    return nil
+  }
+
   /// Says what a backup or restore would lack; returns whether it may be written.
   func accepts(_ log: UnappliedLog, of source: CheckedDatabase, acceptsLoss: Bool) -> Bool {
     for finding in source.report.findings where finding.isOne(of: CheckedDatabase.refutedRows) {

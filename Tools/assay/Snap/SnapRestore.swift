@@ -4,7 +4,10 @@ internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
+internal import Environment
+internal import EtcdMessages
 internal import Findings
+internal import KubernetesObjects
 internal import SchemaFormat
 internal import SystemIO
 internal import Unpacking
@@ -23,6 +26,11 @@ extension Command {
       them. With --data-dir, it writes one member, with the options and ids of `etcdutl
       snapshot restore`. Repeat that for each member, with the same PATH and cluster.
 
+      With --in-place, the new files take the place of those in --data-dir and --wal-dir, which
+      stay beside them. Owner and symbolic links are kept, and DIR can be a mount point.
+
+      --revision, --index, --before-delete and --source are those of `assay snap backup`.
+
       Clients with a cache, such as Kubernetes, can miss changes if the revision goes back.
       For them give --bump-revision a number that is higher than that of the writes since the
       backup, and --mark-compacted.
@@ -30,9 +38,8 @@ extension Command {
     arguments: [.databasePath],
     options: [
       wholeCluster, outputDirectory, dataDirectory, memberName, initialCluster, token, peerURLs,
-      walDirectory,
-      skipHashCheck, acceptLoss, bumpRevision, markCompacted,
-    ],
+      walDirectory, inPlace, skipHashCheck, acceptLoss, bumpRevision, markCompacted,
+    ] + Option.moments + [.source],
     examples: [
       Example(
         "snap restore backup.db --output new --cluster a=http://10.0.0.1:2380,b=http://10.0.0.2:2380",
@@ -76,6 +83,10 @@ private let peerURLs = Option.text(
   "peer URLs of the member (default: those in --initial-cluster)"
 )
 private let walDirectory = Option.text("wal-dir", "DIR", "write the log here; must not exist")
+private let inPlace = Option.flag(
+  "in-place",
+  "replace the files of the stopped member in --data-dir"
+)
 private let skipHashCheck = Option.flag(
   "skip-hash-check",
   "accept a backup whose checksum does not match"
@@ -111,6 +122,9 @@ private struct RestorePlan {
     }
     revisionBump = try arguments.integer(bumpRevision).map(Int64.init)
     if revisionBump == 0 { throw UsageError("--bump-revision must be at least 1") }
+    if arguments.has(inPlace), !arguments.has(dataDirectory) {
+      throw UsageError("--in-place needs --data-dir")
+    }
     guard let all = arguments.text(wholeCluster) else {
       let own = arguments.text(memberName) ?? "default"
       let list = arguments.text(initialCluster) ?? "\(own)=http://localhost:2380"
@@ -119,7 +133,7 @@ private struct RestorePlan {
       target = arguments.text(dataDirectory)
       return
     }
-    let single = [dataDirectory, memberName, initialCluster, peerURLs, walDirectory]
+    let single = [dataDirectory, memberName, initialCluster, peerURLs, walDirectory, inPlace]
     if let other = single.first(where: arguments.has) {
       throw UsageError("--cluster and --\(other.name) cannot be used together")
     }
@@ -165,10 +179,46 @@ private struct RestorePlan {
 
 private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let plan = try RestorePlan(arguments)
+  let path = arguments.one(.databasePath)
+  guard arguments.namesHistory else { return try restore(path, plan, arguments, output) }
+  let log = try oldLog(of: path, plan, arguments)
+  guard
+    let keys = try output.state(of: path, walDirectory: log, arguments, arguments.has(acceptLoss))
+  else { return .errorsFound }
+  guard let target = plan.target else {
+    output.line("nothing was written; give --data-dir for one member, or --cluster and --output")
+    return .clean
+  }
+  // This folder is never completed, so it goes at the end.
+  let beside = arguments.has(inPlace) ? target + "/member" : target.trimmingSlashes
+  let folder = try StagedOutput(directory: beside + ".keys", on: userFiles)
+  defer { extendLifetime(folder) }
+  try ExportedDatabase(on: userFiles, runner: ThreadRunner(), progress: output.progress)
+    .write(keys, to: folder.path + "/backup")
+  return try restore(folder.path + "/backup", plan, arguments, output)
+}
+
+/// Returns `--wal-dir` if it has the log of the source, because that is replaced in place.
+private func oldLog(of path: String, _ plan: RestorePlan, _ arguments: ParsedArguments) throws
+  -> String?
+{
+  guard arguments.has(inPlace), let target = plan.target,
+    try userFiles.realPath(path) == userFiles.realPath(target)
+  else { return nil }
+  return arguments.text(walDirectory)
+}
+
+private func restore(
+  _ path: String,
+  _ plan: RestorePlan,
+  _ arguments: ParsedArguments,
+  _ output: Output
+) throws -> ExitStatus {
   let disk = userFiles
   do {
     let source = try CheckedDatabase(
-      arguments.one(.databasePath),
+      path,
+      walDirectory: try oldLog(of: path, plan, arguments),
       on: disk,
       runner: ThreadRunner(),
       ignoresChecksum: arguments.has(skipHashCheck),
@@ -190,12 +240,23 @@ private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> E
     {
       return .errorsFound
     }
+    let advice = try advice(on: source, arguments)
     guard let target = plan.target else {
       output.line("the database is sound, at revision \(restore.revision)")
+      for line in advice { output.line(line) }
       output.line("nothing was written; give --data-dir for one member, or --cluster and --output")
       return .clean
     }
-    if let member = plan.member {
+    for line in advice { output.remark(line) }
+    if let member = plan.member, arguments.has(inPlace) {
+      let old = try DataDirLayout(target, walDirectory: arguments.text(walDirectory), on: disk)
+      let (summary, replaced) = try restore.write(member, replacing: old)
+      output.describeEntries(summary)
+      output.line(
+        "restored \(target) in place at revision \(summary.revision); start etcd as before"
+      )
+      for line in replaced.lines { output.line(line) }
+    } else if let member = plan.member {
       let summary = try restore.write(
         member,
         to: target,
@@ -212,6 +273,34 @@ private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> E
   } catch let refusal as DatabaseRefusal {
     return try output.describe(refusal)
   }
+}
+
+/// Returns which options the database asks for, where they are missing.
+private func advice(on source: CheckedDatabase, _ arguments: ParsedArguments)
+  throws -> [String]
+{
+  var lines: [String] = []
+  let known = source.report.facts.members.filter { !$0.name.isEmpty && !$0.isLearner }
+  let list = known.flatMap { member in (member.peerURLs ?? []).map { "\(member.name)=\($0)" } }
+  if ![wholeCluster, memberName, initialCluster].contains(where: arguments.has),
+    let first = known.first, list != ["default=http://localhost:2380"]
+  {
+    let own = source.report.facts.memberName ?? first.name
+    let options: ShellCommand = ["--name", own, "--initial-cluster", list.joined(separator: ",")]
+    lines.append("to keep the names and peer URLs that the database knows, give: \(options.text)")
+  }
+  guard !arguments.has(bumpRevision) else { return lines }
+  var isKubernetes = false
+  var rows = try openRows(of: source.path)
+  try rows.forEach(progress: SilentProgress()) { row, value in
+    isKubernetes = ObjectKey.title(of: value.array(row.view.key)) != nil
+    return !isKubernetes
+  }
+  guard isKubernetes else { return lines }
+  return lines + [
+    "these are keys of Kubernetes: without --bump-revision \(MemberCommands.revisionBump) "
+      + "--mark-compacted, an API server that still runs keeps stale lists"
+  ]
 }
 
 extension Output {

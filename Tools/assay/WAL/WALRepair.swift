@@ -66,8 +66,7 @@ private func repairLog(_ arguments: ParsedArguments, _ output: Output) throws ->
     of: isLog ? given.parentDirectory : given,
     using: [],
     walDirectory: arguments.text(.logDirectory),
-    peerURLs: [],
-    scope: .log
+    goal: RepairGoal { $0.scope = .log }
   )
   let command: ShellCommand = ["assay", "wal", "repair", given]
   var run = RepairRun(

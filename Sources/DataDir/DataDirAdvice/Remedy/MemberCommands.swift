@@ -1,5 +1,6 @@
 package import ByteCoding
-internal import DataDirReading
+package import DataDirReading
+package import Findings
 package import SchemaFormat
 
 /// Commands that create the directory of a member or start it, from the records of its cluster.
@@ -23,12 +24,22 @@ package struct MemberCommands: Sendable {
     self.directory = directory
   }
 
+  /// By how much a recovery raises the revision: more than any cluster writes between two backups.
+  ///
+  /// > Source: etcd's operations guide, "Disaster recovery", "Restoring with revision bump".
+  package static let revisionBump: Int64 = 1_000_000_000
+
   /// Starts the member with an empty directory in a cluster that exists.
-  package var startAsNewMember: ShellCommand {
-    start(
-      options: ["--initial-cluster-state", "existing", "--initial-cluster", initialCluster],
-      clientURLs: member.clientURLs
-    )
+  ///
+  /// - Parameters:
+  ///   - purpose: What the start is for.
+  ///   - isSetAside: Whether its old files were set aside, so that the start must be allowed first.
+  /// - Returns: The steps.
+  package func join(_ purpose: Purpose, isSetAside: Bool) -> [RecoveryStep] {
+    let options = ["--initial-cluster-state", "existing", "--initial-cluster", initialCluster]
+    var step = RecoveryStep(start(options: options, clientURLs: member.clientURLs), purpose)
+    step.flags = ["initial-cluster-state": "existing", "initial-cluster": initialCluster]
+    return (isSetAside ? [.allowStart(in: directory, .allowJoining)] : []) + [step.on(directory)]
   }
 
   /// Starts the member with a restored directory, which knows the cluster.
@@ -62,19 +73,22 @@ package struct MemberCommands: Sendable {
     return peerURL[...colon] + String(port - 1)
   }
 
-  /// Creates the directory from a database.
+  /// Writes the member from a database, as one of a new cluster.
   ///
   /// - Parameters:
   ///   - database: Path of the database.
-  ///   - tool: The program that restores backups.
+  ///   - old: The data directory whose files it replaces; nil if there is none.
   ///   - token: Token of the new cluster; nil for etcd's own.
   /// - Returns: The command.
-  package func restore(_ database: String, with tool: String, token: String? = nil) -> ShellCommand
-  {
-    ShellCommand.restore(database, to: directory, with: tool)
+  package func restore(
+    _ database: String,
+    replacing old: DataDirLayout?,
+    token: String? = nil
+  ) -> ShellCommand {
+    ShellCommand.restore(database, to: directory)
+      .adding(old.map { ["--in-place"] + $0.logOption } ?? [])
       .adding(["--name", member.name, "--initial-cluster", initialCluster])
       .adding(token.map { ["--initial-cluster-token", $0] } ?? [])
-      .adding(["--initial-advertise-peer-urls", (member.peerURLs ?? []).joined(separator: ",")])
   }
 
   /// `m1=http://…:2380,m2=…`: each peer URL with its member's name.
@@ -99,8 +113,32 @@ package struct MemberCommands: Sendable {
 }
 
 extension ShellCommand {
-  /// Makes the directory of a new cluster from a database, with one of etcd's tools.
-  static func restore(_ database: String, to directory: String, with tool: String) -> ShellCommand {
-    [tool, "snapshot", "restore", database, "--skip-hash-check", "--data-dir", directory]
+  /// Makes the directory of a new cluster from a database.
+  ///
+  /// The revision goes forward, or clients with a cache would miss that the keys have gone back.
+  package static func restore(_ database: String, to directory: String) -> ShellCommand {
+    [
+      "assay", "snap", "restore", database, "--data-dir", directory, "--bump-revision",
+      "\(MemberCommands.revisionBump)", "--mark-compacted",
+    ]
   }
+}
+
+extension RecoveryStep {
+  /// Sets the files of a member aside; etcd then does not start until that is allowed.
+  package static func setAside(_ layout: DataDirLayout, _ purpose: Purpose) -> RecoveryStep {
+    let root = layout.rootPath ?? layout.path
+    let command = ShellCommand(["assay", "member", "set-aside", root]).adding(layout.logOption)
+    return RecoveryStep(command, purpose).on(root)
+  }
+
+  /// Removes what keeps etcd from starting after its files were set aside.
+  static func allowStart(in root: String, _ purpose: Purpose) -> RecoveryStep {
+    RecoveryStep(["rmdir", root + "/member/snap/db"], purpose).on(root)
+  }
+}
+
+extension DataDirLayout {
+  /// `--wal-dir` with its value if the log is not in the data directory; otherwise empty.
+  package var logOption: [String] { outerLogPath.map { ["--wal-dir", $0] } ?? [] }
 }

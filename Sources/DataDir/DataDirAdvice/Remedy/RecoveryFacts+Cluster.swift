@@ -1,27 +1,33 @@
-internal import ByteCoding
+package import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
-internal import Findings
+package import Findings
 internal import SchemaFormat
 
 /// Recoveries that need running members.
 extension RecoveryFacts {
   /// Removes the member from its cluster and adds it again with an empty directory.
-  var replaceMember: [RecoveryStep]? {
+  package var replaceMember: [RecoveryStep]? {
     guard isReplaceable, let owner else { return nil }
-    guard let addition = addWithEmptyDirectory(owner, aside: "member.damaged") else { return nil }
+    guard let addition = addWithEmptyDirectory(owner) else { return nil }
     let removal = controlOfOthers.adding(["member", "remove", owner.idText])
-    return [RecoveryStep(removal, .removeThisMember, hints: hintsForOthers)] + addition
+    let hints = hintsForOthers + [goOnAlone].compactMap { $0.map(RecoveryStep.Hint.ifAlone) }
+    return [RecoveryStep(removal, .removeThisMember, hints: hints)] + addition
+  }
+
+  /// Plans to make the member the only one of its cluster; nil without a data directory.
+  package var goOnAlone: ShellCommand? {
+    root.map { ShellCommand(["assay", "repair", $0, "--alone"]).adding(parts.layout.logOption) }
   }
 
   /// Adds a member again that the cluster removed; its id cannot be used again.
   var addAgain: [RecoveryStep]? {
     guard let owner = parts.removedOwner, !members.isEmpty else { return nil }
-    return addWithEmptyDirectory(owner, aside: "member.removed")
+    return addWithEmptyDirectory(owner)
   }
 
   /// Adds a member to the cluster and starts it with an empty directory.
-  private func addWithEmptyDirectory(_ owner: MemberRecord, aside: String) -> [RecoveryStep]? {
+  private func addWithEmptyDirectory(_ owner: MemberRecord) -> [RecoveryStep]? {
     guard let root else { return nil }
     let own = completed(owner)
     let others = members.filter { $0.id != own.id }
@@ -31,23 +37,20 @@ extension RecoveryFacts {
       directory: root
     )
     let isRemoved = others.count == members.count
-    let restore: ShellCommand = [
-      "assay", "snap", "restore", root, "--data-dir", root + ".restored",
-    ]
     let urls = (own.peerURLs ?? []).joined(separator: ",")
+    var aside = RecoveryStep.setAside(
+      parts.layout,
+      isRemoved ? .setRemovedAside : .setAside(member: nil)
+    )
+    if isRemoved { aside.hints = [goOnAlone].compactMap { $0.map(RecoveryStep.Hint.ifAlone) } }
     return [
-      RecoveryStep(
-        ["mv", root + "/member", root + "/" + aside],
-        isRemoved ? .moveRemovedAside : .moveDamagedAside,
-        hints: isRemoved && isDatabaseSound ? [.ifAlone(restore)] : []
-      ),
+      aside,
       RecoveryStep(
         controlOfOthers.adding(["member", "add", own.name, "--peer-urls=" + urls]),
         .addThisMember,
         hints: (isRemoved ? hintsForOthers : []) + [.repeatUntilHealthy]
       ),
-      RecoveryStep(commands.startAsNewMember, .startThisMember),
-    ]
+    ] + commands.join(.startThisMember, isSetAside: true)
   }
 
   /// `etcdctl` for the other members.
@@ -71,8 +74,8 @@ extension RecoveryFacts {
   /// Removes the voters that never started, if no other voter can have a write that this one lacks.
   var dropAbsentVoters: [RecoveryStep]? {
     let started = members.filter { !$0.isLearner && !parts.absentVoters.contains($0) }
-    guard let root, isLogSound, let owner, started == [owner] else { return nil }
-    return [RecoveryStep(["etcd", "--data-dir", root, "--force-new-cluster"], .dropAbsentVoters)]
+    guard let goOnAlone, isLogSound, let owner, started == [owner] else { return nil }
+    return [RecoveryStep(goOnAlone.adding(["--in-place"]), .dropAbsentVoters)]
   }
 
   /// Makes a new cluster from the database of a copy, because a start with its log would drop
@@ -81,7 +84,7 @@ extension RecoveryFacts {
     guard parts.isCopy, isDatabaseSound, let root, let backend = parts.backend,
       let database = parts.layout.database?.path
     else { return nil }
-    let command = ShellCommand.restore(database, to: root + ".restored", with: restoreTool)
+    let command = ShellCommand.restore(database, to: root + ".restored")
     return [RecoveryStep(command, .restoreCopy(revision: backend.revision))]
   }
 

@@ -1,5 +1,5 @@
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
 package import Findings
@@ -23,46 +23,25 @@ extension RecoveryFacts {
     return repair(.rebuildDatabase, loss: loss)
   }
 
-  /// Moves aside the directory of a member that stopped before it had written any data.
+  /// Empties the directory of a member that stopped before it had written any data.
   var startAnew: [RecoveryStep]? {
-    guard let root, isUnused else { return nil }
-    return [RecoveryStep(["mv", root + "/member", root + "/member.empty"], .moveEmptyAside)]
+    guard let root, parts.isUnstarted else { return nil }
+    return [.setAside(parts.layout, .setEmptyAside), .allowStart(in: root, .allowFirstStart)]
   }
 
-  /// Whether log and database are undamaged and never had any data.
-  private var isUnused: Bool {
-    guard let wal = parts.wal, wal.isWhole, wal.end == .clean, wal.segments.count == 1,
-      wal.segments[0].sequence == 0, wal.segments[0].damageCount == 0, wal.lastIndex == nil,
-      wal.hardState?.commit ?? 0 == 0, wal.hardState?.vote ?? 0 == 0,
-      parts.snap?.files.contains(where: { $0.name.contains(".snap") }) != true
-    else { return false }
-    return switch parts.database {
-    case .absent, .empty: true
-    case .unreadable: false
-    case .read(let backend): backend.isWhole && backend.isUnused
-    }
-  }
-
-  /// Makes a new cluster with only this member from its database, and moves it to the old path.
+  /// Makes a new cluster with only this member from its database, in the place of the old files.
   var restoreFromDatabase: [RecoveryStep]? {
     guard isDatabaseSound, members.count <= 2, let root, let owner, let backend = parts.backend,
       let database = parts.layout.database?.path
     else { return nil }
-    let fresh = root + ".restored"
     let own = completed(owner)
-    let commands = MemberCommands(member: own, cluster: [own], directory: fresh)
     var restore = RecoveryStep(
-      commands.restore(database, with: restoreTool),
+      MemberCommands(member: own, cluster: [own], directory: root)
+        .restore(database, replacing: parts.layout),
       .restoreDatabase(revision: backend.revision)
     )
     restore.losses = lossesOfRestore(backend)
-    let (member, old) = (root + "/member", root + "/member.damaged")
-    return [
-      restore,
-      RecoveryStep(["mv", member, old], .moveDamagedAside),
-      RecoveryStep(["mv", fresh + "/member", member], .placeDirectory),
-      RecoveryStep(["chown", "-R", "--reference=" + old, member], .ownDirectory),
-    ]
+    return [restore]
   }
 
   /// What a restore loses: entries that the database had not applied, as far as the log shows.
@@ -76,5 +55,24 @@ extension RecoveryFacts {
     }
     if members.count > 1 { losses.append(.writesOfOtherMember) }
     return losses
+  }
+}
+
+extension DirectoryParts {
+  /// Whether the first start ended before the member had any data.
+  ///
+  /// Its log then has at most the entries that add the founders, in term 1 and without a vote, and
+  /// may end in a torn write. The first election leads to term 2, and commits a database soon after.
+  package var isUnstarted: Bool {
+    guard let wal, wal.isWhole, !wal.end.isCorrupt, wal.segments.count == 1,
+      wal.segments[0].sequence == 0, wal.hardState?.term ?? 0 <= 1, wal.hardState?.vote ?? 0 == 0,
+      wal.hardState?.commit ?? 0 == 0, wal.lastIndex.flatMap(wal.term(at:)) ?? 1 == 1,
+      snap?.files.contains(where: { $0.name.contains(".snap") }) != true
+    else { return false }
+    return switch database {
+    case .absent, .empty: true
+    case .unreadable: false
+    case .read(let backend): backend.isWhole && backend.isUnused
+    }
   }
 }

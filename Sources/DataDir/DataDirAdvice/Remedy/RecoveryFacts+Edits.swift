@@ -24,7 +24,7 @@ extension RecoveryFacts {
   /// Defragments the database, which removes its unreachable pages.
   var defragment: [RecoveryStep]? {
     guard isDatabaseSound, let root else { return nil }
-    return [RecoveryStep([restoreTool, "defrag", "--data-dir", root], .defragmentFile)]
+    return [RecoveryStep([offlineTool, "defrag", "--data-dir", root], .defragmentFile)]
   }
 
   /// Adds `.broken` to the name of a snapshot file, as etcd does, if a server can start without it.
@@ -116,7 +116,7 @@ extension RecoveryFacts {
 
   private func restore(backup: String, _ backend: BackendFacts, loses loss: Loss?) -> RecoveryStep {
     RecoveryStep(
-      .restore(backup, to: "restored.etcd", with: restoreTool),
+      ShellCommand.restore(backup, to: "restored.etcd").adding(["--skip-hash-check"]),
       .restoreBackup(revision: backend.revision),
       loses: loss
     )

@@ -42,10 +42,8 @@ extension RecoveryFacts {
     -> [RecoveryStep]?
   {
     guard let root else { return nil }
-    let log = parts.layout.wal.flatMap { $0.path == parts.layout.defaultLogPath ? nil : $0.path }
-    let command = ShellCommand(["assay", "repair", root])
-      .adding(log.map { ["--wal-dir", $0, "--output", root + ".repaired"] } ?? ["--in-place"])
-      .adding(acceptsLoss ? ["--accept-loss"] : [])
-    return [RecoveryStep(command, .repair(purpose, isInPlace: log == nil), loses: loss)]
+    let command = ShellCommand(["assay", "repair", root]).adding(parts.layout.logOption)
+      .adding(["--in-place"] + (acceptsLoss ? ["--accept-loss"] : []))
+    return [RecoveryStep(command, .repair(purpose, isInPlace: true), loses: loss)]
   }
 }

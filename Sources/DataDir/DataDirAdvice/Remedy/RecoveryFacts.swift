@@ -59,8 +59,8 @@ package struct RecoveryFacts {
     return text.flatMap { SemanticVersion(parsing: $0.rawSpan)?.minor }
   }
 
-  /// Program that restores backups: `etcdutl` since 3.5, `etcdctl` before.
-  package var restoreTool: String { (minorVersion ?? 5) >= 5 ? "etcdutl" : "etcdctl" }
+  /// etcd's program that works on files: `etcdutl` since 3.5, `etcdctl` before.
+  var offlineTool: String { (minorVersion ?? 5) >= 5 ? "etcdutl" : "etcdctl" }
 
   /// Whether the log has all data of the member from the first entry on, so that etcd can rebuild
   /// the database from it.

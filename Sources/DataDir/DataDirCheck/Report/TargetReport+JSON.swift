@@ -13,6 +13,7 @@ extension TargetReport {
     writer.field("path", path)
     writer.field("kind", kind.rawValue)
     writer.field("verdict", verdict.rawValue)
+    writer.field("summary", impact?.text)
     writer.key("facts")
     facts.write(to: &writer)
     writer.key("findings")
@@ -26,6 +27,12 @@ extension TargetReport {
       writer.key("start")
       writer.beginArray()
       for forecast in start { forecast.write(to: &writer) }
+      writer.endArray()
+    }
+    if !wayOut.isEmpty {
+      writer.key("ifQuorumIsLost")
+      writer.beginArray()
+      for step in wayOut { step.write(to: &writer) }
       writer.endArray()
     }
     writer.key("covered")

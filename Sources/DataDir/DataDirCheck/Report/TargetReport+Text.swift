@@ -9,7 +9,8 @@ internal import SchemaFormat
 extension TargetReport {
   /// The lines of the report, without line ends.
   package func lines(_ form: ReportForm) -> [String] {
-    var lines = identityLines(form)
+    let worst = findings.map(\.severity).max()
+    var lines = (impact.map { [form.paint($0.text, worst), ""] } ?? []) + identityLines(form)
     for layer in Layer.allCases {
       let texts = summaries.filter { $0.layer == layer }.map(\.text)
       if texts.isEmpty { continue }
@@ -24,6 +25,13 @@ extension TargetReport {
     }
     if !groups.isEmpty { lines.append("") }
     for text in unproven { lines += form.wrap(text, after: "unproven  ") }
+    if !wayOut.isEmpty {
+      lines += form.wrap(
+        "it needs other members; only if they are lost for good:",
+        after: label("quorum")
+      )
+      lines += wayOut.flatMap { $0.lines(form) }
+    }
     let read = "\(grouped(covered.readByteCount)) of \(grouped(covered.byteCount)) bytes"
     lines.append("\(label("read"))\(read); nothing was written")
     lines.append(lastLine(form))
@@ -87,8 +95,13 @@ extension TargetReport {
     let groups = groups
     let worst = groups.first?.first.severity
     let verdict = form.paint(groups.verdictText, worst)
-    if let next = groups.lazy.compactMap(\.steps.first).first {
-      return "\(verdict); next: \(next.command.text)"
+    if let steps = groups.lazy.map(\.steps).first(where: { !$0.isEmpty }) {
+      if steps == form.laterSteps { return verdict }
+      // A step that only waits comes with the request to stop etcd, which is no command.
+      guard case .waitUntilStopped(_, isStopped: false) = steps[0].purpose else {
+        return "\(verdict); next: \(steps[0].command.text)"
+      }
+      return "\(verdict); stop etcd; next: \((steps.firstAction ?? steps[0]).command.text)"
     }
     guard let cause = groups.first?.first, cause.severity == .error else { return verdict }
     return "\(verdict); next: assay explain \(cause.problem.id)"

@@ -104,6 +104,11 @@ package struct TargetReport: Sendable {
   /// How each release of etcd would start here; empty if this was not predicted.
   package var start: [StartForecast] = []
 
+  /// What the worst finding means; nil if nothing needs to be done.
+  package var impact: Impact?
+  /// What helps a sound member whose quorum is lost; empty for any other.
+  package var wayOut: [RecoveryStep] = []
+
   /// Creates an empty report.
   package init(path: String, kind: TargetKind) {
     self.path = path

@@ -29,7 +29,10 @@ extension Comparison {
     let version = members.lazy.compactMap(\.facts.etcdVersion).first
     for place in places {
       let member = members[place]
-      repairs[place] = member.repairByItself(version) ?? copyDatabase(to: place, version)
+      var repair = member.repairByItself(version) ?? copyDatabase(to: place, version)
+      let steps = repair?.steps.map { $0.on(member.site.root) } ?? []
+      repair?.steps = steps
+      repairs[place] = repair
     }
     for place in repairs.keys { faults[place] = nil }
   }
@@ -81,25 +84,16 @@ extension ComparedMember {
   /// continue with it.
   fileprivate func steps(copying donor: ComparedMember, _ version: String?) -> [RecoveryStep]? {
     let errors = findings.filter { $0.severity == .error }
-    guard site.isLogSound, let root = site.root, let snap = parts.layout.snap?.path,
+    guard site.isLogSound, let root = site.root,
       errors.allSatisfy({ $0.procedures.contains(.rebuildDatabase) })
     else { return nil }
     var joined = parts
     joined.database = donor.parts.database
     guard !joined.isCopy, canStart(joined, version) else { return nil }
-    let database = snap + "/db"
-    var steps: [RecoveryStep] = []
-    if case .absent = parts.database {
-    } else {
-      steps.append(RecoveryStep(["mv", database, root + "/db.damaged"], .moveDatabaseAside))
-    }
-    steps.append(
-      RecoveryStep(
-        ["cp", "-p", donor.databasePath, database],
-        .copyDatabase(from: donor.path, index: donor.appliedIndex)
-      )
-    )
-    return steps
+    let command = ShellCommand(["assay", "repair", root, donor.path])
+      .adding(parts.layout.logOption + ["--in-place"])
+    let action = "takes what the database lacks from \(shown(donor.path))"
+    return [RecoveryStep(command, .repair(.planned(action), isInPlace: true))]
   }
 
   /// Whether a server of the release that wrote the directory serves everything with other parts.

@@ -23,14 +23,13 @@ struct ReplacementCommands: Sendable {
     let urls = (member.peerURLs ?? []).joined(separator: ",")
     let learner = member.isLearner ? ["--learner"] : []
     let name = member.shownName
-    let directory = planner.directory(of: member)
     var steps = [
       RecoveryStep(
         control.adding(["member", "remove", member.idText]),
         .removeMember(name: name)
       )
     ]
-    if planner.hasDirectory(member) { steps.append(planner.moveStep(member, directory)) }
+    steps += planner.setAside(member)
     steps.append(
       RecoveryStep(
         control.adding(["member", "add", name, "--peer-urls=" + urls] + learner),
@@ -38,13 +37,7 @@ struct ReplacementCommands: Sendable {
         hints: [.repeatUntilHealthy]
       )
     )
-    steps.append(
-      RecoveryStep(
-        planner.startCommand(member, directory: directory),
-        .startNewMember(name: name)
-      )
-    )
-    return steps
+    return steps + planner.join(member, .startNewMember(name: name))
   }
 }
 
@@ -61,14 +54,7 @@ struct FillCommands: Sendable {
 
   /// The commands for one member, in the order to run them.
   func steps(for member: MemberRecord) -> [RecoveryStep] {
-    let name = member.shownName
-    let directory = planner.directory(of: member)
-    let start = RecoveryStep(
-      planner.startCommand(member, directory: directory),
-      .startEmptyMember(name: name)
-    )
-    guard planner.hasDirectory(member) else { return [start] }
-    return [planner.moveStep(member, directory), start]
+    planner.setAside(member) + planner.join(member, .startEmptyMember(name: member.shownName))
   }
 }
 
@@ -85,38 +71,32 @@ struct RestoreCommands: Sendable {
   var steps: [RecoveryStep] {
     let database = planner.members[source.place].databasePath
     let voters = planner.grouping.roster.voters
-    let site = planner.members[source.place].site
-    let restored = voters.map { voter in
-      RecoveryStep(
-        planner.commands(for: voter, among: voters, in: planner.directory(of: voter) + ".new")
-          .restore(database, with: site.restoreTool, token: "restored-at-\(source.keptIndex)"),
-        .restoreMember(name: voter.shownName),
-        loses: source.loss
-      )
-    }
-    let placed = voters.flatMap { voter in
+    // A restore in place moves the database that the others are made from.
+    let isLast = { (voter: MemberRecord) in planner.givenPlace(of: voter) == source.place }
+    return (voters.filter { !isLast($0) } + voters.filter(isLast)).map { voter in
       let directory = planner.directory(of: voter)
-      let move = planner.hasDirectory(voter) ? [planner.moveStep(voter, directory)] : []
-      return move + [
-        RecoveryStep(["mv", directory + ".new", directory], .placeMember(name: voter.shownName))
-      ]
+      let old = planner.givenPlace(of: voter).map { planner.members[$0].parts.layout }
+      let command = planner.commands(for: voter, among: voters, in: directory)
+        .restore(database, replacing: old, token: "restored-at-\(source.keptIndex)")
+      return RecoveryStep(command, .restoreMember(name: voter.shownName), loses: source.loss)
+        .on(old == nil ? nil : directory)
     }
-    return restored + placed
   }
 }
 
 extension RecoveryPlanner {
   /// Whether the command line has a directory of the member.
-  func hasDirectory(_ member: MemberRecord) -> Bool { givenDirectory(of: member) != nil }
+  func hasDirectory(_ member: MemberRecord) -> Bool { givenPlace(of: member) != nil }
 
   /// The directory of a member: the one from the command line, or etcd's default.
   func directory(of member: MemberRecord) -> String {
-    givenDirectory(of: member) ?? "\(member.shownName).etcd"
+    givenPlace(of: member).map { members[$0].site.root ?? members[$0].path.withoutSlash }
+      ?? "\(member.shownName).etcd"
   }
 
-  private func givenDirectory(of member: MemberRecord) -> String? {
-    let own = place(of: member) ?? strayPlace(of: member) ?? foreignPlace(at: member)
-    return own.map { members[$0].path.withoutSlash }
+  /// Position of a member's directory on the command line; nil if it has none there.
+  func givenPlace(of member: MemberRecord) -> Int? {
+    place(of: member) ?? strayPlace(of: member) ?? foreignPlace(at: member)
   }
 
   /// The directory of a member whose log has another history.
@@ -136,14 +116,16 @@ extension RecoveryPlanner {
     }
   }
 
-  /// Moves the old directory of a member aside.
-  func moveStep(_ member: MemberRecord, _ directory: String) -> RecoveryStep {
-    RecoveryStep(["mv", directory, directory + ".old"], .keepDirectory(member: member.shownName))
+  /// Sets the old files of a member aside; no step if it has no directory.
+  func setAside(_ member: MemberRecord) -> [RecoveryStep] {
+    guard let place = givenPlace(of: member) else { return [] }
+    return [.setAside(members[place].parts.layout, .setAside(member: member.shownName))]
   }
 
-  /// The command that starts a member with an empty directory in an existing cluster.
-  func startCommand(_ member: MemberRecord, directory: String) -> ShellCommand {
-    commands(for: member, among: grouping.roster.members, in: directory).startAsNewMember
+  /// Starts a member with an empty directory in an existing cluster.
+  func join(_ member: MemberRecord, _ purpose: Purpose) -> [RecoveryStep] {
+    commands(for: member, among: grouping.roster.members, in: directory(of: member))
+      .join(purpose, isSetAside: hasDirectory(member))
   }
 
   /// Commands for a member, in which members without a name have their id instead.

@@ -1,3 +1,5 @@
+internal import ByteCoding
+internal import DataDirAdvice
 internal import DataDirReading
 internal import EtcdMessages
 package import Findings
@@ -8,7 +10,12 @@ package struct RecoveryPlan: Equatable, Sendable {
   /// The sentence.
   package var summary: String
   /// The commands, in the order to run them; none if members only have to be started.
-  package var steps: [RecoveryStep] = []
+  package var steps: [RecoveryStep]
+
+  /// Creates a plan.
+  package init(summary: String, steps: [RecoveryStep] = []) {
+    (self.summary, self.steps) = (summary, steps)
+  }
 }
 
 /// Plans the recovery that loses the fewest entries.
@@ -48,9 +55,12 @@ struct RecoveryPlanner: Sendable {
     let lackingCount = roster.voters.count - complete.count
     if !absent.isEmpty, lackingCount - absent.count < roster.quorumCount {
       let names = absent.map { "\($0.shownName) (\($0.idText))" }.joined(separator: " and ")
+      let best = sources.first { $0.isUsable && grouping.standings[$0.place] == .voter }
+      let alone = best.flatMap { members[$0.place].site.goOnAlone }
       return RecoveryPlan(
         summary: "Before you change anything, verify the directory of \(names) too: with it the "
           + "cluster may still have a quorum."
+          + (alone.map { " If it is lost, let one member go on alone: \($0.text)" } ?? "")
       )
     }
     guard let best = sources.first, best.isUsable else {

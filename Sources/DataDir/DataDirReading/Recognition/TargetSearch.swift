@@ -15,6 +15,11 @@ struct TargetSearch {
   /// Maximum number of names in a message.
   private static let listedCountMax = 5
 
+  /// Where k3s and RKE2 have the data directory, below each of their folders.
+  private static let placesOfRancher = [
+    "db/etcd", "server/db/etcd", "k3s/server/db/etcd", "rke2/server/db/etcd",
+  ]
+
   private let root: String
   private let fileSystem: any FileSystem
   private var names: Set<String> = []
@@ -32,6 +37,12 @@ struct TargetSearch {
     self.fileSystem = fileSystem
     let entries = try fileSystem.list(root)
     names = Set(entries.map(\.name))
+    // These keep old copies beside the data directory, and thousands of other files around it.
+    let places = Self.placesOfRancher + (root.split(separator: "/").last == "db" ? ["etcd"] : [])
+    for place in places where try fileSystem.exists("\(root)/\(place)/member") {
+      directories = ["\(root)/\(place)"]
+      return
+    }
     var pending = [(path: root, entries: entries, depth: 0)]
     while let folder = pending.popLast(), entryCount < Self.entryCountMax {
       for entry in folder.entries.reversed() where entryCount < Self.entryCountMax {

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
+internal import DataDirWriting
 internal import Environment
 internal import RepairAudit
 internal import Replay
@@ -47,6 +48,13 @@ struct DatabaseChoice {
     )
   }
 
+  /// Uses the keys of an earlier moment, at a later index and revision.
+  init(_ state: EarlierState, _ keys: ExportedKeys, index: UInt64, revision: Int64) {
+    let step = RepairStep.earlierKeys(revision: keys.revision, from: keys.databasePath)
+    (source, steps) = (.earlier(state), [step])
+    (self.index, term, self.revision, hashKV) = (index, nil, revision, nil)
+  }
+
   /// Uses a database that is joined from what can be read.
   init(_ joined: JoinedDatabase) {
     (source, steps) = (.joined(joined), [.join(joined.counts)])
@@ -58,7 +66,8 @@ extension RepairPlan {
   /// Describes what the plan would write, for the audit.
   ///
   /// - Throws: `FileError` if the database cannot be read.
-  mutating func result(_ promise: RepairPromise) throws -> RepairResult {
+  mutating func result(_ promise: RepairPromise, progress: any ProgressSink) throws -> RepairResult
+  {
     var result = RepairResult(
       .own,
       consistentIndex: promise.consistentIndex,
@@ -68,6 +77,9 @@ extension RepairPlan {
     switch database {
     case .file: try describeFile(in: &result)
     case .joined(let joined): result = joined.result(lastIndex: promise.lastIndex)
+    case .earlier(let state):
+      let keys = try state.read(in: reader, progress: progress).keys
+      result.database = .earlier(revision: keys.revision, index: keys.index)
     case .rebuilt(var rebuild):
       result.database = .replayed
       result.compactRevision = max(rebuild.report.compactRevision, 0)

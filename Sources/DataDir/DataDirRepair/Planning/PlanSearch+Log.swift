@@ -33,11 +33,12 @@ extension PlanSearch {
     let start = database.index
     var joined = parts
     if let facts = database.facts { joined.database = .read(facts) }
-    let membership = ([joined] + sources.map(\.parts)).lazy.map { $0.membership(at: start) }
+    let found = ([joined] + sources.map(\.parts)).lazy.map { $0.membership(at: start) }
       .first { !$0.confState.voters.isEmpty }
-    guard let membership else { throw RepairRefusal.membersUnknown }
-    let metadata = try metadata(membership)
-    let source = try entries(after: start, metadata, membership)
+    guard let old = found else { throw RepairRefusal.membersUnknown }
+    let metadata = try metadata(old)
+    let source = try entries(after: start, metadata, old)
+    let membership = leavesOthers ? try alone(metadata.nodeID, in: old) : old
     let isAlone = membership.confState.voters.count == 1
     if let missing = source.missing, !isAlone { throw RepairRefusal.wouldForget(missing) }
     guard start < WALReport.indexBound, isAlone || isReached(start) else {
@@ -73,13 +74,15 @@ extension PlanSearch {
       entries: source.entries,
       lastIndex: source.lastIndex,
       release: report.release,
-      olderStore: try newestStore(upTo: start)
+      olderStore: try newestStore(upTo: start),
+      dropsMemberChanges: leavesOthers
     )
-    return (
-      log,
-      [move?.1, .newLog(after: start, entryCount: source.lastIndex - start, from: source.owner)]
-        .compactMap { $0 }
-    )
+    let others = old.members.filter { $0.id != metadata.nodeID }
+    let steps: [RepairStep?] = [
+      leavesOthers ? .dropMembers(others.map { $0.name.isEmpty ? $0.idText : $0.name }) : nil,
+      move?.1, .newLog(after: start, entryCount: source.lastIndex - start, from: source.owner),
+    ]
+    return (log, steps.compactMap { $0 })
   }
 
   /// Whether a log shows that an entry exists.
@@ -107,7 +110,7 @@ extension PlanSearch {
     guard let metadata, metadata.clusterID != 0 else {
       throw RepairRefusal.ownerUnknown
     }
-    guard members.contains(metadata.nodeID) else {
+    guard members.contains(metadata.nodeID) || leavesOthers else {
       throw .removed(member: metadata.nodeID)
     }
     return metadata
@@ -122,10 +125,17 @@ extension PlanSearch {
     _ membership: Membership
   ) throws -> EntrySource {
     let own = try ownEntries(after: start)
-    guard own.missing != nil else { return own }
     let newestFirst = witnesses.sorted { $0.lastEntry > $1.lastEntry }
       .map { ($0, $0.survey.after(snapshot: start)) }
       .filter { $0.1.baseIndex <= start }
+    // No leader will send it what it lacks.
+    if leavesOthers, let (witness, survey) = newestFirst.first, survey.lastIndex > start,
+      witness.lastEntry > (own.lastTerm, own.lastIndex)
+    {
+      let owner = RepairStep.Entries.newestLog(of: witnesses.count)
+      return EntrySource(entries: (witness.log, survey), lastIndex: survey.lastIndex, owner: owner)
+    }
+    guard own.missing != nil else { return own }
     if let last = own.entries?.survey.lastWritten, last.index > start,
       parts.wal?.end.isCorrupt == false
     {

@@ -3,6 +3,7 @@ internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
+internal import DataDirWriting
 internal import Environment
 internal import EtcdMessages
 internal import Findings
@@ -15,7 +16,7 @@ internal import WALStore
 extension PlanSearch {
   /// Proposes to change only single keys of the database; nil if that is not enough.
   func editPlan() throws -> RepairPlan? {
-    guard scope == .everything, report.kind == .dataDir, peerURLs.isEmpty else { return nil }
+    guard scope == .everything, report.kind == .dataDir, !changesMembers else { return nil }
     var edits = memberEdits(report)
     for finding in report.rootFindings where finding.severity == .error || finding.isRepairable {
       if finding.has(.memberRows) { continue }
@@ -44,7 +45,7 @@ extension PlanSearch {
     let hasDatabaseError = report.rootFindings.contains {
       $0.concernsDatabase && $0.severity == .error
     }
-    guard peerURLs.isEmpty, !(all + copy).isEmpty, !steps.isEmpty || !hasDatabaseError else {
+    guard !changesMembers, !(all + copy).isEmpty, !steps.isEmpty || !hasDatabaseError else {
       return nil
     }
     var changes = logChanges.files
@@ -169,7 +170,7 @@ extension PlanSearch {
     var plan = RepairPlan(report, on: fileSystem, .sound)
     (plan.database, plan.changes) = (database.source, database.changes)
     var (steps, lastIndex) = (database.steps, database.index)
-    if case .rebuilt = database.source, isLogUsable, peerURLs.isEmpty {
+    if case .rebuilt = database.source, isLogUsable, !changesMembers {
       plan.changes.add(logChanges.files)
       (steps, lastIndex) = (logChanges.steps + steps, parts.wal?.lastValidIndex ?? 0)
     } else if report.kind == .dataDir {
@@ -177,8 +178,8 @@ extension PlanSearch {
       (plan.log, lastIndex) = (log, log.lastIndex)
       let edits = database.steps.isEmpty && scope == .everything ? memberEdits(report) : []
       plan.edits = edits.map(\.0)
-      steps += (peerURLs.isEmpty ? edits.map(\.1) : []) + logSteps
-      if !peerURLs.isEmpty {
+      steps += (changesMembers ? [] : edits.map(\.1)) + logSteps
+      if changesMembers {
         plan.edits = [.replaceMembers(log.membership, hasConfState: report.release != .v3_4)]
         plan.mustMatchOthers = log.membership.members.count > 1
       }
@@ -190,6 +191,34 @@ extension PlanSearch {
       hashKV: database.hashKV
     )
     plan.verdict = .repair(steps, promise)
+    return plan
+  }
+
+  /// Proposes to go on from the keys of an earlier moment.
+  ///
+  /// Raft's index and the revision go forward all the same, so that clients with a cache notice.
+  ///
+  /// - Throws: ``RepairRefusal`` unless the member is alone; `LogMomentError` or `RangeError`.
+  func earlierPlan() throws -> RepairPlan {
+    guard report.kind == .dataDir, goal.goesOnAlone || parts.members.count <= 1 else {
+      throw RepairRefusal.notAlone
+    }
+    let state = EarlierState(at: goal.moment, of: report, others: sources.map(\.report))
+    let keys = try state.read(in: fileSystem, progress: progress).keys
+    guard keys.damage.isEmpty else { throw RepairRefusal.noDatabase(nil) }
+    let all = [parts] + sources.map(\.parts)
+    let index = all.flatMap { [$0.wal?.lastKnownIndex, $0.backend?.consistentIndex] }
+      .compactMap { $0 }.filter { $0 < WALReport.indexBound }.max()
+    let known = (all.compactMap(\.backend?.revision) + [keys.revision]).filter { $0 < .max / 2 }
+    let revision = (known.max() ?? 0) + MemberCommands.revisionBump
+    let database = DatabaseChoice(state, keys, index: max(index ?? 0, 1), revision: revision)
+    var plan = try plan(with: database)
+    guard let log = plan.log else { preconditionFailure("\(report.path) keeps its log") }
+    let isOld = report.release == .v3_4
+    plan.edits = [
+      .setPosition(index: log.start.index, term: isOld ? nil : log.start.term),
+      .replaceMembers(log.membership, hasConfState: !isOld),
+    ]
     return plan
   }
 

@@ -34,10 +34,10 @@ struct PlanSearch {
   let progress: any ProgressSink
   /// What any plan does to a log that stays.
   let logChanges: WALChanges
-  /// New peer URLs of members, which are given by name or id.
-  var peerURLs: [MemberRecord] = []
+  /// What a plan is to reach.
+  var goal = RepairGoal()
   /// What a plan may change.
-  var scope = RepairScope.everything
+  var scope: RepairScope { goal.scope }
 
   /// The plan that loses least so far.
   private var least: RepairPlan?
@@ -63,13 +63,20 @@ struct PlanSearch {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   mutating func best() throws -> RepairPlan {
-    if scope == .everything, let member = removedMember {
+    if scope == .everything, !goal.goesOnAlone, let member = removedMember {
       return RepairPlan(report, on: fileSystem, .refused(.removed(member: member)))
     }
+    if parts.isUnstarted, !report.isServable {
+      return RepairPlan(report, on: fileSystem, .refused(.unstarted))
+    }
+    if goal.moment != .end {
+      try consider { try $0.earlierPlan() }
+      return least ?? RepairPlan(report, on: fileSystem, .refused(refusal ?? lastRefusal))
+    }
     var doubts: [DataLoss] = []
-    if peerURLs.isEmpty, needsNoRepair {
+    if !changesMembers, needsNoRepair {
       var plan = RepairPlan(report, on: fileSystem, .sound)
-      let result = try plan.result(RepairPromise(report))
+      let result = try plan.result(RepairPromise(report), progress: progress)
       // The leader sends a member the entries that it lacks.
       doubts = try audit.losses(of: result).filter { result.isAlone || !$0.isOfEntries }
       if doubts.isEmpty { return plan }
@@ -157,7 +164,7 @@ struct PlanSearch {
       guard var plan = try propose(self), case .repair(_, let promise) = plan.verdict else {
         return
       }
-      let result = try plan.result(promise)
+      let result = try plan.result(promise, progress: progress)
       plan.losses = try audit.losses(of: result)
       if !result.isAlone, let loss = plan.losses.first(where: \.splitsCluster) {
         throw RepairRefusal.wouldDiffer(loss)

@@ -1,7 +1,8 @@
 internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
-internal import Environment
+internal import DataDirWriting
+package import Environment
 internal import Findings
 package import RepairAudit
 internal import Replay
@@ -23,6 +24,8 @@ package struct RepairPromise: Equatable, Sendable {
 enum DatabaseChange: Equatable, Sendable {
   /// Deletes a key or a nested bucket.
   case delete(DatabaseDeletion)
+  /// Sets the consistent index, and its term if the release keeps one.
+  case setPosition(index: UInt64, term: UInt64?)
   /// Replaces the members, and raft's ConfState if the release keeps it there.
   case replaceMembers(Membership, hasConfState: Bool)
 }
@@ -50,6 +53,8 @@ package struct RepairPlan: Sendable {
     case rebuilt(DatabaseRebuild)
     /// What can be read of a damaged file, and what other sources have.
     case joined(JoinedDatabase)
+    /// The keys of an earlier moment.
+    case earlier(EarlierState)
   }
 
   /// The data directory.
@@ -90,6 +95,21 @@ package struct RepairPlan: Sendable {
 
   /// Whether something is lost that the directory may hold.
   package var losesData: Bool { !losses.isEmpty }
+
+  /// The keys that are lost or in doubt, as far as any source names them, in order.
+  package var affectedKeys: [[UInt8]] {
+    Set(losses.filter(\.isOfKeys).flatMap(\.keys)).sorted { $0.lexicographicallyPrecedes($1) }
+  }
+
+  /// Returns the keys that the old database has lost or has wrong, and the result has.
+  ///
+  /// - Throws: `FileError` or `ReplayError`.
+  package func mendedKeys(progress: any ProgressSink) throws -> [[UInt8]] {
+    guard case .repair(_, let promise) = verdict else { return [] }
+    var plan = self
+    return try LossAudit(of: report, on: reader, progress: progress)
+      .mendedKeys(of: try plan.result(promise, progress: progress))
+  }
 
   /// Whether the disk could not read a part of a source, so that its files must not stay in use.
   var hasUnreadableSectors: Bool { report.hasUnreadableSectors }

@@ -1,10 +1,10 @@
 internal import DataDirAdvice
-internal import DataDirCheck
+package import DataDirCheck
 internal import DataDirReading
 package import Environment
 internal import Findings
 internal import RepairAudit
-internal import Replay
+package import Replay
 package import SchemaFormat
 
 /// Plans the repair of a data directory, or of a single database.
@@ -38,36 +38,61 @@ package struct RepairPlanner<Runner: WorkRunner> {
   ///   - path: The data directory, or a single database or backup.
   ///   - walDirectory: Directory of the log, if the server runs with `--wal-dir`.
   ///   - others: Directories of other members of the cluster, and backups.
-  ///   - peerURLs: New peer URLs of members whose hosts have moved. The name of a record is that of
-  ///     the member, or its id; other fields do not matter.
-  ///   - scope: What the repair may change.
+  ///   - goal: What the repair is to reach.
   /// - Returns: The plan, or why there is none.
-  /// - Throws: `FileError` or `NotEtcd` if a directory cannot be read.
+  /// - Throws: `FileError` or `NotEtcd` if a directory cannot be read; `LogMomentError` or
+  ///   `RangeError` if no file leads to the moment of the goal.
   package func plan(
     _ path: String,
     walDirectory: String? = nil,
     others: [String] = [],
-    peerURLs: [MemberRecord] = [],
-    scope: RepairScope = .everything
+    goal: RepairGoal = RepairGoal()
   ) throws -> RepairPlan {
     var (report, replay) = try fileSystem.verify(
       path,
       walDirectory: walDirectory,
-      scope,
+      goal.scope,
       runner,
       progress
     )
     report.addUnreadableSectors(of: fileSystem)
+    let reports = try others.map { other in
+      var found = try fileSystem.verify(other, goal.scope, runner, progress).report
+      found.addUnreadableSectors(of: fileSystem)
+      return found
+    }
+    return try plan(report, &replay, reports, goal)
+  }
+
+  /// Plans the repair of a directory that was verified, with the reports on further sources.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func plan(
+    _ report: TargetReport,
+    others: [TargetReport],
+    goal: RepairGoal = RepairGoal()
+  ) throws -> RepairPlan {
+    var replay: FinishedReplay?
+    return try plan(report, &replay, others, goal)
+  }
+
+  private func plan(
+    _ report: TargetReport,
+    _ finished: inout FinishedReplay?,
+    _ others: [TargetReport],
+    _ goal: RepairGoal
+  ) throws -> RepairPlan {
+    var replay = finished.take()
+    let (path, scope) = (report.path, goal.scope)
     let kinds: [TargetKind] = scope == .log ? [.dataDir] : [.dataDir, .database, .backup, .snapDir]
     guard kinds.contains(report.kind), let parts = report.parts else {
       return RepairPlan(report, on: fileSystem, .refused(.notWhole))
     }
+    let walDirectory = parts.layout.outerLogPath
     var (sources, unusedPaths) = ([Source](), [String]())
     for other in others {
-      var found = try fileSystem.verify(other, scope, runner, progress).report
-      found.addUnreadableSectors(of: fileSystem)
-      let source = try Source(found, for: parts, on: fileSystem)
-      if let source { sources.append(source) } else { unusedPaths.append(other) }
+      let source = try Source(other, for: parts, on: fileSystem)
+      if let source { sources.append(source) } else { unusedPaths.append(other.path) }
     }
     var last: (changes: FileChanges, report: TargetReport)?
     let checks = PlanSearch.Checks { changes in
@@ -83,10 +108,10 @@ package struct RepairPlanner<Runner: WorkRunner> {
     } rebuild: {
       defer { replay = nil }
       return try Replayer(fileSystem, runner: runner, progress: progress)
-        .rebuild(parts.layout, path: path, continuing: replay)
+        .rebuild(parts.layout, path: path, continuing: replay, flags: goal.flags)
     }
     var search = try PlanSearch(report, parts, sources, on: fileSystem, checks, progress: progress)
-    (search.peerURLs, search.scope) = (peerURLs, scope)
+    search.goal = goal
     var plan = try search.best()
     plan.unusedPaths = unusedPaths
     return plan
@@ -106,6 +131,25 @@ package struct RepairPlanner<Runner: WorkRunner> {
     return try !Verifier(view, runner: runner, progress: progress).verify(path).rootFindings
       .contains { $0.severity == .error && !$0.has(.deletable) && !$0.has(.memberRows) }
   }
+}
+
+/// What a repair is to reach, besides a member that starts.
+package struct RepairGoal: Sendable {
+  /// What it may change.
+  package var scope = RepairScope.everything
+  /// New peer URLs of members whose hosts have moved.
+  ///
+  /// The name of a record is that of the member, or its id; other fields do not matter.
+  package var peerURLs: [MemberRecord] = []
+  /// Whether the member is to be the only one of its cluster, because the others are lost.
+  package var goesOnAlone = false
+  /// The state to go on from.
+  package var moment = LogMoment.end
+  /// The flags of the server, as far as they are known.
+  package var flags = ApplyFlags()
+
+  /// Creates the goal of losing as little as possible, or changes it.
+  package init(_ change: (inout RepairGoal) -> Void = { _ in }) { change(&self) }
 }
 
 /// What a repair may change.

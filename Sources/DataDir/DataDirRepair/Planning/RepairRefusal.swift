@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirAdvice
 internal import DataDirReading
 package import Findings
 package import RepairAudit
@@ -40,6 +41,10 @@ package enum RepairRefusal: Error, Sendable {
   case urlTaken(String, members: [String])
   /// An entry that the database has not applied changes the members.
   case membersChange(index: UInt64)
+  /// The first start ended before the member had any data.
+  case unstarted
+  /// Only one of several members would go back to an earlier moment.
+  case notAlone
 
   /// The reason as a clause.
   package var reason: String {
@@ -70,16 +75,16 @@ package enum RepairRefusal: Error, Sendable {
     case .urlTaken(let url, let members): "members \(listed(members)) would both have \(shown(url))"
     case .membersChange(let index):
       "entry \(index) changes the members, and the database has not applied it yet"
+    case .unstarted: "its first start ended before it had any data, so there is nothing to keep"
+    case .notAlone: "only a data directory that is alone in its cluster can go back in time"
     }
   }
 
-  /// Returns what to do instead, for the directory at a path whose database is at another one.
-  package func advice(for path: String, database: String?) -> String {
+  /// Returns what to do instead, for the directory at a path.
+  package func advice(for path: String) -> String {
     let repair: ShellCommand = ["assay", "repair", path]
-    let restore: ShellCommand = [
-      "assay", "snap", "restore", path, "--data-dir", "NEW", "--accept-loss",
-    ]
-    let salvage: ShellCommand = ["assay", "repair", database ?? path, "--output", "NEW.db"]
+    let restore = ShellCommand.restore(path, to: "NEW").adding(["--accept-loss"])
+    let alone = repair.adding(["--alone"]).text
     let others =
       "name the directories of the other members, too: \(repair.adding(["OTHER", "OTHER"]).text); "
       + "or remove this member from the cluster, and add it again with an empty directory"
@@ -91,12 +96,16 @@ package enum RepairRefusal: Error, Sendable {
       return "name a backup or another member, too: \(repair.adding(["OTHER"]).text)"
     case .undecided:
       return "name a third member or a backup, too; `assay diff` lists the keys that differ"
-    case .wouldDiffer(let loss) where !loss.isOfEntries:
-      return "\(others). If the others are lost, take what can be read for a new cluster: "
-        + salvage.text
     case .wouldDiffer, .wouldForget, .voteUnknown, .indexUnproven, .termUnknown:
-      return "\(others). If the others are lost, make a new cluster of its data: \(restore.text)"
-    case .membersUnknown, .ownerUnknown, .removed:
+      return "\(others). If the others are lost, let it go on alone: \(alone)"
+    case .removed: return "if no other member is left, let it go on alone: \(alone)"
+    case .unstarted:
+      let aside = ShellCommand(["assay", "verify", path]).text
+      return "start it as for the first time, on an empty directory; \(aside) has the steps"
+    case .notAlone:
+      return "give --alone, too, and add the others anew; or write all members with "
+        + "`assay snap restore`, which takes the same options"
+    case .membersUnknown, .ownerUnknown:
       return "make a new cluster of its data: \(restore.text)"
     case .noSuchMember(_, let known): return "name these: " + shown(known.joined(separator: ", "))
     case .urlTaken: return "give each member a URL of its own"

@@ -37,6 +37,10 @@ package enum RepairStep: Equatable, Sendable {
   case replaceMembers(count: Int)
   /// Replaces the peer URLs of members.
   case movePeers([String])
+  /// Makes the member the only one of its cluster.
+  case dropMembers([String])
+  /// Writes a database with the keys of an earlier revision, from a database or the log alone.
+  case earlierKeys(revision: Int64, from: String?)
 }
 
 /// How many rows of a joined database come from where.
@@ -66,6 +70,8 @@ extension RepairStep {
     case .delete: "delete-key"
     case .replaceMembers: "replace-members"
     case .movePeers: "move-peers"
+    case .dropMembers: "drop-members"
+    case .earlierKeys: "earlier-keys"
     }
   }
 
@@ -102,6 +108,12 @@ extension RepairStep {
     case .movePeers(let names):
       return "replaces the peer URLs of \(names.map(shown).joined(separator: ", ")), in the "
         + "database and for the new log"
+    case .dropMembers(let names):
+      let others = names.isEmpty ? "" : ", and removes \(listed(names.map(shown)))"
+      return "makes this member the only voter of its cluster" + others
+    case .earlierKeys(let revision, let path):
+      return "writes a database with the keys of revision \(revision), from "
+        + (path.map(shown) ?? "the log")
     }
   }
 
@@ -129,6 +141,10 @@ extension RepairStep {
     case .replaceMembers:
       "servers up to 3.5 take them from the log, too; later ones take them from the database"
     case .movePeers: "a server takes them from there when it starts; keys and ids stay as they are"
+    case .dropMembers:
+      "one member is a quorum; never start the others on their old directories, but add them anew"
+    case .earlierKeys:
+      "the revision goes forward and all older ones count as compacted, so clients list again"
     }
   }
 }

@@ -57,34 +57,12 @@ struct Source {
   }
 
   /// Whether the database fits the damaged member's log where they overlap.
-  ///
-  /// Ids follow from names and URLs, so a cluster that was founded again or restored has the same.
   private func isContinued(by own: DirectoryParts, on fileSystem: any FileSystem) throws -> Bool {
-    guard entries == nil, let backend = parts.backend, let index = backend.consistentIndex,
-      let (log, survey) = try own.entries(on: fileSystem)
+    guard entries == nil, let backend = parts.backend, backend.consistentIndex != nil,
+      let path = databasePath, let (log, survey) = try own.entries(on: fileSystem)
     else { return true }
-    guard let run = survey.runs.first(where: { $0.baseIndex < index && index <= $0.lastIndex })
-    else { return !survey.isRestored || index <= survey.lastIndex }
-    if let term = backend.term, let logged = own.wal?.term(at: index), term != logged {
-      return false
-    }
-    guard let path = databasePath, backend.isWhole else { return true }
-    var rows = LogTies.Rows()
-    var stream = try RowStream(try BoltBrowser(file: try fileSystem.open(path), path: path))
-    try stream.forEach(from: max(backend.revision - 64, 0), progress: SilentProgress()) {
-      row,
-      value in
-      rows.append(row.at, row.view, in: value)
-      return true
-    }
-    let ties = try LogTies(rows, log, run, through: index, revision: backend.revision)
-    // The rows of another history are those of later entries, or of none.
-    guard ties.writeIndexes.isEmpty || ties.ties.count > 1 || ties.contradicted.isEmpty else {
-      return false
-    }
-    return ties.contradicted.count <= 1
-      && (!survey.isRestored || ties.ties.count > 1
-        || ties.writeIndexes.isEmpty && backend.term ?? 2 > 1)
+    let database = try StoredDatabase(try fileSystem.open(path), path: path, name: path)
+    return try log.continues(database, at: backend.isWhole ? backend.revision : nil, survey)
   }
 }
 

@@ -38,6 +38,8 @@ struct ContinuedLog {
   let release: WALRelease
   /// Contents of the newest snapshot file, from which keys of the v2 API are kept; nil for none.
   let olderStore: (store: V2LiveStore, index: UInt64)?
+  /// Whether empty entries take the place of those that change the members.
+  let dropsMemberChanges: Bool
 
   private var confState: ConfState { membership.confState }
 
@@ -86,7 +88,9 @@ struct ContinuedLog {
       guard entry.index >= next else { return true }
       next = entry.index + 1
       entries.append(
-        Entry(type: entry.type, term: entry.term, index: entry.index, data: data.array())
+        dropsMemberChanges && entry.type != .normal
+          ? Entry(term: entry.term, index: entry.index, data: nil)
+          : Entry(type: entry.type, term: entry.term, index: entry.index, data: data.array())
       )
       byteCount += data.byteCount
       guard byteCount >= pieceByteCount else { return true }

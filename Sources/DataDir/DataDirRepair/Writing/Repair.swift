@@ -163,6 +163,13 @@ package struct Repair<Runner: WorkRunner>: Sendable {
       file = try copyWithoutSync(path, to: newDatabase)
     case .rebuilt(let rebuild): file = try rebuild.write(to: newDatabase, on: fileSystem)
     case .joined(let joined): file = try joined.write(to: newDatabase, on: fileSystem)
+    case .earlier(let state):
+      try ExportedDatabase(on: fileSystem, runner: runner, progress: progress).writeDatabase(
+        try state.read(in: plan.reader, progress: progress).keys,
+        at: details.0.revision,
+        to: newDatabase
+      )
+      file = try fileSystem.openForWriting(newDatabase)
     }
     guard !plan.edits.isEmpty else { return file }
     try DatabaseEdit.run(on: newDatabase, of: fileSystem) { edit throws(BoltStoreError) in
@@ -300,6 +307,9 @@ extension DatabaseChange {
     switch self {
     case .delete(let deletion):
       try edit.delete(deletion.key, isBucket: deletion.isBucket, in: deletion.bucket)
+    case .setPosition(let index, let term):
+      try edit.put(index, for: .consistentIndex)
+      if let term { try edit.put(term, for: .term) }
     case .replaceMembers(let membership, let hasConfState):
       try edit.replaceMembers(membership.members, removed: membership.removed)
       if hasConfState {
@@ -315,8 +325,6 @@ package enum RepairError: Error, Equatable, Sendable {
   case logChanged
   /// A file to be written already exists, with other content.
   case occupied(path: String)
-  /// The old files of an earlier repair are in the way.
-  case earlierRepair(path: String)
   /// The result failed its check, and did not get its name.
   case unverified(path: String, reason: String)
 
@@ -325,8 +333,6 @@ package enum RepairError: Error, Equatable, Sendable {
     switch self {
     case .logChanged: "the log has changed since the repair was planned; is etcd still running?"
     case .occupied(let path): "\(path): already exists with other content; move it away first"
-    case .earlierRepair(let path):
-      "\(path): already exists, from an earlier repair; move or remove it first"
     case .unverified(let path, let reason): "\(path): the check of the result failed: \(reason)"
     }
   }

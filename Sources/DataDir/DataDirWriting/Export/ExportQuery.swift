@@ -1,97 +1,98 @@
 internal import DataDirReading
-package import Environment
+internal import Environment
 package import EtcdMessages
 package import Replay
 
-/// Finds the keys of a member at a moment: in its database if that has them, or else by its log.
+/// Finds the keys of a cluster at a moment: in a database that has them, or else by a log.
 package struct ExportQuery {
   /// Filter for the keys of the interval; rejected keys are not kept in memory.
   package var isWanted: (RawSpan) -> Bool = { _ in true }
-  private let path: String
+  /// Whether leases, users and roles matter, of which only a replay has an earlier state.
+  package var needsAllBuckets = false
+  private let history: ClusterHistory
   private let interval: KeyInterval
   private let moment: LogMoment
-  private let walDirectory: String?
 
-  /// Creates a query.
-  ///
-  /// - Parameters:
-  ///   - path: A data directory, a database or a backup.
-  ///   - interval: Which keys.
-  ///   - moment: When.
-  ///   - walDirectory: Directory of the log if it is not in the data directory.
-  package init(
-    _ path: String,
-    _ interval: KeyInterval,
-    at moment: LogMoment,
-    walDirectory: String? = nil
-  ) {
-    self.path = path
-    self.interval = interval
-    self.moment = moment
-    self.walDirectory = walDirectory
+  /// Creates a query for some keys at a moment.
+  package init(_ history: ClusterHistory, _ interval: KeyInterval, at moment: LogMoment) {
+    (self.history, self.interval, self.moment) = (history, interval, moment)
   }
 
   /// Reads the keys.
   ///
-  /// - Throws: `RangeError`, `LogMomentError`, `ReplayError`, `BoltBrowserError`, `FileError` or
-  ///   `NotEtcd` if the state cannot be read.
-  package func run(
-    on files: any FileSystem,
-    progress: any ProgressSink
-  ) throws -> ExportedKeys {
-    let layout = try DataDirLayout(path, walDirectory: walDirectory, on: files)
-    func replayed() throws -> ExportedKeys {
-      let state = try ReplayedState.at(moment, of: layout, in: files, progress: progress)
-      return ExportedKeys(state, interval, where: isWanted)
-    }
+  /// - Throws: `RangeError`, `LogMomentError`, `ReplayError`, `BoltBrowserError` or `FileError` if
+  ///   the state cannot be read.
+  package func run() throws -> ExportedKeys { try keys(at: moment) }
+
+  private func keys(at moment: LogMoment) throws -> ExportedKeys {
     switch moment {
-    case .index, .beforeDeletion: return try replayed()
-    case .revision(let revision):
-      do {
-        return try stored(at: revision, files, progress)
-      } catch let error as RangeError {
-        do { return try replayed() } catch ReplayError.noLog { throw error }
-      }
-    case .end: return try latest(layout, files, progress)
+    case .beforeDeletion(let key): try keys(at: try history.moment(beforeDeletionOf: key))
+    case .index: try replayed(at: moment)
+    case .revision(let revision): try keys(atRevision: revision)
+    case .end: try latest()
     }
   }
 
-  /// Reads the latest state; an undamaged database is read only once.
-  private func latest(
-    _ layout: DataDirLayout,
-    _ files: any FileSystem,
-    _ progress: any ProgressSink
-  ) throws -> ExportedKeys {
-    let rows = try RowStream(BoltBrowser(opening: path, acceptsOtherPrograms: false, in: files))
-    let index = rows.consistentIndex ?? 0
-    let later = try DatabaseContinuation(layout, after: index, in: files, progress: progress)
-    guard later.entries != nil, rows.damage.isEmpty else {
-      return try stored(at: nil, files, progress)
-    }
-    // Entries cannot be applied to a database with missing rows.
+  private func keys(atRevision revision: Int64) throws -> ExportedKeys {
+    let replay = { try replayed(at: .revision(revision)) }
+    let reads = trustedLayouts.map { layout in { try stored(layout, at: revision) } }
     do {
-      let state = try ReplayedState.at(.end, of: layout, in: files, progress: progress)
-      if !state.lacksRows { return ExportedKeys(state, interval, where: isWanted) }
-    } catch {
-      let found = try stored(at: nil, files, progress)
-      if found.damage.isEmpty { throw error }
-      return found
+      return try firstWhole(of: needsAllBuckets ? [replay] + reads : reads + [replay])
+    } catch RangeError.compacted {
+      throw LogMomentError.compacted(revision, try history.reach())
     }
-    return try stored(at: nil, files, progress)
   }
 
-  private func stored(
-    at revision: Int64?,
-    _ files: any FileSystem,
-    _ progress: any ProgressSink
-  ) throws -> ExportedKeys {
+  /// Reads the latest state; a database that has applied the whole log is read only once.
+  private func latest() throws -> ExportedKeys {
+    let replay = { try replayed(at: .end) }
+    let newest = try history.newestFirst(trustedLayouts)
+    let read = newest.first.map { source in [{ try stored(source.layout, at: nil) }] } ?? []
+    let isLevel = try newest.first?.index ?? 0 >= history.lastIndex()
+    var keys = try firstWhole(of: isLevel ? read + [replay] : [replay] + read)
+    if let missing = try history.missing(after: keys.index ?? 0) {
+      keys.damage.append("writes may be missing: \(missing)")
+    }
+    return keys
+  }
+
+  private var trustedLayouts: [DataDirLayout] {
+    history.layouts.filter { !history.distrustedPaths.contains($0.database?.path ?? "") }
+  }
+
+  /// Returns the first result without damage, or else the first with damage.
+  private func firstWhole(of attempts: [() throws -> ExportedKeys]) throws -> ExportedKeys {
+    var damaged: ExportedKeys?
+    var failures: [any Error] = []
+    for attempt in attempts {
+      do {
+        let keys = try attempt()
+        if keys.damage.isEmpty { return keys }
+        damaged = damaged ?? keys
+      } catch ReplayError.noLog {
+        continue
+      } catch {
+        failures.append(error)
+      }
+    }
+    if let damaged { return damaged }
+    // The log knows later revisions than the database.
+    let late = failures.first { if case .tooLate? = $0 as? LogMomentError { true } else { false } }
+    throw try late ?? failures.first ?? LogMomentError.noBase(history.reach())
+  }
+
+  private func replayed(at moment: LogMoment) throws -> ExportedKeys {
+    ExportedKeys(try ReplayedState.at(moment, in: history), interval, where: isWanted)
+  }
+
+  private func stored(_ layout: DataDirLayout, at revision: Int64?) throws -> ExportedKeys {
     try ExportedKeys(
-      ofDatabase: path,
+      ofDatabase: layout.path,
       interval,
       where: isWanted,
       at: revision,
-      in: files,
-      progress: progress
+      in: history.files,
+      progress: history.progress
     )
   }
 }

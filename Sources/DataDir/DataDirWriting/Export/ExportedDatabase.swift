@@ -5,14 +5,15 @@ internal import DataDirCheck
 package import Environment
 internal import EtcdMessages
 internal import Findings
+internal import LeaseCore
 internal import ProtoWire
 internal import Replay
 internal import SchemaFormat
 
 /// Writes keys as a backup, from which a cluster can be restored.
 ///
-/// Each key has one row, with its revision, version and lease, as after a compaction at the last of
-/// these revisions. Users, roles and leases are included, alarms are not.
+/// Each key has one row, with its revision, version and lease, as after a compaction. Users, roles
+/// and leases are included, alarms are not.
 package struct ExportedDatabase<Runner: WorkRunner> {
   private let fileSystem: any WritableFileSystem
   private let runner: Runner
@@ -34,12 +35,28 @@ package struct ExportedDatabase<Runner: WorkRunner> {
   /// - Parameters:
   ///   - keys: The keys.
   ///   - target: The new file; does not exist.
-  /// - Returns: The current revision of the backup.
   /// - Throws: `FileError`, ``MemberFilesError`` or ``RestoreError``.
-  package func write(_ keys: ExportedKeys, to target: String) throws -> Int64 {
+  package func write(_ keys: ExportedKeys, to target: String) throws {
     let file = try StagedOutput(file: target, on: fileSystem)
+    try writeDatabase(keys, at: keys.revision, to: file.path)
+    try DatabaseSeal(fileSystem: fileSystem, progress: progress).seal(file.path)
+    try file.complete { path in
+      let report = try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
+      if let error = report.findings.first(where: { $0.severity == .error }) {
+        throw RestoreError.unverified(path: path, reason: error.problem.title)
+      }
+    }
+  }
+
+  /// Writes a durable database without a checksum.
+  ///
+  /// - Parameters:
+  ///   - keys: The keys.
+  ///   - revision: Its current and compact revision; not below that of the keys.
+  ///   - path: The new file; does not exist.
+  /// - Throws: `FileError` or ``MemberFilesError``.
+  package func writeDatabase(_ keys: ExportedKeys, at revision: Int64, to path: String) throws {
     let rows = keys.keys.sorted { $0.modified < $1.modified }
-    let revision = rows.last?.modified.main ?? 1
     var buckets = try keys.buckets()
     buckets[.alarm] = []
     let mark = RevisionKey(revision: Revision(main: revision)).encoded
@@ -49,29 +66,35 @@ package struct ExportedDatabase<Runner: WorkRunner> {
     let others = (buckets[.meta] ?? []).filter { row in !marks.contains { $0.key == row.key } }
     buckets[.meta] = others + marks
     progress.begin("export", total: rows.count, in: .things("keys"))
-    try PendingRows.writeDatabase(file.path, PageSize.byteCountDefault, on: fileSystem) {
-      database in
-      for bucket in EtcdBucket.allCases {
+    try PendingRows.writeDatabase(path, PageSize.byteCountDefault, on: fileSystem) { database in
+      var (batch, leases) = (
+        PendingRows(database, Array(EtcdBucket.key.rawValue.utf8)), Set<Int64>()
+      )
+      for row in rows {
+        let pair = try keys.pair(of: row)
+        if pair.lease != 0 { leases.insert(pair.lease) }
+        try batch.put(RevisionKey(revision: row.modified).encoded, pair.encoded(as: .gogo))
+        progress.advance(by: 1)
+      }
+      try batch.flush()
+      buckets[.lease] = Self.rows(of: leases, and: buckets[.lease] ?? [])
+      for bucket in EtcdBucket.allCases where bucket != .key {
         var batch = PendingRows(database, Array(bucket.rawValue.utf8))
-        if bucket == .key {
-          for row in rows {
-            let value = try keys.pair(of: row).encoded(as: .gogo)
-            try batch.put(RevisionKey(revision: row.modified).encoded, value)
-            progress.advance(by: 1)
-          }
-        } else {
-          for row in buckets[bucket] ?? [] { try batch.put(row.key, row.value) }
-        }
+        for row in buckets[bucket] ?? [] { try batch.put(row.key, row.value) }
         try batch.flush()
       }
     }
-    try DatabaseSeal(fileSystem: fileSystem, progress: progress).seal(file.path)
-    try file.complete { path in
-      let report = try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
-      if let error = report.findings.first(where: { $0.severity == .error }) {
-        throw RestoreError.unverified(path: path, reason: error.problem.title)
-      }
-    }
-    return revision
   }
+
+  /// Adds the leases that have ended since the keys had them, or these keys would stay for ever.
+  private static func rows(of leases: Set<Int64>, and known: [StoredRow]) -> [StoredRow] {
+    let keys = Set(known.map(\.key))
+    let ended = leases.sorted().map { id in
+      LeaseChange.put(.with { ($0.id, $0.ttl) = (id, endedLeaseSeconds) })
+    }
+    return known + ended.filter { !keys.contains($0.key) }.map { StoredRow($0.key, $0.value ?? []) }
+  }
+
+  /// TTL of a lease that is made again.
+  private static var endedLeaseSeconds: Int64 { 60 }
 }

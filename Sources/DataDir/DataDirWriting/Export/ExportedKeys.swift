@@ -21,8 +21,12 @@ package struct ExportedKeys {
   package private(set) var revision: Int64
   /// The keys, in order.
   package private(set) var keys: [Key]
-  /// Rows of the database that could not be read, one line each.
-  package private(set) var damage: [String] = []
+  /// Rows that could not be read and writes that may be missing, one line each.
+  package internal(set) var damage: [String] = []
+  /// Raft index of the last entry up to that moment; nil if it is not known.
+  package private(set) var index: UInt64?
+  /// Path of the database that was read, or continued; nil if the log has everything.
+  package private(set) var databasePath: String?
   private var read: (Key) throws -> KeyValue?
   private var readBuckets: () throws -> [EtcdBucket: [StoredRow]]
 
@@ -70,6 +74,7 @@ package struct ExportedKeys {
     }
     keys = found.values.sorted { $0.bytes.rawSpan.compare($1.bytes.rawSpan) < 0 }
     damage = rows.damage.map(\.line)
+    (index, databasePath) = (asked == nil ? rows.consistentIndex : nil, browser.path)
     read = { key in
       guard let place = key.place else { return nil }
       return try rows.keyValue(at: place)
@@ -86,7 +91,7 @@ package struct ExportedKeys {
     _ interval: KeyInterval,
     where isWanted: (RawSpan) -> Bool = { _ in true }
   ) {
-    revision = state.revision
+    (revision, index, databasePath) = (state.revision, state.index, state.basePath)
     var found: [Key] = []
     state.forEachKey(in: interval) { key, modified in
       if isWanted(key.rawSpan) { found.append(Key(bytes: key, modified: modified, place: nil)) }

@@ -37,3 +37,30 @@ package struct TextFile {
     try name.complete { _ in }
   }
 }
+
+extension TextFile {
+  /// Gives a file other contents in one step, with the same owner and permissions.
+  ///
+  /// - Returns: The path of the old file, which stays.
+  /// - Throws: `FileError`; the file is then as it was.
+  package static func replace(
+    _ given: String,
+    by bytes: [UInt8],
+    on fileSystem: any WritableFileSystem
+  ) throws -> String {
+    let path = try fileSystem.realPath(given)
+    let (new, old) = (
+      try fileSystem.freeName(path + ".new"), try fileSystem.freeName(path + ".old")
+    )
+    var file = try TextFile(new, on: fileSystem)
+    try file.append(bytes)
+    if let details = try fileSystem.details(path) {
+      try fileSystem.setOwnership(of: file.name.path, to: details)
+    }
+    try file.finish()
+    try fileSystem.link(path, as: old)
+    try fileSystem.rename(new, to: path)
+    try fileSystem.syncDirectory(path.parentDirectory)
+    return old
+  }
+}

@@ -74,6 +74,11 @@ package struct DatabaseEdit {
     try put(value, for: Array(key.rawValue.utf8), in: .meta)
   }
 
+  /// Puts a number into bucket `meta`.
+  package func put(_ number: UInt64, for key: MetaKey) throws(BoltStoreError) {
+    try put((0..<8).map { UInt8(truncatingIfNeeded: number >> UInt64(56 - 8 * $0)) }, for: key)
+  }
+
   /// Opens a database, runs a body that changes it, and commits.
   ///
   /// - Throws: ``MemberFilesError/database(_:)``; the database is then as before, or unknown after

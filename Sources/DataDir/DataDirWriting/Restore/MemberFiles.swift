@@ -98,14 +98,10 @@ extension MemberFiles {
   /// Replaces what the database says about its cluster and its log.
   private func replaceMembership(in edit: DatabaseEdit) throws(BoltStoreError) {
     try edit.replaceMembers(members)
-    try edit.put(bigEndian(last.index), for: .consistentIndex)
+    try edit.put(last.index, for: .consistentIndex)
     guard release != .v3_4 else { return }
-    try edit.put(bigEndian(last.term), for: .term)
+    try edit.put(last.term, for: .term)
     try edit.put(ConfStateRecord.encode(confState), for: .confState)
-  }
-
-  private func bigEndian(_ value: UInt64) -> [UInt8] {
-    (0..<8).map { UInt8(truncatingIfNeeded: value >> UInt64(56 - 8 * $0)) }
   }
 }
 

@@ -3,7 +3,7 @@ internal import ByteCoding
 package import ClusterState
 internal import DataDirAdvice
 internal import DataDirCheck
-internal import DataDirReading
+package import DataDirReading
 package import Environment
 internal import Findings
 package import SchemaFormat
@@ -103,6 +103,28 @@ package struct MemberRestore<Runner: WorkRunner> {
     return summary
   }
 
+  /// Puts the files of one member in the place of those of a stopped server, which stay beside them.
+  ///
+  /// - Parameters:
+  ///   - member: One of the cluster's members.
+  ///   - layout: The old data directory.
+  /// - Returns: What the member holds, and where everything is.
+  /// - Throws: `FileError`, ``MemberFilesError`` or ``RestoreError``.
+  package func write(
+    _ member: MemberRecord,
+    replacing layout: DataDirLayout
+  ) throws -> (BackupSummary, ReplacedMember) {
+    let lock = try layout.lockDatabase(on: fileSystem)
+    defer { lock?.unlock() }
+    let exchange = try MemberExchange(layout, keptAs: "old", on: fileSystem)
+    if let log = exchange.logPath { try fileSystem.remove(log) }
+    let summary = try writeFiles(of: member, to: exchange.path, walPath: exchange.logPath)
+    let replaced = try exchange.complete(like: try exchange.ownership()) { path in
+      try verify(path, walDirectory: nil, summary)
+    }
+    return (summary, replaced)
+  }
+
   /// Writes the data directories of all members into a new directory, each under its name.
   ///
   /// - Parameter target: The new directory; does not exist.
@@ -133,7 +155,7 @@ package struct MemberRestore<Runner: WorkRunner> {
   private func writeFiles(of member: MemberRecord, to path: String, walPath: String?) throws
     -> BackupSummary
   {
-    try fileSystem.createDirectory(path + "/snap")
+    if try !fileSystem.exists(path + "/snap") { try fileSystem.createDirectory(path + "/snap") }
     let database = path + "/snap/db"
     try FileCopy(fileSystem, progress: progress)
       .copy(source.path, to: database, byteCount: source.byteCount)
@@ -167,12 +189,7 @@ package struct MemberRestore<Runner: WorkRunner> {
   /// Returns whom the new files belong to: the owner of the directory that they are written to, or
   /// of the data directory that the database is from; nil for the user of this process.
   private func ownership(like target: String? = nil) throws(FileError) -> Ownership? {
-    if let target {
-      var owner = try Ownership(directory: target, file: target, on: fileSystem)
-      owner?.directory.permissions = 0o700
-      owner?.file.permissions = 0o600
-      return owner
-    }
+    if let target { return try Ownership(inside: target, on: fileSystem) }
     guard source.report.kind == .dataDir else { return nil }
     return try Ownership(
       directory: source.path.parentDirectory,

@@ -3,15 +3,20 @@
 /// `assay verify` prints the same procedures, with the names and paths of the directory filled in.
 /// `Tests/ParityTests` runs each of them on real servers.
 extension Advice {
+  /// The options without which clients that keep a cache miss a restore.
+  static let bump = " --bump-revision 1000000000 --mark-compacted"
+
   /// For one damaged member of a cluster that still works.
   static let replaceMember = Advice(
-    "While the other members have a quorum, replace this one: it gets everything from them. "
+    "While the other members have a quorum, replace this one: it gets everything from them. First "
+      + "stop whatever restarts etcd, and give that the two flags of the last command. "
       + "CLUSTER is what `member add` prints as ETCD_INITIAL_CLUSTER; repeat that command for some "
       + "seconds if it is refused.",
     [
       "etcdctl --endpoints ENDPOINT member remove ID",
-      "mv DIR/member DIR/member.damaged",
+      "assay member set-aside DIR",
       "etcdctl --endpoints ENDPOINT member add NAME --peer-urls=URL",
+      "rmdir DIR/member/snap/db",
       "etcd --name NAME --data-dir DIR --initial-cluster-state existing --initial-cluster CLUSTER",
     ]
   )
@@ -19,13 +24,10 @@ extension Advice {
   /// For the only remaining member, if its database is intact.
   static let keepDatabase = Advice(
     "If it is the only member left and `assay verify` finds no error in its database, make a new "
-      + "cluster from the database. Up to 3.4 the tool is `etcdctl`.",
+      + "cluster from the database.",
     [
-      "etcdutl snapshot restore DIR/member/snap/db --skip-hash-check --data-dir NEW --name NAME"
-        + " --initial-cluster NAME=URL --initial-advertise-peer-urls URL",
-      "mv DIR/member DIR/member.damaged",
-      "mv NEW/member DIR/member",
-      "chown -R --reference=DIR/member.damaged DIR/member",
+      "assay snap restore DIR/member/snap/db --data-dir DIR --in-place --name NAME"
+        + " --initial-cluster NAME=URL" + bump,
       "etcd --name NAME --data-dir DIR",
     ],
     loses: "entries of the log that the database has not applied"
@@ -34,11 +36,10 @@ extension Advice {
   /// The last resort.
   static let restoreBackup = Advice(
     "Otherwise restore a backup, for every member from the same file. CLUSTER is NAME=URL of all "
-      + "members. Up to 3.4 the tool is `etcdctl`.",
+      + "members.",
     [
       "assay verify BACKUP",
-      "etcdutl snapshot restore BACKUP --data-dir NEW --name NAME"
-        + " --initial-cluster CLUSTER --initial-advertise-peer-urls URL",
+      "assay snap restore BACKUP --data-dir NEW --name NAME --initial-cluster CLUSTER" + bump,
       "etcd --name NAME --data-dir NEW",
     ],
     loses: "everything written after the backup"
@@ -61,8 +62,11 @@ extension Advice {
   /// For a cluster that lost its quorum for good.
   static let forceNewCluster = Advice(
     "If more than half of the members are lost for good, continue with one member, on the best "
-      + "directory that is left. Start it once with this flag, then add new members one at a time.",
-    ["assay verify DIR", "etcd --name NAME --data-dir DIR --force-new-cluster"],
+      + "directory that is left. Then add new members one at a time.",
+    [
+      "assay verify DIR", "assay repair DIR --alone --in-place --accept-loss",
+      "etcd --name NAME --data-dir DIR",
+    ],
     loses: "entries that only the lost members had"
   )
 

@@ -36,8 +36,9 @@ extension Catalogue {
         Advice(
           "If it should belong to the cluster, add it as a new member.",
           [
-            "mv DIR/member DIR/member.damaged",
+            "assay member set-aside DIR",
             "etcdctl --endpoints ENDPOINT member add NAME --peer-urls=URL",
+            "rmdir DIR/member/snap/db",
             "etcd --name NAME --data-dir DIR --initial-cluster-state existing"
               + " --initial-cluster CLUSTER",
           ]

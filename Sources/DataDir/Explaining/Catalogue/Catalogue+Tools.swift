@@ -18,7 +18,7 @@ extension Catalogue {
           "If `assay verify` finds the database whole, restore it without the check.",
           [
             "assay verify BACKUP",
-            "etcdutl snapshot restore BACKUP --skip-hash-check --data-dir NEW",
+            "assay snap restore BACKUP --skip-hash-check --data-dir NEW" + Advice.bump,
           ]
         )
       ],

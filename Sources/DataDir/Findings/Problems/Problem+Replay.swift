@@ -63,7 +63,9 @@ extension Problem {
     "consistent index is lower than the rows require",
     .error,
     .cross,
-    consequence: "etcd applies entries again, and its data then differ from those of other members",
+    consequence:
+      "etcd applies entries again, and its data then differ from those of other members; "
+      + "a crash of some releases leaves this (etcd#13766, etcd#14685)",
     repair: .safe,
     references: ["etcd#13766", "etcd#14685"],
     evidence: .stage(65, loses: [.history, .index], reliesOn: [.database, .pages, .log]),

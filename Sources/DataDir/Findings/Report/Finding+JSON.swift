@@ -24,7 +24,7 @@ extension Finding {
     writer.key("repair")
     writer.beginObject()
     writer.field("class", repair.rawValue)
-    writer.field("command", (steps.first?.command ?? command(for: path))?.text)
+    writer.field("command", (steps.firstAction?.command ?? command(for: path))?.text)
     if !steps.isEmpty {
       writer.key("steps")
       writer.beginArray()

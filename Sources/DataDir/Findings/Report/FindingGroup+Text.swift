@@ -18,6 +18,9 @@ extension FindingGroup {
     guard !steps.isEmpty else {
       return lines + form.wrap("repair: \(first.repairText)", after: Finding.margin)
     }
+    if steps == form.laterSteps {
+      return lines + form.wrap("repair: by the commands at the end", after: Finding.margin)
+    }
     if steps.allSatisfy(known.contains) {
       return lines + form.wrap("repair: the commands above also help here", after: Finding.margin)
     }

@@ -13,6 +13,9 @@ package struct ReportForm {
   /// Colors text.
   package var paint: Paint
 
+  /// Steps that are printed after all reports, and not with their findings.
+  package var laterSteps: [RecoveryStep] = []
+
   /// Creates a form; plain text of 100 columns unless told otherwise.
   package init(
     columnCount: Int = 100,

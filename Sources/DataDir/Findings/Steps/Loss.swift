@@ -20,6 +20,8 @@ package enum Loss: Equatable, Sendable {
   case proofOfBackup
   /// The bytes of a backup that do not match its digest.
   case changedBytes
+  /// What the audit of a planned repair has found, in its words, and how many keys it names.
+  case audited(String, keyCount: Int)
 
   /// The loss as the object of "loses".
   package var text: String {
@@ -38,6 +40,8 @@ package enum Loss: Equatable, Sendable {
     case .oneChange: "one change of one key"
     case .proofOfBackup: "nothing that the check can find, but no digest proves it"
     case .changedBytes: "the changed bytes, which may be in any value"
+    case .audited(let text, let count):
+      text + (count == 0 ? "" : count == 1 ? " (1 key)" : " (\(count) keys)")
     }
   }
 

@@ -28,7 +28,7 @@ package enum Procedure: Sendable {
   case restoreBackup
   /// Starts a copy as a cluster with a single member.
   case startCopy
-  /// Starts the only voter that has ever run as a cluster with a single member.
+  /// Makes the only voter that has ever run the only member of its cluster.
   case dropAbsentVoters
   /// Makes a new cluster from the database of a copy.
   case restoreCopy

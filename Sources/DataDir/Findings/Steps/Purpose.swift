@@ -18,6 +18,8 @@ package enum Purpose: Equatable, Sendable {
     case deleteStray
     /// Writes the members of the log into the database.
     case replaceMembers
+    /// What the steps of its plan say.
+    case planned(String)
   }
 
   /// Runs `assay repair`, on the directory itself or into a copy.
@@ -35,38 +37,57 @@ package enum Purpose: Equatable, Sendable {
   case keepFoundFile, placeOriginal, ownOriginal
   /// Changes the database of a stopped member.
   case keepDatabase, deleteKey(bucket: String), defragmentFile
-  /// Replaces the database by another member's.
-  case moveDatabaseAside, copyDatabase(from: String, index: UInt64)
   /// Extends a backup that has lost only free pages.
   case keepBackup, extendBackup
 
-  /// Moves the directory of a member aside.
-  case moveEmptyAside, moveDamagedAside, moveRemovedAside, keepDirectory(member: String)
+  /// Stops a server or an API server, by what is known of its supervisor.
+  case stopPod(name: String), stopUnit, waitUntilStopped(product: String?, isStopped: Bool)
+  /// Starts it again in the same way.
+  case setFlags, startPod(name: String), startUnit
+
+  /// Sets the files of a member aside, and allows a start on the empty directory.
+  case setEmptyAside, setAside(member: String?), setRemovedAside, allowFirstStart, allowJoining
   /// Makes a new cluster with one member.
   case restoreBackup(revision: Int64), restoreDatabase(revision: Int64)
   /// Makes a new cluster from a copy, or one member of a new cluster.
   case restoreCopy(revision: Int64), restoreMember(name: String)
-  /// Puts a new directory in the place of the old one.
-  case placeDirectory, placeMember(name: String), ownDirectory
+  /// Makes a member the only one of its cluster.
+  case dropAbsentVoters, goOnAlone
 
   /// Changes the members of a running cluster.
   case removeThisMember, removeMember(name: String), addThisMember, addMember(name: String)
   /// Starts a server.
   case startThisMember, startNewMember(name: String), startEmptyMember(name: String), startCopy
   /// Frees space in a running cluster.
-  case dropAbsentVoters
   case compact, defragmentCluster, disarm
 }
 
 extension Purpose {
+  /// Whether it only makes sure that a server does not run.
+  package var stopsServer: Bool {
+    switch self {
+    case .stopPod, .stopUnit, .waitUntilStopped: true
+    case _: false
+    }
+  }
+
+  /// Whether it changes the files of a member, which must be stopped for that.
+  package var changesMember: Bool {
+    switch self {
+    case .repair(_, let isInPlace): isInPlace
+    case .keepFoundFile, .placeOriginal, .ownOriginal, .keepDatabase, .deleteKey, .defragmentFile,
+      .setEmptyAside, .setAside, .setRemovedAside, .allowFirstStart, .allowJoining,
+      .restoreDatabase, .restoreMember, .dropAbsentVoters:
+      true
+    case _: false
+    }
+  }
+
   /// The purpose as a clause without a subject.
   package var text: String {
     switch self {
-    case .repair(let repair, isInPlace: true):
-      "\(repair.text), and keeps the old files; then start etcd as before"
-    case .repair(let repair, isInPlace: false):
-      "\(repair.text), in a copy that holds the log, too; then start etcd with the copy, and "
-        + "without --wal-dir"
+    case .repair(let repair, isInPlace: true): "\(repair.text), and keeps the old files"
+    case .repair(let repair, isInPlace: false): "\(repair.text), in a new data directory"
     case .giveFiles(let user): "gives all files to user \(user)"
     case .leaveDisk:
       "writes what can be read to NEW, which must be on another disk; it first says what is lost"
@@ -81,30 +102,34 @@ extension Purpose {
     case .keepDatabase: "keeps a copy of the database"
     case .deleteKey(let bucket): "deletes this key from bucket \(bucket)"
     case .defragmentFile: "writes the database anew without the lost pages; not urgent"
-    case .moveDatabaseAside: "moves the damaged database aside"
-    case .copyDatabase(let path, let index):
-      "copies the database of \(shown(path)), which is at entry \(index); etcd applies the later "
-        + "entries of its own log at the next start"
     case .keepBackup: "keeps the backup as it is"
     case .extendBackup: "extends the copy to its full size; only free pages are missing"
-    case .moveEmptyAside:
-      "moves the directory aside: it has no data; then start etcd as for the first time"
-    case .moveDamagedAside: "moves the damaged directory aside"
-    case .moveRemovedAside:
-      "moves the old directory aside; do this only if the member is to join its cluster again"
-    case .keepDirectory(let member): "keeps the old directory of \(shown(member))"
+    case .stopPod(let name): "makes the kubelet stop \(name), and not start it again"
+    case .stopUnit: "stops etcd; if its unit has another name, use that, here and below"
+    case .waitUntilStopped(let product, let isStopped):
+      isStopped ? "waits until etcd has ended" : Self.stopText(product)
+    case .setFlags: "changes the flags, and keeps the old file"
+    case .startPod(let name): "makes the kubelet start \(name)"
+    case .startUnit: "starts etcd"
+    case .setEmptyAside: "sets the files aside: they have no data"
+    case .setAside(let member): "sets the old files\(member.map { " of " + shown($0) } ?? "") aside"
+    case .setRemovedAside:
+      "sets the old files aside; do this only if the member is to join its cluster again"
+    case .allowFirstStart: "lets etcd start on the empty directory, as for the first time"
+    case .allowJoining:
+      "lets etcd start on the empty directory. With its old --initial-cluster and "
+        + "--initial-cluster-state it may found an empty cluster, so change them first"
     case .restoreBackup(let revision):
-      "makes a directory for a new cluster with one member, at revision \(revision)"
+      "makes a directory for a new cluster with one member, from the keys at revision \(revision)"
     case .restoreDatabase(let revision):
-      "makes a new cluster from the database, at revision \(revision)"
+      "makes a new cluster from the database, at revision \(revision), and keeps the old files"
     case .restoreCopy(let revision):
       "makes a new cluster with one member from the database, at revision \(revision); then start "
         + "etcd with the new directory"
-    case .restoreMember(let name): "creates the new directory of \(shown(name))"
-    case .placeDirectory: "puts the new one in its place"
-    case .placeMember(let name):
-      "moves the new directory to its place; then start \(shown(name)) as usual"
-    case .ownDirectory: "gives it the owner of the old directory; then start etcd as before"
+    case .restoreMember(let name): "writes \(shown(name)) as a member of the new cluster"
+    case .dropAbsentVoters:
+      "only if they never ran and are not going to: removes all other members"
+    case .goOnAlone: "shows how this member can go on alone, and what that may lose"
     case .removeThisMember: "removes this member from the cluster; the others must be running"
     case .removeMember(let name):
       "removes \(shown(name)) from the cluster, so that it no longer counts for the quorum"
@@ -121,18 +146,23 @@ extension Purpose {
     case .startCopy:
       "starts the copy as a cluster with one member; add your other flags, and leave out "
         + "--force-new-cluster at later starts"
-    case .dropAbsentVoters:
-      "only if they never ran and are not going to: removes all other members; add your other "
-        + "flags, and leave out --force-new-cluster at later starts"
     case .compact: "while etcd runs: removes overwritten and deleted values"
     case .defragmentCluster: "returns the free space to the disk, one member after the other"
     case .disarm: "allows writes again"
     }
   }
+
+  private static func stopText(_ product: String?) -> String {
+    let what =
+      product.map { "\($0), which restarts it" }
+      ?? "whatever restarts it, such as a kubelet or systemd (--deployment gives the commands)"
+    return "first stop etcd, and \(what); this waits until etcd has ended"
+  }
 }
 
 extension Purpose.Repair {
-  fileprivate var text: String {
+  /// What is done, as a clause without a subject.
+  package var text: String {
     switch self {
     case .cutTail: "cuts the torn write off the log"
     case .dropSegments: "leaves out the damaged segments, which a snapshot covers"
@@ -142,6 +172,7 @@ extension Purpose.Repair {
     case .rebuildDatabase: "writes the database anew from the log"
     case .deleteStray: "takes out what no server writes"
     case .replaceMembers: "writes the members of the log into the database"
+    case .planned(let text): text
     }
   }
 }

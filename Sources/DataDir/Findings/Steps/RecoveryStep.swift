@@ -15,6 +15,14 @@ package struct RecoveryStep: Equatable, Sendable {
     case thenStart([String])
     /// What keeps the data instead, if the cluster is gone.
     case ifAlone(ShellCommand)
+    /// The directory has no log, and nothing tells whether the server keeps it elsewhere.
+    case unlessLogIsElsewhere
+    /// No command starts the server again, because its supervisor is not known.
+    case thenStartAsBefore
+    /// The revision may go back.
+    case restartClients
+    /// A product writes the flags of the server itself.
+    case managed(by: String)
   }
 
   /// The command, with the paths, names and ids of the directory.
@@ -25,6 +33,10 @@ package struct RecoveryStep: Equatable, Sendable {
   package var hints: [Hint]
   /// What is lost by running it.
   package var losses: [Loss]
+  /// The data directory that it changes, or on which it starts a server; nil for none.
+  package var directory: String?
+  /// The flags that a server needs for this start, whatever else starts it.
+  package var flags: [String: String] = [:]
 
   /// Creates a step.
   package init(_ command: ShellCommand, _ purpose: Purpose, hints: [Hint] = [], loses: Loss?...) {
@@ -32,6 +44,13 @@ package struct RecoveryStep: Equatable, Sendable {
     self.purpose = purpose
     self.hints = hints
     losses = loses.compactMap { $0 }
+  }
+
+  /// Returns the step as one that concerns a data directory.
+  package func on(_ directory: String?) -> RecoveryStep {
+    var step = self
+    step.directory = directory
+    return step
   }
 
   /// Whether the step is `assay repair`.
@@ -74,7 +93,19 @@ extension RecoveryStep.Hint {
     case .repeatUntilHealthy:
       "; repeat it while etcd says \"unhealthy cluster\" or \"member not found\""
     case .thenStart(let paths): "; then start \(listed(paths))"
-    case .ifAlone(let command): "; if no other member is left, keep its data: \(command.text)"
+    case .ifAlone(let command): "; if the other members are lost, do this instead: \(command.text)"
+    case .unlessLogIsElsewhere:
+      ". If etcd runs with --wal-dir, do none of this: verify again with that option, or with "
+        + "--deployment"
+    case .thenStartAsBefore: "; then start etcd as before"
+    case .restartClients: "; afterwards restart the clients that keep a cache, such as API servers"
+    case .managed(let product):
+      ". \(product) writes the flags itself: let it add the member instead"
     }
   }
+}
+
+extension [RecoveryStep] {
+  /// The first step that does more than stop a server.
+  package var firstAction: RecoveryStep? { first { !$0.purpose.stopsServer } }
 }

@@ -7,6 +7,8 @@ package enum ObjectError: Error, Equatable, Sendable {
   case invalidProtobuf(ProtoError)
   /// The JSON document is damaged.
   case invalidJSON(JSONError)
+  /// The CBOR item is damaged.
+  case invalidCBOR(at: Int, expected: String)
   /// The JSON form would have more values than ``ObjectDecoder/valueCountMax``.
   case tooLarge
 
@@ -15,6 +17,7 @@ package enum ObjectError: Error, Equatable, Sendable {
     switch self {
     case .invalidProtobuf(let error): "\(error)"
     case .invalidJSON(let error): error.message
+    case .invalidCBOR(let at, let expected): "cbor at byte \(at): expected \(expected)"
     case .tooLarge: "the object has more than \(ObjectDecoder.valueCountMax) values"
     }
   }

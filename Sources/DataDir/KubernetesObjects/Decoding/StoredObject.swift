@@ -33,6 +33,8 @@ package enum StoredObject: Equatable, Sendable {
       } catch {
         throw .invalidJSON(error)
       }
+    } else if value.array(0..<min(3, value.byteCount)) == CBORDecoder.magic {
+      self = .object(try CBORDecoder.object(value.array()))
     } else {
       self = .other
     }

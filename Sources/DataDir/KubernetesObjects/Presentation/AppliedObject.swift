@@ -3,7 +3,7 @@ package import ByteCoding
 /// An object in a form that `kubectl apply` can create in another cluster.
 ///
 /// What the old cluster assigned is left out: status, UIDs, revisions, addresses and nodes. Objects
-/// that a control plane creates itself are left out as a whole, see ``isMadeByCluster(_:)``.
+/// that a controller makes again are left out as a whole, see ``Omission``.
 package struct AppliedObject: Equatable, Sendable {
   /// The object.
   package var json: JSONValue
@@ -26,12 +26,13 @@ package struct AppliedObject: Equatable, Sendable {
     case "Pod":
       json = json.changing("spec") { $0.remove(["nodeName"]) }
     case "PersistentVolume":
-      // Without these, the volume can be bound to the claim of that name again.
-      json = json.changing("spec") { spec in
-        spec =
-          JSONValue.object(spec)
-          .changing("claimRef") { $0.remove(["uid", "resourceVersion"]) }.objectValue ?? []
-      }
+      // With these empty, also a released volume is bound to the claim of that name again.
+      guard let spec = json["spec"], let claim = spec["claimRef"] else { break }
+      let open = claim.setting("uid", to: .string("")).setting("resourceVersion", to: .string(""))
+      json = json.setting("spec", to: spec.setting("claimRef", to: open))
+    case "Secret" where object.isTokenSecret:
+      // A token names the UID of its account; the token controller fills in a new one.
+      json = json.changing("data") { $0.remove(["ca.crt", "namespace", "token"]) }
     case "Job" where object["spec"]?["manualSelector"]?.boolValue != true:
       json = json.removingJobLabels.changing("spec") { spec in
         spec.remove(["selector"])
@@ -42,6 +43,9 @@ package struct AppliedObject: Equatable, Sendable {
       }
     default: break
     }
+    if object["kind"]?.stringValue == "Job", object.isFinishedJob {
+      json = json.setting("spec", to: json["spec"]?.setting("suspend", to: .bool(true)))
+    }
     self.json = json
   }
 
@@ -51,55 +55,45 @@ package struct AppliedObject: Equatable, Sendable {
   ]
   private static let clusterAnnotations: Set = [
     "deployment.kubernetes.io/revision", "kubectl.kubernetes.io/last-applied-configuration",
-    "pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller",
+    "kubernetes.io/service-account.uid", "pv.kubernetes.io/bind-completed",
+    "pv.kubernetes.io/bound-by-controller",
   ]
 }
 
 extension AppliedObject {
-  /// Whether a control plane creates the object itself, so that applying it is useless or harmful.
-  ///
-  /// These are objects that a controller owns, such as the pods of a ReplicaSet; what describes the
-  /// state of the old cluster, such as nodes, events and leases; and the defaults of a new one.
-  package static func isMadeByCluster(_ object: JSONValue) -> Bool {
-    let metadata = object["metadata"]
-    let name = metadata?["name"]?.stringValue ?? ""
-    let owners = metadata?["ownerReferences"]?.arrayValue ?? []
-    if owners.contains(where: { $0["controller"]?.boolValue == true }) { return true }
-    let (labels, annotations) = (metadata?["labels"], metadata?["annotations"])
-    let marks = (labels?.objectValue ?? []) + (annotations?.objectValue ?? [])
-    // Users who change a default object disable its automatic update.
-    let isChanged = marks.contains { updateMarks.contains($0.name) && $0.value == .string("false") }
-    if !isChanged, marks.contains(where: { madeByCluster.contains($0.name) }) { return true }
-    switch object["kind"]?.stringValue {
-    case "CSINode", "CSIStorageCapacity", "CertificateSigningRequest", "Event", "IPAddress",
-      "Lease",
-      "LeaseCandidate", "Node", "ResourceSlice", "StorageVersion", "VolumeAttachment":
-      return true
-    case "ConfigMap": return configMapsOfCluster.contains(name)
-    case "Namespace": return name == "default" || name.hasPrefix("kube-")
-    case "PriorityClass": return name.hasPrefix("system-")
-    case "Secret": return object["type"]?.stringValue == "kubernetes.io/service-account-token"
-    case "Service", "Endpoints", "EndpointSlice", "ServiceCIDR": return name == "kubernetes"
-    case "ServiceAccount": return name == "default"
-    default: return false
-    }
+  /// When an object is applied; the folders of the later stages sort after those of namespaces.
+  package enum Stage: String, Sendable {
+    /// With all others.
+    case usual = ""
+    /// After its namespace and its service account.
+    case dependent = "~1-dependent/"
+    /// Last, because it can refuse other objects until its own server runs.
+    case admission = "~2-admission/"
   }
 
-  private static let configMapsOfCluster: Set = [
-    "extension-apiserver-authentication", "kube-apiserver-legacy-service-account-token-tracking",
-    "kube-root-ca.crt",
-  ]
-  private static let updateMarks: Set = [
-    "apf.kubernetes.io/autoupdate-spec", "rbac.authorization.kubernetes.io/autoupdate",
-  ]
-  private static let madeByCluster: Set = [
-    "apf.kubernetes.io/autoupdate-spec", "endpoints.kubernetes.io/last-change-trigger-time",
-    "endpoints.kubernetes.io/managed-by", "kube-aggregator.kubernetes.io/automanaged",
-    "kubernetes.io/bootstrapping", "kubernetes.io/config.mirror",
-  ]
+  /// When the object is applied.
+  package var stage: Stage {
+    let kind = json["kind"]?.stringValue ?? ""
+    let gates = ["WebhookConfiguration", "AdmissionPolicyBinding", "APIService", "ResourceQuota"]
+    if gates.contains(where: kind.hasSuffix) { return .admission }
+    // Such a folder sorts before `_cluster`, which has the namespaces.
+    let isEarly = json["metadata"]?["namespace"]?.stringValue?.first?.isNumber == true
+    return kind == "Pod" || json.isTokenSecret || isEarly ? .dependent : .usual
+  }
 }
 
 extension JSONValue {
+  fileprivate var isTokenSecret: Bool {
+    self["type"]?.stringValue == "kubernetes.io/service-account-token"
+  }
+
+  fileprivate var isFinishedJob: Bool {
+    (self["status"]?["conditions"]?.arrayValue ?? []).contains { condition in
+      ["Complete", "Failed"].contains(condition["type"]?.stringValue)
+        && condition["status"] == .string("True")
+    }
+  }
+
   /// The object without the labels that the job controller sets.
   fileprivate var removingJobLabels: JSONValue {
     changing("metadata") { metadata in

@@ -29,7 +29,7 @@ extension ObjectCatalog {
   /// - Throws: ``SelectionError``, and what reading a value throws.
   /// - Complexity: O(*n*) in the keys, for each word
   package func entries(selectedBy text: String, in namespace: String?) throws -> [Entry] {
-    try text.split(separator: ",").flatMap { word in
+    try text.resourceWords.flatMap { word in
       let parts = word.split(separator: "/", maxSplits: 1).map(String.init)
       guard let name = parts.first, let kind = try kind(called: name) else {
         throw SelectionError.unknownKind(parts.first ?? "")
@@ -74,7 +74,7 @@ package struct SelectionFilter {
   /// Creates the filter for a text such as `deployments,secret/db`; nil if all keys are needed.
   package init?(_ text: String) {
     // Namespaces are needed to find the key prefix, and leases to estimate the current time.
-    for word in "\(text),namespaces,leases".split(separator: ",") {
+    for word in text.resourceWords + ["namespaces", "leases"] {
       let name = String(word.prefix { $0 != "/" })
       guard let kind = ResourceKind.builtIn.first(where: { $0.isCalled(name) }) else { return nil }
       paths.append(Array("/\(kind.path)/".utf8))
@@ -89,6 +89,15 @@ package struct SelectionFilter {
       }
     }
     return false
+  }
+}
+
+extension String {
+  /// The kinds and objects between commas; `all` stands for the kinds that kubectl lists for it.
+  fileprivate var resourceWords: [Substring] {
+    split(separator: ",").flatMap { word in
+      word == "all" ? "po rc svc ds deploy rs sts hpa cj jobs".split(separator: " ") : [word]
+    }
   }
 }
 

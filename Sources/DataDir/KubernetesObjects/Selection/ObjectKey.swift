@@ -42,6 +42,13 @@ package struct ObjectKey: Equatable, Sendable {
     return printable(Array("\(kind) \(name)".utf8), limit: .max)
   }
 
+  /// Returns how much it matters if the object with a key is lost; a higher number matters more.
+  package static func weight(of key: [UInt8]) -> Int {
+    let kind = title(of: key)?.prefix { $0 != " " } ?? ""
+    let order: [Substring] = ["Event", "Lease", "Pod", "", "Deployment", "Namespace", "Secret"]
+    return order.firstIndex(of: kind) ?? 3
+  }
+
   /// Paths of internal data of API servers.
   static let internalPaths: Set = ["masterleases", "peerserverleases", "ranges"]
 }

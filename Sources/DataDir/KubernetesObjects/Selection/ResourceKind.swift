@@ -66,6 +66,10 @@ package struct ResourceKind: Equatable, Sendable {
     guard name == plural || name == kind.lowercased() || shortNames.contains(name) else {
       return false
     }
+    // Events are served by two groups.
+    if kind == "Event", group.isEmpty, parts.last?.hasSuffix("events.k8s.io") == true {
+      return true
+    }
     // kubectl also accepts the version: deployments.v1.apps.
     return parts.count == 1 || group.hasPrefix(parts[1]) || parts[1].hasSuffix("." + group)
   }

@@ -99,24 +99,7 @@ package struct DatabaseContinuation {
   }
 
   /// Which entries the log lacks although clients may rely on them; nil if it is whole.
-  package var missing: String? {
-    guard directory.log != nil else { return "there is no log, which may hold later writes" }
-    if survey.baseIndex > consistentIndex {
-      return "the log lacks entries \(consistentIndex + 1) to \(survey.baseIndex)"
-    }
-    switch survey.ending {
-    case .log: break
-    case .damage(let place, let observed), .gap(let place, let observed):
-      if survey.isTorn { break }
-      return "\(place.file) offset \(place.offset): the log cannot be read further: \(observed)"
-    }
-    if consistentIndex > survey.lastIndex {
-      return "the database says that it has applied entry \(consistentIndex), but the log ends with"
-        + " \(survey.lastIndex): one of them is wrong or incomplete"
-    }
-    guard survey.commit > survey.lastIndex else { return nil }
-    return "the log ends at entry \(survey.lastIndex), but entry \(survey.commit) was committed"
-  }
+  package var missing: String? { directory.missing(after: consistentIndex) }
 
   /// Applies the entries that the log adds.
   ///

@@ -49,24 +49,35 @@ struct LoggedDirectory {
 
   private var search: BaseSearch { BaseSearch(files: files, layout: layout, survey: survey) }
 
-  /// Returns the latest database from before a moment; nil to begin with the first entry.
-  ///
-  /// - Throws: ``LogMomentError/tooEarly(first:)`` if there is neither.
-  func base(before moment: LogMoment) throws -> StoredDatabase? {
-    let databases = try search.databases().filter { $0.consistentIndex >= survey.baseIndex }
-    let early = try databases.filter { database in
-      switch moment {
-      case .end, .beforeDeletion: true
-      case .index(let index): database.consistentIndex <= index
-      case .revision(let revision): try database.currentRevision() <= revision
-      }
+  /// What is missing where there is no log.
+  static let noLog = "there is no log, which may hold later writes"
+
+  /// Opens the database and those that were received as snapshots, as far as they can be read.
+  func databases() throws -> [StoredDatabase] { try search.databases() }
+
+  /// Opens the database; nil if it is missing or has no valid meta page.
+  func ownDatabase() throws -> StoredDatabase? {
+    try databases().first { $0.browser.path == layout.database?.path }
+  }
+
+  /// Which entries the log lacks although clients may rely on them; nil if it is whole.
+  func missing(after consistentIndex: UInt64) -> String? {
+    guard log != nil else { return Self.noLog }
+    if survey.baseIndex > consistentIndex {
+      return "the log lacks entries \(consistentIndex + 1) to \(survey.baseIndex)"
     }
-    if let last = early.max(by: { $0.consistentIndex < $1.consistentIndex }) { return last }
-    if survey.reachesBack { return nil }
-    let first = databases.min { $0.consistentIndex < $1.consistentIndex }
-    // Entry 0 asks for the earliest state there is.
-    if moment == .index(0), let first { return first }
-    throw LogMomentError.tooEarly(first: first?.consistentIndex ?? survey.baseIndex)
+    switch survey.ending {
+    case .log: break
+    case .damage(let place, let observed), .gap(let place, let observed):
+      if survey.isTorn { break }
+      return "\(place.file) offset \(place.offset): the log cannot be read further: \(observed)"
+    }
+    if consistentIndex > survey.lastIndex {
+      return "the database says that it has applied entry \(consistentIndex), but the log ends with"
+        + " \(survey.lastIndex): one of them is wrong or incomplete"
+    }
+    guard survey.commit > survey.lastIndex else { return nil }
+    return "the log ends at entry \(survey.lastIndex), but entry \(survey.commit) was committed"
   }
 
   /// Opens a state machine after the last entry of a database.
@@ -125,15 +136,6 @@ struct LoggedDirectory {
     }
     if let failure { throw failure }
     if !isAsSurveyed { throw UnexpectedEntries() }
-  }
-}
-
-extension StoredDatabase {
-  /// The revision that a server would start with.
-  fileprivate func currentRevision() throws -> Int64 {
-    var stream = try RowStream(browser)
-    try stream.forEach(progress: SilentProgress()) { _, _ in true }
-    return stream.currentRevision
   }
 }
 

@@ -2,45 +2,13 @@ internal import Applying
 internal import BackendStore
 internal import ByteCoding
 internal import DataDirCheck
-package import DataDirReading
-package import Environment
+internal import DataDirReading
+internal import Environment
 package import EtcdMessages
 internal import KeyIndexing
 internal import MVCCStore
 internal import ProtoWire
 package import SchemaFormat
-
-/// A moment in the log of a member.
-package enum LogMoment: Equatable, Sendable {
-  /// After the last entry.
-  case end
-  /// After an entry, by its raft index.
-  case index(UInt64)
-  /// When a main revision was the current one.
-  case revision(Int64)
-  /// Just before the last time that a key was deleted.
-  case beforeDeletion(of: [UInt8])
-}
-
-/// Why a moment cannot be reached.
-package enum LogMomentError: Error, Equatable, Sendable {
-  /// The log and the databases begin later; `first` is the first raft index that can be reached.
-  case tooEarly(first: UInt64)
-  /// The log ends before; with its last index and revision.
-  case tooLate(lastIndex: UInt64, lastRevision: Int64)
-  /// The log does not show a deletion of the key.
-  case neverDeleted
-
-  /// One-line error message.
-  package var message: String {
-    switch self {
-    case .tooEarly(let first): "what is left of the log reaches back only to entry \(first)"
-    case .tooLate(let index, let revision):
-      "the log ends with entry \(index), at revision \(revision)"
-    case .neverDeleted: "what is left of the log has no deletion of this key"
-    }
-  }
-}
 
 /// The keys of a member at a moment in its log, also from before a compaction.
 ///
@@ -48,11 +16,11 @@ package enum LogMomentError: Error, Equatable, Sendable {
 /// Values are read from log and database when they are asked for.
 package final class ReplayedState {
   /// Raft index of the last entry that was applied.
-  package var index: UInt64 { machine.appliedIndex }
+  package var index: UInt64 { max(machine.appliedIndex, first - 1) }
   /// The current revision.
   package var revision: Int64 { machine.revision }
-  /// Whether rows of the database that the replay began with could not be read.
-  package var lacksRows: Bool { rows.lacksRows }
+  /// Path of the database that the replay began with; nil if it began with the first entry.
+  package let basePath: String?
 
   private let directory: LoggedDirectory
   private let rows: ReplayedRows
@@ -60,56 +28,73 @@ package final class ReplayedState {
   private let memory = InMemoryFileSystem()
   private let first: UInt64
 
-  /// Applies the log of a directory up to a moment.
+  /// Applies a log up to a moment, from the latest sound database before it.
   ///
   /// - Parameters:
   ///   - moment: The moment.
-  ///   - layout: The directory, with a log.
-  ///   - files: File system of the directory.
-  ///   - progress: Receives the number of bytes read.
+  ///   - history: Logs and databases.
   /// - Returns: The state at that moment.
   /// - Throws: ``LogMomentError``, ``ReplayError`` or `FileError`.
   /// - Complexity: O(*n* log *n*) in the entries and in the rows.
-  package static func at(
-    _ moment: LogMoment,
-    of layout: DataDirLayout,
-    in files: any FileSystem,
-    progress: any ProgressSink = SilentProgress()
-  ) throws -> ReplayedState {
-    let directory = try LoggedDirectory(layout, in: files, progress: progress)
-    guard let log = directory.log else { throw ReplayError.noLog(path: directory.path) }
-    guard case .beforeDeletion(let key) = moment else {
-      let state = try ReplayedState(directory, log, before: moment)
+  package static func at(_ moment: LogMoment, in history: ClusterHistory) throws -> ReplayedState {
+    if case .beforeDeletion(let key) = moment {
+      return try at(try history.moment(beforeDeletionOf: key), in: history)
+    }
+    let logs = try history.logs()
+    guard !logs.isEmpty else { throw ReplayError.noLog(path: history.layouts[0].path) }
+    for log in logs {
+      let early = try history.bases(of: log).filter { base in
+        if case .index(let index) = moment { return base.consistentIndex <= index }
+        guard case .revision(let wanted) = moment else { return true }
+        return try history.revision(of: base) ?? .max <= wanted
+      }
+      guard let state = try first(of: early + (log.survey.reachesBack ? [nil] : []), log) else {
+        continue
+      }
       try state.advance(to: moment)
       return state
     }
-    var deletion: UInt64?
-    let search = try ReplayedState(directory, log, before: .index(0))
-    var existed = search.exists(key)
-    try search.forEachEntry { entry in
-      let exists = search.exists(key)
-      if existed, !exists { deletion = entry.index }
-      existed = exists
-      return true
+    let reach = try history.reach()
+    switch moment {
+    case .index(let index): throw LogMomentError.tooEarly(index, reach)
+    case .revision(let revision): throw LogMomentError.compacted(revision, reach)
+    case .end, .beforeDeletion: throw LogMomentError.noBase(reach)
     }
-    guard let deletion else { throw LogMomentError.neverDeleted }
-    let state = try ReplayedState(directory, log, before: .index(deletion - 1))
-    try state.advance(to: .index(deletion - 1))
-    return state
   }
 
-  /// Begins with the latest database from before a moment, or with nothing.
-  ///
-  /// For ``LogMoment/index(_:)`` 0, the earliest possible state is the result.
-  private init(
-    _ directory: LoggedDirectory,
-    _ log: EntryLog,
-    before moment: LogMoment
-  ) throws {
+  /// Returns the earliest state from which a log goes on; nil if there is none.
+  static func earliest(in history: ClusterHistory) throws -> ReplayedState? {
+    var found: ReplayedState?
+    for log in try history.logs() {
+      let bases = try (log.survey.reachesBack ? [nil] : []) + history.bases(of: log).reversed()
+      let earlier = bases.filter { $0?.consistentIndex ?? 0 < found?.index ?? .max }
+      found = try first(of: earlier, log) ?? found
+    }
+    return found
+  }
+
+  /// Begins with the first of some databases whose rows can all be read; nil is the empty state.
+  private static func first(
+    of bases: [StoredDatabase?],
+    _ directory: LoggedDirectory
+  ) throws -> ReplayedState? {
+    guard let log = directory.log else { return nil }
+    for base in bases {
+      do {
+        let state = try ReplayedState(directory, log, after: base)
+        if !state.rows.lacksRows { return state }
+      } catch ReplayError.failed where base != nil {
+        continue
+      }
+    }
+    return nil
+  }
+
+  private init(_ directory: LoggedDirectory, _ log: EntryLog, after base: StoredDatabase?) throws {
     self.directory = directory
-    let base = try directory.base(before: moment)
     rows = ReplayedRows(log, base: base)
     first = (base?.consistentIndex ?? 0) + 1
+    basePath = base?.browser.path
     machine = try directory.machine(after: base, storage: rows, in: memory)
   }
 
@@ -117,6 +102,17 @@ package final class ReplayedState {
   deinit { _ = Result { try machine.close() } }
 
   private func exists(_ key: [UInt8]) -> Bool { machine.store.state(of: key.rawSpan) != nil }
+
+  /// Applies the rest of the log, and returns where a key was deleted for the last time.
+  func lastDeletion(of key: [UInt8]) throws -> (revision: Int64, index: UInt64)? {
+    var (existed, found) = (exists(key), (revision: Int64, index: UInt64)?.none)
+    try forEachEntry { entry in
+      if existed, !exists(key) { found = (revision, entry.index) }
+      existed = exists(key)
+      return true
+    }
+    return found
+  }
 
   private func advance(to moment: LogMoment) throws {
     if !hasReached(moment) { try forEachEntry { _ in !self.hasReached(moment) } }
@@ -175,27 +171,16 @@ extension ReplayedState {
   /// - Parameters:
   ///   - interval: Which keys.
   ///   - revision: The last main revision of interest.
-  ///   - layout: The directory.
-  ///   - files: File system of the directory.
-  ///   - progress: Receives the number of bytes read.
+  ///   - history: Logs and databases.
   /// - Returns: The changes, the oldest first; none without a log or a state to begin with.
   /// - Throws: ``ReplayError`` or `FileError`.
   /// - Complexity: O(*n* log *n*) in the entries and in the rows before them.
   package static func changes(
     of interval: KeyInterval,
     through revision: Int64,
-    in layout: DataDirLayout,
-    _ files: any FileSystem,
-    progress: any ProgressSink
+    in history: ClusterHistory
   ) throws -> [LoggedChange] {
-    let directory = try LoggedDirectory(layout, in: files, progress: progress)
-    guard let log = directory.log else { return [] }
-    let state: ReplayedState
-    do {
-      state = try ReplayedState(directory, log, before: .index(0))
-    } catch is LogMomentError {
-      return []
-    }
+    guard let state = try earliest(in: history) else { return [] }
     var made: [(revision: Int64, events: [Event])] = []
     state.machine.store.onChange = { made.append(($0, $1)) }
     var changes: [LoggedChange] = []

@@ -28,7 +28,9 @@ extension ReplayContext {
     let isReached = survey.indexes?.contains(last) ?? false
     let verdict = origins.verdict(
       revision: isReached ? origins.revision(of: stored) : nil,
-      isFounding: survey.indexes?.lowerBound == 1
+      isFounding: survey.reachesBack,
+      admitsAll: stored.buckets[.alarm, default: []].isEmpty
+        && stored.value(AuthKey.authEnabled.rawValue, in: .auth) != [1]
     )
     report.provenIndex = last
     report.logFirstIndex = survey.baseIndex &+ 1

@@ -34,11 +34,12 @@ extension RowOrigins {
   /// - Parameters:
   ///   - revision: Revision after the last entry; nil if the log does not reach the database's last
   ///     one.
-  ///   - isFounding: Whether the log has the first entry of the cluster.
+  ///   - isFounding: Whether the log has the first entry of the cluster, and no row is older.
+  ///   - admitsAll: Whether the database has neither auth nor an alarm.
   /// - Returns: The numbers of rows, and where to search for the entries of damaged rows.
   /// - Complexity: O(*n*)
-  func verdict(revision: Int64?, isFounding: Bool) -> Verdict {
-    let ties = trustedTies(revision: revision, isFounding: isFounding)
+  func verdict(revision: Int64?, isFounding: Bool, admitsAll: Bool = false) -> Verdict {
+    let ties = trustedTies(revision: revision, isFounding: isFounding, admitsAll: admitsAll)
     var verdict = Verdict()
     verdict.firstMain = ties.first?.main
     var next = 0
@@ -58,8 +59,15 @@ extension RowOrigins {
   }
 
   /// Returns the ties without those at the beginning of a log that may be wrong.
-  func trustedTies(revision: Int64?, isFounding: Bool) -> [Tie] {
-    Array(ties(revision: revision).dropFirst(isFounding ? 0 : Self.doubtfulTieCount))
+  ///
+  /// A write that cannot have failed has made a row, so its tie is right, and so are the later ones.
+  func trustedTies(revision: Int64?, isFounding: Bool, admitsAll: Bool = false) -> [Tie] {
+    let all = ties(revision: revision)
+    let doubtful = all.prefix(isFounding ? 0 : Self.doubtfulTieCount).prefix { tie in
+      let place = Int(tie.write) - 1
+      return !admitsAll || mayHaveRefusals || place >= arePlainPuts.count || !arePlainPuts[place]
+    }
+    return Array(all.dropFirst(doubtful.count))
   }
 
   /// Number of ties at the beginning of a log that may be wrong and are ignored.

@@ -3,6 +3,7 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
+internal import ProtoWire
 internal import SchemaFormat
 
 /// Finds the log entries that wrote the rows of a database that is older than the log.
@@ -72,6 +73,12 @@ struct RowOrigins {
   /// Hashes of keys with puts that keep the previous value or lease: the log does not show their
   /// rows.
   private(set) var updatedKeys: Set<UInt64> = []
+  /// For each write, whether it is a put without a lease, which only an alarm or auth can stop.
+  private(set) var arePlainPuts: [Bool] = []
+  /// Whether an entry has a put, also in a transaction.
+  private(set) var hasPuts = false
+  /// Whether an entry is about alarms or switches auth off, so that plain puts may have failed.
+  private(set) var mayHaveRefusals = false
   /// Hash table with the positions of rows by their content, from 1.
   private var slots: [UInt32] = []
 
@@ -144,11 +151,12 @@ struct RowOrigins {
   @discardableResult
   mutating func take(_ data: RawSpan) -> Bool {
     let number = writeCount &+ 1
-    var isWrite = false
+    var (isWrite, hasNoLease) = (false, false)
     LoggedWrite.visit(data) { write in
       isWrite = true
       switch write {
       case .put(let key, let value, let lease):
+        (hasPuts, hasNoLease) = (true, lease == 0)
         let value = data.extracting(value)
         note(
           Self.content(
@@ -164,8 +172,30 @@ struct RowOrigins {
       case .deletions: break
       }
     }
-    if isWrite { writeCount = number }
-    return isWrite
+    let field = Self.requestField(of: data)
+    if field == 10 || field == 1011 { mayHaveRefusals = true }
+    guard isWrite else { return false }
+    writeCount = number
+    arePlainPuts.append(field == 4 && hasNoLease)
+    return true
+  }
+
+  /// Returns the number of the field with the request: 4 for a put, 10 for an alarm, 1011 for the
+  /// end of auth.
+  ///
+  /// > Source: formats.md §9.2, `InternalRaftRequest`.
+  private static func requestField(of data: RawSpan) -> Int32? {
+    do throws(ProtoError) {
+      var reader = ProtoReader(data)
+      while !reader.isAtEnd {
+        let tag = try reader.tag(data)
+        if tag.wireType == .lengthDelimited, tag.number != 100 { return tag.number }
+        try reader.skip(tag, data)
+      }
+    } catch {
+      return nil
+    }
+    return nil
   }
 
   /// Remembers which write has a content.

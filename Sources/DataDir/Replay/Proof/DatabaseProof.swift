@@ -17,7 +17,7 @@ struct DatabaseProof {
   private let readSums: () throws -> StoredRowSums
   private(set) var rowProof: RowProof?
   /// Revision when the rows were compared.
-  private var revision: Int64 = 0
+  private(set) var revision: Int64 = 0
   private var isSettled = false
 
   /// Revision of the database, until the replay has passed it; nil if it is not higher than that of

@@ -34,6 +34,8 @@ package struct ReplayReport: Sendable {
   package var logFirstRevision: Int64?
   /// Revision of the database minus the revision that the log's entries lead to.
   package var drift: Int64 = 0
+  /// The revision that the entries up to the database's last one lead to.
+  var provenRevision: Int64 = 1
   /// Index at which the database was compared with the replay; nil without a database.
   package var provenIndex: UInt64?
   /// The database's consistent index, if its rows are those of a later entry; otherwise nil.

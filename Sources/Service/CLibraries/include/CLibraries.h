@@ -6,7 +6,9 @@
 #pragma once
 
 #include "bcrypt.h"
+#include "ciphers.h"
 #include "inflate.h"
 #include "nghttp2.h"
 #include "openssl.h"
 #include "signing.h"
+#include "yaml_parser.h"

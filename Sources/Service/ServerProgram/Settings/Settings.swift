@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import YAMLReading
 
 /// An invalid setting.
 struct SettingsProblem: Error, Equatable {
@@ -146,12 +147,34 @@ extension Settings<ServerFlags> {
     // A file that was written for etcd cannot name the release.
     let release = name(\.member.etcdVersion)
     values = values.filter { $0.key == release }
-    for (name, value) in try ConfigurationFile.settings(in: try read(file)) {
-      guard let flag = flag(named: name) else { continue }
+    for setting in try Self.configuration(in: try read(file)) {
+      let (name, value) = (setting.flag, setting.text)
+      // A group that is no mapping would leave TLS off in silence.
+      let isGroup = name.hasSuffix("-transport-security")
+      guard !isGroup, flag(named: name) == nil || setting.value.objectValue == nil else {
+        throw SettingsProblem(message: "config file: \(name) has the wrong type")
+      }
+      guard let flag = flag(named: name), !value.isEmpty else { continue }
       // In a file, a time can also be a number of nanoseconds.
       let isBareTime = flag.kind == .duration && Int64(value) != nil
       try set(flag, isBareTime ? value + "ns" : value, "config file: \(name)")
     }
+  }
+
+  /// Reads a configuration file; as for etcd, only its first document counts.
+  private static func configuration(in bytes: [UInt8]) throws(SettingsProblem)
+    -> [ConfigurationSetting]
+  {
+    let document: JSONValue
+    do throws(YAMLError) {
+      document = try YAMLReader.documents(in: bytes, limit: 1).first ?? .null
+    } catch {
+      throw SettingsProblem(message: "config file: \(error.message)")
+    }
+    guard document == .null || document.objectValue != nil else {
+      throw SettingsProblem(message: "config file: expected lines of the form `name: value`")
+    }
+    return ConfigurationSetting.all(in: document)
   }
 }
 

@@ -1,0 +1,71 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import DataDirRepair
+internal import Environment
+internal import Findings
+internal import KubernetesObjects
+internal import RepairAudit
+
+/// The first line of a report: what its worst finding means.
+extension TargetReport {
+  /// Sets the impact from the findings and their steps, unless a planned repair has set it.
+  mutating func describe() {
+    guard impact == nil, let harm else { return }
+    impact = Impact(harm)
+    let isReplaced = groups.first?.steps.contains { $0.purpose == .removeThisMember } == true
+    if isReplaced { impact?.outlook = .replaced }
+  }
+
+  /// Sets the impact from a planned repair.
+  ///
+  /// - Throws: `FileError` if a source cannot be read.
+  mutating func describe(_ plan: RepairPlan, progress: any ProgressSink) throws {
+    var found = Impact(harm ?? .rows)
+    let isCertain = plan.losses.contains { $0.kind == .lost || $0.kind == .changed }
+    found.outlook = !plan.losesData ? .mended : isCertain ? .loses : .mayLose
+    var keys = plan.losesData ? plan.affectedKeys : try plan.mendedKeys(progress: progress)
+    let objects = keys.filter { ObjectKey.title(of: $0) != nil }
+    if !objects.isEmpty { (keys, found.areObjects) = (objects, true) }
+    found.keyCount = keys.count
+    found.example = keys.max { ObjectKey.weight(of: $0) < ObjectKey.weight(of: $1) }
+      .map { ObjectKey.title(of: $0) ?? printable($0) }
+    impact = found
+  }
+
+  /// What has happened; nil if nothing needs to be done.
+  private var harm: Impact.Harm? {
+    let groups = groups
+    guard
+      let worst = groups.first(where: { $0.first.severity == .error || !$0.steps.isEmpty })?.first
+    else { return nil }
+    if worst.problem == .noSpaceAlarm { return .noSpace }
+    if worst.problem == .noSegments { return .noLog }
+    if worst.has(.logEndsEarly) { return .shortLog }
+    if worst.has(.hasOwnSteps) || worst.has(.deletable) { return .other(worst.problem) }
+    if case .torn = parts?.wal?.end, worst.problem.layer == .wal { return .tornLog }
+    guard worst.severity == .error else { return .other(worst.problem) }
+    switch worst.problem.layer {
+    case .wal: return .log
+    case .snap where worst.problem != .databaseBehindSnapshot:
+      return parts?.layout.isSealable == true ? .backup : .snapshot
+    case .members: return .other(worst.problem)
+    case .snap, .bolt, .mvcc, .cross: return harmOfDatabase(worst, groups)
+    }
+  }
+
+  private func harmOfDatabase(_ worst: Finding, _ groups: [FindingGroup]) -> Impact.Harm {
+    switch parts?.database {
+    case .absent, .empty: return worst.concernsDatabase ? .noDatabase : .other(worst.problem)
+    case .unreadable: return .unreadableDatabase
+    case .read, nil: break
+    }
+    let causes = groups.flatMap(\.causes).filter { $0.severity == .error }
+    let ofPages = causes.filter { $0.problem.layer == .bolt && $0.place.page != nil }
+    if worst.problem.layer == .bolt, !ofPages.isEmpty {
+      return .pages(Set(ofPages.map(\.place.page)).count + ofPages.reduce(0) { $0 + $1.count - 1 })
+    }
+    let isOfRows = worst.problem.layer == .mvcc || worst.has(.foundByReplay)
+    return isOfRows ? .rows : .other(worst.problem)
+  }
+}

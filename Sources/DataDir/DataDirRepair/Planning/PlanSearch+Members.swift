@@ -1,0 +1,82 @@
+internal import DataDirCheck
+internal import DataDirReading
+internal import EtcdMessages
+internal import SchemaFormat
+
+// etcd changes its members only with a quorum. There is none if most members are lost, or if their
+// hosts have moved and they do not find each other. The members can then be changed only in the
+// files: in the database, and in the membership with which the log begins.
+
+extension PlanSearch {
+  /// Whether the goal asks for other members than the directory has.
+  var changesMembers: Bool { !goal.peerURLs.isEmpty || leavesOthers }
+
+  /// Whether the member is to go on alone, and is not the only voter yet.
+  var leavesOthers: Bool {
+    let members = parts.members
+    return goal.goesOnAlone && report.kind == .dataDir
+      && (members.map(\.id) != [parts.wal?.metadata?.nodeID] || members[0].isLearner)
+  }
+
+  /// Returns a membership with one member as its only voter; all others count as removed.
+  ///
+  /// The cluster then rejects their messages, in case one of them runs again.
+  ///
+  /// - Throws: ``RepairRefusal`` if no part has a record of the member.
+  func alone(_ id: UInt64, in membership: Membership) throws(RepairRefusal) -> Membership {
+    let known = membership.members + parts.members + [parts.removedOwner].compactMap { $0 }
+    guard var member = known.first(where: { $0.id == id }) else { throw .ownerUnknown }
+    member.isLearner = false
+    // Later entries may have attributes of members that joined after the database's last entry.
+    let later = parts.membership(at: parts.wal?.lastValidIndex ?? 0).removed
+    var result = membership
+    result.members = [member]
+    result.removed = Set(known.map(\.id) + membership.removed + later).subtracting([id]).sorted()
+    return result
+  }
+
+  /// Returns a membership with the new peer URLs.
+  ///
+  /// - Parameters:
+  ///   - membership: The membership after the last entry that the database has applied.
+  ///   - index: Index of that entry.
+  /// - Returns: The new membership, and the step that makes it; nil if no URL is to change.
+  /// - Throws: ``RepairRefusal`` if that is not possible.
+  func moved(
+    _ membership: Membership,
+    at index: UInt64
+  ) throws(RepairRefusal) -> (Membership, RepairStep)? {
+    guard !goal.peerURLs.isEmpty else { return nil }
+    var result = membership
+    for member in goal.peerURLs {
+      let place = result.members.firstIndex { $0.name == member.name || $0.idText == member.name }
+      guard let place else {
+        // A member has no name before its first start.
+        let known = result.members.map { other in
+          let urls = (other.peerURLs ?? []).joined(separator: " ")
+          return "\(other.name.isEmpty ? other.idText : other.name) at \(urls)"
+        }
+        throw .noSuchMember(member.name, known: known)
+      }
+      result.members[place].peerURLs = member.peerURLs
+    }
+    var owners: [String: String] = [:]
+    for member in result.members {
+      for url in member.peerURLs ?? [] {
+        if let other = owners.updateValue(member.idText, forKey: url) {
+          throw .urlTaken(url, members: [other, member.idText])
+        }
+      }
+    }
+    // The server would apply it again, and take the URLs from it.
+    let later = parts.wal?.keptEntries.first { entry in
+      guard entry.index > index else { return false }
+      return switch entry.payload {
+      case .confChange, .confChangeV2: true
+      case .empty, .request, .v2: false
+      }
+    }
+    if let later, !leavesOthers { throw .membersChange(index: later.index) }
+    return (result, .movePeers(goal.peerURLs.map(\.name)))
+  }
+}

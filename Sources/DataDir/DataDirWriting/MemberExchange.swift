@@ -1,0 +1,193 @@
+package import DataDirReading
+package import Environment
+
+/// What an exchange of a member's files has left.
+package struct ReplacedMember: Equatable, Sendable {
+  /// A directory that was exchanged.
+  package struct Part: Equatable, Sendable {
+    /// Its path, behind any symbolic link.
+    package var path: String
+    /// Where the old one is.
+    package var oldPath: String
+  }
+
+  /// The directory `member`.
+  package var member: Part
+  /// The log, if the server runs with `--wal-dir`.
+  package var log: Part?
+  /// New directories to which `wal` or `snap` now link, beside those that they linked to.
+  package var linkedPaths: [String]
+  /// Whether the old files stay as they are when a server runs on the new ones.
+  package var isOldKept = true
+}
+
+/// Puts new files in the place of a stopped member's, and keeps the old ones beside them.
+///
+/// Only what is inside the data directory changes, so that can be a mount point. A symbolic link
+/// stays, and what it leads to stays on its disk. A log under `--wal-dir` is exchanged, too.
+///
+/// A supervisor may start etcd at any time, also after a crash in the middle. It then finds the old
+/// files, the new ones, or a file called `member` on which it does not start.
+package struct MemberExchange {
+  /// Path of `member`, behind any symbolic link.
+  package let member: String
+  /// The new `member`; its `snap` and `wal` exist only if they are links.
+  package var path: String { staged.path }
+  /// The empty directory to which its `wal` links; nil if that is no link.
+  package var logPath: String? { linked.first { $0.name == "wal" }?.output.path }
+
+  private let fileSystem: any WritableFileSystem
+  private let staged: StagedOutput
+  private let linked: [(name: String, output: StagedOutput)]
+  /// The log under `--wal-dir`, behind any symbolic link; nil if it is in `member`.
+  private let outerLog: String?
+  private let suffix: String
+
+  /// Prepares the new directories beside the old ones.
+  ///
+  /// - Parameters:
+  ///   - layout: A data directory.
+  ///   - suffix: What follows the names of the old directories, after a dot.
+  ///   - fileSystem: Where they are.
+  /// - Throws: `FileError`.
+  package init(
+    _ layout: DataDirLayout,
+    keptAs suffix: String,
+    on fileSystem: any WritableFileSystem
+  ) throws(FileError) {
+    guard layout.kind == .dataDir, let snap = layout.snap?.path, let wal = layout.wal?.path else {
+      throw .failed(path: layout.path, operation: "replace", reason: "it is no data directory")
+    }
+    (self.fileSystem, self.suffix) = (fileSystem, "." + suffix)
+    member = try fileSystem.realPath(snap.parentDirectory)
+    outerLog = wal == layout.defaultLogPath ? nil : try fileSystem.realPath(wal)
+    staged = try Self.stage(beside: member, on: fileSystem)
+    var linked: [(name: String, output: StagedOutput)] = []
+    for name in ["snap", "wal"] {
+      let own = member + "/" + name
+      let path = name == "wal" ? outerLog ?? own : own
+      guard try fileSystem.exists(path), case let real = try fileSystem.realPath(path), real != own
+      else { continue }
+      let output = try Self.stage(beside: real, on: fileSystem)
+      try fileSystem.createLink(staged.path + "/" + name, to: output.path)
+      linked.append((name, output))
+    }
+    self.linked = linked
+  }
+
+  /// Checks the new files, and puts them in place.
+  ///
+  /// - Parameters:
+  ///   - owner: Whom they belong to.
+  ///   - verify: Checks the new `member`; it has its log, or a link to it.
+  /// - Returns: Where everything is.
+  /// - Throws: What `verify` throws, and `FileError`.
+  package func complete(
+    like owner: Ownership?,
+    verifying verify: (_ path: String) throws -> Void
+  ) throws -> ReplacedMember {
+    try staged.complete(like: owner) { path in
+      try verify(path)
+      for (name, output) in linked {
+        try output.complete(like: owner) { _ in }
+        try fileSystem.remove(path + "/" + name)
+        if name != "wal" || outerLog == nil {
+          try fileSystem.createLink(path + "/" + name, to: output.target)
+        }
+        try fileSystem.syncDirectory(path)
+      }
+    }
+    var result = ReplacedMember(
+      member: .init(path: member, oldPath: try fileSystem.freeName(member + suffix)),
+      linkedPaths: linked.filter { $0.name != "wal" || outerLog == nil }.map(\.output.target)
+    )
+    guard let outerLog, let newLog = linked.first(where: { $0.name == "wal" })?.output.target else {
+      try exchange(result.member, for: staged.target)
+      return result
+    }
+    let log = ReplacedMember.Part(
+      path: outerLog,
+      oldPath: try fileSystem.freeName(outerLog + suffix)
+    )
+    let stop = try fileSystem.freeName(member + ".stop")
+    try fileSystem.createFile(stop, Array(Self.stopText.utf8))
+    try exchange(result.member, for: stop)
+    try exchange(log, for: newLog)
+    try exchange(.init(path: member, oldPath: stop), for: staged.target)
+    try fileSystem.remove(stop)
+    result.log = log
+    return result
+  }
+
+  private static let stopText =
+    "assay was interrupted while it exchanged `member` and the log. This file keeps etcd from\n"
+    + "starting on a mix of both. Put both old directories in place, or both that end in .new.\n"
+
+  private static func stage(
+    beside path: String,
+    on fileSystem: any WritableFileSystem
+  ) throws(FileError) -> StagedOutput {
+    let parent = try fileSystem.details(path.parentDirectory)
+    guard try fileSystem.details(path)?.device == parent?.device else {
+      let reason = "it is a mount point, beside which nothing fits; write a copy elsewhere"
+      throw .failed(path: path, operation: "replace", reason: reason)
+    }
+    return try StagedOutput(directory: try fileSystem.freeName(path + ".new"), on: fileSystem)
+  }
+
+  /// Puts something in the place of a directory, atomically if the file system can.
+  ///
+  /// If it cannot, a crash between two renames leaves both under their other names.
+  private func exchange(_ part: ReplacedMember.Part, for new: String) throws(FileError) {
+    let folder = part.path.parentDirectory
+    do {
+      try fileSystem.exchange(new, with: part.path)
+    } catch {
+      try fileSystem.rename(part.path, to: part.oldPath)
+      try fileSystem.rename(new, to: part.path)
+      return try fileSystem.syncDirectory(folder)
+    }
+    try fileSystem.syncDirectory(folder)
+    try fileSystem.rename(new, to: part.oldPath)
+    try fileSystem.syncDirectory(folder)
+  }
+}
+
+extension MemberExchange {
+  /// Sets the files of a member aside, and leaves an empty directory in the place of `snap/db`.
+  ///
+  /// On an empty data directory, etcd with its old flags may found a new cluster. On this one it
+  /// does not start: it opens the database before it creates a log.
+  ///
+  /// - Returns: Where everything is.
+  /// - Throws: `FileError`, also if a server has the database open.
+  package static func setAside(
+    _ layout: DataDirLayout,
+    on fileSystem: any WritableFileSystem
+  ) throws -> ReplacedMember {
+    let lock = try layout.lockDatabase(on: fileSystem)
+    defer { lock?.unlock() }
+    let exchange = try MemberExchange(layout, keptAs: "old", on: fileSystem)
+    for name in ["/snap", "/snap/db"] where try !fileSystem.exists(exchange.path + name) {
+      try fileSystem.createDirectory(exchange.path + name)
+    }
+    return try exchange.complete(like: try exchange.ownership()) { _ in }
+  }
+
+  /// The owner of the old `member`, with etcd's permissions.
+  func ownership() throws(FileError) -> Ownership? { try Ownership(inside: member, on: fileSystem) }
+}
+
+extension DataDirLayout {
+  /// Keeps servers from opening the database; nil if there is none.
+  ///
+  /// - Throws: `FileError`, also if a server has it open.
+  package func lockDatabase(on fileSystem: any WritableFileSystem) throws(FileError) -> (
+    any FileLock
+  )? {
+    guard let path = database?.path, try fileSystem.exists(path),
+      try fileSystem.status(path).kind == .file
+    else { return nil }
+    return try fileSystem.lock(path, .shared)
+  }
+}

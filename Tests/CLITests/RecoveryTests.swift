@@ -1,0 +1,144 @@
+import Foundation
+import TestSupport
+import Testing
+import ToolDriver
+
+extension Desk {
+  /// Returns the printed commands of `assay verify`.
+  fileprivate func steps(_ arguments: String) throws -> [String] {
+    try run("assay verify \(arguments)").output.split(separator: "\n")
+      .filter { $0.firstMatch(of: /^  [a-z]/) != nil }.map { String($0.dropFirst(2)) }
+  }
+}
+
+private let three = "cp -R '\(Repository.path("Fixtures/etcd-3.5-three-members"))'/m? ."
+
+@Suite
+struct RecoveryTests {
+  @Test func `a log under --wal-dir and a link to member are kept through a repair`() throws {
+    let desk = try Desk(
+      "\(zeroMetaPages) && mv d/member/wal w && mv d/member m && ln -s ../m d/member"
+    )
+    let steps = try desk.steps("d --wal-dir w")
+    #expect(steps == ["assay member wait d", "assay repair d --wal-dir w --in-place"])
+    #expect(try desk.run(steps.joined(separator: " && ")).status == 1)
+    #expect(try desk.names() == ["backup.db", "d", "m", "m.before-repair", "w", "w.before-repair"])
+    #expect(
+      try desk.run("test -L d/member && test ! -e m/wal && assay verify d --wal-dir w").status == 0
+    )
+  }
+
+  @Test func `without a log, the steps ask about --wal-dir first`() throws {
+    let words = try Desk("mv d/member/wal w").run("assay verify d").output.split {
+      " #\n".contains($0)
+    }
+    #expect(words.joined(separator: " ").contains("If etcd runs with --wal-dir, do none of this"))
+  }
+
+  @Test func `a restore in place puts the old log aside, and raises the revision`() throws {
+    let desk = try Desk("mv d/member/wal w")
+    let restore = "assay snap restore backup.db --data-dir d --wal-dir w --in-place"
+    #expect(try desk.run(restore).errors.contains("without --bump-revision"))
+    #expect(try desk.run(restore + " --bump-revision 1000000 --mark-compacted").status == 0)
+    #expect(try desk.names() == ["backup.db", "d", "w", "w.old", "w.old-2"])
+    #expect(try desk.run("assay verify d --wal-dir w").output.contains("revision 1006"))
+  }
+
+  @Test func `with the other members, one repair is recommended, once`() throws {
+    let desk = try Desk("\(three) && rm -r m2/member/wal")
+    let steps = try desk.steps("m1 m2 m3")
+    #expect(steps == ["assay member wait m2", "assay repair m2 m1 m3 --in-place"])
+    #expect(
+      try desk.run("assay verify m1 m2 m3").output.hasPrefix("m2: the log is missing; a repair")
+    )
+    #expect(try desk.run(steps.joined(separator: " && ") + "; assay verify m1 m2 m3").status == 0)
+  }
+
+  @Test func `the first line names the objects of damaged pages, unless it is redacted`() throws {
+    let page =
+      "$(assay bolt pages d | awk '$2 == \"leaf\" && $3 > 5 { last = $1 } END { print last }')"
+    let desk = try Desk(
+      "dd if=/dev/zero of=d/member/snap/db bs=4096 count=1 conv=notrunc seek=\(page)"
+    )
+    let first = try desk.run("assay verify d | head -1").output
+    #expect(
+      first.wholeMatch(of: /1 page of the database is damaged; it held \d+ objects?, .*\/obj-.*\n/)
+        != nil
+    )
+    #expect(try !desk.run("assay verify d --redact").output.contains("obj-"))
+    #expect(
+      try desk.run("assay verify d --html p; grep -c -e --in-place p").output.hasSuffix("\n1\n")
+    )
+  }
+
+  @Test func `the survivor of a lost quorum goes on alone, if it accepts what the others may have`()
+    throws
+  {
+    let desk = try Desk(three)
+    #expect(try desk.steps("m1") == ["assay repair m1 --alone"])
+    let asked = try desk.run("assay repair m1 --alone --in-place")
+    #expect(asked.status == 4 && asked.output.contains("the last writes, which only m3 and m2 had"))
+    #expect(try desk.run("assay repair m1 m2 --alone --in-place").status == 1)
+    #expect(try desk.run("assay verify m1").status == 0)
+    #expect(try desk.steps("m1").isEmpty)
+  }
+
+  @Test func `a member of systemd is stopped first and started last`() throws {
+    let desk = try Desk(
+      "\(three) && truncate -s 30000 m2/member/wal/*.wal && echo ETCD_DATA_DIR=$PWD/m2 > env"
+    )
+    let steps = try desk.steps("--deployment env")
+    #expect(
+      steps.first == "systemctl stop etcd" && steps.last == "systemctl start etcd",
+      "\(steps)"
+    )
+    let local = steps.filter { !$0.hasPrefix("systemctl") && !$0.hasPrefix("etcdctl") }
+    #expect(try desk.run(local.joined(separator: " && ")).status == 0)
+    #expect(
+      try desk.run("assay member flags env").output.contains("--initial-cluster-state=existing")
+    )
+    #expect(try desk.run("find m2/member -type f; ls m2").output == "member\nmember.old\n")
+  }
+
+  @Test(arguments: ["k3s", "k3s/server", "k3s/server/db"])
+  func `the folders of k3s lead to its member`(path: String) throws {
+    let desk = try Desk(
+      "mkdir -p k3s/server/db && cp -R d k3s/server/db/etcd-old && mv d k3s/server/db/etcd"
+    )
+    let run = try desk.run("assay verify \(path)")
+    #expect(run.status == 0 && run.errors.contains("checked k3s/server/db/etcd in it"))
+  }
+
+  @Test func `an archive is repaired into a new directory`() throws {
+    let desk = try Desk("\(zeroMetaPages) && tar cf d.tar d && rm -r d")
+    let steps = try desk.steps("d.tar")
+    #expect(steps.count == 1)
+    #expect(try desk.run(steps[0] + "; assay verify repaired.etcd").status == 0)
+  }
+
+  @Test func `a deletion behind a compaction is undone, and the later writes are the loss`() throws
+  {
+    let (desk, key) = (try Desk(three), "/registry/configmaps/ns4/obj-19")
+    let repair = "assay repair m1 --alone --before-delete \(key) --output new"
+    #expect(try desk.run(repair).output.contains("LOSES the changes of revisions 137 and later"))
+    #expect(try desk.run(repair + " --accept-loss").status == 1)
+    #expect(
+      try desk.run("assay snap restore m1 --before-delete \(key) --data-dir restored").status == 0
+    )
+    let wanted = try desk.run("assay export m1 --revision 136").output
+    #expect(wanted.contains(key))
+    for path in ["new", "restored"] {
+      #expect(try desk.run("assay export \(path)").output == wanted)
+    }
+  }
+
+  @Test func `a key file that is not understood gets one line without its keys`() throws {
+    try requireYAML()
+    let desk = try Desk(
+      "echo '{kind: EncryptionConfiguration, resources: [providers: [aescbc: {keys: [{name: k, secret: c2VjcmV0}]}]]}' > e"
+    )
+    let run = try desk.run("assay kube get secrets d --encryption-config e")
+    #expect(run.status == 8 && run.errorLines.count == 1 && !run.errors.contains("c2VjcmV0"))
+    #expect(run.errors.contains("aescbc keys[0]"))
+  }
+}

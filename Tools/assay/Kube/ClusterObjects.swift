@@ -1,0 +1,114 @@
+internal import ByteCoding
+internal import DataDirReading
+internal import DataDirWriting
+internal import Environment
+internal import EtcdMessages
+internal import KubernetesObjects
+internal import Replay
+internal import SchemaFormat
+internal import Unpacking
+internal import YAMLReading
+
+/// Makes objects of stored values, and says on stderr which it cannot.
+final class ObjectReader {
+  /// Whether a value could not be read, so that something is left out.
+  var hasFailed = false
+  private let keys: EncryptionKeys?
+  private let output: Output
+
+  /// Reads the file of `--encryption-config`, if there is one.
+  init(_ arguments: ParsedArguments, _ output: Output) throws {
+    self.output = output
+    keys = try arguments.text(.encryption).map { path in
+      do {
+        let text = try userFiles.text(of: path, byteCountMax: YAMLReader.byteCountMax)
+        return try EncryptionKeys(try YAMLReader.documents(in: text, limit: 1).first ?? .null)
+      } catch let error as YAMLError {
+        throw UnreadableInput("\(path): \(error.message)")
+      } catch let error as EncryptionError {
+        throw UnreadableInput("\(path): \(error.message)")
+      }
+    }
+  }
+
+  /// Returns a value decrypted, as far as there are keys; a failure is reported.
+  func plain(_ value: [UInt8], of key: [UInt8]) -> [UInt8]? {
+    do throws(EncryptionError) {
+      return try keys?.decrypt(value, of: key) ?? value
+    } catch {
+      fail(key, error.message)
+      return nil
+    }
+  }
+
+  /// Returns a value decrypted, or else as it is, without a report.
+  func decrypted(_ value: [UInt8], of key: [UInt8]) -> [UInt8] {
+    do throws(EncryptionError) { return try keys?.decrypt(value, of: key) ?? value } catch {
+      return value
+    }
+  }
+
+  /// Returns the object in a value; nil if it cannot be read.
+  func object(_ value: [UInt8], of key: [UInt8]) -> JSONValue? {
+    guard let plain = plain(value, of: key) else { return nil }
+    do throws(ObjectError) {
+      switch try StoredObject(decoding: plain.rawSpan) {
+      case .object(let object): return object
+      case .encrypted("kms"): fail(key, "encrypted by a KMS plugin, whose keys no file has")
+      case .encrypted(let provider): fail(key, "encrypted by \(provider); give --encryption-config")
+      case .other: fail(key, "not a Kubernetes object")
+      }
+    } catch {
+      fail(key, error.message)
+    }
+    return nil
+  }
+
+  private func fail(_ key: [UInt8], _ reason: String) {
+    hasFailed = true
+    output.remark("\(printable(output.redaction.key(key), limit: .max)): \(reason)")
+  }
+}
+
+/// The objects of a cluster at one moment.
+struct ClusterObjects {
+  /// Their keys.
+  let keys: ExportedKeys
+  /// The objects by kind, namespace and name.
+  let catalog: ObjectCatalog
+  let reader: ObjectReader
+
+  /// Reads the keys; prints to stderr which rows could not be read.
+  ///
+  /// With a selection, the catalog may lack the objects of other kinds.
+  init(
+    _ history: ClusterHistory,
+    at moment: LogMoment,
+    for selection: String? = nil,
+    _ reader: ObjectReader,
+    _ output: Output
+  ) throws {
+    var query = ExportQuery(history, .all, at: moment)
+    if let selection, let filter = SelectionFilter(selection) { query.isWanted = filter.passes }
+    let keys = try query.run()
+    for line in keys.damage { output.remark(line) }
+    (self.keys, self.reader) = (keys, reader)
+    catalog = ObjectCatalog(keys.keys.map(\.bytes)) { try keys.pair(of: keys.keys[$0]).value }
+  }
+
+  /// Reads a path at the moment that the command line names.
+  init(_ path: String, for selection: String? = nil, _ arguments: ParsedArguments, _ output: Output)
+    throws
+  {
+    let (moment, reader) = (try arguments.moment(), try ObjectReader(arguments, output))
+    try self.init(arguments.history(of: path, output), at: moment, for: selection, reader, output)
+  }
+
+  /// Reads an object; nil if it cannot be read, which is reported.
+  func object(_ entry: ObjectCatalog.Entry) throws -> JSONValue? {
+    reader.object(try catalog.value(of: entry), of: keys.keys[entry.position].bytes)
+  }
+
+  /// The exit status: errors were found if rows or objects could not be read.
+  var status: ExitStatus { keys.damage.isEmpty && !reader.hasFailed ? .clean : .errorsFound }
+}

@@ -1,0 +1,85 @@
+internal import ByteCoding
+internal import DataDirReading
+internal import Replay
+internal import Unpacking
+
+extension Option {
+  /// `--revision`, a moment of the history.
+  static let atRevision = Option.number("revision", "N", "the state at this revision")
+  /// `--index`, a moment of the history.
+  static let atIndex = Option.number("index", "N", "the state after this entry of the log")
+  /// `--before-delete`, a moment of the history.
+  static let beforeDelete = Option.text(
+    "before-delete",
+    "KEY",
+    "the state just before KEY was deleted for the last time"
+  )
+  /// The options that name a moment.
+  static let moments = [atRevision, atIndex, beforeDelete]
+  /// `--source`, for verbs whose arguments leave no room for further paths.
+  static let source = Option.text(
+    "source",
+    "OTHER",
+    "a backup or another member, to reach further back; repeatable",
+    isRepeatable: true
+  )
+  /// `--deployment`, the file that starts a member.
+  static let deployment = Option.text(
+    "deployment",
+    "FILE",
+    "etcd's manifest, configuration file or environment file"
+  )
+}
+
+extension ParsedArguments {
+  /// Returns the moment that the command line names.
+  func moment() throws(UsageError) -> LogMoment {
+    let given = Option.moments.filter(has).map { "--\($0.name)" }
+    guard given.count <= 1 else {
+      throw UsageError("\(given.joined(separator: " and ")) cannot be used together")
+    }
+    if let revision = try integer(.atRevision) {
+      if revision == 0 { throw UsageError("--revision must be at least 1") }
+      return .revision(Int64(revision))
+    }
+    if let index = number(.atIndex) { return .index(index) }
+    return bytes(of: .beforeDelete).map { .beforeDeletion(of: $0) } ?? .end
+  }
+
+  /// Returns a key that is given as text, or as `0x` and hexadecimal digits.
+  func bytes(of option: Option) -> [UInt8]? {
+    text(option).map { BackendRow.bytes(hexadecimalText: $0) ?? Array($0.utf8) }
+  }
+
+  /// Returns some options as they were given, for a command that is printed.
+  func words(of options: [Option]) -> [String] {
+    options.flatMap { option in
+      option.takesValue
+        ? texts(option).flatMap { ["--" + option.name, $0] }
+        : has(option) ? ["--" + option.name] : []
+    }
+  }
+
+  /// Opens a path with further ones and those of `--source`; says which are of no use.
+  func history(of path: String, and more: [String] = [], _ output: Output) throws -> ClusterHistory
+  {
+    let history = try ClusterHistory(
+      path,
+      walDirectory: text(.logDirectory),
+      others: more + texts(.source),
+      in: userFiles,
+      progress: output.progress
+    )
+    output.remark(unused: history.unusedPaths)
+    return history
+  }
+}
+
+extension Output {
+  /// Says that some paths were of no use.
+  func remark(unused paths: [String]) {
+    for path in paths {
+      remark("\(shown(path)): proves nothing: it is not of this cluster, or of another history")
+    }
+  }
+}
