@@ -44,6 +44,13 @@ struct RecoveryTests {
     #expect(try desk.run("assay verify d --wal-dir w").output.contains("revision 1006"))
   }
 
+  @Test func `a voter whose log is cut beside other damage is replaced, and not repaired`() throws {
+    let cut = "truncate -s 9000 m2/member/wal/*.wal && rm m2/member/snap/db m2/member/snap/*.snap"
+    let desk = try Desk("\(three) && \(cut)")
+    #expect(try desk.steps("m2").contains("assay member set-aside m2"))
+    #expect(try !desk.run("assay verify m2").output.contains("loses nothing"))
+  }
+
   @Test func `with the other members, one repair is recommended, once`() throws {
     let desk = try Desk("\(three) && rm -r m2/member/wal")
     let steps = try desk.steps("m1 m2 m3")

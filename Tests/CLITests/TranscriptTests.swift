@@ -118,7 +118,7 @@ struct TranscriptTests {
     let line = example.line.prefix { !"|>".contains($0) }
     let run = try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" \(line)")
     #expect(run.status != ExitStatus.usage.rawValue && run.status < 128, "\(run.errors)")
-    var output = lines(run.output)
+    var output = lines(run.output.replacing(scratch.path, with: "/srv"))
     if output.last == "" { output.removeLast() }
     let more = output.count - Self.lineCountMax
     // The speed is different each time.

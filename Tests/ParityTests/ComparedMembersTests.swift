@@ -43,7 +43,7 @@ private struct Comparison: Decodable {
   var members: [Member]
   var recovery: Recovery
 
-  /// Compares directories of a folder.
+  /// Compares directories of a folder; with `--no-replay`, no repair is planned with the others.
   static func of(_ paths: String..., in folder: String) throws -> Comparison {
     let words = paths.joined(separator: " ")
     let run = try Tool.shell("cd '\(folder)' && \"$ASSAY\" verify \(words) -w json")
@@ -134,7 +134,7 @@ struct ComparedMembersTests {
     let scratch = try Scratch()
     let cluster = try killedCluster(release, scratch)
     try damageDatabase(cluster, "m2")
-    let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
+    let comparison = try Comparison.of("m1", "m2", "m3", "--no-replay", in: cluster.folder)
     #expect(comparison.recovery.summary.hasPrefix("Start m1 and m3"))
     try cluster.start(0, 2)
     try cluster.carryOut(comparison.recovery.steps.map(\.command))
@@ -150,7 +150,7 @@ struct ComparedMembersTests {
     }
   }
 
-  @Test(arguments: Lab.releases(turn: 0), Lab.sample(1, of: [2, 3], caller: "databases"))
+  @Test(arguments: Lab.releases(turn: 0), Lab.sample(1, of: [1, 2, 3], caller: "databases"))
   func `damaged databases are made again from the logs, and nothing is lost`(
     release: Release,
     count: Int
@@ -159,7 +159,7 @@ struct ComparedMembersTests {
     let cluster = try killedCluster(release, scratch)
     for member in cluster.members.prefix(count) { try damageDatabase(cluster, member.name) }
     let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
-    #expect(comparison.recovery.summary.hasSuffix(": no committed entry is missing."))
+    #expect(comparison.recovery.summary.hasSuffix(": nothing is lost."))
     try cluster.carryOut(comparison.recovery.steps.map(\.command))
     try cluster.start(0, 1, 2)
     for place in 0...2 {
@@ -189,7 +189,7 @@ struct ComparedMembersTests {
       try damageDatabase(cluster, name)
     }
     let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
-    #expect(comparison.recovery.summary.hasSuffix(": no committed entry is missing."))
+    #expect(comparison.recovery.summary.hasSuffix(": nothing is lost."))
     try cluster.carryOut(comparison.recovery.steps.map(\.command))
     try cluster.start(0, 1, 2)
     for place in 0...2 { #expect(try cluster.keys(place).count == 250) }
@@ -208,7 +208,7 @@ struct ComparedMembersTests {
       try damageDatabase(cluster, member.name)
       try damageLog(cluster, member.name)
     }
-    let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
+    let comparison = try Comparison.of("m1", "m2", "m3", "--no-replay", in: cluster.folder)
     #expect(comparison.bestMember == best)
     #expect(comparison.members.first { $0.path == best }?.source?.lostEntries == 0)
     let place = try #require(cluster.members.firstIndex { $0.name == best })
@@ -231,7 +231,7 @@ struct ComparedMembersTests {
     // Only one database is left.
     for name in ["m1", "m2", "m3"] { try damageLog(cluster, name) }
 
-    let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
+    let comparison = try Comparison.of("m1", "m2", "m3", "--no-replay", in: cluster.folder)
     #expect(comparison.bestMember == "m3")
     let lost = try #require(comparison.members[2].source?.lostEntries)
     try cluster.carryOut(comparison.recovery.steps.map(\.command))

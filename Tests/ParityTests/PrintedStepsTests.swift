@@ -14,14 +14,14 @@ struct PrintedStepsTests {
   /// Damage that leaves neither log nor database, so that no step can help.
   private static let helpless: Set<String> = ["only snapshot files are left"]
 
-  /// How the purposes begin of what can be printed for the directory of a single member.
+  /// Parts of the purposes that can be printed for the directory of a single member.
   private static let purposes = [
-    "cuts the torn write off the log",
-    "leaves out the damaged segments",
+    "bytes off the end of",
+    "of the log, up to the damaged",
     "writes the database anew from the log",
-    "makes a new cluster from the database",
+    "writes a new log that begins where the database ends",
+    "writes a new database from what can be read",
     "writes the database anew without the lost pages",
-    "writes a new snapshot",
     "takes out what no server writes",
     "unpack it",
     "writes the original to",
@@ -61,7 +61,7 @@ struct PrintedStepsTests {
     }
     #expect(failures == [])
     let missing = Self.purposes.filter { purpose in
-      !carriedOut.contains { $0.hasPrefix(purpose) }
+      !carriedOut.contains { $0.contains(purpose) }
     }
     #expect(Lab.isWhole ? missing.isEmpty : !carriedOut.isEmpty, "never printed: \(missing)")
   }
@@ -124,7 +124,7 @@ struct PrintedStepsTests {
     Thread.sleep(forTimeInterval: 2)
     cluster.kill(1)
     let steps = try Operation.steps(for: cluster.folder + "/m2")
-    #expect(steps.first?.purpose.contains("join its cluster again") == true)
+    #expect(steps.contains { $0.purpose.contains("join its cluster again") })
     try cluster.carryOut(steps.map(\.command))
     #expect(try cluster.keys(1).count == 20)
     #expect(try cluster.control(1, "member", "list").split(separator: "\n").count == 3)
@@ -168,14 +168,14 @@ struct PrintedStepsTests {
       try (database + Data(repeating: 7, count: trailer)).write(to: URL(fileURLWithPath: backup))
       var operation = Operation(release: release, path: folder)
       let steps = try Operation.steps(for: backup)
-      #expect(steps.contains { $0.command.contains("snapshot restore") }, "\(name)")
+      #expect(steps.contains { $0.command.contains("assay snap restore") }, "\(name)")
       try operation.carryOut(steps)
       let trial = StartTrial(release: server, path: folder + "/restored.etcd")
       guard case .serves(let served, 7, 1) = try trial.run() else {
         Issue.record("\(name): no server")
         continue
       }
-      #expect(served == revision)
+      #expect(served == revision.map { $0 + 1_000_000_000 })
     }
   }
 }

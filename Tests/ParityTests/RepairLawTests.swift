@@ -54,13 +54,10 @@ struct RepairLawTests {
         try server.control("put", "key", "value")
       }
     }
-    #expect(try Tool.assay("repair", directory).output.contains("assay snap restore"))
-    let step = try #require(
-      try Verdict.of(directory).findings.compactMap(\.repair?.steps?.first).first
-    )
-    let command = try #require(step.purpose.components(separatedBy: "keep its data: assay").last)
-    let restore = try Tool.shell("\"$ASSAY\"" + command)
-    try #require(restore.status == 0, "\(restore.output)\(restore.errors)")
+    #expect(try Tool.assay("repair", directory).output.contains(" --alone"))
+    let options = ["--alone", "--accept-loss", "--output", directory + ".restored"]
+    let repair = try Tool.assay(["repair", directory] + options)
+    try #require(repair.status == 1, "\(repair.output)\(repair.errors)")
     let keys = try Peer(release, data: directory + ".restored").control("get", "key", "--prefix")
     #expect(keys.split(separator: "\n").count == 40)
   }

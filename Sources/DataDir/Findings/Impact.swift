@@ -22,6 +22,8 @@ package struct Impact: Equatable, Sendable {
   package enum Outlook: Equatable, Sendable {
     /// A repair loses nothing, may lose something, or does.
     case mended, mayLose, loses
+    /// A repair cuts off a torn tail, which loses nothing unless something else has cut the log.
+    case mendedAfterPowerCut
     /// The other members have everything.
     case replaced
   }
@@ -48,6 +50,7 @@ package struct Impact: Equatable, Sendable {
     switch outlook {
     case nil: return harm.text
     case .replaced: return "\(harm.text); the other members can replace this one"
+    case .mendedAfterPowerCut: return "\(harm.text); after a power cut, a repair loses nothing"
     case .mended where keyCount == 0: return "\(harm.text); a repair loses nothing"
     case .mended: return "\(harm.text); \(harm.verb) \(keys); a repair loses nothing"
     case .mayLose, .loses:

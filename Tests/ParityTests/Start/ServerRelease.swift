@@ -1,5 +1,6 @@
 import Foundation
 import Testing
+import ToolDriver
 
 /// An exact upstream release whose server is at hand.
 struct ServerRelease: Sendable, CustomTestStringConvertible {
@@ -10,7 +11,7 @@ struct ServerRelease: Sendable, CustomTestStringConvertible {
 
   var testDescription: String { version }
 
-  /// The releases of the suite, and any other that lies beside them.
+  /// The releases of the suite; in the lab, also any other that lies beside them.
   static let all: [ServerRelease] = {
     guard Release.isWanted else { return [] }
     let given = Release.allCases.map {
@@ -18,10 +19,14 @@ struct ServerRelease: Sendable, CustomTestStringConvertible {
     }
     let folder = URL(fileURLWithPath: given[0].program).deletingLastPathComponent()
       .deletingLastPathComponent().path
-    let names = FileManager.default.subpaths(atPath: folder) ?? []
-    let others = names.filter { $0.hasSuffix("/etcd") }
-      .map { ServerRelease(version: String($0.dropLast(5)), program: "\(folder)/\($0)") }
-      .filter { other in !given.contains { $0.version == other.version } }
-    return given + others.sorted { $0.version < $1.version }
+    let names = Lab.isWhole ? FileManager.default.subpaths(atPath: folder) ?? [] : []
+    return names.filter { $0.hasSuffix("/etcd") }.sorted().reduce(into: given) { all, name in
+      let program = "\(folder)/\(name)"
+      let answer = try? Tool.run(program, ["--version"]).output
+      guard let version = answer?.firstMatch(of: /etcd Version: (\S+)/)?.output.1,
+        !all.contains(where: { $0.version == version })
+      else { return }
+      all.append(ServerRelease(version: String(version), program: program))
+    }
   }()
 }

@@ -79,7 +79,11 @@ struct Recommendation {
     let plan = try planner.plan(report, others: [], goal: goal)
     let replacement = RecoveryFacts(parts, findings: report.findings).replaceMember
     let hasError = asking.contains { $0.severity == .error }
-    guard case .repair = plan.verdict, !plan.losesData || replacement == nil else {
+    // A power cut leaves a torn tail, but so does a copy that was cut short. Beside other damage
+    // that is likely, and a voter must not come back without entries that it has acknowledged.
+    let torn = asking.flatMap(\.steps).flatMap(\.losses).filter(\.isOfTornTail).prefix(1)
+    let mayLose = plan.losesData || hasError && !torn.isEmpty
+    guard case .repair = plan.verdict, !mayLose || replacement == nil else {
       let others = hasError ? replacement ?? [] : []
       report.replaceSteps(
         where: { $0.isRepairable || $0.asksForRecovery && $0.steps.isEmpty },
@@ -88,13 +92,12 @@ struct Recommendation {
       return
     }
     var step = step(for: plan, among: [])
-    // A power cut leaves a torn tail, but so does a copy that was cut short.
-    if !plan.losesData {
-      step.losses = asking.flatMap(\.steps).flatMap(\.losses).filter(\.isOfTornTail)
-    }
-    step.losses = Array(step.losses.prefix(plan.losesData ? .max : 1))
+    if !plan.losesData { step.losses = Array(torn) }
     report.replaceSteps(where: \.asksForRecovery, by: [step])
     try report.describe(plan, progress: progress)
+    if !plan.losesData, !torn.isEmpty {
+      report.impact?.outlook = hasError ? .mayLose : .mendedAfterPowerCut
+    }
   }
 
   /// Tells a sound voter of several what to do if it is the last one.
