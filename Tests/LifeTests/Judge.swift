@@ -33,8 +33,10 @@ struct Judge {
     try hold([0, 4].contains(run.status), "verify ends with \(run.status): \(run.errors)", paths)
     let report = try JSONDecoder().decode(VerifyOutput.self, from: Data(run.output.utf8))
     choices.sometimes("a directory is verified")
-    let between = (report.comparison?.findings ?? []).filter { !mayDiverge || $0.id != "N2" }
-    let findings = report.targets.flatMap(\.findings) + between
+    let own = report.targets.flatMap(\.findings)
+    // The rows of a member that has such a fault do differ from those of the others.
+    let doDiverge = mayDiverge || own.contains { $0.references.contains("etcd#18667") }
+    let findings = own + (report.comparison?.findings ?? []).filter { !doDiverge || $0.id != "N2" }
     for finding in findings where finding.severity != "notice" {
       let text = "\(finding.severity) \(finding.id) \(finding.title)"
       let details = "\(text): \(finding.observed), expected \(finding.expected)"

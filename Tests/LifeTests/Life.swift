@@ -82,7 +82,9 @@ struct Life {
       case .compactions where isRare:
         steps.append(.compact(before: choices.element(of: [0, 1, 5, -1])))
       case .compactions where choices.chance(1, in: 10): steps.append(.defragment(member: member))
-      case .v2 where isRare: steps.append(.putV2(depth: choices.element(of: [1, 3, 100])))
+      // From 3.6 on, a server refuses to start with such keys.
+      case .v2 where isRare && reachable.allSatisfy({ $0.minor < 6 }):
+        steps.append(.putV2(depth: choices.element(of: [1, 3, 100])))
       case .members where isRare && choices.chance(1, in: 3):
         steps.append(.join(launch(), asLearner: choices.bool()))
       case .members where isRare:

@@ -147,9 +147,12 @@ final class LifeRun {
 
   /// Stops a member; its directory must be sound, and have the hash that it has last reported.
   private func stop(_ server: LiveServer, isKilled: Bool) throws {
-    let said = isKilled ? nil : server.call(HashKVRequest())
+    // For revision 0, etcd answers with the hash that it has kept of a compaction at 0.
+    let revision = isKilled ? nil : server.call(StatusRequest())?.header?.revision
+    let said = revision.flatMap { last in server.call(HashKVRequest.with { $0.revision = last }) }
+    let isCurrent = said?.header?.revision == revision
     halt(server, isKilled: isKilled)
-    try judge.verify([server.directory], said: said)
+    try judge.verify([server.directory], said: isCurrent ? said : nil)
   }
 
   private func halt(_ server: LiveServer, isKilled: Bool) {

@@ -107,7 +107,16 @@ package enum RepairLaws {
 
   /// Returns our own member as the server; forced, it makes itself a cluster of one.
   package static func ownServer(isForced: Bool) -> Server {
-    { try keys(of: try LoneMember(in: $0, "new") { $0.forcesNewCluster = isForced }) }
+    { disk in
+      // Unlike etcd, it refuses a file whose unused end is cut off; pages of zeros are no less wrong.
+      let path = "new/member/snap/db"
+      if try disk.exists(path), case let bytes = try disk.contents(of: path, byteCountMax: .max),
+        !bytes.isEmpty
+      {
+        disk.set(path, bytes + [UInt8](repeating: 0, count: (1 << 16) - bytes.count % 4096))
+      }
+      return try keys(of: try LoneMember(in: disk, "new") { $0.forcesNewCluster = isForced })
+    }
   }
 
   private static func keys(of member: LoneMember) throws -> LivedCluster.Ledger {

@@ -119,8 +119,8 @@ struct RepairTrial {
       choices.note("steps: \(steps.map(\.action))")
       for step in steps { choices.tally(step.name) }
       try Repair(plan, on: disk, runner: SerialRunner()).write(to: "new")
-      let after = disk.files
-      try choices.hold(before.allSatisfy { after[$0.key] == $0.value }, "a source has changed")
+      let isSame = try before.allSatisfy { try disk.contents(of: $0, byteCountMax: .max) == $1 }
+      try choices.hold(isSame, "a source has changed")
     }
     choices.tally("with a loss", if: plan.losesData)
     if mustBeWhole { try choices.hold(!plan.losesData, "a loss, although the files have all") }

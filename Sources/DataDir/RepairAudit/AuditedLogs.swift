@@ -72,11 +72,14 @@ struct AuditedLogs {
   }
 
   /// Returns the keys that the entries of some ranges name in their writes.
-  func keys(writtenBy ranges: [ClosedRange<UInt64>]) throws(FileError) -> Set<[UInt8]> {
+  func keys(writtenBy ranges: [ClosedRange<UInt64>], inTransactions: Bool = false) throws(FileError)
+    -> Set<[UInt8]>
+  {
     var keys: Set<[UInt8]> = []
     guard !ranges.isEmpty else { return keys }
     try forEachEntry { index, data in
       guard ranges.contains(where: { $0.contains(index) }) else { return }
+      guard !inTransactions || LoggedWrite.requestField(of: data) == 6 else { return }
       LoggedWrite.visit(data) { write in
         switch write {
         case .put(let key, _, _), .update(let key), .deletion(let key): keys.insert(data.array(key))

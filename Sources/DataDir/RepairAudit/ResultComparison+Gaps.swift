@@ -77,7 +77,8 @@ extension ResultComparison {
     return keys.count
   }
 
-  /// Returns the keys that the log writes between the entries of the rows around some revisions.
+  /// Returns the keys that the log writes between the entries of the rows around some revisions,
+  /// and those of the transactions that are still to be applied.
   private func keys(
     in spans: [ClosedRange<Int64>],
     _ writes: AuditedLogs.Writes
@@ -92,7 +93,9 @@ extension ResultComparison {
       let range = ((before ?? 0) + 1, end.map { max($0, 1) - 1 } ?? result.consistentIndex)
       if range.0 <= range.1 { ranges.append(range.0...range.1) }
     }
-    return try logs.keys(writtenBy: ranges)
+    // A server applies the later entries to what is left, where a comparison may come out otherwise.
+    let later = [min(result.consistentIndex, .max - 1) + 1 ... .max]
+    return try logs.keys(writtenBy: ranges).union(logs.keys(writtenBy: later, inTransactions: true))
   }
 
   // MARK: - Doubts

@@ -40,6 +40,24 @@ package enum LoggedWrite: Equatable {
     }
   }
 
+  /// Returns the number of the field with the request: 4 for a put, 6 for a transaction, 10 for an
+  /// alarm, 1011 for the end of auth.
+  ///
+  /// > Source: formats.md §9.2, `InternalRaftRequest`.
+  package static func requestField(of data: RawSpan) -> Int32? {
+    do throws(ProtoError) {
+      var reader = ProtoReader(data)
+      while !reader.isAtEnd {
+        let tag = try reader.tag(data)
+        if tag.wireType == .lengthDelimited, tag.number != 100 { return tag.number }
+        try reader.skip(tag, data)
+      }
+    } catch {
+      return nil
+    }
+    return nil
+  }
+
   private static func visitTxn(
     _ txn: ProtoReader,
     _ data: borrowing RawSpan,

@@ -29,7 +29,7 @@ extension RowHistory {
     let boundary = compactRevision
     guard additions.keys.contains(where: { $0.main <= boundary }) else { return }
     var latest: [[UInt8]: (revision: Revision, pair: KeyValue)] = [:]
-    let before = self
+    let (before, standing) = (self, try keysAwaitingCompaction())
     try before.forEachRow { at, view, value, _ in
       let revision = at.revision
       let isAdded =
@@ -47,7 +47,7 @@ extension RowHistory {
       }
       guard isAdded else { return }
       if at.isTombstone {
-        additions[revision] = nil
+        if !standing.contains(key) { additions[revision] = nil }
       } else {
         latest[key] = (revision, try KeyValue(decoding: value))
       }
@@ -59,6 +59,27 @@ extension RowHistory {
     )
     deleted.formUnion(try deletedKeys(of: open.mapValues(\.pair), runs, through: last))
     for key in deleted { if let revision = open[key]?.revision { additions[revision] = nil } }
+  }
+
+  /// Returns the keys of added tombstones that have older rows in the tree.
+  ///
+  /// A compaction that is not finished leaves such rows, and only the tombstone ends their lives.
+  private func keysAwaitingCompaction() throws -> Set<[UInt8]> {
+    var (deleted, standing) = (Set<[UInt8]>(), Set<[UInt8]>())
+    let boundary = compactRevision
+    try forEachRow { at, view, value, _ in
+      guard at.isTombstone, at.revision.main <= boundary, additions[at.revision] != nil else {
+        return
+      }
+      deleted.insert(value.array(view.key))
+    }
+    guard !deleted.isEmpty else { return [] }
+    try forEachRow { at, view, value, _ in
+      guard at.revision.main <= boundary, !tree.isMissing(at.revision) else { return }
+      let key = value.array(view.key)
+      if deleted.contains(key) { standing.insert(key) }
+    }
+    return standing
   }
 
   /// Returns the keys that an entry deletes after the last one that writes their row.

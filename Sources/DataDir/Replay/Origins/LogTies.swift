@@ -24,7 +24,7 @@ package struct LogTies {
   package private(set) var writeIndexes: [UInt64] = []
   /// Main revisions of rows that no entry writes, although the log must have their entries.
   package let contradicted: [Int64]
-  /// Whether the log has puts, and no row comes from any of them.
+  /// Whether no row comes from a put of the log, which has too many for all to have failed.
   let isUnrelated: Bool
 
   /// Reads a log.
@@ -55,7 +55,8 @@ package struct LogTies {
     let isFounding = survey.baseIndex == 0
     writeIndexes = indexes
     isUnrelated =
-      origins.hasPuts && !origins.rows.contains { !$0.at.isTombstone && origins.isMade($0) }
+      (origins.arePlainPuts.contains(true) || origins.putCount >= 8)
+      && !origins.rows.contains { !$0.at.isTombstone && origins.isMade($0) }
     ties = origins.trustedTies(revision: revision, isFounding: isFounding)
       .map { ($0.main, Int($0.write)) }
     contradicted = origins.verdict(revision: revision, isFounding: isFounding).damaged

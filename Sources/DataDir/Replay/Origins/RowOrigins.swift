@@ -75,8 +75,8 @@ struct RowOrigins {
   private(set) var updatedKeys: Set<UInt64> = []
   /// For each write, whether it is a put without a lease, which only an alarm or auth can stop.
   private(set) var arePlainPuts: [Bool] = []
-  /// Whether an entry has a put, also in a transaction.
-  private(set) var hasPuts = false
+  /// Number of puts so far, also of those in transactions.
+  private(set) var putCount = 0
   /// Whether an entry is about alarms or switches auth off, so that plain puts may have failed.
   private(set) var mayHaveRefusals = false
   /// Hash table with the positions of rows by their content, from 1.
@@ -156,7 +156,7 @@ struct RowOrigins {
       isWrite = true
       switch write {
       case .put(let key, let value, let lease):
-        (hasPuts, hasNoLease) = (true, lease == 0)
+        (putCount, hasNoLease) = (putCount + 1, lease == 0)
         let value = data.extracting(value)
         note(
           Self.content(
@@ -172,30 +172,12 @@ struct RowOrigins {
       case .deletions: break
       }
     }
-    let field = Self.requestField(of: data)
+    let field = LoggedWrite.requestField(of: data)
     if field == 10 || field == 1011 { mayHaveRefusals = true }
     guard isWrite else { return false }
     writeCount = number
     arePlainPuts.append(field == 4 && hasNoLease)
     return true
-  }
-
-  /// Returns the number of the field with the request: 4 for a put, 10 for an alarm, 1011 for the
-  /// end of auth.
-  ///
-  /// > Source: formats.md §9.2, `InternalRaftRequest`.
-  private static func requestField(of data: RawSpan) -> Int32? {
-    do throws(ProtoError) {
-      var reader = ProtoReader(data)
-      while !reader.isAtEnd {
-        let tag = try reader.tag(data)
-        if tag.wireType == .lengthDelimited, tag.number != 100 { return tag.number }
-        try reader.skip(tag, data)
-      }
-    } catch {
-      return nil
-    }
-    return nil
   }
 
   /// Remembers which write has a content.
