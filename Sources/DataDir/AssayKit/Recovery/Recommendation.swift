@@ -78,13 +78,16 @@ struct Recommendation {
     if asking.isEmpty { return try addWayOut(to: &report, parts) }
     let plan = try planner.plan(report, others: [], goal: goal)
     let replacement = RecoveryFacts(parts, findings: report.findings).replaceMember
-    let hasError = asking.contains { $0.severity == .error }
+    var isDamaged = asking.contains { $0.severity == .error }
     // A power cut leaves a torn tail, but so does a copy that was cut short. Beside other damage
     // that is likely, and a voter must not come back without entries that it has acknowledged.
     let torn = asking.flatMap(\.steps).flatMap(\.losses).filter(\.isOfTornTail).prefix(1)
-    let mayLose = plan.losesData || hasError && !torn.isEmpty
+    if case .repair(let steps, _) = plan.verdict, !torn.isEmpty, steps.count > 1 {
+      isDamaged = true
+    }
+    let mayLose = plan.losesData || isDamaged && !torn.isEmpty
     guard case .repair = plan.verdict, !mayLose || replacement == nil else {
-      let others = hasError ? replacement ?? [] : []
+      let others = isDamaged ? replacement ?? [] : []
       report.replaceSteps(
         where: { $0.isRepairable || $0.asksForRecovery && $0.steps.isEmpty },
         by: others
@@ -96,7 +99,7 @@ struct Recommendation {
     report.replaceSteps(where: \.asksForRecovery, by: [step])
     try report.describe(plan, progress: progress)
     if !plan.losesData, !torn.isEmpty {
-      report.impact?.outlook = hasError ? .mayLose : .mendedAfterPowerCut
+      report.impact?.outlook = isDamaged ? .mayLose : .mendedAfterPowerCut
     }
   }
 
