@@ -116,6 +116,21 @@ struct HostileClientTests {
     }
   }
 
+  @Test(arguments: [("", false), ("\u{16}\u{3}\u{1}", false), ("\u{16}\u{3}\u{1}", true)])
+  func `a handshake has a limit of its own`(greeting: String, servesPlainText: Bool) throws {
+    try onLoop { loop, end in
+      var options = HTTPServerOptions()
+      (options.handshakeMilliseconds, options.servesPlainText) = (50, servesPlainText)
+      options.tls = TLSOptions(certificate: "server")
+      let address = try ServerAddress(parsing: "https://127.0.0.1:0")
+      let server = try HTTPServer(loop, address, options) { _ in }
+      _ = RawClient(loop, server.address, Array(greeting.utf8)) { client in
+        #expect(client.isClosed && server.connectionCount == 0)
+        end()
+      }
+    }
+  }
+
   @Test func `a silent client gets pings, and is cut off when it stops replying`() throws {
     try onLoop(seconds: 60) { loop, end in
       var options = HTTPServerOptions()

@@ -12,7 +12,9 @@ package struct HTTPServerOptions: Sendable {
   package var tls: TLSOptions?
   /// Whether a secure address serves plain text too.
   package var servesPlainText = false
-  /// Time limit for the TLS handshake and the first bytes of a connection.
+  /// Time limit for a TLS handshake, as in etcd's `listener_tls.go`.
+  package var handshakeMilliseconds: Int64 = 10_000
+  /// Time limit for the first bytes of a connection, and for the first after its handshake.
   package var greetingMilliseconds: Int64 = 120_000
   /// Time limit for the client to accept more bytes; nil for no limit.
   package var stallMilliseconds: Int64?

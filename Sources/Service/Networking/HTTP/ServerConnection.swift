@@ -23,7 +23,18 @@ final class ServerConnection: ConnectionHandler {
     self.connection = connection
     self.peer = peer
     self.server = server
-    timer = server.loop.after(milliseconds: server.options.greetingMilliseconds) {
+    let needsTLS = server.credentials != nil && !server.options.servesPlainText
+    close(after: needsTLS ? handshakeMilliseconds : server.options.greetingMilliseconds)
+  }
+
+  private var handshakeMilliseconds: Int64 {
+    min(server.options.handshakeMilliseconds, server.options.greetingMilliseconds)
+  }
+
+  /// Sets the time limit, in place of an earlier one.
+  private func close(after milliseconds: Int64) {
+    if let timer { server.loop.cancel(timer) }
+    timer = server.loop.after(milliseconds: milliseconds) { [connection] in
       connection.close(.timedOut(operation: "handshake"))
     }
   }
@@ -65,12 +76,14 @@ final class ServerConnection: ConnectionHandler {
   private func beginTLS(_ credentials: TLSCredentials) throws(NetworkError) {
     let session = try TLSSession(credentials.current(), host: nil)
     tls = session
+    if server.options.servesPlainText { close(after: handshakeMilliseconds) }
     let first = greeting
     greeting = []
     connection.secure(session, first: first)
   }
 
   func secured(_ certificate: CertificateNames?) {
+    close(after: server.options.greetingMilliseconds)
     peer.isSecure = true
     peer.certificate = certificate
     guard let certificate, server.options.tls?.checksClientAddress == true else { return }
