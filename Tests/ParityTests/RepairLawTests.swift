@@ -55,11 +55,19 @@ struct RepairLawTests {
       }
     }
     #expect(try Tool.assay("repair", directory).output.contains(" --alone"))
-    let options = ["--alone", "--accept-loss", "--output", directory + ".restored"]
+    let options = ["--alone", "--accept-loss", "--output", directory + ".alone"]
     let repair = try Tool.assay(["repair", directory] + options)
     try #require(repair.status == 1, "\(repair.output)\(repair.errors)")
-    let keys = try Peer(release, data: directory + ".restored").control("get", "key", "--prefix")
-    #expect(keys.split(separator: "\n").count == 40)
+    let purposes = try Verdict.of(directory).findings.flatMap { $0.repair?.steps ?? [] }.map(
+      \.purpose
+    )
+    let offer = try #require(purposes.joined(separator: "\n").firstMatch(of: /new ids: assay(.*)/))
+    let restore = try Tool.shell("\"$ASSAY\"" + offer.output.1)
+    try #require(restore.status == 0, "\(restore.output)\(restore.errors)")
+    for result in [".alone", ".restored"] {
+      let keys = try Peer(release, data: directory + result).control("get", "key", "--prefix")
+      #expect(keys.split(separator: "\n").count == 40, "\(result)")
+    }
   }
 }
 

@@ -43,6 +43,9 @@ extension RecoveryFacts {
       isRemoved ? .setRemovedAside : .setAside(member: nil)
     )
     if isRemoved { aside.hints = [goOnAlone].compactMap { $0.map(RecoveryStep.Hint.ifAlone) } }
+    if isRemoved, isDatabaseSound {
+      aside.hints.append(.orRestore(ShellCommand.restore(root, to: root + ".restored")))
+    }
     return [
       aside,
       RecoveryStep(

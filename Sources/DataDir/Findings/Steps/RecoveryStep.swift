@@ -15,6 +15,8 @@ package struct RecoveryStep: Equatable, Sendable {
     case thenStart([String])
     /// What keeps the data instead, if the cluster is gone.
     case ifAlone(ShellCommand)
+    /// The same for a member that was removed, whose keys can also found a new cluster.
+    case orRestore(ShellCommand)
     /// The directory has no log, and nothing tells whether the server keeps it elsewhere.
     case unlessLogIsElsewhere
     /// No command starts the server again, because its supervisor is not known.
@@ -94,6 +96,7 @@ extension RecoveryStep.Hint {
       "; repeat it while etcd says \"unhealthy cluster\" or \"member not found\""
     case .thenStart(let paths): "; then start \(listed(paths))"
     case .ifAlone(let command): "; if the other members are lost, do this instead: \(command.text)"
+    case .orRestore(let command): "; or, for a cluster with new ids: \(command.text)"
     case .unlessLogIsElsewhere:
       ". If etcd runs with --wal-dir, do none of this: verify again with that option, or with "
         + "--deployment"
