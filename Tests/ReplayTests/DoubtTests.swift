@@ -302,6 +302,19 @@ struct DoubtTests {
     #expect(findings.map(\.problem) == [isProven ? .surplusRevisions : .outcomesUnknown])
   }
 
+  @Test(arguments: [(1, true), (24, false)])
+  func `a changed role is an error unless too many of its grants are in doubt`(
+    doubtCount: Int,
+    isProven: Bool
+  ) throws {
+    let member = try ScriptedMember("3.5.1")
+    try member.enableAuth()
+    for number in 0..<doubtCount { try member.apply(.grant("u", "q\(number)", "p"), as: "root") }
+    try member.apply(.grant("u", "x", ""), as: "root", applying: .grant("u", "y", ""))
+    let findings = try verified(try member.files()).replayed
+    #expect(findings.map(\.problem) == [isProven ? .stateChanged : .outcomesUnknown])
+  }
+
   /// The replay puts off compactions and the rows of roles, which would take quadratic time.
   @Test func `many compactions and grants lead to the rows of a server that defers none`() throws {
     let member = try ScriptedMember("3.5.1")

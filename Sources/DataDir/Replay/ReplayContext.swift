@@ -71,7 +71,8 @@ struct ReplayContext {
       search.add(assumptions, other.report)
       if other.report.fitsBetter(than: best.report) { best = other }
     }
-    if search.isCutShort, best.report.drift != 0, let first = best.report.decisions.first?.doubt,
+    if search.isCutShort, best.report.drift != 0 || best.report.differsInGrantsInDoubt,
+      let first = best.report.decisions.first?.doubt,
       first.revision < best.report.mismatches.first?.at.revision.main ?? .max
     {
       let count = best.report.decisions.count

@@ -1,3 +1,4 @@
+internal import Applying
 internal import ByteCoding
 internal import DataDirCheck
 internal import Environment
@@ -132,6 +133,15 @@ extension ReplayReport {
   var mayHaveOtherOutcomes: Bool {
     unpairedCount > 0 || differentCount > rows.missing || drift != 0 || isStopped
       || staleIndex != nil
+  }
+
+  /// Whether only roles differ, and releases or restarts decide whether a grant passes.
+  ///
+  /// All grants to a role change one row, so no replay is nearer to it until all of them are right.
+  var differsInGrantsInDoubt: Bool {
+    let count = buckets.first { $0.bucket == .authRoles }?.counts.different ?? 0
+    return count > 0 && count == differentCount
+      && decisions.contains { [.permissionRange, .permissionUnderAlarm].contains($0.doubt.kind) }
   }
 
   /// Whether this replay explains the database better than another.
