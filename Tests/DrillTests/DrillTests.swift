@@ -65,7 +65,7 @@ struct DrillTests {
   @Test(
     .enabled(if: peers == "lab", "runs with Tools/check lab"),
     arguments: [
-      ("truncate -s 100000 \(log)", "the end of the log is missing"),
+      ("truncate -s 20000 \(log)", "the end of the log is missing"),
       (
         "for at in $(grep -abo /registry/secrets/shop/db \(database) | cut -d: -f1); do "
           + "dd if=/dev/zero of=\(database) bs=4096 seek=$((at / 4096)) count=1 conv=notrunc; done",
@@ -76,7 +76,8 @@ struct DrillTests {
     ]
   )
   func `a lone member is repaired`(damage: String, meaning: String) throws {
-    let (plane, objects) = try plane(1)
+    // Without a snapshot, etcd makes a lost database anew by itself.
+    let (plane, objects) = try plane(1, flags: ["--snapshot-count=20"])
     try plane.kubelets[0].killEtcd(holding: true) { try plane.run(damage) }
     try recover(plane, objects, begins: meaning)
   }

@@ -60,11 +60,13 @@ package struct LossAudit {
   /// - Throws: `FileError` if a source cannot be read.
   /// - Complexity: O(*n* log *n*) in the rows; memory grows with them
   package func mendedKeys(of result: RepairResult) throws -> [[UInt8]] {
-    guard result.database != .own, let last = own.parts?.backend?.revision else { return [] }
+    guard result.database != .own, var last = own.parts?.backend?.revision else { return [] }
     var sound: [Revision: UInt32] = [:]
-    _ = try AuditedDatabase(own, on: fileSystem).forEachRow(progress: progress) { row, _ in
+    let gaps = try AuditedDatabase(own, on: fileSystem).forEachRow(progress: progress) { row, _ in
       sound[row.sum.at.revision] = row.sum.crc
     }
+    // If the last leaf is lost, the database does not show where its rows ended.
+    if !sound.isEmpty, gaps.last?.upperBound == .max { last = .max }
     var keys: Set<[UInt8]> = []
     try result.forEachRow { at, value, _ in
       let key = value.array(ResultComparison.view(value).key)
