@@ -41,7 +41,7 @@ struct DrillTests {
     }
   }
 
-  /// Verifies the first member, follows the steps, and expects that all is there and can change.
+  /// Runs the printed steps for the first member; expects all objects back and writes to work.
   private func recover(_ plane: ControlPlane, _ objects: String, begins: String) throws {
     // A server that starts again and again may have the files open.
     let report = try plane.wait("\(Self.verify) > report; ! grep '^D[23] ' report && cat report")
@@ -76,7 +76,7 @@ struct DrillTests {
     ]
   )
   func `a lone member is repaired`(damage: String, meaning: String) throws {
-    // Without a snapshot, etcd makes a lost database anew by itself.
+    // Force snapshots: without one, etcd rebuilds a missing database from the WAL by itself.
     let (plane, objects) = try plane(1, flags: ["--snapshot-count=20"])
     try plane.kubelets[0].killEtcd(holding: true) { try plane.run(damage) }
     try recover(plane, objects, begins: meaning)

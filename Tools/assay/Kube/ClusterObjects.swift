@@ -16,7 +16,7 @@ final class ObjectReader {
   private let keys: EncryptionKeys?
   private let output: Output
 
-  /// Reads the file of `--encryption-config`, if there is one.
+  /// Loads the decryption keys from `--encryption-config`, if that option is given.
   init(_ arguments: ParsedArguments, _ output: Output) throws {
     self.output = output
     keys = try arguments.text(.encryption).map { path in

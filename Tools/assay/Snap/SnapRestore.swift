@@ -198,7 +198,7 @@ private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> E
   return try restore(folder.path + "/backup", plan, arguments, output)
 }
 
-/// Returns `--wal-dir` if it has the log of the source, because that is replaced in place.
+/// Returns `--wal-dir` if the source is restored in place, so that its WAL is there; else nil.
 private func oldLog(of path: String, _ plan: RestorePlan, _ arguments: ParsedArguments) throws
   -> String?
 {

@@ -8,7 +8,7 @@ internal import Unpacking
 package struct DeployedPaths {
   /// The member, and further paths.
   package private(set) var paths: [String]
-  /// Directory of the member's log; nil if that is in the data directory.
+  /// The member's WAL directory; nil if the WAL is inside the data directory.
   package private(set) var walDirectory: String?
   /// The flags that decide what an entry does.
   package private(set) var flags = ApplyFlags()
@@ -17,7 +17,7 @@ package struct DeployedPaths {
   /// Whether the deployment has named the directory of the log, so that no typing error has.
   package private(set) var isLogOfDeployment = false
 
-  /// Reads the deployment, if there is one.
+  /// Reads the manifest, configuration file or environment file, if one is given.
   ///
   /// - Throws: `DeploymentError`, ``AssayError`` or `FileError`.
   package init(

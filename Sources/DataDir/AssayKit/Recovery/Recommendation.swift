@@ -103,7 +103,7 @@ struct Recommendation {
     }
   }
 
-  /// Tells a sound voter of several what to do if it is the last one.
+  /// Adds the steps that turn a healthy voter into a single-member cluster after quorum loss.
   private func addWayOut(to report: inout TargetReport, _ parts: DirectoryParts) throws {
     guard parts.owner != nil, parts.members.count(where: { !$0.isLearner }) > 1,
       report.verdict != .errors, report.findings.allSatisfy(\.steps.isEmpty),

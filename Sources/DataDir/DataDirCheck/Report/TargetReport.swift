@@ -104,9 +104,9 @@ package struct TargetReport: Sendable {
   /// How each release of etcd would start here; empty if this was not predicted.
   package var start: [StartForecast] = []
 
-  /// What the worst finding means; nil if nothing needs to be done.
+  /// The effect of the most severe finding on users; nil if no action is needed.
   package var impact: Impact?
-  /// What helps a sound member whose quorum is lost; empty for any other.
+  /// Steps to take after a loss of quorum; empty unless the member is healthy and has peers.
   package var wayOut: [RecoveryStep] = []
 
   /// Creates an empty report.

@@ -63,7 +63,7 @@ extension RowHistory {
 
   /// Returns the keys of added tombstones that have older rows in the tree.
   ///
-  /// A compaction that is not finished leaves such rows, and only the tombstone ends their lives.
+  /// An unfinished compaction leaves such rows; without the tombstone the key would come back.
   private func keysAwaitingCompaction() throws -> Set<[UInt8]> {
     var (deleted, standing) = (Set<[UInt8]>(), Set<[UInt8]>())
     let boundary = compactRevision

@@ -128,7 +128,7 @@ extension PlanSearch {
     let newestFirst = witnesses.sorted { $0.lastEntry > $1.lastEntry }
       .map { ($0, $0.survey.after(snapshot: start)) }
       .filter { $0.1.baseIndex <= start }
-    // No leader will send it what it lacks.
+    // A single-member cluster has no leader to catch up from, so copy the missing entries now.
     if leavesOthers, let (witness, survey) = newestFirst.first, survey.lastIndex > start,
       witness.lastEntry > (own.lastTerm, own.lastIndex)
     {

@@ -8,7 +8,7 @@ internal import SchemaFormat
 // files: in the database, and in the membership with which the log begins.
 
 extension PlanSearch {
-  /// Whether the goal asks for other members than the directory has.
+  /// Whether the repair must change the membership or the peer URLs.
   var changesMembers: Bool { !goal.peerURLs.isEmpty || leavesOthers }
 
   /// Whether the member is to go on alone, and is not the only voter yet.

@@ -41,7 +41,7 @@ package enum RepairRefusal: Error, Sendable {
   case urlTaken(String, members: [String])
   /// An entry that the database has not applied changes the members.
   case membersChange(index: UInt64)
-  /// The first start ended before the member had any data.
+  /// The member stopped during bootstrap, before it stored any data.
   case unstarted
   /// Only one of several members would go back to an earlier moment.
   case notAlone

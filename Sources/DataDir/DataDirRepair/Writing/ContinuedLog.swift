@@ -38,7 +38,7 @@ struct ContinuedLog {
   let release: WALRelease
   /// Contents of the newest snapshot file, from which keys of the v2 API are kept; nil for none.
   let olderStore: (store: V2LiveStore, index: UInt64)?
-  /// Whether empty entries take the place of those that change the members.
+  /// Whether configuration changes are replaced by empty entries.
   let dropsMemberChanges: Bool
 
   private var confState: ConfState { membership.confState }

@@ -39,7 +39,7 @@ package struct TextFile {
 }
 
 extension TextFile {
-  /// Gives a file other contents in one step, with the same owner and permissions.
+  /// Replaces the contents of a file atomically, and keeps its owner and permissions.
   ///
   /// - Returns: The path of the old file, which stays.
   /// - Throws: `FileError`; the file is then as it was.

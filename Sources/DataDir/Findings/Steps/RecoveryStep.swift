@@ -15,7 +15,7 @@ package struct RecoveryStep: Equatable, Sendable {
     case thenStart([String])
     /// What keeps the data instead, if the cluster is gone.
     case ifAlone(ShellCommand)
-    /// The same for a member that was removed, whose keys can also found a new cluster.
+    /// An alternative for a removed member: restore its keys into a new cluster.
     case orRestore(ShellCommand)
     /// The directory has no log, and nothing tells whether the server keeps it elsewhere.
     case unlessLogIsElsewhere

@@ -24,7 +24,7 @@ package struct LogTies {
   package private(set) var writeIndexes: [UInt64] = []
   /// Main revisions of rows that no entry writes, although the log must have their entries.
   package let contradicted: [Int64]
-  /// Whether no row comes from a put of the log, which has too many for all to have failed.
+  /// Whether no row matches a put in the log, although at least one put should have succeeded.
   let isUnrelated: Bool
 
   /// Reads a log.
