@@ -71,15 +71,24 @@ struct DrillTests {
           + "dd if=/dev/zero of=\(database) bs=4096 seek=$((at / 4096)) count=1 conv=notrunc; done",
         "Secret shop/db"
       ),
-      ("rm -r n1/data/member/snap", "a repair loses nothing"),
       ("rm -r n1/data/member/wal", "the log is missing"),
     ]
   )
   func `a lone member is repaired`(damage: String, meaning: String) throws {
-    // Force snapshots: without one, etcd rebuilds a missing database from the WAL by itself.
     let (plane, objects) = try plane(1, flags: ["--snapshot-count=20"])
     try plane.kubelets[0].killEtcd(holding: true) { try plane.run(damage) }
     try recover(plane, objects, begins: meaning)
+  }
+
+  @Test(.enabled(if: peers == "lab", "runs with Tools/check lab"))
+  func `a lost snap folder is made anew from a whole log, as verify forecasts`() throws {
+    let (plane, objects) = try plane(1, flags: ["--snapshot-count=20"])
+    try plane.kubelets[0].killEtcd(holding: true) { try plane.run("rm -r n1/data/member/snap") }
+    let report = try plane.run(Self.verify)
+    #expect(report.contains("starts and serves everything") && report.contains("nothing needs"))
+    plane.kubelets[0].release()
+    try plane.wait("kubectl create -n default cm after-$$ --request-timeout=5s")
+    #expect(try plane.wait(Self.list) == objects)
   }
 
   @Test(.enabled(if: peers == "lab", "runs with Tools/check lab"))

@@ -5,8 +5,8 @@ import ToolDriver
 
 /// Holds `assay` to directories that nothing has damaged.
 struct Judge {
-  /// Faults of etcd itself that a life can bring about; an error must name one of them.
-  private static let knownBugs = ["etcd#18667", "etcd#14685", "etcd#13766"]
+  /// The bugs by which a kill leaves a wrong consistent index.
+  private static let indexBugs = ["etcd#14685", "etcd#13766"]
 
   /// Commands that only look, and must do so without a complaint.
   private static let looks = [
@@ -17,8 +17,10 @@ struct Judge {
   let choices: Choices
   /// Whether a release was killed that can commit rows without their consistent index.
   var mayHaveStaleIndex = false
-  /// Whether an alarm met auth up to 3.5: members that have restarted then refuse what others apply.
+  /// Whether a restart can make one member refuse what others apply.
   var mayDiverge = false
+  /// Whether a kill has left a wrong consistent index; the next start then changes the data.
+  private(set) var hasWrongIndex = false
   /// Receives copies of the directories about which `assay` is wrong; nil to keep none.
   let keptFolder: String?
 
@@ -28,20 +30,26 @@ struct Judge {
   ///   - paths: What to verify.
   ///   - said: The hash that the server of the only directory reported before it stopped.
   /// - Throws: `Falsified` if `assay` is wrong.
-  func verify(_ paths: [String], said: HashKVResponse? = nil) throws {
+  mutating func verify(_ paths: [String], said: HashKVResponse? = nil) throws {
     let run = try Tool.assay(["verify", "-w", "json"] + paths)
     try hold([0, 4].contains(run.status), "verify ends with \(run.status): \(run.errors)", paths)
     let report = try JSONDecoder().decode(VerifyOutput.self, from: Data(run.output.utf8))
     choices.sometimes("a directory is verified")
     let own = report.targets.flatMap(\.findings)
+    if mayHaveStaleIndex,
+      own.contains(where: {
+        $0.references.contains(where: Self.indexBugs.contains) && $0.severity == "error"
+      })
+    {
+      hasWrongIndex = true
+    }
     // The rows of a member that has such a fault do differ from those of the others.
     let doDiverge = mayDiverge || own.contains { $0.references.contains("etcd#18667") }
     let findings = own + (report.comparison?.findings ?? []).filter { !doDiverge || $0.id != "N2" }
     for finding in findings where finding.severity != "notice" {
       let text = "\(finding.severity) \(finding.id) \(finding.title)"
       let details = "\(text): \(finding.observed), expected \(finding.expected)"
-      let cited = mayHaveStaleIndex ? finding.references.joined() : ""
-      let bug = Self.knownBugs.first { (details + finding.consequence + cited).contains($0) }
+      let bug = knownBug(behind: finding)
       choices.tally(text + (bug.map { " (\($0))" } ?? ""))
       try hold(finding.severity == "warning" || bug != nil, details, paths)
     }
@@ -50,6 +58,12 @@ struct Judge {
       facts.revision == said.header?.revision, facts.compactRevision ?? 0 <= 0
     else { return }
     try hold(facts.hashKV == said.hash, "the server's hash is \(said.hash): \(facts)", paths)
+  }
+
+  /// Returns the bug of etcd that a finding names, or that an earlier stop of this life has shown.
+  private func knownBug(behind finding: VerifyOutput.Finding) -> String? {
+    if finding.references.contains("etcd#18667") { return "etcd#18667" }
+    return hasWrongIndex && finding.severity == "error" ? "a wrong consistent index" : nil
   }
 
   /// Runs one of the commands that only look.

@@ -35,6 +35,8 @@ struct Life {
     case defragment(member: Int)
     /// Stops or kills a member, and starts it again.
     case restart(member: Int, isKilled: Bool, Launch)
+    /// Enables a downgrade by one release line, and restarts all members.
+    case downgrade(Launch)
     /// Stops all members, and starts one with `--force-new-cluster`.
     case forceNewCluster(isKilled: Bool)
     /// Takes a backup, stops all members, and restores a cluster of one.
@@ -51,13 +53,34 @@ struct Life {
   var steps: [Step] = []
   /// Whether the last stop is a kill.
   var endsWithKill: Bool
-  /// Whether auth and alarms may both be on.
-  let hasAlarmsUnderAuth: Bool
+  /// What it may have.
+  private let features: [Feature]
+
+  /// Whether a restart can make one member refuse what others apply.
+  ///
+  /// Up to 3.5 an alarm switches auth and other alarms off until a restart. Up to 3.5.2 a start
+  /// does not load leases with negative ids.
+  var mayDiverge: Bool {
+    var launches = founders
+    for step in steps {
+      switch step {
+      case .join(let launch, _), .restart(_, _, let launch), .downgrade(let launch):
+        launches.append(launch)
+      default: break
+      }
+    }
+    let hasQuota = launches.contains { $0.flags.contains { $0.hasPrefix("--quota") } }
+    let hasAlarmsUnderAuth = features.contains(.auth) && (features.contains(.alarms) || hasQuota)
+    return launches.map(\.release).contains {
+      $0.minor < 6 && hasAlarmsUnderAuth
+        || $0.minor == 5 && $0.patch < 3 && features.contains(.leases)
+    }
+  }
 
   /// Draws a life.
   init(_ choices: Choices, releases: [InstalledRelease]) {
     let features = choices.swarm(Feature.allCases)
-    hasAlarmsUnderAuth = features.contains(.auth) && features.contains(.alarms)
+    self.features = features
     var release = choices.element(of: releases)
     let first = Launch(release, choices)
     founders = Array(repeating: first, count: choices.chance(1, in: 5) ? 3 : 1)
@@ -67,7 +90,9 @@ struct Life {
       steps = RequestDraw.authSetup.map { .request($0, user: "", member: 0) }
     }
     // A server refuses a cluster that is more than one release line behind it.
-    let reachable = releases.filter { (0...1).contains($0.minor - release.minor) }
+    var reachable = releases.filter { (0...1).contains($0.minor - release.minor) }
+    // From 3.6 on, a server refuses to start with v2 keys.
+    let hasV2 = reachable.allSatisfy { $0.minor < 6 }
     func launch() -> Launch {
       if choices.chance(1, in: 3) {
         release = choices.element(of: reachable.filter { $0.minor >= release.minor })
@@ -82,13 +107,17 @@ struct Life {
       case .compactions where isRare:
         steps.append(.compact(before: choices.element(of: [0, 1, 5, -1])))
       case .compactions where choices.chance(1, in: 10): steps.append(.defragment(member: member))
-      // From 3.6 on, a server refuses to start with such keys.
-      case .v2 where isRare && reachable.allSatisfy({ $0.minor < 6 }):
+      case .v2 where isRare && hasV2:
         steps.append(.putV2(depth: choices.element(of: [1, 3, 100])))
       case .members where isRare && choices.chance(1, in: 3):
         steps.append(.join(launch(), asLearner: choices.bool()))
       case .members where isRare:
         steps.append(choices.element(of: [.addLearner(member), .moveLearner, .removeLearner]))
+      case .restarts where isRare && release.minor >= 6 && choices.chance(1, in: 4):
+        let older = releases.filter { $0.minor == release.minor - 1 }
+        guard !older.isEmpty else { break }
+        steps.append(.downgrade(Launch(choices.element(of: older), choices)))
+        reachable.removeAll { $0.minor != release.minor }
       case .restarts where isRare:
         steps.append(.restart(member: member, isKilled: choices.bool(), launch()))
       case .recoveries where isRare && choices.chance(1, in: 2):
@@ -130,6 +159,7 @@ extension Life.Step: CustomStringConvertible {
     case .defragment(let member): "defragment member \(member)"
     case .restart(let member, let isKilled, let launch):
       "\(isKilled ? "kill" : "stop") member \(member), start \(launch)"
+    case .downgrade(let launch): "downgrade to \(launch)"
     case .forceNewCluster(let isKilled): "\(isKilled ? "kill" : "stop") all, force a new cluster"
     case .restore(let bumps): "restore a backup\(bumps ? " with a bumped revision" : "")"
     }

@@ -27,7 +27,7 @@ final class LifeRun {
   func live(_ life: Life) throws {
     defer { for server in servers { server.stop(isKilled: true) } }
     choices.note("\(life.founders.count) × \(life.founders[0])")
-    judge.mayDiverge = life.hasAlarmsUnderAuth && life.founders[0].release.minor < 6
+    judge.mayDiverge = life.mayDiverge
     servers = life.founders.map(newServer)
     for server in servers { try server.start(nil, [initialCluster]) }
     for server in servers { try server.waitUntilReady() }
@@ -73,16 +73,37 @@ final class LifeRun {
     case .join(let launch, let asLearner): try join(launch, asLearner: asLearner)
     case .defragment(let member): servers[member % servers.count].call(DefragmentRequest())
     case .restart(let member, let isKilled, let launch):
-      let server = servers[member % servers.count]
-      try stop(server, isKilled: isKilled)
-      try server.start(launch)
-      try server.waitUntilReady()
+      try restart(servers[member % servers.count], isKilled: isKilled, launch)
+    case .downgrade(let launch): try downgrade(to: launch)
     case .forceNewCluster(let isKilled):
       try stopAll(isKilled: isKilled)
       (servers, absent.ids) = ([first], [])
       try first.start(nil, ["--force-new-cluster"])
       try first.waitUntilReady()
     case .restore(let bumpsRevision): try restore(bumpsRevision: bumpsRevision)
+    }
+  }
+
+  private func restart(_ server: LiveServer, isKilled: Bool, _ launch: Life.Launch) throws {
+    try stop(server, isKilled: isKilled)
+    try server.start(launch)
+    try server.waitUntilReady()
+  }
+
+  private func downgrade(to launch: Life.Launch) throws {
+    let version = "3.\(launch.release.minor).0"
+    let enable = DowngradeRequest.with { ($0.action, $0.version) = (.enable, version) }
+    guard servers.allSatisfy({ $0.launch.release.minor == launch.release.minor + 1 }),
+      servers[0].call(enable) != nil
+    else { return }
+    // The servers migrate their databases within some seconds.
+    for _ in 0..<100 {
+      guard servers.allSatisfy({ $0.call(StatusRequest())?.storageVersion == version }) else {
+        Thread.sleep(forTimeInterval: 0.1)
+        continue
+      }
+      for server in servers { try restart(server, isKilled: false, launch) }
+      return choices.tally("a cluster is downgraded")
     }
   }
 

@@ -53,7 +53,7 @@ struct LifeTests {
     let variables = ProcessInfo.processInfo.environment
     let seed = variables["ASSAY_SEED"].flatMap { UInt64($0) } ?? 1
     let end = Date(timeIntervalSinceNow: variables["ASSAY_TIME"].flatMap { Double($0) } ?? 600)
-    var number = 0
+    var number = variables["ASSAY_CASE"].flatMap { Int($0) } ?? 0
     while Date() < end {
       let law = try Self.law(keepingFailuresIn: "\(Self.survey ?? "")/\(seed)-\(number)")
       if let failure = law.search(seed: seed, case: number, shrinkRuns: 0) {
@@ -62,6 +62,6 @@ struct LifeTests {
       }
       number += 1
     }
-    print("\(number) lives of seed \(seed)")
+    print("lives of seed \(seed) up to case \(number - 1)")
   }
 }

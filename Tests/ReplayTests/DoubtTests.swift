@@ -158,6 +158,18 @@ struct Life: Sendable, CustomTestStringConvertible {
       #expect(try !member.apply(.leaseRevoke(.with { $0.id = -4 })))
       return member
     },
+    Life("a later release loads the lease with a negative id again, and finds its keys") {
+      let member = try ScriptedMember("3.5.1")
+      try member.apply(.lease(-4, ttl: 100))
+      for key in ["k", "moved"] { try member.apply(.put(key, "v", lease: -4)) }
+      try member.restart("3.5.1")
+      _ = try member.machine.leases.lessor.revoke(LeaseID(-4))
+      #expect(try !member.apply(.put("l", "v", lease: -4)))
+      try member.apply(.put("moved", "v"))
+      try member.restart("3.5.16")
+      #expect(try member.apply(.leaseRevoke(.with { $0.id = -4 })))
+      return member
+    },
     Life("a start of 3.4 applies a refused put again, after its lease was granted") {
       let member = try ScriptedMember("3.4.23")
       let early = ScriptedMember.Request.put("k", "v", lease: 7)
@@ -285,6 +297,28 @@ struct DoubtTests {
     let findings = try verified(try member.files()).replayed
     #expect(findings.map(\.place.index) == [index] && findings.first?.severity == .error)
     #expect(findings.first?.problem == .refusedWriteApplied)
+  }
+
+  @Test(arguments: [("3.5.1", Problem.indexBehindRows), ("3.6.0", .stateChanged)])
+  func `leases of entries beyond the consistent index are named as etcd's bug up to 3.5`(
+    release: String,
+    problem: Problem
+  ) throws {
+    let member = try ScriptedMember(release)
+    try member.putSome()
+    try member.machine.commit()
+    let key = Array("consistent_index".utf8)
+    let index = try member.machine.backend.value(for: key, in: .meta)
+    for id in [1, 2] as [Int64] { try member.apply(.lease(id, ttl: 100)) }
+    let files = try member.files()
+    let backend = try Backend(opening: ScriptedMember.database, in: files, ScriptedMember.storage) {
+      _ in
+    }
+    try backend.write { batch throws(BackendError) in
+      try batch.put(index ?? [], for: key, in: .meta)
+    }
+    try backend.close()
+    #expect(try verified(files).replayed.map(\.problem) == [problem])
   }
 
   @Test(arguments: [(3, true), (12, false)])

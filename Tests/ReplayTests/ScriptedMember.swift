@@ -16,6 +16,13 @@ final class ScriptedMember {
   static let id: UInt64 = 0x1a
   static let database = "member/snap/db"
 
+  /// Options that keep the database small.
+  static var storage: BackendOptions {
+    var options = ApplyOptions().backend
+    (options.storage.initialMapByteCount, options.storage.growthByteCount) = (0, 1 << 15)
+    return options
+  }
+
   private let disk = InMemoryFileSystem()
   private var segment = SegmentEncoder(
     firstOf: MemberMetadata(nodeID: id, clusterID: 9).encoded(as: .gogo)
@@ -41,8 +48,7 @@ final class ScriptedMember {
     var options = ApplyOptions()
     options.rules = ApplyRules(SemanticVersion(release) ?? ApplyRules.latest.version)
     options.memberID = id
-    options.backend.storage.initialMapByteCount = 0
-    options.backend.storage.growthByteCount = 1 << 15
+    options.backend = storage
     flags(&options)
     return try StateMachine(in: disk, path: "db", options)
   }

@@ -59,6 +59,11 @@ package struct ApplyRules: Hashable, Sendable {
   /// database can therefore be newer than its consistent index.
   package var indexFollowsEveryEntry: Bool { isAtLeast(5) }
 
+  /// Whether some release of this line can commit rows without their consistent index.
+  ///
+  /// Up to 3.5.5 a defragmentation does so (etcd#14685).
+  package var mayLeaveIndexBehind: Bool { !isAtLeast(6) }
+
   /// Whether the term and raft's membership are saved with the consistent index.
   package var savesTerm: Bool { isAtLeast(5) }
 

@@ -21,8 +21,10 @@ package struct Doubt: Hashable, Sendable {
     case learnerUpdate
     /// Which permission a grant replaces: the release of Go.
     case permissionOrder
-    /// Whether a restart has dropped a lease with a negative id: the release (etcd#14239).
-    case negativeLease
+    /// Whether the server has loaded a lease with a negative id: the release (etcd#14239).
+    ///
+    /// A start decides it. The log shows a start only later, and a received snapshot not at all.
+    case negativeLease(isAfterStart: Bool)
     /// Whether a put that lacked its lease is applied again at a start of 3.4, and then finds it.
     case laterLease
     /// Whether a transaction that is refused for a range writes all the same (etcd#18667).

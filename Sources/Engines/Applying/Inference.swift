@@ -8,6 +8,14 @@ internal import SchemaFormat
 /// lags applies old entries with a new release, and a server may be one release line ahead of the
 /// cluster version.
 struct Inference {
+  /// What a replay remembers about a lease that some releases do not load.
+  struct NegativeLease {
+    /// Number of starts before the last request that named it.
+    var startCount = 0
+    /// The keys that it had when a server did not load it.
+    var detachedKeys: [[UInt8]] = []
+  }
+
   /// Decides between the outcomes that these servers allow.
   let arbiter: any Arbiter
   /// The release that most likely applies the next entry.
@@ -20,6 +28,8 @@ struct Inference {
   private(set) var startCount = 0
   /// Leases that a put has found before the entry that grants them.
   var earlyLeases: Set<Int64> = []
+  /// The leases with negative ids that requests have named.
+  var negativeLeases: [Int64: NegativeLease] = [:]
   /// The usual number of learners that a cluster may have.
   var learnerCountMax = 1
   /// Whether the rows that only some servers rewrite were last seen to be rewritten, by bucket.

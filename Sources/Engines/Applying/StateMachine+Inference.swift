@@ -1,10 +1,12 @@
 internal import AuthCore
 internal import BackendStore
+internal import ByteCoding
 internal import ClusterState
 internal import EtcdMessages
 internal import KeyIndexing
 internal import LeaseCore
 internal import MVCCStore
+internal import ProtoWire
 internal import SchemaFormat
 
 /// Applying a log without knowing the servers that applied it first.
@@ -54,7 +56,7 @@ extension StateMachine {
   ) throws(RequestFailure) -> Applied.Response {
     guard request.mayWrite else { return .done }
     auth.cachePermissions(of: AuthInfo(header))
-    inferNegativeLeases(of: request, at: index)
+    try inferNegativeLeases(of: request, at: index)
     do throws(RequestFailure) {
       auth.rules = try admission(of: request, header, at: index).auth
       if case .authRoleGrantPermission(let grant) = request { arrangeRole(for: grant, at: index) }
@@ -138,13 +140,51 @@ extension StateMachine {
     return user.revision >= auth.revision && auth.isAdmin(user)
   }
 
-  /// Drops the leases of a request that the server had not loaded when it started.
-  private func inferNegativeLeases(of request: InternalRaftRequest.Request, at index: UInt64) {
-    let named = request.leaseIDs.filter { $0 < 0 && leases.exists($0) }
-    guard !named.isEmpty, inference?.releases.contains(where: { !$0.loadsNegativeLeases }) == true,
-      outcome(of: .negativeLease, at: index) > 0
+  /// Drops or loads the leases of a request that have negative ids, as the last start did.
+  private func inferNegativeLeases(
+    of request: InternalRaftRequest.Request,
+    at index: UInt64
+  ) throws(RequestFailure) {
+    let named = request.leaseIDs.filter { $0 < 0 }
+    guard !named.isEmpty, let startCount = inference?.startCount,
+      inference?.releases.contains(where: { !$0.loadsNegativeLeases }) == true
     else { return }
-    for id in named { _ = drop(id) }
+    let isAfterStart = named.contains { inference?.negativeLeases[$0]?.startCount != startCount }
+    var stored: [Lease] = []
+    for id in named where !stored.contains(where: { $0.id == id }) {
+      inference?.negativeLeases[id, default: .init()].startCount = startCount
+      let row = try oldValue(
+        of: RowChange(.lease, key: LeaseChange.put(.with { $0.id = id }).key, value: nil)
+      )
+      if let row, case .success(let lease) = Result(catching: { try Lease(decoding: row.rawSpan) })
+      {
+        stored.append(lease)
+      }
+    }
+    guard !stored.isEmpty else { return }
+    let isUsual = outcome(of: .negativeLease(isAfterStart: isAfterStart), at: index) == 0
+    for lease in stored where isAfterStart || !isUsual {
+      if isAfterStart ? isUsual : !leases.exists(lease.id) {
+        try load(lease)
+      } else {
+        let keys = drop(lease.id)
+        inference?.negativeLeases[lease.id]?.detachedKeys += keys
+      }
+    }
+  }
+
+  /// Puts a lease into the lessor, with all keys whose rows still name it.
+  private func load(_ lease: Lease) throws(RequestFailure) {
+    _ = Result { try leases.lessor.grant(LeaseID(lease.id), ttl: lease.ttl, now: now) }
+    for key in inference?.negativeLeases[lease.id]?.detachedKeys ?? [] {
+      do throws(KVError) {
+        let pair = try store.range(.with { $0.key = key }).kvs.first
+        if pair?.lease == lease.id { _ = leases.attach(key, to: lease.id) }
+      } catch {
+        throw RequestFailure(error)
+      }
+    }
+    inference?.negativeLeases[lease.id]?.detachedKeys = []
   }
 
   private func arrangeRole(for grant: AuthRoleGrantPermissionRequest, at index: UInt64) {

@@ -129,6 +129,11 @@ extension StatusRequest: RPCRequest {
   package var method: RPCMethod { .read("/etcdserverpb.Maintenance/Status") }
 }
 
+extension DowngradeRequest: RPCRequest {
+  package typealias Response = DowngradeResponse
+  package var method: RPCMethod { .write("/etcdserverpb.Maintenance/Downgrade") }
+}
+
 extension HashKVRequest: RPCRequest {
   package typealias Response = HashKVResponse
   package var method: RPCMethod { .read("/etcdserverpb.Maintenance/HashKV") }

@@ -135,8 +135,13 @@ struct OutcomeSearch {
   private static func signature(of decisions: [Decision]) -> [Int] {
     decisions.filter { $0.outcome > 0 }.flatMap { decision in
       // An entry can have a doubt of each of these kinds, and one of any other.
-      let own = [Doubt.Kind.negativeLease, .laterLease].firstIndex(of: decision.doubt.kind)
-      let kind = decision.doubt.kind.isDroppedRange ? 2 : own ?? 3
+      let kind =
+        switch decision.doubt.kind {
+        case .negativeLease: 0
+        case .laterLease: 1
+        case .droppedRange: 2
+        default: 3
+        }
       return [Int(truncatingIfNeeded: decision.doubt.index), kind, decision.outcome]
     }
   }

@@ -19,6 +19,8 @@ struct DatabaseProof {
   /// Revision when the rows were compared.
   private(set) var revision: Int64 = 0
   private var isSettled = false
+  /// Number of rows that later comparisons of the small buckets may still read.
+  private var rowBudget = 50_000_000
 
   /// Revision of the database, until the replay has passed it; nil if it is not higher than that of
   /// the entries up to the consistent index.
@@ -26,7 +28,7 @@ struct DatabaseProof {
 
   /// The database's consistent index, if its rows are those of a later entry; otherwise nil.
   ///
-  /// A server would apply the entries in between again. Up to 3.5.2, a crash can leave this.
+  /// A server would apply the entries in between again. Up to 3.5.5, a crash can leave this.
   ///
   /// > Source: problems.md, Cross-member inconsistency: etcd#13766, etcd#14685.
   private(set) var staleIndex: UInt64?
@@ -40,6 +42,7 @@ struct DatabaseProof {
   private(set) var drift: Int64 = 0
   /// Errors, one line each.
   private(set) var faults: [String] = []
+
   init(
     _ stored: StoredDatabase,
     _ rules: ApplyRules,
@@ -74,9 +77,8 @@ struct DatabaseProof {
     } else if let later = laterRevision, machine.revision >= later {
       laterRevision = nil
       if machine.revision == later { try compareLaterRows(machine, rows, entry) }
-    } else if !isClean, !rules.indexFollowsEveryEntry, machine.revision == revision {
-      let later = try compareBuckets(machine)
-      if Self.differentCount(later) < Self.differentCount(buckets) { buckets = later }
+    } else if mayMatchLater(machine) {
+      try compareLaterBuckets(machine, entry)
     }
     if !isSettled, index != nil, machine.compactRevision >= stored.scheduledCompactRevision {
       try settle(machine, rows)
@@ -86,7 +88,24 @@ struct DatabaseProof {
   /// Returns whether later entries cannot change the result.
   func isFinished(_ machine: StateMachine) -> Bool {
     guard index != nil, isSettled, laterRevision == nil else { return false }
-    return isClean || rules.indexFollowsEveryEntry || machine.revision != revision
+    return !mayMatchLater(machine)
+  }
+
+  /// Whether the small buckets differ, and may be those of a later entry.
+  private func mayMatchLater(_ machine: StateMachine) -> Bool {
+    !isClean && rules.mayLeaveIndexBehind && machine.revision == revision && rowBudget > 0
+  }
+
+  /// Compares the small buckets again after an entry that changes no key.
+  private mutating func compareLaterBuckets(_ machine: StateMachine, _ entry: UInt64) throws {
+    let later = try compareBuckets(machine)
+    rowBudget -= later.reduce(1) { $0 + $1.counts.proven + $1.counts.different }
+    guard rules.indexFollowsEveryEntry else {
+      if Self.differentCount(later) < Self.differentCount(buckets) { buckets = later }
+      return
+    }
+    guard Self.differentCount(later) == 0, drift == 0, rows.different == 0 else { return }
+    (buckets, staleIndex, index) = (later, stored.consistentIndex, entry)
   }
 
   private var isClean: Bool { Self.differentCount(buckets) == 0 }
