@@ -74,14 +74,17 @@ struct Judge {
     try hold(false, "\(words) ends with \(run.status): \(run.output)\(run.errors)", [path])
   }
 
-  private func hold(_ condition: Bool, _ message: String, _ paths: [String]) throws {
-    guard !condition else { return }
-    guard let keptFolder, !FileManager.default.fileExists(atPath: keptFolder) else {
-      throw Falsified(message)
-    }
+  /// Copies directories into the folder for failures, if there is one.
+  func keep(_ paths: [String], _ message: String) throws {
+    guard let keptFolder, !FileManager.default.fileExists(atPath: keptFolder) else { return }
     try FileManager.default.createDirectory(atPath: keptFolder, withIntermediateDirectories: true)
     try message.write(toFile: keptFolder + "/failure", atomically: false, encoding: .utf8)
     _ = try Tool.run("/bin/cp", ["-a", "--sparse=always"] + paths + [keptFolder])
+  }
+
+  private func hold(_ condition: Bool, _ message: String, _ paths: [String]) throws {
+    guard !condition else { return }
+    try keep(paths, message)
     throw Falsified(message)
   }
 }

@@ -12,6 +12,8 @@ final class LifeRun {
   private var judge: Judge
   /// The members of the cluster.
   private var servers: [LiveServer] = []
+  /// Whether a downgrade was enabled; a new member may then be refused.
+  private var isDowngrading = false
   /// Number of servers so far, which gives each a new name.
   private var serverCount = 0
   /// Learners that never start, and how often one was moved.
@@ -26,6 +28,15 @@ final class LifeRun {
   /// Runs a life to its end.
   func live(_ life: Life) throws {
     defer { for server in servers { server.stop(isKilled: true) } }
+    do {
+      try takeSteps(of: life)
+    } catch let failure as ServerFailure {
+      try judge.keep(servers.map(\.directory), failure.description)
+      throw failure
+    }
+  }
+
+  private func takeSteps(of life: Life) throws {
     choices.note("\(life.founders.count) × \(life.founders[0])")
     judge.mayDiverge = life.mayDiverge
     servers = life.founders.map(newServer)
@@ -96,6 +107,7 @@ final class LifeRun {
     guard servers.allSatisfy({ $0.launch.release.minor == launch.release.minor + 1 }),
       servers[0].call(enable) != nil
     else { return }
+    isDowngrading = true
     // The servers migrate their databases within some seconds.
     for _ in 0..<100 {
       guard servers.allSatisfy({ $0.call(StatusRequest())?.storageVersion == version }) else {
@@ -125,7 +137,7 @@ final class LifeRun {
   private func join(_ launch: Life.Launch, asLearner: Bool) throws {
     // A new member must be told all members, and must not be ahead of the cluster version.
     removeAbsent(absent.ids)
-    guard servers.count < 3,
+    guard servers.count < 3, !isDowngrading,
       servers.allSatisfy({ $0.launch.release.minor == launch.release.minor }),
       servers[0].call(MemberListRequest())?.members.count == servers.count
     else { return }

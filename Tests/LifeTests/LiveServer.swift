@@ -87,7 +87,9 @@ final class LiveServer {
       else { return }
     }
     let log = try String(contentsOfFile: directory + ".log", encoding: .utf8)
-    throw ServerFailure(description: "\(name) does not start: \(log.suffix(1_500))")
+    let lines = log.split(separator: "\n")
+    let cause = lines.first { $0.contains("panic") || $0.contains(#""fatal""#) } ?? lines.last ?? ""
+    throw ServerFailure(description: "\(name) does not start: \(cause.prefix(500))")
   }
 
   /// Ends the process; one that does not stop in ten seconds is killed.

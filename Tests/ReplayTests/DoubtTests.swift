@@ -1,4 +1,4 @@
-import Applying
+import AuthCore
 import BackendStore
 import ByteCoding
 import DataDirCheck
@@ -11,6 +11,8 @@ import ProtoWire
 import Replay
 import SchemaFormat
 import Testing
+
+@testable import Applying
 
 /// A life of a healthy member in which a release, a flag or a restart decides an outcome.
 struct Life: Sendable, CustomTestStringConvertible {
@@ -90,6 +92,17 @@ struct Life: Sendable, CustomTestStringConvertible {
         #expect(try member.apply(.authRoleAdd(.with { $0.name = name })))
         #expect(try member.machine.backend.value(for: bytes, in: .authRoles) != nil)
       }
+      return member
+    },
+    Life("a user whose name begins with 0xff keeps a deleted role") {
+      let (member, name) = (try ScriptedMember("3.5.1"), String(nameBytes: [0xff]))
+      member.machine.auth.rules.overlooksLastNames = true
+      try member.apply(.authRoleAdd(.with { $0.name = "r" }))
+      try member.apply(
+        .authUserAdd(.with { ($0.name, $0.options) = (name, .with { $0.noPassword = true }) })
+      )
+      #expect(try member.apply(.authUserGrantRole(.with { ($0.user, $0.role) = (name, "r") })))
+      #expect(try member.apply(.authRoleDelete(.with { $0.role = "r" })))
       return member
     },
     Life("permissions with one key are in another order, which changes a later grant") {

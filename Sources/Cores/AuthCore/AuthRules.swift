@@ -20,6 +20,8 @@ package struct AuthRules: Hashable, Sendable {
   /// All releases do either: the shape of their interval tree decides whether the search gets past
   /// that permission.
   package var missesInvertedRanges = false
+  /// Whether a user whose name begins with the byte 0xff keeps a role that is deleted.
+  package var overlooksLastNames = false
   /// Whether the request `AuthStatus` needs role `root`, until 3.6.
   package var statusNeedsAdmin = false
   /// Lifetime of a simple token after its last use, in nanoseconds.

@@ -21,6 +21,11 @@ extension AuthStore {
     return AuthRoleAddResponse()
   }
 
+  /// Whether a user whose name begins with the byte 0xff has a role.
+  package func isHeldByLastName(_ role: String) -> Bool {
+    users.contains { $0.key.first == 0xff && has($0.value, role.nameBytes) }
+  }
+
   /// Deletes a role, and revokes it from all users.
   package mutating func roleDelete(
     _ request: AuthRoleDeleteRequest,
@@ -30,7 +35,8 @@ extension AuthStore {
     if isEnabled, name == Self.root { throw .invalidAuthMgmt }
     guard roles.removeValue(forKey: name) != nil else { throw .roleNotFound }
     changes.append(RowChange(.authRoles, key: name, value: nil))
-    for userName in sortedNames(users.keys) {
+    for userName in sortedNames(users.keys)
+    where userName.first != 0xff || !rules.overlooksLastNames {
       guard var user = users[userName], has(user, name) else { continue }
       user.roles.removeAll { $0.nameBytes == name }
       put(user, into: &changes)

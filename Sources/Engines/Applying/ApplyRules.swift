@@ -114,6 +114,16 @@ package struct ApplyRules: Hashable, Sendable {
   /// > Source: `server/lease/lessor.go`, `initAndRecover`, in etcd v3.5.2 and v3.5.3.
   var loadsNegativeLeases: Bool { isSince((4, 20), (5, 3)) }
 
+  /// Whether the list of all users has those whose names begin with the byte 0xff.
+  ///
+  /// > Source: `server/auth/store.go`, `getAllUsers`, in etcd v3.5.4 and v3.5.5.
+  var listsAllUsers: Bool { isSince((4, 20), (5, 5)) }
+
+  /// Whether a CORRUPT alarm names a member; late 3.4 and 3.5 do not trust their guess.
+  ///
+  /// > Source: etcd#14852, etcd#14853.
+  package var namesCorruptMember: Bool { isAtLeast(6) || !isSince((4, 23), (5, 7)) }
+
   /// Whether the log holds plain passwords, which each member hashes with its own salt.
   package var hashesAtApply: Bool { !isAtLeast(5) }
 }

@@ -25,6 +25,8 @@ package struct Doubt: Hashable, Sendable {
     ///
     /// A start decides it. The log shows a start only later, and a received snapshot not at all.
     case negativeLease(isAfterStart: Bool)
+    /// Whether a user whose name begins with the byte 0xff keeps a deleted role: the release.
+    case overlookedUser
     /// Whether a put that lacked its lease is applied again at a start of 3.4, and then finds it.
     case laterLease
     /// Whether a transaction that is refused for a range writes all the same (etcd#18667).

@@ -60,6 +60,11 @@ extension StateMachine {
     do throws(RequestFailure) {
       auth.rules = try admission(of: request, header, at: index).auth
       if case .authRoleGrantPermission(let grant) = request { arrangeRole(for: grant, at: index) }
+      if case .authRoleDelete(let delete) = request, auth.isHeldByLastName(delete.role),
+        inference?.releases.contains(where: { !$0.listsAllUsers }) == true
+      {
+        auth.rules.overlooksLastNames = outcome(of: .overlookedUser, at: index) > 0
+      }
       return try applyWithEarlyLeases(request, at: index)
     } catch {
       guard case .refused(let refusal) = error, case .txn(let txn) = request,

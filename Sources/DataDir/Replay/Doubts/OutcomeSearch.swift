@@ -140,7 +140,8 @@ struct OutcomeSearch {
         case .negativeLease: 0
         case .laterLease: 1
         case .droppedRange: 2
-        default: 3
+        case .overlookedUser, .permissionOrder: 3
+        default: 4
         }
       return [Int(truncatingIfNeeded: decision.doubt.index), kind, decision.outcome]
     }
