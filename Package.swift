@@ -90,6 +90,7 @@ let package = Package(
     .executable(name: "assay", targets: ["assay"]),
     .library(name: "AssayKit", targets: ["AssayKit"]),
     .library(name: "ClientV3", targets: ["ClientV3"]),
+    .library(name: "ImplementationLaws", targets: ["ImplementationLaws"]),
     .library(name: "PropertyTesting", targets: ["PropertyTesting"]),
   ],
   targets: [
@@ -128,6 +129,7 @@ let package = Package(
     module("Service/SystemIO", base + ["CSystemCalls"]),
     module("Service/Monitoring", system),
     .target(name: "CLibraries", path: "Sources/Service/CLibraries"),
+    module("Service/Inflating", ["CLibraries"]),
     module("Service/YAMLReading", ["ByteCoding", "CLibraries"]),
     module("Service/Networking", system + ["CLibraries", "CSystemCalls"], lifetimes),
     module("Service/ClientTransport", messages + ["ClientEngine", "SystemIO", "Networking"]),
@@ -135,7 +137,7 @@ let package = Package(
     module("Service/Cryptography", cores + ["CLibraries"]),
     module("Service/MemberRunning", running),
     module("Service/PeerTransport", running + ["MemberRunning", "Monitoring"]),
-    module("Service/ClientAPI", running + ["MemberRunning", "Monitoring"]),
+    module("Service/ClientAPI", running + ["Inflating", "MemberRunning", "Monitoring"]),
     module("Service/ClientAPIV2", running + ["MemberRunning", "Monitoring"]),
     .target(
       name: "CResolver",
@@ -156,7 +158,7 @@ let package = Package(
     ),
 
     module("DataDir/DataDirReading", formats),
-    module("DataDir/Unpacking", system + ["BoltFormat", "CLibraries", "DataDirReading"]),
+    module("DataDir/Unpacking", system + ["BoltFormat", "DataDirReading", "Inflating"]),
     module("DataDir/Findings", formats + ["DataDirReading"]),
     module("DataDir/DataDirCheck", formats + ["DataDirReading", "Findings"]),
     module("DataDir/DataDirAdvice", formats + ["DataDirReading", "Findings", "DataDirCheck"]),
@@ -188,6 +190,7 @@ let package = Package(
     module("Harness/Linearizability", formats),
     module("Harness/RaftInteraction", cores + ["DataDriven"]),
     module("Harness/Simulation", cores + ["PropertyTesting"]),
+    module("Harness/ImplementationLaws", cores + ["PropertyTesting", "Simulation", "SystemIO"]),
     module(
       "Harness/EtcdSimulation",
       member + directory + ["EtcdMember", "Linearizability", "PropertyTesting", "Replay"]
@@ -208,7 +211,7 @@ let package = Package(
         "KubernetesObjects", "Linearizability", "PropertyTesting", "RaftInteraction", "Replay",
         "ReportDrawing", "Simulation", "SystemIO", "CStartup", "GRPCFormat", "ClientEngine",
         "Networking", "ClientTransport", "Conformance", "LoadGeneration", "AssayKit",
-        "DataDirComparison", "Deployments", "Unpacking", "YAMLReading",
+        "DataDirComparison", "Deployments", "Unpacking", "YAMLReading", "ImplementationLaws",
       ]
     ),
     tool("assayd", ["ServerProgram", "SystemIO"], linking: [staticRuntime]),
@@ -256,13 +259,15 @@ let package = Package(
     support(
       "LawCatalog",
       cores + [
-        "EtcdSimulation", "PropertyTesting", "RepairLaws", "Simulation", "StateLaws", "StorageLaws",
+        "EtcdSimulation", "ImplementationLaws", "PropertyTesting", "RepairLaws", "Simulation",
+        "StateLaws", "StorageLaws",
       ]
     ),
     support(
       "TestedPrograms",
       cores + [
-        "DataDriven", "PropertyTesting", "RaftInteraction", "StorageLaws", "ToolDriver",
+        "DataDriven", "ImplementationLaws", "PropertyTesting", "RaftInteraction", "StorageLaws",
+        "ToolDriver",
       ]
     ),
 

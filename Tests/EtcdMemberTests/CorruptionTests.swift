@@ -30,21 +30,32 @@ struct CorruptionTests {
     return machine?.alarms.alarms(of: .corrupt).map(\.memberID) ?? []
   }
 
-  @Test func `the leader raises the alarm of a member whose keys differ`() throws {
-    let group = try MemberGroup(3) { $0.corruptionCheckMilliseconds = 60_000 }
+  @Test(arguments: [(5, 1, true), (5, 30, false), (6, 0, true)])
+  func `the leader raises an alarm if the keys of a member differ`(
+    minor: Int,
+    patch: Int,
+    isNamed: Bool
+  ) throws {
+    let group = try MemberGroup(3) {
+      $0.release = SemanticVersion(major: 3, minor: minor, patch: patch)
+      $0.corruptionCheckMilliseconds = 60_000
+    }
     try group.put("k", "v")
     group.pass(70_000)
     #expect(corrupt(in: group).isEmpty)
     let follower = try #require(group.follower)
     try damage(follower, of: group)
     group.pass(70_000)
-    #expect(corrupt(in: group) == [group.members[follower]?.id])
+    #expect(corrupt(in: group) == [isNamed ? group.members[follower]?.id ?? 1 : 0])
     #expect(throws: ClientError.refused(.corrupt)) { try group.put("k", "w") }
   }
 
   @Test(arguments: [1, 2])
   func `members compare what a compaction has left`(damagedCount: Int) throws {
-    let group = try MemberGroup(3) { $0.compactionCheckMilliseconds = 60_000 }
+    let group = try MemberGroup(3) {
+      $0.release = SemanticVersion(major: 3, minor: 6)
+      $0.compactionCheckMilliseconds = 60_000
+    }
     for number in 0..<5 { try group.put("k\(number)", "v") }
     let followers = group.members.indices.filter { group.members[$0]?.isLeader == false }
     for position in followers.prefix(damagedCount) { try damage(position, of: group) }

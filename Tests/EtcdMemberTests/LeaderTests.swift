@@ -1,4 +1,5 @@
 import Applying
+import ClusterState
 import Environment
 import EtcdMember
 import EtcdMessages
@@ -48,6 +49,20 @@ struct LeaderTests {
     #expect(throws: ClientError.notLeader(leader: 0)) {
       try group.ask(old, .keepAlive(LeaseID(7)))
     }
+  }
+
+  @Test func `a membership change that raft drops does not extend the leases`() throws {
+    let group = try group()
+    let leader = try #require(group.leader)
+    group.pass(40_000)
+    for port in [1, 2] {
+      let add = MemberAddRequest.with { ($0.peerURLs, $0.isLearner) = (["http://l:\(port)"], true) }
+      _ = group.send(leader, .addMember(add))
+    }
+    group.pass(1_000)
+    #expect(group.members[leader]?.cluster.members.count == 4)
+    group.pass(25_000)
+    #expect(try group.ask(leader, .leases) == .leases([]))
   }
 
   @Test func `a lease is renewed at once only where a call would need no check`() throws {

@@ -37,7 +37,7 @@ struct VersionTests {
     lone.member.learnVersions([version("3.6.11")])
     lone.pass(10_000)
     #expect(lone.member.cluster.version == version("3.5.0"))
-    #expect(lone.member.status.storageVersion == nil)
+    #expect(lone.member.status.storageVersion == version("3.5.0"))
     #expect(lone.member.status.downgrade?.targetVersion == "3.5.0")
     // The older release starts from this snapshot.
     #expect(try files.list("/member/snap").contains { $0.name.hasSuffix(".snap") })
@@ -62,5 +62,13 @@ struct VersionTests {
     try lone.member.stop()
     let refusal = MemberError.serverTooOld(version("3.5.30")!, cluster: version("3.6.0")!)
     #expect(throws: refusal) { try member("3.5.30") }
+  }
+
+  @Test(arguments: [("3.5.1", true), ("3.6.14", true), ("3.7.1", false)])
+  func `up to 3.6 the first entry has the id 0`(release: String, hasID: Bool) throws {
+    try member(release).member.stop()
+    let log = try #require(files.files.first { $0.key.hasSuffix(".wal") }).value
+    // Field 1 with 0, field 2 with 0, and the tag of field 3.
+    #expect(log.prefix(400).contains([0x08, 0, 0x10, 0, 0x18]) == hasID)
   }
 }

@@ -27,6 +27,12 @@ struct TLSTests {
       self.serverError = serverError
       change(&self)
     }
+
+    /// Gives the client a certificate with the subject of the authority that the server trusts.
+    mutating func trustNamesake(_ certificate: String) {
+      server.trustedCAFile = TLSOptions.path("third-ca.crt")
+      client = TLSOptions(certificate: certificate, authority: "ca")
+    }
   }
 
   private static let cases = [
@@ -88,6 +94,22 @@ struct TLSTests {
       $0.server.trustedCAFile = TLSOptions.path("second-ca.crt")
       $0.server.allowedCommonNames = ["alice"]
       $0.client = TLSOptions(certificate: "chained", authority: "ca")
+    },
+    Case("the subject of its authority") { $0.trustNamesake("namesake") },
+    Case("the subject of its authority, expired", clientError: "", serverError: "has expired") {
+      $0.trustNamesake("expired")
+    },
+    Case("the subject of its authority, forged", clientError: "", serverError: "unknown authority")
+    {
+      $0.trustNamesake("forged")
+    },
+    Case(
+      "the subject of its authority, but no allowed name",
+      clientError: "",
+      serverError: "authentication failed"
+    ) {
+      $0.trustNamesake("namesake")
+      $0.server.allowedCommonNames = ["bob"]
     },
     Case("a list of revoked others") {
       $0.server.trustedCAFile = TLSOptions.path("ca.crt")

@@ -93,12 +93,13 @@ enum RawFrame: UInt8 {
   }
 
   /// Returns the header fields of a gRPC call, not compressed.
-  static func fields(_ path: String, token: String? = nil) -> [UInt8] {
+  static func fields(_ path: String, token: String? = nil, encoding: String? = nil) -> [UInt8] {
     var fields = [
       [":method", "POST"], [":scheme", "http"], [":path", path], [":authority", "a"],
       ["content-type", "application/grpc"],
     ]
     if let token { fields.append(["token", token]) }
+    if let encoding { fields.append(["grpc-encoding", encoding]) }
     return fields.flatMap { [0] + $0.flatMap { [UInt8($0.utf8.count)] + Array($0.utf8) } }
   }
 
@@ -108,6 +109,12 @@ enum RawFrame: UInt8 {
   {
     headers.bytes(stream, flags: endHeaders, fields(path, token: token))
       + data.bytes(stream, flags: endStream, [0] + word(request.count) + request)
+  }
+
+  /// Returns the frames of a gRPC call whose request is compressed with gzip.
+  static func call(_ stream: Int, _ path: String, gzipped request: [UInt8]) -> [UInt8] {
+    headers.bytes(stream, flags: endHeaders, fields(path, encoding: "gzip"))
+      + data.bytes(stream, flags: endStream, [1] + word(request.count) + request)
   }
 
   private static func word(_ number: Int) -> [UInt8] {

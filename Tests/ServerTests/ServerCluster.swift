@@ -125,6 +125,11 @@ extension ServerCluster {
     return process.terminationStatus + (process.terminationReason == .exit ? 0 : 128)
   }
 
+  /// Whether a member that has ended did so by a signal.
+  func hasEndedBySignal(_ place: Int) -> Bool {
+    members[place].process?.terminationReason == .uncaughtSignal
+  }
+
   private var lastLines: String {
     members.indices.compactMap { try? log($0).suffix(1_500) }.joined(separator: "\n")
   }

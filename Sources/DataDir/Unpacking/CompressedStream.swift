@@ -1,4 +1,5 @@
 internal import DataDirReading
+internal import Inflating
 
 /// Compressed bytes, read piece by piece as what they stand for.
 ///
@@ -25,7 +26,7 @@ struct CompressedStream {
   init(_ wrapper: Inflater.Wrapper, head: [UInt8] = [], _ source: @escaping Source)
     throws(UnpackError)
   {
-    inflater = try Inflater(wrapper)
+    inflater = try UnpackError.translate { () throws(InflateError) in try Inflater(wrapper) }
     self.wrapper = wrapper
     self.source = source
     input = head[...]
@@ -40,7 +41,9 @@ struct CompressedStream {
         inflater.reset()
       }
       let count: Int
-      (count, hasEnded) = try inflater.unpack(&input, into: &output)
+      (count, hasEnded) = try UnpackError.translate { () throws(InflateError) in
+        try inflater.unpack(&input, into: &output)
+      }
       byteCount += count
       if count > 0 { return count == output.count ? output : Array(output[..<count]) }
       if hasEnded || !input.isEmpty { continue }

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 package import Environment
+internal import Inflating
 internal import SystemIO
 
 /// The one reader of users' text: logs, histories, scripts and results.

@@ -1,4 +1,5 @@
 package import Environment
+internal import Inflating
 
 /// Why a compressed file or an archive cannot be read.
 package enum UnpackError: Error, Equatable, Sendable {
@@ -40,5 +41,21 @@ extension ReadableFile {
     }
     guard found.count == wanted else { throw .truncated("inside \(part), at byte \(byteCount)") }
     return found
+  }
+}
+
+extension UnpackError {
+  /// Calls zlib, and throws its error as one of these.
+  static func translate<Value>(_ body: () throws(InflateError) -> Value) throws(UnpackError)
+    -> Value
+  {
+    do {
+      return try body()
+    } catch {
+      switch error {
+      case .unsupported(let reason): throw .unsupported(reason)
+      case .damaged(let reason): throw .damaged(reason)
+      }
+    }
   }
 }

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 package import Environment
+internal import Inflating
 
 /// Takes a backup or a member out of the forms in which they are stored.
 package struct Unpacker {
@@ -97,7 +98,7 @@ package struct Unpacker {
   }
 
   private func unzip(_ file: any ReadableFile) throws(UnpackError) -> ArchiveTree {
-    try Inflater.requireLibrary()
+    try UnpackError.translate(Inflater.requireLibrary)
     let members = try ZipDirectory(file, limits).members
     // Entries may overlap, and then a small archive would be read many times.
     guard members.reduce(0, { $0 + $1.data.count }) <= file.byteCount else {

@@ -16,6 +16,13 @@ extension StateMachine {
     }
   }
 
+  /// The storage version that clients are told; nil up to 3.5, which has none.
+  ///
+  /// > Source: `server/storage/schema/schema.go`, `DetectSchemaVersion`, in etcd.
+  package var detectedStorageVersion: SemanticVersion? {
+    rules.hasV2Store ? nil : storageVersion ?? SemanticVersion(major: 3, minor: 5)
+  }
+
   /// Changes the schema of the database to that of another release.
   ///
   /// Since 3.5, only the version itself differs: a database with the schema of 3.5 has none.

@@ -105,8 +105,9 @@ extension Member {
     observer?.workEnded(.entry(entry, applied))
     try checkClusterVersion(since: version)
     if entry.isConfChange { try changeMembers(entry, applied) }
-    if data.isEmpty, isLeader {
-      // The first entry of this term: from now on, leases expire here.
+    if data.isEmpty, isLeader, !leases.lessor.isPrimary, entry.term == node.raft.term {
+      // The first entry of this term: from now on, leases expire here. Raft also leaves an empty
+      // entry for a membership change that it drops; etcd then revives leases that it is revoking.
       _ = leases.lessor.promote(
         extendMilliseconds: options.electionMilliseconds,
         now: now

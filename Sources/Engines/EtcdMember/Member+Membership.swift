@@ -94,7 +94,7 @@ extension Member {
     } catch {
       throw .refused(.membership(error))
     }
-    try propose(.proposing(change), change.id, call)
+    try propose(.proposing(change, as: options.logRelease.generation), change.id, call)
   }
 
   // MARK: Leadership

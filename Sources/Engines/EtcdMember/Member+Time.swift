@@ -128,7 +128,8 @@ extension Member {
   func raiseNoSpace() { raise(.noSpace, of: id) }
 
   /// Proposes an alarm, unless it is already raised.
-  func raise(_ alarm: AlarmType, of member: UInt64) {
+  func raise(_ alarm: AlarmType, of suspect: UInt64) {
+    let member = alarm == .corrupt && !machine.rules.namesCorruptMember ? 0 : suspect
     let isRaised = machine.alarms.alarms(of: alarm).contains { $0.memberID == member }
     guard !isRaised else { return }
     proposeOwn(.alarm(.with { ($0.action, $0.alarm, $0.memberID) = (.activate, alarm, member) }))
@@ -150,7 +151,7 @@ extension Member {
       appliedIndex: machine.appliedIndex,
       isLearner: machine.isLearner(id),
       errors: errors,
-      storageVersion: machine.storageVersion,
+      storageVersion: machine.detectedStorageVersion,
       quotaByteCount: options.quota.byteCountMax ?? -1,
       downgrade: machine.cluster.downgrade
     )

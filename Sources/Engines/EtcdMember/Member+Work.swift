@@ -116,9 +116,16 @@ extension Member {
   }
 
   private func append(_ write: StorageWrite) throws(MemberError) {
-    if !write.isEmpty {
-      try withLog { () throws(WALError) in try log.save(write.hardState, write.entries) }
+    guard !write.isEmpty else { return }
+    var state = write.hardState
+    // The only voter commits an entry by writing it. Up to 3.5 the log says so in the same write,
+    // and tools such as `etcdutl backup` rely on that.
+    if machine.rules.hasV2Store, isLeader, confState.voters == [id], let last = write.entries.last {
+      state = state ?? log.state
+      state?.commit = last.index
     }
+    if let commit = log.state?.commit, commit > state?.commit ?? .max { state?.commit = commit }
+    try withLog { () throws(WALError) in try log.save(state, write.entries) }
   }
 
   /// Saves a snapshot file, then the log record that makes it valid.

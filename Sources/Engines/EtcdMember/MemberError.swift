@@ -30,6 +30,8 @@ package enum MemberError: Error, Equatable, Sendable {
   case databaseTooOld(index: UInt64, snapshot: UInt64)
   /// The v2 store in the snapshot cannot be read.
   case malformedSnapshot(index: UInt64, String)
+  /// The snapshot has v2 keys, users or roles, and the settings allow none.
+  case v2Content
   /// The cluster has a newer version than this server.
   case serverTooOld(SemanticVersion, cluster: SemanticVersion)
   /// Another member stores other keys at the same revision.
@@ -55,9 +57,11 @@ package enum MemberError: Error, Equatable, Sendable {
         + "the database has the entries up to \(index), the snapshot those up to \(snapshot)"
     case .malformedSnapshot(let index, let reason):
       "the v2 store in the snapshot of entry \(index) cannot be read: \(reason)"
+    case .v2Content:
+      "detected disallowed custom content in v2store for stage --v2-deprecation=write-only"
     case .serverTooOld(let server, let cluster):
       "invalid downgrade; server version \(server) is lower than determined cluster version "
-        + "\(cluster.majorMinor)"
+        + "\(cluster.majorMinor); start with --etcd-version=\(cluster.majorMinor)"
     case .differsFromPeers(let id):
       "\(hexadecimal(id)) found data inconsistency with peers"
     case .removed: "the member was removed from the cluster"

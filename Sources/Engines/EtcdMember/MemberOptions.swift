@@ -31,6 +31,8 @@ package struct MemberOptions: Sendable {
   package var release = SemanticVersion(major: 3, minor: 5, patch: 30)
   /// Whether a member with a log removes all others; `--force-new-cluster`.
   package var forcesNewCluster = false
+  /// Whether a snapshot with v2 keys, users or roles is refused; `--v2-deprecation`.
+  package var refusesV2Content = false
   /// Name of the member.
   package var name = "default"
   /// The advertised client URLs.

@@ -58,7 +58,7 @@ extension MemberStart {
     }
     var entries: [Entry] = []
     for change in changes {
-      var entry = Entry.proposing(change)
+      var entry = Entry.proposing(change, as: options.logRelease.generation)
       state.commit += 1
       (entry.term, entry.index) = (state.term, state.commit)
       entries.append(entry)

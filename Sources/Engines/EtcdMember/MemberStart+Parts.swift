@@ -6,6 +6,7 @@ internal import MVCCStore
 internal import ProtoWire
 internal import RaftCore
 internal import SchemaFormat
+internal import SnapFormat
 internal import SnapStore
 internal import StoreV2
 internal import WALStore
@@ -44,14 +45,20 @@ extension MemberStart {
     from snapshot: RaftSnapshot?
   ) throws(MemberError) -> StateMachine {
     var applying = options.applying(memberID)
-    if let snapshot, applying.rules.hasV2Store {
+    if let snapshot, applying.rules.hasV2Store || options.refusesV2Content {
+      let store: V2LiveStore
       do throws(V2RecoveryError) {
         let data = snapshot.data ?? []
-        let store = try V2LiveStore(recovering: data.rawSpan)
-        applying.snapshot = (store, snapshot.metadata.index)
+        store =
+          data.isEmpty && !applying.rules.hasV2Store
+          ? V2LiveStore() : try V2LiveStore(recovering: data.rawSpan)
       } catch {
         throw .malformedSnapshot(index: snapshot.metadata.index, error.message)
       }
+      if options.refusesV2Content, store.nodes.nodes.contains(where: \.isOfUser) {
+        throw .v2Content
+      }
+      if applying.rules.hasV2Store { applying.snapshot = (store, snapshot.metadata.index) }
     } else if applying.rules.hasV2Store {
       // Entries from the first one on are applied to the v2 store again.
       applying.snapshot = (V2LiveStore(), 0)
@@ -99,6 +106,16 @@ extension MemberStart {
     } catch {
       throw .raft(error)
     }
+  }
+}
+
+extension V2Node {
+  /// Whether the node is a key, a user or a role, which 3.6 would lose.
+  ///
+  /// > Source: `IsMetaStoreOnly` in `server/etcdserver/api/membership/storev2.go`, release-3.6.
+  fileprivate var isOfUser: Bool {
+    let parts = path.split(separator: "/")
+    return parts.first != "0" && parts.count > (parts.first == "2" ? 2 : 1)
   }
 }
 

@@ -18,11 +18,17 @@ package struct MessageReader {
   /// Compression of the messages, from `grpc-encoding`.
   private let encoding: String
 
+  private let gunzip: Gunzip?
+
+  /// Unpacks a message, which must not become larger than a number of bytes.
+  package typealias Gunzip = (ArraySlice<UInt8>, _ byteCountMax: Int) throws(RPCError) -> [UInt8]
+
   /// Size of the length prefix.
   package static let prefixByteCount = 5
 
   /// Creates a reader of messages of at most `byteCountMax` bytes.
-  package init(byteCountMax: Int, encoding: String? = nil) {
+  package init(byteCountMax: Int, encoding: String? = nil, gunzip: Gunzip? = nil) {
+    self.gunzip = encoding == "gzip" ? gunzip : nil
     self.byteCountMax = byteCountMax
     self.encoding = encoding ?? "identity"
   }
@@ -43,19 +49,23 @@ package struct MessageReader {
 
   /// Returns the range of the next message in ``bytes``; nil until it is complete.
   ///
-  /// - Throws: ``RPCError`` if the message is too large or compressed.
+  /// - Throws: ``RPCError`` if the message is too large, or cannot be unpacked.
   package mutating func next() throws(RPCError) -> Range<Int>? {
     guard bytes.count - offset >= Self.prefixByteCount else { return nil }
     var length = 0
     for byte in bytes[(offset + 1)..<(offset + 5)] { length = length << 8 | Int(byte) }
-    guard bytes[offset] == 0 else { throw compressed(bytes[offset]) }
+    let flag = bytes[offset]
+    guard flag == 0 || flag == 1 && gunzip != nil else { throw compressed(flag) }
     guard length <= byteCountMax else {
       throw .tooLarge(byteCount: length, byteCountMax: byteCountMax)
     }
     let start = offset + Self.prefixByteCount
     guard bytes.count - start >= length else { return nil }
     offset = start + length
-    return start..<offset
+    guard flag == 1, let gunzip else { return start..<offset }
+    let message = try gunzip(bytes[start..<offset], byteCountMax)
+    (bytes, offset) = (message + bytes[offset...], message.count)
+    return 0..<offset
   }
 
   private func compressed(_ flag: UInt8) -> RPCError {

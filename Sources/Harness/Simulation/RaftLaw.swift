@@ -115,7 +115,7 @@ package struct BrokenRaftLaw: Error, Equatable, Sendable, CustomStringConvertibl
 
 /// Throws unless a law holds.
 @inline(__always)
-func checkLaw(
+package func checkLaw(
   _ law: RaftLaw,
   _ holds: Bool,
   _ evidence: @autoclosure () -> String

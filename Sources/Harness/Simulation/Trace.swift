@@ -18,6 +18,10 @@ package struct Trace: Equatable, Sendable {
     case delayed(Message)
     /// A held-back message is in transit again.
     case released(Message)
+    /// A node of somebody else sent a message.
+    case posted(Parcel)
+    /// Such a message was delivered, or lost.
+    case carried(Parcel, isLost: Bool)
     /// A member handled a `Ready`.
     case worked(UInt64)
     /// A member's append thread wrote to storage.
@@ -74,6 +78,22 @@ package struct Trace: Equatable, Sendable {
     case broke(BrokenRaftLaw)
   }
 
+  /// A message whose content only its nodes know.
+  package struct Parcel: Equatable, Sendable {
+    /// Tells it from all other messages of the run.
+    let number: Int
+    let from: UInt64
+    let to: UInt64
+    /// Term of the sender.
+    let term: UInt64
+    let text: String
+
+    /// Creates a parcel.
+    package init(number: Int, from: UInt64, to: UInt64, term: UInt64, text: String) {
+      (self.number, self.from, self.to, self.term, self.text) = (number, from, to, term, text)
+    }
+  }
+
   /// All events, in order.
   package private(set) var events: [Event] = []
   /// For each event, the number of its step; 0 before the first step.
@@ -92,7 +112,7 @@ package struct Trace: Equatable, Sendable {
   package init(_ events: [Event]) { for event in events { note(event) } }
 
   /// Starts the next step.
-  mutating func beginStep() { step += 1 }
+  package mutating func beginStep() { step += 1 }
 
   /// Goes on after a pause.
   mutating func resume() { isPaused = false }
@@ -100,20 +120,20 @@ package struct Trace: Equatable, Sendable {
   /// Leaves out what follows, until the trace resumes or a law is broken.
   ///
   /// A group that waits in vain repeats the same events over and over.
-  mutating func pause() {
+  package mutating func pause() {
     note(.waited)
     isPaused = true
   }
 
   /// Adds an event.
-  mutating func note(_ event: Event) {
+  package mutating func note(_ event: Event) {
     if isPaused { if case .broke = event {} else { return } }
     events.append(event)
     steps.append(step)
   }
 
   /// Adds the new state of a member if it changed, and a new leader or commit index.
-  mutating func note(_ summary: RaftSummary, of id: UInt64) {
+  package mutating func note(_ summary: RaftSummary, of id: UInt64) {
     let before = summaries.updateValue(summary, forKey: id)
     guard before != summary else { return }
     note(.state(id, summary))
@@ -134,13 +154,18 @@ package struct Trace: Equatable, Sendable {
 extension Trace.Event {
   /// Whether the event gets a line; sent messages do not, as their delivery or loss does.
   package var isShown: Bool {
-    if case .sent = self { false } else { true }
+    switch self {
+    case .sent, .posted: false
+    default: true
+    }
   }
 
   /// The member to which the event belongs; nil if it concerns links or the whole cluster.
   package var member: UInt64? {
     switch self {
     case .sent(let message): message.from
+    case .posted(let parcel): parcel.from
+    case .carried(let parcel, _): parcel.to
     case .delivered(let message), .lost(let message), .duplicated(let message),
       .delayed(let message), .released(let message):
       message.to
@@ -161,6 +186,9 @@ extension Trace.Event: CustomStringConvertible {
   package var description: String {
     switch self {
     case .sent(let message): "sent: " + describe(message)
+    case .posted(let parcel): "sent: \(parcel.from)->\(parcel.to) \(parcel.text)"
+    case .carried(let parcel, let isLost):
+      "\(isLost ? "lost: " : "")\(parcel.from)->\(parcel.to) \(parcel.text)"
     case .delivered(let message): describe(message)
     case .lost(let message): "lost: " + describe(message)
     case .duplicated(let message): "copied: " + describe(message)

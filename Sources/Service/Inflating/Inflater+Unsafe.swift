@@ -1,11 +1,19 @@
 internal import CLibraries
 
+/// Why compressed data cannot be unpacked.
+package enum InflateError: Error, Equatable, Sendable {
+  /// zlib cannot be used.
+  case unsupported(String)
+  /// The data breaks its format, or a checksum is wrong.
+  case damaged(String)
+}
+
 /// Unpacks DEFLATE data with zlib, which is opened when the first one is made.
 ///
 /// > Source: zlib.h, `inflateInit2` and `inflate`.
-@safe final class Inflater {
+@safe package final class Inflater {
   /// What stands around the compressed data, as zlib's `windowBits`.
-  enum Wrapper: Int32 {
+  package enum Wrapper: Int32 {
     /// Nothing, as in a zip archive.
     case none = -15
     /// The header and the checksum of gzip, which zlib verifies.
@@ -19,11 +27,12 @@ internal import CLibraries
   private static let missing = unsafe open_zlib().map { unsafe String(cString: $0) }
 
   /// Throws unless zlib can be used.
-  static func requireLibrary() throws(UnpackError) {
+  package static func requireLibrary() throws(InflateError) {
     if let missing { throw .unsupported("it needs \(missing), of the package zlib1g") }
   }
 
-  init(_ wrapper: Wrapper) throws(UnpackError) {
+  /// Begins a stream.
+  package init(_ wrapper: Wrapper) throws(InflateError) {
     try Self.requireLibrary()
     unsafe stream = .allocate(capacity: 1)
     unsafe stream.initialize(to: z_stream())
@@ -39,7 +48,7 @@ internal import CLibraries
   }
 
   /// Prepares for another stream.
-  func reset() { _ = unsafe inflateReset(stream) }
+  package func reset() { _ = unsafe inflateReset(stream) }
 
   /// Unpacks until the input is used up, the output is full, or the stream ends.
   ///
@@ -47,11 +56,11 @@ internal import CLibraries
   ///   - input: Compressed bytes; those that were used are removed.
   ///   - output: Receives bytes from its beginning on; its size does not change.
   /// - Returns: The number of bytes in `output`, and whether the stream has ended.
-  /// - Throws: ``UnpackError/damaged(_:)`` with the words of zlib.
-  func unpack(
+  /// - Throws: ``InflateError/damaged(_:)`` with the words of zlib.
+  package func unpack(
     _ input: inout ArraySlice<UInt8>,
     into output: inout [UInt8]
-  ) throws(UnpackError) -> (byteCount: Int, hasEnded: Bool) {
+  ) throws(InflateError) -> (byteCount: Int, hasEnded: Bool) {
     let status = unsafe input.withUnsafeBufferPointer { source in
       unsafe output.withUnsafeMutableBufferPointer { target in
         unsafe stream.pointee.next_in = source.baseAddress
@@ -72,7 +81,7 @@ internal import CLibraries
   /// Continues the CRC-32 of zip archives over more bytes.
   ///
   /// - Precondition: ``requireLibrary()`` has succeeded, and there is at least one byte.
-  static func checksum(_ bytes: [UInt8], after crc: UInt32) -> UInt32 {
+  package static func checksum(_ bytes: [UInt8], after crc: UInt32) -> UInt32 {
     UInt32(unsafe crc32(UInt(crc), bytes, UInt32(bytes.count)))
   }
 }

@@ -14,7 +14,7 @@ extension Member {
     writer.field("etcdserver", options.release.description)
     writer.field("etcdcluster", cluster.version?.description ?? "not_decided")
     if options.release.minor >= 6 {
-      writer.field("storage", machine.storageVersion?.description ?? "unknown")
+      writer.field("storage", machine.detectedStorageVersion?.description ?? "unknown")
     }
     writer.endObject()
     return writer.bytes

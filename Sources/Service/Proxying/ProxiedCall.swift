@@ -25,7 +25,7 @@ final class ProxiedCall: HTTPExchangeHandler {
     let request = exchange.request
     let limit = request["grpc-timeout"].flatMap(RPCTimeout.milliseconds)
     self.exchange = exchange
-    reader = MessageReader(byteCountMax: requestByteCountMax, encoding: request["grpc-encoding"])
+    reader = MessageReader(for: request, byteCountMax: requestByteCountMax)
     options = CallOptions(
       limit.map { .milliseconds($0) } ?? .unlimited,
       as: .token(request["token"] ?? request["authorization"]),

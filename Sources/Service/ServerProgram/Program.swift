@@ -22,6 +22,7 @@ package enum Program {
       if settings[\.monitoring.version] { return show(version(options.release)) }
       let log = try options.openLog()
       for name in options.ignoredFlags { log(.warn, "flag has no effect", ["flag": .string(name)]) }
+      for warning in options.deprecations { log(.warn, warning) }
       for name in options.gates.ignored {
         log(.warn, "feature gate has no effect", ["feature-gate": .string(name)])
       }

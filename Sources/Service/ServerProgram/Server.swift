@@ -10,8 +10,6 @@ internal import Monitoring
 internal import Networking
 internal import PeerTransport
 internal import SchemaFormat
-internal import SnapFormat
-internal import StoreV2
 internal import SystemIO
 internal import WALStore
 
@@ -28,8 +26,8 @@ final class Server {
   private var network: PeerNetwork?
   private var api: ClientAPI?
   private var listeners: Listeners?
-  /// Whether a signal has asked the server to stop.
-  private var isStopping = false
+  /// The signal that has asked the server to stop.
+  private var stopSignal: Int32?
   private var clientTLS: TLSOptions?
   private var peerTLS: TLSOptions?
   private var status: Int32 = 0
@@ -45,7 +43,7 @@ final class Server {
 
   /// Serves until a signal comes or the member stops.
   ///
-  /// - Returns: The exit status.
+  /// - Returns: The exit status; after a signal, the process ends by it, as etcd does.
   func run() -> Int32 {
     logSettings()
     do throws(NetworkError) {
@@ -58,6 +56,7 @@ final class Server {
     } catch {
       fail("\(error)")
     }
+    if let stopSignal { ThisProcess.end(by: stopSignal) }
     return status
   }
 
@@ -76,6 +75,7 @@ final class Server {
         "snapshot-catchup-entries": .number("\(options.settings[\.member.snapshotCatchupEntries])"),
         "heartbeat-interval": .string("\(options.settings[\.member.heartbeatInterval])ms"),
         "election-timeout": .string("\(options.settings[\.member.electionTimeout])ms"),
+        "v2-deprecation": .string(options.v2Stage),
       ]
     )
   }
@@ -143,7 +143,6 @@ final class Server {
         options.dataDirectory,
         options.member(start)
       )
-      try checkStoreV2(of: runner.member)
       self.runner = runner
       runner.onStop = { [self] error in memberStopped(error) }
       runner.onReady = { [self] in ready() }
@@ -207,18 +206,6 @@ final class Server {
     return api
   }
 
-  /// Refuses v2 keys if `--v2-deprecation` says that there are none.
-  private func checkStoreV2(of member: Member) throws(SettingsProblem) {
-    let stage = options.settings[\.v2.v2Deprecation]
-    guard stage != "not-yet", stage != "write-only-skip-check",
-      let nodes = member.machine.storeV2?.nodes.nodes,
-      nodes.contains(where: { $0.path.hasPrefix(V2Path.keys + "/") })
-    else { return }
-    throw SettingsProblem(
-      message: "detected disallowed custom content in v2store for stage --v2-deprecation=\(stage)"
-    )
-  }
-
   /// Defragments the database before the member serves clients, if that frees enough space.
   ///
   /// > Source: wire.md §20, `bootstrap-defrag-threshold-megabytes`; `maybeDefragBackend` in
@@ -252,8 +239,9 @@ final class Server {
   // MARK: End
 
   private func memberStopped(_ error: MemberError) {
+    if error == .removed { log(.warn, "the member has been permanently removed from the cluster") }
     log(.warn, "the member has stopped", ["error": .string(error.message)])
-    guard !isStopping else { return }
+    guard stopSignal == nil else { return }
     status = error == .removed ? 0 : 1
     close()
   }
@@ -262,14 +250,13 @@ final class Server {
   ///
   /// > Source: features.md ES-6; drop-in.md §4.
   private func stop(by signal: Int32) {
-    guard !isStopping, let loop else { return }
-    isStopping = true
+    guard stopSignal == nil, let loop else { return }
+    stopSignal = signal
     log(
       .info,
       "received signal; shutting down",
       ["signal": .string(signal == 2 ? "interrupt" : "terminated")]
     )
-    status = 128 + signal
     guard let runner, runner.member.isLeader, runner.member.cluster.voters.count > 1 else {
       return finishCalls(loop)
     }

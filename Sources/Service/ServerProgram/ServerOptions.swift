@@ -128,12 +128,30 @@ struct ServerOptions {
       \.v2.v2Deprecation: [
         "not-yet", "write-only", "write-only-skip-check", "write-only-drop-data", "gone",
       ],
-      \.v2.proxy: ["off"], \.v2.enableV2v3: [""],
+      \.v2.proxy: ["off"],
     ]
     for (flag, values) in choices where !values.contains(settings[flag]) {
       throw SettingsProblem(message: "--\(settings.name(flag)) must be one of \(values)", status: 2)
     }
+    if release.minor >= 6, settings.isSet(\.v2.v2Deprecation),
+      settings[\.v2.v2Deprecation] == "not-yet"
+    {
+      throw SettingsProblem(
+        message: #"invalid value "not-yet" for flag -v2-deprecation: invalid value "not-yet""#,
+        status: 2
+      )
+    }
+    for name in settings.givenNames
+    where release.minor == 6 && settings.givenNames.contains("experimental-" + name) {
+      throw SettingsProblem(
+        message:
+          "cannot set --experimental-\(name) and --\(name) at the same time, please use --\(name) only"
+      )
+    }
     guard settings[\.v2.enableV2] else { return }
+    guard settings[\.v2.enableV2v3].isEmpty else {
+      throw SettingsProblem(message: "--experimental-enable-v2v3 is not supported", status: 2)
+    }
     guard release.minor <= 5 else {
       throw SettingsProblem(message: "--enable-v2 needs an --etcd-version up to 3.5", status: 2)
     }
@@ -217,6 +235,7 @@ struct ServerOptions {
       $0.autoCompaction = compaction
       ($0.hasher, $0.signedTokens) = (hasher, tokens)
       $0.usesTokens = !settings[\.auth.authToken].isEmpty
+      $0.refusesV2Content = refusesV2Content
       $0.forcesNewCluster = settings[\.risky.forceNewCluster]
       $0.compactionRowCount = Int(settings.positive(\.maintenance.compactionBatchLimit))
       $0.compactionMilliseconds = settings.positive(\.maintenance.compactionSleepInterval)

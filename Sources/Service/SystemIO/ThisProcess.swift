@@ -56,11 +56,16 @@ package enum ThisProcess {
   package static var id: Int { Int(getpid()) }
 
   /// Whether the process may use at least two processors, by its affinity and its control groups.
-  package static var hasSeveralProcessors: Bool {
+  package static var hasSeveralProcessors: Bool { processors >= 2 }
+
+  /// Number of threads that the process can keep busy, by its affinity and its control groups.
+  package static let processorCount = max(1, Int(processors.rounded(.up)))
+
+  private static var processors: Double {
     var bits = [UInt64](repeating: 0, count: 128)
     _ = unsafe sched_getaffinity(0, UInt(8 * bits.count), &bits)
-    return bits.reduce(0) { $0 + $1.nonzeroBitCount } > 1
-      && processorQuotas(reading: ProcessTable.text).allSatisfy { $0 >= 2 }
+    let allowed = Double(bits.reduce(0) { $0 + $1.nonzeroBitCount })
+    return processorQuotas(reading: ProcessTable.text).reduce(allowed, min)
   }
 
   /// The numbers of processors to which the control groups of the process limit it.
@@ -152,4 +157,18 @@ package enum ThisProcess {
 
   /// Exits the process.
   package static func exit(_ status: Int32) -> Never { Glibc.exit(status) }
+
+  /// Ends the process by a signal that it has caught, so that its parent sees the cause.
+  ///
+  /// systemd takes that for an orderly stop, and status 143 for a failure. The first process of a
+  /// container cannot end by its own signal, and ends with 0.
+  package static func end(by number: Int32) -> Never {
+    _ = signal(number, SIG_DFL)
+    var signals = sigset_t()
+    unsafe sigemptyset(&signals)
+    unsafe sigaddset(&signals, number)
+    unsafe pthread_sigmask(SIG_UNBLOCK, &signals, nil)
+    raise(number)
+    Glibc.exit(0)
+  }
 }

@@ -1,5 +1,4 @@
 internal import Environment
-internal import Glibc
 
 /// Runs pieces of work on several threads and returns the results in order.
 ///
@@ -14,9 +13,9 @@ package struct ThreadRunner: WorkRunner {
 
   /// Creates a runner.
   ///
-  /// - Parameter workerCount: Maximum number of threads; nil for the number of online processors.
+  /// - Parameter workerCount: Maximum number of threads; nil for the processors that the process may use.
   package init(workerCount: Int? = nil) {
-    self.workerCount = max(1, workerCount ?? sysconf(Int32(_SC_NPROCESSORS_ONLN)))
+    self.workerCount = max(1, workerCount ?? ThisProcess.processorCount)
   }
 
   package func inOrder<Result: Sendable>(

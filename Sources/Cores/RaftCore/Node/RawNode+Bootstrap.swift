@@ -36,7 +36,7 @@ extension RawNode {
       change.type = .addNode
       change.nodeID = peer.id
       change.context = peer.context
-      var entry = Entry.proposing(change)
+      var entry = Entry.proposing(change, as: raft.config.entryEncoding)
       entry.term = 1
       entry.index = UInt64(position) + 1
       return entry

@@ -19,8 +19,10 @@ extension Entry {
   }
 
   /// Creates an entry that proposes a membership change of the first version.
-  package static func proposing(_ change: ConfChange) -> Entry {
-    Entry(proposing: change.encoded(as: .google), type: .confChange)
+  package static func proposing(_ change: ConfChange, as encoding: WireGeneration = .google)
+    -> Entry
+  {
+    Entry(proposing: change.encoded(as: encoding), type: .confChange)
   }
 
   /// Creates an entry that proposes a membership change of the second version.

@@ -35,6 +35,20 @@ package struct RaftSummary: Hashable, Sendable {
   package var applied: UInt64
   /// Last index of its log.
   package var lastIndex: UInt64
+
+  /// Creates a summary.
+  package init(
+    term: UInt64,
+    vote: UInt64,
+    lead: UInt64,
+    state: StateType,
+    committed: UInt64,
+    applied: UInt64,
+    lastIndex: UInt64
+  ) {
+    (self.term, self.vote, self.lead, self.state) = (term, vote, lead, state)
+    (self.committed, self.applied, self.lastIndex) = (committed, applied, lastIndex)
+  }
 }
 
 extension Raft {

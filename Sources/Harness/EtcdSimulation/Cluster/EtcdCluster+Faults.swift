@@ -15,6 +15,12 @@ extension EtcdCluster {
       counts.add(.blackouts)
       for host in hosts { try stop(host, .powerFailure) }
     case .kill: if host.member != nil { try stop(host, .killed) }
+    case .forcedNewCluster:
+      // With other members, it may drop writes that they have acknowledged.
+      guard hosts.count == 1, !settings.changesMembers, host.member != nil else { return }
+      try stop(host, dice.oneIn(2) ? .killed : .powerFailure)
+      host.forcesNewCluster = true
+      note(.forcedClusters, .member(host.position), "will force a new cluster")
     case .restart:
       guard host.backlog == nil, let member = host.member else { return }
       queue.add(.stop(host, process: host.process, .orderly), at: now + 50)

@@ -19,6 +19,8 @@ final class Host {
   var needsReboot = false
   /// Whether the power fails while the member receives or installs its next snapshot.
   var failsAtNextSnapshot = false
+  /// Whether the next start is one with `--force-new-cluster`.
+  var forcesNewCluster = false
   /// The damage that the disk will show when the member stops.
   var damage: DiskDamage?
 
@@ -58,6 +60,7 @@ final class Host {
   func start(at time: Int) throws(MemberError) {
     process += 1
     options.electionSeed = UInt64(dice.int(in: 0...1 << 16))
+    options.forcesNewCluster = exchange(&forcesNewCluster, with: false)
     member = try Member(in: files, "", options, now: clock.instant(at: time))
   }
 

@@ -47,6 +47,7 @@ enum ClusterCount: String, CaseIterable {
   case powerFailures = "power failures"
   case interruptedWrites = "crashes during a write"
   case blackouts = "power failures of all at once"
+  case forcedClusters = "new clusters forced"
   case failedStarts = "faults during a start"
   case slowDisks = "slow disks"
   case diskErrors = "full disks and failed syncs"
@@ -60,7 +61,7 @@ enum ClusterCount: String, CaseIterable {
   var isFault: Bool {
     [
       .clockSkews, .clockJumps, .orderlyStops, .kills, .powerFailures, .interruptedWrites,
-      .slowDisks, .diskErrors, .damagedDisks,
+      .slowDisks, .diskErrors, .damagedDisks, .forcedClusters,
     ].contains(self)
   }
 }

@@ -95,6 +95,8 @@ enum Fault {
   case kill
   /// A member is stopped in an orderly way.
   case restart
+  /// The only member is killed or loses power, and starts with `--force-new-cluster`.
+  case forcedNewCluster
   /// A process does not run for a while.
   case pause
   /// Links fail: around one member, between two groups, in one direction, or at random.
@@ -115,7 +117,7 @@ enum Fault {
   static let usualWeights: [(weight: Int, value: Self)] = [
     (3, .powerFailure), (4, .interruptedWrite), (1, .blackout), (2, .kill), (1, .restart),
     (3, .pause), (5, .partition), (3, .unreliableNetwork), (2, .slowDisk), (1, .failedSync),
-    (1, .fullDisk), (2, .clock), (1, .damage), (2, .interruptedSnapshot),
+    (1, .fullDisk), (2, .clock), (1, .damage), (2, .interruptedSnapshot), (1, .forcedNewCluster),
   ]
 }
 
@@ -143,7 +145,10 @@ package enum ClusterFocus: String, CaseIterable, Sendable {
     case .crashes:
       (
         [(6, .put), (6, .delete), (3, .txn), (4, .compact), (2, .defragment), (1, .lease)],
-        [(8, .interruptedWrite), (1, .blackout), (2, .kill), (1, .failedSync), (1, .fullDisk)]
+        [
+          (8, .interruptedWrite), (1, .blackout), (2, .kill), (1, .failedSync), (1, .fullDisk),
+          (2, .forcedNewCluster),
+        ]
       )
     case .snapshots:
       (

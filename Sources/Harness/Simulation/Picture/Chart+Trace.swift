@@ -32,6 +32,8 @@ struct ChartDrawing {
   /// Rows so far.
   private(set) var rows: [Chart.Row] = []
   private var sentMessages = SentMessages()
+  /// Where each parcel was sent, by its number.
+  private var parcels: [Int: SentMessages.Trip] = [:]
   private var summaries: [RaftSummary?]
   private var conditions: [Chart.Condition]
   /// Broken links, at position `from * count + to`.
@@ -51,6 +53,9 @@ struct ChartDrawing {
     let detail = "\(event)"
     switch event {
     case .sent(let message): sentMessages.send(message, in: max(rows.count - 1, 0))
+    case .posted(let parcel):
+      parcels[parcel.number] = .init(row: max(rows.count - 1, 0), isRepeated: false)
+    case .carried(let parcel, let isLost): arrow(parcel, isLost ? .lost : .message, detail)
     case .duplicated(let message): sentMessages.copy(message)
     case .delayed, .released, .elected, .committed, .waited, .broke: break
     case .delivered(let message): arrow(message, .message, detail)
@@ -95,6 +100,23 @@ struct ChartDrawing {
   }
 
   // MARK: Rows
+
+  private mutating func arrow(_ parcel: Trace.Parcel, _ kind: Chart.Kind, _ detail: String) {
+    guard let from = lane(parcel.from), let to = lane(parcel.to), from != to else {
+      return quiet(parcel.to, .work, "own \(parcel.text)", detail)
+    }
+    let trip = parcels[parcel.number]
+    parcels[parcel.number]?.isRepeated = true
+    let arrow = Chart.Arrow(
+      from: from,
+      to: to,
+      text: parcel.text,
+      term: parcel.term,
+      sent: trip?.row,
+      isRepeated: trip?.isRepeated ?? false
+    )
+    rows.append(Chart.Row(kind: kind, shape: .arrow(arrow), details: [detail], step: step))
+  }
 
   private mutating func arrow(_ message: Message, _ kind: Chart.Kind, _ detail: String) {
     guard let from = lane(message.from), let to = lane(message.to), from != to else {

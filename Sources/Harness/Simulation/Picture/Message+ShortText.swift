@@ -1,11 +1,11 @@
-internal import RaftCore
+package import RaftCore
 
 extension Message {
   /// The message in a few characters: type, term, and the entries it refers to.
   ///
   /// `App T2 1/5 +2 c4` is an append of two entries in term 2, after entry 5 of term 1, with commit
   /// index 4. `describe` gives the full text.
-  var shortText: String {
+  package var shortText: String {
     let full = type.description
     var text = full.hasPrefix("Msg") ? String(full.dropFirst(3)) : full
     if type == .storageAppendResp { text = "written" }

@@ -162,6 +162,9 @@ enum {
 
 NGHTTP2_FUNCTIONS(LIBRARY_DECLARE)
 
+/// Sets how many streams a peer may reset at once, and in each second; older libraries have no limit.
+void limit_stream_resets(nghttp2_option *option, uint64_t burst, uint64_t rate);
+
 /// Opens the library. Returns NULL, or the library or function that is missing.
 const char *_Nullable open_nghttp2(void);
 

@@ -46,6 +46,7 @@ static const int BIO_CTRL_FLUSH = 11,
                  NID_subject_alt_name = 85,
                  NID_basic_constraints = 87,
                  NID_ext_key_usage = 126,
+                 NID_name_constraints = 666,
                  SSL_CTRL_MODE = 33,
                  SSL_CTRL_SET_SESS_CACHE_MODE = 44,
                  SSL_CTRL_SET_TLSEXT_HOSTNAME = 55,
@@ -61,6 +62,9 @@ static const int BIO_CTRL_FLUSH = 11,
                  SSL_VERIFY_PEER = 1,
                  SSL_VERIFY_FAIL_IF_NO_PEER_CERT = 2,
                  X509_CHECK_FLAG_NEVER_CHECK_SUBJECT = 0x20,
+                 X509_PURPOSE_SSL_CLIENT = 1,
+                 X509_PURPOSE_SSL_SERVER = 2,
+                 X509_V_OK = 0,
                  X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT = 2,
                  X509_V_ERR_CERT_NOT_YET_VALID = 9,
                  X509_V_ERR_CERT_HAS_EXPIRED = 10,
@@ -179,6 +183,17 @@ static const uint64_t SSL_OP_NO_RENEGOTIATION = 1 << 30;
   F(int, X509_VERIFY_PARAM_set1_ip_asc, (X509_VERIFY_PARAM * parameters, const char *address),     \
     (parameters, address))                                                                         \
   F(const char *_Nonnull, X509_verify_cert_error_string, (long error), (error))                    \
+  F(OPENSSL_STACK *_Nullable, X509_STORE_CTX_get1_certs,                                           \
+    (X509_STORE_CTX * context, const X509_NAME *subject), (context, subject))                      \
+  F(void, OPENSSL_sk_free, (OPENSSL_STACK * stack), (stack))                                       \
+  F(EVP_PKEY *_Nullable, X509_get0_pubkey, (const X509 *certificate), (certificate))               \
+  F(int, X509_verify, (X509 * certificate, EVP_PKEY * key), (certificate, key))                    \
+  F(int, X509_check_purpose, (X509 * certificate, int purpose, int is_authority),                  \
+    (certificate, purpose, is_authority))                                                          \
+  F(int, X509_get_ext_by_NID, (const X509 *certificate, int nid, int last),                        \
+    (certificate, nid, last))                                                                      \
+  F(int, X509_cmp_current_time, (const ASN1_STRING *time), (time))                                 \
+  F(int, SSL_is_server, (const SSL *ssl), (ssl))                                                   \
   F(int, X509_STORE_CTX_get_error_depth, (const X509_STORE_CTX *context), (context))               \
   F(int, X509_STORE_CTX_get_error, (const X509_STORE_CTX *context), (context))                     \
   F(void, X509_STORE_CTX_set_error, (X509_STORE_CTX * context, int error), (context, error))       \

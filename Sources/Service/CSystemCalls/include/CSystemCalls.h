@@ -47,5 +47,11 @@ int sync_file_range(int file, long offset, long byte_count, unsigned int flags);
 /// Returns a value that the kernel has passed to the program at its start; 0 if there is none.
 unsigned long getauxval(unsigned long type);
 
+/// Starts a program in a process group of its own, with default signals, and returns its id or -1.
+///
+/// `streams` become its standard input, output and error. With `is_bound`, the kernel kills it when
+/// the calling thread ends. If it cannot be executed, it says so and ends with status 127.
+int start_child(char *const *words, const int *streams, int is_bound);
+
 /// Gets the processors on which a thread may run, as a set of bits; 0 is the calling thread.
 int sched_getaffinity(int thread, unsigned long byte_count, void *processors);

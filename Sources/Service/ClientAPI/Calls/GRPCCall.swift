@@ -11,10 +11,7 @@ final class GRPCCall: Call, HTTPExchangeHandler {
   private var reader: MessageReader
 
   init(_ api: ClientAPI, _ method: Method, _ exchange: HTTPExchange) {
-    reader = MessageReader(
-      byteCountMax: api.requestByteCountMax,
-      encoding: exchange.request["grpc-encoding"]
-    )
+    reader = MessageReader(for: exchange.request, byteCountMax: api.requestByteCountMax)
     super.init(api, method, CallContext(exchange, api), exchange)
   }
 

@@ -205,6 +205,8 @@ extension HTTP2Session {
     unsafe nghttp2_option_set_no_closed_streams(options, 1)
     // etcd's clients send a whole URL as `:authority`, which the library would refuse.
     unsafe nghttp2_option_set_no_http_messaging(options, 1)
+    // Some clients cancel a stream for each renewal of a lease; the library allows 33 a second.
+    unsafe limit_stream_resets(options, 100_000, 100_000)
     return unsafe options
   }()
 

@@ -30,6 +30,35 @@ enum Certificate {
       || X509_check_host(certificate, host, host.utf8.count, flags, nil) == 1
   }
 
+  /// Whether a trusted authority that has the certificate's own subject has signed it.
+  ///
+  /// OpenSSL takes such a certificate for self-signed, and does not look further; Go does. An
+  /// authority with name constraints does not count, because nothing would check them.
+  static func isSignedByNamesake(
+    _ certificate: OpaquePointer,
+    in store: OpaquePointer,
+    isOfClient: Bool
+  ) -> Bool {
+    guard let list = unsafe X509_STORE_CTX_get1_certs(store, X509_get_subject_name(certificate))
+    else { return false }
+    defer { unsafe OPENSSL_sk_free(list) }
+    let purpose = isOfClient ? X509_PURPOSE_SSL_CLIENT : X509_PURPOSE_SSL_SERVER
+    var isSigned = false
+    for index in 0..<max(0, unsafe OPENSSL_sk_num(list)) {
+      guard let authority = unsafe OPENSSL_sk_value(list, index) else { continue }
+      defer { unsafe X509_free(authority) }
+      guard let key = unsafe X509_get0_pubkey(authority),
+        unsafe X509_check_purpose(authority, purpose, 1) > 0,
+        unsafe X509_get_ext_by_NID(authority, NID_name_constraints, -1) < 0,
+        unsafe X509_cmp_current_time(X509_getm_notBefore(authority)) < 0,
+        unsafe X509_cmp_current_time(X509_getm_notAfter(authority)) > 0
+      else { continue }
+      if unsafe X509_verify(certificate, key) == 1 { isSigned = true }
+    }
+    ERR_clear_error()
+    return isSigned
+  }
+
   /// Refuses a certificate whose serial number is in a revocation list.
   ///
   /// As in etcd, neither the list's signature nor its date matters.

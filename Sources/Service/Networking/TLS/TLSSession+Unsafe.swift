@@ -208,7 +208,16 @@ extension TLSSession {
   private func verify(_ store: OpaquePointer, isValid: Bool) -> Bool {
     guard let certificate = unsafe X509_STORE_CTX_get_current_cert(store) else { return false }
     if !isValid {
-      refusal = unsafe reason(X509_STORE_CTX_get_error(store), certificate)
+      let error = unsafe X509_STORE_CTX_get_error(store)
+      let isOfClient = unsafe SSL_is_server(session) == 1
+      if error == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT,
+        unsafe Certificate.isSignedByNamesake(certificate, in: store, isOfClient: isOfClient)
+      {
+        // OpenSSL goes on with the purpose, the names and the dates of the certificate.
+        unsafe X509_STORE_CTX_set_error(store, X509_V_OK)
+        return true
+      }
+      refusal = unsafe reason(error, certificate)
       return false
     }
     guard unsafe X509_STORE_CTX_get_error_depth(store) == 0 else { return true }

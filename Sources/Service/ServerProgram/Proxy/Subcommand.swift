@@ -44,7 +44,7 @@ struct Subcommand: Sendable {
     }
     do {
       let loop = try EventLoop()
-      try loop.onSignals(EventLoop.stopSignals) { ThisProcess.exit(128 + $0) }
+      try loop.onSignals(EventLoop.stopSignals) { ThisProcess.end(by: $0) }
       try start(settings, loop, log)
       Program.notifySystemd(log)
       loop.run()

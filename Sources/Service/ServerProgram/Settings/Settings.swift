@@ -17,6 +17,8 @@ struct Settings<Flags: ProgramFlags> {
   /// All flags of the program.
   let flags: [Flag]
   private var values: [String: String] = [:]
+  /// The names by which flags were given, in their order.
+  private(set) var givenNames: [String] = []
   /// Environment variables that begin with `ETCD_` and belong to no flag.
   private(set) var unknownVariables: [String] = []
 
@@ -71,6 +73,7 @@ struct Settings<Flags: ProgramFlags> {
       guard let flag = flag(named: name) else {
         throw SettingsProblem(message: "flag provided but not defined: -\(name)", status: 2)
       }
+      givenNames.append(name)
       if parts.count == 2 {
         try set(flag, String(parts[1]), "flag -\(name)")
       } else if flag.kind == .bool {
@@ -99,6 +102,7 @@ struct Settings<Flags: ProgramFlags> {
             + "command-line flag (either unset environment variable or disable flag)"
         )
       }
+      givenNames.append(name)
       try set(flag, value, "environment variable \(variable)")
     }
   }
@@ -147,6 +151,7 @@ extension Settings<ServerFlags> {
     // A file that was written for etcd cannot name the release.
     let release = name(\.member.etcdVersion)
     values = values.filter { $0.key == release }
+    givenNames = []
     for setting in try Self.configuration(in: try read(file)) {
       let (name, value) = (setting.flag, setting.text)
       // A group that is no mapping would leave TLS off in silence.
@@ -155,6 +160,7 @@ extension Settings<ServerFlags> {
         throw SettingsProblem(message: "config file: \(name) has the wrong type")
       }
       guard let flag = flag(named: name), !value.isEmpty else { continue }
+      givenNames.append(name)
       // In a file, a time can also be a number of nanoseconds.
       let isBareTime = flag.kind == .duration && Int64(value) != nil
       try set(flag, isBareTime ? value + "ns" : value, "config file: \(name)")

@@ -1,0 +1,225 @@
+internal import ByteCoding
+
+/// A node in a program of somebody else.
+final class PipedNode: RaftNode {
+  private let id: UInt64
+  private let pipe: ProgramPool.Pipe
+
+  init(_ settings: NodeSettings, _ disk: NodeDisk, _ pipe: ProgramPool.Pipe) {
+    (id, self.pipe) = (settings.id, pipe)
+    tell("start") { json in
+      json.field("electionTicks", settings.electionTicks)
+      json.field("seed", settings.seed)
+      json.field("singleEntries", settings.sendsSingleEntries)
+      json.field("stable", settings.isStable)
+      json.write(term: disk.term, vote: disk.vote, commit: disk.commit, disk.snapshot, disk.entries)
+    }
+  }
+
+  deinit { tell("crash") }
+
+  private func tell(_ operation: String, _ fields: (inout JSONWriter) -> Void = { _ in }) {
+    pipe.tell(operation) {
+      $0.field("node", id)
+      fields(&$0)
+    }
+  }
+
+  func handle(_ input: NodeInput) {
+    switch input {
+    case .tick: tell("tick")
+    case .campaign: tell("campaign")
+    case .step(let message): tell("step") { $0.field("body", message.body) }
+    case .propose(let content): tell("propose") { $0.write(content) }
+    case .read(let number): tell("read") { $0.field("read", number) }
+    case .compact(let snapshot): tell("compact") { $0.write(snapshot) }
+    case .transfer(let heir): tell("transfer") { $0.field("to", heir) }
+    }
+  }
+
+  func ready() throws -> NodeReady {
+    try pipe.ask("ready", { $0.field("node", id) }, reading: NodeReady.init)
+  }
+}
+
+/// The other end of the pipe: our own nodes, as `assay raft node` runs them.
+package struct ReferenceNodes {
+  private var nodes: [UInt64: ReferenceNode] = [:]
+
+  /// Creates a program without nodes.
+  package init() {}
+
+  /// Carries out a line, and returns its answer; empty for none.
+  package mutating func answer(_ bytes: [UInt8]) throws -> [UInt8] {
+    try JSONLine.read(bytes) { line in
+      let (operation, id) = (try line.text("op"), try line.required("node"))
+      switch (operation, nodes[id]) {
+      case ("start", _): nodes[id] = try ReferenceNode(try NodeSettings(line), try NodeDisk(line))
+      case ("crash", _): nodes[id] = nil
+      case (_, nil): throw MalformedLine(description: "node \(id) was not started")
+      case ("ready", let node?): return try node.ready().line
+      case (_, let node?): try node.handle(try NodeInput(operation, line))
+      }
+      return []
+    }
+  }
+}
+
+// MARK: - Writing
+
+extension JSONWriter {
+  fileprivate mutating func write(_ content: NodeEntry.Content) {
+    switch content {
+    case .empty: break
+    case .request(let number): field("request", number)
+    case .add(let id): field("add", id)
+    case .remove(let id): field("remove", id)
+    }
+  }
+
+  fileprivate mutating func write(_ name: String, _ entries: [NodeEntry]) {
+    objects(name, entries) { json, entry in
+      json.field("index", entry.index)
+      json.field("term", entry.term)
+      json.write(entry.content)
+    }
+  }
+
+  fileprivate mutating func write(_ snapshot: NodeSnapshot) {
+    object("snapshot") { json in
+      json.field("index", snapshot.index)
+      json.field("term", snapshot.term)
+      json.key("voters")
+      json.value(.array(snapshot.voters.sorted().map { .number("\($0)") }))
+    }
+  }
+
+  fileprivate mutating func write(
+    term: UInt64,
+    vote: UInt64,
+    commit: UInt64,
+    _ snapshot: NodeSnapshot?,
+    _ entries: [NodeEntry]
+  ) {
+    field("term", term)
+    field("vote", vote)
+    field("commit", commit)
+    if let snapshot { write(snapshot) }
+    write("entries", entries)
+  }
+}
+
+extension NodeReady {
+  fileprivate var line: [UInt8] {
+    JSONWriter.line { json in
+      json.write(term: term, vote: vote, commit: commit, snapshot, entries)
+      json.field("leader", isLeader)
+      json.write("committed", committed)
+      json.objects("messages", messages) { json, message in
+        json.field("to", message.to)
+        json.field("label", message.label)
+        json.field("body", message.body)
+      }
+      json.objects("reads", reads.sorted { $0.key < $1.key }) { json, read in
+        json.field("read", read.key)
+        json.field("index", read.value)
+      }
+    }
+  }
+}
+
+// MARK: - Reading
+
+extension NodeEntry.Content {
+  fileprivate init(_ line: JSONLine) throws {
+    let (request, added, removed) = (
+      try line.number("request"), try line.number("add"), try line.number("remove")
+    )
+    self =
+      request > 0
+      ? .request(request) : added > 0 ? .add(added) : removed > 0 ? .remove(removed) : .empty
+  }
+}
+
+extension NodeEntry {
+  fileprivate init(_ line: JSONLine) throws {
+    self.init(
+      index: try line.required("index"),
+      term: try line.required("term"),
+      content: try Content(line)
+    )
+  }
+}
+
+extension NodeSnapshot {
+  fileprivate init(_ line: JSONLine) throws {
+    self.init(
+      index: try line.number("index"),
+      term: try line.number("term"),
+      voters: Set(try line.numbers("voters"))
+    )
+  }
+}
+
+extension NodeSettings {
+  fileprivate init(_ line: JSONLine) throws {
+    self.init(
+      id: try line.number("node"),
+      electionTicks: Int(try line.required("electionTicks")),
+      seed: try line.number("seed"),
+      sendsSingleEntries: try line.flag("singleEntries"),
+      isStable: try line.flag("stable")
+    )
+  }
+}
+
+extension NodeDisk {
+  fileprivate init(_ line: JSONLine) throws {
+    self.init(
+      term: try line.number("term"),
+      vote: try line.number("vote"),
+      commit: try line.number("commit")
+    )
+    if let found = try line.object("snapshot") { snapshot = try NodeSnapshot(found) }
+    entries = try line.objects("entries").map(NodeEntry.init)
+  }
+}
+
+extension NodeInput {
+  fileprivate init(_ operation: String, _ line: JSONLine) throws {
+    switch operation {
+    case "tick": self = .tick
+    case "campaign": self = .campaign
+    case "step":
+      self = .step(NodeMessage(to: try line.number("node"), label: "", body: try line.text("body")))
+    case "propose": self = .propose(try NodeEntry.Content(line))
+    case "read": self = .read(try line.required("read"))
+    case "compact": self = .compact(try NodeDisk(line).snapshot)
+    case "transfer": self = .transfer(to: try line.required("to"))
+    default: throw MalformedLine(description: "unknown `op`")
+    }
+  }
+}
+
+extension NodeReady {
+  fileprivate init(_ line: JSONLine) throws {
+    self.init()
+    (term, vote, commit) = (
+      try line.required("term"), try line.number("vote"), try line.number("commit")
+    )
+    isLeader = try line.flag("leader")
+    snapshot = try line.object("snapshot").map(NodeSnapshot.init)
+    entries = try line.objects("entries").map(NodeEntry.init)
+    committed = try line.objects("committed").map(NodeEntry.init)
+    messages = try line.objects("messages").map {
+      NodeMessage(
+        to: try $0.required("to"),
+        label: harmless(try $0.text("label")),
+        body: try $0.text("body")
+      )
+    }
+    for read in try line.objects("reads") {
+      reads[try read.required("read")] = try read.number("index")
+    }
+  }
+}

@@ -1,0 +1,217 @@
+internal import RaftCore
+internal import Simulation
+
+/// Nodes of any implementation, with the network between them; the caller decides what happens.
+final class NodeGroup {
+  /// A message in transit.
+  struct Letter {
+    var message: NodeMessage
+    var parcel: Trace.Parcel
+    /// Positions of sender and receiver.
+    var from, to: Int
+  }
+
+  let settings: NodeSettings
+  private(set) var referee: NodeReferee
+  private(set) var nodes: [(any RaftNode)?]
+  /// Messages in transit, oldest first.
+  var network: [Letter] = []
+  /// Messages that the network holds back.
+  var delayed: [Letter] = []
+  /// Bits of the nodes on one side of a partition; messages between the sides are lost.
+  private(set) var side: UInt64 = 0
+  /// The node that takes inputs without being asked for its ready; nil for none.
+  private(set) var busy: Int?
+  private(set) var trace = Trace()
+
+  private let start: RaftNodeLaws.Start
+  private var inputCounts: [Int]
+  private var sentCount = 0
+  private var requestCount: UInt64 = 0
+
+  private static let letterCountMax = 2_000
+
+  init(
+    _ settings: NodeSettings,
+    nodeCount: Int,
+    voterCount: Int,
+    _ start: @escaping RaftNodeLaws.Start
+  ) {
+    (self.settings, self.start) = (settings, start)
+    referee = NodeReferee(nodeCount: nodeCount, voterCount: voterCount)
+    nodes = Array(repeating: nil, count: nodeCount)
+    inputCounts = Array(repeating: 0, count: nodeCount)
+  }
+
+  /// The running leader with the highest term.
+  var leader: Int? {
+    nodes.indices.filter { referee.records[$0].isLeader }
+      .max { referee.records[$0].disk.term < referee.records[$1].disk.term }
+  }
+
+  func beginStep() { trace.beginStep() }
+
+  /// Leaves what follows out of the picture.
+  func stopDrawing() { trace.pause() }
+
+  // MARK: Nodes
+
+  func restart(_ position: Int) throws {
+    guard nodes[position] == nil else { return }
+    var own = settings
+    own.id = UInt64(position) + 1
+    own.seed += own.id + 8 * UInt64(sentCount)
+    if sentCount > 0 { trace.note(.restarted(own.id)) }
+    nodes[position] = try start(own, referee.records[position].disk)
+    try collect(position)
+  }
+
+  /// Ends a node; what it has not handed over is lost.
+  func crash(_ position: Int) {
+    guard nodes[position].take() != nil else { return }
+    trace.note(.crashed(UInt64(position) + 1, lost: exchange(&inputCounts[position], with: 0)))
+    referee.crash(position)
+    if busy == position { busy = nil }
+  }
+
+  /// Lets one node collect its inputs, and the one that did so before hand over its work.
+  func keepBusy(_ position: Int?) throws {
+    if let old = exchange(&busy, with: position), old != position { try collect(old) }
+  }
+
+  private func give(_ input: NodeInput, to position: Int, _ event: (UInt64) -> Trace.Event) throws {
+    guard let node = nodes[position] else { return }
+    trace.note(event(UInt64(position) + 1))
+    try node.handle(input)
+    inputCounts[position] += 1
+    if busy != position { try collect(position) }
+  }
+
+  private func collect(_ position: Int) throws {
+    guard let ready = try nodes[position]?.ready() else { return }
+    let id = UInt64(position) + 1
+    let inputCount = exchange(&inputCounts[position], with: 0)
+    defer { draw(position) }
+    try referee.take(ready, of: position, isOfOneInput: inputCount <= 1)
+    for (_, index) in ready.reads.sorted(by: { $0.key < $1.key }) {
+      trace.note(.answered(id, index))
+    }
+    for message in ready.messages {
+      try checkLaw(
+        .validMessages,
+        (1...UInt64(nodes.count)).contains(message.to),
+        "node \(id) sends to \(message.to), which does not exist"
+      )
+      sentCount += 1
+      let parcel = Trace.Parcel(
+        number: sentCount,
+        from: id,
+        to: message.to,
+        term: ready.term,
+        text: message.label
+      )
+      trace.note(.posted(parcel))
+      network.append(
+        Letter(message: message, parcel: parcel, from: position, to: Int(message.to) - 1)
+      )
+    }
+    try checkLaw(
+      .boundedMessages,
+      network.count < Self.letterCountMax,
+      "\(network.count) messages are in transit"
+    )
+  }
+
+  private func draw(_ position: Int) {
+    let (id, record) = (UInt64(position) + 1, referee.records[position])
+    let disk = record.disk
+    let role: StateType = record.isLeader ? .leader : .follower
+    let summary = RaftSummary(
+      term: disk.term,
+      vote: disk.vote,
+      lead: record.isLeader ? id : 0,
+      state: role,
+      committed: disk.commit,
+      applied: record.applied,
+      lastIndex: disk.last.index
+    )
+    trace.note(summary, of: id)
+  }
+
+  // MARK: Inputs
+
+  func tick(_ position: Int) throws { try give(.tick, to: position) { .ticked($0) } }
+
+  func campaign(_ position: Int) throws { try give(.campaign, to: position) { .campaigned($0) } }
+
+  /// Proposes a new request, and returns its number.
+  @discardableResult
+  func propose(_ position: Int) throws -> UInt64 {
+    requestCount += 1
+    try give(.propose(.request(requestCount)), to: position) { .proposed($0, requestCount) }
+    return requestCount
+  }
+
+  func propose(_ change: NodeEntry.Content, at position: Int) throws {
+    try give(.propose(change), to: position) { .proposedChange($0, change.text) }
+  }
+
+  /// Asks for a new read, and returns its number.
+  @discardableResult
+  func read(_ position: Int) throws -> UInt64 {
+    requestCount += 1
+    referee.ask(read: requestCount)
+    try give(.read(requestCount), to: position) { .asked($0, referee.commit) }
+    return requestCount
+  }
+
+  func transfer(by position: Int, to other: Int) throws {
+    let heir = UInt64(other) + 1
+    try give(.transfer(to: heir), to: position) { .transferred($0, to: heir) }
+  }
+
+  func compact(_ position: Int) throws {
+    let record = referee.records[position]
+    guard nodes[position] != nil, busy != position, record.applied > record.disk.snapshot.index
+    else { return }
+    let snapshot = referee.snapshot(at: record.applied)
+    referee.compact(position, to: snapshot)
+    try give(.compact(snapshot), to: position) { .compacted($0, snapshot.index) }
+  }
+
+  // MARK: Network
+
+  /// Cuts the nodes whose bits are set off from the others.
+  func split(_ bits: UInt64) {
+    let ids = nodes.indices.filter { bits >> $0 & 1 == 1 }.map { UInt64($0) + 1 }
+    let new = ids.count == nodes.count ? 0 : bits
+    guard new != side else { return }
+    if side != 0 { trace.note(.healed) }
+    side = new
+    if side != 0 { trace.note(.split(ids)) }
+  }
+
+  func deliver(_ letter: Letter) throws {
+    guard nodes[letter.to] != nil, side >> letter.from & 1 == side >> letter.to & 1 else {
+      return lose(letter)
+    }
+    try give(.step(letter.message), to: letter.to) { _ in .carried(letter.parcel, isLost: false) }
+  }
+
+  func lose(_ letter: Letter) { trace.note(.carried(letter.parcel, isLost: true)) }
+
+  /// Delivers the messages in transit, then their answers, and so on for some rounds.
+  func exchangeMessages(rounds: Int) throws {
+    for _ in 0..<rounds {
+      for letter in exchange(&network, with: []) { try deliver(letter) }
+    }
+  }
+
+  /// Lets all clocks tick, and delivers what follows.
+  func pass(ticks: Int = 1) throws {
+    for _ in 0..<ticks {
+      for position in nodes.indices { try tick(position) }
+      try exchangeMessages(rounds: 8)
+    }
+  }
+}

@@ -1,0 +1,98 @@
+import EtcdMessages
+import Foundation
+import Networking
+import ProtoWire
+import Testing
+import ToolDriver
+
+/// The server behaves as the release that it says.
+@Suite(.serialized)
+struct ReleaseTests {
+  private func started(_ flags: String...) throws -> ServerCluster {
+    let cluster = try ServerCluster(1, options: flags)
+    try cluster.startAll()
+    return cluster
+  }
+
+  /// Sends a put of a value of some size, compressed by the program gzip and then changed.
+  private func isAnswered(
+    by cluster: ServerCluster,
+    byteCount: Int,
+    _ change: (inout [UInt8]) -> Void = { _ in }
+  ) throws -> Bool {
+    let put = PutRequest.with { ($0.key, $0.value) = ([97], Array(repeating: 7, count: byteCount)) }
+    try cluster.scratch.write(put.encoded(as: .google), to: "put")
+    try #require(try Tool.run("/bin/gzip", ["-f", cluster.scratch.path("put")]).status == 0)
+    var packed = Array(try Data(contentsOf: URL(fileURLWithPath: cluster.scratch.path("put.gz"))))
+    change(&packed)
+    let socket = try BlockingSocket(cluster.members[0].clientURL)
+    socket.send(RawFrame.greeting + RawFrame.call(1, "/etcdserverpb.KV/Put", gzipped: packed))
+    return try socket.firstMessage() != nil
+  }
+
+  @Test func `a gzipped request is served unless it is damaged or unpacks beyond the limit`() throws
+  {
+    let cluster = try started()
+    #expect(try isAnswered(by: cluster, byteCount: 100_000))
+    #expect(try !isAnswered(by: cluster, byteCount: 5_000_000))
+    #expect(try !isAnswered(by: cluster, byteCount: 100) { $0.removeLast() })
+    #expect(try !isAnswered(by: cluster, byteCount: 100) { $0[$0.count - 6] ^= 1 })
+    let found = try cluster.call(0, "kv/range", #"{"key":"YQ=="}"#)
+    #expect(found.jsonValue("revision") == "2" && found.jsonValue("value")?.count == 133_336)
+  }
+
+  @Test func `a connection survives thousands of quick cancellations`() throws {
+    let cluster = try started()
+    let socket = try BlockingSocket(cluster.members[0].clientURL)
+    let head = RawFrame.fields("/etcdserverpb.Lease/LeaseKeepAlive")
+    let cancelled = stride(from: 1, to: 6_001, by: 2).flatMap {
+      RawFrame.headers.bytes($0, flags: RawFrame.endHeaders, head)
+        + RawFrame.reset.bytes($0, [0, 0, 0, 8])
+    }
+    let range = RangeRequest.with { $0.key = [97] }.encoded(as: .google)
+    socket.send(
+      RawFrame.greeting + cancelled + RawFrame.call(6_001, "/etcdserverpb.KV/Range", range)
+    )
+    #expect(try socket.firstMessage() != nil)
+  }
+
+  @Test func `the log of a lone member of 3.5 has the commit index of its last write`() throws {
+    let cluster = try started()
+    try cluster.call(0, "kv/put", #"{"key":"YQ=="}"#)
+    cluster.signal(0, SIGKILL)
+    let lines = try Tool.assay("wal", "dump", cluster.directory(0)).output.split(separator: "\n")
+    let put = try #require(lines.lastIndex { $0.contains("put a") })
+    #expect(lines[put + 1].hasSuffix("commit \(lines[put].split(separator: " ")[5])"))
+  }
+
+  @Test func `the server ends by the signal that has stopped it`() throws {
+    let cluster = try started()
+    cluster.signal(0, SIGINT)
+    #expect(try cluster.waitForExit(0) == 130 && cluster.hasEndedBySignal(0))
+    #expect(try cluster.log(0).contains("closed etcd server"))
+  }
+
+  @Test func `as 3.6 it refuses v2 keys, warns of old flags, and names the flag for going back`()
+    throws
+  {
+    let cluster = try started("--snapshot-count=2")
+    cluster.signal(0, SIGTERM)
+    try cluster.start(0, ["--enable-v2"])
+    try cluster.wait(0, toLog: "ready to serve client requests")
+    #expect(try cluster.log(0).contains("--enable-v2 is deprecated in 3.5"))
+    for _ in 0..<8 {
+      let put = HTTPRequest("PUT", "/v2/keys/k?value=v")
+      #expect(try cluster.send(put, to: cluster.members[0].clientURL).status / 100 == 2)
+    }
+    try cluster.wait(0, toLog: "saved snapshot")
+    cluster.signal(0, SIGTERM)
+    try cluster.start(0, ["--etcd-version=3.6"])
+    #expect(try cluster.waitForExit(0) == 1 && cluster.log(0).contains("disallowed custom content"))
+    try cluster.start(0, ["--etcd-version=3.6", "--v2-deprecation=write-only-skip-check"])
+    try cluster.wait(0, toLog: "updated cluster version")
+    #expect(try cluster.log(0).contains("--v2-deprecation is deprecated"))
+    cluster.signal(0, SIGTERM)
+    try cluster.start(0)
+    #expect(try cluster.waitForExit(0) == 1 && cluster.log(0).contains("--etcd-version=3.6"))
+  }
+}
