@@ -1,4 +1,5 @@
 internal import EtcdSimulation
+internal import ImplementationLaws
 package import PropertyTesting
 internal import RepairLaws
 internal import StateLaws
@@ -14,6 +15,7 @@ package enum LawCatalog {
       "raft in small worlds",
       SmallRaftWorld.all.map { LawSuite.Member("world \($0.name)", $0.law) }
     ),
+    RaftNodeLaws.suite { try ReferenceNode($0, $1) }, RevisionIndexLaws.suite { ReferenceIndex() },
     suite("bolt engine", "engine", engine), suite("bolt engine under faults", "engine", faults),
     suite("freelist", "engine", freelist), suite("backend", "backend", backend),
     suite("log and snapshots", "log", log),

@@ -1,3 +1,4 @@
+internal import ImplementationLaws
 package import PropertyTesting
 
 extension ProgramLaws {
@@ -5,6 +6,7 @@ extension ProgramLaws {
   package static let all = ProgramLaws(help: language) { command in
     let program = TestedProgram(command: command)
     return [
+      RaftNodeLaws.suite(program: command), RevisionIndexLaws.suite(program: command),
       LawSuite("keyIndex compaction", [.init("index compaction", program.compaction())]),
       LawSuite("raft", [.init("raft interaction", program.interaction())]),
       LawSuite("quorum", [.init("quorum decisions", program.quorum())]),
@@ -13,7 +15,10 @@ extension ProgramLaws {
   }
 
   private static let language = """
-    COMMAND is started for each case. It reads commands from standard input until its end, and
+    For 'raft node' and 'revision index', COMMAND is started once, and reads and prints lines of
+    JSON; Tools/Manual/your-implementation.md describes them.
+
+    For the other suites it is started for each case. It reads commands from standard input until its end, and
     prints them with their answers. For 'keyIndex compaction' these are lines about one key:
 
       case 1              the key was never written

@@ -1,16 +1,27 @@
 internal import Environment
+internal import ImplementationLaws
 internal import KeyIndexing
 internal import SchemaFormat
 internal import SystemIO
 internal import Unpacking
 
 extension Command {
-  /// `assay keyindex`: the MVCC index of a single key.
+  /// `assay keyindex`: the MVCC index.
   static let keyindex = Command(
     group: "keyindex",
-    "runs the MVCC index of a single key",
-    [keyIndexExec]
+    "runs the MVCC index",
+    [keyIndexExec, keyIndexCheck, keyIndexTree]
   )
+
+  private static let keyIndexTree = Command(
+    "tree",
+    "runs an index of many keys for the JSON lines of standard input",
+    discussion: "This is a program for `assay keyindex check`, to compare yours with.",
+    options: [rulesOption]
+  ) { arguments, output in
+    var index = ReferenceIndexes(rules: try rules(arguments))
+    return try answerLines(on: output) { try index.answer($0) }
+  }
 
   private static let keyIndexExec = Command(
     "exec",

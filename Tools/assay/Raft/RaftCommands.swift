@@ -2,7 +2,11 @@ internal import RaftInteraction
 
 extension Command {
   /// `assay raft`: runs the consensus protocol without a server.
-  static let raft = Command(group: "raft", "runs the raft state machine", [raftExec])
+  static let raft = Command(
+    group: "raft",
+    "runs the raft state machine",
+    [raftExec, raftCheck, raftNode]
+  )
 
   /// `assay quorum`: computes commit indexes and election results.
   static let quorum = Command(group: "quorum", "computes what a quorum decides", [quorumExec])
