@@ -203,6 +203,10 @@ let package = Package(
       ]
     ),
     module("Harness/LoadGeneration", client),
+    module(
+      "Harness/Chaos",
+      client + ["AssayKit", "EtcdSimulation", "Linearizability", "PropertyTesting", "SchemaFormat"]
+    ),
 
     tool(
       "assay",
@@ -212,6 +216,7 @@ let package = Package(
         "ReportDrawing", "Simulation", "SystemIO", "CStartup", "GRPCFormat", "ClientEngine",
         "Networking", "ClientTransport", "Conformance", "LoadGeneration", "AssayKit",
         "DataDirComparison", "Deployments", "Unpacking", "YAMLReading", "ImplementationLaws",
+        "Chaos",
       ]
     ),
     tool("assayd", ["ServerProgram", "SystemIO"], linking: [staticRuntime]),

@@ -30,7 +30,8 @@ package struct SocketOptions: Sendable {
 ///     let client = ClientCore(["127.0.0.1:2379"], on: try SocketNetwork(loop))
 ///     client.call(RangeRequest.with { $0.key = key }) { result in … }
 package final class SocketNetwork: ClientNetwork {
-  let loop: EventLoop
+  /// The loop on which its connections and timers run.
+  package let loop: EventLoop
   let options: SocketOptions
   let http: HTTP2Client
   var channels: [ObjectIdentifier: SocketChannel] = [:]
@@ -70,7 +71,8 @@ package final class SocketNetwork: ClientNetwork {
 }
 
 private struct LoopTimer: Cancellable {
-  let loop: EventLoop
+  /// The loop on which its connections and timers run.
+  package let loop: EventLoop
   let id: TimerID
 
   func cancel() { loop.cancel(id) }

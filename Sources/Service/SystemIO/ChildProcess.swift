@@ -35,7 +35,7 @@ package final class ChildProcess {
 
   init(_ words: [String], streams: [Descriptor], isBound: Bool) throws(FileError) {
     let texts = unsafe words.map { unsafe strdup($0.systemPath) } + [nil]
-    defer { for unsafetext in unsafe texts { unsafe free(text) } }
+    defer { for place in words.indices { unsafe free(texts[place]) } }
     let started = retryingInterrupts {
       unsafe start_child(texts, streams.map(\.number), isBound ? 1 : 0)
     }

@@ -92,7 +92,7 @@ package final class PipedProgram: @unchecked Sendable {
   }
 
   private func ended() -> Fault {
-    for _ in 0..<100 where process.ending == nil { usleep(5_000) }
+    for _ in 0..<100 where process.ending == nil { SystemThread.sleep(milliseconds: 5) }
     return fault(process.ending.map { "has ended with \($0)" } ?? "has closed its output")
   }
 

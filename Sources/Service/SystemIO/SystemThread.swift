@@ -34,6 +34,9 @@ package struct SystemThread {
   /// Suspends the calling thread for a number of seconds.
   package static func sleep(seconds: UInt32) { _ = Glibc.sleep(seconds) }
 
+  /// Lets the calling thread sleep for less than a second.
+  package static func sleep(milliseconds: UInt32) { _ = usleep(milliseconds * 1_000) }
+
   /// Passes a closure through the C interface.
   private final class Body {
     let run: @Sendable () -> Void

@@ -83,7 +83,7 @@ struct ChangeHistory {
 
 extension [Event] {
   /// The events in a few words, such as `[put k1 v7, delete k2]`.
-  var text: String {
+  package var text: String {
     let texts = map { event in
       let (key, value) = (
         printable(event.kv?.key ?? []), printable(event.kv?.value ?? [], limit: 8)

@@ -1,5 +1,5 @@
 /// A guarantee of a whole cluster; those about watches have the names that etcd gives them.
-enum ClusterLaw: String {
+package enum ClusterLaw: String {
   /// All answers about keys fit one order, which respects the order in real time.
   case linearizability = "Linearizability"
   /// A member keeps what it has acknowledged; in the end, all members have every applied change.

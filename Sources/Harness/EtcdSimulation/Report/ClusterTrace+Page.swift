@@ -16,7 +16,7 @@ extension ClusterTrace {
       <html lang="en">
       <meta charset="utf-8">
       <meta name="viewport" content="width=device-width, initial-scale=1">
-      <title>Simulated etcd cluster: \(title)</title>
+      <title>An etcd cluster: \(title)</title>
       <style>\(Self.style)</style>
       <h1>\(title)</h1>
       \(evidence)

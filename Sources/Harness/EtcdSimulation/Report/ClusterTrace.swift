@@ -5,7 +5,7 @@ internal import RaftCore
 /// What happened in one run, for people: as lines of text, or as a picture.
 package struct ClusterTrace: Sendable {
   /// To whom something happens.
-  enum Lane: Hashable {
+  package enum Lane: Hashable {
     case network
     case member(Int)
     case disk(Int)
@@ -24,7 +24,7 @@ package struct ClusterTrace: Sendable {
   }
 
   /// What happens; the raw value is a class of the picture's style sheet.
-  enum Kind: String {
+  package enum Kind: String {
     /// States of a member or of the network, which last until the next one.
     case leader, follower, candidate, paused, partition, idle
     /// Requests, by their results.
@@ -52,15 +52,22 @@ package struct ClusterTrace: Sendable {
   /// Position of each lane's current state in ``items``.
   private var states: [Lane: Int] = [:]
 
-  init(settings: String) { self.settings = settings }
+  /// Begins a trace.
+  package init(settings: String) { self.settings = settings }
 
-  mutating func add(_ kind: Kind, _ lane: Lane, _ text: String, at time: Int, until end: Int? = nil)
-  {
+  /// Adds something that happens.
+  package mutating func add(
+    _ kind: Kind,
+    _ lane: Lane,
+    _ text: String,
+    at time: Int,
+    until end: Int? = nil
+  ) {
     items.append(Item(kind: kind, lane: lane, text: text, time: time, end: end))
   }
 
   /// Ends the state of a lane and begins another one, unless it is the same.
-  mutating func enter(_ kind: Kind, _ lane: Lane, _ text: String, at time: Int) {
+  package mutating func enter(_ kind: Kind, _ lane: Lane, _ text: String, at time: Int) {
     if let current = states[lane] {
       guard items[current].text != text else { return }
       items[current].end = time
@@ -80,11 +87,8 @@ package struct ClusterTrace: Sendable {
     enter(kind, lane, "is \(kind) in term \(raft.term)", at: time)
   }
 
-  /// Adds the requests and the verdict, and puts everything in the order of time.
+  /// Adds the requests and the verdict.
   mutating func finish(_ calls: [ClientCall], failure: String?, at time: Int) {
-    (self.failure, end) = (failure, time)
-    for current in states.values { items[current].end = time }
-    states = [:]
     for call in calls {
       let kind: Kind = call.answer != nil ? .served : call.isRefused ? .refused : .unknown
       add(
@@ -95,11 +99,19 @@ package struct ClusterTrace: Sendable {
         until: call.answered?.time ?? call.sent.time
       )
     }
+    finish(failure: failure, at: time)
+  }
+
+  /// Adds the verdict, and puts everything in the order of time.
+  package mutating func finish(failure: String?, at time: Int) {
+    (self.failure, end) = (failure, time)
+    for current in states.values { items[current].end = time }
+    states = [:]
     items.sort { $0.time < $1.time }
   }
 
   /// The settings and the events, one line each; syncs are left out.
-  var story: [String] {
+  package var story: [String] {
     [settings]
       + items.filter { $0.kind != .sync }.map {
         "\(Self.text(of: $0.time)) \($0.kind == .recovery ? "" : $0.lane.name + " ")\($0.text)"
@@ -110,7 +122,7 @@ package struct ClusterTrace: Sendable {
   package var lines: [String] { story + (failure.map { [$0] } ?? []) }
 
   /// Returns milliseconds as seconds, such as `1.050`.
-  static func text(of time: Int) -> String {
+  package static func text(of time: Int) -> String {
     "\(time / 1_000).\(String(1_000 + time % 1_000).dropFirst())"
   }
 }

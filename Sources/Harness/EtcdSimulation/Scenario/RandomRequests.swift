@@ -1,9 +1,9 @@
-internal import EtcdMessages
-internal import PropertyTesting
+package import EtcdMessages
+package import PropertyTesting
 internal import ProtoWire
 
 /// Makes requests about a few keys, with any of their options.
-struct RandomRequests {
+package struct RandomRequests {
   let dice: Dice
   /// The newest revision of the cluster.
   let revision: Int64
@@ -16,8 +16,15 @@ struct RandomRequests {
 
   private static let keys = (0..<5).map { Array("k\($0)".utf8) }
 
+  /// Prepares the requests of one step.
+  package init(dice: Dice, revision: Int64, lease: Int64, value: [UInt8], hasPastReadsInTxns: Bool)
+  {
+    (self.dice, self.revision, self.lease, self.value) = (dice, revision, lease, value)
+    self.hasPastReadsInTxns = hasPastReadsInTxns
+  }
+
   /// A revision of the recent past, often the newest one.
-  func recentRevision() -> Int64 {
+  package func recentRevision() -> Int64 {
     dice.oneIn(3) ? revision : max(1, revision - Int64(dice.int(in: 1...20)))
   }
 
@@ -27,7 +34,8 @@ struct RandomRequests {
     return (dice.element(of: Self.keys), dice.oneIn(3) ? Array("l".utf8) : [])
   }
 
-  func put(_ key: [UInt8]? = nil) -> PutRequest {
+  /// A put of a key, or of any.
+  package func put(_ key: [UInt8]? = nil) -> PutRequest {
     var put = PutRequest()
     put.key = key ?? dice.element(of: Self.keys)
     (put.prevKV, put.ignoreValue, put.ignoreLease) = (dice.oneIn(4), dice.oneIn(30), dice.oneIn(30))
@@ -38,7 +46,8 @@ struct RandomRequests {
     return put
   }
 
-  func delete(_ key: [UInt8]? = nil) -> DeleteRangeRequest {
+  /// A deletion of a key, or of any keys.
+  package func delete(_ key: [UInt8]? = nil) -> DeleteRangeRequest {
     var delete = DeleteRangeRequest()
     delete.key = key ?? dice.element(of: Self.keys)
     if key == nil, dice.oneIn(2) { delete.rangeEnd = Array("l".utf8) }
@@ -46,7 +55,8 @@ struct RandomRequests {
     return delete
   }
 
-  func range(mayBePast: Bool = true) -> RangeRequest {
+  /// A read, perhaps at an earlier revision.
+  package func range(mayBePast: Bool = true) -> RangeRequest {
     var range = RangeRequest()
     (range.key, range.rangeEnd) = interval()
     range.serializable = dice.oneIn(5)
@@ -64,7 +74,9 @@ struct RandomRequests {
   }
 
   /// A transaction, nested to any depth, in which no path changes a key twice.
-  func txn(on keys: ArraySlice<[UInt8]> = keys[...]) -> TxnRequest {
+  package func txn() -> TxnRequest { txn(on: Self.keys[...]) }
+
+  private func txn(on keys: ArraySlice<[UInt8]>) -> TxnRequest {
     var txn = TxnRequest()
     txn.compare = (0..<dice.int(in: 0...2)).map { _ in comparison() }
     (txn.success, txn.failure) = (operations(on: keys), operations(on: keys))

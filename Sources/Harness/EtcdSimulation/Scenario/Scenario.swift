@@ -1,27 +1,30 @@
-internal import PropertyTesting
+package import PropertyTesting
 
 /// The input of one run: a cluster, and what happens to it at which time.
 ///
 /// A scenario is drawn before the run starts, and each step has its own time. The shrinker can
 /// therefore remove any requests and faults, while the others stay where they are.
-struct Scenario {
+package struct Scenario {
   /// A request or a fault.
-  struct Step {
+  package struct Step {
     /// Milliseconds since the cluster was founded.
-    var time: Int
-    var action: Action
+    package var time: Int
+    /// What happens.
+    package var action: Action
     /// Decides the details: member, client, keys, duration.
-    var seed: UInt64
+    package var seed: UInt64
   }
 
-  enum Action {
+  /// A request or a fault, without its details.
+  package enum Action {
     case client(Activity)
     case fault(Fault)
   }
 
-  var settings: ScenarioSettings
+  /// The cluster.
+  package var settings: ScenarioSettings
   /// The steps, in no particular order.
-  var steps: [Step] = []
+  package var steps: [Step] = []
 
   /// Time of the earliest step; by then, most clusters have a leader.
   private static let firstTime = 1_500
@@ -30,7 +33,7 @@ struct Scenario {
   private static let stepsPerSecond = 30
 
   /// Draws a scenario with faults for about as many seconds as given.
-  init(_ focus: ClusterFocus, seconds: Int, _ choices: Choices) {
+  package init(_ focus: ClusterFocus, seconds: Int, _ choices: Choices) {
     settings = ScenarioSettings(focus, choices)
     var activities = Activity.usualWeights
     var faults = Fault.usualWeights
@@ -54,11 +57,11 @@ struct Scenario {
   }
 
   /// The time at which all faults end.
-  var end: Int { (steps.map(\.time).max() ?? Self.firstTime) + 1_000 }
+  package var end: Int { (steps.map(\.time).max() ?? Self.firstTime) + 1_000 }
 }
 
 /// What a client does in one step.
-enum Activity {
+package enum Activity {
   case put, delete, range, txn, compact
   /// Grants, renews, inspects or revokes its lease.
   case lease
@@ -82,7 +85,7 @@ enum Activity {
 }
 
 /// What goes wrong in one step.
-enum Fault {
+package enum Fault {
   /// A machine loses power, and with it any part of what was not synced, sector by sector.
   case powerFailure
   /// The same, or a kill of the process, in the middle of one of the next writes, syncs or renames.

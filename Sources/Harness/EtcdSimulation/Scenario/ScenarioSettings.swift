@@ -8,18 +8,19 @@ internal import SchemaFormat
 internal import WatchCore
 
 /// Settings of a simulated cluster.
-struct ScenarioSettings: CustomStringConvertible {
+package struct ScenarioSettings: CustomStringConvertible {
   /// Peer URLs of the founding members.
   var peerURLs: [String] = []
-  var clientCount: Int
+  /// Number of clients.
+  package var clientCount: Int
   /// The emulated release.
   var release: SemanticVersion
   /// Number of entries after which a snapshot is taken.
-  var snapshotCount: UInt64
+  package var snapshotCount: UInt64
   /// Number of entries before a snapshot that stay in memory.
   var catchUpEntryCount: UInt64
   /// Whether clients add and remove members.
-  var changesMembers: Bool
+  package var changesMembers: Bool
   /// Whether authentication is enabled during the run.
   var hasUsers: Bool
   /// Whether batches, buffers and log segments are so small that a short run fills them.
@@ -27,7 +28,7 @@ struct ScenarioSettings: CustomStringConvertible {
   /// Whether transactions may read at past revisions, which can be compacted.
   var hasPastReadsInTxns = true
   /// Seed of latencies, election timeouts, and of what survives a crash.
-  var seed: UInt64
+  package var seed: UInt64
 
   static let release35 = SemanticVersion(major: 3, minor: 5, patch: 30)
   static let release36 = SemanticVersion(major: 3, minor: 6, patch: 11)
@@ -53,12 +54,12 @@ struct ScenarioSettings: CustomStringConvertible {
   }
 
   /// Number of founding members.
-  var memberCount: Int {
+  package var memberCount: Int {
     get { peerURLs.count }
     set { peerURLs = (0..<newValue).map(Host.url(at:)) }
   }
 
-  var description: String {
+  package var description: String {
     var text = "\(counted(memberCount, "member")) of \(release), \(counted(clientCount, "client"))"
     text += ", a snapshot every \(snapshotCount) entries"
     if changesMembers { text += ", membership changes" }

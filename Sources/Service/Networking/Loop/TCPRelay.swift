@@ -1,7 +1,12 @@
+internal import ByteCoding
+
 /// Listens on an address, and copies the bytes of each connection to and from a server.
 package final class TCPRelay {
   /// Called when a server cannot be reached.
   package var unreachable: (ServerAddress, NetworkError) -> Void = { _, _ in }
+
+  /// Decides by the first bytes of a client whether its connection may go on; asked for all bytes.
+  package var admits: ((_ head: [UInt8]) -> Bool)?
 
   private let lookups: HostLookups
   private var listener: Listener?
@@ -24,6 +29,9 @@ package final class TCPRelay {
     }
   }
 
+  /// Takes no more connections.
+  package func close() { listener.take()?.close() }
+
   private func connect(_ client: Int32, to servers: ArraySlice<ServerAddress>) {
     guard let address = servers.first else { return Socket.close(client) }
     _ = Dialer(lookups, address, HTTPClientOptions()) { [self] result in
@@ -35,6 +43,13 @@ package final class TCPRelay {
       do throws(NetworkError) {
         let client = try Side(lookups.loop, client)
         (client.other, server.other) = (server, client)
+        guard let admits else { return }
+        var head: [UInt8] = []
+        server.admits = { _ in admits(head) }
+        client.admits = { bytes in
+          if head.count < 2_048 { head.append(bytes.extracting(first: 2_048)) }
+          return admits(head)
+        }
       } catch {
         server.connection.close(error)
       }
@@ -45,6 +60,7 @@ package final class TCPRelay {
   private final class Side: ConnectionHandler {
     let connection: Connection
     weak var other: Side?
+    var admits: ((RawSpan) -> Bool)?
     /// What the other side has received; it reads no more until this is sent.
     private var waiting = ByteQueue()
 
@@ -55,6 +71,10 @@ package final class TCPRelay {
 
     func received(_ bytes: RawSpan) {
       guard let other else { return }
+      guard admits?(bytes) ?? true else {
+        other.connection.close()
+        return connection.close()
+      }
       other.waiting.append(bytes)
       other.connection.flushLater()
       if other.isFull { connection.setReading(false) }

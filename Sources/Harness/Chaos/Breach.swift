@@ -1,0 +1,65 @@
+package import EtcdSimulation
+internal import SchemaFormat
+
+/// A law that a cluster has broken.
+package struct Breach: Equatable, Sendable {
+  /// The law.
+  package var law: ClusterLaw
+  /// What was observed.
+  package var evidence: String
+  /// The bug of etcd that has this symptom in the releases that ran; nil if none is known.
+  package var bug: KnownBug?
+
+  /// What tells it from other breaches: the bug, or else the law.
+  package var kind: String { bug?.name ?? law.rawValue }
+}
+
+/// A bug that etcd has had.
+///
+/// > Source: etcd's changelogs of 3.4 to 3.6, and the table in `tests/robustness/README.md`.
+package enum KnownBug: Int, CaseIterable, Sendable {
+  case skippedEntry = 13766
+  case unwrittenEntry = 14370
+  case staleIndex = 14685
+  case earlyProgress = 15220
+  case lostDeletion = 18089
+  case refusedWrite = 18667
+  case lostFirstDeletion = 19179
+
+  /// Its issue, such as `etcd#13766`.
+  package var name: String { "etcd#\(rawValue)" }
+
+  /// What goes wrong.
+  package var summary: String {
+    switch self {
+    case .skippedEntry: "after a kill, a member skips an entry"
+    case .unwrittenEntry: "a lone member acknowledges a write before its log has it"
+    case .staleIndex: "after a kill that follows a defragmentation, a member applies entries twice"
+    case .earlyProgress: "a progress notification overtakes events"
+    case .lostDeletion: "a watch from the revision of a compaction misses its deletions"
+    case .refusedWrite: "a transaction that one member refuses for a read is carried out by others"
+    case .lostFirstDeletion: "after a restart, a compaction loses a deletion at its revision"
+    }
+  }
+
+  /// The first patch release without it, for each line that had it; nil if the line has no fix.
+  private var fixes: [Int: Int?] {
+    switch self {
+    case .skippedEntry: [5: 3]
+    case .unwrittenEntry: [4: 21, 5: 5]
+    case .staleIndex: [5: 6]
+    case .earlyProgress: [4: 25, 5: 8]
+    case .lostDeletion: [4: 34, 5: 16]
+    case .refusedWrite: [4: nil, 5: nil, 6: nil]
+    case .lostFirstDeletion: [4: 36, 5: 18]
+    }
+  }
+
+  /// Returns the bug if one of some servers has it.
+  func of(_ servers: [Server]) -> KnownBug? {
+    let isThere = servers.map(\.release).contains { release in
+      fixes[release.minor].map { release.patch < $0 ?? .max } ?? false
+    }
+    return isThere ? self : nil
+  }
+}

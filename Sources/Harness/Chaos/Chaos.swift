@@ -1,0 +1,110 @@
+internal import ClientTransport
+internal import EtcdSimulation
+internal import Networking
+internal import PropertyTesting
+internal import SchemaFormat
+internal import SystemIO
+
+/// Runs the simulator's scenarios against real servers, one cluster after the other.
+package final class Chaos {
+  /// The programs, the older release first.
+  package let servers: [Server]
+  /// Whether a signal has asked the program to stop.
+  package private(set) var isInterrupted = false
+
+  private let network: SocketNetwork
+  private let folder: ScratchFolder
+  private let keptFolder: String?
+
+  /// Time with faults in each scenario.
+  private static let seconds = 4
+
+  /// Prepares runs with one or two programs, and catches SIGINT and SIGTERM from now on.
+  ///
+  /// - Parameters:
+  ///   - paths: The programs.
+  ///   - keptFolder: Keeps the directories and logs of clusters that break a law; nil for none.
+  /// - Throws: ``ChaosError``, `FileError` or `NetworkError`.
+  package init(_ paths: [String], keepingIn keptFolder: String?) throws {
+    self.keptFolder = keptFolder
+    network = try SocketNetwork(EventLoop())
+    let parent = ThisProcess.environment("TMPDIR").flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
+    let folder = try ScratchFolder(in: parent, named: "assay-chaos")
+    self.folder = folder
+    servers = try paths.map { try Server($0, in: folder) }.sorted { $0.release < $1.release }
+    try network.loop.onSignals(EventLoop.stopSignals) { [weak self] _ in self?.isInterrupted = true
+    }
+  }
+
+  deinit {
+    network.close()
+    network.loop.dropWork()
+  }
+
+  /// Runs the scenario of a seed; nil if a signal has ended it.
+  ///
+  /// - Throws: ``ChaosError`` if a server does not start.
+  package func run(seed: UInt64) throws -> ChaosRun? {
+    try run(Self.scenario(seed: seed), keptAs: "seed-\(seed)")
+  }
+
+  /// Leaves out steps of a seed's scenario for as long as a breach comes again.
+  ///
+  /// Real processes do not repeat themselves, so a smaller scenario may fail too, and this one not.
+  ///
+  /// - Parameters:
+  ///   - breach: The breach.
+  ///   - seed: The seed.
+  ///   - isOutOfTime: Whether to stop; asked before each run.
+  /// - Returns: The smallest run with a breach of that kind; nil if none came again.
+  /// - Throws: ``ChaosError`` if a server does not start.
+  package func shrink(_ breach: Breach, seed: UInt64, isOutOfTime: () -> Bool) throws -> ChaosRun? {
+    var (best, scenario): (ChaosRun?, _) = (nil, Self.scenario(seed: seed))
+    scenario.steps.sort { $0.time < $1.time }
+    var length = (scenario.steps.count + 1) / 2
+    while length > 0 {
+      // From the end, because what follows the breach is of no use.
+      var end = scenario.steps.count
+      while end > 0 {
+        guard !isOutOfTime(), !isInterrupted else { return best }
+        var smaller = scenario
+        smaller.steps.removeSubrange(max(0, end - length)..<end)
+        end = max(0, end - length)
+        guard let found = try run(smaller, keptAs: nil),
+          found.breaches.contains(where: { $0.kind == breach.kind })
+        else { continue }
+        (best, scenario) = (found, smaller)
+      }
+      length /= 2
+    }
+    return best
+  }
+
+  private static func scenario(seed: UInt64) -> Scenario {
+    let choices = Choices(seed: seed, case: 1)
+    let focus = choices.weighted([
+      (2, .survival), (4, .crashes), (1, .snapshots), (2, .watches), (1, .leaders),
+      (1, ClusterFocus.members),
+    ])
+    var scenario = Scenario(focus, seconds: seconds, choices)
+    scenario.settings.memberCount = min(scenario.settings.memberCount, 3)
+    return scenario
+  }
+
+  private func run(_ scenario: Scenario, keptAs name: String?) throws -> ChaosRun? {
+    let own = try ScratchFolder(in: keptFolder ?? folder.path, named: name ?? "shrunk")
+    var scenario = scenario
+    if servers.count > 1 { scenario.settings.memberCount = 3 }
+    // The loop's clock stands still while it does not run.
+    _ = network.after(milliseconds: 0) { [loop = network.loop] in loop.stop() }
+    network.loop.run()
+    let cluster = try LiveCluster(scenario.settings, servers, in: own.path, on: network)
+    do {
+      let run = try ScenarioRun(scenario, cluster) { [unowned self] in isInterrupted }.run()
+      own.isKept = keptFolder != nil && name != nil && !run.breaches.isEmpty
+      return run
+    } catch let error as ChaosError where error == .interrupted {
+      return nil
+    }
+  }
+}

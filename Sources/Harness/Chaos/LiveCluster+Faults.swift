@@ -1,0 +1,130 @@
+internal import ClientEngine
+internal import Environment
+internal import EtcdMessages
+internal import EtcdSimulation
+internal import GRPCFormat
+internal import PropertyTesting
+internal import ProtoWire
+internal import SystemIO
+
+// The simulator's faults, as far as they can strike a process without root: power failures become
+// kills, a damaged disk a replaced member, and a slow disk a short pause.
+extension LiveCluster {
+  /// Returns a member that answers; the leader more often than others.
+  func someMember(_ dice: Dice) -> LiveMember? {
+    let (number, prefersLeader) = (dice.int(in: 0...419), dice.oneIn(4))
+    let serving = members.filter { $0.isServing && !$0.isLeaving }
+    return serving.first { prefersLeader && $0.position == leader }
+      ?? (serving.isEmpty ? nil : serving[number % serving.count])
+  }
+
+  /// Lets a fault strike; `load` makes a member busy with writes.
+  func inject(_ fault: Fault, _ dice: Dice, load: (LiveMember) -> Void) {
+    guard let member = someMember(dice) else { return }
+    let duration = dice.int(in: 200...2_000)
+    switch fault {
+    case .kill, .powerFailure, .failedSync, .forcedNewCluster:
+      kill(member, forMilliseconds: duration / 2)
+    case .interruptedWrite, .interruptedSnapshot, .fullDisk:
+      load(member)
+      if dice.oneIn(3) { after(dice.int(in: 2...10)) { [self] in defragment(member) } }
+      after(dice.int(in: 3...60)) { [self] in kill(member, forMilliseconds: duration / 4) }
+    case .blackout: for member in members { kill(member, forMilliseconds: duration / 2) }
+    case .restart, .clock: restart(member)
+    case .pause: pause(member, for: duration)
+    case .slowDisk: pause(member, for: duration / 8)
+    case .partition: partition(around: member, for: duration, dice)
+    case .unreliableNetwork: partition(around: member, for: duration / 10, dice)
+    case .damage: replace(member)
+    }
+  }
+
+  func defragment(_ member: LiveMember) {
+    trace.add(.event, .disk(member.position), "is defragmented", at: now)
+    member.client?.call(DefragmentRequest(), CallOptions(.milliseconds(5_000))) { _ in }
+  }
+
+  /// Stops a member in an orderly way; it starts again with the newest program.
+  private func restart(_ member: LiveMember) {
+    guard let newest = servers.last, !member.isPaused else { return }
+    (member.server, member.isStopping, member.isServing) = (newest, true, false)
+    trace.add(.fault, .member(member.position), "is asked to stop", at: now)
+    member.process?.send(.terminate)
+    // A server waits for its open watches.
+    member.client?.close()
+    after(8_000) { [self, start = member.startCount] in
+      if member.startCount == start, member.process != nil {
+        stop(member, "is killed", forMilliseconds: 0)
+      }
+    }
+  }
+
+  private func pause(_ member: LiveMember, for duration: Int) {
+    guard !member.isPaused else { return }
+    member.isPaused = true
+    member.process?.send(.stop)
+    trace.enter(.paused, .member(member.position), "is paused", at: now)
+    after(duration) {
+      member.isPaused = false
+      member.process?.send(.resume)
+    }
+  }
+
+  private func partition(around member: LiveMember, for duration: Int, _ dice: Dice) {
+    guard members.count > 1 else { return }
+    let (own, other) = (
+      member.position, (member.position + dice.int(in: 1...members.count - 1)) % members.count
+    )
+    let isOneLink = dice.oneIn(3)
+    partitionCount += 1
+    isCut = { ($0 == own || $1 == own) && (!isOneLink || $0 == other || $1 == other) }
+    trace.enter(
+      .partition,
+      .network,
+      "cuts \(member.name) off from \(isOneLink ? members[other].name : "the others")",
+      at: now
+    )
+    after(duration) { [self, number = partitionCount] in if number == partitionCount { heal() } }
+  }
+
+  func heal() {
+    isCut = { _, _ in false }
+    trace.enter(.idle, .network, "is whole", at: now)
+  }
+
+  /// Removes a member, and adds it again with an empty directory.
+  func replace(_ member: LiveMember) {
+    // A new member of an older release than the others would be refused.
+    guard members.count > 2, let newest = servers.last,
+      members.allSatisfy({ !$0.isLeaving && !$0.isJoining })
+    else { return }
+    member.isLeaving = true
+    stop(member, "loses its disk", forMilliseconds: nil)
+    administer(MemberRemoveRequest.with { $0.id = member.id }, unless: "not found") { [self] in
+      administer(MemberAddRequest.with { $0.peerURLs = [member.peerURL] }, unless: "already exists")
+      { [self] in
+        try ScratchFolder.removeTree(member.directory)
+        (member.server, member.id, member.isLeaving, member.isJoining) = (newest, 0, false, true)
+        trace.add(.event, .administrator, "has removed and added \(member.name)", at: now)
+        try start(member)
+      }
+    }
+  }
+
+  /// Repeats a request until it succeeds, or an error says that an earlier try has.
+  private func administer(
+    _ request: some RPCRequest,
+    unless text: String,
+    _ done: @escaping () throws -> Void
+  ) {
+    guard let client = someMember(Dice(seed: UInt64(now)))?.client else {
+      return after(200) { [self] in administer(request, unless: text, done) }
+    }
+    client.call(request, CallOptions(.milliseconds(2_000))) { [self] result in
+      if case .failure(let failure) = result, !failure.error.message.contains(text) {
+        return after(200) { [self] in administer(request, unless: text, done) }
+      }
+      after(0, done)
+    }
+  }
+}

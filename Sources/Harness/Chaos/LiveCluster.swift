@@ -1,0 +1,187 @@
+internal import AssayKit
+internal import ByteCoding
+internal import ClientEngine
+internal import ClientTransport
+internal import EtcdMessages
+internal import EtcdSimulation
+internal import Networking
+internal import ProtoWire
+internal import SystemIO
+
+/// Real servers on loopback, which are started again whenever a fault has ended them.
+final class LiveCluster {
+  let network: SocketNetwork
+  let servers: [Server]
+  private(set) var members: [LiveMember] = []
+  /// Whether the link from one position to another is cut.
+  var isCut: (_ from: Int, _ to: Int) -> Bool = { _, _ in false }
+  /// Number of partitions so far.
+  var partitionCount = 0
+  var trace: ClusterTrace
+  private(set) var breaches: [Breach] = []
+  /// The highest revision that a client has seen.
+  var revision: Int64 = 1
+  private(set) var leader: Int?
+  /// Whether the run is over, so that timers and answers do nothing.
+  private(set) var isClosed = false
+  /// An error that ends the run.
+  private(set) var failure: (any Error)?
+  private(set) var killCount = 0
+
+  private let origin: Int64
+  private let flags: [String]
+
+  /// Prepares a cluster; with two programs, the members take turns.
+  init(
+    _ settings: ScenarioSettings,
+    _ servers: [Server],
+    in folder: String,
+    on network: SocketNetwork
+  ) throws {
+    (self.network, self.servers, origin) = (network, servers, network.now)
+    let releases = servers.map { "\($0.release)" }.joined(separator: " and ")
+    trace = ClusterTrace(
+      settings:
+        "members of \(releases): \(settings.memberCount), a snapshot every \(settings.snapshotCount) entries"
+    )
+    // All of 127.0.0.0/8 is loopback, and an address of its own has all ports free.
+    let number = ThisProcess.randomSeed()
+    let host = "127.\(1 + number % 250).\(number >> 8 & 255).\(1 + number >> 16 % 250)"
+    members = try (0..<settings.memberCount).map {
+      try LiveMember($0, servers[$0 % servers.count], at: host, in: folder, on: network)
+    }
+    flags = [
+      "--initial-cluster=" + members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ","),
+      "--snapshot-count=\(settings.snapshotCount)", "--heartbeat-interval=50",
+      "--election-timeout=500",
+      "--strict-reconfig-check=false",
+      "--backend-batch-interval=\([100, 1, 10][Int(settings.seed % 3)])ms",
+    ]
+    for member in members {
+      member.proxy.admits = { [weak self, to = member.position] head in
+        self?.admits(head, to: to) ?? false
+      }
+    }
+  }
+
+  /// Milliseconds since the cluster was founded.
+  var now: Int { Int(network.now - origin) }
+
+  /// Does some work later, unless the run is over by then.
+  func after(_ milliseconds: Int, _ work: @escaping () throws -> Void) {
+    _ = network.after(milliseconds: Int64(max(0, milliseconds))) { [self] in
+      guard !isClosed else { return }
+      do { try work() } catch { failure = failure ?? error }
+    }
+  }
+
+  func report(_ law: ClusterLaw, _ evidence: String, _ bug: KnownBug? = nil) {
+    let breach = Breach(law: law, evidence: evidence, bug: bug?.of(servers))
+    if !breaches.contains(where: { $0.kind == breach.kind }) { breaches.append(breach) }
+  }
+
+  /// Peers name themselves in the head of each request.
+  private func admits(_ head: [UInt8], to target: Int) -> Bool {
+    guard partitionCount > 0,
+      let field = head.firstRange(of: Array("X-Server-From: ".utf8))
+        ?? head.firstRange(of: Array("x-server-from: ".utf8))
+    else { return true }
+    let id = UInt64(
+      String(decoding: head[field.upperBound...].prefix { $0 != 13 }, as: UTF8.self),
+      radix: 16
+    )
+    return members.firstIndex { $0.id == id }.map { !isCut($0, target) } ?? true
+  }
+
+  // MARK: Processes
+
+  func start(_ member: LiveMember) throws {
+    guard member.process == nil else { return }
+    try member.start(flags)
+    trace.enter(.candidate, .member(member.position), "starts as \(member.server.release)", at: now)
+    poll(member, start: member.startCount)
+  }
+
+  /// Asks a member for its status again and again, and notices its end.
+  private func poll(_ member: LiveMember, start: Int) {
+    guard member.startCount == start, let process = member.process else { return }
+    if let ending = process.ending { return ended(member, ending) }
+    let client = member.isServing ? member.client ?? member.connect() : member.connect()
+    client.call(StatusRequest(), CallOptions(.milliseconds(member.isServing ? 500 : 150))) {
+      [self] result in
+      if case .success(let status) = result, member.startCount == start, member.process != nil {
+        note(status, of: member)
+      }
+      after(100) { [self] in poll(member, start: start) }
+    }
+  }
+
+  private func note(_ status: StatusResponse, of member: LiveMember) {
+    guard !member.isStopping else { return }
+    (member.id, member.isServing, member.isJoining) = (status.header?.memberID ?? 0, true, false)
+    let isLeader = status.leader == member.id
+    if isLeader { leader = member.position }
+    let kind: ClusterTrace.Kind = isLeader ? .leader : status.leader == 0 ? .candidate : .follower
+    let role = isLeader ? "leads" : status.leader == 0 ? "has no leader in" : "follows in"
+    if !member.isPaused {
+      trace.enter(kind, .member(member.position), "\(role) term \(status.raftTerm)", at: now)
+    }
+  }
+
+  private func ended(_ member: LiveMember, _ ending: ChildProcess.Ending) {
+    let text = "\(member.name) ends with \(ending): \(member.lastWords)"
+    if member.id == 0, !member.isJoining {
+      return failure = ChaosError(message: "\(member.server.path) does not start; \(text)")
+    }
+    // A new member gives up if it cannot reach the others, and a removed one ends by itself.
+    let isExpected = member.isStopping || member.isJoining || member.isLeaving
+    if !isExpected { report(.keepsRunning, text) }
+    stop(member, "has ended", forMilliseconds: isExpected && !member.isLeaving ? 200 : nil)
+  }
+
+  func kill(_ member: LiveMember, forMilliseconds pause: Int) {
+    guard member.isServing, !member.isLeaving else { return }
+    killCount += 1
+    stop(member, "is killed", forMilliseconds: pause)
+  }
+
+  /// Ends a member, verifies its directory, and plans its next start unless the pause is nil.
+  func stop(_ member: LiveMember, _ text: String, forMilliseconds pause: Int?) {
+    member.end()
+    trace.add(.fault, .member(member.position), text, at: now)
+    trace.enter(.idle, .member(member.position), "is down", at: now)
+    after(0) { [self] in
+      if !member.isJoining, !member.isLeaving { try verify([member]) }
+      if let pause { after(pause) { [self] in if !member.isLeaving { try start(member) } } }
+    }
+  }
+
+  /// Verifies directories whose servers have ended, and compares them if there are several.
+  func verify(_ stopped: [LiveMember]) throws {
+    let result = try Assay().verify(stopped.map(\.directory))
+    if let reason = result.failures.first { report(.soundDisks, reason) }
+    let errors = result.issues.filter { $0.level == .error }
+    let known: [String: KnownBug] = [
+      "replay.index-too-low": .staleIndex, "replay.writes-skipped": .skippedEntry,
+      "replay.refused-write-applied": .refusedWrite,
+    ]
+    guard let issue = errors.first(where: { known[$0.name] != nil }) ?? errors.first else { return }
+    let owner = stopped.first { $0.directory == issue.path }
+    // A skipped entry need not be one with a revision.
+    let isOfKill = issue.name.hasPrefix("replay.") && killCount > 0
+    report(
+      owner == nil ? .agreement : .soundDisks,
+      "\(owner?.name ?? "between the members"): \(issue.id) \(issue.title), at \(issue.place)",
+      known[issue.name] ?? (isOfKill ? .skippedEntry : nil)
+    )
+  }
+
+  /// Kills all members, and closes their proxies.
+  func close() {
+    isClosed = true
+    for member in members {
+      member.end()
+      member.proxy.close()
+    }
+  }
+}

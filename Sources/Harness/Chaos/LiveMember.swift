@@ -1,0 +1,92 @@
+internal import ByteCoding
+internal import ClientEngine
+internal import ClientTransport
+internal import Networking
+internal import SystemIO
+
+/// One member of a cluster: its process, its directory, and the proxy through which its peers come.
+final class LiveMember {
+  let position: Int
+  let directory: String
+  /// The program with which it starts.
+  var server: Server
+  /// Its id; 0 until it has answered.
+  var id: UInt64 = 0
+  /// Whether it has answered since its last start.
+  var isServing = false
+  /// Whether it joins a running cluster, and has never answered.
+  var isJoining = false
+  /// Whether it is being replaced, so that no other fault strikes it.
+  var isLeaving = false
+  /// Whether it was asked to stop.
+  var isStopping = false
+  var isPaused = false
+  private(set) var process: ChildProcess?
+  /// Number of its starts.
+  private(set) var startCount = 0
+  /// A client that has no other endpoint; new with each start.
+  private(set) var client: ClientCore?
+  let proxy: TCPRelay
+
+  private let host: String
+  private let network: SocketNetwork
+
+  init(
+    _ position: Int,
+    _ server: Server,
+    at host: String,
+    in folder: String,
+    on network: SocketNetwork
+  ) throws {
+    (self.position, self.server, self.host, self.network) = (position, server, host, network)
+    directory = "\(folder)/m\(position + 1)"
+    let own = ServerAddress(.host(host, port: Self.port(position) + 1))
+    proxy = try TCPRelay(network.loop, ServerAddress(.host(host, port: Self.port(position) + 2))) {
+      [own]
+    }
+  }
+
+  /// The first of its three ports; they lie below those that the system gives to clients.
+  private static func port(_ position: Int) -> UInt16 { UInt16(32_100 + 3 * position) }
+
+  private func url(_ offset: UInt16) -> String { "http://\(host):\(Self.port(position) + offset)" }
+
+  var name: String { "m\(position + 1)" }
+  /// The URL of its proxy.
+  var peerURL: String { url(2) }
+
+  /// The line of its output that says why it has ended, or else the last one.
+  var lastWords: String {
+    let lines = ScratchFolder.lastLines(of: directory + ".log")
+    let marks = ["panic", #""fatal""#, "Fatal error", "not defined"]
+    return lines.first { line in marks.contains { line.contains($0) } } ?? lines.last ?? "no output"
+  }
+
+  func start(_ flags: [String]) throws {
+    let own = [
+      "--name=\(name)", "--data-dir=\(directory)", "--listen-client-urls=\(url(0))",
+      "--advertise-client-urls=\(url(0))", "--listen-peer-urls=\(url(1))",
+      "--initial-advertise-peer-urls=\(peerURL)",
+      "--initial-cluster-state=\(isJoining ? "existing" : "new")",
+      "--logger=zap", "--log-level=warn",
+    ]
+    process = try ChildProcess([server.path] + own + flags, log: directory + ".log")
+    startCount += 1
+    (isStopping, isPaused) = (false, false)
+  }
+
+  /// Connects anew; a client that has failed would wait long before its next try.
+  func connect() -> ClientCore {
+    client?.close()
+    let new = ClientCore([url(0)], on: network)
+    client = new
+    return new
+  }
+
+  /// Kills the process, unless it has ended.
+  func end() {
+    process.take()?.kill()
+    isServing = false
+    client.take()?.close()
+  }
+}

@@ -1,0 +1,131 @@
+internal import ByteCoding
+internal import ClientEngine
+internal import EtcdMessages
+internal import EtcdSimulation
+internal import PropertyTesting
+internal import ProtoWire
+
+/// One watch of all keys for each client. Every revision has events, so any gap is a loss.
+final class Watches {
+  private final class Watch {
+    let name: String
+    /// The revision whose events must come next.
+    var next: Int64
+    var stream: Attempt?
+    var isOver = false
+
+    init(_ name: String, from start: Int64) { (self.name, next) = (name, start) }
+
+    func send(_ request: WatchRequest.Request) {
+      stream?.send(WatchRequest.with { $0.request = request }.encoded(as: .google))
+    }
+
+    func end() {
+      isOver = true
+      stream.take()?.cancel()
+    }
+  }
+
+  /// The revisions at which clients have asked for a compaction.
+  var compactions: Set<Int64> = []
+  private(set) var eventCount = 0
+  private let cluster: LiveCluster
+  private var watches: [Int: Watch] = [:]
+  /// The events of each revision, as the first watcher has got them.
+  private var seen: [Int64: [Event]] = [:]
+
+  init(_ cluster: LiveCluster) { self.cluster = cluster }
+
+  /// Asks a client's watch for its progress, or begins another one.
+  func change(of client: Int, on member: LiveMember, from recent: Int64, _ dice: Dice) {
+    if let watch = watches[client], !watch.isOver, dice.oneIn(2) {
+      return watch.send(.progress(WatchProgressRequest()))
+    }
+    let old = watches[client]
+    old?.end()
+    let start = max(
+      2,
+      dice.element(of: [recent, old?.next ?? recent, compactions.max() ?? recent])
+    )
+    let watch = Watch(
+      "the watch of c\(client + 1) at \(member.name) from revision \(start)",
+      from: start
+    )
+    watches[client] = watch
+    cluster.trace.add(
+      .event,
+      .client(client),
+      "watches at \(member.name) from revision \(start)",
+      at: cluster.now
+    )
+    watch.stream = member.client?.open(RPCMethod.watchPath) { [self] outcome in
+      guard !watch.isOver else { return }
+      guard case .message(let bytes) = outcome,
+        case .success(let response) = Result(catching: { try WatchResponse(response: bytes) }),
+        !response.canceled, response.compactRevision == 0
+      else { return watch.end() }
+      if !response.created { check(response, of: watch) }
+    }
+    watch.send(.create(.with { ($0.key, $0.rangeEnd, $0.startRevision) = ([0], [0], start) }))
+    if dice.oneIn(3) { watch.send(.progress(WatchProgressRequest())) }
+  }
+
+  func close() { for watch in watches.values { watch.end() } }
+
+  /// The bug by which a watch from a revision can miss its deletions.
+  private func lostDeletion(at revision: Int64) -> KnownBug? {
+    guard compactions.contains(revision) else { return nil }
+    return KnownBug.lostDeletion.of(cluster.servers) ?? .lostFirstDeletion
+  }
+
+  private func check(_ response: WatchResponse, of watch: Watch) {
+    func fail(_ law: ClusterLaw, _ text: String, _ bug: KnownBug? = nil) {
+      cluster.report(law, "\(watch.name) \(text)", bug)
+      watch.end()
+    }
+    let progress = response.header?.revision ?? 0
+    if response.events.isEmpty, progress >= watch.next {
+      let bug = progress == watch.next ? lostDeletion(at: progress) : nil
+      return fail(
+        .bookmarkable,
+        "is told of progress to \(progress) before it has got revision \(watch.next)",
+        KnownBug.earlyProgress.of(cluster.servers) ?? bug
+      )
+    }
+    var rest = response.events[...]
+    while let revision = rest.first?.kv?.modRevision {
+      let events = Array(rest.prefix { $0.kv?.modRevision == revision })
+      rest = rest.dropFirst(events.count)
+      eventCount += events.count
+      guard revision == watch.next else {
+        let text = "gets revision \(revision), where \(watch.next) is due"
+        guard revision > watch.next else {
+          return fail(revision == watch.next - 1 ? .unique : .ordered, text)
+        }
+        return fail(
+          .reliable,
+          text,
+          revision == watch.next + 1 ? lostDeletion(at: watch.next) : nil
+        )
+      }
+      watch.next += 1
+      guard let other = seen[revision] else {
+        seen[revision] = events
+        continue
+      }
+      guard other != events else { continue }
+      let puts = [events, other].map { $0.filter { $0.type == .put } }
+      return fail(
+        .agreement,
+        "gets \(events.text) at revision \(revision), and another one \(other.text)",
+        puts[0] == puts[1] ? lostDeletion(at: revision) : nil
+      )
+    }
+  }
+
+  /// Checks that watchers have seen a put where its client was told that it is.
+  func require(_ key: [UInt8], changedAt revision: Int64, by text: String) {
+    guard let events = seen[revision], events.map(\.kv?.key) != [key] else { return }
+    cluster.report(.agreement, "\(text), but a watcher has got \(events.text) for that revision")
+  }
+}

@@ -1,0 +1,190 @@
+internal import AssayKit
+internal import ByteCoding
+internal import Chaos
+internal import DataDirReading
+internal import Environment
+internal import EtcdSimulation
+internal import SchemaFormat
+internal import SystemIO
+
+extension Command {
+  /// `assay chaos`: runs real servers under faults.
+  static let chaos = Command(
+    "chaos",
+    "runs a cluster of any etcd under faults, and checks its promises",
+    discussion: """
+      Starts clusters of one to three members on loopback, one after the other. Clients write, read,
+      compact and watch, while members are killed, paused, cut off, defragmented and replaced. With
+      two programs the members are mixed, and a restart upgrades one to the later release.
+
+      All answers must be linearizable, watches complete, and all members serve again. Each
+      directory that a stop leaves is verified, and the members are compared. The first failure of
+      each kind is shrunk as far as it repeats, and named if it has the symptom of a known bug.
+
+      Exits with 4 if a law is broken, and with 8 if a server does not start or no cluster has run
+      to its end. Needs libnghttp2, and no root. Servers and files are gone afterwards, also after
+      Ctrl-C.
+      """,
+    options: [server, duration, seed, shrinking, picture, kept, .writeOut],
+    examples: [Example("chaos --server etcd --for 5m", "five minutes with the etcd on the PATH")],
+    run: runChaos
+  )
+}
+
+private let server = Option.text(
+  "server",
+  "PATH",
+  "etcd or a program like it; twice for a mixed cluster",
+  isRepeatable: true
+)
+private let duration = Option.text(
+  "for",
+  "TIME",
+  "start clusters for 90s, 5m or 2h; 0s for one (default: 1m)"
+)
+private let seed = Option.number("seed", "N", "seed of the first cluster (default: a new one)")
+private let shrinking = Option.text(
+  "shrink",
+  "TIME",
+  "time for shrinking each kind of failure (default: 30s)"
+)
+private let picture = Option.text(
+  "html",
+  "FILE",
+  "write a drawing of the first failure for a browser"
+)
+private let kept = Option.text("keep", "DIR", "keep the files of clusters that fail in this folder")
+
+extension ChaosError: DescribedError {}
+
+extension ParsedArguments {
+  fileprivate func seconds(_ option: Option) throws(UsageError) -> Double? {
+    guard let text = text(option) else { return nil }
+    let units: [Character?: Double] = ["s": 1, "m": 60, "h": 3_600]
+    guard let unit = units[text.last], let count = UInt32(text.dropLast()) else {
+      throw UsageError(
+        "option '--\(option.name)' takes a time such as 90s, 5m or 2h, not '\(text)'"
+      )
+    }
+    return Double(count) * unit
+  }
+}
+
+/// What all clusters of one command have shown.
+private struct ChaosReport {
+  struct Failure {
+    var breach: Breach
+    var seed: UInt64
+    /// Number of steps of the smallest run that has shown it.
+    var stepCount: Int
+    /// Number of clusters that have shown it.
+    var count = 1
+  }
+
+  let firstSeed: UInt64
+  var clusterCount = 0
+  var servedCount = 0
+  var eventCount = 0
+  var undecidedCount = 0
+  var failures: [Failure] = []
+
+  /// Counts a run, and returns its breaches of new kinds.
+  mutating func add(_ run: ChaosRun) -> [Breach] {
+    clusterCount += 1
+    servedCount += run.servedCount
+    eventCount += run.eventCount
+    if !run.isDecided { undecidedCount += 1 }
+    return run.breaches.filter { breach in
+      guard let place = failures.firstIndex(where: { $0.breach.kind == breach.kind }) else {
+        return true
+      }
+      failures[place].count += 1
+      return false
+    }
+  }
+
+  func show(on output: Output) {
+    output.line(
+      "\(counted(clusterCount, "cluster")), seeds from \(firstSeed): \(grouped(servedCount)) requests served, \(grouped(eventCount)) events watched"
+    )
+    if undecidedCount > 0 {
+      output.line("in \(undecidedCount), too many requests had no answer to decide linearizability")
+    }
+    for failure in failures { output.line("in \(failure.count): \(failure.breach.title)") }
+    if failures.isEmpty, clusterCount > undecidedCount { output.line("every law held") }
+  }
+
+  func write(to writer: inout JSONWriter) {
+    writer.beginObject()
+    writer.field("schema", 1)
+    writer.field("seed", firstSeed)
+    writer.field("clusters", clusterCount)
+    writer.field("undecided", undecidedCount)
+    writer.field("requests", servedCount)
+    writer.field("events", eventCount)
+    writer.objects("failures", failures) { json, failure in
+      json.field("law", failure.breach.law.rawValue)
+      json.field("bug", failure.breach.bug?.name)
+      json.field("evidence", failure.breach.evidence)
+      json.field("seed", failure.seed)
+      json.field("steps", failure.stepCount)
+      json.field("clusters", failure.count)
+    }
+    writer.endObject()
+  }
+}
+
+extension Breach {
+  fileprivate var title: String {
+    law.rawValue + (bug.map { ", as by \($0.name): \($0.summary)" } ?? ", by no known bug")
+  }
+}
+
+private func runChaos(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
+  let paths = arguments.texts(server)
+  guard (1...2).contains(paths.count) else {
+    throw UsageError("give '--server PATH' once or twice")
+  }
+  let (seconds, shrinkSeconds) = (
+    try arguments.seconds(duration) ?? 60, try arguments.seconds(shrinking) ?? 30
+  )
+  if let path = arguments.text(kept), try !DiskFileSystem().exists(path) {
+    try DiskFileSystem().createDirectory(path)
+  }
+  let (chaos, watch) = (try Chaos(paths, keepingIn: arguments.text(kept)), Stopwatch())
+  var report = ChaosReport(firstSeed: arguments.number(seed) ?? ThisProcess.randomSeed() >> 40)
+  output.progress.begin("chaos", total: 0, in: .things("clusters"))
+  repeat {
+    let number = report.firstSeed &+ UInt64(report.clusterCount)
+    guard let run = try chaos.run(seed: number) else { break }
+    output.progress.advance(by: 1)
+    for first in report.add(run) {
+      let shrinking = Stopwatch()
+      let smaller = try chaos.shrink(first, seed: number) { shrinking.seconds >= shrinkSeconds }
+      let shown = smaller ?? run
+      let breach = shown.breaches.first { $0.kind == first.kind } ?? first
+      let again =
+        (["assay", "chaos"] + paths.flatMap { ["--server", $0] } + [
+          "--seed", "\(number)", "--for", "0s",
+        ]).map(shellWord).joined(separator: " ")
+      if report.failures.isEmpty, let path = arguments.text(picture) {
+        try DiskFileSystem().replace(path, shown.trace.page(replay: again))
+      }
+      report.failures.append(.init(breach: breach, seed: number, stepCount: shown.stepCount))
+      guard arguments.writeOut != .json else { continue }
+      output.line(output.painted("broken", .red) + "  " + breach.title)
+      let story = shown.trace.story
+      if shown.stepCount <= 30 { for line in story.prefix(80) { output.line("  " + line) } }
+      output.line(breach.evidence)
+      output.line(
+        (smaller == nil
+          ? "\(run.stepCount) steps, not shrunk"
+          : "shrunk from \(run.stepCount) steps to \(shown.stepCount)") + "; again: \(again)\n"
+      )
+      output.flush()
+    }
+  } while watch.seconds < seconds && !chaos.isInterrupted && !output.isClosed
+  if arguments.writeOut == .json { output.json(report.write) } else { report.show(on: output) }
+  if !report.failures.isEmpty { return .errorsFound }
+  return report.clusterCount > report.undecidedCount && !chaos.isInterrupted ? .clean : .unreadable
+}
