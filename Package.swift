@@ -1,10 +1,17 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// Swift 6 mode, memory-safety marks, warnings as errors.
+/// Set by `Tools/release`, whose programs name their commit and have the C libraries linked in.
+let releaseCommit = Context.environment["ASSAY_RELEASE_COMMIT"]
+let libraries = ["z", "yaml", "sodium", "nghttp2", "ssl", "crypto", "crypt"]
+
+/// Set by `Tools/check`. For users a warning is no error, because a later compiler has new ones.
+let isChecked = Context.environment["ASSAY_WARNINGS_ARE_ERRORS"] != nil
+
+/// Swift 6 mode with memory-safety marks.
 let strict: [SwiftSetting] = [
   .strictMemorySafety(),
-  .treatAllWarnings(as: .error),
+  .treatAllWarnings(as: isChecked ? .error : .warning),
   .enableUpcomingFeature("ExistentialAny"),
   .enableUpcomingFeature("InternalImportsByDefault"),
   .enableUpcomingFeature("MemberImportVisibility"),
@@ -125,10 +132,19 @@ let package = Package(
     module("Engines/ClientEngine", messages + ["WatchCore"]),
 
     .target(name: "CStartup", path: "Sources/Service/CStartup"),
-    .target(name: "CSystemCalls", path: "Sources/Service/CSystemCalls"),
+    .target(
+      name: "CSystemCalls",
+      path: "Sources/Service/CSystemCalls",
+      cSettings: [.define("RELEASE_COMMIT", to: "\"\(releaseCommit ?? "")\"")]
+    ),
     module("Service/SystemIO", base + ["CSystemCalls"]),
     module("Service/Monitoring", system),
-    .target(name: "CLibraries", path: "Sources/Service/CLibraries"),
+    .target(
+      name: "CLibraries",
+      path: "Sources/Service/CLibraries",
+      cSettings: releaseCommit == nil ? [] : [.define("LIBRARIES_ARE_LINKED")],
+      linkerSettings: releaseCommit == nil ? [] : libraries.map { .linkedLibrary($0) }
+    ),
     module("Service/Inflating", ["CLibraries"]),
     module("Service/YAMLReading", ["ByteCoding", "CLibraries"]),
     module("Service/Networking", system + ["CLibraries", "CSystemCalls"], lifetimes),
@@ -222,7 +238,7 @@ let package = Package(
     tool("assayd", ["ServerProgram", "SystemIO"], linking: [staticRuntime]),
     tool(
       "benchmarks",
-      member + directory + ["Replay", "Simulation", "SystemIO"],
+      member + directory + ["ImplementationLaws", "Replay", "Simulation", "SystemIO"],
       exclude: ["go"]
     ),
     tool("damage", system + ["DamageRecipes", "Findings"]),
@@ -351,6 +367,7 @@ let package = Package(
     ),
     tests("PropertyTesting", system + ["PropertyTesting"]),
     tests("TestedPrograms", ["assay", "laws", "ToolDriver"]),
+    tests("ImplementationLaws", ["assay", "ImplementationLaws", "PropertyTesting", "ToolDriver"]),
     tests("DataDriven", ["DataDriven"]),
     tests("Linearizability", formats + ["Linearizability"]),
     tests("RaftInteraction", ["DataDriven", "RaftInteraction"]),

@@ -12,12 +12,19 @@ struct Verb: Sendable, CustomTestStringConvertible {
 
   var testDescription: String { (["assay"] + words).joined(separator: " ") }
 
+  /// Its options, as they are typed.
+  var flags: [String] {
+    command.options.flatMap { ["--" + $0.name] + ($0.shorthand.map { ["-\($0)"] } ?? []) }
+  }
+
   /// Every node, the root first.
   static let nodes: [Verb] = below(Verb(words: [], command: .assay))
   /// Every verb.
   static let all: [Verb] = nodes.filter { $0.command.verbs.isEmpty }
   /// Verbs that need no server; `ServerTests` runs the examples of the others.
-  static let offline = all.filter { $0.command.arguments.first?.name != Argument.endpoints.name }
+  static let offline = all.filter {
+    $0.command.arguments.first?.name != Argument.endpoints.name && $0.words != ["chaos"]
+  }
   /// Verbs that read a data directory or a part of one, and need no other argument.
   static let looking: [Verb] = all.filter { verb in
     guard let first = verb.command.arguments.first, first.name == Argument.dataDirectory.name

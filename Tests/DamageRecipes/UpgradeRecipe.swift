@@ -61,6 +61,10 @@ package struct UpgradeRecipe: Sendable, CustomStringConvertible {
         $0.takeSnapshot()
       },
       Self("v2 request of a server", from: "3.6", to: "3.7", "v2-requests error"),
+      Self("a name that is not UTF-8", from: "3.6", to: "3.7", "invalid-names error") {
+        $0.takeSnapshot()
+        $0.commit(.authRoleDelete(.with { $0.role = String(nameBytes: [0xff]) }), isApplied: false)
+      },
       Self("v2 key and request", from: "3.5", to: "3.6", "v2-content error", "v2-requests error") {
         $0.takeSnapshot(with: [V2Node(path: "/1/a", value: "b")])
         $0.putV2("/1/a", "c")

@@ -16,24 +16,28 @@ extension LawCatalog {
     "reads": RaftLaws.reads(),
     "quorums": RaftLaws.quorums(),
     "joining": RaftLaws.joining(),
-    "preVotes": RaftLaws.survival { $0.config.preVote = true },
-    "impatience": RaftLaws.survival {
+    "preVotes": RaftLaws.survival(about: "with pre-vote") { $0.config.preVote = true },
+    "impatience": RaftLaws.survival(about: "with early campaigns and check-quorum") {
       $0.hazards = [.partition, .impatience]
       $0.config.preVote = false
       $0.config.checkQuorum = true
     },
-    "changes": RaftLaws.survival { $0.hazards.insert(.membership) },
-    "impatientChanges": RaftLaws.survival { $0.hazards = [.membership, .impatience] },
-    "smallAppends": RaftLaws.survival {
+    "changes": RaftLaws.survival(about: "while members come and go") {
+      $0.hazards.insert(.membership)
+    },
+    "impatientChanges": RaftLaws.survival(about: "with early campaigns during changes") {
+      $0.hazards = [.membership, .impatience]
+    },
+    "smallAppends": RaftLaws.survival(about: "with one entry in a message") {
       $0.hazards = [.loss, .reordering]
       $0.config.maxSizePerMsg = 0
     },
-    "fullWindow": RaftLaws.survival {
+    "fullWindow": RaftLaws.survival(about: "with one append in flight") {
       $0.hazards = [.loss, .reordering, .delay]
       $0.config.maxInflightMsgs = 1
       $0.config.maxSizePerMsg = 0
     },
-    "leaseReads": RaftLaws.survival {
+    "leaseReads": RaftLaws.survival(about: "with reads by lease") {
       $0.hazards = [.reads, .partition]
       $0.config.readOnlyOption = .leaseBased
       $0.config.checkQuorum = true

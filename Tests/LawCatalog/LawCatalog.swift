@@ -34,7 +34,9 @@ package enum LawCatalog {
     ),
     LawSuite(
       "cluster under faults",
-      ClusterFocus.allCases.map { LawSuite.Member("etcd \($0)", EtcdClusterLaws.survival($0)) }
+      ClusterFocus.allCases.map {
+        LawSuite.Member("etcd \($0)", EtcdClusterLaws.survival($0, effort: 8))
+      }
     ),
     suite("linearizability", "histories", histories),
   ]
@@ -107,6 +109,7 @@ package enum LawCatalog {
     "validation": MVCCLaws.validation(),
     "members": MVCCLaws.members(),
     "durability": MVCCLaws.durability(),
+    "compactions": MVCCLaws.compactions(),
   ]
 
   private static let watch: KeyValuePairs = [

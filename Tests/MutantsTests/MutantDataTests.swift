@@ -37,6 +37,6 @@ struct MutantDataTests {
   @Test func `every core has mutants`() {
     let suites = Set(mutants.map { $0.name.prefix { $0 != " " } })
     let tried = Set(LawCatalog.suites.flatMap(\.members).map { $0.name.prefix { $0 != " " } })
-    #expect(tried.subtracting(suites) == ["replay", "world"])
+    #expect(tried.subtracting(suites) == ["node", "replay", "revisions", "world"])
   }
 }

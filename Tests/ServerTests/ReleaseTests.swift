@@ -2,6 +2,7 @@ import EtcdMessages
 import Foundation
 import Networking
 import ProtoWire
+import TestSupport
 import Testing
 import ToolDriver
 
@@ -63,6 +64,19 @@ struct ReleaseTests {
     let lines = try Tool.assay("wal", "dump", cluster.directory(0)).output.split(separator: "\n")
     let put = try #require(lines.lastIndex { $0.contains("put a") })
     #expect(lines[put + 1].hasSuffix("commit \(lines[put].split(separator: " ")[5])"))
+  }
+
+  @Test func `a directory of the first release opens whole`() throws {
+    let cluster = try ServerCluster(1)
+    let old = Repository.path("Fixtures/released/assayd-31c6f641")
+    #expect(try Tool.assay("verify", old).output.hasSuffix("clean\n"))
+    cluster.members[0].directory = try cluster.scratch.copy(of: old, as: "old")
+    try cluster.startAll()
+    // The first release has answered so before it was killed.
+    let hash = try cluster.call(0, "maintenance/hashkv")
+    #expect(hash.jsonValue("hash") == "4142952085" && hash.jsonValue("revision") == "44")
+    #expect(try cluster.call(0, "lease/leases").ranges(of: "ID").count == 1)
+    #expect(try cluster.call(0, "auth/user/get", #"{"name":"alice"}"#).contains(#"["r"]"#))
   }
 
   @Test func `the server ends by the signal that has stopped it`() throws {

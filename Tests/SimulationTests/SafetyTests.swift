@@ -1,3 +1,4 @@
+internal import LawCatalog
 internal import PropertyTesting
 internal import RaftCore
 internal import Simulation
@@ -44,6 +45,19 @@ struct `raft safety and liveness` {
 
   @Test func `a quorum is more than half of each set of voters`() throws {
     try RaftLaws.quorums().check()
+  }
+
+  @Test(
+    arguments: LawCatalog.suites.flatMap(\.members).filter {
+      $0.name.hasPrefix("raft ") && $0.law.reaching.isEmpty
+        && $0.law.statement.contains("through faults")
+    }.map(\.name)
+  )
+  func `a group keeps the laws of raft under each kind of trouble`(name: String) throws {
+    let law = try #require(LawCatalog.suites.flatMap(\.members).first { $0.name == name }).law
+    let seed = UInt64.random(in: 0 ... .max)
+    let report = law.run(RunSettings(seed: seed, cases: 100))
+    #expect(report.isPassed, "laws '\(name)' --seed \(seed)")
   }
 
   @Test(arguments: RaftLaws.Scene.allCases)

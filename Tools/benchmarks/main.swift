@@ -10,6 +10,7 @@
 //     benchmarks mvcc COUNT FILE      the key-value store: puts, gets, ranges, hash, start, compaction
 //     benchmarks replay COUNT         applies a log of COUNT puts, on one core and in memory
 //     benchmarks simulate COUNT       COUNT steps of simulated raft groups, with all laws checked
+//     benchmarks pipe COUNT COMMAND   COUNT raft messages through a program of `assay raft check`
 //
 // Each result is a line with tabs: name, operations, seconds, checksum. Equal checksums mean that two
 // programs did the same work.
@@ -33,8 +34,9 @@ do {
   case ("mvcc", 3) where count > 0: try StoreBench(count: count, path: last).run()
   case ("replay", 2) where count > 0: try ReplayBench.run(count)
   case ("simulate", 2) where count > 0: SimulationBench.run(count)
+  case ("pipe", 3) where count > 0: try PipeBench.run(count, program: last)
   default:
-    let verbs = "raft|index|engine|commits|log|syncs|mvcc|replay|simulate"
+    let verbs = "raft|index|engine|commits|log|syncs|mvcc|replay|simulate|pipe"
     let usage = "usage: benchmarks \(verbs) COUNT [FILE]\n"
     _ = StandardStream.error.write(Array(usage.utf8))
     ThisProcess.exit(16)

@@ -21,6 +21,8 @@ package struct CheckEnvironment {
   package var show: (String) -> Void
   /// Ends the process if a case does not end; nil to wait forever.
   package var watchdog: Watchdog?
+  /// Sets what is printed if the running case traps.
+  var printAtTrap: ((String) -> Void)?
 
   /// Creates an environment.
   package init(
@@ -58,6 +60,7 @@ package struct CheckEnvironment {
       show: { _ = StandardStream.error.write(Array($0.utf8)) }
     )
     environment.watchdog = .shared
+    environment.printAtTrap = ThisProcess.printAtTrap
     return environment
   }
 }

@@ -48,7 +48,10 @@ struct LawCheck {
         "law does not end for case \(number) of seed \(ReportText.seed(seed)): \(statement)\n"
           + "  \(again.text(seed: seed, caseNumber: number))\n"
       } ?? 0
-    defer { environment.watchdog?.end(watchNumber) }
+    defer {
+      environment.watchdog?.end(watchNumber)
+      environment.printAtTrap?("")
+    }
     if let number = variables.onlyCase { return try runAlone(number) }
     try tryLeftover()
     try trySaved()
@@ -144,6 +147,7 @@ struct LawCheck {
     var shrinkingSince: Double?
     var number = 0
     let (watchdog, watchNumber, seed) = (environment.watchdog, watchNumber, seed ?? self.seed)
+    let (printAtTrap, statement, again) = (environment.printAtTrap, law.statement, again)
     return LawRun(
       law,
       seed: seed,
@@ -154,6 +158,9 @@ struct LawCheck {
           switch event {
           case .tries(let next):
             number = next
+            printAtTrap?(
+              "the law traps: \(statement)\n  \(again.text(seed: seed, caseNumber: number))\n"
+            )
             watchdog?.enter(number, seed: seed, of: watchNumber)
             try marker?.enter(number)
           case .shrinks:

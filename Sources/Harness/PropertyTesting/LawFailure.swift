@@ -32,7 +32,7 @@ struct FailureText {
   /// Indentation of the lines under the law.
   private static let margin = "  "
   /// Notes printed at each end of a long counterexample; the middle is left out.
-  private static let noteCountMax = 200
+  private static let noteCountMax = 40
 
   /// Returns the report for a failed case.
   func falsified(_ counterexample: Counterexample, from origin: Origin) -> String {

@@ -17,16 +17,18 @@ package enum RaftLaws {
   /// - Parameters:
   ///   - gait: Whether the cluster proceeds in steps or in strides.
   ///   - count: Number of steps or strides.
+  ///   - trouble: What the settings make likely, for the statement.
   ///   - adjust: Changes the drawn settings, for example to make a fault more likely.
   /// - Returns: The law.
   package static func survival(
     by gait: StepSize = .steps,
     _ count: ClosedRange<Int> = 0...200,
+    about trouble: String? = nil,
     adjust: (@Sendable (inout ClusterSettings) -> Void)? = nil
   ) -> Law {
     let gaitName = gait == .steps ? "step by step" : "in strides"
     return Law(
-      "a group keeps the laws of raft through faults, and recovers: \(gaitName)",
+      "a group keeps the laws of raft through faults, and recovers: \(trouble ?? gaitName)",
       cases: 1000,
       // Adjusted settings may rule these states out.
       reaching: adjust == nil ? rareStates : []

@@ -1,12 +1,11 @@
-#include "bcrypt.h"
+#include "linkable.h"
 
-#include <dlfcn.h>
+#include "bcrypt.h"
 
 CRYPT_FUNCTIONS(LIBRARY_DEFINE)
 
 const char *open_crypt(void) {
-  void *handle = dlopen("libcrypt.so.1", RTLD_NOW | RTLD_LOCAL);
-  if (!handle) return "libcrypt.so.1";
+  LIBRARY_OPEN("libcrypt.so.1", "libcrypt.so.1")
   CRYPT_FUNCTIONS(LIBRARY_FIND)
   return NULL;
 }

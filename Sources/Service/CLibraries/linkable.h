@@ -1,4 +1,4 @@
-// For the libraries that `assay` needs for its offline verbs; include it before their header.
+// Opens a library, or takes the one that is linked in; include it before the library's header.
 //
 // A static program cannot open libraries. With LIBRARIES_ARE_LINKED it has them linked in, and the
 // names are the libraries' own.

@@ -1,6 +1,6 @@
-#include "signing.h"
+#include "linkable.h"
 
-#include <dlfcn.h>
+#include "signing.h"
 
 SIGNING_FUNCTIONS(LIBRARY_DEFINE)
 
@@ -8,8 +8,7 @@ const char *open_signing(void) {
   // The functions that connections need as well are found by open_openssl.
   const char *missing = open_openssl();
   if (missing) return missing;
-  void *handle = dlopen("libcrypto.so.3", RTLD_NOW | RTLD_LOCAL);
-  if (!handle) return "libcrypto.so.3";
+  LIBRARY_OPEN("libcrypto.so.3", "libcrypto.so.3")
   SIGNING_FUNCTIONS(LIBRARY_FIND)
   return NULL;
 }

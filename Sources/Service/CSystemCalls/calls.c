@@ -1,6 +1,7 @@
-// The C library has all functions that the header declares, but for this one: Swift cannot fork.
+// What Swift cannot do: fork, and handle a trap. The C library has the header's other functions.
 #include "CSystemCalls.h"
 
+#include <pthread.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -26,3 +27,31 @@ int start_child(char *const *words, const int *streams, int is_bound) {
   complain(" is missing, or no program\n");
   _exit(127);
 }
+
+static _Thread_local char trap_text[1024];
+static struct sigaction earlier[NSIG];
+
+static void trapped(int number, siginfo_t *info, void *context) {
+  (void)context;
+  complain(trap_text);
+  // The instruction traps again, and then reaches the handler that prints the backtrace.
+  sigaction(number, &earlier[number], NULL);
+  if (info->si_code <= 0 || number == SIGTRAP) raise(number);
+}
+
+static void catch_traps(void) {
+  const int numbers[] = {SIGILL, SIGTRAP, SIGABRT, SIGSEGV, SIGBUS};
+  struct sigaction action = {.sa_sigaction = trapped, .sa_flags = SA_SIGINFO | SA_ONSTACK};
+  for (size_t place = 0; place < sizeof numbers / sizeof *numbers; place++) {
+    sigaction(numbers[place], &action, &earlier[numbers[place]]);
+  }
+}
+
+void print_at_trap(const char *text) {
+  static pthread_once_t once = PTHREAD_ONCE_INIT;
+  pthread_once(&once, catch_traps);
+  trap_text[0] = 0;
+  strncat(trap_text, text, sizeof trap_text - 1);
+}
+
+const char *release_commit(void) { return RELEASE_COMMIT; }

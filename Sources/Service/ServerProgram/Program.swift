@@ -73,7 +73,10 @@ package enum Program {
 
   /// The output of `--version`, in the form that etcd's tests expect.
   private static func version(_ release: SemanticVersion) -> [String] {
-    ["etcd Version: \(release)", "Git SHA: assayd", "Go Version: none", "Go OS/Arch: linux"]
+    [
+      "etcd Version: \(release)", "Git SHA: \(ThisProcess.commit ?? "assayd")", "Go Version: none",
+      "Go OS/Arch: linux",
+    ]
   }
 
   private static var help: [String] {

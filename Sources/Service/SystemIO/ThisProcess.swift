@@ -158,6 +158,15 @@ package enum ThisProcess {
   /// Exits the process.
   package static func exit(_ status: Int32) -> Never { Glibc.exit(status) }
 
+  /// The commit of a released program; nil for any other build.
+  package static var commit: String? {
+    let text = unsafe String(cString: release_commit())
+    return text.isEmpty ? nil : text
+  }
+
+  /// Sets what is printed if the calling thread traps; an empty text for nothing.
+  package static func printAtTrap(_ text: String) { unsafe print_at_trap(text) }
+
   /// Ends the process by a signal that it has caught, so that its parent sees the cause.
   ///
   /// systemd takes that for an orderly stop, and status 143 for a failure. The first process of a

@@ -79,7 +79,10 @@ package enum ApplyLaws {
         }
       }
       for member in members { try member.machine.commit() }
-      let (one, other) = (members[0].files.files, members[1].files.files)
+      // A member that is released closes its database, which changes the file.
+      let (one, other) = withExtendedLifetime(members) {
+        (members[0].files.files, members[1].files.files)
+      }
       try choices.hold(one == other, "the files of two members differ")
     }
   }

@@ -16,6 +16,7 @@ struct LeaseClock {
     case detach
     case checkpoint
     case propose
+    case pause
     case demote
     case restart
 
@@ -24,7 +25,7 @@ struct LeaseClock {
       switch self {
       case .grant, .wait: 4
       case .promote, .name, .renew, .propose, .checkpoint: 3
-      case .attach, .detach: 2
+      case .attach, .detach, .pause: 2
       case .revoke, .demote, .restart: 1
       }
     }
@@ -36,6 +37,8 @@ struct LeaseClock {
     var remaining: Int64 = 0
     var expiry: Int64?
     var named: Int64?
+    /// Whether it was named as expired, so that its revocation may be in the log.
+    var isDoomed = false
     var planned: Int64?
     var waiting: [RenewalID] = []
 
@@ -83,6 +86,7 @@ struct LeaseClock {
     case .checkpoint:
       checkpoint(choices.element(of: ids), max(0, choices.int(in: 0...12) - 3), choices)
     case .propose: try propose(choices)
+    case .pause: pause(choices)
     case .demote: try demote(choices)
     case .restart: try restart(choices)
     }
@@ -108,6 +112,21 @@ struct LeaseClock {
     guard let entry = table[id] else { return }
     table[id]?.expiry = now + extend + entry.life
     table[id]?.named = now + extend + entry.life
+    table[id]?.isDoomed = false
+  }
+
+  /// Gives back the time since some moment, in which nobody could renew a lease.
+  private mutating func pause(_ choices: Choices) {
+    let length = Int64(choices.element(of: [1_000, 1, 3_000, 20_000]))
+    choices.note("pause for the last \(length) ms")
+    lessor.pause(from: Instant(milliseconds: now - length), to: instant)
+    for (id, entry) in table {
+      guard let expiry = entry.expiry, expiry > now - length else { continue }
+      choices.sometimes("pause during a revocation", if: entry.isDoomed)
+      guard !entry.isDoomed else { continue }
+      table[id]?.expiry = expiry + length
+      table[id]?.named = expiry + length
+    }
   }
 
   private mutating func plan(_ id: LeaseID) {
@@ -171,6 +190,7 @@ struct LeaseClock {
     for id in expected {
       choices.sometimes("named again", if: table[id]?.named != table[id]?.expiry)
       table[id]?.named = now + options.retryMilliseconds
+      table[id]?.isDoomed = true
     }
   }
 

@@ -37,6 +37,7 @@ package enum LeaseLaws {
       cases: 2_000,
       reaching: [
         "named again", "checkpoint due", "renewal waits", "renewal of a checkpointed lease",
+        "pause during a revocation",
       ]
     ) { choices in
       var world = LeaseClock(choices)

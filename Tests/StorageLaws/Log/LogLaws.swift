@@ -13,7 +13,7 @@ package enum LogLaws {
       reaching: [
         "a crash lost records", "entries were replaced", "something was saved during a sync",
         "the power failed during a start", "the power failed in a call",
-        "a snapshot was not confirmed",
+        "a snapshot was not confirmed", "the process was killed",
       ]
     ) { choices in
       let run = try LogRun(choices)

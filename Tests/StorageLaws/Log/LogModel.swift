@@ -66,6 +66,9 @@ struct LogModel {
   /// Notes that the log needs no more syncs.
   mutating func synced() { durableCount = acknowledgedCount }
 
+  /// Notes that all records are synced, also those that needed no sync.
+  mutating func syncedAll() { (acknowledgedCount, durableCount) = (records.count, records.count) }
+
   /// Keeps the first records only, as after a crash; they are now durable.
   mutating func keep(_ count: Int) {
     let kept = records.prefix(count)

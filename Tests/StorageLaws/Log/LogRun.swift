@@ -9,7 +9,7 @@ import WALStore
 /// A log under random calls, with a model of its records.
 final class LogRun {
   let choices: Choices
-  let files = InMemoryFileSystem(["data/other": []])
+  private(set) var files = InMemoryFileSystem(["data/other": []])
   let options: WALOptions
   private(set) var log: WAL
   private(set) var model = LogModel()
@@ -45,24 +45,43 @@ final class LogRun {
   private func call() throws {
     // The leader sends it again, because the member's log lacks what the snapshot contains.
     if unconfirmedIndex > 0 { return try receiveSnapshot() }
-    switch choices.weighted([(10, 0), (6, 1), (2, 2), (2, 3), (1, 4)]) {
+    switch choices.weighted([(10, 0), (6, 1), (2, 2), (2, 3), (2, 4), (1, 5), (1, 6)]) {
     case 0: try save()
     case 1: try sync()
     case 2: try snapshot()
     case 3: try receiveSnapshot()
+    case 4: for _ in 0..<choices.element(of: [1, 3, 40]) { try save(entryCountMax: 0) }
+    case 5:
+      choices.note("sync all")
+      log.requireSync()
+      try log.sync()
+      model.syncedAll()
+      try checkPromise()
     default:
       choices.note("purge")
       try WAL.purge(Self.path, keeping: choices.int(in: 1...3), in: files)
+      try checkPromise()
     }
   }
 
+  /// Checks that a power failure right now would lose nothing that counts as durable.
+  ///
+  /// A later crash cannot tell: by then, other calls may have synced what this one has left out.
+  private func checkPromise() throws {
+    let (running, open) = (files, log)
+    defer { (files, log) = (running, open) }
+    files = running.crashed { $0.answerCount - 1 }
+    files.cancelFaults()
+    _ = try survivingCount(in: try self.open())
+  }
+
   /// Saves entries, which may replace older ones, or a hard state, or both.
-  private func save() throws {
+  private func save(entryCountMax: Int = 3) throws {
     if choices.chance(1, in: 6) { term += 1 }
     let commit = model.state?.commit ?? 0
     let isElection = term != model.state?.term
     let base = isElection ? choices.integer(in: commit...model.lastIndex) : model.lastIndex
-    let entries = choices.array(count: 0...3) { _ in
+    let entries = choices.array(count: 0...entryCountMax) { _ in
       choices.element(of: [10, 0, 480, 1100, 140_000])
     }.enumerated().map { place, byteCount in
       let data = byteCount == 0 ? nil : [UInt8](repeating: UInt8(place + 1), count: byteCount)
@@ -91,10 +110,12 @@ final class LogRun {
         choices.sometimes("something was saved during a sync")
         try save()
       }
+      if choices.bool() { sync.startWriteback() }
       try log.syncEnded(sync.run())
       try log.checkInvariants()
     }
     model.synced()
+    try checkPromise()
   }
 
   /// Saves a record of a snapshot at the commit index, and releases what came before.
@@ -144,6 +165,11 @@ final class LogRun {
   }
 
   private func crash() {
+    guard choices.chance(2, in: 3) else {
+      choices.note("kill")
+      choices.sometimes("the process was killed")
+      return files = files.afterKill()
+    }
     choices.note("crash")
     files.crash { question in choices.int(in: 0...(question.answerCount - 1)) }
   }
@@ -153,23 +179,31 @@ final class LogRun {
     choices.note("restart")
     try log.close()
     model.synced()
+    try checkPromise()
     try start()
+  }
+
+  /// Returns how many records a start has found.
+  private func survivingCount(in found: LogModel.Contents) throws -> Int {
+    let counts = model.durableCount...model.records.count
+    if let count = counts.last(where: { model.contents(of: $0) == found }) { return count }
+    let (least, most) = (
+      model.contents(of: counts.lowerBound), model.contents(of: counts.upperBound)
+    )
+    throw Falsified("a start finds \(found)\nat least      \(least)\nat most       \(most)")
   }
 
   private func start() throws {
     let found = try open()
-    let counts = model.durableCount...model.records.count
-    let count = counts.last { model.contents(of: $0) == found }
-    guard let count else {
-      let expected = counts.map { "\(model.contents(of: $0))" }.joined(separator: "\n or ")
-      return try choices.hold(false, "found \(found)\nexpected \(expected)")
-    }
+    let count = try survivingCount(in: found)
     choices.sometimes("a crash lost records", if: count < model.records.count)
     model.keep(count)
     let recorded = found.recordedSnapshotIndex
     unconfirmedIndex = recorded > found.snapshotIndex ? recorded : 0
     choices.sometimes("a snapshot was not confirmed", if: unconfirmedIndex > 0)
     term = max(1, model.state?.term ?? 1)
+    // The member acts on what it has read, also if a killed process had not synced it.
+    try checkPromise()
   }
 
   /// Opens the log as a server does: at the newest snapshot that the log confirms.

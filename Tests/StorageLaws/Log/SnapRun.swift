@@ -32,13 +32,45 @@ final class SnapRun {
 
   /// Makes a random call.
   func step() throws {
-    switch choices.weighted([(weight: 4, value: 0), (3, 1), (2, 2), (2, 3), (1, 4), (1, 5)]) {
+    switch choices.weighted([
+      (weight: 4, value: 0), (3, 1), (2, 2), (2, 3), (2, 4), (1, 5), (2, 6), (1, 7),
+    ]) {
     case 0: try save()
     case 1: try receive()
     case 2: try install()
     case 3: try load()
     case 4: try purge()
-    default: try damage()
+    case 5: try release()
+    case 6: try damage()
+    default:
+      choices.note("remove leftovers")
+      try store.removeLeftovers()
+    }
+    // A later crash cannot tell whether a call has synced: by then, other calls have.
+    try checkPromises(files.files)
+    try checkPromises(files.crashed { $0.answerCount - 1 }.files)
+  }
+
+  /// Checks that some files have all that the store has promised to keep.
+  private func checkPromises(_ found: [String: [UInt8]]) throws {
+    try choices.hold(databases.contains(found["snap/db"] ?? []), "the database is damaged")
+    for (index, bytes) in received.sorted(by: { $0.key < $1.key }) {
+      try choices.hold(
+        found[databasePath(index)] == bytes,
+        "the database that was received at \(index) is lost or damaged"
+      )
+    }
+    for name in saved { try choices.hold(found["snap/" + name] != nil, "\(name) is lost") }
+  }
+
+  private func release() throws {
+    let index = choices.integer(in: 0...lastIndex + 1)
+    choices.note("release the databases before \(index)")
+    let old = received.keys.filter { $0 < index }
+    for index in old { received[index] = nil }
+    try store.releaseDatabases(before: index)
+    for index in old {
+      try choices.hold(files.files[databasePath(index)] == nil, "the database of \(index) stays")
     }
   }
 
@@ -96,14 +128,17 @@ final class SnapRun {
   }
 
   private func purge() throws {
-    let count = choices.int(in: 1...3)
-    choices.note("purge, keep \(count)")
-    let kept = Array(saved.suffix(count))
-    let before = saved
-    saved = kept
-    for index in received.keys.sorted().dropLast(count) { received[index] = nil }
-    let removed = try store.purge(keeping: count).filter { $0.hasSuffix(".snap") }
-    try choices.equal(removed, before.dropLast(count), "the removed snapshots")
+    let count = choices.int(in: 0...3)
+    let needed = choices.bool() ? choices.integer(in: 0...lastIndex) : nil
+    choices.note("purge, keep \(count) and \(needed.map(String.init) ?? "no other")")
+    let old = count == 0 ? [] : saved.dropLast(count).filter { begun[$0]?.metadata.index != needed }
+    let oldDatabases =
+      count == 0 ? [] : received.keys.sorted().dropLast(count).filter { $0 != needed }
+    saved.removeAll(where: old.contains)
+    for index in oldDatabases { received[index] = nil }
+    let removed = try store.purge(keeping: count, and: needed)
+    let expected = old + oldDatabases.map { SnapName.databaseSnapshotFile(index: $0) }
+    try choices.equal(removed.sorted(), expected.sorted(), "the removed files")
   }
 
   /// Damages the newest snapshot, so that the one before it must be loaded.
@@ -124,18 +159,10 @@ final class SnapRun {
     files.crash { question in choices.int(in: 0...(question.answerCount - 1)) }
     let removed = try store.removeLeftovers()
     choices.sometimes("a crash left a part of a file", if: removed.contains { $0.contains("tmp") })
-    for (path, bytes) in files.files.sorted(by: { $0.key < $1.key }) {
+    for path in files.files.keys.sorted() {
       try choices.hold(!path.contains("tmp"), "\(path) is still there after the start")
-      if path == "snap/db" {
-        try choices.hold(databases.contains(bytes), "the database is damaged")
-      }
     }
-    for (index, bytes) in received.sorted(by: { $0.key < $1.key }) {
-      try choices.hold(
-        files.files[databasePath(index)] == bytes,
-        "the database that was received at \(index) is lost or damaged"
-      )
-    }
+    try checkPromises(files.files)
     databases = [files.files["snap/db"] ?? []]
     // What was not yet acknowledged may be there, too.
     for (index, bytes) in sent.sorted(by: { $0.key < $1.key }) {
@@ -145,7 +172,6 @@ final class SnapRun {
     }
     let newest = try store.load()
     let names = files.files.keys.map { String($0.dropFirst(5)) }.filter { $0.hasSuffix(".snap") }
-    for name in saved { try choices.hold(names.contains(name), "\(name) is lost") }
     saved = names.sorted()
     try check(newest, saved.last, "the newest snapshot")
   }

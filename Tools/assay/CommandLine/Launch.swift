@@ -1,5 +1,6 @@
 internal import AssayKit
 internal import DataDirReading
+internal import SystemIO
 internal import Unpacking
 
 /// The files that verbs read and write; a stored backup on the command line appears unpacked.
@@ -96,6 +97,7 @@ struct Launch {
 
   private func showVersion() -> ExitStatus {
     output.line("assay \(Version.current)")
+    if let commit = ThisProcess.commit { output.line("commit \(commit)") }
     return .clean
   }
 }

@@ -17,7 +17,8 @@ extension Command {
     "tree",
     "runs an index of many keys for the JSON lines of standard input",
     discussion: "This is a program for `assay keyindex check`, to compare yours with.",
-    options: [rulesOption]
+    options: [rulesOption],
+    examples: [Example("keyindex tree --rules 3.4.23 < /dev/null", "the index of an old release")]
   ) { arguments, output in
     var index = ReferenceIndexes(rules: try rules(arguments))
     return try answerLines(on: output) { try index.answer($0) }

@@ -39,7 +39,8 @@ extension Command {
   static let raftNode = Command(
     "node",
     "runs raft nodes for the JSON lines of standard input",
-    discussion: "This is a program for `assay raft check`, to compare yours with."
+    discussion: "This is a program for `assay raft check`, to compare yours with.",
+    examples: [Example("raft node < /dev/null", "no line, and no answer")]
   ) { _, output in
     var nodes = ReferenceNodes()
     return try answerLines(on: output) { try nodes.answer($0) }

@@ -20,7 +20,7 @@ struct ObstacleSearch {
   func run() -> [Obstacle] {
     let checks: [Obstacle?] = [
       skippedRelease, clusterVersion, storageVersion, activeDowngrade, v2Content, v2Requests,
-      newerRequests, newerFields,
+      invalidNames, newerRequests, newerFields,
     ]
     var found = checks.compactMap { $0 } + memberObstacles
     let isExplained = forecast.severity == nil || found.contains { $0.severity == .error }
@@ -176,6 +176,19 @@ extension ObstacleSearch {
         + "--v2-deprecation write-only-skip-check. This command lists them:",
       command: ["assay", "snap", "show", "--nodes", report.path],
       references: ["etcd#20351", "etcd#21850"]
+    )
+  }
+
+  private var invalidNames: Obstacle? {
+    guard target.minor >= 7, let last = entries(after: snapshotIndex).last(where: \.hasInvalidName)
+    else { return nil }
+    return Obstacle(
+      id: "invalid-names",
+      severity: .error,
+      observed: "entry \(last.index) names a user or a role by bytes that are not UTF-8",
+      consequence: "3.7 cannot decode it, and panics",
+      remedy: "delete such users and roles, then \(snapshotRemedy(under: "3.6"))",
+      references: []
     )
   }
 

@@ -19,6 +19,12 @@ extension StartSequence {
       throw .panics("detected disallowed v2 WAL for stage --v2-deprecation=write-only")
     }
     if release.line >= .v3_7, hasV2Request(log) { throw .panics("unmarshal should never fail") }
+    if release.line >= .v3_7,
+      parts.wal?.keptEntries.contains(where: { $0.hasInvalidName && isApplied($0.index, log) })
+        == true
+    {
+      throw .panics("unmarshal should never fail (string field contains invalid UTF-8)")
+    }
     if release.line == .v3_4 {
       let applied = parts.backend?.consistentIndex ?? 0
       for entry in parts.wal?.keptEntries ?? [] where entry.index > applied {

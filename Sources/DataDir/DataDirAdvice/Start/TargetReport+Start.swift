@@ -1,3 +1,4 @@
+internal import ByteCoding
 package import DataDirCheck
 internal import DataDirReading
 package import Findings
@@ -15,7 +16,16 @@ extension TargetReport {
     start = Self.forecasts(parts, findings, writer: facts.etcdVersion)
     // The directory does not show the patch release, so the newest one counts: an upgrade leads to
     // it.
-    let minor = (Self.line(of: facts.etcdVersion) ?? .v3_5).version.majorMinor
+    var writer = (Self.line(of: facts.etcdVersion) ?? .v3_5).version
+    // During a downgrade the cluster version is already the lower one, and the server is not.
+    if let stored = parts.backend?.meta(.storageVersion).flatMap({
+      SemanticVersion(parsing: $0.value.rawSpan)
+    }),
+      stored.major == 3, stored.minor == writer.minor + 1, stored.minor >= 6
+    {
+      writer = stored
+    }
+    let minor = writer.majorMinor
     guard let own = start.last(where: { $0.minor == minor }) else { return }
     let all = start
     let causes =

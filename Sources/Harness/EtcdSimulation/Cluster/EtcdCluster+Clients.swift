@@ -132,6 +132,16 @@ extension EtcdCluster {
     }
   }
 
+  /// Whether a leader has a successor, and cannot know it yet.
+  ///
+  /// It can once it has heard from a later leader, has noticed a pause of its own, or has had time to
+  /// miss its quorum twice, also by a slow clock.
+  private func isUnaware(_ host: Host, leading term: UInt64) -> Bool {
+    guard let succession = elections.filter({ $0.key > term }).values.min() else { return false }
+    return host.heardTerm <= term && host.resumed <= succession
+      && now - succession < 3 * host.options.electionTicks * Int(host.options.heartbeatMilliseconds)
+  }
+
   private func succeeded(_ call: ClientCall, _ answer: ClientAnswer, _ client: Client, _ host: Host)
     throws
   {
@@ -142,7 +152,7 @@ extension EtcdCluster {
       leases.grant(lease.id, ttl: lease.ttl, index: index, sentAt: call.sent.time)
     case (.keepAlive(let lease), .renewed(let ttl)):
       guard ttl > 0 else { return client.lease = 0 }
-      guard answer.header.raftTerm >= leaderTerm else { return counts.add(.staleRenewals) }
+      if isUnaware(host, leading: answer.header.raftTerm) { return counts.add(.staleRenewals) }
       counts.add(.renewals)
       try leases.renew(lease.rawValue, sentAt: call.sent.time)
     case (.request(.txn(let txn)), .applied(.txn(let response))) where call.purpose == .lock:

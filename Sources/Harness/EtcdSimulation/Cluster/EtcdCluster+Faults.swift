@@ -58,6 +58,7 @@ extension EtcdCluster {
   /// Ends a pause; the process may read from its clients before it hears from other members.
   func resume(_ host: Host) throws {
     guard var events = host.backlog.take() else { return }
+    host.resumed = now
     func isRequest(_ event: HostEvent) -> Bool { if case .request = event { true } else { false } }
     if host.dice.oneIn(2) { events = events.filter(isRequest) + events.filter { !isRequest($0) } }
     for event in events { try handle(event, on: host) }

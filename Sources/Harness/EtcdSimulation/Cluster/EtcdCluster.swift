@@ -77,8 +77,8 @@ final class EtcdCluster {
   /// All requests, with their answers.
   var calls = CallHistory()
   var leases = LeaseLives()
-  /// The highest term that has had a leader.
-  private(set) var leaderTerm: UInt64 = 0
+  /// When each term has got its leader.
+  private(set) var elections: [UInt64: Int] = [:]
   var counts = ClusterCounts()
   /// What has happened, for people; nil if it is not wanted.
   var trace: ClusterTrace?
@@ -145,7 +145,11 @@ final class EtcdCluster {
     if host.backlog != nil { return host.backlog?.append(event) ?? () }
     member.pass(to: host.clock.instant(at: now))
     switch event {
-    case .message(let message): member.receive(message)
+    case .message(let message):
+      if [.app, .heartbeat].contains(message.type) {
+        host.heardTerm = max(host.heardTerm, message.term)
+      }
+      member.receive(message)
     case .transfer(let message, let snapshot): transfer(message, snapshot, from: host)
     case .snapshot(let message, let database): receive(message, database, on: host)
     case .request(let call, let user):
@@ -204,7 +208,7 @@ final class EtcdCluster {
     case .askHashes(let inquiry): schedule(.hashes(inquiry), on: host, after: 20)
     case .happened(.leaderChanged(host.id, let term, _)):
       counts.add(.elections)
-      leaderTerm = max(leaderTerm, term)
+      elections[term] = now
     case .happened(.snapshotSaved(let index)):
       note(.snapshotsSaved, .disk(host.position), "saves snapshot \(index)")
     case .happened(.compactionFinished(let revision)):
@@ -233,6 +237,13 @@ final class EtcdCluster {
     try ClusterLaw.equalHashes.require(
       machine.alarms.alarms.isEmpty,
       "\(host.name) has applied an alarm: \(machine.alarms.alarms.map(\.alarm))"
+    )
+    let raft = machine.confState.confState
+    let (voters, all) = (machine.cluster.voters.map(\.id), machine.cluster.members.map(\.id))
+    try ClusterLaw.agreement.require(
+      Set(voters) == Set(raft.voters) && Set(all) == Set(raft.voters + raft.learners),
+      "\(host.name) lists \(voters.count) voters and \(all.count - voters.count) learners, but its raft has "
+        + "\(raft.voters.count) and \(raft.learners.count), or others"
     )
     let known = keys.last
     try keys.read(machine.store, of: host.name, after: host.checked?.revision ?? 1, calls.tick())

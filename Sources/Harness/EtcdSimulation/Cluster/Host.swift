@@ -40,6 +40,10 @@ final class Host {
   var transfers: [BackendSnapshot] = []
   /// The highest term in which the member has voted or confirmed entries, and the last such entry.
   var promised: (term: UInt64, index: UInt64) = (0, 0)
+  /// The highest term whose leader it has heard from.
+  var heardTerm: UInt64 = 0
+  /// When its last pause has ended.
+  var resumed = 0
   /// What the process had applied when it was last checked.
   var checked: (index: UInt64, revision: Int64)?
 

@@ -70,6 +70,13 @@ extension EtcdCluster {
   func membershipChange(_ dice: Dice) -> ClientRequest {
     let members = operatorState.membership.cluster.members
     guard settings.changesMembers else { return .members(linearizable: true) }
+    // A member that lags proposes what conflicts with changes that it has not applied yet.
+    if let id = operatorState.leaving.last, dice.oneIn(3) {
+      guard dice.oneIn(2) else { return .promoteMember(id) }
+      operatorState.leaving.append(id)
+      return .removeMember(id)
+    }
+    if dice.oneIn(8) { return .promoteMember(dice.element(of: hosts).id) }
     if let learner = members.first(where: \.isLearner), dice.oneIn(2) {
       return .promoteMember(learner.id)
     }

@@ -22,8 +22,9 @@ package enum ClusterLaw: String {
   case bookmarkable = "Bookmarkable"
   /// A lease lives for its TTL after its last confirmed renewal.
   ///
-  /// Renewals do not go through the log. As in etcd, a leader that is cut off confirms them until it
-  /// steps down, although its successor never hears of them. These are counted, and promise nothing.
+  /// Renewals do not go through the log. As in etcd, a leader that is cut off confirms them for a
+  /// while, although its successor never hears of them. These promise nothing, for as long as it
+  /// cannot know of that successor.
   case leasesLast = "Leases last"
   /// A lease that nobody renews expires, and its keys are deleted.
   case leasesExpire = "Leases expire"

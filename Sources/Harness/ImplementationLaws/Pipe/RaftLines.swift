@@ -163,22 +163,18 @@ extension NodeSnapshot {
 
 extension NodeSettings {
   fileprivate init(_ line: JSONLine) throws {
-    self.init(
-      id: try line.number("node"),
-      electionTicks: Int(try line.required("electionTicks")),
-      seed: try line.number("seed"),
-      sendsSingleEntries: try line.flag("singleEntries"),
-      isStable: try line.flag("stable")
-    )
+    self.init()
+    (id, seed) = (try line.number("node"), try line.number("seed"))
+    electionTicks = Int(try line.required("electionTicks"))
+    (sendsSingleEntries, isStable) = (try line.flag("singleEntries"), try line.flag("stable"))
   }
 }
 
 extension NodeDisk {
   fileprivate init(_ line: JSONLine) throws {
-    self.init(
-      term: try line.number("term"),
-      vote: try line.number("vote"),
-      commit: try line.number("commit")
+    self.init()
+    (term, vote, commit) = (
+      try line.number("term"), try line.number("vote"), try line.number("commit")
     )
     if let found = try line.object("snapshot") { snapshot = try NodeSnapshot(found) }
     entries = try line.objects("entries").map(NodeEntry.init)

@@ -40,11 +40,7 @@ struct NodeReferee {
 
   init(nodeCount: Int, voterCount: Int) {
     founders = Set(1...UInt64(voterCount))
-    let founded = NodeDisk(
-      term: 1,
-      commit: 1,
-      snapshot: NodeSnapshot(index: 1, term: 1, voters: founders)
-    )
+    let founded = NodeDisk(founders: founders)
     records = (0..<nodeCount).map {
       $0 < voterCount ? Record(disk: founded, applied: 1) : Record(disk: NodeDisk(), applied: 0)
     }

@@ -121,6 +121,9 @@ public struct NodeSettings: Hashable, Sendable {
   public var sendsSingleEntries = false
   /// Whether it uses pre-vote and check-quorum.
   public var isStable = false
+
+  /// Creates the settings of node 1.
+  public init() {}
 }
 
 /// What survives a crash of a node.
@@ -138,6 +141,14 @@ public struct NodeDisk: Hashable, Sendable {
   public var snapshot = NodeSnapshot(index: 0, term: 0, voters: [])
   /// The entries after the snapshot.
   public var entries: [NodeEntry] = []
+
+  /// Creates an empty disk.
+  public init() {}
+
+  /// Creates the disk of a founder.
+  public init(founders: Set<UInt64>) {
+    (term, commit, snapshot) = (1, 1, NodeSnapshot(index: 1, term: 1, voters: founders))
+  }
 }
 
 extension NodeDisk {

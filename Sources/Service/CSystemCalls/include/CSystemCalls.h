@@ -1,4 +1,4 @@
-// System calls of Linux that Swift's import of the C library leaves out.
+// System calls of Linux that Swift's import of the C library leaves out, and what only C can do.
 
 #pragma once
 
@@ -52,6 +52,12 @@ unsigned long getauxval(unsigned long type);
 /// `streams` become its standard input, output and error. With `is_bound`, the kernel kills it when
 /// the calling thread ends. If it cannot be executed, it says so and ends with status 127.
 int start_child(char *const *words, const int *streams, int is_bound);
+
+/// Sets what is printed if the calling thread traps or crashes; an empty text for nothing.
+void print_at_trap(const char *text);
+
+/// Returns the commit of a released program, and an empty text for any other build.
+const char *release_commit(void);
 
 /// Gets the processors on which a thread may run, as a set of bits; 0 is the calling thread.
 int sched_getaffinity(int thread, unsigned long byte_count, void *processors);

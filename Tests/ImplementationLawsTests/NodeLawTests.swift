@@ -1,0 +1,70 @@
+import ImplementationLaws
+import PropertyTesting
+import Testing
+
+/// Our own node with a fault at its edges, as somebody else's could have it.
+private final class FaultyNode: RaftNode {
+  enum Fault: String, CaseIterable {
+    case forgetsVote = "oneVotePerTerm|electionSafety|electedByQuorum"
+    case hidesEntries = "legalSteps|committedIsDurable|stateMachineSafety"
+    case losesLastEntry = "leaderCompleteness|voteRule|legalSteps|committedAgree|logMatching"
+    case readsAlone = "linearizableReads"
+    case ignoresTicks = "liveness"
+  }
+
+  private let node: ReferenceNode
+  private let fault: Fault
+  private var reads: [UInt64] = []
+
+  init(_ settings: NodeSettings, _ disk: NodeDisk, _ fault: Fault) throws {
+    var disk = disk
+    if fault == .forgetsVote { disk.vote = 0 }
+    if fault == .losesLastEntry, disk.entries.last?.index ?? 0 > disk.commit {
+      disk.entries.removeLast()
+    }
+    (node, self.fault) = (try ReferenceNode(settings, disk), fault)
+  }
+
+  func handle(_ input: NodeInput) throws {
+    if fault == .readsAlone, case .read(let number) = input { return reads.append(number) }
+    if fault != .ignoresTicks || input != .tick { try node.handle(input) }
+  }
+
+  func ready() throws -> NodeReady {
+    var ready = try node.ready()
+    if fault == .hidesEntries, !ready.isLeader { ready.entries = [] }
+    for number in exchange(&reads, with: []) where ready.isLeader {
+      ready.reads[number] = ready.commit
+    }
+    return ready
+  }
+}
+
+@Suite
+struct NodeLawTests {
+  private static let nodes = RaftNodeLaws.suite { try ReferenceNode($0, $1) }
+  private static let indexes = RevisionIndexLaws.suite { ReferenceIndex() }
+
+  @Test(arguments: (nodes.members + indexes.members).map(\.name))
+  func `our own raft and index keep the laws for those of others`(name: String) throws {
+    let law = try #require((Self.nodes.members + Self.indexes.members).first { $0.name == name })
+      .law
+    let seed = UInt64.random(in: 0 ... .max)
+    #expect(law.run(RunSettings(seed: seed, cases: 60)).isPassed, "laws '\(name)' --seed \(seed)")
+  }
+
+  @Test(arguments: FaultyNode.Fault.allCases)
+  fileprivate func `a faulty node breaks a law of raft, in a few steps`(fault: FaultyNode.Fault)
+    throws
+  {
+    let laws = RaftNodeLaws.suite { try FaultyNode($0, $1, fault) }.members
+    let law = try #require(laws.first { $0.name == "node reads" }).law
+    guard case .falsified(_, let found) = law.run(RunSettings(seed: 1, cases: 300, shrinkRuns: 300))
+    else {
+      Issue.record("the fault is not found")
+      return
+    }
+    let names = fault.rawValue.split(separator: "|")
+    #expect(names.contains { found.message.contains($0) } && found.steps < 30, "\(found.message)")
+  }
+}

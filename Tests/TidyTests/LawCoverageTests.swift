@@ -1,0 +1,48 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// The laws draw every call that changes a store, and the tests run every law.
+@Suite
+struct LawCoverageTests {
+  /// The files of each type by the beginning of their paths, with the calls that no law makes.
+  private static let types: KeyValuePairs<String, Set<String>> = [
+    "Cores/LeaseCore/Lessor": [], "Cores/KeyIndexing/TreeIndex/": [],
+    "Cores/WatchCore/WatchableStore": [], "Engines/WALStore/WAL": [],
+    "Engines/SnapStore/": [], "Engines/MVCCStore/Store/KVStore": [],
+  ]
+
+  private func text(below folders: String...) throws -> String {
+    try folders.flatMap(Repository.files(below:)).filter { $0.hasSuffix(".swift") }.map(Self.text)
+      .joined()
+  }
+
+  private static func text(of path: String) throws -> String {
+    try String(contentsOf: Repository.root.appendingPathComponent(path), encoding: .utf8)
+  }
+
+  @Test(arguments: types.map { ($0.key, $0.value) })
+  func `some law makes each call that changes a store`(prefix: String, known: Set<String>) throws {
+    let laws = try text(below: "Tests/StateLaws", "Tests/StorageLaws")
+    let paths = try Repository.files(below: "Sources").filter { $0.hasPrefix("Sources/" + prefix) }
+    try #require(!paths.isEmpty)
+    // The engines are classes, whose calls are not marked.
+    let declaration =
+      prefix.hasPrefix("Cores/")
+      ? /package mutating func (\w+)/ : /package (?:static |mutating )?func (\w+)/
+    let calls = try paths.flatMap {
+      try Self.text(of: $0).matches(of: declaration).map { String($0.1) }
+    }
+    #expect(Set(calls.filter { !laws.contains(".\($0)(") && !laws.contains(".\($0) {") }) == known)
+  }
+
+  @Test func `the tests run each law of the catalog`() throws {
+    let suites = [
+      "Property", "StateProperty", "Simulation", "EtcdSimulation", "DataDirRepair",
+      "ImplementationLaws",
+    ]
+    let tests = try suites.map { try text(below: "Tests/\($0)Tests") }.joined()
+    let laws = try text(below: "Tests/LawCatalog").matches(of: /\w+Laws\.\w+/).map { String($0.0) }
+    expectNone(Set(laws).filter { !tests.contains($0) }, "no test runs these laws:")
+  }
+}
