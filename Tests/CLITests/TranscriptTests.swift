@@ -116,7 +116,9 @@ struct TranscriptTests {
     try scratch.write(Array(Self.registerHistory.utf8), to: "register.edn")
     try scratch.write(Array(Self.etcdHistory.utf8), to: "etcd.jsonl")
     let line = example.line.prefix { !"|>".contains($0) }
-    let run = try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" \(line)")
+    let run = try Tool.shell(
+      "cd '\(scratch.path)' && PATH=\"${ASSAY%/*}:$PATH\" \"$ASSAY\" \(line)"
+    )
     #expect(run.status != ExitStatus.usage.rawValue && run.status < 128, "\(run.errors)")
     var output = lines(run.output.replacing(scratch.path, with: "/srv"))
     if output.last == "" { output.removeLast() }

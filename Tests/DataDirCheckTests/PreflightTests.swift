@@ -15,7 +15,7 @@ struct PreflightTests {
     let result = try #require(try preflight(verified(recipe.image.files(), ""), to: recipe.target))
     #expect(result.obstacles.map { "\($0.id) \($0.severity)" } == recipe.expected)
     let uncited = result.obstacles.filter(\.references.isEmpty).map(\.id)
-    #expect(Set(uncited).isSubset(of: ["skipped-release", "damage"]))
+    #expect(Set(uncited).isSubset(of: ["skipped-release", "invalid-names", "damage"]))
   }
 
   @Test func `a directory is ready exactly if its forecast is good`() throws {

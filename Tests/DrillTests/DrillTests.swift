@@ -137,10 +137,10 @@ struct DrillTests {
     try plane.scratch.write(Array(("---\n" + Self.storage).utf8), to: "storage.yaml")
     try plane.scratch.write(Array(ControlPlane.encryption("x").utf8), to: "wrong.yaml")
     try plane.run("kubectl apply -f storage.yaml")
-    // The Job for shards needs an API server too.
-    try plane.run(
-      "kubectl apply --validate=strict -f '\(Repository.path("Tools/shards/job.yaml"))'"
-    )
+    // The project's own manifests need an API server too.
+    for manifest in ["Tools/shards/job.yaml", "Tools/packaging/verify-backup.yaml"] {
+      try plane.run("kubectl apply --validate=strict -f '\(Repository.path(manifest))'")
+    }
     try plane.wait("printf -- '---\\n%s' '\(widget)' | kubectl apply -n shop -f -")
     try plane.startControllers()
     let bound = "kubectl get -n shop pvc files -o jsonpath={.status.phase} | grep -x Bound"

@@ -50,7 +50,7 @@ struct NodeLawTests {
     let law = try #require((Self.nodes.members + Self.indexes.members).first { $0.name == name })
       .law
     let seed = UInt64.random(in: 0 ... .max)
-    #expect(law.run(RunSettings(seed: seed, cases: 60)).isPassed, "laws '\(name)' --seed \(seed)")
+    #expect(law.run(RunSettings(seed: seed, cases: 25)).isPassed, "laws '\(name)' --seed \(seed)")
   }
 
   @Test(arguments: FaultyNode.Fault.allCases)

@@ -24,12 +24,15 @@ struct ProgramCheckTests {
     ("echo oops >&2; kill -SEGV $$", "signal 11: oops"),
     ("grep --line-buffered ready", "`term` is missing"), ("yes", "in the line y"),
     (#"yes '{"term":1,"messages":[{"to":"x"}]}'"#, "`to` must be a whole number"),
-    (#"yes '{"term":9,"commit":99}'"#, "commits 99, but its log ends at 1"),
   ])
-  func `a program that breaks the protocol gets a verdict`(program: String, verdict: String) throws
-  {
+  func `a program that breaks the protocol gets one line`(program: String, verdict: String) throws {
     let run = try Tool.assay("raft", "check", program)
-    #expect(run.status == 4 && run.output.contains(verdict), "\(run)")
+    #expect(run.status == 8 && run.errorLines.count == 1 && run.errors.contains(verdict), "\(run)")
+  }
+
+  @Test func `a program that crashes in a run has broken the law`() throws {
+    let run = try Tool.assay("raft", "check", "sed -u /propose/Q | '\(Tool.path)' raft node")
+    #expect(run.status == 4 && run.output.contains("has ended with status 0"), "\(run)")
   }
 
   @Test func `our own programs name a line that they do not understand`() throws {

@@ -5,11 +5,16 @@ import Testing
 /// The laws draw every call that changes a store, and the tests run every law.
 @Suite
 struct LawCoverageTests {
-  /// The files of each type by the beginning of their paths, with the calls that no law makes.
+  /// The files of each type by the beginning of their paths, with the calls that no law makes itself.
   private static let types: KeyValuePairs<String, Set<String>> = [
-    "Cores/LeaseCore/Lessor": [], "Cores/KeyIndexing/TreeIndex/": [],
-    "Cores/WatchCore/WatchableStore": [], "Engines/WALStore/WAL": [],
-    "Engines/SnapStore/": [], "Engines/MVCCStore/Store/KVStore": [],
+    "Cores/LeaseCore/Lessor": [], "Cores/KeyIndexing/TreeIndex/": [], "Engines/SnapStore/": [],
+    // The members of the simulated clusters make these calls.
+    "Cores/WatchCore/WatchableStore": [
+      "handle", "unpreparedEventCount", "take", "markReady", "refuse",
+    ],
+    "Engines/MVCCStore/Store/KVStore": ["planHashKV"],
+    // `open` calls `repair`, and the other two change nothing.
+    "Engines/WALStore/WAL": ["repair", "read", "exists"],
   ]
 
   private func text(below folders: String...) throws -> String {

@@ -20,7 +20,7 @@ private struct Layering {
     "SystemIO": ["Glibc", "Musl", "Synchronization"], "Networking": ["Glibc", "Synchronization"],
     "Monitoring": ["Synchronization"], "Cryptography": ["Synchronization"],
     "PeerTransport": ["Synchronization"], "ClientV3": ["Synchronization"],
-    "Unpacking": ["Synchronization"],
+    "Unpacking": ["Synchronization"], "ImplementationLaws": ["Synchronization"],
   ]
 
   init() throws {

@@ -1,5 +1,5 @@
-# Runs `assay simulate --cluster` as an Indexed Job, one shard for each pod. The image needs only the
-# binary of Tools/release, as /assay.
+# Runs `assay simulate --cluster` as an Indexed Job, one shard for each pod. Tools/release makes
+# the image.
 #
 #   kubectl apply -f Tools/shards/job.yaml
 #   kubectl logs -l job-name=assay --tail=-1 > shards.jsonl     # when all pods have ended
@@ -26,6 +26,6 @@ spec:
       containers:
         - name: assay
           image: registry.example/assay
-          command: [/assay, simulate, --cluster, --seeds, "0..<400000", --shard, "$(JOB_COMPLETION_INDEX)/100"]
+          command: [assay, simulate, --cluster, --seeds, "0..<400000", --shard, "$(JOB_COMPLETION_INDEX)/100"]
           resources:
             requests: {cpu: "4", memory: 2Gi}

@@ -18,12 +18,19 @@ package struct Breach: Equatable, Sendable {
 ///
 /// > Source: etcd's changelogs of 3.4 to 3.6, and the table in `tests/robustness/README.md`.
 package enum KnownBug: Int, CaseIterable, Sendable {
+  /// The consistent index is saved before the rows of its entry.
   case skippedEntry = 13766
+  /// An entry is applied before it is in the log.
   case unwrittenEntry = 14370
+  /// A defragmentation commits rows without the consistent index.
   case staleIndex = 14685
+  /// A progress request is answered for a watcher that lags.
   case earlyProgress = 15220
+  /// A compaction drops the tombstones at its revision.
   case lostDeletion = 18089
+  /// A member without a client drops the ranges of a transaction.
   case refusedWrite = 18667
+  /// A start does not restore a key that has only a tombstone.
   case lostFirstDeletion = 19179
 
   /// Its issue, such as `etcd#13766`.

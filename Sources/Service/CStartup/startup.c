@@ -7,7 +7,6 @@
 #include "startup.h"
 
 #include <stdlib.h>
-#include <sys/auxv.h>
 #include <unistd.h>
 
 // Part of the Swift runtime: sets the arguments that CommandLine returns.
@@ -23,6 +22,3 @@ static void prepare(int argc, char **argv, char **environment) {
 // The loader calls functions in this section before all constructors, and so before the runtime's.
 __attribute__((section(".preinit_array"), used))
 static void (*const entry)(int, char **, char **) = prepare;
-
-// Only a dynamically linked program has a loader, whose address this is.
-bool startup_is_static(void) { return getauxval(AT_BASE) == 0; }

@@ -6,7 +6,9 @@ internal import Glibc
 package final class ChildProcess {
   /// How a process has ended.
   package enum Ending: Equatable, Sendable, CustomStringConvertible {
+    /// It has exited.
     case status(Int32)
+    /// A signal has ended it.
     case signal(Int32)
 
     package var description: String {
@@ -18,7 +20,10 @@ package final class ChildProcess {
   }
 
   /// A signal to send.
-  package enum Signal: Sendable { case kill, terminate, stop, resume }
+  package enum Signal: Sendable {
+    /// SIGKILL, SIGTERM, SIGSTOP and SIGCONT.
+    case kill, terminate, stop, resume
+  }
 
   private let id: pid_t
   private var known: Ending?

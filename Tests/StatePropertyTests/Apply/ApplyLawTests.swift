@@ -16,6 +16,10 @@ struct `state machine` {
     try ApplyLaws.crashes().check()
   }
 
+  @Test func `a crash keeps all of a revocation or nothing`() throws {
+    try ApplyLaws.leaseCrashes().check()
+  }
+
   @Test func `alarms and permissions refuse what they must, and nothing else`() throws {
     try ApplyLaws.appliers().check()
   }

@@ -11,7 +11,7 @@ extension Command {
   /// `assay chaos`: runs real servers under faults.
   static let chaos = Command(
     "chaos",
-    "runs a cluster of any etcd under faults, and checks its promises",
+    "runs any etcd under faults, and checks its promises",
     discussion: """
       Starts clusters of one to three members on loopback, one after the other. Clients write, read,
       compact and watch, while members are killed, paused, cut off, defragmented and replaced. With

@@ -1,4 +1,3 @@
-internal import CStartup
 internal import ClientEngine
 internal import ClientTransport
 internal import Networking
@@ -57,9 +56,6 @@ extension ParsedArguments {
 
   /// Prepares the connections; from now on, Ctrl-C lets the verb clean up.
   func clientRunner() throws -> ClientRunner {
-    guard !startup_is_static() else {
-      throw UnreadableInput("a static assay cannot open libnghttp2: use one from 'swift build'")
-    }
     var options = ClientOptions()
     (options.timeoutMilliseconds, options.requestByteCountMax) = (try timeoutMilliseconds(), .max)
     if let parts = text(.user)?.split(

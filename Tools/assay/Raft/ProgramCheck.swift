@@ -23,7 +23,7 @@ extension Command {
     options: checkOptions + [picture],
     examples: [Example("raft check 'assay raft node' --law logs --cases 10", "our own raft")]
   ) { arguments, output in
-    let command = arguments.one(program)
+    let command = try arguments.command(probedBy: RaftNodeLaws.probe)
     return try hold(RaftNodeLaws.suite(program: command), arguments, output) { name, found in
       guard let path = arguments.text(picture), let part = RaftNodeLaws.Part(rawValue: name),
         let failure = part.failure(
@@ -60,7 +60,8 @@ extension Command {
     options: checkOptions,
     examples: [Example("keyindex check 'assay keyindex tree' --cases 10", "our own index")]
   ) { arguments, output in
-    try hold(RevisionIndexLaws.suite(program: arguments.one(program)), arguments, output)
+    let command = try arguments.command(probedBy: RevisionIndexLaws.probe)
+    return try hold(RevisionIndexLaws.suite(program: command), arguments, output)
   }
 }
 
@@ -70,6 +71,16 @@ private let cases = Option.number("cases", "N", "random cases of each law (defau
 private let seed = Option.number("seed", "N", "seed of the cases (default: 1)")
 private let picture = Option.text("html", "FILE", "write a drawing of a broken law for a browser")
 private let checkOptions = [law, cases, seed]
+
+extension ParsedArguments {
+  /// Returns the command; a program that cannot answer at all has broken no law.
+  fileprivate func command(probedBy probe: (String) throws -> Void) throws(UnreadableInput)
+    -> String
+  {
+    do { try probe(one(program)) } catch { throw UnreadableInput("\(one(program)): \(error)") }
+    return one(program)
+  }
+}
 
 /// Runs laws until one is broken.
 private func hold(

@@ -6,10 +6,15 @@ internal import RaftCore
 package struct ClusterTrace: Sendable {
   /// To whom something happens.
   package enum Lane: Hashable {
+    /// The links between the members.
     case network
+    /// The member at a position.
     case member(Int)
+    /// The disk of the member at a position.
     case disk(Int)
+    /// The client with a number.
     case client(Int)
+    /// Who manages members and users.
     case administrator
 
     var name: String {
@@ -29,6 +34,7 @@ package struct ClusterTrace: Sendable {
     case leader, follower, candidate, paused, partition, idle
     /// Requests, by their results.
     case served, refused, unknown
+    /// Other things that happen.
     case sync, event, fault, recovery
   }
 

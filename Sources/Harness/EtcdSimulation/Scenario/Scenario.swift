@@ -17,7 +17,9 @@ package struct Scenario {
 
   /// A request or a fault, without its details.
   package enum Action {
+    /// A client does something.
     case client(Activity)
+    /// Something goes wrong.
     case fault(Fault)
   }
 
@@ -62,6 +64,7 @@ package struct Scenario {
 
 /// What a client does in one step.
 package enum Activity {
+  /// Reads, writes or compacts keys.
   case put, delete, range, txn, compact
   /// Grants, renews, inspects or revokes its lease.
   case lease
@@ -75,6 +78,7 @@ package enum Activity {
   case membership
   /// Asks all members for their hashes at one revision.
   case hash
+  /// Maintains the cluster.
   case defragment, moveLeader, downgrade
 
   static let usualWeights: [(weight: Int, value: Self)] = [

@@ -38,6 +38,11 @@ public enum RevisionIndexLaws {
     let pool = ProgramPool(command)
     return suite { PipedIndex(try pool.lend()) }
   }
+
+  /// Throws unless a program answers a read of an empty index.
+  package static func probe(program command: String) throws {
+    _ = try PipedIndex(try ProgramPool(command).lend()).range(from: "a", to: "b", at: 1)
+  }
 }
 
 /// An index under random changes, beside the list of all of them.

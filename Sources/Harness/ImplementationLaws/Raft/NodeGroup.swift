@@ -125,7 +125,9 @@ final class NodeGroup {
   private func draw(_ position: Int) {
     let (id, record) = (UInt64(position) + 1, referee.records[position])
     let disk = record.disk
-    let role: StateType = record.isLeader ? .leader : .follower
+    let role: StateType =
+      record.isLeader
+      ? .leader : disk.vote == id && !referee.hasLeader(in: disk.term) ? .candidate : .follower
     let summary = RaftSummary(
       term: disk.term,
       vote: disk.vote,

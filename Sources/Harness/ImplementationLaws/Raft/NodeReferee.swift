@@ -31,6 +31,8 @@ struct NodeReferee {
   private var leaders: [UInt64: UInt64] = [:]
   /// The voters for each candidate, by term and candidate.
   private var ballots: [Place: Set<UInt64>] = [:]
+  /// Terms that a node has left before it wrote anything; it may have voted in each.
+  private var passedTerms: [(id: UInt64, terms: Range<UInt64>)] = []
   /// The end of each candidate's log, by term and candidate.
   private var candidacies: [Place: (term: UInt64, index: UInt64)] = [:]
   /// The commit index when each read was asked for.
@@ -48,6 +50,9 @@ struct NodeReferee {
 
   /// The highest commit index so far.
   var commit: UInt64 { UInt64(commits.count) + 1 }
+
+  /// Whether some node has led a term.
+  func hasLeader(in term: UInt64) -> Bool { leaders[term] != nil }
 
   /// Returns the state after a committed entry.
   func snapshot(at index: UInt64) -> NodeSnapshot {
@@ -86,6 +91,9 @@ struct NodeReferee {
     if let snapshot = ready.snapshot { try install(snapshot, in: &record, of: id, isOfOneInput) }
     try append(ready.entries, to: &record, of: id, after: before)
     records[position] = record
+    if !isOfOneInput, ready.term > before.disk.term {
+      passedTerms.append((id, before.disk.term..<ready.term))
+    }
     try checkVote(of: id, record.disk, after: before.disk, isOfOneInput)
     let memberships = memberships(of: record.disk, from: before.applied)
     if ready.isLeader { try checkLeader(id, record.disk, memberships) }
@@ -146,7 +154,8 @@ struct NodeReferee {
         "nodes \(other) and \(id) lead term \(disk.term)"
       )
     }
-    let votes = ballots[Place(term: disk.term, number: id)] ?? []
+    let unseen = passedTerms.filter { $0.terms.contains(disk.term) }.map(\.id)
+    let votes = Set(unseen).union(ballots[Place(term: disk.term, number: id)] ?? [])
     try checkLaw(
       .electedByQuorum,
       memberships.contains { 2 * $0.intersection(votes).count > $0.count },

@@ -13,6 +13,7 @@ public enum RaftNodeLaws {
 
   /// A part of raft. Each has a law of its own, so a node needs only those that it claims.
   package enum Part: String, CaseIterable, Sendable {
+    /// Each adds its inputs to those of `logs`.
     case logs, reads, snapshots, changes, transfers, stability
 
     private var statement: String {
@@ -78,6 +79,11 @@ public enum RaftNodeLaws {
   /// Returns the same laws for a program that speaks JSON lines; it is started once for each thread.
   public static func suite(program command: String) -> LawSuite {
     suite(session: session(program: command))
+  }
+
+  /// Throws unless a program answers the first `ready` of a node.
+  package static func probe(program command: String) throws {
+    _ = try session(program: command)()(NodeSettings(), NodeDisk(founders: [1, 2, 3])).ready()
   }
 
   /// Returns what starts the nodes of a case in a program.

@@ -1,8 +1,3 @@
-// How the program was started. The rest of this module runs before main.
+// This module runs before main, and declares nothing.
 
 #pragma once
-
-#include <stdbool.h>
-
-/// Whether the program is linked statically, so that it cannot safely open shared libraries.
-bool startup_is_static(void);

@@ -1,0 +1,30 @@
+# Verifies a backup each night. Let the job that takes the backups write or link the newest one as
+# /var/backups/etcd/latest.db, on the node that `nodeName` names.
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: verify-etcd-backup
+  namespace: kube-system
+spec:
+  schedule: "30 3 * * *"
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 0  # a second try would find the same
+      template:
+        spec:
+          restartPolicy: Never
+          nodeName: control-plane-1
+          automountServiceAccountToken: false
+          containers:
+            - name: assay
+              image: registry.example/assay:0.2.0
+              # --redact keeps the names of keys out of the pod's log.
+              command: [assay, verify, --redact, /backups/latest.db]
+              resources:
+                requests: {memory: 256Mi}
+              volumeMounts:
+                - {name: backups, mountPath: /backups, readOnly: true}
+          volumes:
+            - name: backups
+              hostPath: {path: /var/backups/etcd, type: Directory}
