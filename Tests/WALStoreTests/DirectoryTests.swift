@@ -39,6 +39,17 @@ struct DirectoryTests {
     #expect(faults == [], "\(faults)")
   }
 
+  @Test func `committed entries count although the record of their snapshot follows them`() throws {
+    let stage = try Stage()
+    let entry = Entry(term: 1, index: 6, data: [1])
+    try stage.log.save(HardState(term: 1, vote: 0x1a, commit: 6), [entry])
+    var snapshot = WALSnapshot(index: 5, term: 1)
+    snapshot.confState = ConfState(voters: [0x1a])
+    try stage.log.save(snapshot)
+    try stage.log.sync()
+    #expect(try WAL.read(stage.path, after: snapshot, in: stage.files).entries.map(\.index) == [6])
+  }
+
   /// `kind` decides which unsynced writes survive the crash: all, none, or a random choice.
   @Test(arguments: 0..<8)
   func `after a crash at any write, etcd would start on the directory, and so do we`(

@@ -87,7 +87,8 @@ package struct WALContents: Equatable, Sendable {
   /// Checks the record of the snapshot.
   ///
   /// If the log has another entry at its index, the leader has sent the snapshot in place of this
-  /// log, and nothing that was written before counts.
+  /// log, and nothing that was written before counts. What was committed is never replaced: the log
+  /// of `etcdutl backup` has only the entries after the snapshot, and its record comes last.
   private mutating func check(
     _ found: WALSnapshot,
     against snapshot: WALSnapshot,
@@ -99,6 +100,7 @@ package struct WALContents: Equatable, Sendable {
     }
     hasSnapshot = true
     guard found.index > 0, termInLog != found.term else { return }
+    if termInLog == nil, let state, state.commit > found.index { return }
     entries.removeAll()
     lastIndex = found.index
   }
