@@ -27,6 +27,13 @@ struct MaintenanceTests {
     #expect(try lone.answer(to: physical)?.get().header.revision == 21)
   }
 
+  @Test func `the first step of a compaction does not wait for a timer`() throws {
+    let lone = try LoneMember(in: InMemoryFileSystem(), "")
+    for number in 0..<20 { try lone.put("k", "\(number)") }
+    _ = lone.send(.request(.compaction(.with { $0.revision = 21 })))
+    #expect(try lone.member.machine.backend.rows(in: .key).count == 1)
+  }
+
   @Test func `a member goes on if its disk is too full for a defragmentation`() throws {
     let files = InMemoryFileSystem()
     let lone = try LoneMember(in: files, "")

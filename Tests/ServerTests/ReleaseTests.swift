@@ -86,6 +86,36 @@ struct ReleaseTests {
     #expect(try cluster.log(0).contains("closed etcd server"))
   }
 
+  @Test func `as 3.6 it refuses v2 keys that are only in the log`() throws {
+    let cluster = try started("--enable-v2")
+    let put = HTTPRequest("PUT", "/v2/keys/k?value=v")
+    #expect(try cluster.send(put, to: cluster.members[0].clientURL).status == 201)
+    cluster.signal(0, SIGTERM)
+    try cluster.start(0, ["--etcd-version=3.6", "--enable-v2=false"])
+    #expect(try cluster.waitForExit(0) == 1 && cluster.log(0).contains("disallowed v2 WAL"))
+  }
+
+  @Test func `a learner that 3.5.16 has promoted is a voter after the upgrade`() throws {
+    let cluster = try ServerCluster(2, options: ["--etcd-version=3.5.16"])
+    try cluster.start(0, ["--initial-cluster=m1=" + cluster.members[0].peerURL])
+    try cluster.wait(0, toLog: "ready to serve client requests")
+    let learner = #"{"peerURLs":["\#(cluster.members[1].peerURL)"],"isLearner":true}"#
+    let id = try #require(cluster.call(0, "cluster/member/add", learner).jsonValue("ID"))
+    try cluster.start(1, ["--initial-cluster-state=existing"])
+    try cluster.wait(1, toLog: "ready to serve client requests")
+    try cluster.wait("the learner is promoted") {
+      let promotion = HTTPRequest("POST", "/v3/cluster/member/promote")
+      return try cluster.send(promotion, to: cluster.members[0].clientURL, #"{"ID":"\#(id)"}"#)
+        .status == 200
+    }
+    try cluster.wait(1, toLog: "promote member")
+    for place in 0...1 { cluster.signal(place, SIGTERM) }
+    for place in 0...1 { try cluster.start(place, ["--etcd-version=3.6"]) }
+    try cluster.wait(1, toLog: "ready to serve client requests")
+    #expect(try !cluster.call(0, "cluster/member/list").contains("isLearner"))
+    try cluster.call(1, "kv/put", #"{"key":"YQ=="}"#)
+  }
+
   @Test func `as 3.6 it refuses v2 keys, warns of old flags, and names the flag for going back`()
     throws
   {

@@ -119,7 +119,8 @@ extension RaftCluster {
     return .added(member)
   }
 
-  private mutating func promote(
+  /// Makes a learner a voter.
+  package mutating func promote(
     _ context: MemberRecord,
     _ scope: ShouldApplyV3,
     _ effects: inout ClusterEffects

@@ -70,6 +70,40 @@ extension StateMachine {
     }
   }
 
+  /// Promotes the learners that raft has as voters.
+  ///
+  /// 3.5.1 to 3.5.19 do not write a promotion to the member's row. From 3.6 on the rows are all that
+  /// a member knows, and it would count its quorum without that voter.
+  ///
+  /// > Source: `SyncLearnerPromotionIfNeeded` in `server/etcdserver/api/membership/cluster.go`,
+  /// > release-3.6; etcd#19557.
+  package func promoteStaleLearners() throws(ApplyError) {
+    guard !rules.hasV2Store, !cluster.learners.isEmpty else { return }
+    let stored: [UInt8]?
+    do throws(BackendError) {
+      stored = try backend.value(for: Array(MetaKey.confState.rawValue.utf8), in: .meta)
+    } catch {
+      throw .backend(error)
+    }
+    guard let stored else { return }
+    let voters: [UInt64]
+    do throws(RecordError) {
+      voters = try ConfStateRecord.parse(stored.rawSpan).voters
+    } catch {
+      throw .undecodable("confState in the bucket meta: \(error)")
+    }
+    var effects = ClusterEffects()
+    for learner in cluster.learners where voters.contains(learner.id) {
+      _ = cluster.promote(learner, .both, &effects)
+    }
+    confState = try ConfStateTracker(cluster.confState)
+    do throws(RequestFailure) {
+      try carryOut(effects)
+    } catch {
+      throw error.applyError
+    }
+  }
+
   /// Writes the rows and v2 nodes that follow from a change of the cluster.
   private func carryOut(_ effects: ClusterEffects) throws(RequestFailure) {
     try write(try writtenMemberRows(of: effects.rows))

@@ -123,6 +123,10 @@ extension Member {
     if case .answered(let response) = applied.outcome {
       noteLeases(of: response)
       announce(response, to: entry)
+      // As in etcd, the first step does not wait: while no key exists, HashKV counts the old rows.
+      if case .compaction = response, !applyThread.tasks.contains(where: \.isCompaction) {
+        schedule(.compaction)
+      }
     }
     answer(applied, since: start)
   }

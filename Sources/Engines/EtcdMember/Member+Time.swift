@@ -65,7 +65,10 @@ extension Member {
     var pace = CompactionPace()
     pace.rowCountMax = options.compactionRowCount
     return BackgroundWork { () throws(KVError) in
+      let wasInIndex = store.isCompactingIndex
       try store.compactBatch(pace)
+      // etcd makes no pause between the index and the first rows.
+      if wasInIndex, !store.isCompactingIndex { try store.compactBatch(pace) }
       if let awaited, store.hasCompacted(at: awaited) { try store.commit() }
     } completion: { member, result throws(MemberError) in
       try result.mapError(MemberError.store).get()

@@ -32,6 +32,8 @@ package enum MemberError: Error, Equatable, Sendable {
   case malformedSnapshot(index: UInt64, String)
   /// The snapshot has v2 keys, users or roles, and the settings allow none.
   case v2Content
+  /// An entry after the snapshot changes such content.
+  case v2Request(index: UInt64)
   /// The cluster has a newer version than this server.
   case serverTooOld(SemanticVersion, cluster: SemanticVersion)
   /// Another member stores other keys at the same revision.
@@ -59,6 +61,8 @@ package enum MemberError: Error, Equatable, Sendable {
       "the v2 store in the snapshot of entry \(index) cannot be read: \(reason)"
     case .v2Content:
       "detected disallowed custom content in v2store for stage --v2-deprecation=write-only"
+    case .v2Request(let index):
+      "detected disallowed v2 WAL for stage --v2-deprecation=write-only: entry \(index)"
     case .serverTooOld(let server, let cluster):
       "invalid downgrade; server version \(server) is lower than determined cluster version "
         + "\(cluster.majorMinor); start with --etcd-version=\(cluster.majorMinor)"

@@ -66,6 +66,7 @@ extension MemberStart {
     do throws(ApplyError) {
       let machine = try StateMachine(in: files, path: path + "/snap/db", applying)
       machine.now = now
+      try machine.promoteStaleLearners()
       return machine
     } catch {
       throw .state(error)
@@ -82,6 +83,15 @@ extension MemberStart {
     _ snapshot: RaftSnapshot?,
     _ machine: StateMachine
   ) throws(MemberError) -> RawNode {
+    if options.refusesV2Content, !machine.rules.hasV2Store,
+      let entry = contents.entries.first(where: \.isV2Write)
+    {
+      throw .v2Request(index: entry.index)
+    }
+    let next = (snapshot?.metadata.index ?? 0) + 1
+    if let first = contents.entries.first, first.index != next {
+      throw .log(.missingEntries(expected: next, found: first.index))
+    }
     var storage = MemoryStorage()
     var raft = options.raft(id: memberID)
     do throws(StorageError) {
@@ -106,6 +116,14 @@ extension MemberStart {
     } catch {
       throw .raft(error)
     }
+  }
+}
+
+extension Entry {
+  /// Whether a client changes v2 keys, users or roles by this entry, which 3.6 would lose.
+  fileprivate var isV2Write: Bool {
+    guard case .v2(let request)? = request else { return false }
+    return !["SYNC", "QGET"].contains(request.method) && !request.path.hasPrefix("/0/")
   }
 }
 

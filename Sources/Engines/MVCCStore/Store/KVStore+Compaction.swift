@@ -120,6 +120,11 @@ extension KVStore {
     }
   }
 
+  /// Whether the next batch works on the index, and so deletes no row.
+  package var isCompactingIndex: Bool {
+    if case .index = compactions.first?.phase { true } else { false }
+  }
+
   /// Runs the scheduled compactions up to a revision to their end.
   ///
   /// A compaction removes all that earlier ones would. If the rows are not in the backend, no hash
