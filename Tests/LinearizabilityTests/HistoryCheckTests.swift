@@ -93,6 +93,20 @@ struct KeySpaceCheckTests {
     )
   }
 
+  @Test func `only an answer without values may leave out the lease`() throws {
+    func read(_ option: String, _ fields: String) -> String {
+      """
+      {"process":1,"start":5,"end":6,"range":{"key":"a"\(option)},"response":{"header":\
+      {"revision":2},"count":1,"kvs":[{"key":"a","version":1,"create_revision":2,\
+      "mod_revision":2\(fields)}]}}
+
+      """
+    }
+    #expect(try verdict(put + read(#","keys_only":true"#, "")) == .linearizable)
+    #expect(try verdict(put + read(#","keys_only":true"#, #","lease":8"#)) != .linearizable)
+    #expect(try verdict(put + read("", #","value":"1""#)) != .linearizable)
+  }
+
   @Test func `the keys of a lease are deleted in one revision when it expires`() throws {
     let expiry = "{\"process\":2,\"start\":3,\"revoke\":7}\n"
     let missing = get(3, isSerializable: false, found: false)

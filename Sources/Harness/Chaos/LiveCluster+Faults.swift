@@ -23,9 +23,15 @@ extension LiveCluster {
     guard let member = someMember(dice) else { return }
     let duration = dice.int(in: 200...2_000)
     switch fault {
-    case .kill, .powerFailure, .failedSync, .forcedNewCluster:
+    case .kill, .powerFailure, .forcedNewCluster:
       kill(member, forMilliseconds: duration / 2)
-    case .interruptedWrite, .interruptedSnapshot, .fullDisk:
+    case .fullDisk, .failedSync:
+      // The writes are applied but not committed, and nothing is committed after them.
+      load(member)
+      after(dice.int(in: 5...40)) { [self] in
+        defragment(member) { [self] in kill(member, forMilliseconds: duration / 4) }
+      }
+    case .interruptedWrite, .interruptedSnapshot:
       load(member)
       if dice.oneIn(3) { after(dice.int(in: 2...10)) { [self] in defragment(member) } }
       after(dice.int(in: 3...60)) { [self] in kill(member, forMilliseconds: duration / 4) }
@@ -39,9 +45,11 @@ extension LiveCluster {
     }
   }
 
-  func defragment(_ member: LiveMember) {
+  func defragment(_ member: LiveMember, then done: @escaping () -> Void = {}) {
     trace.add(.event, .disk(member.position), "is defragmented", at: now)
-    member.client?.call(DefragmentRequest(), CallOptions(.milliseconds(5_000))) { _ in }
+    member.client?.call(DefragmentRequest(), CallOptions(.milliseconds(5_000))) { [self] result in
+      if case .success = result { after(0, done) }
+    }
   }
 
   /// Stops a member in an orderly way; it starts again with the newest program.

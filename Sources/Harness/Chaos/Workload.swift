@@ -17,6 +17,8 @@ final class Workload {
   private var leases: [Int64]
   /// Counts requests and answers, which gives their order in time.
   private var clock = 0
+  /// Whether a transaction with a put was refused for the revision of one of its ranges.
+  private var hasRefusedTransaction = false
   private(set) var openCount = 0
   private(set) var servedCount = 0
 
@@ -116,6 +118,9 @@ final class Workload {
         if failure.isUncertain, !(message is RangeRequest) {
           history.append((.init(process: client, request: request, start: start), text))
         }
+        if case .txn = request, failure.error.code == .outOfRange {
+          request.visitPuts { _ in hasRefusedTransaction = true }
+        }
         done(false)
       }
     }
@@ -193,8 +198,11 @@ final class Workload {
     case .undecided: return false
     case .notLinearizable(let found):
       let others = found.core.filter { $0 != found.operation }.map { "\n  " + history[$0].text }
+      // A restart or a snapshot makes members equal again, so their files need not show the cause.
       let bug: KnownBug? =
-        cluster.members.count == 1 && cluster.killCount > 0 ? .unwrittenEntry : nil
+        cluster.members.count == 1
+        ? (cluster.killCount > 0 ? .unwrittenEntry : nil)
+        : (hasRefusedTransaction ? .refusedWrite : nil)
       cluster.report(
         .linearizability,
         "\(history[found.operation].text); \(found.reason)\(others.joined())",

@@ -60,9 +60,12 @@ extension KeySpace {
   }
 
   /// Whether a pair shows a version of a key; it has no value if only keys were asked for.
+  ///
+  /// Since 3.7 etcd answers such a request from its index, which knows no leases.
   func matches(_ version: Version, _ key: Int, _ pair: KeyValue, keysOnly: Bool) -> Bool {
     version.modRevision == pair.modRevision && version.createRevision == pair.createRevision
-      && version.version == pair.version && version.lease == pair.lease && keys[key] == pair.key
+      && version.version == pair.version && keys[key] == pair.key
+      && (version.lease == pair.lease || keysOnly && pair.lease == 0)
       && (keysOnly ? pair.value.isEmpty : version.value == pair.value)
   }
 
