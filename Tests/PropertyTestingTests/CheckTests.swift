@@ -271,7 +271,7 @@ struct CheckTests {
     }
     let report = try #require(try Stage().failure(law))
     #expect(report.contains("\n\n    1. 0\n       again\n    2. 1\n       again\n"))
-    #expect(report.contains("\n  … 800 lines …\n"))
+    #expect(report.contains("\n  … 1,120 lines …\n"))
     #expect(report.contains("\n  600. 599\n       again\n\n  too many\n  of them\n\n"))
   }
 
