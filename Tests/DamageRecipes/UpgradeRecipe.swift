@@ -65,6 +65,18 @@ package struct UpgradeRecipe: Sendable, CustomStringConvertible {
         $0.takeSnapshot()
         $0.commit(.authRoleDelete(.with { $0.role = String(nameBytes: [0xff]) }), isApplied: false)
       },
+      Self("a role that is not UTF-8", from: "3.6", to: "3.7", "invalid-names error") {
+        let role = String(nameBytes: [0xff])
+        $0.commit(.authRoleAdd(.with { $0.name = role }), isApplied: true)
+        let options = AuthUserAddOptions.with { $0.noPassword = true }
+        $0.commit(.authUserAdd(.with { ($0.name, $0.options) = ("u", options) }), isApplied: true)
+        $0.commit(.authUserGrantRole(.with { ($0.user, $0.role) = ("u", role) }), isApplied: true)
+        let user = AuthUser.with { ($0.name, $0.roles, $0.options) = ([0x75], [role], options) }
+        $0.set("authUsers", "u", user.encoded(as: .gogo))
+        $0.buckets["authRoles"] = [[0xff]: AuthRole.with { $0.name = [0xff] }.encoded(as: .gogo)]
+        $0.set("auth", "authRevision", bigEndian(4))
+        $0.takeSnapshot()
+      },
       Self("v2 key and request", from: "3.5", to: "3.6", "v2-content error", "v2-requests error") {
         $0.takeSnapshot(with: [V2Node(path: "/1/a", value: "b")])
         $0.putV2("/1/a", "c")

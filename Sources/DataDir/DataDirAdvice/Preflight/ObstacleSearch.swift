@@ -180,12 +180,17 @@ extension ObstacleSearch {
   }
 
   private var invalidNames: Obstacle? {
-    guard target.minor >= 7, let last = entries(after: snapshotIndex).last(where: \.hasInvalidName)
-    else { return nil }
+    guard target.minor >= 7 else { return nil }
+    let place =
+      parts.backend?.userWithInvalidRole.map { "user \(printable($0)) has a role" }
+      ?? entries(after: snapshotIndex).last(where: \.hasInvalidName).map {
+        "entry \($0.index) names a user or a role"
+      }
+    guard let place else { return nil }
     return Obstacle(
       id: "invalid-names",
       severity: .error,
-      observed: "entry \(last.index) names a user or a role by bytes that are not UTF-8",
+      observed: "\(place) whose name is not UTF-8",
       consequence: "3.7 cannot decode it, and panics",
       remedy: "delete such users and roles, then \(snapshotRemedy(under: "3.6"))",
       references: []

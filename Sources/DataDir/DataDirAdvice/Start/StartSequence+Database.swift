@@ -41,6 +41,9 @@ extension StartSequence {
     guard parts.backend?.strayRootKeys.contains(where: names.contains) != true else {
       throw .refuses("failed to create a bucket")
     }
+    if release.line >= .v3_7, parts.backend?.userWithInvalidRole != nil {
+      throw .panics("failed to unmarshal 'authpb.User'")
+    }
   }
 
   /// Returns the snapshot of the newest usable file, or since 3.7 of the last snapshot record in

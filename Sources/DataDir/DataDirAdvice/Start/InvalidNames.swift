@@ -1,6 +1,8 @@
+internal import ByteCoding
 internal import DataDirCheck
 internal import EtcdMessages
 internal import ProtoWire
+internal import SchemaFormat
 
 extension LoggedEntry {
   /// Whether it names a user or a role by bytes that are not UTF-8, which 3.7 cannot decode.
@@ -24,6 +26,26 @@ extension LoggedEntry {
       case .authRoleRevokePermission(let role): [role.role]
       default: []
       }
-    return names.contains { String(validating: $0.nameBytes, as: UTF8.self) == nil }
+    return names.contains(where: \.isInvalidName)
   }
+}
+
+extension BackendFacts {
+  /// The first user that has a role whose name is not UTF-8; 3.7 reads all users at its start.
+  ///
+  /// > Source: seen on 3.7.1; `unsafeGetAllUsers` in `server/storage/schema/auth_users.go`.
+  var userWithInvalidRole: [UInt8]? {
+    pairs(.authUsers).first { pair in
+      do throws(ProtoError) {
+        return try AuthUser(decoding: pair.value.rawSpan).roles.contains(where: \.isInvalidName)
+      } catch {
+        // The check of users reports it.
+        return false
+      }
+    }?.key
+  }
+}
+
+extension String {
+  fileprivate var isInvalidName: Bool { String(validating: nameBytes, as: UTF8.self) == nil }
 }
