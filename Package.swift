@@ -5,7 +5,9 @@ import PackageDescription
 let releaseCommit = Context.environment["ASSAY_RELEASE_COMMIT"]
 let libraries = ["z", "yaml", "sodium", "nghttp2", "ssl", "crypto", "crypt"]
 
-/// Set by `Tools/check`. For users a warning is no error, because a later compiler has new ones.
+/// Set by `Tools/check`.
+///
+/// For users a warning is no error, because a later compiler has new ones.
 let isChecked = Context.environment["ASSAY_WARNINGS_ARE_ERRORS"] != nil
 
 /// Swift 6 mode with memory-safety marks.

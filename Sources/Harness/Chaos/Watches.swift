@@ -5,7 +5,9 @@ internal import EtcdSimulation
 internal import PropertyTesting
 internal import ProtoWire
 
-/// One watch of all keys for each client. Every revision has events, so any gap is a loss.
+/// One watch of all keys for each client.
+///
+/// Every revision has events, so any gap is a loss.
 final class Watches {
   private final class Watch {
     let name: String

@@ -12,6 +12,8 @@ public protocol RevisionIndex: AnyObject {
   ///   - key: The first key.
   ///   - end: The key after the last one.
   ///   - main: The main revision; not below that of the last compaction.
+  /// - Returns: One row for each key.
+  /// - Throws: Any error, which breaks the law.
   func range(from key: String, to end: String, at main: Int64) throws -> [IndexRow]
   /// Forgets what no read from a main revision on needs; returns the changes up to it that stay.
   func compact(at main: Int64) throws -> Set<IndexRevision>

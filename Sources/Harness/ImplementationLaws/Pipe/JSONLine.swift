@@ -6,7 +6,9 @@ package struct MalformedLine: Error, Equatable, CustomStringConvertible {
   package let description: String
 }
 
-/// An object in a line of the protocol. As Go and others omit them, a missing field is zero or empty.
+/// An object in a line of the protocol.
+///
+/// As Go and others omit them, a missing field is zero or empty.
 struct JSONLine {
   let value: JSONValue
 

@@ -26,7 +26,7 @@ final class NodeGroup {
 
   private let start: RaftNodeLaws.Start
   private var inputCounts: [Int]
-  private var sentCount = 0
+  private(set) var sentCount = 0
   private var requestCount: UInt64 = 0
 
   private static let letterCountMax = 2_000

@@ -27,7 +27,9 @@ public enum NodeInput: Hashable, Sendable {
   case transfer(to: UInt64)
 }
 
-/// What a node has to do. The laws write state, snapshot and entries first, and then do the rest.
+/// What a node has to do.
+///
+/// The laws write state, snapshot and entries first, and then do the rest.
 public struct NodeReady: Hashable, Sendable {
   /// The node's term.
   public var term: UInt64 = 0
@@ -115,7 +117,9 @@ public struct NodeSettings: Hashable, Sendable {
   public var id: UInt64 = 1
   /// The least election timeout in ticks.
   public var electionTicks = 10
-  /// Seed of its random timeouts. A node that ignores it makes failures hard to shrink.
+  /// Seed of its random timeouts.
+  ///
+  /// A node that ignores it makes failures hard to shrink.
   public var seed: UInt64 = 0
   /// Whether it should send one entry at a time, which makes rare orders more likely.
   public var sendsSingleEntries = false

@@ -11,7 +11,9 @@ public enum RaftNodeLaws {
   /// Starts a node on what its disk holds.
   public typealias Start = (NodeSettings, NodeDisk) throws -> any RaftNode
 
-  /// A part of raft. Each has a law of its own, so a node needs only those that it claims.
+  /// A part of raft.
+  ///
+  /// Each has a law of its own, so a node needs only those that it claims.
   package enum Part: String, CaseIterable, Sendable {
     /// Each adds its inputs to those of `logs`.
     case logs, reads, snapshots, changes, transfers, stability
