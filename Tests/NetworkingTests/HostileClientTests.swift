@@ -40,7 +40,7 @@ struct HostileClientTests {
         loop.after(milliseconds: 1, flood)
       }
       loop.after(milliseconds: 100, flood)
-      // Requests that are taken back at once are how some clients renew leases; they may stay.
+      // Some clients renew leases with requests that they cancel at once, so this one is not cut off.
       let resets = HTTP2TestClient(loop, server.address) { #expect(!$0.isClosed) }
       for number in 0..<5000 {
         resets.request(UInt32(number * 2 + 1))

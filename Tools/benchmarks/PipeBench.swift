@@ -2,7 +2,7 @@ internal import ImplementationLaws
 
 /// Measures how many raft messages the lines of `assay raft check` carry.
 enum PipeBench {
-  /// Lets three nodes of a program replicate requests, until some messages have arrived.
+  /// Replicates proposals between three nodes of a program until `count` messages are delivered.
   static func run(_ count: Int, program command: String) throws {
     let start = try RaftNodeLaws.session(program: command)()
     let nodes = try (1...3).map { (id: UInt64) in

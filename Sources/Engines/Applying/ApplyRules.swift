@@ -59,9 +59,9 @@ package struct ApplyRules: Hashable, Sendable {
   /// database can therefore be newer than its consistent index.
   package var indexFollowsEveryEntry: Bool { isAtLeast(5) }
 
-  /// Whether some release of this line can commit rows without their consistent index.
+  /// Whether a patch release of this minor version can commit rows and leave the consistent index stale.
   ///
-  /// Up to 3.5.5 a defragmentation does so (etcd#14685).
+  /// Up to 3.5.5, a defragmentation can do this (etcd#14685).
   package var mayLeaveIndexBehind: Bool { !isAtLeast(6) }
 
   /// Whether the term and raft's membership are saved with the consistent index.
@@ -114,12 +114,12 @@ package struct ApplyRules: Hashable, Sendable {
   /// > Source: `server/lease/lessor.go`, `initAndRecover`, in etcd v3.5.2 and v3.5.3.
   var loadsNegativeLeases: Bool { isSince((4, 20), (5, 3)) }
 
-  /// Whether the list of all users has those whose names begin with the byte 0xff.
+  /// Whether the list of all users includes those whose names begin with the byte 0xff.
   ///
   /// > Source: `server/auth/store.go`, `getAllUsers`, in etcd v3.5.4 and v3.5.5.
   var listsAllUsers: Bool { isSince((4, 20), (5, 5)) }
 
-  /// Whether a CORRUPT alarm names a member; late 3.4 and 3.5 do not trust their guess.
+  /// Whether a CORRUPT alarm names a member; since 3.4.23 and 3.5.7 it has id 0, until 3.6.
   ///
   /// > Source: etcd#14852, etcd#14853.
   package var namesCorruptMember: Bool { isAtLeast(6) || !isSince((4, 23), (5, 7)) }

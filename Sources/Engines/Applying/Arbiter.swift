@@ -21,11 +21,12 @@ package struct Doubt: Hashable, Sendable {
     case learnerUpdate
     /// Which permission a grant replaces: the release of Go.
     case permissionOrder
-    /// Whether the server has loaded a lease with a negative id: the release (etcd#14239).
+    /// Whether the server loaded a lease with a negative id; depends on the release (etcd#14239).
     ///
-    /// A start decides it. The log shows a start only later, and a received snapshot not at all.
+    /// Leases are loaded at a restart and after a snapshot from the leader. The log shows the first
+    /// only some entries later, and the second not at all.
     case negativeLease(isAfterStart: Bool)
-    /// Whether a user whose name begins with the byte 0xff keeps a deleted role: the release.
+    /// Whether a user whose name begins with the byte 0xff keeps a deleted role; depends on the release.
     case overlookedUser
     /// Whether a put that lacked its lease is applied again at a start of 3.4, and then finds it.
     case laterLease

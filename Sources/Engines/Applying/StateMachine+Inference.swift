@@ -180,6 +180,8 @@ extension StateMachine {
 
   /// Puts a lease into the lessor, with all keys whose rows still name it.
   private func load(_ lease: Lease) throws(RequestFailure) {
+    // The grant fails if the lease is loaded already, or if its row is damaged, which `verify`
+    // reports by itself.
     _ = Result { try leases.lessor.grant(LeaseID(lease.id), ttl: lease.ttl, now: now) }
     for key in inference?.negativeLeases[lease.id]?.detachedKeys ?? [] {
       do throws(KVError) {

@@ -106,8 +106,9 @@ extension Member {
     try checkClusterVersion(since: version)
     if entry.isConfChange { try changeMembers(entry, applied) }
     if data.isEmpty, isLeader, !leases.lessor.isPrimary, entry.term == node.raft.term {
-      // The first entry of this term: from now on, leases expire here. Raft also leaves an empty
-      // entry for a membership change that it drops; etcd then revives leases that it is revoking.
+      // The leader's first entry of its term: from now on, this member expires leases. Raft also
+      // turns a rejected membership change into an empty entry. That must not promote the lessor
+      // again, which would renew leases that are being revoked.
       _ = leases.lessor.promote(
         extendMilliseconds: options.electionMilliseconds,
         now: now

@@ -43,6 +43,9 @@ package enum MemberError: Error, Equatable, Sendable {
   /// The member was stopped.
   case stopped
 
+  private static let v2Advice =
+    "; --v2-deprecation=write-only-skip-check starts anyway, and from 3.6 on loses the v2 data"
+
   /// One-line error message.
   package var message: String {
     switch self {
@@ -61,8 +64,10 @@ package enum MemberError: Error, Equatable, Sendable {
       "the v2 store in the snapshot of entry \(index) cannot be read: \(reason)"
     case .v2Content:
       "detected disallowed custom content in v2store for stage --v2-deprecation=write-only"
+        + Self.v2Advice
     case .v2Request(let index):
       "detected disallowed v2 WAL for stage --v2-deprecation=write-only: entry \(index)"
+        + Self.v2Advice
     case .serverTooOld(let server, let cluster):
       "invalid downgrade; server version \(server) is lower than determined cluster version "
         + "\(cluster.majorMinor); start with --etcd-version=\(cluster.majorMinor)"

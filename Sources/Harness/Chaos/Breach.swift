@@ -10,7 +10,7 @@ package struct Breach: Equatable, Sendable {
   /// The bug of etcd that has this symptom in the releases that ran; nil if none is known.
   package var bug: KnownBug?
 
-  /// What tells it from other breaches: the bug, or else the law.
+  /// The key by which breaches are grouped: the name of the bug, or else of the law.
   package var kind: String { bug?.name ?? law.rawValue }
 }
 
@@ -28,7 +28,7 @@ package enum KnownBug: Int, CaseIterable, Sendable {
   case earlyProgress = 15220
   /// A compaction drops the tombstones at its revision.
   case lostDeletion = 18089
-  /// A member without a client drops the ranges of a transaction.
+  /// A member at which no client waits skips the reads of a transaction, and so misses their errors.
   case refusedWrite = 18667
   /// A start does not restore a key that has only a tombstone.
   case lostFirstDeletion = 19179
@@ -49,7 +49,7 @@ package enum KnownBug: Int, CaseIterable, Sendable {
     }
   }
 
-  /// The first patch release without it, for each line that had it; nil if the line has no fix.
+  /// For each affected minor version, the patch release that fixes it; nil if there is no fix.
   private var fixes: [Int: Int?] {
     switch self {
     case .skippedEntry: [5: 3]
@@ -62,7 +62,7 @@ package enum KnownBug: Int, CaseIterable, Sendable {
     }
   }
 
-  /// Returns the bug if one of some servers has it.
+  /// Returns this bug if any of the servers has it; otherwise nil.
   func of(_ servers: [Server]) -> KnownBug? {
     let isThere = servers.map(\.release).contains { release in
       fixes[release.minor].map { release.patch < $0 ?? .max } ?? false

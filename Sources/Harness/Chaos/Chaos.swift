@@ -48,9 +48,9 @@ package final class Chaos {
     try run(Self.scenario(seed: seed), keptAs: "seed-\(seed)")
   }
 
-  /// Leaves out steps of a seed's scenario for as long as a breach comes again.
+  /// Shrinks the scenario of a seed: removes steps as long as the breach still occurs.
   ///
-  /// Real processes do not repeat themselves, so a smaller scenario may fail too, and this one not.
+  /// Real processes are not deterministic, so the result may not be minimal or fail again.
   ///
   /// - Parameters:
   ///   - breach: The breach.

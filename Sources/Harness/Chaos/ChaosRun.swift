@@ -7,7 +7,7 @@ internal import Networking
 internal import PropertyTesting
 internal import ProtoWire
 
-/// What came of one scenario.
+/// The result of one scenario.
 package struct ChaosRun: Sendable {
   /// The laws that were broken, one of each kind.
   package var breaches: [Breach]
@@ -64,7 +64,7 @@ struct ScenarioRun {
     let isRecovered = try recover()
     workload.watches.close()
     for member in cluster.members { member.end() }
-    // A member that is behind lacks nothing, so those that are compared need not have settled.
+    // `verify` accepts a member that lags, so there is no need to wait until all have caught up.
     if isRecovered { try cluster.verify(cluster.members) }
     let isDecided = workload.judge()
     let breaches = Self.causes(among: cluster.breaches)
@@ -83,7 +83,7 @@ struct ScenarioRun {
     )
   }
 
-  /// Leaves out what follows from a known bug by which members come to differ.
+  /// If a known bug has made the members diverge, drops the breaches that may be its consequences.
   private static func causes(among breaches: [Breach]) -> [Breach] {
     let diverging: [KnownBug?] = [.skippedEntry, .staleIndex, .refusedWrite, .unwrittenEntry]
     guard let first = breaches.first(where: { diverging.contains($0.bug) }) else { return breaches }
@@ -98,7 +98,7 @@ struct ScenarioRun {
     }
   }
 
-  /// Runs the loop until a condition holds; false if the time is over first.
+  /// Runs the event loop until a condition is true; returns false on a timeout.
   @discardableResult
   private func wait(milliseconds: Int = recoveryMilliseconds, until isDone: () -> Bool) throws
     -> Bool

@@ -119,7 +119,7 @@ extension LiveCluster {
     }
   }
 
-  /// Repeats a request until it succeeds, or an error says that an earlier try has.
+  /// Retries a request until it succeeds, or its error shows that an earlier attempt succeeded.
   private func administer(
     _ request: some RPCRequest,
     unless text: String,

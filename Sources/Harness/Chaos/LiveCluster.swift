@@ -13,9 +13,9 @@ final class LiveCluster {
   let network: SocketNetwork
   let servers: [Server]
   private(set) var members: [LiveMember] = []
-  /// Whether the link from one position to another is cut.
+  /// Whether a partition blocks the traffic between two members, given by their indexes.
   var isCut: (_ from: Int, _ to: Int) -> Bool = { _, _ in false }
-  /// Number of partitions so far.
+  /// Number of network partitions injected so far.
   var partitionCount = 0
   var trace: ClusterTrace
   private(set) var breaches: [Breach] = []
@@ -44,7 +44,7 @@ final class LiveCluster {
       settings:
         "members of \(releases): \(settings.memberCount), a snapshot every \(settings.snapshotCount) entries"
     )
-    // All of 127.0.0.0/8 is loopback, and an address of its own has all ports free.
+    // All of 127.0.0.0/8 is loopback; a separate address for each cluster avoids port conflicts.
     let number = ThisProcess.randomSeed()
     let host = "127.\(1 + number % 250).\(number >> 8 & 255).\(1 + number >> 16 % 250)"
     members = try (0..<settings.memberCount).map {
@@ -80,7 +80,7 @@ final class LiveCluster {
     if !breaches.contains(where: { $0.kind == breach.kind }) { breaches.append(breach) }
   }
 
-  /// Peers name themselves in the head of each request.
+  /// Whether a connection may pass the partition; the header `X-Server-From` names its sender.
   private func admits(_ head: [UInt8], to target: Int) -> Bool {
     guard partitionCount > 0,
       let field = head.firstRange(of: Array("X-Server-From: ".utf8))
@@ -167,7 +167,7 @@ final class LiveCluster {
     ]
     guard let issue = errors.first(where: { known[$0.name] != nil }) ?? errors.first else { return }
     let owner = stopped.first { $0.directory == issue.path }
-    // A skipped entry need not be one with a revision.
+    // A skipped entry may have changed no key, and then `verify` does not name the bug.
     let isOfKill = issue.name.hasPrefix("replay.") && killCount > 0
     report(
       owner == nil ? .agreement : .soundDisks,

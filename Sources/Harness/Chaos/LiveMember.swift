@@ -24,7 +24,7 @@ final class LiveMember {
   private(set) var process: ChildProcess?
   /// Number of its starts.
   private(set) var startCount = 0
-  /// A client that has no other endpoint; new with each start.
+  /// A client that talks only to this member; it is replaced at each start.
   private(set) var client: ClientCore?
   let proxy: TCPRelay
 

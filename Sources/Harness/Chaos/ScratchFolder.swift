@@ -15,7 +15,7 @@ final class ScratchFolder {
 
   deinit { if !isKept { _ = Result { try Self.removeTree(path) } } }
 
-  /// Removes a folder with all that is in it, and follows no link.
+  /// Removes a directory recursively; it does not follow symbolic links.
   static func removeTree(_ path: String) throws(FileError) {
     let files = DiskFileSystem()
     do throws(FileError) { try files.remove(path) } catch {

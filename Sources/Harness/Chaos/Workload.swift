@@ -17,7 +17,7 @@ final class Workload {
   private var leases: [Int64]
   /// Counts requests and answers, which gives their order in time.
   private var clock = 0
-  /// Whether a transaction with a put was refused for the revision of one of its ranges.
+  /// Whether a transaction with a put failed because it read a compacted or future revision.
   private var hasRefusedTransaction = false
   private(set) var openCount = 0
   private(set) var servedCount = 0

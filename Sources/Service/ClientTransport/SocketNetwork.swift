@@ -71,8 +71,7 @@ package final class SocketNetwork: ClientNetwork {
 }
 
 private struct LoopTimer: Cancellable {
-  /// The loop on which its connections and timers run.
-  package let loop: EventLoop
+  let loop: EventLoop
   let id: TimerID
 
   func cancel() { loop.cancel(id) }

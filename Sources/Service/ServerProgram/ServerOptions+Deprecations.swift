@@ -1,6 +1,6 @@
 internal import SchemaFormat
 
-// What the emulated release no longer wants: old flags, and the v2 store.
+// Deprecations of the emulated release: flags, and the v2 store.
 extension ServerOptions {
   /// Whether v2 keys, users or roles keep the server from starting; 3.7 no longer reads them.
   var refusesV2Content: Bool {

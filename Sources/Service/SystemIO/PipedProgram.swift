@@ -4,7 +4,7 @@ internal import Glibc
 
 /// A program that reads lines from its standard input, and answers some of them with a line.
 ///
-/// It may pass from one thread to another, but only one may use it at a time.
+/// It is not thread-safe: only one thread may use it at a time.
 package final class PipedProgram: @unchecked Sendable {
   /// Why the program gives no answer.
   package struct Fault: Error, Equatable, CustomStringConvertible {

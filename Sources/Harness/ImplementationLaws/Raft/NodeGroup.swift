@@ -74,7 +74,7 @@ final class NodeGroup {
     if busy == position { busy = nil }
   }
 
-  /// Lets one node collect its inputs, and the one that did so before hand over its work.
+  /// Makes one node batch its inputs, and collects the ready of the node that batched before.
   func keepBusy(_ position: Int?) throws {
     if let old = exchange(&busy, with: position), old != position { try collect(old) }
   }

@@ -170,7 +170,7 @@ struct NodeReferee {
     }
   }
 
-  /// Returns the sets of voters that a node may have gone by since it had applied an index.
+  /// Returns the configurations that a node may have used since it applied an index.
   private func memberships(of disk: NodeDisk, from applied: UInt64) -> [Set<UInt64>] {
     var all = [disk.snapshot.voters]
     for entry in disk.entries where entry.content.isChange {

@@ -127,13 +127,13 @@ struct NodeRun {
   /// Lets time pass until all voters have applied a new request; returns their leader.
   private func serve() throws -> Int {
     let tickMax = 100 * group.settings.electionTicks
-    // Nodes that only talk would take minutes to reach the last tick.
+    // Nodes that exchange messages without progress would need minutes to reach the last tick.
     let sentCountMax = group.sentCount + 50_000
     for tick in 0..<tickMax where group.sentCount < sentCountMax {
       if tick == 2 * group.settings.electionTicks { group.stopDrawing() }
       try group.pass()
       guard let leader = group.leader else { continue }
-      // A node that has joined takes only a snapshot that names it.
+      // A new node ignores a snapshot whose configuration does not include it.
       if part == .changes { try group.compact(leader) }
       let request = try group.propose(leader)
       let read = part == .reads ? try group.read(leader) : nil

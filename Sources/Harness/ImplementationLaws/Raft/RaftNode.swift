@@ -141,7 +141,7 @@ public struct NodeDisk: Hashable, Sendable {
   public var vote: UInt64 = 0
   /// Its commit index.
   public var commit: UInt64 = 0
-  /// What stands before its entries.
+  /// The snapshot that precedes its entries.
   public var snapshot = NodeSnapshot(index: 0, term: 0, voters: [])
   /// The entries after the snapshot.
   public var entries: [NodeEntry] = []
@@ -161,7 +161,7 @@ extension NodeDisk {
     entries.last.map { ($0.term, $0.index) } ?? (snapshot.term, snapshot.index)
   }
 
-  /// Returns an entry; nil if it is in the snapshot, or beyond the log.
+  /// Returns the entry at an index; nil if it is compacted or after the last entry.
   func entry(at index: UInt64) -> NodeEntry? {
     index > snapshot.index && index <= last.index ? entries[Int(index - snapshot.index) - 1] : nil
   }

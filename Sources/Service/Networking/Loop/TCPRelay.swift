@@ -5,7 +5,7 @@ package final class TCPRelay {
   /// Called when a server cannot be reached.
   package var unreachable: (ServerAddress, NetworkError) -> Void = { _, _ in }
 
-  /// Decides by the first bytes of a client whether its connection may go on; asked for all bytes.
+  /// Decides from a client's first bytes whether to keep its connection; called at every read.
   package var admits: ((_ head: [UInt8]) -> Bool)?
 
   private let lookups: HostLookups
