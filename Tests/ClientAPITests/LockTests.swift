@@ -123,8 +123,7 @@ struct LockTests {
   func `a defragmentation fails health checks only where that is asked for`(isAsked: Bool) throws {
     var options = ClientAPIOptions()
     options.isUnhealthyDuringDefragmentation = isAsked
-    // No commit may come before the defragmentation.
-    let member = try ServedMember(options) { $0.commitMilliseconds = 3_600_000 }
+    let member = try ServedMember(options)
     let defragment = member.open("/etcdserverpb.Maintenance/Defragment")
     let watch = member.open("/grpc.health.v1.Health/Watch")
     defragment.send(DefragmentRequest())

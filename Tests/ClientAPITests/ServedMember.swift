@@ -35,6 +35,8 @@ final class ServedMember {
     let settings = MemberOptions(.found(cluster)) {
       $0.release = version
       $0.heartbeatMilliseconds = 5
+      // A timed commit would keep requests waiting at moments that no test can foresee.
+      $0.commitMilliseconds = 3_600_000
       $0.clientURLs = ["http://127.0.0.1:2379"]
       $0.hasher = PlainHasher()
       change(&$0)

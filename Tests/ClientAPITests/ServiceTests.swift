@@ -183,10 +183,12 @@ struct ServiceTests {
     let call = member.open("/etcdserverpb.Maintenance/Snapshot")
     call.isReading = false
     call.send(SnapshotRequest())
+    // The apply thread may still be busy with the put.
+    try member.wait { call.unsentByteCount > 0 }
     #expect(call.unsentByteCount < 400_000, "a client that does not read gets no more")
     call.isReading = true
     call.read()
-    #expect(call.isFinished && call.error == nil)
+    try #require(call.isFinished && call.error == nil)
     let pieces: [SnapshotResponse] = try call.responses()
     let database = pieces.dropLast().flatMap(\.blob)
     #expect(database.count % 512 == 0 && database.count > 300_000)
