@@ -30,6 +30,22 @@ struct MessageReaderTests {
     }
   }
 
+  @Test func `packed and plain messages come in their order, however their bytes arrive`() throws {
+    let flags: [UInt8] = [0, 1, 1, 0, 1]
+    let body: [UInt8] = flags.flatMap { [$0, 0, 0, 0, 2, $0, 9] }
+    let reader = MessageReader(byteCountMax: 300, encoding: "gzip") { packed, _ in
+      Array(packed + packed)
+    }
+    let (plain, unpacked): ([UInt8], [UInt8]) = ([0, 9], [1, 9, 1, 9])
+    for cut in 0...body.count {
+      let found = try read([Array(body[..<cut]), Array(body[cut...])], reader)
+      #expect(found == [plain, unpacked, unpacked, plain, unpacked], "cut at \(cut)")
+    }
+    var lone = reader
+    lone.append([1, 0, 0, 0, 1, 7])
+    #expect(try lone.next()?.count == 2 && !lone.isInsideMessage)
+  }
+
   @Test func `a message that is cut off is known as such`() throws {
     let body = frame([1, 2, 3])
     for count in 0...body.count {

@@ -11,9 +11,10 @@ package import ProtoWire
 ///
 /// > Source: `doc/PROTOCOL-HTTP2.md`, "Length-Prefixed-Message", in grpc/grpc.
 package struct MessageReader {
-  /// Received bytes; ``next()`` returns ranges in them.
+  /// Received bytes, then the message that was last unpacked; ``next()`` returns ranges in them.
   package private(set) var bytes: [UInt8] = []
   private var offset = 0
+  private var unpackedByteCount = 0
   private let byteCountMax: Int
   /// Compression of the messages, from `grpc-encoding`.
   private let encoding: String
@@ -34,10 +35,11 @@ package struct MessageReader {
   }
 
   /// Whether part of a message was received.
-  package var isInsideMessage: Bool { offset < bytes.count }
+  package var isInsideMessage: Bool { offset < bytes.count - unpackedByteCount }
 
   /// Adds bytes that were received.
   package mutating func append(_ received: [UInt8]) {
+    dropUnpacked()
     if offset == bytes.count {
       (bytes, offset) = (received, 0)
     } else {
@@ -51,6 +53,7 @@ package struct MessageReader {
   ///
   /// - Throws: ``RPCError`` if the message is too large, or cannot be unpacked.
   package mutating func next() throws(RPCError) -> Range<Int>? {
+    dropUnpacked()
     guard bytes.count - offset >= Self.prefixByteCount else { return nil }
     var length = 0
     for byte in bytes[(offset + 1)..<(offset + 5)] { length = length << 8 | Int(byte) }
@@ -64,8 +67,13 @@ package struct MessageReader {
     offset = start + length
     guard flag == 1, let gunzip else { return start..<offset }
     let message = try gunzip(bytes[start..<offset], byteCountMax)
-    (bytes, offset) = (message + bytes[offset...], message.count)
-    return 0..<offset
+    bytes += message
+    unpackedByteCount = message.count
+    return (bytes.count - message.count)..<bytes.count
+  }
+
+  private mutating func dropUnpacked() {
+    if unpackedByteCount > 0 { bytes.removeLast(exchange(&unpackedByteCount, with: 0)) }
   }
 
   private func compressed(_ flag: UInt8) -> RPCError {
