@@ -121,6 +121,18 @@ struct VerdictTests {
     #expect(report.count(.error) == 0, "\(report.lines)")
   }
 
+  /// A server of 3.8 takes some seconds to migrate its database after the cluster version is down.
+  @Test func `a member that has yet to migrate for a downgrade has no error`() throws {
+    var image = MemberImage()
+    image.agree(on: "3.7.0")
+    let downgrade = DowngradeRecord(targetVersion: "3.7.0", enabled: true)
+    image.set("cluster", ClusterKey.downgrade.rawValue, downgrade.encoded)
+    image.set("meta", MetaKey.storageVersion.rawValue, Array("3.8.0".utf8))
+    let report = try verified(image.files(), "")
+    #expect(report.start.last { $0.minor == "3.7" }?.severity == .error, "\(report.lines)")
+    #expect(report.count(.error) == 0, "\(report.lines)")
+  }
+
   /// A server commits its database with a delay; until then it has only empty buckets.
   @Test(arguments: ["3.4", "3.5", "3.6", "3.7", "3.8"])
   func `a database that was never committed does not hide the version`(version: String) throws {

@@ -52,7 +52,22 @@ struct Life: Sendable, CustomTestStringConvertible {
         try member.apply(.noSpace(false))
         return member
       }
-    }
+    } + [
+      Life("after a kill, the last entries under an alarm are applied with auth again") {
+        let member = try ScriptedMember("3.5.1")
+        for key in ["s", "t", "w"] { try member.apply(.put(key, "secret")) }
+        try member.enableAuth()
+        try member.apply(.noSpace(true))
+        for key in ["n", "o"] { #expect(try member.apply(.grant("u", key, ""), as: "u")) }
+        try member.restart("3.5.1", isSilent: true)
+        for _ in 0..<2 { #expect(try !member.apply(.delete("s"), as: "u")) }
+        try member.restart("3.5.1")
+        for key in ["t", "s"] { #expect(try member.apply(.delete(key), as: "root")) }
+        for _ in 0..<40 { #expect(try !member.apply(.delete("none"), as: "u")) }
+        try member.apply(.noSpace(false))
+        return member
+      }
+    ]
 
   private static let permissions = [
     Life("nested transactions are checked from an upgrade on") {

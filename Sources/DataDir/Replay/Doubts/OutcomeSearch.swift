@@ -23,8 +23,8 @@ struct OutcomeSearch {
   private struct Change {
     var position: Int
     var outcome: Int
-    /// Whether the later doubts of its kind keep their outcomes.
-    var isSingle: Bool
+    /// Position from which the doubts of its kind keep their outcomes; nil if all later ones change.
+    var end: Int?
   }
 
   private var attempts: [Attempt] = []
@@ -67,7 +67,8 @@ struct OutcomeSearch {
   /// Returns the changes of some decisions, the most promising first.
   ///
   /// Releases and flags change at a start, so the first doubt of a kind after each start comes
-  /// first. Otherwise those nearest before the first row that differs do.
+  /// first, and then the moves of such a change. Otherwise those nearest before the first row that
+  /// differs do.
   private static func changes(of decisions: [Decision], before revision: Int64) -> [Change] {
     var startCounts: [Doubt.Kind: Int] = [:]
     let isFirst = decisions.map(\.doubt).map { doubt in
@@ -78,20 +79,39 @@ struct OutcomeSearch {
     let all = nearest.flatMap { position in
       let decision = decisions[position]
       return (0..<decision.doubt.outcomeCount).filter { $0 != decision.outcome }.flatMap { other in
-        [false, true].map { Change(position: position, outcome: other, isSingle: $0) }
+        [nil, position + 1].map { Change(position: position, outcome: other, end: $0) }
       }
     }
-    func isAtStart(_ change: Change) -> Bool { isFirst[change.position] && !change.isSingle }
-    return all.filter(isAtStart) + all.filter { !isAtStart($0) }
+    func isAtStart(_ change: Change) -> Bool { isFirst[change.position] && change.end == nil }
+    let moved = nearest.filter { isFirst[$0] }.flatMap { moves(of: $0, in: decisions) }
+    return all.filter(isAtStart) + moved + all.filter { !isAtStart($0) }
+  }
+
+  /// Returns the changes that let an unusual outcome begin shortly before the next start.
+  ///
+  /// After a kill, the next process applies the entries since the last commit again. Its release and
+  /// its appliers then hold from an entry that comes before its start in the log.
+  private static func moves(of position: Int, in decisions: [Decision]) -> [Change] {
+    let first = decisions[position]
+    guard first.outcome > 0 else { return [] }
+    let later = decisions.indices[(position + 1)...]
+      .prefix { decisions[$0].doubt.startCount == first.doubt.startCount }
+      .filter { decisions[$0].doubt.kind == first.doubt.kind }
+      .prefix { decisions[$0].outcome == first.outcome }
+    return later.suffix(8).reversed().map { Change(position: position, outcome: 0, end: $0) }
   }
 
   /// Returns the assumptions of the next replay; nil if all were tried, or the time is up.
   ///
   /// - Parameter best: The best replay so far. If only some rows of keys differ and the later ones
-  ///   match, that is most likely damage, and gets an eighth of the time.
+  ///   match, that is most likely damage, and gets an eighth of the time. It is not if another
+  ///   replay has explained the first of these rows.
   /// - Returns: The assumptions.
   mutating func next(after best: ReplayReport) -> Assumptions? {
-    let isLocal = best.drift == 0 && best.differentCount == best.mismatches.count
+    let first = best.mismatches.first?.at.revision.main ?? .max
+    let isLocal =
+      best.drift == 0 && best.differentCount == best.mismatches.count
+      && attempts.allSatisfy { $0.firstRevision <= first }
     while let place = bestAttempt, let change = attempts[place].untried.popLast() {
       let (assumptions, decisions) = Self.apply(change, to: attempts[place])
       guard seen.insert(Self.signature(of: decisions)).inserted else { continue }
@@ -119,7 +139,7 @@ struct OutcomeSearch {
     let doubt = decisions[change.position].doubt
     for later in decisions.indices[(change.position + 1)...]
     where decisions[later].doubt.kind == doubt.kind {
-      guard !change.isSingle else {
+      guard later < change.end ?? .max else {
         assumptions[decisions[later].doubt] = decisions[later].outcome
         break
       }
