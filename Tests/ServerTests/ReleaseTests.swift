@@ -114,6 +114,10 @@ struct ReleaseTests {
     try cluster.wait(1, toLog: "ready to serve client requests")
     #expect(try !cluster.call(0, "cluster/member/list").contains("isLearner"))
     try cluster.call(1, "kv/put", #"{"key":"YQ=="}"#)
+    #expect(try cluster.log(0).contains("Forcibly apply member promotion request"))
+    cluster.signal(0, SIGTERM)
+    try cluster.start(0, ["--etcd-version=3.6"])
+    try cluster.wait(0, toLog: "ignore already promoted member")
   }
 
   @Test func `as 3.6 it refuses v2 keys, warns of old flags, and names the flag for going back`()

@@ -95,6 +95,7 @@ extension StateMachine {
     var effects = ClusterEffects()
     for learner in cluster.learners where voters.contains(learner.id) {
       _ = cluster.promote(learner, .both, &effects)
+      staleLearners.append(learner.id)
     }
     confState = try ConfStateTracker(cluster.confState)
     do throws(RequestFailure) {

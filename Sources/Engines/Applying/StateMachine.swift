@@ -40,6 +40,8 @@ package final class StateMachine {
   package internal(set) var auth: AuthStore
   /// The members and the cluster version.
   package internal(set) var cluster: RaftCluster
+  /// The members that ``promoteStaleLearners()`` has promoted.
+  package internal(set) var staleLearners: [UInt64] = []
   /// The v2 store; nil from 3.6 on.
   package internal(set) var storeV2: V2LiveStore?
   /// The release whose schema the database follows; nil up to 3.5.

@@ -165,6 +165,7 @@ package final class Member {
     compactor = Compactor(options.autoCompaction, now)
     watches = WatchableStore(options: options.watch, revision: parts.machine.revision)
     followChanges()
+    for check in parts.promotionChecks { announce(.promotionChecked(check)) }
     try checkClusterVersion(since: nil)
     try beginCheckAtStart()
     if options.advancesElectionTicks, confState.voters == [id] {

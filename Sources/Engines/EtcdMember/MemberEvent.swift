@@ -21,6 +21,8 @@ package enum MemberEvent: Equatable, Sendable {
   case membershipChanged(MembershipChange)
   /// A request to add, remove or promote a member was refused before it was proposed.
   case membershipChangeRefused(ClientRequest, ClientError)
+  /// The start has compared the row of a promoted member with raft's membership.
+  case promotionChecked(PromotionCheck)
   /// The cluster version has changed; `previous` is nil if it was not known.
   case versionChanged(SemanticVersion, previous: SemanticVersion?)
   /// All members run the target version of a downgrade.

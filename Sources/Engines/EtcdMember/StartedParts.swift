@@ -29,6 +29,7 @@ struct StartedParts {
   var machine: StateMachine
   /// Last entry in the snapshot; 0 without one.
   var snapshotIndex: UInt64 = 0
+  var promotionChecks: [PromotionCheck] = []
 }
 
 /// Starts the parts of a member.
@@ -166,7 +167,8 @@ struct MemberStart {
       log: log,
       snapshots: snapshots,
       machine: machine,
-      snapshotIndex: snapshot?.metadata.index ?? 0
+      snapshotIndex: snapshot?.metadata.index ?? 0,
+      promotionChecks: PromotionCheck.all(of: machine, contents.entries)
     )
   }
 

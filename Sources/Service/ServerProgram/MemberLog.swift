@@ -50,6 +50,7 @@ final class MemberLog {
     case .published: writePublication()
     case .membershipChanged(let change): write(change)
     case .membershipChangeRefused(let request, let error): write(request, error)
+    case .promotionChecked(let check): write(check)
     case .versionChanged(let version, nil):
       withIDs("set initial cluster version", ["cluster-version": .string(version.majorMinor)])
     case .versionChanged(let version, let old?):
@@ -179,6 +180,15 @@ extension MemberLog {
     case .updated(let member): write("updated member", "updated-remote-peer", member)
     case .removed(_, let member?): write("removed member", "removed-remote-peer", member)
     case .removed(_, nil): break
+    }
+  }
+
+  private func write(_ check: PromotionCheck) {
+    let fields: Fields = ["promoted-member-id": .id(check.memberID)]
+    switch (check.wasStale, check.isInLog) {
+    case (true, false): log(.warn, "Syncing member in v3store", fields)
+    case (true, true): withIDs("Forcibly apply member promotion request in v3store", fields)
+    case (false, _): withIDs("ignore already promoted member in v3store", fields)
     }
   }
 
