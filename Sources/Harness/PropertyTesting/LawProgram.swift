@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import Synchronization
 internal import SystemIO
 
 /// A command-line program that lists laws, and runs them on all cores, for hours if you want.
@@ -176,7 +177,7 @@ package struct LawOutput: Sendable {
   package var print: @Sendable (String) -> Void
   /// Prints an error in whole lines.
   package var complain: @Sendable (String) -> Void
-  /// Replaces the line of progress; nil without a terminal.
+  /// Replaces the line of progress, or clears it if the text is empty.
   package var progress: (@Sendable (String) -> Void)?
 
   /// Creates an output.
@@ -196,7 +197,18 @@ package struct LawOutput: Sendable {
     } complain: { line in
       _ = StandardStream.error.write(Array("\(harmless(line))\n".utf8))
     }
-    guard StandardStream.error.isTerminal else { return output }
+    guard StandardStream.error.isTerminal else {
+      // A log gets a line every half minute.
+      let last = Mutex(ContinuousClock.now)
+      output.progress = { [complain = output.complain] line in
+        last.withLock { last in
+          guard !line.isEmpty, .now - last >= .seconds(30) else { return }
+          last = .now
+          complain(line)
+        }
+      }
+      return output
+    }
     output.progress = { line in
       _ = StandardStream.error.write(Array("\r\u{1B}[K\(line)".utf8))
     }
