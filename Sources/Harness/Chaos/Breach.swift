@@ -26,12 +26,16 @@ package enum KnownBug: Int, CaseIterable, Sendable {
   case staleIndex = 14685
   /// A progress request is answered for a watcher that lags.
   case earlyProgress = 15220
+  /// A snapshot from the leader sets watchers back to the revision at which they were last behind.
+  case repeatedEvents = 15271
   /// A compaction drops the tombstones at its revision.
   case lostDeletion = 18089
   /// A member at which no client waits skips the reads of a transaction, and so misses their errors.
   case refusedWrite = 18667
   /// A start does not restore a key that has only a tombstone.
   case lostFirstDeletion = 19179
+  /// A snapshot from the leader moves watchers of a future revision to the current one.
+  case earlyEvents = 20221
 
   /// Its issue, such as `etcd#13766`.
   package var name: String { "etcd#\(rawValue)" }
@@ -43,9 +47,11 @@ package enum KnownBug: Int, CaseIterable, Sendable {
     case .unwrittenEntry: "a lone member acknowledges a write before its log has it"
     case .staleIndex: "after a kill that follows a defragmentation, a member applies entries twice"
     case .earlyProgress: "a progress notification overtakes events"
+    case .repeatedEvents: "after a snapshot from the leader, a watch gets its events again"
     case .lostDeletion: "a watch from the revision of a compaction misses its deletions"
     case .refusedWrite: "a transaction that one member refuses for a read is carried out by others"
     case .lostFirstDeletion: "after a restart, a compaction loses a deletion at its revision"
+    case .earlyEvents: "a watch from a future revision gets earlier events"
     }
   }
 
@@ -56,9 +62,11 @@ package enum KnownBug: Int, CaseIterable, Sendable {
     case .unwrittenEntry: [4: 21, 5: 5]
     case .staleIndex: [5: 6]
     case .earlyProgress: [4: 25, 5: 8]
+    case .repeatedEvents: [4: 25, 5: 8]
     case .lostDeletion: [4: 34, 5: 16]
     case .refusedWrite: [4: nil, 5: nil, 6: nil]
     case .lostFirstDeletion: [4: 36, 5: 18]
+    case .earlyEvents: [4: 38, 5: 22, 6: 2]
     }
   }
 

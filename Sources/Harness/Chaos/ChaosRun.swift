@@ -94,7 +94,7 @@ struct ScenarioRun {
     let dice = Dice(seed: step.seed)
     switch step.action {
     case .client(let activity): workload.perform(activity, dice)
-    case .fault(let fault): cluster.inject(fault, dice) { workload.load($0, dice) }
+    case .fault(let fault): cluster.inject(fault, dice, under: workload)
     }
   }
 

@@ -18,8 +18,8 @@ extension LiveCluster {
       ?? (serving.isEmpty ? nil : serving[number % serving.count])
   }
 
-  /// Lets a fault strike; `load` makes a member busy with writes.
-  func inject(_ fault: Fault, _ dice: Dice, load: (LiveMember) -> Void) {
+  /// Lets a fault strike; some need requests of their own.
+  func inject(_ fault: Fault, _ dice: Dice, under workload: Workload) {
     guard let member = someMember(dice) else { return }
     let duration = dice.int(in: 200...2_000)
     switch fault {
@@ -27,12 +27,16 @@ extension LiveCluster {
       kill(member, forMilliseconds: duration / 2)
     case .fullDisk, .failedSync:
       // The writes are applied but not committed, and nothing is committed after them.
-      load(member)
+      workload.load(member, dice)
       after(dice.int(in: 5...40)) { [self] in
         defragment(member) { [self] in kill(member, forMilliseconds: duration / 4) }
       }
+    case .interruptedSnapshot where members.count > 2:
+      leaveBehind(member, dice, under: workload)
+    case .partition where members.count > 2 && dice.oneIn(4):
+      leaveBehind(member, dice, under: workload)
     case .interruptedWrite, .interruptedSnapshot:
-      load(member)
+      workload.load(member, dice)
       if dice.oneIn(3) { after(dice.int(in: 2...10)) { [self] in defragment(member) } }
       after(dice.int(in: 3...60)) { [self] in kill(member, forMilliseconds: duration / 4) }
     case .blackout: for member in members { kill(member, forMilliseconds: duration / 2) }
@@ -78,20 +82,39 @@ extension LiveCluster {
     }
   }
 
+  /// Cuts a member with watchers off until it needs a snapshot from the leader.
+  ///
+  /// etcd keeps 5,000 entries in memory for members that lag, but after a start only those since
+  /// its last snapshot. So the others write enough for a snapshot, and are killed.
+  private func leaveBehind(_ member: LiveMember, _ dice: Dice, under workload: Workload) {
+    let others = members.filter { $0 !== member }
+    workload.watches.attach(to: member)
+    workload.load(member, dice)
+    after(100) { [self] in
+      cut(member, from: nil, for: 2_000)
+      after(1_100) { for other in others { workload.load(other, dice) } }
+      after(1_500) { [self] in
+        for other in others where isCut(member.position, other.position) {
+          kill(other, forMilliseconds: 0)
+        }
+      }
+    }
+  }
+
   private func partition(around member: LiveMember, for duration: Int, _ dice: Dice) {
     guard members.count > 1 else { return }
-    let (own, other) = (
-      member.position, (member.position + dice.int(in: 1...members.count - 1)) % members.count
-    )
-    let isOneLink = dice.oneIn(3)
+    let other = members[(member.position + dice.int(in: 1...members.count - 1)) % members.count]
+    cut(member, from: dice.oneIn(3) ? other : nil, for: duration)
+  }
+
+  /// Cuts the link between two members; all links of the first if the second is nil.
+  private func cut(_ member: LiveMember, from other: LiveMember?, for duration: Int) {
     partitionCount += 1
-    isCut = { ($0 == own || $1 == own) && (!isOneLink || $0 == other || $1 == other) }
-    trace.enter(
-      .partition,
-      .network,
-      "cuts \(member.name) off from \(isOneLink ? members[other].name : "the others")",
-      at: now
-    )
+    isCut = { [own = member.position, other = other?.position] from, to in
+      (from == own || to == own) && (other == nil || from == other || to == other)
+    }
+    let text = "cuts \(member.name) off from \(other?.name ?? "the others")"
+    trace.enter(.partition, .network, text, at: now)
     after(duration) { [self, number = partitionCount] in if number == partitionCount { heal() } }
   }
 

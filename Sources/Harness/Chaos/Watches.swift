@@ -5,18 +5,19 @@ internal import EtcdSimulation
 internal import PropertyTesting
 internal import ProtoWire
 
-/// One watch of all keys for each client.
+/// Watches of all keys: one for each client, and those that a fault needs.
 ///
 /// Every revision has events, so any gap is a loss.
 final class Watches {
   private final class Watch {
     let name: String
+    let start: Int64
     /// The revision whose events must come next.
     var next: Int64
     var stream: Attempt?
     var isOver = false
 
-    init(_ name: String, from start: Int64) { (self.name, next) = (name, start) }
+    init(_ name: String, from start: Int64) { (self.name, self.start, next) = (name, start, start) }
 
     func send(_ request: WatchRequest.Request) {
       stream?.send(WatchRequest.with { $0.request = request }.encoded(as: .google))
@@ -33,6 +34,8 @@ final class Watches {
   private(set) var eventCount = 0
   private let cluster: LiveCluster
   private var watches: [Int: Watch] = [:]
+  /// The watches that no client moves or ends.
+  private var lasting: [Watch] = []
   /// The events of each revision, as the first watcher has got them.
   private var seen: [Int64: [Event]] = [:]
 
@@ -49,17 +52,20 @@ final class Watches {
       2,
       dice.element(of: [recent, old?.next ?? recent, compactions.max() ?? recent])
     )
-    let watch = Watch(
-      "the watch of c\(client + 1) at \(member.name) from revision \(start)",
-      from: start
-    )
+    let watch = begin(of: client, on: member, from: start)
     watches[client] = watch
-    cluster.trace.add(
-      .event,
-      .client(client),
-      "watches at \(member.name) from revision \(start)",
-      at: cluster.now
-    )
+    if dice.oneIn(3) { watch.send(.progress(WatchProgressRequest())) }
+  }
+
+  /// Begins two watches that last as long as the member's process: from now, and from far ahead.
+  func attach(to member: LiveMember) {
+    lasting += [1, 100_000].map { begin(of: 0, on: member, from: cluster.revision + $0) }
+  }
+
+  private func begin(of client: Int, on member: LiveMember, from start: Int64) -> Watch {
+    let place = "at \(member.name) from revision \(start)"
+    let watch = Watch("the watch of c\(client + 1) \(place)", from: start)
+    cluster.trace.add(.event, .client(client), "watches \(place)", at: cluster.now)
     watch.stream = member.client?.open(RPCMethod.watchPath) { [self] outcome in
       guard !watch.isOver else { return }
       guard case .message(let bytes) = outcome,
@@ -69,10 +75,10 @@ final class Watches {
       if !response.created { check(response, of: watch) }
     }
     watch.send(.create(.with { ($0.key, $0.rangeEnd, $0.startRevision) = ([0], [0], start) }))
-    if dice.oneIn(3) { watch.send(.progress(WatchProgressRequest())) }
+    return watch
   }
 
-  func close() { for watch in watches.values { watch.end() } }
+  func close() { for watch in watches.values + lasting { watch.end() } }
 
   /// The bug by which a watch from a revision can miss its deletions.
   private func lostDeletion(at revision: Int64) -> KnownBug? {
@@ -102,7 +108,12 @@ final class Watches {
       guard revision == watch.next else {
         let text = "gets revision \(revision), where \(watch.next) is due"
         guard revision > watch.next else {
-          return fail(revision == watch.next - 1 ? .unique : .ordered, text)
+          let isEarly = revision < watch.start
+          return fail(
+            revision == watch.next - 1 && !isEarly ? .unique : .ordered,
+            text,
+            isEarly ? .earlyEvents : .repeatedEvents
+          )
         }
         return fail(
           .reliable,

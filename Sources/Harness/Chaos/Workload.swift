@@ -17,8 +17,8 @@ final class Workload {
   private var leases: [Int64]
   /// Counts requests and answers, which gives their order in time.
   private var clock = 0
-  /// Whether a transaction with a put failed because it read a compacted or future revision.
-  private var hasRefusedTransaction = false
+  /// Start of the first transaction with a put that was refused for the revision of a read.
+  private var firstRefusal = Int.max
   private(set) var openCount = 0
   private(set) var servedCount = 0
 
@@ -119,7 +119,7 @@ final class Workload {
           history.append((.init(process: client, request: request, start: start), text))
         }
         if case .txn = request, failure.error.code == .outOfRange {
-          request.visitPuts { _ in hasRefusedTransaction = true }
+          request.visitPuts { _ in firstRefusal = min(firstRefusal, start) }
         }
         done(false)
       }
@@ -202,7 +202,7 @@ final class Workload {
       let bug: KnownBug? =
         cluster.members.count == 1
         ? (cluster.killCount > 0 ? .unwrittenEntry : nil)
-        : (hasRefusedTransaction ? .refusedWrite : nil)
+        : (firstRefusal < history[found.operation].action.end ?? .max ? .refusedWrite : nil)
       cluster.report(
         .linearizability,
         "\(history[found.operation].text); \(found.reason)\(others.joined())",

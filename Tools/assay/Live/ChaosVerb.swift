@@ -111,7 +111,9 @@ private struct ChaosReport {
       output.line("in \(undecidedCount), too many requests had no answer to decide linearizability")
     }
     for failure in failures { output.line("in \(failure.count): \(failure.breach.title)") }
-    if failures.isEmpty, clusterCount > undecidedCount { output.line("every law held") }
+    if failures.isEmpty, clusterCount > undecidedCount {
+      output.line(undecidedCount > 0 ? "in the others, every law held" : "every law held")
+    }
   }
 
   func write(to writer: inout JSONWriter) {
