@@ -91,6 +91,28 @@ struct HTTP2Tests {
     }
   }
 
+  /// A client sends such a request again, so a put would happen twice.
+  @Test func `a request that a stopping server declares unprocessed is not served`() throws {
+    try onLoop { loop, end in
+      var (paths, stop): ([String], () -> Void) = ([], {})
+      let server = try HTTPServer(loop, ServerAddress(parsing: "http://127.0.0.1:0")) { exchange in
+        paths.append(exchange.request.path)
+        stop()
+        exchange.respond(200)
+        exchange.finish()
+      }
+      stop = server.stop
+      let client = HTTP2TestClient(loop, server.address) { client in
+        guard client.isClosed else { return }
+        #expect(client.frames.first { $0.type == Frame.goAway }?.payload.prefix(4) == [0, 0, 0, 1])
+        #expect(paths == ["/first"] && client.hasEnded(1))
+        loop.when({ server.connectionCount == 0 }, end)
+      }
+      client.request(1, path: "/first")
+      client.request(3, path: "/second")
+    }
+  }
+
   @Test func `a stream beyond the limit is refused, and one after another is not`() throws {
     try onLoop { loop, end in
       var options = HTTPServerOptions()

@@ -35,6 +35,8 @@ final class HTTP2Connection: ConnectionHandler, HTTPExchangeCarrier {
   private var lastArrival: Int64
   /// The next check of the client's silence.
   private var pingTimer: TimerID?
+  /// The last stream that may be served, once the server stops.
+  private var lastStream: Int32?
 
   init(
     _ connection: Connection,
@@ -91,7 +93,7 @@ final class HTTP2Connection: ConnectionHandler, HTTPExchangeCarrier {
 
   /// Refuses new streams; the connection ends with the last of the running ones.
   func stop() {
-    session.goAway()
+    if lastStream == nil { lastStream = session.goAway() }
     connection.flushLater()
   }
 
@@ -184,6 +186,8 @@ extension HTTP2Connection: HTTP2SessionOwner {
     let (isTooLarge, request) = (head.isTooLarge, head.end())
     // Trailers are ignored, and so is what arrived with the frame that closed the connection.
     guard exchanges[stream] == nil, !connection.isClosed else { return }
+    // The library takes new streams until the GOAWAY is written. A client repeats their requests.
+    guard stream <= lastStream ?? .max else { return session.reset(stream, .refusedStream) }
     guard let request else { return session.reset(stream, .protocolError) }
     let exchange = HTTPExchange(request, peer, self, stream: HTTP2Stream(id: stream))
     exchanges[stream] = exchange

@@ -173,10 +173,13 @@ extension HTTP2SessionOwner {
   }
 
   /// Tells the client to open no more streams (GOAWAY).
-  func goAway() {
-    guard let session = unsafe session else { return }
+  ///
+  /// - Returns: The last stream that may be served; the client may send later requests again.
+  func goAway() -> Int32 {
+    guard let session = unsafe session else { return 0 }
     let last = unsafe nghttp2_session_get_last_proc_stream_id(session)
     unsafe nghttp2_submit_goaway(session, 0, last, HTTP2ErrorCode.noError.rawValue, nil, 0)
+    return last
   }
 
   /// Sends fields after the body.
