@@ -45,6 +45,21 @@ struct HealthyMemberTests {
     #expect(report.parts?.members.contains { $0.id == 2 } == isAllowed)
   }
 
+  /// Two additions with the same URLs in the same second get the same id.
+  @Test func `a member that was removed before the snapshot of 3-8 cannot be added again`() throws {
+    var image = MemberImage()
+    image.agree(on: "3.8.0")
+    image.snapFiles = []
+    image.set("cluster", ClusterKey.clusterVersion.rawValue, Array("3.8.0".utf8))
+    image.set("meta", MetaKey.storageVersion.rawValue, Array("3.8.0".utf8))
+    image.set("members_removed", "5e", Array("removed".utf8))
+    image.append(.addLearnerNode, 0x5e, added(0x5e, isLearner: true))
+    store([], in: &image)
+    let report = try report(image)
+    #expect(report.count(.error) == 0, "\(report.lines)")
+    #expect(report.parts?.members.map(\.id) == MemberImage.members.map(\.id))
+  }
+
   @Test func `a voter may take the peer URL of a learner that was refused`() throws {
     var image = MemberImage()
     let (learner, voter) = (added(1, isLearner: true), added(3, host: 2))

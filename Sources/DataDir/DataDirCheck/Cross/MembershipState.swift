@@ -38,7 +38,27 @@ package struct MembershipState: Equatable, Sendable {
       let ids = MembershipIDs(state)
       for id in ids.voters { members[id] = MemberRecord(id: id) }
       for id in ids.learners { members[id] = MemberRecord(id: id, isLearner: true) }
+      removed = Self.removed(upTo: snapshot.index, wal, backend)
     }
+  }
+
+  /// Returns the removed members of the database, without those that the log removes after an index.
+  private static func removed(
+    upTo index: UInt64,
+    _ wal: WALReport?,
+    _ backend: BackendFacts?
+  ) -> Set<UInt64> {
+    var ids = ids(of: backend?.pairs(.membersRemoved) ?? [])
+    for entry in wal?.keptEntries ?? [] where entry.index > index {
+      if case .confChange(let change) = entry.payload, change.type == .removeNode {
+        ids.remove(change.nodeID)
+      }
+    }
+    return ids
+  }
+
+  private static func ids(of rows: [BucketPair]) -> Set<UInt64> {
+    Set(rows.compactMap { parseHexID(String(decoding: $0.key, as: UTF8.self)) })
   }
 
   /// Returns the ids that the database knows, and those of the servers that have run.
@@ -46,7 +66,7 @@ package struct MembershipState: Equatable, Sendable {
   /// A promotion is proposed only for a learner that runs, so it counts, too.
   private static func admitted(_ wal: WALReport?, _ backend: BackendFacts?) -> Set<UInt64> {
     let rows = [EtcdBucket.members, .membersRemoved].flatMap { backend?.pairs($0) ?? [] }
-    var ids = Set(rows.compactMap { parseHexID(String(decoding: $0.key, as: UTF8.self)) })
+    var ids = ids(of: rows)
     let states = [backend?.confState] + (wal?.snapshots ?? []).map(\.snapshot.confState)
     for case let state? in states { ids.formUnion(MembershipIDs(state).all) }
     if let owner = wal?.metadata?.nodeID { ids.insert(owner) }
