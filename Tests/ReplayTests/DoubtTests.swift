@@ -86,6 +86,17 @@ struct Life: Sendable, CustomTestStringConvertible {
       #expect(try !member.apply(.grant("u", "s", "r"), as: "root"))
       return member
     },
+    Life("under an alarm, a user's grants pass unless they have no keys") {
+      let member = try ScriptedMember("3.5.30")
+      try member.enableAuth()
+      try member.apply(.noSpace(true))
+      for key in "nopqrs" {
+        #expect(try !member.apply(.grant("u", "\(key)", "a"), as: "u"))
+        #expect(try member.apply(.grant("u", "\(key)", ""), as: "u"))
+      }
+      try member.apply(.noSpace(false))
+      return member
+    },
     Life("root revokes a lease with an old token") {
       let member = try ScriptedMember("3.5.10")
       try member.apply(.lease(7, ttl: 100))

@@ -120,7 +120,10 @@ extension StateMachine {
       preconditionFailure("entry \(index) is inferred without an arbiter")
     }
     var refusal = refusal(of: request, header, by: chosen)
-    for other in isPlain(request, header) ? [] : admissions.dropFirst() {
+    // If the release alone can explain another outcome, the doubt is not one about restarts.
+    let others = isPlain(request, header) ? [] : admissions.dropFirst()
+    let chain = chosen.chain
+    for other in others.filter({ $0.chain == chain }) + others.filter({ $0.chain != chain }) {
       let otherRefusal = self.refusal(of: request, header, by: other)
       guard (refusal == nil) != (otherRefusal == nil) else { continue }
       var kind = Doubt.Kind.alarm

@@ -139,8 +139,11 @@ extension ReplayReport {
   ///
   /// All grants to a role change one row, so no replay is nearer to it until all of them are right.
   var differsInGrantsInDoubt: Bool {
-    let count = buckets.first { $0.bucket == .authRoles }?.counts.different ?? 0
-    return count > 0 && count == differentCount
+    func count(_ bucket: EtcdBucket) -> Int {
+      buckets.first { $0.bucket == bucket }?.counts.different ?? 0
+    }
+    // Each grant raises the auth revision, too.
+    return count(.authRoles) > 0 && count(.authRoles) + min(count(.auth), 1) == differentCount
       && decisions.contains { [.permissionRange, .permissionUnderAlarm].contains($0.doubt.kind) }
   }
 
