@@ -3,6 +3,7 @@ import DamageRecipes
 import DataDirAdvice
 import DataDirCheck
 import Environment
+import EtcdMessages
 import Findings
 import Replay
 import SchemaFormat
@@ -55,6 +56,16 @@ struct ReplayAuditTests {
     #expect(report.groups.filter { $0.first.severity == .error }.count == 1)
     #expect(group.steps.map(\.command.text) == ["assay repair / --in-place"])
     #expect(group.steps[0].lossText == nil)
+  }
+
+  @Test func `rows beyond the consistent index are named so if the log begins late, too`() throws {
+    var image = MemberImage()
+    image.purge(before: 6)
+    image.set("meta", MetaKey.consistentIndex.rawValue, [0, 0, 0, 0, 0, 0, 0, 11])
+    let report = try verified(InMemoryFileSystem(image.files()))
+    let first = try #require(report.groups.first?.first, "\(report.lines)")
+    #expect(first.isOne(of: [.indexBehindRows]), "\(report.lines)")
+    #expect(first.expected == "consistent index 12")
   }
 
   /// The replay of `verify` ends with the last entry that the database has applied, that of

@@ -26,11 +26,13 @@ extension ReplayContext {
     report.faults += stored.damage
     if !origins.isWhole { report.faults.append(stored.unreadableRows) }
     let isReached = survey.indexes?.contains(last) ?? false
+    let admitsAll =
+      stored.buckets[.alarm, default: []].isEmpty
+      && stored.value(AuthKey.authEnabled.rawValue, in: .auth) != [1]
     let verdict = origins.verdict(
       revision: isReached ? origins.revision(of: stored) : nil,
       isFounding: survey.reachesBack,
-      admitsAll: stored.buckets[.alarm, default: []].isEmpty
-        && stored.value(AuthKey.authEnabled.rawValue, in: .auth) != [1]
+      admitsAll: admitsAll
     )
     report.provenIndex = last
     report.logFirstIndex = survey.baseIndex &+ 1
@@ -42,7 +44,32 @@ extension ReplayContext {
       Array(verdict.damaged.prefix(RowProof.listedCountMax)),
       in: stored
     )
+    let tail = origins.unmadeTail(isFounding: survey.reachesBack, admitsAll: admitsAll)
+    if isReached, let later = try lastEntry(making: tail, after: last, &origins) {
+      (report.staleIndex, report.provenIndex) = (last, later)
+    }
     return report
+  }
+
+  /// Returns the entry up to which the log writes some rows that no applied entry writes.
+  ///
+  /// - Returns: nil if there are no such rows, or if the later entries do not write all of them.
+  private func lastEntry(
+    making positions: [Int],
+    after applied: UInt64,
+    _ origins: inout RowOrigins
+  ) throws(FileError) -> UInt64? {
+    guard !positions.isEmpty else { return nil }
+    var unmade = positions[...]
+    var found: UInt64?
+    try log.forEach(of: survey, progress: progress) { entry, data, _ in
+      guard entry.index > applied, entry.type == .normal else { return true }
+      origins.take(data)
+      unmade = unmade.drop { origins.isMade(origins.rows[$0]) }
+      if unmade.isEmpty { found = entry.index }
+      return found == nil
+    }
+    return found
   }
 
   /// Reads the contents of damaged rows, and finds their originals in the log.

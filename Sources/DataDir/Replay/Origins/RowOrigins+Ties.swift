@@ -58,6 +58,15 @@ extension RowOrigins {
     return verdict
   }
 
+  /// Returns the positions of the puts after the last tie that no entry so far writes.
+  func unmadeTail(isFounding: Bool, admitsAll: Bool) -> [Int] {
+    guard let last = trustedTies(revision: nil, isFounding: isFounding, admitsAll: admitsAll).last
+    else { return [] }
+    return rows.indices.reversed().prefix { rows[$0].main > last.main }.filter {
+      !rows[$0].at.isTombstone && !updatedKeys.contains(rows[$0].key) && !isMade(rows[$0])
+    }
+  }
+
   /// Returns the ties without those at the beginning of a log that may be wrong.
   ///
   /// A write that cannot have failed has made a row, so its tie is right, and so are the later ones.
