@@ -41,6 +41,26 @@ struct MembershipTests {
     try ask(group, .removeMember(gone))
   }
 
+  @Test func `a member that lags judges a change by the entries before it`() throws {
+    let group = try MemberGroup(3) { $0.checksReconfiguration = false }
+    let (leader, follower) = (try #require(group.leader), try #require(group.follower))
+    let add = ClientRequest.addMember(
+      .with { ($0.peerURLs, $0.isLearner) = (["http://m4:2380"], true) }
+    )
+    try ask(group, add)
+    group.pass(2_000)
+    #expect(throws: ClientError.refused(.membership(.peerURLExists))) {
+      try group.ask(follower, add)
+    }
+    let id = try #require(group.members[leader]?.machine.cluster.learners.first?.id)
+    group.setCut(follower, true)
+    try ask(group, .removeMember(id))
+    group.setCut(follower, false)
+    try #require(group.members[follower]?.machine.cluster.learners.count == 1)
+    _ = try group.ask(follower, add)
+    #expect(group.members[follower]?.machine.cluster.learners.contains { $0.id != id } == true)
+  }
+
   @Test func `the last member is not removed`() throws {
     let group = try MemberGroup(1)
     #expect(throws: ClientError.notEnoughStartedMembers) {

@@ -78,7 +78,7 @@ extension Member {
     announce(.membershipChangeRefused(request, error))
   }
 
-  /// Proposes a membership change that the cluster would accept now.
+  /// Proposes a membership change; it is validated when it is applied, because this member may lag.
   private func propose(
     _ type: ConfChangeType,
     _ id: UInt64,
@@ -88,11 +88,6 @@ extension Member {
     let change = ConfChange.with {
       ($0.type, $0.nodeID, $0.context) = (type, id, context?.encoded)
       $0.id = requestIDs.next()
-    }
-    do throws(MembershipError) {
-      try machine.cluster.validate(change)
-    } catch {
-      throw .refused(.membership(error))
     }
     try propose(.proposing(change, as: options.logRelease.generation), change.id, call)
   }
