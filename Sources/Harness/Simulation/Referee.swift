@@ -197,6 +197,16 @@ struct Referee {
       voters.isQuorum { vote(of: $0, in: now.term) == node.id },
       "member \(node.id) leads term \(now.term) without the durable votes of a quorum of \(voters)"
     )
+    // An old match is rarely wrong, so `checkMatches` would seldom see that one was kept.
+    for place in node.raft.tracker.progress.indices {
+      let progress = node.raft.tracker.progress[place]
+      try checkLaw(
+        .matchIsTrue,
+        progress.id == node.id || progress.match == 0,
+        "new leader \(node.id) has match \(progress.match) for \(progress.id), which has confirmed "
+          + "nothing in term \(now.term)"
+      )
+    }
     // A leader of an earlier term may win late; it need not have what later leaders committed.
     for index in min(node.raft.firstIndex, committed + 1)..<committed + 1
     where commits[Int(index)].by < now.term {

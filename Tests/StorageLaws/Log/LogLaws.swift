@@ -36,7 +36,7 @@ package enum LogLaws {
   package static func snapshots() -> Law {
     Law(
       "a member loses no snapshot that was saved, and loads the newest that is whole",
-      cases: 400,
+      cases: 2_000,
       reaching: ["a snapshot was damaged", "a crash left a part of a file"]
     ) { choices in
       let run = SnapRun(choices)

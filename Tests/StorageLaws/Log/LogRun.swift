@@ -57,11 +57,20 @@ final class LogRun {
       try log.sync()
       model.syncedAll()
       try checkPromise()
-    default:
-      choices.note("purge")
-      try WAL.purge(Self.path, keeping: choices.int(in: 1...3), in: files)
-      try checkPromise()
+    default: try purge(keeping: choices.int(in: 1...3))
     }
+  }
+
+  private func purge(keeping count: Int) throws {
+    choices.note("purge, keep \(count)")
+    try WAL.purge(Self.path, keeping: count, in: files)
+    try checkPromise()
+  }
+
+  /// Releases the segments before a snapshot; only a purge shows whether those were too many.
+  private func release(to index: UInt64) throws {
+    log.release(to: index)
+    if choices.bool() { try purge(keeping: 1) }
   }
 
   /// Checks that a power failure right now would lose nothing that counts as durable.
@@ -123,7 +132,7 @@ final class LogRun {
     guard let state = model.state, state.commit > model.snapshotIndex else { return }
     try save(snapshotAt: state.commit)
     try sync(isPatient: true)
-    log.release(to: state.commit)
+    try release(to: state.commit)
   }
 
   /// Saves a record of a snapshot that replaces the log, and then the hard state that belongs to it.
@@ -136,8 +145,8 @@ final class LogRun {
     try log.save(state, [])
     log.requireSync()
     try sync(isPatient: true)
-    log.release(to: index)
     unconfirmedIndex = 0
+    try release(to: index)
   }
 
   private func save(snapshotAt index: UInt64) throws {
@@ -196,6 +205,7 @@ final class LogRun {
   private func start() throws {
     let found = try open()
     let count = try survivingCount(in: found)
+    try checkTail()
     choices.sometimes("a crash lost records", if: count < model.records.count)
     model.keep(count)
     let recorded = found.recordedSnapshotIndex
@@ -204,6 +214,18 @@ final class LogRun {
     term = max(1, model.state?.term ?? 1)
     // The member acts on what it has read, also if a killed process had not synced it.
     try checkPromise()
+  }
+
+  /// Checks that only zeros follow the last record; new records could join up with anything else.
+  private func checkTail() throws {
+    let segments = files.files.filter { $0.key.hasSuffix(".wal") }
+    guard let (path, bytes) = segments.max(by: { $0.key < $1.key }) else { return }
+    var decoder = RecordDecoder(fileByteCount: bytes.count, seed: nil)
+    while case .record = decoder.next(in: bytes.rawSpan, at: 0) {}
+    try choices.hold(
+      bytes[decoder.offset...].allSatisfy { $0 == 0 },
+      "after a start, \(path) has old bytes behind its last record"
+    )
   }
 
   /// Opens the log as a server does: at the newest snapshot that the log confirms.

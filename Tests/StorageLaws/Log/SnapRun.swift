@@ -36,7 +36,7 @@ final class SnapRun {
       (weight: 4, value: 0), (3, 1), (2, 2), (2, 3), (2, 4), (1, 5), (2, 6), (1, 7),
     ]) {
     case 0: try save()
-    case 1: try receive()
+    case 1: for _ in 0..<choices.element(of: [1, 3]) { try receive() }
     case 2: try install()
     case 3: try load()
     case 4: try purge()
@@ -129,7 +129,8 @@ final class SnapRun {
 
   private func purge() throws {
     let count = choices.int(in: 0...3)
-    let needed = choices.bool() ? choices.integer(in: 0...lastIndex) : nil
+    let indexes = received.keys.sorted() + saved.compactMap { begun[$0]?.metadata.index }
+    let needed = choices.bool() ? choices.element(of: indexes + [lastIndex]) : nil
     choices.note("purge, keep \(count) and \(needed.map(String.init) ?? "no other")")
     let old = count == 0 ? [] : saved.dropLast(count).filter { begun[$0]?.metadata.index != needed }
     let oldDatabases =
