@@ -254,6 +254,28 @@ struct Life: Sendable, CustomTestStringConvertible {
 struct DoubtTests {
   private func text(_ report: ReplayReport) -> Comment { "\(report.lines { text, _ in text })" }
 
+  /// Up to 3.5, the end of one alarm switches the other off until a restart.
+  @Test func `entries that an alarm refuses when a kill has them applied again are no error`()
+    throws
+  {
+    let member = try ScriptedMember("3.5.1")
+    func refusePuts() throws {
+      for key in "abcdefghijklmnop" { #expect(try !member.apply(.put("\(key)", "lost"))) }
+    }
+    try member.apply(.alarm(.with { ($0.action, $0.alarm) = (.activate, .corrupt) }))
+    for _ in 0..<2 {
+      try member.restart("3.5.1")
+      try refusePuts()
+      for isRaised in [true, false] { try member.apply(.noSpace(isRaised)) }
+      try member.putSome()
+      try member.restart("3.5.1", isSilent: true)
+      try refusePuts()
+    }
+    try member.restart("3.5.1")
+    let report = try Replayer(try member.files()).replay("/")
+    #expect(report.isClean && report.rows.proven == 6, text(report))
+  }
+
   @Test(arguments: Life.all, [false, true])
   func `what some release, flag or restart allows is no error`(life: Life, isCompacted: Bool) throws
   {

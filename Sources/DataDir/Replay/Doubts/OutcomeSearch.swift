@@ -67,8 +67,8 @@ struct OutcomeSearch {
   /// Returns the changes of some decisions, the most promising first.
   ///
   /// Releases and flags change at a start, so the first doubt of a kind after each start comes
-  /// first, and then the moves of such a change. Otherwise those nearest before the first row that
-  /// differs do.
+  /// first, and then what a kill can have changed. Otherwise those nearest before the first row
+  /// that differs do.
   private static func changes(of decisions: [Decision], before revision: Int64) -> [Change] {
     var startCounts: [Doubt.Kind: Int] = [:]
     let isFirst = decisions.map(\.doubt).map { doubt in
@@ -84,7 +84,21 @@ struct OutcomeSearch {
     }
     func isAtStart(_ change: Change) -> Bool { isFirst[change.position] && change.end == nil }
     let moved = nearest.filter { isFirst[$0] }.flatMap { moves(of: $0, in: decisions) }
-    return all.filter(isAtStart) + moved + all.filter { !isAtStart($0) }
+    let ends = nearest.prefix(min(split, 8)).compactMap { untilNextStart($0, in: decisions) }
+    let atStart = all.filter(isAtStart)
+    let earlyCount = atStart.count { $0.position < split }
+    let likely = Array(atStart[..<earlyCount]) + ends + atStart[earlyCount...] + moved
+    return likely + all.filter { !isAtStart($0) }
+  }
+
+  /// Returns the change that lets an alarm decide otherwise from a doubt to the next start.
+  ///
+  /// After a kill, the next process applies those entries with all alarms, as it does its own.
+  private static func untilNextStart(_ position: Int, in decisions: [Decision]) -> Change? {
+    let first = decisions[position]
+    guard first.doubt.kind == .alarm else { return nil }
+    let end = decisions[position...].firstIndex { $0.doubt.startCount > first.doubt.startCount }
+    return end.map { Change(position: position, outcome: 1 - first.outcome, end: $0) }
   }
 
   /// Returns the changes that let an unusual outcome begin shortly before the next start.
