@@ -70,9 +70,9 @@ struct Life {
       }
     }
     let hasQuota = launches.contains { $0.flags.contains { $0.hasPrefix("--quota") } }
-    let mayHideApplier = features.contains(.alarms) || features.contains(.auth) && hasQuota
+    let hasAlarmsUnderAuth = features.contains(.auth) && (features.contains(.alarms) || hasQuota)
     return launches.map(\.release).contains {
-      $0.minor < 6 && mayHideApplier
+      $0.minor < 6 && hasAlarmsUnderAuth
         || $0.minor == 5 && $0.patch < 3 && features.contains(.leases)
     }
   }
