@@ -91,7 +91,7 @@ struct HTTP2Tests {
     }
   }
 
-  /// A client sends such a request again, so a put would happen twice.
+  /// Clients retry streams above the last stream id of a GOAWAY, so a put would be applied twice.
   @Test func `a request that a stopping server declares unprocessed is not served`() throws {
     try onLoop { loop, end in
       var (paths, stop): ([String], () -> Void) = ([], {})

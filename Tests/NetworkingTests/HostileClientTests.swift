@@ -40,7 +40,7 @@ struct HostileClientTests {
         loop.after(milliseconds: 1, flood)
       }
       loop.after(milliseconds: 100, flood)
-      // Some clients renew leases with requests that they cancel at once, so this one is not cut off.
+      // The connection stays open, because some clients cancel a stream for each lease renewal.
       let resets = HTTP2TestClient(loop, server.address) { #expect(!$0.isClosed) }
       for number in 0..<5000 {
         resets.request(UInt32(number * 2 + 1))

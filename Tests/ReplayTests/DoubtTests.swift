@@ -254,7 +254,7 @@ struct Life: Sendable, CustomTestStringConvertible {
 struct DoubtTests {
   private func text(_ report: ReplayReport) -> Comment { "\(report.lines { text, _ in text })" }
 
-  /// Up to 3.5, the end of one alarm switches the other off until a restart.
+  /// Up to 3.5, after NOSPACE is disarmed, an active CORRUPT alarm is not enforced until a restart.
   @Test func `entries that an alarm refuses when a kill has them applied again are no error`()
     throws
   {

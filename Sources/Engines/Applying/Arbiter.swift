@@ -23,8 +23,8 @@ package struct Doubt: Hashable, Sendable {
     case permissionOrder
     /// Whether the server loaded a lease with a negative id; depends on the release (etcd#14239).
     ///
-    /// Leases are loaded at a restart and after a snapshot from the leader. The log shows the first
-    /// only some entries later, and the second not at all.
+    /// Leases are loaded at a restart and after a snapshot from the leader. The log shows a
+    /// restart only some entries later, and does not show when such a snapshot was loaded.
     case negativeLease(isAfterStart: Bool)
     /// Whether a user whose name begins with the byte 0xff keeps a deleted role; depends on the release.
     case overlookedUser

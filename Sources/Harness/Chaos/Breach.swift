@@ -26,7 +26,7 @@ package enum KnownBug: Int, CaseIterable, Sendable {
   case staleIndex = 14685
   /// A progress request is answered for a watcher that lags.
   case earlyProgress = 15220
-  /// A snapshot from the leader sets watchers back to the revision at which they were last behind.
+  /// After a snapshot from the leader, synced watchers resume from an old revision.
   case repeatedEvents = 15271
   /// A compaction drops the tombstones at its revision.
   case lostDeletion = 18089

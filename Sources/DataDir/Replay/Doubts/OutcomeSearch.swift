@@ -91,9 +91,9 @@ struct OutcomeSearch {
     return likely + all.filter { !isAtStart($0) }
   }
 
-  /// Returns the change that lets an alarm decide otherwise from a doubt to the next start.
+  /// Returns the change that flips the outcomes under an alarm, from a position to the next restart.
   ///
-  /// After a kill, the next process applies those entries with all alarms, as it does its own.
+  /// After a kill, the new process applies these entries again, and enforces all active alarms.
   private static func untilNextStart(_ position: Int, in decisions: [Decision]) -> Change? {
     let first = decisions[position]
     guard first.doubt.kind == .alarm else { return nil }
@@ -101,10 +101,10 @@ struct OutcomeSearch {
     return end.map { Change(position: position, outcome: 1 - first.outcome, end: $0) }
   }
 
-  /// Returns the changes that let an unusual outcome begin shortly before the next start.
+  /// Returns changes that keep an unusual outcome only for the last entries before a restart.
   ///
-  /// After a kill, the next process applies the entries since the last commit again. Its release and
-  /// its appliers then hold from an entry that comes before its start in the log.
+  /// After a kill, the next process applies the entries since the last commit again. So its rules
+  /// also decide some entries that come before its start in the log.
   private static func moves(of position: Int, in decisions: [Decision]) -> [Change] {
     let first = decisions[position]
     guard first.outcome > 0 else { return [] }
@@ -118,8 +118,8 @@ struct OutcomeSearch {
   /// Returns the assumptions of the next replay; nil if all were tried, or the time is up.
   ///
   /// - Parameter best: The best replay so far. If only some rows of keys differ and the later ones
-  ///   match, that is most likely damage, and gets an eighth of the time. It is not if another
-  ///   replay has explained the first of these rows.
+  ///   match, that is most likely damage, and gets an eighth of the time. The search gets
+  ///   the full time if another replay has matched the first of these rows.
   /// - Returns: The assumptions.
   mutating func next(after best: ReplayReport) -> Assumptions? {
     let first = best.mismatches.first?.at.revision.main ?? .max

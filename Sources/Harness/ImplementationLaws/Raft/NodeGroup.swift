@@ -74,7 +74,7 @@ final class NodeGroup {
     if busy == position { busy = nil }
   }
 
-  /// Makes one node batch its inputs, and collects the ready of the node that batched before.
+  /// Chooses the node that batches its inputs, and processes the pending `Ready` of the previous one.
   func keepBusy(_ position: Int?) throws {
     if let old = exchange(&busy, with: position), old != position { try collect(old) }
   }

@@ -186,7 +186,7 @@ extension HTTP2Connection: HTTP2SessionOwner {
     let (isTooLarge, request) = (head.isTooLarge, head.end())
     // Trailers are ignored, and so is what arrived with the frame that closed the connection.
     guard exchanges[stream] == nil, !connection.isClosed else { return }
-    // The library takes new streams until the GOAWAY is written. A client repeats their requests.
+    // nghttp2 accepts streams until the GOAWAY is sent. Clients retry those, so refuse them.
     guard stream <= lastStream ?? .max else { return session.reset(stream, .refusedStream) }
     guard let request else { return session.reset(stream, .protocolError) }
     let exchange = HTTPExchange(request, peer, self, stream: HTTP2Stream(id: stream))
