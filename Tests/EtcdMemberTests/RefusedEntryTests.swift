@@ -37,6 +37,24 @@ struct RefusedEntryTests {
     #expect(try errors(after: lone) == [])
   }
 
+  @Test(arguments: [1, 2])
+  func `a second learner may be added again as a voter, whichever of the two is refused`(
+    learnerCountMax: Int
+  ) throws {
+    let lone = try LoneMember(in: files, "") {
+      ($0.release, $0.learnerCountMax) = (SemanticVersion(major: 3, minor: 6), learnerCountMax)
+    }
+    lone.member.learnVersions([lone.member.options.release])
+    let refusals = [("a", true), ("b", true), ("b", false)].map { name, isLearner in
+      let add = MemberAddRequest.with {
+        ($0.peerURLs, $0.isLearner) = (["http://\(name):1"], isLearner)
+      }
+      return (try? lone.ask(.addMember(add))) == nil
+    }
+    #expect(refusals == [false, learnerCountMax == 1, learnerCountMax == 2])
+    #expect(try errors(after: lone) == [])
+  }
+
   @Test func `puts are not missed if the log has lost the alarm that refused them`() throws {
     let lone = try LoneMember(in: files, "") {
       ($0.segmentByteCount, $0.snapshotCount) = (4 << 10, 10)

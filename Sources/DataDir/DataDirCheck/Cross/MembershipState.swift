@@ -20,7 +20,7 @@ package struct MembershipState: Equatable, Sendable {
 
   /// Learners whose peer URLs were changed; some releases then store them as voters.
   private(set) var movedLearners: Set<UInt64> = []
-  /// Ids that some part of the directory shows to have been members.
+  /// Ids whose addition as a learner the directory shows to have been accepted.
   private var admitted: Set<UInt64> = []
 
   /// Creates a state without members.
@@ -63,20 +63,30 @@ package struct MembershipState: Equatable, Sendable {
 
   /// Returns the ids that the database knows, and those of the servers that have run.
   ///
-  /// A promotion is proposed only for a learner that runs, so it counts, too.
+  /// A promotion is proposed only for a learner that runs, so it counts, too. An id follows from the
+  /// peer URLs and the second, so a learner that was refused may be added again as a voter. An id that
+  /// the log adds as a voter therefore counts only if something shows that it has been a learner.
   private static func admitted(_ wal: WALReport?, _ backend: BackendFacts?) -> Set<UInt64> {
     let rows = [EtcdBucket.members, .membersRemoved].flatMap { backend?.pairs($0) ?? [] }
     var ids = ids(of: rows)
+    var learners = Self.ids(of: rows.filter { record(in: $0.value)?.isLearner == true })
+    var addedVoters: Set<UInt64> = []
     let states = [backend?.confState] + (wal?.snapshots ?? []).map(\.snapshot.confState)
-    for case let state? in states { ids.formUnion(MembershipIDs(state).all) }
+    for case let state? in states {
+      ids.formUnion(MembershipIDs(state).all)
+      learners.formUnion(state.learners)
+    }
     if let owner = wal?.metadata?.nodeID { ids.insert(owner) }
     for entry in wal?.keptEntries ?? [] {
       if let record = entry.payload.publishedRecord { ids.insert(record.id) }
-      if case .confChange(let change) = entry.payload, change.type == .addNode {
-        ids.insert(change.nodeID)
+      guard case .confChange(let change) = entry.payload, change.type == .addNode else { continue }
+      if record(of: change).isPromote == true {
+        learners.insert(change.nodeID)
+      } else {
+        addedVoters.insert(change.nodeID)
       }
     }
-    return ids
+    return ids.subtracting(addedVoters).union(learners)
   }
 
   /// Ids of voters and learners.
@@ -98,7 +108,7 @@ package struct MembershipState: Equatable, Sendable {
     guard id != 0, !removed.contains(id) else { return false }
     switch change.type {
     case .addNode, .addLearnerNode:
-      let context = record(of: change)
+      let context = Self.record(of: change)
       if context.isPromote == true {
         guard members[id]?.isLearner == true else { return false }
         members[id]?.isLearner = false
@@ -114,7 +124,7 @@ package struct MembershipState: Equatable, Sendable {
       guard members.removeValue(forKey: id) != nil else { return false }
       removed.insert(id)
     case .updateNode:
-      let peerURLs = record(of: change).peerURLs
+      let peerURLs = Self.record(of: change).peerURLs
       guard members[id] != nil, !isTaken(peerURLs, by: id) else { return false }
       members[id]?.peerURLs = peerURLs
       if members[id]?.isLearner == true { movedLearners.insert(id) }
@@ -124,11 +134,12 @@ package struct MembershipState: Equatable, Sendable {
   }
 
   /// Returns the member in a change; if its context does not decode, only the id is known.
-  private func record(of change: ConfChange) -> MemberRecord {
-    let context = change.context ?? []
-    do throws(RecordError) {
-      return try MemberRecord(parsing: context.rawSpan)
-    } catch { return MemberRecord(id: change.nodeID) }
+  private static func record(of change: ConfChange) -> MemberRecord {
+    record(in: change.context ?? []) ?? MemberRecord(id: change.nodeID)
+  }
+
+  private static func record(in bytes: [UInt8]) -> MemberRecord? {
+    do throws(RecordError) { return try MemberRecord(parsing: bytes.rawSpan) } catch { return nil }
   }
 
   private func isTaken(_ peerURLs: [String]?, by id: UInt64) -> Bool {
