@@ -95,7 +95,9 @@ struct DefragTests {
       #expect(pending == ["pending=1"] || isCutOff && pending == [])
       #expect(try stage.backend.texts() == (80..<100).map { "\(1000 + $0)=value \($0)" })
       guard isCutOff else { return }
-      try Backend.removeLeftovers(of: "db", in: stage.files)
+      for name in stage.files.files.keys where name.hasPrefix("db.tmp.") {
+        try stage.files.remove(name)
+      }
       try stage.backend.defragment()
       #expect(try stage.backend.texts(in: .meta) == pending)
       #expect(stage.files.files.keys.sorted() == ["db"])
@@ -125,18 +127,13 @@ struct DefragTests {
     #expect(try stage.backend.texts(in: .meta) == ["pending=1"])
   }
 
-  @Test func `files that crashes left are passed over and can be removed`() throws {
+  @Test func `files that crashes left are passed over`() throws {
     let stage = try used()
-    for name in ["db.tmp.0", "db.tmp.1", "db.tmp.777", "other.tmp.0"] {
-      stage.files.set(name, [1, 2, 3])
-    }
+    let left = ["db.tmp.0", "db.tmp.1", "db.tmp.777", "other.tmp.0"]
+    for name in left { stage.files.set(name, [1, 2, 3]) }
     try stage.backend.defragment()
-    #expect(
-      try Backend.removeLeftovers(of: "db", in: stage.files) == [
-        "db.tmp.0", "db.tmp.1", "db.tmp.777",
-      ]
-    )
-    #expect(stage.files.files.keys.sorted() == ["db", "other.tmp.0"])
+    #expect(stage.files.files.filter { $0.value == [1, 2, 3] }.keys.sorted() == left)
+    #expect(stage.files.files.keys.sorted() == ["db"] + left)
   }
 
   @Test func `nothing is done where too many files were left`() throws {

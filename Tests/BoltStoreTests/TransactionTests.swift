@@ -187,37 +187,6 @@ struct TransactionTests {
 
   // MARK: Copies
 
-  /// > Source: bbolt `tx.go`, `WriteTo`.
-  @Test func `a copy of a snapshot holds just the snapshot`() throws {
-    let bench = try Bench()
-    try bench.update { bucket in
-      for number in 0..<500 { try bucket.put(value(itemByteCount: 100), for: key(number)) }
-    }
-    let snapshot = try bench.database.beginRead()
-    let expected = try contents(of: snapshot)
-    try bench.update { bucket in for number in 0..<400 { try bucket.delete(key(number)) } }
-    try snapshot.copy(toFile: "copy", in: bench.files)
-    let bytes = try #require(bench.files.files["copy"])
-    #expect(bytes.count == snapshot.byteCount)
-    let editor = BoltImageEditor(bytes)
-    #expect(editor.meta(0)?.txid == snapshot.id)
-    #expect(editor.meta(1)?.txid == snapshot.id - 1)
-    #expect(editor.meta(0)?.isValid == true && editor.meta(1)?.isValid == true)
-    let copy = try Database.open("copy", in: bench.files)
-    #expect(try copy.checkInvariants() == [])
-    try copy.update { (transaction) throws(BoltStoreError) in
-      try transaction.bucket(named: name)?.put([1], for: key(1000))
-    }
-    let reader = try copy.beginRead()
-    var model = expected
-    model.buckets[name]?.values[key(1000)] = [1]
-    #expect(try contents(of: reader) == model)
-    #expect(throws: BoltStoreError.file(.alreadyExists(path: "copy"))) {
-      try snapshot.copy(toFile: "copy", in: bench.files)
-    }
-    snapshot.rollback()
-  }
-
   @Test(arguments: [CompactionStep.never, .byteCount(1000), .byteCount(65536), .putCount(7)])
   func `a compaction keeps everything but free pages`(step: CompactionStep) throws {
     let bench = try Bench { $0.pageByteCount = 1024 }

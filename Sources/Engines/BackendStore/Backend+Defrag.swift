@@ -1,5 +1,5 @@
 internal import BoltStore
-package import Environment
+internal import Environment
 
 // MARK: - Defragmentation
 
@@ -20,7 +20,7 @@ extension Backend {
   ///     4 reopen     and begin the next batch
   ///
   /// A crash leaves either the old or the new file under the database's name, complete and with the
-  /// same rows. It may also leave the temporary file, which ``removeLeftovers(of:in:)`` removes.
+  /// same rows. It may also leave the temporary file, which a member removes at its start.
   /// After an error before the rename, the backend continues with the old file; an error after the
   /// rename stops the backend. Concurrent reads continue on the file they began with.
   ///
@@ -116,34 +116,8 @@ extension Backend {
   }
 
   /// The directory of the database.
-  private var directory: String { Self.split(path).directory }
-
-  /// Splits a path into its directory and its last component.
-  private static func split(_ path: String) -> (directory: String, name: String) {
-    guard let slash = path.lastIndex(of: "/") else { return (".", path) }
-    let name = String(path[path.index(after: slash)...])
-    return (slash == path.startIndex ? "/" : String(path[..<slash]), name)
-  }
-
-  /// Removes temporary files of defragmentations that a crash interrupted.
-  ///
-  /// Call this when a member starts, before the database is opened.
-  ///
-  /// - Returns: Names of the removed files.
-  ///
-  /// > Source: `server/etcdserver/api/snap/snapshotter.go`, `cleanupSnapdir`, in etcd.
-  @discardableResult
-  package static func removeLeftovers(
-    of path: String,
-    in files: any WritableFileSystem
-  ) throws(FileError) -> [String] {
-    let (directory, name) = split(path)
-    var removed: [String] = []
-    for entry in try files.list(directory) where entry.name.hasPrefix(name + temporarySuffix) {
-      try files.remove(directory == "." ? entry.name : directory + "/" + entry.name)
-      removed.append(entry.name)
-    }
-    if !removed.isEmpty { try files.syncDirectory(directory) }
-    return removed
+  private var directory: String {
+    guard let slash = path.lastIndex(of: "/") else { return "." }
+    return slash == path.startIndex ? "/" : String(path[..<slash])
   }
 }

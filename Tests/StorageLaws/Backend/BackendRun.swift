@@ -2,6 +2,7 @@ import BackendStore
 import Environment
 import PropertyTesting
 import SchemaFormat
+import SnapStore
 
 /// Runs random operations on a backend and on its model.
 final class BackendRun {
@@ -97,8 +98,10 @@ extension BackendRun {
   }
 
   /// Makes a few writes in the open critical section, and checks that readers do not see them.
+  ///
+  /// A section without any still changes what the hook writes.
   func someWrites() throws {
-    let count = choices.int(in: 1...4)
+    let count = choices.element(of: [1, 2, 3, 4, 0])
     for _ in 0..<count { try write(choices.element(of: writes)) }
     if choices.chance(1, in: 4) {
       let found = try BackendContents(reading: backend)
@@ -204,7 +207,7 @@ extension BackendRun {
   func crash(_ answer: CrashChoice.Answer) throws {
     reads = []
     files.crash(answer)
-    try Backend.removeLeftovers(of: "db", in: files)
+    try Snapshotter("", in: files).removeLeftovers()
     backend = try Self.open(in: files, options, counter)
   }
 
