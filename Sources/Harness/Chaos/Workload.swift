@@ -193,7 +193,10 @@ final class Workload {
       }
       watches.require(put.key, changedAt: revision, by: text)
     }
-    switch KeySpaceCheck().verdict(on: history.map(\.action)) {
+    // An undecided history spoils the verdict on a whole run, which is worth some seconds.
+    switch KeySpaceCheck(workMax: 10 * KeySpaceCheck.defaultWorkMax).verdict(
+      on: history.map(\.action)
+    ) {
     case .linearizable: return true
     case .undecided: return false
     case .notLinearizable(let found):

@@ -21,9 +21,9 @@ extension Command {
       directory that a stop leaves is verified, and the members are compared. The first failure of
       each kind is shrunk as far as it repeats, and named if it has the symptom of a known bug.
 
-      Exits with 4 if a law is broken, and with 8 if a server does not start or no cluster has run
-      to its end. Needs libnghttp2, and no root. Servers and files are gone afterwards, also after
-      Ctrl-C.
+      Exits with 4 if a law is broken. Otherwise it exits with 8 if a server does not start, the run
+      is interrupted, or the answers of some cluster cannot be judged. Needs libnghttp2, and no root.
+      Servers and files are gone afterwards, also after Ctrl-C.
       """,
     options: [server, duration, seed, shrinking, picture, kept, .writeOut],
     examples: [Example("chaos --server etcd --for 5m", "five minutes with the etcd on the PATH")],
@@ -188,5 +188,6 @@ private func runChaos(_ arguments: ParsedArguments, _ output: Output) throws -> 
   } while watch.seconds < seconds && !chaos.isInterrupted && !output.isClosed
   if arguments.writeOut == .json { output.json(report.write) } else { report.show(on: output) }
   if !report.failures.isEmpty { return .errorsFound }
-  return report.clusterCount > report.undecidedCount && !chaos.isInterrupted ? .clean : .unreadable
+  let isComplete = report.clusterCount > 0 && report.undecidedCount == 0 && !chaos.isInterrupted
+  return isComplete ? .clean : .unreadable
 }
