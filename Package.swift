@@ -240,7 +240,9 @@ let package = Package(
     tool("assayd", ["ServerProgram", "SystemIO"], linking: [staticRuntime]),
     tool(
       "benchmarks",
-      member + directory + ["ImplementationLaws", "Replay", "Simulation", "SystemIO"],
+      member + directory + [
+        "ImplementationLaws", "PropertyTesting", "Replay", "Simulation", "SystemIO",
+      ],
       exclude: ["go"]
     ),
     tool("damage", system + ["DamageRecipes", "Findings"]),
@@ -268,7 +270,7 @@ let package = Package(
     support("StorageLaws", member + directory + ["FileImages", "PropertyTesting", "TestSupport"]),
     support(
       "StateLaws",
-      engines + directory + [
+      member + directory + [
         "EtcdMember", "Linearizability", "MemberDriver", "PropertyTesting", "Replay", "StorageLaws",
       ]
     ),

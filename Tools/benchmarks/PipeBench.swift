@@ -1,4 +1,5 @@
 internal import ImplementationLaws
+internal import PropertyTesting
 
 /// Measures how many raft messages the lines of `assay raft check` carry.
 enum PipeBench {
@@ -14,16 +15,22 @@ enum PipeBench {
     var network = try nodes[0].ready().messages
     try measure("pipe", count) {
       var commit: UInt64 = 0
-      for number in 1...UInt64(count) {
+      var (proposalCount, deliveredCount) = (UInt64(0), 0)
+      while deliveredCount < count {
         if network.isEmpty {
-          try nodes[0].handle(.propose(.request(number)))
+          proposalCount += 1
+          try nodes[0].handle(.propose(.request(proposalCount)))
           network = try nodes[0].ready().messages
+          guard !network.isEmpty else { throw Falsified("the leader does not send a proposal") }
         }
-        guard !network.isEmpty else { continue }
-        let message = network.removeFirst()
-        try nodes[Int(message.to) - 1].handle(.step(message))
-        let ready = try nodes[Int(message.to) - 1].ready()
-        (network, commit) = (network + ready.messages, max(commit, ready.commit))
+        // As the laws do, it delivers the messages that are in transit together.
+        let round = network.prefix(count - deliveredCount).map {
+          nodes[Int($0.to) - 1].prepare(.step($0), wantsReady: true)
+        }
+        let readies = try round.compactMap { try $0() }
+        network = readies.flatMap(\.messages)
+        commit = readies.map(\.commit).reduce(commit, max)
+        deliveredCount += round.count
       }
       return commit
     }

@@ -166,7 +166,7 @@ struct JSONParser {
       }
       try digits(bytes)
     }
-    return String(decoding: bytes.array(start..<offset), as: UTF8.self)
+    return bytes.text(start..<offset)
   }
 
   /// Reads one or more digits.
@@ -209,7 +209,7 @@ extension JSONParser {
     if let bad = bytes.firstInvalidUTF8(in: start..<offset) {
       throw .invalidUTF8(at: bad, found: bytes.byte(at: bad))
     }
-    return String(decoding: bytes.array(start..<offset), as: UTF8.self)
+    return bytes.text(start..<offset)
   }
 
   /// Moves the cursor to the next quote, backslash or control character, or to the end.

@@ -79,7 +79,8 @@ package struct JSONWriter: Sendable {
   }
 
   /// Writes an integer.
-  package mutating func number(_ value: some BinaryInteger) { raw(String(value)) }
+  @_specialize(where Value == UInt64)
+  package mutating func number<Value: BinaryInteger>(_ value: Value) { raw(String(value)) }
 
   /// Writes `true` or `false`.
   package mutating func bool(_ value: Bool) { raw(value ? "true" : "false") }
@@ -157,6 +158,23 @@ package struct JSONWriter: Sendable {
 
   private mutating func quote(_ text: String) {
     bytes.append(UInt8(ascii: "\""))
+    if text.utf8.allSatisfy(Self.isPlain) {
+      bytes.append(contentsOf: text.utf8)
+    } else {
+      appendEscaped(text)
+    }
+    bytes.append(UInt8(ascii: "\""))
+  }
+
+  /// Whether a byte is ASCII that no kind of escaping changes.
+  private static func isPlain(_ byte: UInt8) -> Bool {
+    switch byte {
+    case 0x22, 0x26, 0x3c, 0x3e, 0x5c: false
+    default: (0x20..<0x80).contains(byte)
+    }
+  }
+
+  private mutating func appendEscaped(_ text: String) {
     let isGo = escaping == .go
     for scalar in text.unicodeScalars {
       switch scalar {
@@ -173,7 +191,6 @@ package struct JSONWriter: Sendable {
       default: bytes.append(contentsOf: scalar.utf8)
       }
     }
-    bytes.append(UInt8(ascii: "\""))
   }
 
   private mutating func appendEscape(of scalar: Unicode.Scalar) {
@@ -190,7 +207,8 @@ extension JSONWriter {
   }
 
   /// Writes an integer member; writes nothing if the value is nil.
-  package mutating func field(_ name: String, _ value: (some BinaryInteger)?) {
+  @_specialize(where Value == UInt64)
+  package mutating func field<Value: BinaryInteger>(_ name: String, _ value: Value?) {
     guard let value else { return }
     key(name)
     number(value)

@@ -48,8 +48,9 @@ package func printable(_ bytes: [UInt8], limit: Int = 256) -> String {
 ///   - replacement: Returns what to write for a scalar that would be escaped; nil to escape it.
 /// - Returns: The text to write.
 /// - Complexity: O(*n*)
-package func harmless(
-  _ text: some StringProtocol,
+@_specialize(where Text == String)
+package func harmless<Text: StringProtocol>(
+  _ text: Text,
   replacing replacement: (Unicode.Scalar) -> String? = { _ in nil }
 ) -> String {
   guard text.utf8.contains(where: { $0 >= 0x7f || $0 < 0x20 && $0 != 0x0A }) else {

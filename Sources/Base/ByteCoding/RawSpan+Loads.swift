@@ -51,6 +51,14 @@ extension RawSpan {
     return unsafe part.withUnsafeBytes { unsafe [UInt8]($0) }
   }
 
+  /// Copies a range into a string; bytes that are not UTF-8 become replacement characters.
+  ///
+  /// - Complexity: O(*n*)
+  func text(_ range: Range<Int>) -> String {
+    let part = extracting(range)
+    return unsafe part.withUnsafeBytes { unsafe String(decoding: $0, as: UTF8.self) }
+  }
+
   /// Copies all bytes into an array.
   ///
   /// - Complexity: O(*n*)

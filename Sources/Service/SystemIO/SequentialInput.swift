@@ -31,17 +31,18 @@ package struct SequentialInput: Sendable {
   /// - Returns: At most 64 KiB; empty at the end of the input.
   /// - Throws: `FileError` if the operating system reports an error.
   package func next() throws(FileError) -> [UInt8] {
-    var piece = [UInt8](repeating: 0, count: 64 << 10)
     while true {
-      let outcome = unsafe piece.withUnsafeMutableBytes { target in
-        retryingInterrupts { unsafe read(number, target.baseAddress, target.count) }
+      var outcome: Result<Int, SystemError> = .success(0)
+      let piece = unsafe [UInt8](unsafeUninitializedCapacity: 64 << 10) { target, count in
+        outcome = retryingInterrupts { unsafe read(number, target.baseAddress, 64 << 10) }
+        if case .success(let found) = outcome { count = found }
       }
       if case .failure(let error) = outcome, error.code == EAGAIN {
         var wanted = pollfd(fd: number, events: Int16(POLLIN), revents: 0)
         unsafe poll(&wanted, 1, -1)
         continue
       }
-      piece.removeLast(piece.count - (try outcome.orThrow(path, "read")))
+      _ = try outcome.orThrow(path, "read")
       return piece
     }
   }

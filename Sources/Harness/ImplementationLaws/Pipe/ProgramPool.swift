@@ -10,6 +10,10 @@ final class ProgramPool: Sendable {
     private let pool: ProgramPool
     private var program: PipedProgram?
     private var unsent: [UInt8] = []
+    /// The answers to the lines that were sent, as far as nobody has read them.
+    private var answers: [Result<[UInt8], PipedProgram.Fault>] = []
+    /// Number of unsent lines that will be answered.
+    private var questionCount = 0
 
     fileprivate init(_ program: PipedProgram, of pool: ProgramPool) {
       (self.program, self.pool) = (program, pool)
@@ -25,19 +29,41 @@ final class ProgramPool: Sendable {
       }
     }
 
+    /// Notes a line that has an answer; ``answer(reading:)`` returns these in order.
+    func ask(_ operation: String, _ fields: (inout JSONWriter) -> Void) {
+      tell(operation, fields)
+      questionCount += 1
+    }
+
     /// Sends a line, and reads its answer.
     func ask<Answer>(
       _ operation: String,
       _ fields: (inout JSONWriter) -> Void,
       reading read: (JSONLine) throws -> Answer
     ) throws -> Answer {
-      tell(operation, fields)
-      guard let running = program.take() else {
+      ask(operation, fields)
+      return try answer(reading: read)
+    }
+
+    /// Returns the next answer.
+    ///
+    /// All lines go in one write, because waking the program takes longer than most answers.
+    func answer<Answer>(reading read: (JSONLine) throws -> Answer) throws -> Answer {
+      while questionCount > 0, let running = program {
+        questionCount -= 1
+        let lines = exchange(&unsent, with: [])
+        answers.append(Result { () throws(PipedProgram.Fault) in try running.answer(to: lines) })
+        if case .failure = answers.last { program = nil }
+      }
+      guard !answers.isEmpty else {
         throw MalformedLine(description: "the program has failed before")
       }
-      let answer = try JSONLine.read(try running.answer(to: exchange(&unsent, with: [])), read)
-      program = running
-      return answer
+      do {
+        return try JSONLine.read(try answers.removeFirst().get(), read)
+      } catch {
+        (program, answers) = (nil, [])
+        throw error
+      }
     }
   }
 

@@ -40,6 +40,28 @@ final class PipedNode: RaftNode {
   func ready() throws -> NodeReady {
     try pipe.ask("ready", { $0.field("node", id) }, reading: NodeReady.init)
   }
+
+  /// Asks for the ready, and returns what waits for it.
+  fileprivate func askForReady() -> () throws -> NodeReady {
+    pipe.ask("ready") { $0.field("node", id) }
+    return { [pipe] in try pipe.answer(reading: NodeReady.init) }
+  }
+}
+
+extension RaftNode {
+  /// Returns a function that hands over an input, and returns the ready after it if that is wanted.
+  ///
+  /// A program gets all inputs that were prepared in one write, so call the functions in their order.
+  package func prepare(_ input: NodeInput, wantsReady: Bool) -> () throws -> NodeReady? {
+    guard let piped = self as? PipedNode else {
+      return {
+        try self.handle(input)
+        return wantsReady ? try self.ready() : nil
+      }
+    }
+    piped.handle(input)
+    return wantsReady ? piped.askForReady() : { nil }
+  }
 }
 
 /// The other end of the pipe: our own nodes, as `assay raft node` runs them.

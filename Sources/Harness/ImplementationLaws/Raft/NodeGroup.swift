@@ -79,16 +79,35 @@ final class NodeGroup {
     if let old = exchange(&busy, with: position), old != position { try collect(old) }
   }
 
-  private func give(_ input: NodeInput, to position: Int, _ event: (UInt64) -> Trace.Event) throws {
-    guard let node = nodes[position] else { return }
-    trace.note(event(UInt64(position) + 1))
-    try node.handle(input)
-    inputCounts[position] += 1
-    if busy != position { try collect(position) }
+  private func give(
+    _ input: NodeInput,
+    to position: Int,
+    _ event: @escaping (UInt64) -> Trace.Event
+  ) throws {
+    try prepare(input, for: position, event)()
+  }
+
+  /// Returns the step that gives a node an input; several must run in the order of these calls.
+  private func prepare(
+    _ input: NodeInput,
+    for position: Int,
+    _ event: @escaping (UInt64) -> Trace.Event
+  ) -> () throws -> Void {
+    guard let answer = nodes[position]?.prepare(input, wantsReady: busy != position) else {
+      return {}
+    }
+    return { [self] in
+      trace.note(event(UInt64(position) + 1))
+      inputCounts[position] += 1
+      if let ready = try answer() { try carryOut(ready, of: position) }
+    }
   }
 
   private func collect(_ position: Int) throws {
-    guard let ready = try nodes[position]?.ready() else { return }
+    if let ready = try nodes[position]?.ready() { try carryOut(ready, of: position) }
+  }
+
+  private func carryOut(_ ready: NodeReady, of position: Int) throws {
     let id = UInt64(position) + 1
     let inputCount = exchange(&inputCounts[position], with: 0)
     defer { draw(position) }
@@ -150,7 +169,7 @@ final class NodeGroup {
   @discardableResult
   func propose(_ position: Int) throws -> UInt64 {
     requestCount += 1
-    try give(.propose(.request(requestCount)), to: position) { .proposed($0, requestCount) }
+    try give(.propose(.request(requestCount)), to: position) { .proposed($0, self.requestCount) }
     return requestCount
   }
 
@@ -163,7 +182,7 @@ final class NodeGroup {
   func read(_ position: Int) throws -> UInt64 {
     requestCount += 1
     referee.ask(read: requestCount)
-    try give(.read(requestCount), to: position) { .asked($0, referee.commit) }
+    try give(.read(requestCount), to: position) { .asked($0, self.referee.commit) }
     return requestCount
   }
 
@@ -193,11 +212,15 @@ final class NodeGroup {
     if side != 0 { trace.note(.split(ids)) }
   }
 
-  func deliver(_ letter: Letter) throws {
+  func deliver(_ letter: Letter) throws { try prepareDelivery(of: letter)() }
+
+  private func prepareDelivery(of letter: Letter) -> () throws -> Void {
     guard nodes[letter.to] != nil, side >> letter.from & 1 == side >> letter.to & 1 else {
-      return lose(letter)
+      return { self.lose(letter) }
     }
-    try give(.step(letter.message), to: letter.to) { _ in .carried(letter.parcel, isLost: false) }
+    return prepare(.step(letter.message), for: letter.to) { _ in
+      .carried(letter.parcel, isLost: false)
+    }
   }
 
   func lose(_ letter: Letter) { trace.note(.carried(letter.parcel, isLost: true)) }
@@ -205,14 +228,15 @@ final class NodeGroup {
   /// Delivers the messages in transit, then their answers, and so on for some rounds.
   func exchangeMessages(rounds: Int) throws {
     for _ in 0..<rounds {
-      for letter in exchange(&network, with: []) { try deliver(letter) }
+      for deliver in exchange(&network, with: []).map(prepareDelivery) { try deliver() }
     }
   }
 
   /// Lets all clocks tick, and delivers what follows.
   func pass(ticks: Int = 1) throws {
     for _ in 0..<ticks {
-      for position in nodes.indices { try tick(position) }
+      let ticks = nodes.indices.map { position in prepare(.tick, for: position) { .ticked($0) } }
+      for tick in ticks { try tick() }
       try exchangeMessages(rounds: 8)
     }
   }

@@ -5,7 +5,7 @@ internal import Simulation
 struct NodeRun {
   private enum Action: Hashable {
     case campaign, propose, heartbeat, pass, deliverOne, release, split, isolateLeader, heal
-    case crash, restart, batch, read, compact, change, transfer
+    case crash, restart, batch, read, compact, change, transfer, reign
   }
 
   let group: NodeGroup
@@ -33,7 +33,7 @@ struct NodeRun {
       }
     let faults: [[(weight: Int, value: Action)]] = [
       [(5, .split), (3, .heal)], [(5, .isolateLeader), (2, .heal)], [(3, .crash), (5, .restart)],
-      [(5, .release)], [(5, .deliverOne)], [(3, .batch)], [(2, .pass)],
+      [(5, .release)], [(5, .deliverOne)], [(3, .batch)], [(2, .pass)], [(30, .reign)],
     ]
     actions =
       [(8, .propose), (8, .campaign), (5, .heartbeat)] + own
@@ -87,6 +87,7 @@ struct NodeRun {
     case .read: try group.read(likelyLeader())
     case .compact: try group.compact(likelyLeader())
     case .transfer: try group.transfer(by: likelyLeader(), to: anyone())
+    case .reign: try reign()
     case .change:
       // Node 1 stays, so that there is always a voter.
       let id = UInt64(anyone()) + 1
@@ -94,6 +95,29 @@ struct NodeRun {
       hasRemoval = hasRemoval || isRemoval
       try group.propose(isRemoval ? .remove(id) : .add(id), at: likelyLeader())
     }
+  }
+
+  /// Elects a node by some majority, and leaves it with entries that only a minority has.
+  ///
+  /// Single steps rarely get this far, and what remains of earlier terms shows only after several.
+  private func reign() throws {
+    let (leader, count) = (anyone(), group.nodes.count)
+    let others = someOrder(of: group.nodes.indices.filter { $0 != leader })
+    func side(with otherCount: Int) -> UInt64 {
+      others.prefix(otherCount).reduce(1 << leader) { $0 | 1 << $1 }
+    }
+    group.split(side(with: choices.int(in: count / 2...count - 1)))
+    // The first campaign may only teach it the current term.
+    for _ in 0..<2 where group.leader != leader {
+      try group.campaign(leader)
+      try group.exchangeMessages(rounds: 8)
+    }
+    try group.tick(leader)
+    if part == .snapshots, choices.bool() { keepBack(group.network) }
+    try group.exchangeMessages(rounds: 8)
+    if part == .snapshots, choices.bool() { try group.compact(leader) }
+    group.split(side(with: choices.int(in: 0...max(0, count / 2 - 1))))
+    for _ in 0..<choices.int(in: 0...3) { try group.propose(leader) }
   }
 
   /// Delivers messages for some rounds; those that are left then wait, or are late or lost.
@@ -116,6 +140,7 @@ struct NodeRun {
   private func recover() throws {
     group.split(0)
     try group.keepBusy(nil)
+    if part != .changes, group.nodes.count > 2, choices.chance(1, in: 3) { try serveWithMajority() }
     for position in group.nodes.indices { try group.restart(position) }
     for letter in exchange(&group.delayed, with: []) { try group.deliver(letter) }
     // A group can wait for ever for a node that knows of its own removal.
@@ -124,7 +149,20 @@ struct NodeRun {
     if part == .stability, group.nodes.count > 2 { try checkStability(of: leader) }
   }
 
-  /// Lets time pass until all voters have applied a new request; returns their leader.
+  /// Lets a bare majority serve; the others could hide that these cannot elect one of their own.
+  private func serveWithMajority() throws {
+    let order = someOrder(of: Array(group.nodes.indices))
+    for position in order.dropFirst(order.count / 2 + 1) { group.crash(position) }
+    for position in order.prefix(order.count / 2 + 1) { try group.restart(position) }
+    _ = try serve()
+  }
+
+  private func someOrder(of positions: [Int]) -> [Int] {
+    var rest = positions
+    return positions.map { _ in rest.remove(at: choices.element(of: rest.indices)) }
+  }
+
+  /// Lets time pass until all running voters have applied a new request; returns their leader.
   private func serve() throws -> Int {
     let tickMax = 100 * group.settings.electionTicks
     // Nodes that exchange messages without progress would need minutes to reach the last tick.
@@ -142,14 +180,15 @@ struct NodeRun {
       guard let index = group.referee.index(ofRequest: request), group.leader == leader,
         read.map(group.referee.answeredReads.contains) ?? true
       else { continue }
-      let voters = group.referee.snapshot(at: index).voters
-      if voters.allSatisfy({ group.referee.records[Int($0) - 1].applied >= index }) {
+      let voters = group.referee.snapshot(at: index).voters.map { Int($0) - 1 }
+      if voters.allSatisfy({ group.nodes[$0] == nil || group.referee.records[$0].applied >= index })
+      {
         return leader
       }
     }
     throw BrokenRaftLaw(
       .liveness,
-      "after \(tickMax) ticks or 50,000 messages without faults, some voter has not served a request"
+      "after \(tickMax) ticks or 50,000 messages without faults, some running voter has not served a request"
     )
   }
 

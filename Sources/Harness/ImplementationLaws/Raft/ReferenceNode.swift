@@ -8,13 +8,15 @@ internal import Simulation
 /// Our own raft as a ``RaftNode``.
 package final class ReferenceNode: RaftNode {
   private var node: RawNode
+  /// Term and vote as of the last sync that raft has asked for.
+  private var synced: (term: UInt64, vote: UInt64)
 
   /// Starts a node on what its disk holds.
   package init(_ settings: NodeSettings, _ disk: NodeDisk) throws {
     var config = Config(id: settings.id)
     (config.electionTick, config.electionSeed) = (settings.electionTicks, settings.seed)
     (config.preVote, config.checkQuorum) = (settings.isStable, settings.isStable)
-    if settings.sendsSingleEntries { config.maxSizePerMsg = 0 }
+    if settings.sendsSingleEntries { (config.maxSizePerMsg, config.maxInflightMsgs) = (0, 2) }
     config.applied = disk.snapshot.index
     var storage = MemoryStorage()
     if disk.snapshot.index > 0 { try storage.apply(Snapshot(disk.snapshot)) }
@@ -28,6 +30,7 @@ package final class ReferenceNode: RaftNode {
       storage.append([stored])
     }
     node = try RawNode(config, storage)
+    synced = (disk.term, disk.vote)
   }
 
   package func handle(_ input: NodeInput) throws {
@@ -59,6 +62,7 @@ package final class ReferenceNode: RaftNode {
       try node.store(
         StorageWrite(hardState: ready.hardState, snapshot: ready.snapshot, entries: ready.entries)
       )
+      if ready.mustSync, let state = ready.hardState { synced = (state.term, state.vote) }
       if let snapshot = ready.snapshot {
         all.snapshot = NodeSnapshot(
           index: snapshot.index,
@@ -82,7 +86,7 @@ package final class ReferenceNode: RaftNode {
     }
     let now = node.raft.summary
     (all.term, all.vote, all.commit, all.isLeader) = (
-      now.term, now.vote, now.committed, now.state == .leader
+      synced.term, synced.vote, now.committed, now.state == .leader
     )
     return all
   }
