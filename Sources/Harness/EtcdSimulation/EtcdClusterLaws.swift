@@ -3,9 +3,7 @@ package import PropertyTesting
 /// Laws of whole clusters; each checks every ``ClusterLaw``, in scenarios of its own kind.
 package enum EtcdClusterLaws {
   /// Returns the law that a cluster keeps its promises to clients, and recovers.
-  ///
-  /// `effort` multiplies the number of cases; 1 suits a build without optimization.
-  package static func survival(_ focus: ClusterFocus = .survival, effort: Int = 1) -> Law {
+  package static func survival(_ focus: ClusterFocus = .survival) -> Law {
     let (trouble, reaching): (String, [ClusterCount]) =
       switch focus {
       case .survival: ("under any faults", [.powerFailures, .snapshotsSent, .expiries, .locks])
@@ -18,7 +16,7 @@ package enum EtcdClusterLaws {
       }
     return ClusterSimulation(seconds: 12, focus: focus).law(
       "a cluster \(trouble) keeps its promises to clients, and recovers",
-      cases: effort * (focus == .survival ? 24 : 8),
+      cases: focus == .survival ? 24 : 8,
       reaching: reaching
     )
   }

@@ -57,11 +57,6 @@ extension EtcdCluster {
   // MARK: Messages
 
   func send(_ message: Message, from sender: Host) {
-    if message.type == .appResp || message.type == .voteResp, !message.reject,
-      (message.term, message.index) > sender.promised
-    {
-      sender.promised = (message.term, message.index)
-    }
     guard let receiver = peer(message.to, of: sender) else {
       sender.member?.messageLost(to: message.to)
       return

@@ -44,6 +44,7 @@ extension EtcdCluster {
     // The first key is never deleted. Without any key, etcd's HashKV depends on how far a compaction
     // has got, and its corruption checks raise false alarms; see `HashKVScope`.
     if keys.last == 1 { return send(.request(.put(.with { $0.key = Array("first".utf8) }))) }
+    if activity == .moveLeader || activity == .membership { isDisturbed = true }
     switch activity {
     case .put: send(.request(.put(random.put())))
     case .delete: send(.request(.deleteRange(random.delete())))
@@ -74,7 +75,8 @@ extension EtcdCluster {
       // The servers keep their release, and one of 3.5 would not start again during a downgrade.
       guard settings.release.minor > 5 else { return send(.status) }
       let action = dice.oneIn(2)
-      send(.downgrade(.with { ($0.action, $0.version) = (action ? .enable : .cancel, "3.5") }))
+      let target = "3.\(settings.release.minor - 1)"
+      send(.downgrade(.with { ($0.action, $0.version) = (action ? .enable : .cancel, target) }))
     }
   }
 
@@ -99,15 +101,31 @@ extension EtcdCluster {
     guard host.member != nil else { return }
     let user =
       purpose == .guest ? Credentials(token: client?.token) : Credentials(commonName: "root")
-    let call = calls.add(request, purpose, client: client?.number, to: host, at: now)
+    let moment = (now, states.appliedIndex)
+    let call = calls.add(request, purpose, client: client?.number, to: host, at: moment)
     counts.add(.requests)
     schedule(.request(call, user), on: host, after: 1)
+  }
+
+  /// Hands a request to a member; as the server does, it tries the quick way for some renewals.
+  func hand(_ number: Int, of user: Credentials, to host: Host) throws {
+    guard let member = host.member else { return }
+    host.openCalls.insert(number)
+    if case .keepAlive(let lease) = calls[number].request, number.isMultiple(of: 2),
+      let ttl = member.renewAtOnce(lease)
+    {
+      let answer = ClientAnswer(header: member.header, body: .renewed(ttl: ttl))
+      return try answered(number, .success(answer), by: host)
+    }
+    member.handle(calls[number].request, CallID(UInt64(number)), user)
   }
 
   /// Records and checks the answer to a request.
   func answered(_ number: Int, _ result: Result<ClientAnswer, ClientError>, by host: Host) throws {
     try calls.answer(number, result, at: now)
+    host.openCalls.remove(number)
     let call = calls[number]
+    try check(call, answeredBy: host)
     counts.add(call.answer != nil ? .successes : call.isRefused ? .refusals : .uncertainAnswers)
     guard let client = call.client.map({ clients[$0] }) else {
       if let step = operatorState.authSetup.first, call.request == .request(step),

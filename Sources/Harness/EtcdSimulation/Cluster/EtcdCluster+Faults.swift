@@ -7,6 +7,7 @@ extension EtcdCluster {
   func inject(_ fault: Fault, _ dice: Dice) throws {
     guard let host = someHost(dice, prefersLeader: dice.oneIn(3)) else { return }
     let duration = dice.int(in: 500...6_000)
+    isDisturbed = true
     switch fault {
     case .powerFailure: try stop(host, .powerFailure)
     case .interruptedWrite: host.files.losePower(at: dice.int(in: 1...40))

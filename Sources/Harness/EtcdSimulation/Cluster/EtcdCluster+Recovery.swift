@@ -20,6 +20,11 @@ extension EtcdCluster {
     defer { counts.add(.seconds, now / 1_000) }
     try run(until: scenario.end)
     try heal()
+    // Before any probe, because a new request may set going what has got stuck.
+    let end = now
+    try wait(.boundedQueues, unless: "\(waitingCall?.description ?? "")") {
+      waitingCall?.sent.time ?? .max > end
+    }
     try wait(.progress, unless: "a voter does not serve writes and reads", until: probe)
     try wait(.progress, unless: "a damaged member is not replaced") { nextReplacementStep == nil }
     try wait(.boundedQueues, unless: "\(waitingCall?.description ?? "")") { waitingCall == nil }
@@ -61,7 +66,7 @@ extension EtcdCluster {
   ) throws {
     let deadline = now + Self.recoveryMilliseconds
     while try !isReached() {
-      try law.require(now < deadline, "after a minute without faults, \(complaint())\(states)")
+      try law.require(now < deadline, "after a minute without faults, \(complaint())\(roles)")
       try run(until: now + 1_000)
     }
   }
@@ -141,7 +146,7 @@ extension EtcdCluster {
   }
 
   /// Role and log of each member, one line each.
-  private var states: String {
+  private var roles: String {
     members.map { member in
       let raft = member.summary
       let voters = hosts.filter { member.cluster.member($0.id)?.isLearner == false }.map(\.name)

@@ -15,6 +15,8 @@ struct ClientWatch {
   var stalledUntil = 0
   /// Whether it stops again after one response, so that the buffer of its stream fills up again.
   var stallsAgain = false
+  /// Whether the member has announced responses that the client has not read yet.
+  var isReady = false
 
   var isConnected: Bool { host.process == process }
 }
@@ -60,10 +62,16 @@ extension EtcdCluster {
 
   /// Reads and checks what a member has for its watchers.
   func readWatches(on host: Host, _ member: Member) throws {
+    let ready = member.takeReadyWatchStreams()
     for client in clients where client.watch?.host === host {
-      while let watch = client.watch, watch.isConnected, watch.stalledUntil <= now,
-        let fragments = member.nextWatchResponse(on: watch.stream), var response = fragments.last
-      {
+      if let stream = client.watch?.stream, ready.contains(stream) { client.watch?.isReady = true }
+      while let watch = client.watch, watch.isConnected, watch.isReady, watch.stalledUntil <= now {
+        guard let fragments = member.nextWatchResponse(on: watch.stream),
+          var response = fragments.last
+        else {
+          client.watch?.isReady = false
+          break
+        }
         response.events = fragments.flatMap(\.events)
         if fragments.count > 1 { counts.add(.fragmentedResponses) }
         let lane = ClusterTrace.Lane.client(client.number)

@@ -71,9 +71,14 @@ final class EtcdCluster {
   var isHealthy = false
   /// Whether members that have stopped are started again.
   var restartsMembers = true
+  /// Since when all founders serve clients; nil before.
+  var calmSince: Int?
+  /// Whether anything has happened that may cost a client its answer.
+  var isDisturbed = false
 
   /// All changes of keys that any member has applied.
   var keys = ChangeHistory()
+  var states = StateHistory()
   /// All requests, with their answers.
   var calls = CallHistory()
   var leases = LeaseLives()
@@ -134,7 +139,9 @@ final class EtcdCluster {
     case .stop(let host, let process, let ending):
       if host.process == process { try stop(host, ending) }
     case .heal(let number): if number == network.partitionCount { healPartition() }
-    case .operate: try operate()
+    case .operate:
+      try checkCalm()
+      try operate()
     }
   }
 
@@ -152,8 +159,7 @@ final class EtcdCluster {
       member.receive(message)
     case .transfer(let message, let snapshot): transfer(message, snapshot, from: host)
     case .snapshot(let message, let database): receive(message, database, on: host)
-    case .request(let call, let user):
-      member.handle(calls[call].request, CallID(UInt64(call)), user)
+    case .request(let call, let user): try hand(call, of: user, to: host)
     case .sync(let sync): member.syncEnded(sync.run())
     case .password(let work): member.passwordComputed(work.run())
     case .apply: if let work = member.beginApplyWork() { run(work, on: host) }
@@ -177,6 +183,7 @@ final class EtcdCluster {
     while member.hasEffects {
       for effect in member.takeEffects() { try carryOut(effect, of: host) }
     }
+    if member.end != nil { try requireAnswers(of: host) }
     if member.end != nil || host.files.hasLostPower { return try stopped(host, by: member.end) }
     try check(member, on: host)
     try readWatches(on: host, member)
@@ -189,9 +196,13 @@ final class EtcdCluster {
   }
 
   private func carryOut(_ effect: MemberEffect, of host: Host) throws {
+    host.promises.note(effect)
     switch effect {
     case .send(let message): send(message, from: host)
     case .sendSnapshot(let message, let snapshot):
+      // The receiver does not answer the requests whose entries it skips.
+      isDisturbed = true
+      try check(message.snapshot, sentBy: host)
       host.transfers.append(snapshot)
       schedule(.transfer(message, snapshot), on: host, after: host.dice.int(in: 1...300))
     case .answer(let call, let result): try answered(Int(call.rawValue), result, by: host)
@@ -200,6 +211,7 @@ final class EtcdCluster {
       let duration = host.dice.int(in: isSlow ? 50...2_000 : 1...6)
       trace?.add(.sync, .disk(host.position), "syncs the log", at: now, until: now + duration)
       schedule(.sync(sync), on: host, after: duration)
+      if duration.isMultiple(of: 2) { host.member?.syncBegan() }
     case .password(let work): schedule(.password(work), on: host, after: 50)
     case .apply: schedule(.apply, on: host, after: 0)
     case .read(let work):
@@ -211,6 +223,7 @@ final class EtcdCluster {
       elections[term] = now
     case .happened(.snapshotSaved(let index)):
       note(.snapshotsSaved, .disk(host.position), "saves snapshot \(index)")
+      try checkSnapshot(at: index, savedBy: host)
     case .happened(.compactionFinished(let revision)):
       note(.compactions, .disk(host.position), "finishes compaction \(revision)")
       // What the compaction has left is read again.
@@ -224,32 +237,6 @@ final class EtcdCluster {
     let isSlow = now < host.slowUntil && host.dice.oneIn(3)
     let duration = isSlow ? 50...1_500 : !isHealthy && host.dice.oneIn(20) ? 10...150 : 0...4
     schedule(.work(work), on: host, after: host.dice.int(in: duration))
-  }
-
-  /// Checks what a member has applied since the last check; after a start, all that it stores.
-  private func check(_ member: Member, on host: Host) throws {
-    let machine = member.machine
-    guard machine.appliedIndex != host.checked?.index else { return }
-    try ClusterLaw.agreement.require(
-      machine.appliedIndex >= host.checked?.index ?? 0,
-      "the applied index of \(host.name) goes back to \(machine.appliedIndex)"
-    )
-    try ClusterLaw.equalHashes.require(
-      machine.alarms.alarms.isEmpty,
-      "\(host.name) has applied an alarm: \(machine.alarms.alarms.map(\.alarm))"
-    )
-    let raft = machine.confState.confState
-    let (voters, all) = (machine.cluster.voters.map(\.id), machine.cluster.members.map(\.id))
-    try ClusterLaw.agreement.require(
-      Set(voters) == Set(raft.voters) && Set(all) == Set(raft.voters + raft.learners),
-      "\(host.name) lists \(voters.count) voters and \(all.count - voters.count) learners, but its raft has "
-        + "\(raft.voters.count) and \(raft.learners.count), or others"
-    )
-    let known = keys.last
-    try keys.read(machine.store, of: host.name, after: host.checked?.revision ?? 1, calls.tick())
-    counts.add(.revisions, Int(keys.last - known))
-    counts.add(.expiries, try leases.noteEnds(in: machine, at: now))
-    host.checked = (machine.appliedIndex, machine.revision)
   }
 
   /// Counts an event, and adds it to the trace.
@@ -270,13 +257,7 @@ extension EtcdCluster {
       counts.add(.failedStarts)
       return try stopped(host, by: error)
     }
-    if let raft = host.member?.summary {
-      try ClusterLaw.durability.require(
-        (raft.term, raft.lastIndex) >= host.promised,
-        "\(host.name) had confirmed \(host.promised), but starts in term \(raft.term) with last "
-          + "entry \(raft.lastIndex)"
-      )
-    }
+    if let member = host.member { try host.promises.require(of: member) }
     if host.member?.machine.store.isCompacting == true { counts.add(.resumedCompactions) }
     updateConnections()
     schedule(.versions, on: host, after: 2_000)
@@ -307,6 +288,10 @@ extension EtcdCluster {
       host.end(leaving: host.crashedDisk())
     } else if ending == .orderly, let member = host.member, !member.isWaitingForSync {
       do throws(MemberError) { try member.stop() } catch { return try stopped(host, by: error) }
+      for case .answer(let call, let result) in member.takeEffects() {
+        try answered(Int(call.rawValue), result, by: host)
+      }
+      try requireAnswers(of: host)
       note(.orderlyStops, lane, "is stopped")
       host.end(leaving: host.files.afterKill())
     } else {

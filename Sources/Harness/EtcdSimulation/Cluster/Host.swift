@@ -38,8 +38,9 @@ final class Host {
   var alarm: Int?
   /// Snapshots that the member is sending.
   var transfers: [BackendSnapshot] = []
-  /// The highest term in which the member has voted or confirmed entries, and the last such entry.
-  var promised: (term: UInt64, index: UInt64) = (0, 0)
+  /// The requests that the process has got and not answered.
+  var openCalls: Set<Int> = []
+  var promises: Promises
   /// The highest term whose leader it has heard from.
   var heardTerm: UInt64 = 0
   /// When its last pause has ended.
@@ -56,6 +57,7 @@ final class Host {
     (self.position, self.id) = (position, id)
     options = settings.options(start, name: Self.name(at: position))
     dice = Dice(seed: settings.seed, stream: position)
+    promises = Promises(Dice(seed: settings.seed, stream: -2 - position))
   }
 
   deinit { end(leaving: files) }
@@ -75,6 +77,7 @@ final class Host {
     process += 1
     files = disk
     files.cancelFaults()
+    openCalls = []
     (member, backlog, alarm, checked, transfers, needsReboot) = (nil, nil, nil, nil, [], false)
   }
 

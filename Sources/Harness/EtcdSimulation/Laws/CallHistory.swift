@@ -22,6 +22,8 @@ struct ClientCall {
   /// The process of that host.
   var process: Int
   var sent: Moment
+  /// The last entry that any member had applied by then.
+  var appliedIndex: UInt64
   var answered: Moment?
   var result: Result<ClientAnswer, ClientError>?
 
@@ -52,9 +54,9 @@ struct CallHistory {
     _ purpose: ClientCall.Purpose,
     client: Int?,
     to host: Host,
-    at time: Int
+    at moment: (time: Int, appliedIndex: UInt64)
   ) -> Int {
-    let sent = (time, tick())
+    let sent = (moment.time, tick())
     all.append(
       ClientCall(
         request: request,
@@ -62,7 +64,8 @@ struct CallHistory {
         client: client,
         host: host.position,
         process: host.process,
-        sent: sent
+        sent: sent,
+        appliedIndex: moment.appliedIndex
       )
     )
     return all.count - 1
@@ -115,6 +118,27 @@ struct CallHistory {
 }
 
 extension ClientCall {
+  /// Whether it only reads, and must see all that was applied anywhere before it was sent.
+  var isLinearizableRead: Bool {
+    switch request {
+    case .request(.range(let range)): !range.serializable
+    case .members(let isLinearizable): isLinearizable
+    case .downgrade: true
+    default: false
+    }
+  }
+
+  /// The revision at which it has read or changed keys; nil for other requests.
+  var revisionOfKeys: Int64? {
+    switch keyAnswer {
+    case .range(let response): response.header?.revision
+    case .put(let response): response.header?.revision
+    case .deleteRange(let response): response.header?.revision
+    case .txn(let response): response.header?.revision
+    default: nil
+    }
+  }
+
   /// The call as an operation on keys; a grant stands for the expiry of its lease.
   fileprivate var action: KeySpaceCheck.Action? {
     guard !isRefused, case .request(let asked) = request else { return nil }

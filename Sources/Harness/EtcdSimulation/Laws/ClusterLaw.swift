@@ -4,7 +4,7 @@ package enum ClusterLaw: String {
   case linearizability = "Linearizability"
   /// A member keeps what it has acknowledged; in the end, all members have every applied change.
   case durability = "Durability"
-  /// All members make the same changes at each revision, and end with the same state.
+  /// All members make the same changes at each revision, and have the same state after each entry.
   case agreement = "Agreement"
   /// HashKV is equal at equal revisions, and no corruption check raises an alarm.
   case equalHashes = "Equal hashes"
@@ -32,11 +32,11 @@ package enum ClusterLaw: String {
   case fencing = "Fencing"
   /// A user can do what is permitted at some moment during the request, and nothing else.
   case permissions = "Permissions"
-  /// A running member answers each request once, and drops the entries that nobody needs.
+  /// A member answers each request once, also when it stops, and drops the entries that nobody needs.
   case boundedQueues = "Bounded queues"
   /// A member starts on whatever a crash leaves, and stops only if its disk fails.
   case keepsRunning = "Keeps running"
-  /// When the faults end, every voter serves again and all members catch up.
+  /// Before the first fault, clients are served soon; after the last, all members serve and catch up.
   case progress = "Progress"
   /// `assay verify` finds no error on a disk without storage faults.
   case soundDisks = "Sound disks"

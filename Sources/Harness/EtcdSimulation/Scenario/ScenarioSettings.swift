@@ -32,13 +32,14 @@ package struct ScenarioSettings: CustomStringConvertible {
 
   static let release35 = SemanticVersion(major: 3, minor: 5, patch: 30)
   static let release36 = SemanticVersion(major: 3, minor: 6, patch: 11)
+  static let release37 = SemanticVersion(major: 3, minor: 7, patch: 1)
   static let clientCountMax = 6
 
   /// Draws random settings.
   init(_ focus: ClusterFocus, _ choices: Choices) {
     let lags = focus == .snapshots || focus == .watches || focus == .members && choices.bool()
     clientCount = choices.element(of: 1...Self.clientCountMax)
-    release = choices.element(of: [Self.release35, Self.release36])
+    release = choices.element(of: [Self.release35, Self.release36, Self.release37])
     snapshotCount = choices.element(of: lags ? [10, 3] : [1_000, 100, 10])
     catchUpEntryCount = choices.element(of: lags ? [1] : [100, 10, 1])
     changesMembers = focus == .members || focus == .survival && choices.chance(1, in: 3)
