@@ -9,6 +9,7 @@ extension LawCatalog {
     "contact": ReadQuorumLaws.contact(),
     "follower": ReplicationLaws.follower(),
     "pair": ReplicationLaws.pair(),
+    "proposals": ProposalLaws.changes(),
     "readQuorums": ReadQuorumLaws.release(),
     "steps": RaftLaws.survival(),
     "strides": RaftLaws.survival(by: .strides),

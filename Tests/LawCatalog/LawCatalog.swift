@@ -8,6 +8,8 @@ internal import StorageLaws
 /// All laws, in the suites and under the names by which ``LawProgram`` finds them.
 package enum LawCatalog {
   /// The suites, lowest layer first; each has the name that its suite of tests prints.
+  ///
+  /// A law has as many cases as a build without optimization can afford, and some get more here.
   package static let suites = [
     suite("keyIndex compaction", "index", compaction), suite("treeIndex", "index", index),
     suite("raft safety and liveness", "raft", raft),
@@ -15,14 +17,15 @@ package enum LawCatalog {
       "raft in small worlds",
       SmallRaftWorld.all.map { LawSuite.Member("world \($0.name)", $0.law) }
     ),
-    RaftNodeLaws.suite { try ReferenceNode($0, $1) }, RevisionIndexLaws.suite { ReferenceIndex() },
+    RaftNodeLaws.suite { try ReferenceNode($0, $1) }.times(2),
+    RevisionIndexLaws.suite { ReferenceIndex() },
     suite("bolt engine", "engine", engine), suite("bolt engine under faults", "engine", faults),
-    suite("freelist", "engine", freelist), suite("backend", "backend", backend),
-    suite("log and snapshots", "log", log),
+    suite("freelist", "engine", freelist), suite("backend", "backend", backend).times(3),
+    suite("log and snapshots", "log", log).times(6),
     suite("MVCC store", "mvcc", mvcc), suite("watch", "watch", watch),
     suite("lease", "lease", lease), suite("auth", "auth", auth),
     suite("cluster state", "cluster", cluster), suite("v2 store", "v2", storeV2),
-    suite("state machine", "apply", apply),
+    suite("state machine", "apply", apply).times(4), suite("member", "member", member).times(12),
     suite("replay", "replay", ["rows": ReplayLaws.rows()]),
     suite(
       "repair under damage",
@@ -35,9 +38,9 @@ package enum LawCatalog {
     LawSuite(
       "cluster under faults",
       ClusterFocus.allCases.map {
-        LawSuite.Member("etcd \($0)", EtcdClusterLaws.survival($0, effort: 8))
+        LawSuite.Member("etcd \($0)", EtcdClusterLaws.survival($0))
       }
-    ),
+    ).times(8),
     suite("linearizability", "histories", histories),
   ]
 
@@ -100,6 +103,7 @@ package enum LawCatalog {
 
   private static let log: KeyValuePairs = [
     "durability": LogLaws.durability(),
+    "damage": LogLaws.damage(),
     "snapshots": LogLaws.snapshots(),
   ]
 
@@ -161,6 +165,19 @@ package enum LawCatalog {
     "quota": ApplyLaws.quota(),
     "storeV2": ApplyLaws.storeV2(),
     "membership": ApplyLaws.membership(),
+  ]
+
+  private static let member: KeyValuePairs = [
+    "access": MemberLaws.access(),
+    "membership": MemberLaws.membership(),
+    "survivor": MemberLaws.survivor(),
+    "leases": MemberLaws.leases(),
+    "deadlines": MemberLaws.deadlines(),
+    "upkeep": MemberLaws.upkeep(),
+    "quota": MemberLaws.quota(),
+    "corruption": MemberLaws.corruption(),
+    "storeV2": MemberLaws.storeV2(),
+    "releases": MemberLaws.releases(),
   ]
 
   private static let histories: KeyValuePairs = [

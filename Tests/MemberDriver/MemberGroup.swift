@@ -4,7 +4,7 @@ internal import ClusterState
 package import Environment
 package import EtcdMember
 internal import EtcdMessages
-internal import LeaseCore
+package import LeaseCore
 internal import ProtoWire
 internal import RaftCore
 internal import SnapStore
@@ -20,10 +20,17 @@ package final class MemberGroup {
   package var losesAppends = false
   /// Positions of members whose apply thread does not finish its work.
   package var slowAppliers: Set<Int> = []
+  /// Whether passwords are computed only by ``computeNextPassword()``.
+  package var holdsPasswords = false
+  /// Whether members are asked for their hashes only by ``answerInquiries()``.
+  package var holdsInquiries = false
+  private var passwords: [(work: PasswordWork, position: Int)] = []
+  private var inquiries: [(inquiry: HashInquiry, position: Int)] = []
   private var heldWork: [Int: BackgroundWork] = [:]
   /// Size of the data of all entries that were sent, including the lost ones.
   package private(set) var sentByteCount: UInt64 = 0
-  private var options: [MemberOptions] = []
+  /// The settings of the members.
+  package private(set) var options: [MemberOptions] = []
   /// Positions of members whom no message reaches or leaves.
   private var cut: Set<Int> = []
   /// Positions of members for whom no time passes.
@@ -31,7 +38,8 @@ package final class MemberGroup {
   /// When the connection between two members came up.
   private var connections: [Set<Int>: Instant] = [:]
   private var messages: [(message: Message, sender: Int)] = []
-  private var now = Instant(milliseconds: 1_700_000_000_000)
+  /// The current time.
+  package private(set) var now = Instant(milliseconds: 1_700_000_000_000)
   private var answers: [CallID: Result<ClientAnswer, ClientError>] = [:]
   private var lastCall: UInt64 = 0
 
@@ -72,6 +80,31 @@ package final class MemberGroup {
     try members[position]?.stop()
     members[position] = nil
     connect()
+  }
+
+  /// Kills a member; with its power, it loses all that was not synced.
+  package func crash(_ position: Int, losingPower: Bool) {
+    let disk = disks[position]
+    disks[position] = losingPower ? disk.crashed { $0.answerCount - 1 } : disk.afterKill()
+    (members[position], heldWork[position]) = (nil, nil)
+    connect()
+  }
+
+  /// Computes the oldest password that is held; returns false if there is none.
+  package func computeNextPassword() -> Bool {
+    guard !passwords.isEmpty else { return false }
+    let (work, position) = passwords.removeFirst()
+    members[position]?.passwordComputed(work.run())
+    settle()
+    return true
+  }
+
+  /// Lets the members answer the inquiries that are held.
+  package func answerInquiries() {
+    for (inquiry, position) in exchange(&inquiries, with: []) {
+      members[position]?.hashesReceived(hashes(inquiry, from: position), to: inquiry)
+    }
+    settle()
   }
 
   /// Position of the leader; nil if no member leads.
@@ -163,6 +196,8 @@ package final class MemberGroup {
     case .sendSnapshot(let message, let database):
       let isReceived = (try? transfer(database, with: message, from: position)) ?? false
       member.snapshotSent(to: message.to, isReceived: isReceived)
+    case .password(let work) where holdsPasswords: passwords.append((work, position))
+    case .askHashes(let inquiry) where holdsInquiries: inquiries.append((inquiry, position))
     case .password(let work): member.passwordComputed(work.run())
     case .apply:
       guard let work = member.beginApplyWork() else { return }

@@ -43,6 +43,10 @@ struct `raft safety and liveness` {
     try ReadQuorumLaws.contact().check()
   }
 
+  @Test func `a membership change is taken exactly if the one before it is applied`() throws {
+    try ProposalLaws.changes().check()
+  }
+
   @Test func `a quorum is more than half of each set of voters`() throws {
     try RaftLaws.quorums().check()
   }

@@ -9,12 +9,10 @@ struct LawCoverageTests {
   private static let types: KeyValuePairs<String, Set<String>> = [
     "Cores/LeaseCore/Lessor": [], "Cores/KeyIndexing/TreeIndex/": [], "Engines/SnapStore/": [],
     // The members of the simulated clusters make these calls.
-    "Cores/WatchCore/WatchableStore": [
-      "handle", "unpreparedEventCount", "take", "markReady", "refuse",
-    ],
+    "Cores/WatchCore/WatchableStore": ["unpreparedEventCount", "markReady", "refuse"],
     "Engines/MVCCStore/Store/KVStore": ["planHashKV"],
-    // `open` calls `repair`, and the other two change nothing.
-    "Engines/WALStore/WAL": ["repair", "read", "exists"],
+    // `open` calls `repair`, and `read` changes nothing.
+    "Engines/WALStore/WAL": ["repair", "read"],
   ]
 
   private func text(below folders: String...) throws -> String {

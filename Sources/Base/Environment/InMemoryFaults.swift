@@ -4,7 +4,7 @@ struct InMemoryFaults: Sendable {
   private struct Planned {
     /// Number of calls of this kind until the fault, including the one that fails.
     var remaining: Int
-    var error: FileError
+    var outcome: Outcome
   }
 
   /// The outcome of a call.
@@ -13,8 +13,8 @@ struct InMemoryFaults: Sendable {
     case proceeds
     /// The call fails; see ``InMemoryFileSystem/fail(_:at:with:)`` for its effects.
     case fails(FileError)
-    /// The power fails during the call: it throws, but its change may survive.
-    case losesPower(FileError)
+    /// The call throws, but has made its change, as when the power fails; a sync has no effect.
+    case failsLate(FileError)
   }
 
   private var planned: [InMemoryFileSystem.Operation: [Planned]] = [:]
@@ -31,9 +31,9 @@ struct InMemoryFaults: Sendable {
   mutating func plan(
     _ operation: InMemoryFileSystem.Operation,
     at count: Int,
-    _ error: FileError
+    _ outcome: Outcome
   ) {
-    planned[operation, default: []].append(Planned(remaining: count, error: error))
+    planned[operation, default: []].append(Planned(remaining: count, outcome: outcome))
   }
 
   mutating func planPowerOff(after count: Int) { changesLeft = count }
@@ -63,7 +63,7 @@ struct InMemoryFaults: Sendable {
       if let left = changesLeft {
         changesLeft = left - 1
         isOff = left == 0
-        if isOff { return .losesPower(powerIsOff) }
+        if isOff { return .failsLate(powerIsOff) }
       }
     }
     guard var calls = planned[operation] else { return .proceeds }
@@ -72,6 +72,6 @@ struct InMemoryFaults: Sendable {
     calls.removeAll { $0.remaining == 0 }
     planned[operation] = calls.isEmpty ? nil : calls
     if due != nil { hasFailed = true }
-    return due.map { .fails($0.error) } ?? .proceeds
+    return due?.outcome ?? .proceeds
   }
 }

@@ -170,7 +170,7 @@ extension InMemoryFileSystem {
     }
   }
 
-  /// Makes a later call fail without any effect.
+  /// Makes a later call fail.
   ///
   /// After a failed sync of a file, callers still read its unsynced changes, but no later sync
   /// makes these changes durable. Linux behaves in the same way.
@@ -179,13 +179,16 @@ extension InMemoryFileSystem {
   ///   - operation: Kind of the call that fails.
   ///   - count: Number of the call among the next ones of this kind; 1 is the next call.
   ///   - error: Error that the call throws.
+  ///   - hasEffect: Whether it makes its change all the same, as a rename over a network may.
   package func fail(
     _ operation: Operation,
     at count: Int = 1,
-    with error: FileError
+    with error: FileError,
+    hasEffect: Bool = false
   ) {
     precondition(count > 0, "call number \(count) is not positive")
-    tree.withLock { $0.faults.plan(operation, at: count, error) }
+    let outcome: InMemoryFaults.Outcome = hasEffect ? .failsLate(error) : .fails(error)
+    tree.withLock { $0.faults.plan(operation, at: count, outcome) }
   }
 
   /// Number of calls so far that change something or make it durable, including failed calls.

@@ -25,7 +25,7 @@ struct InMemoryTree: Sendable {
   ) throws(FileError) -> Value {
     switch faults.outcome(of: operation, path) {
     case .proceeds: return try body(self)
-    case .fails(let error), .losesPower(let error): throw error
+    case .fails(let error), .failsLate(let error): throw error
     }
   }
 
@@ -40,7 +40,7 @@ struct InMemoryTree: Sendable {
     switch faults.outcome(of: operation, path) {
     case .proceeds: return try body(&self)
     case .fails(let error): throw error
-    case .losesPower(let error):
+    case .failsLate(let error):
       _ = try body(&self)
       throw error
     }
@@ -66,7 +66,7 @@ struct InMemoryTree: Sendable {
     case .fails(let error):
       ifRefused(&self)
       throw error
-    case .losesPower(let error): throw error
+    case .failsLate(let error): throw error
     }
   }
 

@@ -24,4 +24,14 @@ public struct LawSuite: Sendable {
     self.name = name
     self.members = members
   }
+
+  /// Returns the same laws with a multiple of their cases, as suits a build with optimization.
+  public func times(_ factor: Int) -> LawSuite {
+    let members = members.map { member in
+      let law = member.law
+      let cases = factor * law.cases
+      return Member(member.name, Law(law.statement, cases: cases, reaching: law.reaching, law.body))
+    }
+    return LawSuite(name, members)
+  }
 }

@@ -218,6 +218,7 @@ extension ApplyLaws {
       let other = try ApplyMember(rules, ApplySettings(choices))
       var writer = LogWriter(choices.swarm([.v2, .conf, .keys]))
       var log: [MadeEntry] = []
+      var snapshot = (store: V2LiveStore(), index: UInt64(0))
       try choices.steps(0...16) { _ in
         let entry = writer.next(choices, one.machine)
         choices.note("\(entry)")
@@ -226,13 +227,17 @@ extension ApplyLaws {
         let (left, right) = (try one.apply(entry), try other.apply(entry))
         try choices.hold(left.refusal == right.refusal, "\(left) and \(right)")
         try compareStores(choices, one, other)
-        guard choices.chance(1, in: 5), let store = other.machine.storeV2 else { return }
-        choices.note("start from a snapshot")
-        choices.sometimes("started from a snapshot")
-        try other.machine.commit()
-        try other.crash(from: (try V2LiveStore(recovering: store.saved.rawSpan), entry.index)) {
-          $0.answerCount - 1
+        if choices.chance(1, in: 5), let store = other.machine.storeV2 {
+          choices.note("save a snapshot")
+          try other.machine.commit()
+          snapshot = (try V2LiveStore(recovering: store.saved.rawSpan), entry.index)
         }
+        guard choices.chance(1, in: 4) else { return }
+        if choices.bool() { try other.machine.commit() }
+        choices.note("start from the snapshot of entry \(snapshot.index)")
+        choices.sometimes("started from a snapshot", if: snapshot.index > 0)
+        try other.crash(from: snapshot) { $0.answerCount - 1 }
+        for entry in log.dropFirst(Int(snapshot.index)) { _ = try other.apply(entry) }
         try compareStores(choices, one, other)
       }
     }

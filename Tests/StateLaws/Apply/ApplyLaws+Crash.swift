@@ -87,7 +87,13 @@ private struct ApplyCrashRun {
     if choices.chance(1, in: 5) { losePower() }
     choices.note("apply \(entry)")
     let isNew = given >= member.index
+    let changeCount = member.files.changeCount
     let applied = try member.apply(entry)
+    // A commit in the middle of an entry shows only until the next one.
+    if member.files.changeCount > changeCount {
+      let disk = try member.stateOnDisk()
+      try ApplyLaws.compare(choices, disk.summary, summaries[Int(disk.index)])
+    }
     given += 1
     try choices.hold(member.index >= given, "consistent index \(member.index) at entry \(given)")
     if isNew {

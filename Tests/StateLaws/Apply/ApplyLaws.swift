@@ -36,6 +36,8 @@ package enum ApplyLaws {
         let (left, right) = (try one.apply(entry), try other.apply(entry))
         choices.sometimes("a request was refused", if: left.isRefused)
         try choices.hold(left.refusal == right.refusal, "\(left) and \(right)")
+        try choices.hold(!settings.isAnswered || left == right, "\(left) and \(right)")
+        try choices.equal(other.machine.progress, one.machine.progress, "the progress")
         if choices.bool() { try other.machine.finishCompactions() }
         if choices.chance(1, in: 3) { try other.machine.commit() }
         try compare(choices, ApplySummary(one.machine), ApplySummary(other.machine))

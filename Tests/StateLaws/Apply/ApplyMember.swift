@@ -15,6 +15,8 @@ struct ApplySettings: CustomStringConvertible {
   var batchLimit = 10_000
   var deletionPolicy = DeletionPolicy.buffered
   var isAnswered = true
+  /// Entries about more keys are applied in steps, as the apply thread does; nil for none.
+  var slowKeyCount: Int?
 
   init() {}
 
@@ -23,10 +25,12 @@ struct ApplySettings: CustomStringConvertible {
     batchLimit = choices.element(of: [10_000, 1, 2, 5])
     deletionPolicy = choices.element(of: [.buffered, .committed])
     isAnswered = choices.bool()
+    slowKeyCount = choices.element(of: [nil, 0, 1])
   }
 
   var description: String {
     "batches of \(batchLimit), deletions \(deletionPolicy), answers \(isAnswered)"
+      + (slowKeyCount.map { ", in steps from \($0 + 1) keys" } ?? "")
   }
 }
 
@@ -106,11 +110,16 @@ final class ApplyMember {
   /// Applies an entry.
   func apply(_ entry: MadeEntry) throws -> Applied {
     let before = machine.progress
-    let applied = try machine.apply(
-      entry.view,
-      entry.data.rawSpan,
-      isAnswered: settings.isAnswered
-    )
+    let applied: Applied
+    if let count = settings.slowKeyCount,
+      let slow = machine.slowEntry(try entry.view, entry.data.rawSpan, keyCountMax: count)
+    {
+      guard entry.index > index else { throw Falsified("entry \(entry.index) is applied twice") }
+      applied = try machine.apply(slow, isAnswered: settings.isAnswered)
+      machine.finish(slow)
+    } else {
+      applied = try machine.apply(entry.view, entry.data.rawSpan, isAnswered: settings.isAnswered)
+    }
     try machine.checkStep(from: before)
     try machine.checkInvariants()
     return applied
@@ -128,6 +137,16 @@ final class ApplyMember {
     abandon()
     files = crashed
     machine = try Self.start(files, rules, settings, quota, snapshot)
+  }
+
+  /// Returns what a start would find after a kill right now, with its consistent index.
+  func stateOnDisk() throws -> (index: UInt64, summary: ApplySummary) {
+    let disk = files.afterKill()
+    disk.cancelFaults()
+    let found = try Self.start(disk, rules, settings, quota)
+    let state = (found.consistentIndex.position.index, try ApplySummary(found))
+    try found.close()
+    return state
   }
 
   deinit { abandon() }

@@ -2,6 +2,7 @@ import Applying
 import ByteCoding
 import ClusterState
 import EtcdMessages
+import LeaseCore
 import PropertyTesting
 import ProtoWire
 import SchemaFormat
@@ -80,9 +81,18 @@ struct LogWriter {
       }
     }
     let known = machine.cluster.members.map(\.id) + machine.cluster.removed
-    let request =
+    var request =
       kind == .cluster
       ? choices.clusterRequest(about: known) : choices.request(of: kind, revision)
+    // By chance alone, few leases would get a key and then be revoked.
+    if kind == .leases, machine.leaseCount > 0, choices.bool() {
+      let lease = choices.element(of: machine.leases.lessor.leases)
+      var put = choices.putRequest()
+      (put.lease, put.ignoreLease) = (lease.rawValue, false)
+      let hasKeys = !machine.leases.lessor.keys(of: lease).isEmpty
+      request =
+        hasKeys && choices.bool() ? .leaseRevoke(.with { $0.id = lease.rawValue }) : .put(put)
+    }
     let data = InternalRaftRequest(request, header: header).encoded(as: .gogo)
     return MadeEntry(term: term, index: index, data: data)
   }

@@ -109,10 +109,32 @@ extension MVCCLaws {
         "a compaction was taken up", "crashed between two batches",
       ]
     ) { choices in
+      if choices.chance(1, in: 6) { return try crashOfOldRelease(choices) }
       var run = try CrashRun(choices, rules)
       try choices.steps(0...24) { _ in try run.step() }
       try run.crash()
     }
+  }
+
+  /// Crashes a store of 3.4, whose consistent index is that of the last entry that changed a key.
+  private static func crashOfOldRelease(_ choices: Choices) throws {
+    let rules = StoreRules(of: SemanticVersion(major: 3, minor: 4, patch: 40))
+    let member = try StoreMember(rules, MemberSettings(choices))
+    choices.note("3.4, \(member.settings)")
+    var (model, revisions) = (HistoryModel(), [member.store.currentRevision])
+    try choices.steps(1...8) { _ in
+      let entry = LogEntry(choices, model)
+      choices.note("\(revisions.count): \(entry)")
+      _ = (entry.apply(to: &model), try member.apply(entry))
+      revisions.append(member.store.currentRevision)
+    }
+    try member.crash { choices.int(in: 0...($0.answerCount - 1)) }
+    let index = Int(member.applied)
+    try choices.equal(
+      member.store.currentRevision,
+      revisions[index],
+      "the revision at entry \(index)"
+    )
   }
 }
 

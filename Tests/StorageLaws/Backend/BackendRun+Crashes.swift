@@ -132,16 +132,19 @@ extension BackendRun {
       .create, .rename, .write, .sync, .truncate, .open, .status, .remove,
     ]
     let operation = choices.element(of: operations)
-    let count = choices.int(in: 1...4)
-    choices.note("\(operation) number \(count) is refused")
+    let count = operation == .rename ? 1 : choices.int(in: 1...4)
+    let hasEffect = operation == .rename && choices.bool()
+    choices.note(
+      "\(operation) number \(count) is refused\(hasEffect ? ", but has its effect" : "")"
+    )
     let refusal = FileError.failed(path: "db", operation: operation.rawValue, reason: "refused")
-    files.fail(operation, at: count, with: refusal)
+    files.fail(operation, at: count, with: refusal, hasEffect: hasEffect)
     // If the call that should fail was not reached, it would fail later.
     guard try refuses({ try defragment() }, "refused") else { return try checkReaders() }
     choices.sometimes("a fault stopped it")
     if try refuses({ try backend.write { _ in } }, "opened anew") {
       // The backend may only stop if name or contents of the database file are in doubt.
-      let mayEnd = operation != .create && operation != .rename
+      let mayEnd = hasEffect || operation != .create && operation != .rename
       try choices.hold(mayEnd, "\(operation) was refused and ended the backend")
       return try crashAndCompare(wasCutOff: true)
     }

@@ -57,8 +57,9 @@ struct LogModel {
 
   /// Notes a snapshot record.
   mutating func save(_ snapshot: WALSnapshot) {
+    // One that does not fit the log takes its place.
+    if term(at: snapshot.index) != snapshot.term { lastIndex = snapshot.index }
     records.append(.snapshot(snapshot))
-    lastIndex = max(lastIndex, snapshot.index)
     snapshotIndex = snapshot.index
     acknowledgedCount = records.count
   }
@@ -98,24 +99,28 @@ struct LogModel {
   /// What a server reads if only the first records survived.
   func contents(of count: Int) -> Contents {
     var contents = Contents()
-    var commit: UInt64 = 0
     var snapshots: [UInt64] = []
     for record in records.prefix(count) {
-      switch record {
-      case .entry(let entry): contents.lastIndex = entry.index
-      case .state(let state):
-        contents.state = state
-        commit = state.commit
-      case .snapshot(let snapshot): snapshots.append(snapshot.index)
-      }
+      if case .state(let state) = record { contents.state = state }
+      if case .snapshot(let snapshot) = record { snapshots.append(snapshot.index) }
     }
     contents.recordedSnapshotIndex = snapshots.last ?? 0
-    contents.snapshotIndex = snapshots.last { $0 <= commit } ?? 0
-    contents.lastIndex = max(contents.lastIndex, contents.snapshotIndex)
-    for case .entry(let entry) in records.prefix(count) {
-      contents.entries.removeAll { $0.index >= entry.index }
-      if entry.index > contents.snapshotIndex { contents.entries.append(entry) }
+    contents.snapshotIndex = snapshots.last { $0 <= contents.state?.commit ?? 0 } ?? 0
+    var log: [Entry] = []
+    for record in records.prefix(count) {
+      switch record {
+      case .entry(let entry):
+        log.removeAll { $0.index >= entry.index }
+        log.append(entry)
+      case .snapshot(let snapshot) where snapshot.index == contents.snapshotIndex:
+        if !log.contains(where: { $0.index == snapshot.index && $0.term == snapshot.term }) {
+          log = []
+        }
+      case .snapshot, .state: break
+      }
     }
+    contents.entries = log.filter { $0.index > contents.snapshotIndex }
+    contents.lastIndex = contents.entries.last?.index ?? contents.snapshotIndex
     return contents
   }
 }

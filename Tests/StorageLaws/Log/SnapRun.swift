@@ -33,7 +33,7 @@ final class SnapRun {
   /// Makes a random call.
   func step() throws {
     switch choices.weighted([
-      (weight: 4, value: 0), (3, 1), (2, 2), (2, 3), (2, 4), (1, 5), (2, 6), (1, 7),
+      (weight: 4, value: 0), (3, 1), (2, 2), (2, 3), (2, 4), (1, 5), (2, 6), (1, 7), (1, 8), (1, 9),
     ]) {
     case 0: try save()
     case 1: for _ in 0..<choices.element(of: [1, 3]) { try receive() }
@@ -42,9 +42,12 @@ final class SnapRun {
     case 4: try purge()
     case 5: try release()
     case 6: try damage()
-    default:
-      choices.note("remove leftovers")
-      try store.removeLeftovers()
+    case 7: try removeLeftovers()
+    case 8: try receiveTwice()
+    default: try saveOnFullDisk()
+    }
+    for path in files.files.keys.sorted() {
+      try choices.hold(!path.contains("tmp"), "\(path) is left over")
     }
     // A later crash cannot tell whether a call has synced: by then, other calls have.
     try checkPromises(files.files)
@@ -61,6 +64,16 @@ final class SnapRun {
       )
     }
     for name in saved { try choices.hold(found["snap/" + name] != nil, "\(name) is lost") }
+  }
+
+  /// Removes leftovers, among them all broken snapshots but the newest.
+  private func removeLeftovers() throws {
+    choices.note("remove leftovers")
+    func broken() -> [String] { files.files.keys.filter { $0.hasSuffix(".broken") }.sorted() }
+    let newest = Array(broken().suffix(1))
+    try files.createFile("snap/db.tmp.\(lastIndex)", [1])
+    try store.removeLeftovers()
+    try choices.equal(broken(), newest, "the broken snapshots")
   }
 
   private func release() throws {
@@ -90,6 +103,37 @@ final class SnapRun {
     saved.append(name)
   }
 
+  /// Saves a snapshot while some call fails.
+  private func saveOnFullDisk() throws {
+    let operation: InMemoryFileSystem.Operation = choices.element(of: [.write, .sync, .rename])
+    choices.note("the next \(operation) fails")
+    files.fail(operation, with: .failed(path: "snap", operation: "save", reason: "refused"))
+    do {
+      try save()
+      throw Falsified("a snapshot counts as saved after an error")
+    } catch let error as SnapError where !isPowerFailure(error) {
+      choices.sometimes("a save was refused")
+    }
+  }
+
+  /// Receives two databases at once, as from an old and a new leader; they may have one index.
+  private func receiveTwice() throws {
+    let indexes = [lastIndex + 1, lastIndex + choices.integer(in: 1...2)]
+    lastIndex = indexes[1]
+    choices.note("receive databases at \(indexes) at once")
+    let bytes = indexes.map { [UInt8](repeating: UInt8($0 & 0xff), count: 700) }
+    (sent[indexes[0]], sent[indexes[1]]) = (bytes[0], bytes[1])
+    var first = try store.receiveDatabase(index: indexes[0])
+    var second = try store.receiveDatabase(index: indexes[1])
+    let (one, other) = (bytes[0], bytes[1])
+    try first.append(one.rawSpan)
+    try second.append(other.rawSpan)
+    try second.finish()
+    received[indexes[1]] = bytes[1]
+    try first.finish()
+    received[indexes[0]] = bytes[0]
+  }
+
   /// Receives a database in two parts; the leader may stop in between.
   private func receive() throws {
     lastIndex += 1
@@ -108,10 +152,14 @@ final class SnapRun {
   }
 
   private func install() throws {
-    guard let index = received.keys.max(), let bytes = received.removeValue(forKey: index) else {
-      return
-    }
+    let index = choices.element(of: received.keys.sorted(by: >) + [lastIndex + 1])
     choices.note("install the database at \(index)")
+    guard let bytes = received.removeValue(forKey: index) else {
+      do {
+        try store.installDatabase(index: index)
+        throw Falsified("a database is installed that was never received")
+      } catch SnapError.noDatabase(index) { return }
+    }
     databases.append(bytes)
     try store.installDatabase(index: index)
     databases = [bytes]
@@ -121,8 +169,12 @@ final class SnapRun {
   private func load() throws {
     let known = saved.filter { _ in choices.chance(3, in: 4) }
     choices.note("load; the log knows \(known)")
-    let records = known.compactMap { begun[$0]?.metadata }
-      .map { WALSnapshot(index: $0.index, term: $0.term) }
+    // Of the others, it knows the index or the term alone.
+    let records = saved.compactMap { name in
+      begun[name].map(\.metadata).map {
+        WALSnapshot(index: $0.index, term: $0.term + (known.contains(name) ? 0 : 1))
+      }
+    }
     let found = try store.load(matching: records)
     try check(found, known.last, "the loaded snapshot")
   }
@@ -150,6 +202,7 @@ final class SnapRun {
     files.set("snap/\(name)", bytes)
     choices.sometimes("a snapshot was damaged")
     try check(try store.load(), saved.last, "the snapshot before it")
+    try choices.hold(files.files["snap/\(name).broken"] == bytes, "\(name) is not put aside")
   }
 
   // MARK: Crashes
@@ -158,6 +211,7 @@ final class SnapRun {
   func crashAndStart() throws {
     choices.note("crash")
     files.crash { question in choices.int(in: 0...(question.answerCount - 1)) }
+    files.cancelFaults()
     let removed = try store.removeLeftovers()
     choices.sometimes("a crash left a part of a file", if: removed.contains { $0.contains("tmp") })
     for path in files.files.keys.sorted() {
