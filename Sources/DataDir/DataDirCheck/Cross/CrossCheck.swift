@@ -76,8 +76,9 @@ package struct CrossCheck {
   private mutating func gatherFacts() {
     let agreed = wal.flatMap { LoggedAuthor($0, consistentIndex: nil).clusterVersion }
     let stored = (snap?.newestStore?.membership.version).flatMap { SemanticVersion($0) }
-    result.facts.etcdVersion =
-      backend?.schemaVersion?.text ?? agreed?.majorMinor ?? stored?.majorMinor
+    // Every release sets the cluster version 3.0 until it has heard from all members.
+    let known = [agreed, stored].compactMap { $0?.majorMinor }.first { $0 != "3.0" }
+    result.facts.etcdVersion = backend?.schemaVersion?.text ?? known
     result.facts.clusterID = wal?.metadata.map { hexadecimal($0.clusterID) }
     result.facts.memberID = wal?.metadata.map { hexadecimal($0.nodeID) }
     result.facts.term = wal?.hardState?.term

@@ -169,7 +169,7 @@ extension TargetReport {
   /// The release whose files fit the directory.
   var release: WALRelease {
     switch facts.etcdVersion {
-    case "3.4": .v3_4
+    case "3.0", "3.1", "3.2", "3.3", "3.4": .v3_4
     case "3.5", "3.6", nil: .v3_5
     default: .v3_7
     }

@@ -1,3 +1,5 @@
+internal import Applying
+internal import ClusterState
 internal import DataDirAdvice
 internal import DataDirCheck
 internal import Environment
@@ -10,9 +12,9 @@ internal import Replay
 internal import SchemaFormat
 internal import Testing
 
-/// Entries that a member has refused leave no rows, and `verify` must not miss them.
+/// `verify` finds no error after entries that were refused, or that no commit has stored yet.
 @Suite
-struct RefusedEntryTests {
+struct VerifiedMemberTests {
   private let files = InMemoryFileSystem()
 
   private func errors(after lone: LoneMember) throws -> [String] {
@@ -52,6 +54,17 @@ struct RefusedEntryTests {
       return (try? lone.ask(.addMember(add))) == nil
     }
     #expect(refusals == [false, learnerCountMax == 1, learnerCountMax == 2])
+    #expect(try errors(after: lone) == [])
+  }
+
+  @Test func `a member that dies before its first commit is not taken for an old release`() throws {
+    let lone = try LoneMember(in: files, "") { $0.release = SemanticVersion(major: 3, minor: 6) }
+    lone.member.learnVersions([nil])
+    lone.pass(100)
+    try #require(lone.member.cluster.version == SemanticVersion(major: 3, minor: 0))
+    let empty = InMemoryFileSystem()
+    try StateMachine(in: empty, path: "db", ApplyOptions()).close()
+    files.set("member/snap/db", try #require(empty.files["db"]))
     #expect(try errors(after: lone) == [])
   }
 
