@@ -69,6 +69,24 @@ struct MaintenanceTests {
     #expect(error?.message.hasPrefix("failed to find database snapshot file") == true)
   }
 
+  @Test(arguments: [6, 7])
+  func `since 3.7 a member starts without its snapshot files`(minor: Int) throws {
+    func start(_ files: InMemoryFileSystem) throws -> LoneMember {
+      try LoneMember(in: files, "") {
+        $0.release = SemanticVersion(major: 3, minor: minor)
+        ($0.snapshotCount, $0.segmentByteCount, $0.keptSegmentCount) = (10, 1 << 10, 1)
+      }
+    }
+    let files = InMemoryFileSystem()
+    let lone = try start(files)
+    for number in 0..<100 { try lone.put("k", "\(number)") }
+    lone.pass(6_000)
+    try lone.member.stop()
+    let again = try? start(InMemoryFileSystem(files.files.filter { !$0.key.hasSuffix(".snap") }))
+    try again?.put("k", "v")
+    #expect(again?.member.machine.revision == (minor == 7 ? 102 : nil))
+  }
+
   @Test func `a snapshot is reported every 30 seconds until it ends`() throws {
     let lone = try LoneMember(in: InMemoryFileSystem(), "")
     let snapshot = try lone.member.beginSnapshot()

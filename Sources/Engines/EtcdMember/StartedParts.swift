@@ -180,10 +180,17 @@ struct MemberStart {
     } catch {
       throw .log(error)
     }
+    let file: RaftSnapshot?
     do throws(SnapError) {
-      return try snapshots.load(matching: records)
+      file = try snapshots.load(matching: records)
     } catch {
       throw .snapshot(error)
     }
+    // Since 3.7 the record is enough, and 3.8 writes no file.
+    guard options.release.minor >= 7, let last = records.last,
+      last.index > file?.metadata.index ?? 0, let confState = last.confState
+    else { return file }
+    let metadata = SnapshotMetadata(confState: confState, index: last.index, term: last.term)
+    return RaftSnapshot(data: nil, metadata: metadata)
   }
 }
