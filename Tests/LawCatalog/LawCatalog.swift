@@ -9,7 +9,7 @@ internal import StorageLaws
 package enum LawCatalog {
   /// The suites, lowest layer first; each has the name that its suite of tests prints.
   ///
-  /// A law has as many cases as a build without optimization can afford, and some get more here.
+  /// The default number of cases suits a debug build; some suites get more here.
   package static let suites = [
     suite("keyIndex compaction", "index", compaction), suite("treeIndex", "index", index),
     suite("raft safety and liveness", "raft", raft),

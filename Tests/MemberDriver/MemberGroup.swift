@@ -82,7 +82,7 @@ package final class MemberGroup {
     connect()
   }
 
-  /// Kills a member; with its power, it loses all that was not synced.
+  /// Kills a member; with `losingPower`, its unsynced data are lost too.
   package func crash(_ position: Int, losingPower: Bool) {
     let disk = disks[position]
     disks[position] = losingPower ? disk.crashed { $0.answerCount - 1 } : disk.afterKill()

@@ -23,7 +23,7 @@ enum PipeBench {
           network = try nodes[0].ready().messages
           guard !network.isEmpty else { throw Falsified("the leader does not send a proposal") }
         }
-        // As the laws do, it delivers the messages that are in transit together.
+        // All messages in transit are delivered in one batch, as in the laws.
         let round = network.prefix(count - deliveredCount).map {
           nodes[Int($0.to) - 1].prepare(.step($0), wantsReady: true)
         }

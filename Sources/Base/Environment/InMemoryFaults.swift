@@ -11,9 +11,9 @@ struct InMemoryFaults: Sendable {
   enum Outcome {
     /// The call runs normally.
     case proceeds
-    /// The call fails; see ``InMemoryFileSystem/fail(_:at:with:)`` for its effects.
+    /// The call fails; see ``InMemoryFileSystem/fail(_:at:with:hasEffect:)`` for its effects.
     case fails(FileError)
-    /// The call throws, but has made its change, as when the power fails; a sync has no effect.
+    /// The call makes its change and then throws, as in a power failure. A sync only throws.
     case failsLate(FileError)
   }
 

@@ -179,7 +179,7 @@ extension InMemoryFileSystem {
   ///   - operation: Kind of the call that fails.
   ///   - count: Number of the call among the next ones of this kind; 1 is the next call.
   ///   - error: Error that the call throws.
-  ///   - hasEffect: Whether it makes its change all the same, as a rename over a network may.
+  ///   - hasEffect: Whether the call makes its change before it throws, as a rename on NFS can.
   package func fail(
     _ operation: Operation,
     at count: Int = 1,

@@ -186,7 +186,7 @@ struct MemberStart {
     } catch {
       throw .snapshot(error)
     }
-    // Since 3.7 the record is enough, and 3.8 writes no file.
+    // Since 3.7 etcd needs only the record in the log, and 3.8 writes no snapshot file.
     guard options.release.minor >= 7, let last = records.last,
       last.index > file?.metadata.index ?? 0, let confState = last.confState
     else { return file }

@@ -193,7 +193,7 @@ final class Workload {
       }
       watches.require(put.key, changedAt: revision, by: text)
     }
-    // An undecided history spoils the verdict on a whole run, which is worth some seconds.
+    // One undecided history makes the whole run end with status 8, so search longer than usual.
     switch KeySpaceCheck(workMax: 10 * KeySpaceCheck.defaultWorkMax).verdict(
       on: history.map(\.action)
     ) {

@@ -25,7 +25,7 @@ public struct LawSuite: Sendable {
     self.members = members
   }
 
-  /// Returns the same laws with a multiple of their cases, as suits a build with optimization.
+  /// Returns the same laws with `factor` times as many cases, for example for a release build.
   public func times(_ factor: Int) -> LawSuite {
     let members = members.map { member in
       let law = member.law

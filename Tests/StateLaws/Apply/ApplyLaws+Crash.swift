@@ -89,7 +89,7 @@ private struct ApplyCrashRun {
     let isNew = given >= member.index
     let changeCount = member.files.changeCount
     let applied = try member.apply(entry)
-    // A commit in the middle of an entry shows only until the next one.
+    // Check the disk now: the next commit would hide a commit in the middle of this entry.
     if member.files.changeCount > changeCount {
       let disk = try member.stateOnDisk()
       try ApplyLaws.compare(choices, disk.summary, summaries[Int(disk.index)])

@@ -15,7 +15,7 @@ struct ApplySettings: CustomStringConvertible {
   var batchLimit = 10_000
   var deletionPolicy = DeletionPolicy.buffered
   var isAnswered = true
-  /// Entries about more keys are applied in steps, as the apply thread does; nil for none.
+  /// Entries that touch more keys than this are applied as a `SlowEntry`; nil for none.
   var slowKeyCount: Int?
 
   init() {}

@@ -84,7 +84,7 @@ struct LogWriter {
     var request =
       kind == .cluster
       ? choices.clusterRequest(about: known) : choices.request(of: kind, revision)
-    // By chance alone, few leases would get a key and then be revoked.
+    // Random requests rarely revoke a lease that has keys, so make that more likely.
     if kind == .leases, machine.leaseCount > 0, choices.bool() {
       let lease = choices.element(of: machine.leases.lessor.leases)
       var put = choices.putRequest()

@@ -116,7 +116,7 @@ extension MVCCLaws {
     }
   }
 
-  /// Crashes a store of 3.4, whose consistent index is that of the last entry that changed a key.
+  /// Checks a crash under the rules of 3.4, which saves the consistent index only with key changes.
   private static func crashOfOldRelease(_ choices: Choices) throws {
     let rules = StoreRules(of: SemanticVersion(major: 3, minor: 4, patch: 40))
     let member = try StoreMember(rules, MemberSettings(choices))

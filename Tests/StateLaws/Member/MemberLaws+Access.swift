@@ -27,11 +27,11 @@ private struct AccessRun {
   private let world: MemberWorld
   private var password = 0
   private var (readable, writable) = (Set<String>(), Set<String>())
-  /// Her token that is known to be valid, and one that must not be.
+  /// Her current token, if any; `deadToken` must be rejected.
   private var token: String?
   private var deadToken = "abcdefghijklmnop.1"
 
-  /// Each has a permission of its own, which reaches up to the next.
+  /// Each permission covers the range from one of these keys to the next.
   private static let keys = ["a", "b", "c", "d"]
   /// The key with lease 1.
   private static let leased = "c"
@@ -66,7 +66,7 @@ private struct AccessRun {
     default:
       guard let old = token.take() else { return }
       world.pass(Self.tokenMilliseconds + 2_000)
-      // A member that lags would count its time from when it catches up.
+      // A member that lags starts the TTL of the token only when it catches up.
       if world.laggard == nil { try requireDead(old) }
     }
   }
@@ -122,7 +122,7 @@ private struct AccessRun {
     token = Self.token(in: answer) ?? token
   }
 
-  /// Compares the old password while the new one is hashed, and lets the change end first.
+  /// Logs in with the old password during a password change, which finishes first.
   private mutating func logInDuringChange() throws {
     let (group, old) = (world.group, login(password))
     choices.note("the password changes during a login")

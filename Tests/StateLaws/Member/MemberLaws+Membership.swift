@@ -71,7 +71,7 @@ private struct MembershipRun {
   private let world: MemberWorld
   private var peers: [Peer] = []
   private var urlCount = 0
-  /// When a member has last started or stopped.
+  /// Time of the last start or stop of any member.
   private var changed: Int64 = 0
 
   init(_ choices: Choices) throws {
@@ -122,7 +122,7 @@ private struct MembershipRun {
     try world.serve(.range("k", isSerializable: true), at: position)
   }
 
-  /// Asks for a valid change, which only a cluster that is not healthy may refuse.
+  /// Requests a valid membership change; a healthy cluster must accept it.
   private func change(_ request: ClientRequest, at position: Int) throws -> ClientAnswer.Body? {
     let answer = try world.ask(position, request)
     guard let error = answer.error else { return try answer.get() }
@@ -148,7 +148,7 @@ private struct MembershipRun {
     guard case .members(let all, let added?) = try change(request, at: someVoter()) else { return }
     peers.append(Peer(id: added.id, url: url, isLearner: isLearner))
     try choices.equal(Set(all.map(\.id)), Set(peers.map(\.id)), "the members in the answer")
-    // The second voter is the one exception: a cluster of one must be able to grow.
+    // A cluster of one accepts a second voter, and has no quorum until that one starts.
     if voters.count == 2 || choices.bool() { try start(peers.count - 1) }
   }
 

@@ -57,9 +57,9 @@ extension MemberLaws {
   /// Returns the law about upgrades and downgrades, one member after the other.
   package static func releases() -> Law {
     Law(
-      "a cluster follows its oldest member up and a downgrade down, and keeps its keys",
+      "the cluster version follows upgrades and downgrades, and the revision is kept",
       cases: 4,
-      reaching: ["a cluster went down"]
+      reaching: ["a cluster was downgraded"]
     ) { choices in
       let (old, new) = choices.element(of: [
         (MemberWorld.release36, MemberWorld.release37),
@@ -108,7 +108,7 @@ extension MemberLaws {
         try replace(position, by: old)
         try expect(old)
       }
-      choices.sometimes("a cluster went down")
+      choices.sometimes("a cluster was downgraded")
       try choices.hold(
         try world.member(0).cluster.downgrade?.enabled != true,
         "the downgrade does not end"

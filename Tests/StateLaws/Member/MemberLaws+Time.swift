@@ -25,9 +25,9 @@ extension MemberLaws {
   /// Returns the law that no client waits for ever.
   package static func deadlines() -> Law {
     Law(
-      "a member without a quorum or with a stuck disk answers all clients, and confirms nothing",
+      "requests fail in time without a quorum, and a member that stops answers all of them",
       cases: 10,
-      reaching: ["a request timed out", "a member stopped under its clients"]
+      reaching: ["a request timed out", "a member stopped while clients waited"]
     ) { choices in
       let world = try MemberWorld(choices, count: 3)
       let (group, position) = (world.group, world.anyone())
@@ -39,7 +39,7 @@ extension MemberLaws {
         .request(.authUserAdd(.with { ($0.name, $0.password) = ("ann", "p") })),
         .request(.leaseGrant(.with { $0.ttl = 5 })), .delete("k", to: "l"),
       ]
-      // These do not need a quorum, but the apply thread.
+      // These wait for the apply thread.
       let local: [ClientRequest] = [.defragment, .hash, .hashKV(revision: 0), .compact(at: 9)]
       let isStuck = choices.chance(1, in: 3)
       choices.note("m\(position + 1) \(isStuck ? "does not finish its work" : "is cut off")")
@@ -54,7 +54,7 @@ extension MemberLaws {
       let member = try world.member(position)
       var answers: [CallID: Result<ClientAnswer, ClientError>] = [:]
       if isStuck || choices.chance(1, in: 3) {
-        choices.sometimes("a member stopped under its clients")
+        choices.sometimes("a member stopped while clients waited")
         try member.stop()
         for case .answer(let call, let result) in member.takeEffects() { answers[call] = result }
       } else {
@@ -118,7 +118,7 @@ private struct LeaseRun {
     try check()
   }
 
-  /// Notes that all leases may begin anew, with an election timeout on top.
+  /// Notes a new leader, which restarts each TTL and adds an election timeout.
   private mutating func extendAll() {
     for place in lives.indices {
       lives[place].latest = world.now + lives[place].ttl * 1_000 + 1_000
@@ -236,7 +236,7 @@ private struct LeaseRun {
     )
   }
 
-  /// Keeps the leader from applying for a while; renewals would wait, so that time does not count.
+  /// Blocks the apply thread of the leader; leases are extended by that time.
   private mutating func delayApplying() throws {
     let (group, position) = (world.group, try world.leader)
     choices.note("m\(position + 1) does not apply entries for 3 s")

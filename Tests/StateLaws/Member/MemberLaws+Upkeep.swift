@@ -12,7 +12,7 @@ import ProtoWire
 import SchemaFormat
 
 extension MemberLaws {
-  /// Returns the law about what a member does by itself, and about copies of its database.
+  /// Returns the law about commits, automatic compaction, purges and snapshots for clients.
   package static func upkeep() -> Law {
     Law(
       "a member commits, compacts and purges in time, and keeps what its settings promise",
@@ -69,7 +69,7 @@ extension MemberLaws {
     }
   }
 
-  /// Returns the law about the checks that compare the keys of the members.
+  /// Returns the law about the periodic, compaction and initial corruption checks.
   package static func corruption() -> Law {
     Law(
       "the checks for corruption name a member whose keys differ, and never another",
@@ -111,7 +111,7 @@ extension MemberLaws {
         try choices.equal(try suspects(), [], "the members with an alarm")
       }
       try world.heal()
-      // At the revision of a compaction, a member answers with the hash that it has kept from then.
+      // Move past the compact revision: HashKV at that revision returns a cached hash.
       try world.serve(.put("k"))
       world.pass(500)
       guard let position = group.follower else { return }
@@ -165,7 +165,7 @@ private struct UpkeepRun {
     ])
     self.compaction = compaction
     choices.note("compaction: \(compaction)")
-    // A compaction by revision comes every five minutes, which one member gets through faster.
+    // Revision mode compacts every five minutes; use one member, so that this is fast to simulate.
     world = try MemberWorld(choices, count: compaction == .revision(count: 3) ? 1 : nil) {
       $0.autoCompaction = compaction
       ($0.keptSnapshotCount, $0.keptSegmentCount) = (Self.keptFileCount, Self.keptFileCount)

@@ -13,8 +13,8 @@ import SchemaFormat
 
 /// Laws of whole members whose clients wait for each answer.
 ///
-/// The simulator lets requests and faults overlap, and so must accept many outcomes. Here each fault
-/// ends before the next request, which therefore has one right answer.
+/// In the simulator, requests and faults overlap, so many outcomes are valid. Here the cluster recovers
+/// before the next request, so the expected answer is known.
 package enum MemberLaws {}
 
 /// A small cluster for these laws.
@@ -100,7 +100,7 @@ final class MemberWorld {
     throw Falsified("m\(position + 1) does not answer \(request.text)")
   }
 
-  /// Asks some member for what it must not refuse.
+  /// Sends a request that must succeed.
   @discardableResult
   func serve(_ request: ClientRequest, at position: Int? = nil) throws -> ClientAnswer.Body {
     switch try ask(position ?? anyone(), request) {
@@ -111,7 +111,7 @@ final class MemberWorld {
 
   // MARK: Faults
 
-  /// Lets a fault strike that costs no acknowledged write, and waits until the cluster serves again.
+  /// Restarts members, moves the leader or cuts off a follower; waits until the cluster serves.
   func disturb() throws {
     guard laggard == nil else { return try heal() }
     switch choices.int(in: 0...3) {
@@ -135,7 +135,7 @@ final class MemberWorld {
     try settle()
   }
 
-  /// Ends a member in some way.
+  /// Stops a member, kills it, or cuts its power.
   func end(_ position: Int) throws {
     let way = choices.int(in: 0...2)
     choices.note("m\(position + 1) \(["is stopped", "is killed", "loses power"][way])")

@@ -5,7 +5,7 @@ internal import RaftCore
 
 /// Laws of what a leader takes into its log, with a scripted follower.
 package enum ProposalLaws {
-  /// Returns the law that one membership change waits for the other, wherever it is in a proposal.
+  /// Returns the law that at most one membership change is pending, also with batched proposals.
   package static func changes() -> Law {
     Law(
       "a membership change is taken exactly if the one before it is applied",

@@ -32,7 +32,7 @@ struct `member` {
 
   @Test func `v2 keys survive restarts`() throws { try MemberLaws.storeV2().check() }
 
-  @Test func `a cluster goes up and down one release with its keys`() throws {
+  @Test func `the cluster version follows upgrades and downgrades`() throws {
     try MemberLaws.releases().check()
   }
 }

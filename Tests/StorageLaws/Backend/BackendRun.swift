@@ -99,7 +99,7 @@ extension BackendRun {
 
   /// Makes a few writes in the open critical section, and checks that readers do not see them.
   ///
-  /// A section without any still changes what the hook writes.
+  /// A section may have no write; the hook still writes a new value for it.
   func someWrites() throws {
     let count = choices.element(of: [1, 2, 3, 4, 0])
     for _ in 0..<count { try write(choices.element(of: writes)) }

@@ -22,7 +22,7 @@ struct LogFiles {
     var records: [Record] = []
   }
 
-  /// What a cut has promised of the segment that it begins.
+  /// The first index and the hard state with which a segment must begin.
   struct Head: Equatable {
     var firstIndex: UInt64
     var state: HardState?
@@ -64,7 +64,7 @@ struct LogFiles {
     )
   }
 
-  /// Checks the name and the first records of each segment, by which a start can begin with it.
+  /// Checks the name and the hard state of each segment; a start needs both after a purge.
   func checkHeads(_ promised: [UInt64: Head], _ choices: Choices) throws {
     for segment in segments {
       guard let head = promised[segment.name.sequence] else { continue }

@@ -57,7 +57,7 @@ struct LogModel {
 
   /// Notes a snapshot record.
   mutating func save(_ snapshot: WALSnapshot) {
-    // One that does not fit the log takes its place.
+    // A snapshot that does not match the log replaces it.
     if term(at: snapshot.index) != snapshot.term { lastIndex = snapshot.index }
     records.append(.snapshot(snapshot))
     snapshotIndex = snapshot.index

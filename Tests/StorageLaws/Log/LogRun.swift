@@ -21,7 +21,7 @@ final class LogRun {
   private var unconfirmedIndex: UInt64 = 0
   /// Index of the last entry or, if that is higher, of a snapshot after it.
   private var endIndex: UInt64 = 0
-  /// What each cut has promised, by the number of its segment.
+  /// The expected head of each segment, by its sequence number.
   private var heads: [UInt64: LogFiles.Head] = [:]
 
   /// Creates a log whose segments are cut after every save, or after many.

@@ -169,11 +169,12 @@ final class SnapRun {
   private func load() throws {
     let known = saved.filter { _ in choices.chance(3, in: 4) }
     choices.note("load; the log knows \(known)")
-    // Of the others, it knows the index or the term alone.
-    let records = saved.compactMap { name in
-      begun[name].map(\.metadata).map {
-        WALSnapshot(index: $0.index, term: $0.term + (known.contains(name) ? 0 : 1))
-      }
+    let records = saved.compactMap { name -> WALSnapshot? in
+      guard let metadata = begun[name]?.metadata else { return nil }
+      let (index, term) = (metadata.index, metadata.term)
+      if known.contains(name) { return WALSnapshot(index: index, term: term) }
+      // Any other snapshot has no record, or one with the wrong term.
+      return index.isMultiple(of: 2) ? nil : WALSnapshot(index: index, term: term + 1)
     }
     let found = try store.load(matching: records)
     try check(found, known.last, "the loaded snapshot")

@@ -76,7 +76,7 @@ package struct CrossCheck {
   private mutating func gatherFacts() {
     let agreed = wal.flatMap { LoggedAuthor($0, consistentIndex: nil).clusterVersion }
     let stored = (snap?.newestStore?.membership.version).flatMap { SemanticVersion($0) }
-    // Every release sets the cluster version 3.0 until it has heard from all members.
+    // 3.0 is a placeholder: every release sets it until it knows the versions of all members.
     let known = [agreed, stored].compactMap { $0?.majorMinor }.first { $0 != "3.0" }
     result.facts.etcdVersion = backend?.schemaVersion?.text ?? known
     result.facts.clusterID = wal?.metadata.map { hexadecimal($0.clusterID) }

@@ -20,7 +20,7 @@ package struct MembershipState: Equatable, Sendable {
 
   /// Learners whose peer URLs were changed; some releases then store them as voters.
   private(set) var movedLearners: Set<UInt64> = []
-  /// Ids whose addition as a learner the directory shows to have been accepted.
+  /// Ids for which the directory shows that etcd accepted them as learners.
   private var admitted: Set<UInt64> = []
 
   /// Creates a state without members.
@@ -63,13 +63,15 @@ package struct MembershipState: Equatable, Sendable {
 
   /// Returns the ids that the database knows, and those of the servers that have run.
   ///
-  /// A promotion is proposed only for a learner that runs, so it counts, too. An id follows from the
-  /// peer URLs and the second, so a learner that was refused may be added again as a voter. An id that
-  /// the log adds as a voter therefore counts only if something shows that it has been a learner.
+  /// A promotion is proposed only for a learner that runs, so it counts, too.
+  ///
+  /// A member's id is a hash of its peer URLs and the time in seconds. A refused learner that is added
+  /// as a voter in the same second therefore has the same id. So an id that the log adds as a voter
+  /// counts only if a row, a ConfState or a promotion shows it as a learner.
   private static func admitted(_ wal: WALReport?, _ backend: BackendFacts?) -> Set<UInt64> {
     let rows = [EtcdBucket.members, .membersRemoved].flatMap { backend?.pairs($0) ?? [] }
     var ids = ids(of: rows)
-    var learners = Self.ids(of: rows.filter { record(in: $0.value)?.isLearner == true })
+    var learners = Set((backend?.memberRows ?? []).filter(\.isLearner).map(\.id))
     var addedVoters: Set<UInt64> = []
     let states = [backend?.confState] + (wal?.snapshots ?? []).map(\.snapshot.confState)
     for case let state? in states {
@@ -135,11 +137,10 @@ package struct MembershipState: Equatable, Sendable {
 
   /// Returns the member in a change; if its context does not decode, only the id is known.
   private static func record(of change: ConfChange) -> MemberRecord {
-    record(in: change.context ?? []) ?? MemberRecord(id: change.nodeID)
-  }
-
-  private static func record(in bytes: [UInt8]) -> MemberRecord? {
-    do throws(RecordError) { return try MemberRecord(parsing: bytes.rawSpan) } catch { return nil }
+    let context = change.context ?? []
+    do throws(RecordError) {
+      return try MemberRecord(parsing: context.rawSpan)
+    } catch { return MemberRecord(id: change.nodeID) }
   }
 
   private func isTaken(_ peerURLs: [String]?, by id: UInt64) -> Bool {

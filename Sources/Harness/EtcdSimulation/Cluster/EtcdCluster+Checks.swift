@@ -10,7 +10,7 @@ internal import SnapStore
 
 // The laws that are checked while a run goes on.
 extension EtcdCluster {
-  /// Time within which a cluster answers as long as nothing has disturbed it.
+  /// Longest time for an answer before the first fault.
   private static let calmMilliseconds = 2_000
 
   /// Checks what a member has applied since the last check; after a start, all that it stores.
@@ -84,7 +84,7 @@ extension EtcdCluster {
         && header.revision == call.revisionOfKeys ?? header.revision,
       "\(call), but its header has revision \(header.revision), or names another member"
     )
-    // This notices a stale read also if no key has changed meanwhile.
+    // The applied index shows a stale read even if no key has changed.
     try ClusterLaw.linearizability.require(
       !call.isLinearizableRead || member.machine.appliedIndex >= call.appliedIndex,
       "\(call) after entry \(member.machine.appliedIndex), but \(call.appliedIndex) was applied before"
@@ -100,11 +100,11 @@ extension EtcdCluster {
     throw BrokenClusterLaw(law: .boundedQueues, evidence: "\(host.name) stops, and \(calls[open])")
   }
 
-  /// Checks that a cluster that nothing has disturbed yet answers soon.
+  /// Checks that no request waits for long before the first fault.
   func checkCalm() throws {
     if calmSince == nil, hosts.allSatisfy({ $0.member?.isPublished == true }) { calmSince = now }
     for call in hosts.flatMap(\.openCalls).sorted().map({ calls[$0] }) where isCalm(call) {
-      // A physical compaction takes as long as its rows.
+      // A physical compaction waits until its rows are deleted, which can take longer.
       if case .request(.compaction) = call.request { continue }
       try ClusterLaw.progress.require(
         now - call.sent.time < Self.calmMilliseconds,

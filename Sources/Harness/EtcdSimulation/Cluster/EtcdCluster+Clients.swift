@@ -107,7 +107,7 @@ extension EtcdCluster {
     schedule(.request(call, user), on: host, after: 1)
   }
 
-  /// Hands a request to a member; as the server does, it tries the quick way for some renewals.
+  /// Delivers a request to a member; half of the renewals try `renewAtOnce` first, as in the server.
   func hand(_ number: Int, of user: Credentials, to host: Host) throws {
     guard let member = host.member else { return }
     host.openCalls.insert(number)

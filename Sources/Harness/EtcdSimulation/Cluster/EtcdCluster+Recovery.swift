@@ -20,7 +20,7 @@ extension EtcdCluster {
     defer { counts.add(.seconds, now / 1_000) }
     try run(until: scenario.end)
     try heal()
-    // Before any probe, because a new request may set going what has got stuck.
+    // This comes before the probes, because a new request could restart a stuck queue and hide it.
     let end = now
     try wait(.boundedQueues, unless: "\(waitingCall?.description ?? "")") {
       waitingCall?.sent.time ?? .max > end

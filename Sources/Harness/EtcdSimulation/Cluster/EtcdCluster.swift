@@ -73,11 +73,12 @@ final class EtcdCluster {
   var restartsMembers = true
   /// Since when all founders serve clients; nil before.
   var calmSince: Int?
-  /// Whether anything has happened that may cost a client its answer.
+  /// Whether a fault or another event has occurred after which requests may time out.
   var isDisturbed = false
 
   /// All changes of keys that any member has applied.
   var keys = ChangeHistory()
+  /// The rest of the state after each entry.
   var states = StateHistory()
   /// All requests, with their answers.
   var calls = CallHistory()
@@ -200,7 +201,7 @@ final class EtcdCluster {
     switch effect {
     case .send(let message): send(message, from: host)
     case .sendSnapshot(let message, let snapshot):
-      // The receiver does not answer the requests whose entries it skips.
+      // Requests at the receiver time out if the snapshot contains their entries.
       isDisturbed = true
       try check(message.snapshot, sentBy: host)
       host.transfers.append(snapshot)

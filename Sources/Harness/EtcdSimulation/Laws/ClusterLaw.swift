@@ -32,7 +32,7 @@ package enum ClusterLaw: String {
   case fencing = "Fencing"
   /// A user can do what is permitted at some moment during the request, and nothing else.
   case permissions = "Permissions"
-  /// A member answers each request once, also when it stops, and drops the entries that nobody needs.
+  /// Each request gets one answer, even if the member stops; old entries do not pile up in memory.
   case boundedQueues = "Bounded queues"
   /// A member starts on whatever a crash leaves, and stops only if its disk fails.
   case keepsRunning = "Keeps running"

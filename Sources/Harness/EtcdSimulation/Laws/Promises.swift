@@ -15,7 +15,7 @@ struct Promises {
   private var vote: (term: UInt64, candidate: UInt64) = (0, 0)
   /// Revision of the last physical compaction that it has answered.
   private var compacted: Int64?
-  /// Whether it has just taken a step that is worth a check.
+  /// Whether the next call of `check` simulates a power failure.
   private var isDue = false
   private let dice: Dice
 
@@ -47,9 +47,9 @@ struct Promises {
 
   private mutating func sample(oneIn count: Int) { isDue = isDue || dice.oneIn(count) }
 
-  /// Starts a copy of the member on what a power failure would leave now, if that is due.
+  /// After sampled events, starts a copy of the member on its synced data alone, and checks it.
   ///
-  /// A later crash cannot tell: by then, other syncs may have made up for one that was left out.
+  /// A later crash could miss a forgotten sync, because other syncs cover the same data by then.
   mutating func check(on files: InMemoryFileSystem, _ options: MemberOptions, now: Instant) throws {
     guard exchange(&isDue, with: false) else { return }
     let disk = files.crashed { $0.answerCount - 1 }

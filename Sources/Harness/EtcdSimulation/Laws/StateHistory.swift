@@ -8,7 +8,7 @@ internal import SchemaFormat
 
 /// What the members have after each entry, apart from their keys.
 ///
-/// The first member that stops at an entry defines the state there, and all others must agree.
+/// The first member that is checked at an index defines the state there; all others must agree.
 struct StateHistory {
   private struct State: Equatable {
     var revision: Int64
@@ -21,7 +21,7 @@ struct StateHistory {
 
   private struct Peer: Equatable {
     var id: UInt64
-    /// Not its name: up to 3.5, a snapshot lacks that of a founder who has not published it.
+    /// The name is not compared: up to 3.5, a snapshot omits it until the member has published it.
     var clientURLs: [String]?
     var isLearner: Bool
   }

@@ -10,9 +10,9 @@ final class ProgramPool: Sendable {
     private let pool: ProgramPool
     private var program: PipedProgram?
     private var unsent: [UInt8] = []
-    /// The answers to the lines that were sent, as far as nobody has read them.
+    /// Answers that were received and not read yet.
     private var answers: [Result<[UInt8], PipedProgram.Fault>] = []
-    /// Number of unsent lines that will be answered.
+    /// Number of lines whose answers have not been received yet.
     private var questionCount = 0
 
     fileprivate init(_ program: PipedProgram, of pool: ProgramPool) {
@@ -29,7 +29,7 @@ final class ProgramPool: Sendable {
       }
     }
 
-    /// Notes a line that has an answer; ``answer(reading:)`` returns these in order.
+    /// Queues a line that has an answer; ``answer(reading:)`` returns the answers in order.
     func ask(_ operation: String, _ fields: (inout JSONWriter) -> Void) {
       tell(operation, fields)
       questionCount += 1
@@ -47,7 +47,7 @@ final class ProgramPool: Sendable {
 
     /// Returns the next answer.
     ///
-    /// All lines go in one write, because waking the program takes longer than most answers.
+    /// It sends all queued lines in one write, because waking the program is the slow part.
     func answer<Answer>(reading read: (JSONLine) throws -> Answer) throws -> Answer {
       while questionCount > 0, let running = program {
         questionCount -= 1

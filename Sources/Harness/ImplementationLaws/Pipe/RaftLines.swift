@@ -41,7 +41,7 @@ final class PipedNode: RaftNode {
     try pipe.ask("ready", { $0.field("node", id) }, reading: NodeReady.init)
   }
 
-  /// Asks for the ready, and returns what waits for it.
+  /// Queues a `ready` line, and returns a function that waits for its answer.
   fileprivate func askForReady() -> () throws -> NodeReady {
     pipe.ask("ready") { $0.field("node", id) }
     return { [pipe] in try pipe.answer(reading: NodeReady.init) }
@@ -49,9 +49,9 @@ final class PipedNode: RaftNode {
 }
 
 extension RaftNode {
-  /// Returns a function that hands over an input, and returns the ready after it if that is wanted.
+  /// Returns a function that delivers an input and, if `wantsReady`, returns the next `NodeReady`.
   ///
-  /// A program gets all inputs that were prepared in one write, so call the functions in their order.
+  /// A piped program gets all prepared inputs in one write. Call the functions in the same order.
   package func prepare(_ input: NodeInput, wantsReady: Bool) -> () throws -> NodeReady? {
     guard let piped = self as? PipedNode else {
       return {

@@ -87,7 +87,7 @@ final class NodeGroup {
     try prepare(input, for: position, event)()
   }
 
-  /// Returns the step that gives a node an input; several must run in the order of these calls.
+  /// Returns a function that gives a node an input; call such functions in the order they were made.
   private func prepare(
     _ input: NodeInput,
     for position: Int,

@@ -97,9 +97,9 @@ struct NodeRun {
     }
   }
 
-  /// Elects a node by some majority, and leaves it with entries that only a minority has.
+  /// Elects a leader with a random majority, then lets it append entries that only a minority gets.
   ///
-  /// Single steps rarely get this far, and what remains of earlier terms shows only after several.
+  /// Bugs with state from earlier terms need several such leaders, which single steps rarely make.
   private func reign() throws {
     let (leader, count) = (anyone(), group.nodes.count)
     let others = someOrder(of: group.nodes.indices.filter { $0 != leader })
@@ -107,7 +107,7 @@ struct NodeRun {
       others.prefix(otherCount).reduce(1 << leader) { $0 | 1 << $1 }
     }
     group.split(side(with: choices.int(in: count / 2...count - 1)))
-    // The first campaign may only teach it the current term.
+    // The first campaign may fail because the node has an old term.
     for _ in 0..<2 where group.leader != leader {
       try group.campaign(leader)
       try group.exchangeMessages(rounds: 8)
@@ -149,7 +149,7 @@ struct NodeRun {
     if part == .stability, group.nodes.count > 2 { try checkStability(of: leader) }
   }
 
-  /// Lets a bare majority serve; the others could hide that these cannot elect one of their own.
+  /// Requires that a bare majority elects a leader and serves, while the other nodes are down.
   private func serveWithMajority() throws {
     let order = someOrder(of: Array(group.nodes.indices))
     for position in order.dropFirst(order.count / 2 + 1) { group.crash(position) }

@@ -121,7 +121,7 @@ public struct NodeSettings: Hashable, Sendable {
   ///
   /// A node that ignores it makes failures hard to shrink.
   public var seed: UInt64 = 0
-  /// Whether it should send single entries, and few at a time, which makes rare orders more likely.
+  /// Whether to send one entry per message, with few in flight; rare orders then occur more often.
   public var sendsSingleEntries = false
   /// Whether it uses pre-vote and check-quorum.
   public var isStable = false
