@@ -412,3 +412,8 @@ let package = Package(
   ],
   swiftLanguageModes: [.v6]
 )
+
+// `ASSAY_SUITES=CLI,DataDirRepair` leaves out all other suites, so that they are not built.
+if let names = Context.environment["ASSAY_SUITES"]?.split(separator: ",") {
+  package.targets.removeAll { $0.isTest && !names.contains($0.name.dropLast("Tests".count)) }
+}
