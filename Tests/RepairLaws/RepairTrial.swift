@@ -168,8 +168,9 @@ struct RepairTrial {
       switch loss.subject {
       case .revisions(let ranges, _), .unreadableRows(let ranges):
         ranges.contains { $0.contains(revision) }
-      case .database: true
-      case .entries, .entriesAfter, .writesOfOthers, .rows, .keptRows, .bucket, .passwords, .v2Keys:
+      case .database, .mixedTimes, .unprovenSource: true
+      case .entries, .entriesAfter, .writesOfOthers, .rows, .keptRows, .bucket, .passwords, .v2Keys,
+        .unusedSource:
         false
       }
     }

@@ -4,7 +4,6 @@ internal import DataDirReading
 internal import DataDirRepair
 internal import Findings
 internal import KubernetesObjects
-internal import RepairAudit
 internal import SchemaFormat
 
 /// The text and JSON forms of a plan.
@@ -67,20 +66,8 @@ extension RepairPromise {
 }
 
 extension DataLoss {
-  /// Greatest number of keys and of ranges in the text form.
+  /// Greatest number of keys in the text form.
   private static let listedCountMax = 8
-
-  /// What is lost, as the object of "loses".
-  var clause: String {
-    let how =
-      switch kind {
-      case .lost: ""
-      case .changed: "the present state of "
-      case .mayBeLost: "perhaps "
-      case .doubtful: "certainty about "
-      }
-    return how + text
-  }
 
   /// What is lost, then the first keys.
   fileprivate var lines: [String] {
@@ -97,38 +84,6 @@ extension DataLoss {
   private func name(of key: [UInt8]) -> String {
     guard subject == .bucket(.lease), key.count == 8 else { return printable(key) }
     return hexadecimal(key.rawSpan.bigEndian(at: 0))
-  }
-
-  private var text: String {
-    switch subject {
-    case .entries(let range): Loss.entries(range).text + " of the log"
-    case .entriesAfter(let index):
-      "later writes: the end of the log is missing after entry \(index)"
-    case .writesOfOthers(let names): "the last writes, which only \(listed(names.map(shown))) had"
-    case .revisions(let ranges, let count):
-      "the changes of \(Self.text(ranges))"
-        + (count == 0
-          ? ""
-          : ", which may have overwritten or deleted any of \(countedGrouped(count, "older key"))")
-    case .unreadableRows(let ranges): "what damaged pages held of \(Self.text(ranges))"
-    case .rows(let path): "rows that \(shown(path)) has"
-    case .keptRows(let doubt): "rows \(doubt.text)"
-    case .bucket(let bucket): "a part of bucket \(bucket.rawValue)"
-    case .passwords: "the passwords of users, which the log does not have"
-    case .v2Keys: "keys of the v2 API that no usable snapshot has"
-    case .database(let problem): "all rows: \(problem.title) (\(problem.id))"
-    }
-  }
-
-  private static func text(_ ranges: [ClosedRange<Int64>]) -> String {
-    let shown = ranges.prefix(listedCountMax).map { range in
-      if range.upperBound == .max { return "\(range.lowerBound) and later" }
-      let (first, last) = (range.lowerBound, range.upperBound)
-      return first == last ? "\(first)" : "\(first)…\(last)"
-    }
-    let rest = ranges.count > shown.count ? " and \(ranges.count - shown.count) more ranges" : ""
-    let isOne = ranges.count == 1 && ranges[0].lowerBound == ranges[0].upperBound
-    return "revision\(isOne ? "" : "s") \(shown.joined(separator: ", "))\(rest)"
   }
 
   fileprivate func writeFields(to writer: inout JSONWriter) {
@@ -149,27 +104,14 @@ extension DataLoss {
     case .bucket(let bucket): writer.field("bucket", bucket.rawValue)
     case .passwords: writer.field("bucket", EtcdBucket.authUsers.rawValue)
     case .database(let problem): writer.field("finding", problem.name)
-    case .v2Keys, .writesOfOthers: break
+    case .unprovenSource(let path), .unusedSource(let path): writer.field("source", path)
+    case .v2Keys, .writesOfOthers, .mixedTimes: break
     }
     writer.field("keyCount", keys.count)
     writer.objects("keys", keys) { writer, key in
       writer.field("key", Base64.encode(key))
       writer.field("text", isOfKeys ? printable(key, limit: .max) : name(of: key))
       writer.field("object", isOfKeys ? ObjectKey.title(of: key) : nil)
-    }
-  }
-}
-
-extension DataLoss.Doubt {
-  /// The doubt as it follows "rows".
-  fileprivate var text: String {
-    switch self {
-    case .freePage: "that only free pages have"
-    case .olderSource: "that only an older database has, and that may have been deleted since"
-    case .inferred: "whose values the log has, but not their versions or revisions"
-    case .damagedPage: "that damage has touched"
-    case .contradicted: "that the log or their other versions contradict"
-    case .disputed: "that another source has otherwise"
     }
   }
 }

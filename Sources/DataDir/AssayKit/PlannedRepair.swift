@@ -4,7 +4,7 @@ internal import DataDirReading
 package import DataDirRepair
 package import DataDirWriting
 internal import Environment
-internal import RepairAudit
+internal import Findings
 package import Replay
 internal import SchemaFormat
 internal import SystemIO

@@ -3,7 +3,7 @@ package import DataDirCheck
 internal import DataDirReading
 package import Environment
 internal import EtcdMessages
-internal import Findings
+package import Findings
 internal import SchemaFormat
 
 /// Compares the result of a repair with all sources; what it finds is the loss.

@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
+internal import Findings
 internal import SchemaFormat
 
 /// What a result that is made of damaged pages lacks, and what it keeps with a doubt.

@@ -6,7 +6,6 @@ internal import DataDirReading
 internal import DataDirRepair
 internal import Environment
 internal import Findings
-internal import RepairAudit
 internal import SchemaFormat
 internal import SystemIO
 

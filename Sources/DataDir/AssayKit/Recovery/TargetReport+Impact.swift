@@ -5,7 +5,6 @@ internal import DataDirRepair
 internal import Environment
 internal import Findings
 internal import KubernetesObjects
-internal import RepairAudit
 
 /// The first line of a report: what its worst finding means.
 extension TargetReport {

@@ -3,8 +3,8 @@ package import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 package import Environment
-internal import Findings
-package import RepairAudit
+package import Findings
+internal import RepairAudit
 internal import Replay
 internal import WALStore
 

@@ -2,7 +2,6 @@ internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirReading
 package import Findings
-package import RepairAudit
 package import Replay
 
 /// Why a directory is not repaired.

@@ -1,4 +1,4 @@
-package import Findings
+internal import DataDirReading
 package import SchemaFormat
 
 /// Something that the result of a repair lacks, or may have wrong.
@@ -39,6 +39,12 @@ package struct DataLoss: Equatable, Sendable {
     case v2Keys
     /// All rows, because a finding about the whole database stays unexplained.
     case database(Problem)
+    /// What comes from a path of which nothing proves that it is of this history.
+    case unprovenSource(String)
+    /// Later writes at a path that may be of this history, and is not used.
+    case unusedSource(String)
+    /// All keys, because each has its newest value that can be read, whatever the others have.
+    case mixedTimes
   }
 
   /// Why a row that is kept may be wrong.
@@ -64,7 +70,8 @@ package struct DataLoss: Equatable, Sendable {
   /// The keys, as far as a source names them, in order; for other buckets, their own keys.
   package var keys: [[UInt8]]
 
-  init(_ kind: Kind, _ subject: Subject, keys: some Sequence<[UInt8]> = [[UInt8]]()) {
+  /// Creates a loss; each key is kept once.
+  package init(_ kind: Kind, _ subject: Subject, keys: some Sequence<[UInt8]> = [[UInt8]]()) {
     self.kind = kind
     self.subject = subject
     self.keys = Set(keys).sorted { $0.lexicographicallyPrecedes($1) }
@@ -73,8 +80,10 @@ package struct DataLoss: Equatable, Sendable {
   /// Whether it is about the log, so that another database cannot make up for it.
   package var isOfEntries: Bool {
     switch subject {
-    case .entries, .entriesAfter, .writesOfOthers, .v2Keys: true
-    case .revisions, .unreadableRows, .rows, .keptRows, .bucket, .passwords, .database: false
+    case .entries, .entriesAfter, .writesOfOthers, .v2Keys, .unusedSource: true
+    case .revisions, .unreadableRows, .rows, .keptRows, .bucket, .passwords, .database,
+      .unprovenSource, .mixedTimes:
+      false
     }
   }
 
@@ -89,9 +98,9 @@ package struct DataLoss: Equatable, Sendable {
     case .entries(let range): Double(range.upperBound - range.lowerBound) + 1
     case .revisions(let ranges, _):
       ranges.reduce(0) { $0 + Double($1.upperBound - $1.lowerBound) + 1 }
-    case .database: .infinity
+    case .database, .mixedTimes: .infinity
     case .entriesAfter, .writesOfOthers, .unreadableRows, .rows, .keptRows, .bucket, .passwords,
-      .v2Keys:
+      .v2Keys, .unprovenSource, .unusedSource:
       Double(max(keys.count, 1))
     }
   }
@@ -105,5 +114,73 @@ package struct DataLoss: Equatable, Sendable {
       }
     }
     return sizes(left) < sizes(right)
+  }
+}
+
+extension DataLoss {
+  /// Greatest number of ranges in the text.
+  private static let listedCountMax = 8
+
+  /// What is lost, as the object of "loses".
+  package var clause: String {
+    let how =
+      switch kind {
+      case .lost: ""
+      case .changed: "the present state of "
+      case .mayBeLost: "perhaps "
+      case .doubtful: "certainty about "
+      }
+    return how + text
+  }
+
+  /// What the loss is about.
+  package var text: String {
+    switch subject {
+    case .entries(let range): Loss.entries(range).text + " of the log"
+    case .entriesAfter(let index):
+      "later writes: the end of the log is missing after entry \(index)"
+    case .writesOfOthers(let names): "the last writes, which only \(listed(names.map(shown))) had"
+    case .revisions(let ranges, let count):
+      "the changes of \(Self.text(ranges))"
+        + (count == 0
+          ? ""
+          : ", which may have overwritten or deleted any of \(countedGrouped(count, "older key"))")
+    case .unreadableRows(let ranges): "what damaged pages held of \(Self.text(ranges))"
+    case .rows(let path): "rows that \(shown(path)) has"
+    case .keptRows(let doubt): "rows \(doubt.text)"
+    case .bucket(let bucket): "a part of bucket \(bucket.rawValue)"
+    case .passwords: "the passwords of users, which the log does not have"
+    case .v2Keys: "keys of the v2 API that no usable snapshot has"
+    case .database(let problem): "all rows: \(problem.title) (\(problem.id))"
+    case .unprovenSource(let path):
+      "what comes from \(shown(path)): nothing proves that it is of this history"
+    case .unusedSource(let path): "later writes that \(shown(path)) has, if it is of this history"
+    case .mixedTimes: "all keys: each has its newest readable value, and some may be missing"
+    }
+  }
+
+  private static func text(_ ranges: [ClosedRange<Int64>]) -> String {
+    let shown = ranges.prefix(listedCountMax).map { range in
+      if range.upperBound == .max { return "\(range.lowerBound) and later" }
+      let (first, last) = (range.lowerBound, range.upperBound)
+      return first == last ? "\(first)" : "\(first)…\(last)"
+    }
+    let rest = ranges.count > shown.count ? " and \(ranges.count - shown.count) more ranges" : ""
+    let isOne = ranges.count == 1 && ranges[0].lowerBound == ranges[0].upperBound
+    return "revision\(isOne ? "" : "s") \(shown.joined(separator: ", "))\(rest)"
+  }
+}
+
+extension DataLoss.Doubt {
+  /// The doubt as it follows "rows".
+  fileprivate var text: String {
+    switch self {
+    case .freePage: "that only free pages have"
+    case .olderSource: "that only an older database has, and that may have been deleted since"
+    case .inferred: "whose values the log has, but not their versions or revisions"
+    case .damagedPage: "that damage has touched"
+    case .contradicted: "that the log or their other versions contradict"
+    case .disputed: "that another source has otherwise"
+    }
   }
 }
