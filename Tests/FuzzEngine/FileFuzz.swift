@@ -29,8 +29,10 @@ enum WALFuzz {
     var bytes = mutator.below(2) == 0 ? resealed(sample, &mutator) : sample
     if bytes == sample { mutator.mutate(&bytes) }
     do {
+      let disk = InMemoryFileSystem([path: bytes])
+      if mutator.below(8) == 0 { try sparse(bytes, &mutator).write(to: path, on: disk) }
       let scan = try WALScan(
-        fileSystem: InMemoryFileSystem([path: bytes]),
+        fileSystem: disk,
         directory: "wal",
         displayPrefix: "wal",
         consistentIndex: UInt64(mutator.below(20))
@@ -39,6 +41,22 @@ enum WALFuzz {
     } catch {
       return FuzzOutcome(refused: error)
     }
+  }
+
+  /// Gives a segment its real length, and up to two holes: between records, or anywhere.
+  static func sparse(_ bytes: [UInt8], _ mutator: inout Mutator) -> SparseFile {
+    var file = SparseFile(segment: bytes)
+    var decoder = RecordDecoder(fileByteCount: bytes.count, seed: nil)
+    var offsets = [bytes.count]
+    while case .record(let record) = decoder.next(in: bytes.rawSpan, at: 0) {
+      offsets.append(record.offset)
+    }
+    for _ in 0..<mutator.below(3) {
+      let position =
+        mutator.below(2) == 0 ? offsets[mutator.below(offsets.count)] : mutator.below(bytes.count)
+      file.insertHole(at: position, byteCount: 4096 << mutator.below(13))
+    }
+    return file
   }
 
   /// Damages the data of one record and frames and sums all records anew.
@@ -177,7 +195,11 @@ enum VerifyFuzz {
       files[path] = bytes
     }
     do {
-      let verifier = Verifier(InMemoryFileSystem(files), runner: SerialRunner())
+      let disk = InMemoryFileSystem(files)
+      if let bytes = files[path], path.hasSuffix(".wal"), mutator.below(8) == 0 {
+        try WALFuzz.sparse(bytes, &mutator).write(to: path, on: disk)
+      }
+      let verifier = Verifier(disk, runner: SerialRunner())
       return FuzzOutcome(try verifier.verify("").findings)
     } catch {
       return FuzzOutcome(refused: error)

@@ -65,7 +65,8 @@ extension RecordDecoder {
     _ start: Int
   ) -> DecoderStep {
     guard position < fileByteCount else { return finish(.zeros) }
-    let rest = position..<min(fileByteCount, start + window.byteCount)
+    // After a hole, the position lies behind the window.
+    let rest = position..<max(position, min(fileByteCount, start + window.byteCount))
     guard !rest.isEmpty, let at = window.position(of: rest, windowStart: start) else {
       mode = .zeros(position: position)
       return .needs(position..<position + 1)
