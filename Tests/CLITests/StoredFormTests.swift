@@ -110,4 +110,29 @@ struct StoredFormTests {
     let words = try #require(report.firstMatch(of: /\n +assay (repair .*)/)).output.1
     #expect(try shell("\"$ASSAY\" \(words)").status == 1)
   }
+
+  @Test(arguments: ["wal member/snap", "snap member/wal"])
+  func `an archive with a segment of real length is as clean as its directory`(order: String) throws
+  {
+    let made = try shell(
+      "truncate -s 64000000 \"$(ls etcd/member/wal/*.wal | tail -n 1)\""
+        + " && tar -C etcd -czf x.tar.gz member/\(order)"
+    )
+    #expect(made.status == 0)
+    #expect(try shell("\"$ASSAY\" verify x.tar.gz").status == 0)
+  }
+
+  @Test(arguments: [("verify -", "are untouched."), ("bolt exec etcd/member/snap/db", "use them.")])
+  func `a trap ends with a line that owns the bug, and says what became of the files`(
+    verb: String,
+    end: String
+  ) throws {
+    // The program waits for its input. To it, a signal from `sigqueue` is like a trap.
+    let run = try shell(
+      "mkfifo in; SWIFT_BACKTRACE=enable=no \"$ASSAY\" \(verb) <in & exec 3>in; sleep 1;"
+        + " env kill -q 0 -s ILL $!; wait $! 2>/dev/null"
+    )
+    #expect(run.status == 128 + 4)
+    #expect(run.errors.contains("is a bug in assay") && run.errors.hasSuffix(end + "\n"))
+  }
 }

@@ -29,14 +29,18 @@ int start_child(char *const *words, const int *streams, int is_bound) {
 }
 
 static _Thread_local char trap_text[1024];
+static char last_words[512];
 static struct sigaction earlier[NSIG];
 
 static void trapped(int number, siginfo_t *info, void *context) {
-  (void)context;
   complain(trap_text);
-  // The instruction traps again, and then reaches the handler that prints the backtrace.
-  sigaction(number, &earlier[number], NULL);
-  if (info->si_code <= 0 || number == SIGTRAP) raise(number);
+  // The handler of the Swift runtime prints the backtrace.
+  const struct sigaction *runtime = &earlier[number];
+  if (runtime->sa_flags & SA_SIGINFO) runtime->sa_sigaction(number, info, context);
+  // Neither `kill` nor a mapped file that cannot be read is a fault of the program.
+  if (info->si_code != SI_USER && number != SIGBUS) complain(last_words);
+  signal(number, SIG_DFL);
+  raise(number);
 }
 
 static void catch_traps(void) {
@@ -47,8 +51,15 @@ static void catch_traps(void) {
   }
 }
 
+static pthread_once_t once = PTHREAD_ONCE_INIT;
+
+void end_traps_with(const char *text) {
+  pthread_once(&once, catch_traps);
+  last_words[0] = 0;
+  strncat(last_words, text, sizeof last_words - 1);
+}
+
 void print_at_trap(const char *text) {
-  static pthread_once_t once = PTHREAD_ONCE_INIT;
   pthread_once(&once, catch_traps);
   trap_text[0] = 0;
   strncat(trap_text, text, sizeof trap_text - 1);

@@ -167,6 +167,9 @@ package enum ThisProcess {
   /// Sets what is printed if the calling thread traps; an empty text for nothing.
   package static func printAtTrap(_ text: String) { unsafe print_at_trap(text) }
 
+  /// Sets the line that is printed last, after the backtrace, if any thread traps.
+  package static func endTraps(with line: String) { unsafe end_traps_with(line + "\n") }
+
   /// Ends the process by a signal that it has caught, so that its parent sees the cause.
   ///
   /// systemd takes that for an orderly stop, and status 143 for a failure. The first process of a

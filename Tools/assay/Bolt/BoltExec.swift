@@ -37,6 +37,7 @@ extension Command {
       Example("bolt exec --create new.db script.txt", "runs a script on a new database"),
       Example("bolt exec --create new.db --page-size 512 < script.txt", "the same on small pages"),
     ],
+    alwaysWritesInPlace: true,
     run: runScript
   )
 }

@@ -44,6 +44,8 @@ struct Command: Sendable {
   var examples: [Example]
   /// The verbs of a group, or the code of a verb.
   var body: Body
+  /// Whether the verb changes the files that it is given, also without `--in-place`.
+  private var alwaysWritesInPlace = false
 
   /// Declares a verb.
   init(
@@ -53,6 +55,7 @@ struct Command: Sendable {
     arguments: [Argument] = [],
     options: [Option] = [],
     examples: [Example] = [],
+    alwaysWritesInPlace: Bool = false,
     run: @escaping Run
   ) {
     self.name = name
@@ -61,6 +64,7 @@ struct Command: Sendable {
     self.arguments = arguments
     self.options = options
     self.examples = examples
+    self.alwaysWritesInPlace = alwaysWritesInPlace
     body = .verb(run)
   }
 
@@ -83,6 +87,11 @@ struct Command: Sendable {
     var command = self
     command.otherNames += names
     return command
+  }
+
+  /// Whether a command line of this verb changes files that exist.
+  func writesInPlace(_ arguments: ParsedArguments) -> Bool {
+    alwaysWritesInPlace || options.contains { $0.name == "in-place" && arguments.has($0) }
   }
 
   /// The verbs of a group; none below a verb.

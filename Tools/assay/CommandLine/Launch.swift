@@ -23,6 +23,7 @@ struct Launch {
   ///
   /// - Returns: Exit status of the process.
   mutating func run(_ words: [String]) -> ExitStatus {
+    announceTraps(isWritingInPlace: false)
     do {
       return try descend(words[...])
     } catch let error as UsageError {
@@ -45,6 +46,7 @@ struct Launch {
         let arguments = try parser.parse()
         if arguments.has(.redact) { output.redaction = .on }
         if arguments.has(.help) { return showHelp() }
+        announceTraps(isWritingInPlace: command.writesInPlace(arguments))
         unpackSources(arguments)
         return try run(arguments, output)
       case .group(let verbs):
@@ -55,6 +57,15 @@ struct Launch {
         try enter(word, of: verbs)
       }
     }
+  }
+
+  /// Says whose fault a trap is, and what it means for the files.
+  private func announceTraps(isWritingInPlace: Bool) {
+    let files =
+      isWritingInPlace
+      ? "The command writes in place and may be half done, so verify its files before you use them."
+      : "The files that it read are untouched."
+    ThisProcess.endTraps(with: "\(path): this crash is a bug in assay; please report it. \(files)")
   }
 
   private func unpackSources(_ arguments: ParsedArguments) {

@@ -56,6 +56,9 @@ int start_child(char *const *words, const int *streams, int is_bound);
 /// Sets what is printed if the calling thread traps or crashes; an empty text for nothing.
 void print_at_trap(const char *text);
 
+/// Sets what is printed last, after the backtrace, if any thread traps or crashes.
+void end_traps_with(const char *text);
+
 /// Returns the commit of a released program, and an empty text for any other build.
 const char *release_commit(void);
 
