@@ -32,7 +32,7 @@ extension TargetReport {
       let place = finding.place
       return "\(finding.problem.id) \(finding.severity.rawValue) \(finding.problem.title):"
         + " page \(place.page.map(String.init) ?? "-") item \(place.item.map(String.init) ?? "-")"
-        + " \(place.bucket ?? "") \(place.revision ?? ""): \(finding.observed); \(finding.expected)"
+        + " \(place.bucket ?? "") \(place.revision?.description ?? ""): \(finding.observed); \(finding.expected)"
     }.joined(separator: "\n")
   }
 }

@@ -74,6 +74,6 @@ extension DamageRecipe: CustomTestStringConvertible {
 extension Finding {
   /// The finding in one line, for failures.
   var line: String {
-    "\(problem.id) \(severity) \(place.file ?? "") \(place.key ?? ""): \(observed) | \(expected)"
+    "\(problem.id) \(severity) \(place.file ?? "") \(place.key?.description ?? ""): \(observed) | \(expected)"
   }
 }

@@ -60,12 +60,12 @@ struct ProblemCatalogueTests {
   func `redaction hides the key of any finding, and details that may quote it`(problem: Problem) {
     let finding = Finding(
       problem,
-      at: Place(key: "/secret"),
+      at: Place(key: Place.Key("/secret")),
       observed: "secret",
       expected: "secret"
     )
     let redacted = Redaction.on.finding(finding)
-    #expect(redacted.place.key?.contains("secret") == false)
+    #expect(redacted.place.key?.description.contains("secret") == false)
     #expect((redacted.observed == "secret") == (problem.redacts == .key))
     #expect((redacted.expected == "secret") == (problem.redacts == .key))
   }

@@ -41,7 +41,7 @@ struct ReplayAuditTests {
     #expect(report.replayed.count == 1)
     let finding = try #require(report.replayed.first)
     #expect(finding.problem.title == "row differs from the log" && finding.severity == .error)
-    #expect(finding.place.revision == row.at.description && finding.place.index != nil)
+    #expect(finding.place.revision == .at(row.at) && finding.place.index != nil)
     #expect(finding.place.key != nil && finding.observed != finding.expected)
   }
 

@@ -37,7 +37,7 @@ extension Redaction {
   /// Redacts a row that differs from the log.
   package func difference(_ difference: ReplayDifference) -> ReplayDifference {
     var copy = difference
-    copy.key = path(difference.key)
+    copy.key = .words(path(difference.key.description))
     copy.observed = message(difference.observed)
     copy.expected = message(difference.expected)
     copy.request = difference.request.map(message)

@@ -113,8 +113,8 @@ struct Comparison {
     _ problem: Problem,
     _ place: Int,
     index: UInt64? = nil,
-    revision: String? = nil,
-    key: String? = nil,
+    revision: Place.Row? = nil,
+    key: Place.Key? = nil,
     observed: String,
     expected: String,
     consequence: String? = nil

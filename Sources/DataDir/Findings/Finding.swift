@@ -34,47 +34,6 @@ package enum Layer: String, CaseIterable, Sendable {
   case members
 }
 
-/// Place of a finding; fields that are unknown or do not apply are nil.
-package struct Place: Equatable, Sendable {
-  /// Path relative to the directory that was checked.
-  package var file: String?
-  /// Byte offset in the file.
-  package var offset: Int?
-  /// Page number in the database.
-  package var page: UInt64?
-  /// Element on the page.
-  package var item: Int?
-  /// Bucket name, nested ones joined by `/`.
-  package var bucket: String?
-  /// Raft index.
-  package var index: UInt64?
-  /// Revision as `main.sub`.
-  package var revision: String?
-  /// User key or bucket key, printable.
-  package var key: String?
-
-  /// Creates a place.
-  package init(
-    file: String? = nil,
-    offset: Int? = nil,
-    page: UInt64? = nil,
-    item: Int? = nil,
-    bucket: String? = nil,
-    index: UInt64? = nil,
-    revision: String? = nil,
-    key: String? = nil
-  ) {
-    self.file = file
-    self.offset = offset
-    self.page = page
-    self.item = item
-    self.bucket = bucket
-    self.index = index
-    self.revision = revision
-    self.key = key
-  }
-}
-
 /// What a repair may do about a problem.
 package enum RepairClass: String, Sendable {
   /// Safe locally: no committed data can be lost.

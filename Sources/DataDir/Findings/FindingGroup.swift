@@ -73,6 +73,8 @@ extension Finding {
   fileprivate func follows(from cause: Finding) -> Bool {
     let losses = cause.problem.evidence.losses
     guard cause.severity >= severity, cause.severity > .notice else { return false }
+    // Each stray must be deleted by itself.
+    if has(.deletable), cause.has(.deletable) { return false }
     // Everything on a damaged page is damaged too.
     if cause.problem.layer == .bolt, losses.contains(.pages), let page = place.page,
       page == cause.place.page,

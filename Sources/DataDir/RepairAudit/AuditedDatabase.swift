@@ -168,17 +168,12 @@ struct AuditedDatabase {
 }
 
 extension AuditedDatabase {
-  /// Revisions, as `main.sub`, of rows that `verify` has found wrong in themselves.
-  var refutedRevisions: Set<String> {
+  /// Revisions of rows that `verify` has found wrong in themselves.
+  var refutedRevisions: Set<Revision> {
     let causes = report.groups.flatMap(\.causes).filter { $0.severity == .error }
     return Set(
       causes.filter { $0.isOne(of: [.rowChain, .rowChanged, .rowUnmade, .indexRebuild]) }
-        .compactMap { $0.place.revision.map { String($0.prefix { $0 == "." || $0.isNumber }) } }
+        .compactMap(\.place.revision?.key?.revision)
     )
   }
-}
-
-extension RowSum {
-  /// The revision as findings name it.
-  var revisionText: String { "\(main).\(at.revision.sub)" }
 }

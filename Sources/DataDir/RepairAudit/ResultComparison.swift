@@ -111,7 +111,7 @@ struct ResultComparison {
     let spans = try source.forEachRow(progress: progress) { row, value in
       let position = position(of: row.sum, after: hint)
       hint = position ?? hint
-      let isRefuted = !refuted.isEmpty && refuted.contains(row.sum.revisionText)
+      let isRefuted = !refuted.isEmpty && refuted.contains(row.sum.at.revision)
       if let position, sums[position].isOfRow(row.sum), sums[position].isEqual(to: row.sum) {
         if isRefuted || row.isTouched {
           doubts[position] = isRefuted ? .contradicted : .damagedPage

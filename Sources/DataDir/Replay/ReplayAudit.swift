@@ -156,7 +156,7 @@ extension ReplayReport {
 extension ReplayDifference {
   /// Returns the place of the row, with the index of the entry that wrote it.
   fileprivate func place(in file: String?) -> Place {
-    Place(file: file, bucket: bucket, index: index, revision: revision?.description, key: key)
+    Place(file: file, bucket: bucket, index: index, revision: revision.map(Place.Row.at), key: key)
   }
 
   /// Returns the difference as a finding.

@@ -45,10 +45,11 @@ struct DatabaseFigures {
 
   /// Finds the page of a row that a finding names only by its revision.
   private func page(ofRowAt place: Place, _ rows: inout RowStream?) throws -> UInt64? {
-    guard let text = place.revision, let main = Int64(text.prefix { $0 != "." }) else { return nil }
+    guard let key = place.revision?.key else { return nil }
+    let main = key.revision.main
     var page: UInt64?
     try rows?.forEach(from: main, progress: SilentProgress()) { row, _ in
-      if row.at.description == text { page = row.place.page.rawValue }
+      if row.at == key { page = row.place.page.rawValue }
       return page == nil && row.main <= main
     }
     return page

@@ -13,7 +13,7 @@ extension ObstacleSearch {
     let rows = backend.memberRows
     var (learners, zombies, others) = ([String](), [String](), [String]())
     let findings = report.findings.filter { $0.isOne(of: [.membersDiffer, .memberZombie]) }
-    for id in Set(findings.compactMap(\.place.key)).sorted() {
+    for id in Set(findings.compactMap(\.place.key?.description)).sorted() {
       let member = logged.first { $0.idText == id }
       if member == nil {
         zombies.append(id)

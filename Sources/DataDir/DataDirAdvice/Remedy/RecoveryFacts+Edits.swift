@@ -136,13 +136,9 @@ package struct DatabaseDeletion: Equatable, Sendable {
 extension BackendFacts {
   /// Returns what is at the place of a finding; nil if that cannot be deleted.
   package func deletion(at place: Place) -> DatabaseDeletion? {
-    guard let bucket = place.bucket, let key = place.key else { return nil }
-    // The place has the key only as printable text.
-    let nested = nestedBuckets.first {
-      $0.parent == bucket && printable($0.name, limit: 64) == key
-    }
-    if let nested { return DatabaseDeletion(bucket: bucket, key: nested.name, isBucket: true) }
-    return pairs(bucket).first { printable($0.key, limit: 64) == key }
-      .map { DatabaseDeletion(bucket: bucket, key: $0.key, isBucket: false) }
+    guard let bucket = place.bucket, let key = place.key?.bytes else { return nil }
+    let isBucket = nestedBuckets.contains { $0.parent == bucket && $0.name == key }
+    guard isBucket || pairs(bucket).contains(where: { $0.key == key }) else { return nil }
+    return DatabaseDeletion(bucket: bucket, key: key, isBucket: isBucket)
   }
 }

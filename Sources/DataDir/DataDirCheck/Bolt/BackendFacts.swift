@@ -1,4 +1,5 @@
 internal import ByteCoding
+package import SchemaFormat
 
 /// One key and value of a bucket, copied from the database.
 package struct BucketPair: Equatable, Sendable {
@@ -51,10 +52,10 @@ package struct LeaseReference: Equatable, Sendable {
   /// The first such key in revision order.
   package var exampleKey: [UInt8]
   /// Revision of that key's row, as `main.sub`.
-  package var exampleRevision: String
+  package var exampleRevision: Revision
 
   /// Creates a reference.
-  package init(lease: Int64, keyCount: Int, exampleKey: [UInt8], exampleRevision: String) {
+  package init(lease: Int64, keyCount: Int, exampleKey: [UInt8], exampleRevision: Revision) {
     self.lease = lease
     self.keyCount = keyCount
     self.exampleKey = exampleKey

@@ -19,7 +19,7 @@ extension CrossCheck {
     if root?.roles.contains(AuthKey.rootName) != true, backend.isWhole {
       add(
         .authReference,
-        at: Place(file: backend.file, bucket: "authUsers", key: AuthKey.rootName),
+        at: Place(file: backend.file, bucket: "authUsers", key: Place.Key(AuthKey.rootName)),
         observed: root == nil ? "no user root" : "user root without the role root",
         expected: "user root with the role root, because authentication is on",
         consequence: "nobody can change users and roles, or turn authentication off"
@@ -136,7 +136,7 @@ extension CrossCheck {
       guard hasUsers, backend.isWhole else { return }
       add(
         .authMalformed,
-        at: Place(file: backend.file, bucket: "auth", key: "authRevision"),
+        at: Place(file: backend.file, bucket: "auth", key: Place.Key("authRevision")),
         observed: "users, but no auth revision",
         expected: "8 bytes, at least 1",
         severity: .warning,

@@ -36,7 +36,7 @@ extension CrossCheck {
     let refuses = snapshotIndex > 0 && snap?.hasDatabaseSnapshot(index: snapshotIndex) == false
     add(
       .indexMissing,
-      at: Place(file: backend.file, bucket: "meta", key: "consistent_index"),
+      at: Place(file: backend.file, bucket: "meta", key: Place.Key("consistent_index")),
       observed: "\(backend.rowCount) rows, but no consistent index",
       expected: "the raft index of the last applied entry",
       severity: refuses ? .error : .warning,
@@ -51,7 +51,7 @@ extension CrossCheck {
       file: backend.file,
       bucket: "meta",
       index: index,
-      key: MetaKey.consistentIndex.rawValue
+      key: Place.Key(MetaKey.consistentIndex.rawValue)
     )
     if let missing = MissingEntries(wal, consistentIndex: index) {
       // If the log ends in damage, that finding reports the missing entries.
@@ -83,14 +83,14 @@ extension CrossCheck {
       guard term > wal.hardState?.term ?? 0 else { return }
       add(
         .termLeftover,
-        at: Place(file: backend.file, bucket: "meta", key: MetaKey.term.rawValue),
+        at: Place(file: backend.file, bucket: "meta", key: Place.Key(MetaKey.term.rawValue)),
         observed: "term \(term), written by 3.5 before 3.4 or its tools used the database",
         expected: "no term, or term \(logged) of entry \(index)"
       )
     } else if standsStill(term, index, wal) {
       add(
         .termLeftover,
-        at: Place(file: backend.file, bucket: "meta", key: MetaKey.term.rawValue),
+        at: Place(file: backend.file, bucket: "meta", key: Place.Key(MetaKey.term.rawValue)),
         observed: "term \(term), above every term of the log",
         expected: "no term, or term \(logged) of entry \(index)",
         severity: .error,

@@ -24,15 +24,14 @@ extension CrossCheck {
       return
     }
     for reference in missing {
-      let key = printable(reference.exampleKey, limit: 64)
       let id = hexadecimal(UInt64(bitPattern: reference.lease))
       add(
         .leaseMissing,
         at: Place(
           file: backend.file,
           bucket: "key",
-          revision: reference.exampleRevision,
-          key: key
+          revision: Place.Row(reference.exampleRevision),
+          key: .text(reference.exampleKey)
         ),
         observed: "lease \(id), with \(reference.keyCount) attached keys, does not exist",
         expected: "lease \(id) in bucket lease"

@@ -177,7 +177,7 @@ extension CrossCheck {
 
   /// Returns the place of findings about a member.
   func memberPlace(_ backend: BackendFacts, _ id: UInt64) -> Place {
-    Place(file: backend.file, bucket: "members", key: hexadecimal(id))
+    Place(file: backend.file, bucket: "members", key: Place.Key(hexadecimal(id)))
   }
 }
 

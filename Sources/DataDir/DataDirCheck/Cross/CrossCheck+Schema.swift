@@ -47,7 +47,7 @@ extension CrossCheck {
     else { return }
     add(
       .schemaFields,
-      at: Place(file: backend.file, bucket: "meta", key: MetaKey.term.rawValue),
+      at: Place(file: backend.file, bucket: "meta", key: Place.Key(MetaKey.term.rawValue)),
       observed: "\(telling.rawValue), but no term",
       expected: "the term, which 3.5 and above write with the consistent index"
     )
@@ -71,7 +71,7 @@ extension CrossCheck {
           file: backend.file,
           page: bucket.page,
           bucket: bucket.parent,
-          key: printable(bucket.name, limit: 64)
+          key: .text(bucket.name)
         ),
         observed: "a bucket with this name",
         expected: "only keys with values",

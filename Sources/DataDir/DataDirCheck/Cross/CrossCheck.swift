@@ -111,7 +111,7 @@ package struct CrossCheck {
 extension BackendFacts {
   /// Returns the place of findings about a row of a bucket.
   func place(_ bucket: String, _ pair: BucketPair) -> Place {
-    Place(file: file, page: pair.page, bucket: bucket, key: printable(pair.key, limit: 64))
+    Place(file: file, page: pair.page, bucket: bucket, key: .text(pair.key))
   }
 
   /// Whether servers of this version recover the cluster from the database.

@@ -61,7 +61,7 @@ extension Comparison {
         add(
           .bucketsDiffer,
           place,
-          key: difference.name,
+          key: .words(difference.name),
           observed: difference.values[0] ?? "nothing",
           expected: "\(difference.values[1] ?? "nothing"), as in \(members[other].path)"
         )

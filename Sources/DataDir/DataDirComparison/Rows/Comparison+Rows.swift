@@ -234,8 +234,8 @@ extension Comparison {
       .rowsDiffer,
       wrong,
       index: verdict.maker?.index,
-      revision: revision,
-      key: printable(difference.key, limit: 120),
+      revision: Place.Row(difference.revision),
+      key: .text(difference.key, limit: 120),
       observed: words.own,
       expected: "\(words.other), as in \(members[right].path)"
         + (proof.map { ": \($0)" } ?? "; it is not known which of the two is right")

@@ -23,7 +23,10 @@ extension PlanSearch {
       guard finding.has(.deletable), let deletion = parts.backend?.deletion(at: finding.place)
       else { return nil }
       edits.append(
-        (.delete(deletion), .delete(key: finding.place.key ?? "a key", bucket: deletion.bucket))
+        (
+          .delete(deletion),
+          .delete(key: finding.place.key?.description ?? "a key", bucket: deletion.bucket)
+        )
       )
     }
     guard !edits.isEmpty, parts.backend != nil else { return nil }
@@ -238,6 +241,6 @@ extension TargetReport {
   /// Main revisions of rows that are wrong in themselves.
   fileprivate var refutedRevisions: [Int64] {
     rootFindings.filter { $0.severity == .error && $0.isOne(of: [.rowChain, .indexRebuild]) }
-      .compactMap { $0.place.revision.flatMap { Int64($0.prefix(while: \.isNumber)) } }
+      .compactMap(\.place.revision?.main)
   }
 }

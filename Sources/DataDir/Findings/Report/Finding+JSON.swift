@@ -51,8 +51,8 @@ extension Place {
     writer.field("item", item)
     writer.field("bucket", bucket)
     writer.field("index", index)
-    writer.field("revision", revision)
-    writer.field("key", key)
+    writer.field("revision", revision?.description)
+    writer.field("key", key?.description)
     writer.endObject()
   }
 }

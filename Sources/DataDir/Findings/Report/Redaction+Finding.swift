@@ -5,7 +5,7 @@ extension Redaction {
   package func finding(_ finding: Finding) -> Finding {
     if self == .off { return finding }
     var copy = finding
-    copy.place.key = finding.place.key.map(path)
+    copy.place.key = finding.place.key.map { .words(path($0.description)) }
     if finding.steps.contains(where: \.namesKey) { copy.steps = [] }
     switch finding.problem.redacts {
     case .key: return copy

@@ -1,6 +1,7 @@
 internal import BackendStore
 internal import ByteCoding
 internal import DataDirReading
+internal import Findings
 package import SchemaFormat
 
 /// The comparison of one small bucket with the replay.
@@ -59,7 +60,7 @@ package struct BucketProof: Equatable, Sendable {
     guard first == nil else { return }
     first = ReplayDifference(
       bucket,
-      key: BackendRow.keyText(key.rawSpan, bucket: bucket.rawValue),
+      key: .decoded(key, in: bucket),
       observed: text(key, stored),
       expected: text(key, replayed)
     )

@@ -3,6 +3,7 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import Environment
 internal import EtcdMessages
+package import Findings
 internal import ProtoWire
 package import SchemaFormat
 
@@ -12,8 +13,8 @@ package struct ReplayDifference: Equatable, Sendable {
   package var bucket: String
   /// Revision of the row, in bucket `key`.
   package var revision: RevisionKey?
-  /// The user key in bucket `key`, the row's own key in others; printable.
-  package var key: String
+  /// The user key in bucket `key`, the row's own key in others.
+  package var key: Place.Key
   /// The row in the database.
   package var observed: String
   /// The row as the log produces it.
@@ -50,13 +51,13 @@ package struct ReplayDifference: Equatable, Sendable {
     bucket = EtcdBucket.key.rawValue
     revision = mismatch.at
     kind = mismatch.kind
-    key = ""
+    key = .words("")
     observed = mismatch.kind == .missing ? "no row" : "a row"
     expected = mismatch.kind == .extra ? "no row" : "the row that the log makes"
   }
 
   /// Creates a difference between rows of another bucket.
-  init(_ bucket: EtcdBucket, key: String, observed: String, expected: String) {
+  init(_ bucket: EtcdBucket, key: Place.Key, observed: String, expected: String) {
     self.bucket = bucket.rawValue
     self.key = key
     self.observed = observed
@@ -69,12 +70,12 @@ package struct ReplayDifference: Equatable, Sendable {
     return "bucket \"\(bucket)\"\(at) key \(key)"
   }
 
-  private static func userKey(_ value: [UInt8]) -> String {
+  private static func userKey(_ value: [UInt8]) -> Place.Key {
     do throws(ProtoError) {
       let view = try KeyValueView(decoding: value.rawSpan)
-      return printable(value.rawSpan.extracting(view.key))
+      return .text(value.rawSpan.array(view.key), limit: 256)
     } catch {
-      return "that does not decode"
+      return .words("that does not decode")
     }
   }
 

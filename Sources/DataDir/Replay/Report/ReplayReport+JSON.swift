@@ -1,5 +1,6 @@
 package import ByteCoding
 internal import DataDirCheck
+internal import Findings
 internal import SchemaFormat
 
 extension ReplayReport {
@@ -44,7 +45,7 @@ extension ReplayDifference {
     writer.beginObject()
     writer.field("bucket", bucket)
     writer.field("revision", revision?.description)
-    writer.field("key", key)
+    writer.field("key", key.description)
     writer.field("observed", observed)
     writer.field("expected", expected)
     writer.field("index", index)

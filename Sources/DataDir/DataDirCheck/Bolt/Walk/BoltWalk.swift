@@ -141,7 +141,7 @@ package struct BoltWalk {
     page: UInt64? = nil,
     item: Int? = nil,
     bucket: String = "",
-    revision: String? = nil,
+    revision: Place.Row? = nil,
     observed: String,
     expected: String
   ) {

@@ -56,7 +56,7 @@ extension LeafScan {
   mutating func add(
     _ problem: Problem,
     item: Int?,
-    revision: String? = nil,
+    revision: Place.Row? = nil,
     observed: String,
     expected: String
   ) {

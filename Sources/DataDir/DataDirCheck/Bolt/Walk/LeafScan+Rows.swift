@@ -36,7 +36,7 @@ extension LeafScan {
       return add(
         .rowDecode,
         item: item,
-        revision: at.description,
+        revision: .at(at),
         observed: "\(error)",
         expected: "an mvccpb.KeyValue"
       )

@@ -181,7 +181,7 @@ extension BoltWalk {
       .orphanRows,
       page: orphan.page,
       bucket: Self.rowBucket,
-      revision: isOne ? String(orphan.first) : nil,
+      revision: isOne ? .within(main: orphan.first) : nil,
       observed: "\(rows) that the tree does not have",
       expected: "every row above the compaction reachable from the root"
     )

@@ -1,4 +1,5 @@
 internal import ByteCoding
+package import SchemaFormat
 
 /// State of a user key after its last row so far.
 package struct KeyState: Sendable {
@@ -19,8 +20,8 @@ package struct KeyState: Sendable {
   /// Main revision of the last tombstone; 0 without one.
   package var tombstoneMain: Int64
 
-  /// The last row's revision, as `main.sub`.
-  package var revisionText: String { "\(main).\(sub)" }
+  /// The last row's revision.
+  package var revision: Revision { Revision(main: main, sub: sub) }
 }
 
 /// A hash table of user keys with their states, numbered in the order in which they were added.

@@ -40,7 +40,7 @@ extension MVCCCheck {
           file: backend.file,
           bucket: EtcdBucket.key.rawValue,
           index: first.put.index,
-          key: printable(first.put.key, limit: 120)
+          key: .text(first.put.key, limit: 120)
         ),
         observed: "no row with a value of \(first.put.valueByteCount) bytes for this put\(others)",
         expected: "one from revision \(first.lowest) to \(last)"

@@ -105,7 +105,7 @@ package struct MVCCCheck {
       file: backend.file,
       page: pair.page,
       bucket: EtcdBucket.meta.rawValue,
-      key: printable(pair.key, limit: 64)
+      key: .text(pair.key)
     )
   }
 
@@ -192,7 +192,7 @@ package struct MVCCCheck {
     if last > highest {
       add(
         .revisionAboveLog,
-        Place(file: backend.file, index: index, revision: "\(last).0"),
+        Place(file: backend.file, index: index, revision: Place.Row(Revision(main: last))),
         observed: "revision \(last)",
         expected:
           "at most \(highest): \(counted(wal.mutationCount, "entry")) up to \(index) may change keys"
@@ -210,7 +210,11 @@ package struct MVCCCheck {
     guard backend.revision < lowest else { return }
     add(
       .revisionBelowLog,
-      Place(file: backend.file, index: index, revision: "\(backend.revision).0"),
+      Place(
+        file: backend.file,
+        index: index,
+        revision: Place.Row(Revision(main: backend.revision))
+      ),
       observed: "revision \(backend.revision)",
       expected:
         "at least \(lowest): \(wal.certainPutCount) puts up to \(index) must have changed a key"

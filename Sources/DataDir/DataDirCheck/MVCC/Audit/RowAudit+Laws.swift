@@ -43,7 +43,7 @@ extension RowAudit {
   /// M8: the rows of each key are in ascending order, as the index requires.
   mutating func checkRebuild(_ row: ScannedRow, key: RawSpan, after before: KeyState?) {
     guard let before else { return }
-    let last = Revision(main: before.main, sub: before.sub)
+    let last = before.revision
     guard row.at.revision <= last else { return }
     add(
       .indexRebuild,
@@ -63,7 +63,7 @@ extension RowAudit {
         .rowChain,
         row,
         key: key,
-        observed: before.map { "deletes a key that was deleted at \($0.revisionText)" }
+        observed: before.map { "deletes a key that was deleted at \($0.revision)" }
           ?? "deletes a key that has no earlier row",
         expected: "a put of the key below \(row.at.revision)"
       )
@@ -98,7 +98,7 @@ extension RowAudit {
       key: key,
       observed: "create_revision \(row.createRevision), version \(row.version)",
       expected: "create_revision \(create), version \(version), "
-        + (live.map { "after the row at \($0.revisionText)" } ?? "because the key is new")
+        + (live.map { "after the row at \($0.revision)" } ?? "because the key is new")
     )
   }
 
@@ -110,7 +110,7 @@ extension RowAudit {
         .compactionRest,
         row,
         key: key,
-        observed: "the row at \(before.revisionText) is still there",
+        observed: "the row at \(before.revision) is still there",
         expected: "only the newest row at or below \(finished)"
       )
     } else if row.at.isTombstone, row.main < finished {

@@ -133,7 +133,7 @@ package struct RowAudit {
           lease: state.lease,
           keyCount: 1,
           exampleKey: table.key(number),
-          exampleRevision: state.revisionText
+          exampleRevision: state.revision
         )
       )
     }
@@ -157,14 +157,14 @@ extension RowAudit {
     observed: String,
     expected: String
   ) {
-    add(problem, row, key: printable(key, limit: 120), observed: observed, expected: expected)
+    add(problem, row, key: .text(key.array(), limit: 120), observed: observed, expected: expected)
   }
 
   /// Adds a finding about a row.
   mutating func add(
     _ problem: Problem,
     _ row: ScannedRow,
-    key: String? = nil,
+    key: Place.Key? = nil,
     observed: String,
     expected: String
   ) {
@@ -173,7 +173,7 @@ extension RowAudit {
       page: row.page,
       item: row.item,
       bucket: "key",
-      revision: row.at.description,
+      revision: .at(row.at),
       key: key
     )
     collector.add(Finding(problem, at: place, observed: observed, expected: expected))
