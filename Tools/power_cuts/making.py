@@ -1,0 +1,194 @@
+"""Lives of real etcd, and the cuts that are taken from them.
+
+    FOLDER/LIFE/ledger.json       the acknowledged writes
+    FOLDER/LIFE/wal               the log as it was written
+    FOLDER/LIFE/CUT/data          the data directory after the cut
+    FOLDER/LIFE/CUT/cut.json      how many writes were acknowledged, and what etcd serves from `data`
+
+A seed fixes the requests and the choices, but not when etcd and the kernel write.
+"""
+import json
+import os
+import random
+import shutil
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+from typing import Any
+
+from etcd_peer import binary, encoded
+
+from . import disks
+from .ledger import Life, Row, State, Write, digest
+from .servers import MEMBER, Dead, Etcd, running, served_by
+from .traces import indexes_in
+
+RELEASES = ["3.4.23", "3.5.1", "debian/trixie", "debian/sid"]
+AGES = ["young", "purged", "restored"]
+# Parts of the differing blocks that are lost. With 0, the disk keeps what it has acknowledged.
+SHARES = [0, 0.03, 0.1, 0.1, 0.25, 0.25, 0.5, 0.5, 0.75]
+
+
+class Client:
+    """Makes random requests, and notes in the ledger what each must do."""
+
+    def __init__(self, life: Life, dice: random.Random) -> None:
+        self.writes, self.dice, self.state = life.writes, dice, State()
+        self.revision, self.compacted = 1, 0
+        self.key_count = dice.choice([60, 300, 600])
+
+    def write(self, etcd: Etcd, count: int) -> None:
+        for _ in range(count):
+            write = Write(0, self.revision)
+            answer = self.request(etcd, write)
+            self.revision = write.revision = self.revision + bool(write.keys)
+            if int(answer["header"]["revision"]) != self.revision:
+                raise SystemExit(f"the ledger has revision {self.revision}, and etcd answers {answer}")
+            write.index = int(etcd.call("maintenance/status")["raftIndex"])
+            self.writes.append(write)
+            self.state.apply(write)
+
+    def request(self, etcd: Etcd, write: Write) -> Any:
+        number, roll = self.dice.randrange(self.key_count), self.dice.random()
+        folder = f"/registry/{['pods', 'configmaps', 'events'][number % 3]}/ns{number % 19}/"
+        key, leases = f"{folder}object-{number}", sorted(self.state.leases)
+        if roll < 0.25:
+            return etcd.call("kv/put", **self.put(key, write))
+        if roll < 0.33 and leases:
+            return etcd.call("kv/put", **self.put(key, write, int(self.dice.choice(leases))))
+        if roll < 0.80:
+            return self.guarded(etcd, key, write, deletes=roll > 0.73)
+        if roll < 0.86:
+            other = f"{folder}twin-{number}"
+            return etcd.call("kv/txn", success=[{"requestPut": self.put(name, write)} for name in (key, other)])
+        if roll < 0.94:
+            write.keys = dict.fromkeys(self.state.keys.keys() & {key})
+            return etcd.call("kv/deleterange", key=encoded(key))
+        if roll < 0.95:
+            write.keys = {name: None for name in self.state.keys if name.startswith(folder)}
+            return etcd.call("kv/deleterange", key=encoded(folder), range_end=encoded(folder[:-1] + "0"))
+        if roll < 0.96 and leases:
+            lease = self.dice.choice(leases)
+            write.leases[lease] = False
+            write.keys = {name: None for name, row in self.state.keys.items() if row.lease == int(lease)}
+            return etcd.call("lease/revoke", ID=lease)
+        target = self.revision - self.dice.randint(0, 100)
+        if roll < 0.97 and target > self.compacted:
+            self.compacted = target
+            return etcd.call("kv/compaction", revision=target)
+        lease = str(self.dice.getrandbits(62) + 1)
+        write.leases[lease] = True
+        return etcd.call("lease/grant", ID=lease, TTL=1_000_000)
+
+    def put(self, key: str, write: Write, lease: int = 0) -> dict[str, Any]:
+        byte_count = self.dice.randint(1, self.dice.choice([40, 400, 400, 800, 3000]))
+        value = f"{len(self.writes)}:{self.dice.randbytes(byte_count).hex()}".encode()
+        old, revision = self.state.keys.get(key), self.revision + 1
+        write.keys[key] = Row(
+            digest(value), lease, old.create_revision if old else revision, revision, old.version + 1 if old else 1)
+        return {"key": encoded(key), "value": encoded(value), "lease": str(lease)}
+
+    def guarded(self, etcd: Etcd, key: str, write: Write, deletes: bool) -> Any:
+        """Writes as Kubernetes does; one in ten has an outdated revision."""
+        old, is_outdated = self.state.keys.get(key), self.dice.random() < 0.1
+        if deletes and old:
+            write.keys[key] = None
+        change = {"requestDeleteRange": {"key": encoded(key)}} if deletes else {"requestPut": self.put(key, write)}
+        if is_outdated:
+            write.keys.clear()
+        known = (old.mod_revision if old else 0) + is_outdated
+        return etcd.call("kv/txn", compare=[{"key": encoded(key), "target": "MOD", "mod_revision": known}],
+                         success=[change], failure=[{"requestRange": {"key": encoded(key)}}])
+
+
+def grow_old(life: Life, client: Client, work: Path) -> Path:
+    """Returns a directory whose log lacks the first writes: it is purged, or began with a restore."""
+    data, options = work / "earlier", ["--snapshot-count", "10", "--max-wals", "1"]
+    with running(life.release, data, options) as etcd:
+        client.write(etcd, client.dice.randint(200, 500))
+        if life.age == "purged":
+            # Transactions that fail fill the segment, and leave the database alone.
+            never = {"key": encoded("/filler"), "target": "VERSION", "version": 1}
+            filler = {"requestPut": {"key": encoded("/filler"), "value": encoded(bytes(1 << 20))}}
+            while len(list(data.glob("member/wal/*.wal"))) < 2:
+                etcd.call("kv/txn", compare=[never], success=[filler])
+            client.write(etcd, 40)
+        etcd.stop()
+    if life.age == "purged":
+        with running(life.release, data, options) as etcd:
+            while len(list(data.glob("member/wal/*.wal"))) > 1:
+                client.write(etcd, 1)
+                time.sleep(0.1)
+            etcd.stop()
+        return data
+    database, restored = data / "member/snap/db", work / "restored"
+    tool = binary(life.release, "etcdctl" if life.release.startswith("3.4") else "etcdutl")
+    subprocess.run([tool, "snapshot", "restore", database, "--skip-hash-check", "--data-dir", restored, *MEMBER],
+                   check=True, capture_output=True)
+    life.stale_indexes = sorted(indexes_in(database.read_bytes()))
+    for write in life.writes:
+        write.index = 0
+    return restored
+
+
+def make_life(life: Life, cut_count: int, folder: Path, work: Path) -> int:
+    """Writes the cuts of one life, and returns how many mixtures no file system recovered from."""
+    dice, image, pairs = random.Random(life.seed), work / "disk.img", []
+    client = Client(life, dice)
+    options = ["--snapshot-count", str(dice.choice([100, 300, 100_000])),
+               "--backend-batch-limit", str(dice.choice([10, 40, 10_000]))]
+    disks.create(image, life.file_system)
+    with disks.mounted(image, life.file_system) as point:
+        if life.age != "young":
+            disks.copy_files(grow_old(life, client, work), point / "data")
+            subprocess.run(["sync", "--file-system", point], check=True)
+        with running(life.release, point / "data", options) as etcd:
+            for _ in range(cut_count):
+                client.write(etcd, dice.randint(5, 60))
+                with etcd.paused():
+                    older = disks.blocks_of(image)
+                client.write(etcd, dice.randint(1, dice.choice([10, 60, 150])))
+                with etcd.paused():
+                    pairs.append((older, disks.blocks_of(image), len(life.writes)))
+            if etcd.state() != client.state:
+                raise SystemExit(f"seed {life.seed}: the ledger differs from what etcd serves before any cut")
+        disks.copy_files(point / "data/member/wal", folder / "wal")
+    life.save(folder)
+
+    # Only now, since the kernel does not mount two images with one id.
+    failed_count = 0
+    for number, (older, newer, write_count) in enumerate(pairs):
+        cut = folder / f"{number:02}"
+        while True:
+            share = dice.choice(SHARES)
+            disks.write_blocks(disks.mixture(older, newer, share, dice), image)
+            if disks.recover(image, life.file_system, cut / "data"):
+                break
+            if share == 0:
+                raise SystemExit(f"seed {life.seed}: {life.file_system} does not recover although no write is lost")
+            failed_count += 1
+        facts: dict[str, Any] = {"writeCount": write_count, "share": share}
+        disks.copy_files(cut / "data", work / "trial")
+        try:
+            facts["served"] = served_by(life.release, work / "trial").as_json()
+        except Dead as error:
+            facts["death"] = str(error)
+        shutil.rmtree(work / "trial")
+        (cut / "cut.json").write_text(json.dumps(facts))
+    return failed_count
+
+
+def make_all(folder: Path, cut_count: int, cuts_per_life: int, first_seed: int) -> None:
+    """Seeds 1 to 3, 4 to 6 and so on have all file systems and ages; 36 have all with each release."""
+    # In memory, a sync costs nothing.
+    memory = "/dev/shm" if os.access("/dev/shm", os.W_OK) and shutil.disk_usage("/dev/shm").free > 1 << 30 else None
+    for seed, made in enumerate(range(0, cut_count, cuts_per_life), first_seed):
+        life = Life(seed, RELEASES[seed % 4], list(disks.MKFS)[seed % 3], AGES[(seed + (seed - 1) // 3) % 3])
+        name, count = f"{seed:03}-{life.file_system}-{life.age}", min(cuts_per_life, cut_count - made)
+        if (folder / name).exists():
+            raise SystemExit(f"{folder / name} exists: choose another folder or another --seed")
+        with tempfile.TemporaryDirectory(prefix="powercuts.", dir=memory) as work:
+            failed_count = make_life(life, count, folder / name, Path(work))
+        print(f"seed {seed}: {name}, etcd {life.release}, {len(life.writes)} writes, {count} cuts"
+              + (f"; {failed_count} more left no data directory" if failed_count else ""), flush=True)
