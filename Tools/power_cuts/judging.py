@@ -129,7 +129,7 @@ class Trial:
             moments = moments_of(served, self.writes)
             state = f"that of {self.place(moments[-1])}" if moments else "one that never existed"
             self.faults.append(f"unnamed: no loss, but the state is {state}; "
-                               f"{self.traces.last_trace} shows {self.place(self.traces.traced_count)}")
+                               f"{self.traces.last_trace} is {self.place(self.traces.traced_count)}")
         else:
             self.counts += self.judge_losses(served, losses, "the result")
         return is_whole and not losses

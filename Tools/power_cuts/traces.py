@@ -57,8 +57,8 @@ class Traces:
     """The counts are numbers of writes, from the first of the ledger."""
 
     whole_count: int  # up to here no record of the log is harmed; 0 if its first is
-    traced_count: int  # no file shows anything of a later write
-    last_trace: str  # what shows that write
+    traced_count: int  # no file shows anything of a later write, or that there may be one
+    last_trace: str  # what shows that write, in words
     can_be_read: bool  # whether there is any row, or any entry of a client
 
 
@@ -91,5 +91,10 @@ def traces_of(data: Path, whole_log: Path, writes: list[Write], stale_indexes: l
         "a row": next((count for count, write in enumerate(writes, 1) if write.revision == revision), 0),
     }
     last = max(counts, key=counts.__getitem__)
-    return Traces(count_up_to(whole_index) if whole_index else 0, counts[last], last,
+    if entries and counts[last] == counts["an entry"]:
+        traced_count, last_trace = counts[last], "the last whole entry"
+    else:
+        # The end of the log is plainly missing, so a repair must say that more may be lost.
+        traced_count, last_trace = len(writes), f"the log ends before {last}, and the last write"
+    return Traces(count_up_to(whole_index) if whole_index else 0, traced_count, last_trace,
                   bool(revisions) or any(write.index in entries for write in writes))
