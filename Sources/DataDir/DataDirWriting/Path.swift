@@ -1,4 +1,4 @@
-internal import Environment
+package import Environment
 
 extension String {
   /// The path without slashes at its end.
@@ -24,5 +24,21 @@ extension FileSystem {
       name = "\(path)-\(number)"
     }
     return name
+  }
+}
+
+extension WritableFileSystem {
+  /// Throws if a file to write lies inside a directory that is only read, however both are spelled.
+  package func require(_ target: String, outside sources: [String]) throws(FileError) {
+    let target = target.trimmingSlashes
+    for source in sources.map(\.trimmingSlashes) {
+      let (inner, outer) = (try realPath(target.parentDirectory), try realPath(source))
+      guard (inner + "/").hasPrefix(outer + "/") else { continue }
+      throw .failed(
+        path: target,
+        operation: "create",
+        reason: "lies inside \(source), which is only read"
+      )
+    }
   }
 }

@@ -34,17 +34,7 @@ package final class StagedOutput: Sendable {
   ) throws(FileError) {
     let target = target.trimmingSlashes
     if try fileSystem.exists(target) { throw .alreadyExists(path: target) }
-    for source in sources.map(\.trimmingSlashes) {
-      let (inner, outer) = (
-        try fileSystem.realPath(target.parentDirectory), try fileSystem.realPath(source)
-      )
-      guard (inner + "/").hasPrefix(outer + "/") else { continue }
-      throw .failed(
-        path: target,
-        operation: "create",
-        reason: "lies inside \(source), which is only read"
-      )
-    }
+    try fileSystem.require(target, outside: sources)
     let folder: String
     (folder, lock) = try Self.claimFolder(for: target, on: fileSystem)
     (self.target, self.fileSystem, path) = (target, fileSystem, folder + "/output")

@@ -1,5 +1,7 @@
 internal import AssayKit
 internal import DataDirReading
+internal import DataDirWriting
+internal import Environment
 internal import SystemIO
 internal import Unpacking
 
@@ -48,6 +50,8 @@ struct Launch {
         if arguments.has(.help) { return showHelp() }
         announceTraps(isWritingInPlace: command.writesInPlace(arguments))
         unpackSources(arguments)
+        let outputs = command.options.filter { ["output", "html"].contains($0.name) }
+        try command.keepOutsideSources(outputs.flatMap(arguments.texts), arguments)
         return try run(arguments, output)
       case .group(let verbs):
         guard let word = rest.popFirst(), word != "-h", word != "--help" else { return showHelp() }
@@ -110,5 +114,27 @@ struct Launch {
     output.line("assay \(Version.current)")
     if let commit = ThisProcess.commit { output.line("commit \(commit)") }
     return .clean
+  }
+}
+
+extension Command {
+  /// Throws if an output lies inside a directory of etcd that a command line reads.
+  ///
+  /// A folder that only holds such a directory, or backups, can take outputs.
+  func keepOutsideSources(_ outputs: [String], _ given: ParsedArguments) throws {
+    let outputs = try outputs.filter { try userFiles.exists($0.trimmingSlashes.parentDirectory) }
+    guard !outputs.isEmpty else { return }
+    var paths = given.texts(.logDirectory)
+    // `kube get --all` has a source in the place of its resource.
+    for source in arguments.flatMap(given.all) + given.texts(.source) {
+      // The verb says why a source cannot be read.
+      guard
+        case .success(let layout) = Result(catching: { try DataDirLayout(source, on: userFiles) })
+      else { continue }
+      // A part can be a link to another disk.
+      paths += [layout.path] + [layout.wal, layout.snap].compactMap { $0?.path }
+    }
+    let existing = try paths.filter(userFiles.exists)
+    for output in outputs { try userFiles.require(output, outside: existing) }
   }
 }

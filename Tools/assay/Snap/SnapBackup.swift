@@ -40,6 +40,7 @@ private let acceptLoss = Option.flag("accept-loss", "write the backup even if wr
 private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let disk = userFiles
   let target = arguments.one(backupFile)
+  try Command.snapBackup.keepOutsideSources(arguments.all(backupFile), arguments)
   if arguments.namesHistory {
     let isAccepted = arguments.has(acceptLoss)
     let (path, log) = (arguments.one(.dataDirectory), arguments.text(.logDirectory))
@@ -74,6 +75,9 @@ private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> Ex
     guard output.accepts(backup.log, of: source, acceptsLoss: arguments.has(acceptLoss)) else {
       return .errorsFound
     }
+    if let keys = try v2Keys(in: source.layout, output) {
+      output.line("a backup leaves out \(keys)")
+    }
     guard !target.isEmpty else {
       output.line("the database is sound; nothing was written: give the FILE to write")
       return .clean
@@ -83,6 +87,12 @@ private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> Ex
   } catch let refusal as DatabaseRefusal {
     return try output.describe(refusal)
   }
+}
+
+/// Names the keys of the v2 API that a directory has beside its database; nil if it has none.
+func v2Keys(in layout: DataDirLayout, _ output: Output) throws -> String? {
+  let count = try layout.v2KeyCount(in: userFiles, progress: output.progress)
+  return count == 0 ? nil : "\(countedGrouped(count, "key")) of the v2 API"
 }
 
 extension ParsedArguments {

@@ -20,7 +20,8 @@ extension Command {
     discussion: """
       PATH is a backup, a database file, or the data directory of a member that is stopped. It
       is checked first: nothing is written from a damaged database. Of a data directory, the
-      entries of the log that its database lacks are applied, too.
+      entries of the log that its database lacks are applied, too. Keys of the v2 API are not
+      restored, so a directory that has some needs --accept-loss.
 
       With --cluster, it writes the directories of all members at once, and says how to start
       them. With --data-dir, it writes one member, with the options and ids of `etcdutl
@@ -93,7 +94,7 @@ private let skipHashCheck = Option.flag(
 )
 private let acceptLoss = Option.flag(
   "accept-loss",
-  "accept a database that lacks rows, or a log that lacks entries"
+  "accept missing rows or entries, and the loss of v2 keys"
 )
 private let bumpRevision = Option.number(
   "bump-revision",
@@ -180,8 +181,14 @@ private struct RestorePlan {
 private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let plan = try RestorePlan(arguments)
   let path = arguments.one(.databasePath)
+  if !arguments.has(inPlace) {
+    let outputs = [dataDirectory, walDirectory].flatMap(arguments.texts)
+    try Command.snapRestore.keepOutsideSources(outputs, arguments)
+  }
   guard arguments.namesHistory else { return try restore(path, plan, arguments, output) }
   let log = try oldLog(of: path, plan, arguments)
+  let layout = try DataDirLayout(path, walDirectory: log, on: userFiles)
+  guard try acceptsV2Keys(in: layout, arguments, output) else { return .errorsFound }
   guard
     let keys = try output.state(of: path, walDirectory: log, arguments, arguments.has(acceptLoss))
   else { return .errorsFound }
@@ -196,6 +203,19 @@ private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> E
   try ExportedDatabase(on: userFiles, runner: ThreadRunner(), progress: output.progress)
     .write(keys, to: folder.path + "/backup")
   return try restore(folder.path + "/backup", plan, arguments, output)
+}
+
+/// Says that the keys of the v2 API are lost, if there are any; returns whether that is accepted.
+private func acceptsV2Keys(
+  in layout: DataDirLayout,
+  _ arguments: ParsedArguments,
+  _ output: Output
+) throws -> Bool {
+  guard let keys = try v2Keys(in: layout, output) else { return true }
+  output.line("LOSES \(keys): a restore takes only the database")
+  if arguments.has(acceptLoss) { return true }
+  output.line("nothing was written; --accept-loss writes what there is")
+  return false
 }
 
 /// Returns `--wal-dir` if the source is restored in place, so that its WAL is there; else nil.
@@ -240,6 +260,7 @@ private func restore(
     {
       return .errorsFound
     }
+    guard try acceptsV2Keys(in: source.layout, arguments, output) else { return .errorsFound }
     let advice = try advice(on: source, arguments)
     guard let target = plan.target else {
       output.line("the database is sound, at revision \(restore.revision)")

@@ -1,10 +1,13 @@
 internal import Applying
 internal import BackendStore
-internal import DataDirReading
-internal import Environment
+internal import ByteCoding
+package import DataDirReading
+package import Environment
 internal import EtcdMessages
 internal import MVCCStore
+internal import ProtoWire
 internal import SchemaFormat
+internal import SnapFormat
 internal import StoreV2
 
 /// A data directory whose log is applied to one of its databases, or from the first entry on.
@@ -145,5 +148,30 @@ extension ApplyRules {
     // Snapshots without membership are those of 3.4.
     let isOld = survey.snapshots.contains { $0.index > 0 && $0.confState == nil }
     return .common(minor: schema?.minor ?? (isOld ? 4 : 5))
+  }
+}
+
+extension DataDirLayout {
+  /// Counts the keys of clients in the v2 store, as it is after the last entry of the log.
+  ///
+  /// - Throws: `FileError`, or ``ReplayError/logTooLarge(path:)``.
+  /// - Complexity: O(*n*) in the bytes of the log
+  package func v2KeyCount(in files: any FileSystem, progress: any ProgressSink) throws -> Int {
+    guard kind == .dataDir else { return 0 }
+    let directory = try LoggedDirectory(self, in: files, progress: progress)
+    let snapshot = try BaseSearch(files: files, layout: self, survey: directory.survey)
+      .snapshot(upTo: .max - 1)
+    var store = snapshot?.store ?? V2LiveStore()
+    try directory.forEachEntry(from: (snapshot?.index ?? 0) + 1) { entry, data, _ in
+      // The method of a v2 request has the same field as a v2 request inside another one.
+      guard entry.type == .normal, LoggedWrite.requestField(of: data) == 2 else { return true }
+      var request = V2Request(ifValid: data.array())
+      if case .v2(let inner) = InternalRaftRequest(ifValid: data.array())?.request {
+        request = inner
+      }
+      if let request { _ = store.apply(request, now: V2Time(unixNanoseconds: request.time)) }
+      return true
+    }
+    return store.nodes.customLeafCount
   }
 }
