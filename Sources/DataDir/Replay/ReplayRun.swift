@@ -107,11 +107,11 @@ final class ReplayRun {
     try machine.commit()
     var buckets = try StoredDatabase(try files.open("db"), path: "db", name: "db").buckets
     guard let stored = context.stored else { return buckets }
-    let meaning = RowMeaning(of: stored, hasRestarted: machine.hasRestarted)
+    let meaning = RowMeaning(of: stored, machine)
     for bucket in BucketProof.buckets {
       buckets[bucket] = buckets[bucket]?.map { row in
         guard let old = stored.value(row.key, in: bucket),
-          meaning.match(old, row.value, in: bucket) != .different
+          meaning.canKeep(old, for: row.value, in: bucket)
         else { return row }
         return StoredRow(row.key, old)
       }

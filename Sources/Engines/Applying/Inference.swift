@@ -26,6 +26,8 @@ struct Inference {
   private(set) var admissions: [Admission] = []
   /// Number of times that the member has published its attributes, which each start does.
   private(set) var startCount = 0
+  /// The lowest minor version that the cluster has had.
+  private(set) var oldestMinor: Int
   /// Leases that a put has found before the entry that grants them.
   var earlyLeases: Set<Int64> = []
   /// The leases with negative ids that requests have named.
@@ -47,6 +49,7 @@ struct Inference {
   init(_ arbiter: any Arbiter, _ rules: ApplyRules, _ alarms: AlarmStore) {
     self.arbiter = arbiter
     usual = rules
+    oldestMinor = rules.version.minor
     minors = rules.version.minor...rules.version.minor
     (restartedChain, replacedChain) = (ApplierChain(alarms), ApplierChain(alarms))
     update()
@@ -57,6 +60,7 @@ struct Inference {
     guard version.major == 3, (1...ApplyRules.latest.version.minor).contains(version.minor)
     else { return }
     usual = .common(minor: version.minor)
+    oldestMinor = min(oldestMinor, version.minor)
     let minor = usual.version.minor
     minors = min(minors.lowerBound, minor)...max(minors.upperBound, minor)
     update()

@@ -18,6 +18,9 @@ extension StateMachine {
   /// Whether the log shows that the member was started more than once.
   package var hasRestarted: Bool { inference?.startCount ?? 0 > 1 }
 
+  /// The minor version of the oldest release that has applied a part of the log.
+  package var oldestMinor: Int { inference?.oldestMinor ?? rules.version.minor }
+
   /// Whether a release that removes tombstones at the compact revision may have applied the log.
   package var mayDropTombstones: Bool {
     inference?.releases.contains { !$0.store.index.keepsTombstoneAtCompaction } ?? false

@@ -13,10 +13,10 @@ extension TargetReport {
   mutating func forecastStart() {
     guard kind == .dataDir, let parts else { return }
     add([parts.quorumFinding].compactMap { $0 })
-    start = Self.forecasts(parts, findings, writer: facts.etcdVersion)
+    start = Self.forecasts(parts, findings, writer: facts.forecastVersion)
     // The directory does not show the patch release, so the newest one counts: an upgrade leads to
     // it.
-    var writer = (Self.line(of: facts.etcdVersion) ?? .v3_5).version
+    var writer = (Self.line(of: facts.forecastVersion) ?? .v3_5).version
     // During a downgrade the cluster version is already the lower one, and the server is not.
     if let stored = parts.backend?.meta(.storageVersion).flatMap({
       SemanticVersion(parsing: $0.value.rawSpan)
@@ -119,9 +119,9 @@ extension TargetReport {
     var forecasts = start
     if !problems.isEmpty, let parts {
       let others = findings.filter { !$0.isOne(of: problems) }
-      forecasts = Self.forecasts(parts, others, writer: facts.etcdVersion)
+      forecasts = Self.forecasts(parts, others, writer: facts.forecastVersion)
     }
-    return forecasts.filter { facts.etcdVersion == nil || $0.minor == facts.etcdVersion }
+    return forecasts.filter { facts.forecastVersion == nil || $0.minor == facts.forecastVersion }
   }
 }
 

@@ -47,6 +47,15 @@ extension BackendFacts {
     return version
   }
 
+  /// The cluster version, if it is one of 3.1 to 3.3; their databases have the schema of 3.4.
+  var oldRelease: SemanticVersion? {
+    let stored = cluster(.clusterVersion).flatMap { SemanticVersion(parsing: $0.value.rawSpan) }
+    guard schemaVersion?.evidence == .noTerm, let agreed = author?.clusterVersion ?? stored,
+      agreed.major == 3, (1...3).contains(agreed.minor)
+    else { return nil }
+    return agreed
+  }
+
   /// Rows of bucket `members` that can be read.
   package var memberRows: [MemberRecord] {
     pairs(.members).compactMap { pair in

@@ -90,6 +90,8 @@ extension CrossCheck {
         at: place,
         observed: "role \(printable(role.nameBytes, limit: 64)), which does not exist",
         expected: "a row of that name in bucket authRoles",
+        // 3.1 deletes a role without revoking it.
+        severity: backend.oldRelease?.minor == 1 ? .notice : nil,
         consequence: "this role gives the user no permission"
       )
     }

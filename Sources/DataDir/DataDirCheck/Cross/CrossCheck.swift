@@ -78,7 +78,8 @@ package struct CrossCheck {
     let stored = (snap?.newestStore?.membership.version).flatMap { SemanticVersion($0) }
     // 3.0 is a placeholder: every release sets it until it knows the versions of all members.
     let known = [agreed, stored].compactMap { $0?.majorMinor }.first { $0 != "3.0" }
-    result.facts.etcdVersion = backend?.schemaVersion?.text ?? known
+    result.facts.etcdVersion =
+      backend?.oldRelease?.majorMinor ?? backend?.schemaVersion?.text ?? known
     result.facts.clusterID = wal?.metadata.map { hexadecimal($0.clusterID) }
     result.facts.memberID = wal?.metadata.map { hexadecimal($0.nodeID) }
     result.facts.term = wal?.hardState?.term

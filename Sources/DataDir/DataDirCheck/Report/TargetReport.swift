@@ -62,6 +62,11 @@ package struct Facts: Sendable {
   /// Pages below the high-water mark.
   package var pages: UInt64?
 
+  /// The release whose start is forecast: that which wrote last, but 3.4 for 3.1 to 3.3.
+  package var forecastVersion: String? {
+    ["3.1", "3.2", "3.3"].contains(etcdVersion) ? "3.4" : etcdVersion
+  }
+
   /// Creates facts that are all unknown.
   package init() {}
 }

@@ -26,7 +26,7 @@ extension Comparison {
       guard grouping.standings[place] == .voter, members[place].log != nil else { return false }
       return faults[place] == nil ? !members[place].isSound : wrongRowPlaces.contains(place)
     }
-    let version = members.lazy.compactMap(\.facts.etcdVersion).first
+    let version = members.lazy.compactMap(\.facts.forecastVersion).first
     for place in places {
       let member = members[place]
       var repair = member.repairByItself(version) ?? copyDatabase(to: place, version)
@@ -98,7 +98,7 @@ extension ComparedMember {
 
   /// Whether a server of the release that wrote the directory serves everything with other parts.
   private func canStart(_ parts: DirectoryParts, _ version: String?) -> Bool {
-    let version = facts.etcdVersion ?? version
+    let version = facts.forecastVersion ?? version
     let rest = findings.filter { $0.problem.layer == .wal && $0.severity != .error }
     return TargetReport.forecasts(parts, rest, writer: version)
       .written(by: version).allSatisfy { $0.outcome.fault == nil }

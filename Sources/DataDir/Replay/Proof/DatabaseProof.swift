@@ -210,7 +210,7 @@ struct DatabaseProof {
 
   private func compareBuckets(_ machine: StateMachine) throws -> [BucketProof] {
     try machine.writeDeferredRows()
-    let meaning = RowMeaning(of: stored, hasRestarted: machine.hasRestarted)
+    let meaning = RowMeaning(of: stored, machine)
     return try BucketProof.buckets.map { bucket in
       let proof = try BucketProof(bucket, of: stored, against: machine.backend, meaning)
       return isNew && stored.buckets[bucket, default: []].isEmpty ? BucketProof(bucket) : proof

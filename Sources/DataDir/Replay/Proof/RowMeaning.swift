@@ -1,3 +1,4 @@
+internal import Applying
 internal import ByteCoding
 internal import EtcdMessages
 internal import ProtoWire
@@ -19,14 +20,25 @@ struct RowMeaning {
   private let shortestTTL: Int64?
   /// Whether the member may have run with several election timeouts.
   private let hasRestarted: Bool
+  /// Whether a release before 3.4 has applied a part of the log.
+  private let isOld: Bool
 
-  init(of stored: StoredDatabase, hasRestarted: Bool) {
+  init(of stored: StoredDatabase, _ machine: StateMachine) {
     shortestTTL = stored.leases.map(\.ttl).min()
-    self.hasRestarted = hasRestarted
+    hasRestarted = machine.hasRestarted
+    isOld = machine.oldestMinor < 4
   }
 
   /// Compares two values of one key.
   func match(_ stored: [UInt8], _ replayed: [UInt8], in bucket: EtcdBucket) -> Match {
+    let match = matchStrictly(stored, replayed, in: bucket)
+    return match == .different && isOld && hasOldExtras(stored, replayed, in: bucket)
+      ? .unproven : match
+  }
+
+  private func matchStrictly(_ stored: [UInt8], _ replayed: [UInt8], in bucket: EtcdBucket) -> Match
+  {
+    let replayed = bucket == .authUsers ? withoutOptions(replayed, like: stored) : replayed
     if stored == replayed { return .proven }
     return switch bucket {
     case .authUsers: Self.differsInHashAlone(stored, replayed) ? .unproven : .different
@@ -34,6 +46,45 @@ struct RowMeaning {
     case .lease: differsInMinTTLAlone(stored, replayed) ? .proven : .different
     default: .different
     }
+  }
+
+  /// Returns whether a new database may have the stored value in the place of the replayed one.
+  func canKeep(_ stored: [UInt8], for replayed: [UInt8], in bucket: EtcdBucket) -> Bool {
+    // Further roles and permissions may be those that a later entry revokes.
+    if isOld, bucket == .auth {
+      return stored.count == 8 && replayed.lexicographicallyPrecedes(stored)
+    }
+    return matchStrictly(stored, replayed, in: bucket) != .different
+  }
+
+  /// Returns whether a row differs only in what 3.1 to 3.3 may leave beyond the log.
+  ///
+  /// 3.1 leaves a deleted role with its users. None of them saves the consistent index with changes of
+  /// users and roles, so a start applies the last of these again: the auth revision rises, and a
+  /// grant that has failed can succeed.
+  ///
+  /// > Source: problems.md, "What decides the outcome of an entry"; etcd#11651.
+  private func hasOldExtras(_ stored: [UInt8], _ replayed: [UInt8], in bucket: EtcdBucket) -> Bool {
+    if bucket == .auth { return stored.count == 8 && replayed.count == 8 }
+    if bucket == .authRoles, let one = AuthRole(ifValid: stored),
+      let other = AuthRole(ifValid: replayed)
+    {
+      return one.name == other.name && other.keyPermission.allSatisfy(one.keyPermission.contains)
+    }
+    guard bucket == .authUsers, let one = AuthUser(ifValid: stored),
+      var other = AuthUser(ifValid: replayed), other.roles.allSatisfy(one.roles.contains)
+    else { return false }
+    other.roles = one.roles
+    return matchStrictly(stored, other.encoded(as: .gogo), in: bucket) != .different
+  }
+
+  /// Returns a user of the replay without options, if one of 3.1 to 3.3 has stored it so.
+  private func withoutOptions(_ replayed: [UInt8], like stored: [UInt8]) -> [UInt8] {
+    guard isOld, AuthUser(ifValid: stored)?.options == nil, var user = AuthUser(ifValid: replayed),
+      user.options?.noPassword != true
+    else { return replayed }
+    user.options = nil
+    return user.encoded(as: .gogo)
   }
 
   /// Returns whether two users differ only in the hash of their passwords.
