@@ -12,13 +12,18 @@ import Testing
 import WALFormat
 
 extension RealDirectory {
+  /// Returns the directory in memory, with a log that begins at an entry.
+  func purged(to first: UInt64) throws -> InMemoryFileSystem { try files().purged(to: first) }
+}
+
+extension InMemoryFileSystem {
   /// Returns the directory as it is after a server has removed the older segments of the log.
   ///
   /// - Parameter first: Index of the first remaining entry.
-  /// - Returns: The directory in memory.
-  /// - Throws: `FileError` if the fixture cannot be read.
+  /// - Returns: A copy of the directory.
+  /// - Throws: `FileError` if the log cannot be read.
   func purged(to first: UInt64) throws -> InMemoryFileSystem {
-    let files = try files()
+    let files = InMemoryFileSystem(files)
     let log = EntryLog(try WALDirectory(fileSystem: files, path: "member/wal"), in: files)
     let survey = try log.survey()
     var segment = SegmentEncoder(previousCRC: 0x1234_5678)
@@ -81,6 +86,7 @@ struct LaterLogTests {
     let files = try real.purged(to: max(2, real.index * percent / 100))
     let report = try Replayer(files).replay("/")
     #expect(report.rows.different == 0, "\(report.differences)")
+    #expect(report.isClean)
     #expect(report.rows.proven + report.rows.unproven == real.rows)
     #expect(report.revision == real.revision && report.hashKV == real.hashKV)
     if percent <= 50 { #expect(report.rows.proven > real.rows / 3, "\(report.rows)") }

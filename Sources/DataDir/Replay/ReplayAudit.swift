@@ -92,13 +92,49 @@ extension ReplayReport {
     return text + first + ", and has all entries from revision \(main) on (C2)"
   }
 
+  /// Returns the findings about rows without an entry, and entries without a trace.
+  private func findingsOfOrigins(in file: String?) -> [Finding] {
+    var collector = FindingCollector()
+    if let unlogged {
+      collector.add(
+        Finding(
+          .rowsUnlogged,
+          at: Place(file: file, bucket: EtcdBucket.key.rawValue, revision: .at(unlogged.first)),
+          observed: "\(countedGrouped(unlogged.count, "row")) that no entry writes",
+          expected: "none, because the log begins with entry 1 and no restore has made it"
+        )
+      )
+    }
+    for lost in lostWrites {
+      let place = Place(
+        file: file,
+        bucket: lost.bucket.rawValue,
+        index: lost.index,
+        revision: lost.revision.map(Place.Row.at),
+        key: lost.placeKey
+      )
+      collector.add(
+        Finding(
+          .writeLost,
+          at: place,
+          observed: lost.observed,
+          expected: "the effect of `\(lost.request)`",
+          consequence: isRestoreUnused && lost.bucket == .key
+            ? "a restore has made the log, and no row is from its entries, as in the backup "
+              + "itself; etcd skips all entries up to the consistent index" : nil
+        )
+      )
+    }
+    return collector.findings
+  }
+
   /// Returns the differences as findings.
   ///
   /// If the database is at another revision than its log entries lead to, all later rows differ.
   /// Then only the first one is reported, with the cause.
   fileprivate func findings(in file: String?) -> [Finding] {
     let isShifted = drift != 0 && rows.different > 0
-    var found: [Finding] = []
+    var found = findingsOfOrigins(in: file)
     if let staleIndex, let provenIndex {
       found.append(
         Finding(
@@ -144,7 +180,9 @@ extension ReplayReport {
     }
     found += collector.findings
     let unlisted = rows.different - differences.count { $0.revision != nil }
-    if !isShifted, unlisted > 0, var last = found.last(where: { $0.place.revision != nil }) {
+    if !isShifted, unlisted > 0,
+      var last = collector.findings.last(where: { $0.place.revision != nil })
+    {
       last.observed = "\(grouped(unlisted)) more rows that differ"
       last.expected = "none"
       found.append(last)

@@ -113,6 +113,11 @@ package struct Replayer {
     // The contents take another replay; two at the same time would need too much memory.
     if showsContents { try replay.giveUpRun() }
     report.differences = try context.differences(of: report, replay.assumptions)
+    if let database = stored.database, report.rows.different > 0, !report.endsBeforeDatabase,
+      survey.reachesBack, verified != nil
+    {
+      report.unlogged = try context.unloggedRows(of: database, drift: report.drift)
+    }
     if let fault = stored.fault { report.faults.append(fault) }
     return (report, replay)
   }

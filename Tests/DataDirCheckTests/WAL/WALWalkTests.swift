@@ -38,6 +38,27 @@ struct WALWalkTests {
     #expect(result.coverage.damageCount == 0)
   }
 
+  @Test(arguments: [0, 4096, 1 << 20, 2 << 20, 40 << 20])
+  func `a segment of real length gives all its records, wherever it has a hole`(gap: Int) throws {
+    let log = LogBuilder.sound
+    let whole = try walk(log.files()).records.count
+    for position in log.current.frameOffsets.suffix(2) + [log.current.bytes.count] {
+      // Bytes behind the records keep the file system from ending with one hole.
+      var file = SparseFile(segment: log.current.preallocated(to: 16 << 10))
+      file.insertHole(at: position, byteCount: gap)
+      let disk = InMemoryFileSystem(log.files())
+      try file.write(to: log.lastPath, on: disk)
+      var count = 0
+      let directory = try WALDirectory.find(disk, at: "member/wal")
+      let coverage = try WALWalk(disk, directory).forEach { _, step, _ in
+        if case .record = step { count += 1 }
+        return true
+      }
+      #expect(count == whole)
+      #expect(coverage.damageCount == (gap > 0 && position < log.current.bytes.count ? 1 : 0))
+    }
+  }
+
   @Test func `the checksum chain continues across segments`() throws {
     let records = try walk(LogBuilder.sound.files()).records
     #expect(Set(records.map(\.crcState)) == [.verified, .seed])
@@ -125,26 +146,5 @@ struct RecordFilterTests {
     #expect(indexes { $0.keys = .prefix(Array("key".utf8)) } == [1, 2, 3])
     #expect(indexes { $0.keys = .prefix(Array("other".utf8)) } == [])
     #expect(indexes { $0.keys = .key(Array("key0".utf8)) } == [])
-  }
-
-  @Test(arguments: [0, 4096, 1 << 20, 2 << 20, 40 << 20])
-  func `a segment of real length gives all its records, wherever it has a hole`(gap: Int) throws {
-    let log = LogBuilder.sound
-    let whole = try walk(log.files()).records.count
-    for position in log.current.frameOffsets.suffix(2) + [log.current.bytes.count] {
-      // Bytes behind the records keep the file system from ending with one hole.
-      var file = SparseFile(segment: log.current.preallocated(to: 16 << 10))
-      file.insertHole(at: position, byteCount: gap)
-      let disk = InMemoryFileSystem(log.files())
-      try file.write(to: log.lastPath, on: disk)
-      var count = 0
-      let directory = try WALDirectory.find(disk, at: "member/wal")
-      let coverage = try WALWalk(disk, directory).forEach { _, step, _ in
-        if case .record = step { count += 1 }
-        return true
-      }
-      #expect(count == whole)
-      #expect(coverage.damageCount == (gap > 0 && position < log.current.bytes.count ? 1 : 0))
-    }
   }
 }

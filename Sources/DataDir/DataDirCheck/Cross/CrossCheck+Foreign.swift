@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import SchemaFormat
@@ -26,6 +27,25 @@ extension CrossCheck {
       observed: "members \(ids)",
       expected: "member \(hexadecimal(owner)), the owner of the log, or another member in the log",
       severity: isOutside ? .error : .warning
+    )
+  }
+
+  /// Recognizes the database of a restore under a log that no restore has made.
+  ///
+  /// Term 1 has only the entries that found a cluster, so no rows exist yet. Only a restore leaves
+  /// rows together with a consistent index in that term.
+  mutating func checkRestoredDatabase(_ backend: BackendFacts, _ index: UInt64, _ wal: WALReport) {
+    let isFounding = wal.term(at: index) == 1 && backend.term ?? 1 == 1
+    let isBehind =
+      backend.term == 1 && !backend.hasLeftoverTerm && index < snap?.loaded?.index ?? 0
+    guard index > 0, backend.rowCount > 0, wal.isWhole, !wal.isRestored, isFounding || isBehind
+    else { return }
+    add(
+      .databaseRestored,
+      at: Place(file: backend.file, bucket: EtcdBucket.meta.rawValue, index: index),
+      observed: "\(counted(backend.rowCount, "row")) at consistent index \(index) of term 1, "
+        + "as a restore leaves them",
+      expected: "the database that this log has made, or the log of the same restore"
     )
   }
 

@@ -25,6 +25,7 @@ extension CrossCheck {
       result.unproven.append("consistent index \(index): there is no log to compare it with")
       return
     }
+    checkRestoredDatabase(backend, index, wal)
     checkReach(backend, index, wal)
   }
 
@@ -112,11 +113,14 @@ extension CrossCheck {
   /// higher term than the log.
   private func standsStill(_ term: UInt64, _ index: UInt64, _ wal: WALReport) -> Bool {
     guard term > wal.hardState?.term ?? 0, wal.lastIndex ?? 0 > index else { return false }
-    return wal.snapshots.contains { $0.snapshot.index > 0 && $0.snapshot.term <= 1 }
+    return wal.isRestored
   }
 }
 
 extension WALReport {
+  /// Whether a restore created the log: its snapshot has term 1, which no elected leader has.
+  var isRestored: Bool { snapshots.contains { $0.snapshot.index > 0 && $0.snapshot.term <= 1 } }
+
   /// Last index that the log covers: its last entry, or a snapshot that was received later.
   package var lastValidIndex: UInt64 {
     max(lastIndex ?? 0, snapshots.map(\.snapshot.index).max() ?? 0)

@@ -29,7 +29,7 @@ package struct CheckedDatabase: Sendable {
   package static let missingRows: [Problem] = [.rowChain, .changeNumbers, .missingRevisions]
 
   /// Errors of rows that the log proves wrong.
-  package static let refutedRows: [Problem] = [.rowChanged, .rowLost, .rowUnmade]
+  package static let refutedRows: [Problem] = [.rowChanged, .rowLost, .rowUnmade, .writeLost]
 
   /// Checks a database.
   ///

@@ -62,15 +62,15 @@ extension Problem {
     procedures: .forDatabase,
     redacts: .details
   )
-  /// D6: a database copied while a server was writing to it.
+  /// D6: pages of several commits are newer than both meta pages.
   package static let tornCopy = Problem(
     "file.torn-copy",
     "D6",
-    "the database was copied while a server wrote to it",
+    "the database has pages that are newer than its meta pages",
     .error,
     .cross,
-    consequence: "etcd panics or serves a mixture of old and new rows; this is also the cause of "
-      + "the other damage, unless the disk lost the newest meta pages",
+    consequence: "etcd panics or serves a mixture of old and new rows; a copy that was made while "
+      + "etcd ran looks like this, and so does a disk that has lost writes in a power cut",
     repair: .never,
     evidence: .stage(0, loses: .content),
     procedures: .forDatabase,

@@ -96,8 +96,23 @@ extension Problem {
     consequence: "etcd refuses to start, or serves the other cluster's data as its own",
     repair: .never,
     references: ["etcd#7540", "gardener/etcd-druid#1022"],
-    evidence: .stage(60, loses: .members),
+    evidence: .stage(60, loses: .members, reliesOn: .index),
     procedures: .forDatabase,
+    redacts: .key
+  )
+  /// C8: a restore has made the database, but not the log.
+  package static let databaseRestored = Problem(
+    "cross.restored-database",
+    "C8",
+    "the database is from a restore, but the log is not",
+    .error,
+    .cross,
+    consequence: "etcd refuses to start, or applies the old log to the restored keys, which undoes "
+      + "the restore; a restore replaces the whole directory",
+    repair: .never,
+    evidence: .stage(58, loses: [.members, .index, .history], reliesOn: [.database, .log]),
+    procedures: .onError(.restoreFromDatabase),
+    traits: .rowsBeyondLog,
     redacts: .key
   )
   /// C8: the log does not name its member or its cluster.

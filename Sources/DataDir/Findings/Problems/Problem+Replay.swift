@@ -56,6 +56,36 @@ extension Problem {
     traits: .foundByReplay,
     redacts: .details
   )
+  /// C2: an applied entry must have changed a key, user, role or lease, and has not.
+  package static let writeLost = Problem(
+    "replay.write-lost",
+    "C2",
+    "an entry counts as applied, but has left no trace in the database",
+    .error,
+    .cross,
+    consequence: "etcd serves the state before the entry: what it deleted is back, and what it "
+      + "wrote is missing",
+    repair: .proof,
+    evidence: .stage(90, reliesOn: [.content, .log, .index]),
+    procedures: .forDatabase,
+    traits: .foundByReplay,
+    redacts: .details
+  )
+  /// C2: the log begins with the cluster, but the database began elsewhere.
+  package static let rowsUnlogged = Problem(
+    "replay.rows-unlogged",
+    "C2",
+    "the database has rows that no entry of its log has made",
+    .error,
+    .cross,
+    consequence: "a database that was restored or copied under an existing log looks like this; "
+      + "a member that joins may get only the log, and then lacks these rows",
+    repair: .never,
+    evidence: .stage(62, loses: .history, reliesOn: [.database, .pages, .log]),
+    procedures: .onError(.restoreFromDatabase),
+    traits: [.rowsBeyondLog, .foundByReplay],
+    redacts: .key
+  )
   /// C2: the rows of entries after the consistent index are already in the database.
   package static let indexBehindRows = Problem(
     "replay.index-too-low",

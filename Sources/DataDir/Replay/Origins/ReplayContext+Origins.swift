@@ -17,9 +17,15 @@ extension ReplayContext {
     if !endsWithDatabase { report = try ReplayRun(self, Assumptions(), compares: false).run() }
     let last = stored.consistentIndex
     var origins = try RowOrigins(of: stored.file, runner, progress: progress)
-    let isAsSurveyed = try log.forEach(of: survey, progress: progress) { entry, data, _ in
-      guard entry.index <= last else { return false }
-      if entry.type == .normal { origins.take(data) }
+    var lost = LostWrites(stored)
+    let isAsSurveyed = try log.forEach(of: survey, progress: progress) { entry, data, place in
+      guard entry.type == .normal else { return true }
+      lost.take(
+        data,
+        index: entry.index,
+        at: place,
+        isWrite: entry.index <= last && origins.take(data)
+      )
       return true
     }
     if !isAsSurveyed { throw UnexpectedEntries() }
@@ -44,11 +50,35 @@ extension ReplayContext {
       Array(verdict.damaged.prefix(RowProof.listedCountMax)),
       in: stored
     )
+    // Up to 3.4 the database can have changes of later entries, which damage would hide.
+    if isReached, stored.term != nil || survey.ending == .log || survey.isTorn {
+      let areRowsSound = origins.isWhole && verdict.damaged.isEmpty
+      report.lostWrites = (areRowsSound ? try lost.ofKeys(origins, self) : []) + lost.ofSmallBuckets
+      report.isRestoreUnused = survey.isRestored && verdict.proven == 0
+    }
     let tail = origins.unmadeTail(isFounding: survey.reachesBack, admitsAll: admitsAll)
     if isReached, let later = try lastEntry(making: tail, after: last, &origins) {
       (report.staleIndex, report.provenIndex) = (last, later)
     }
     return report
+  }
+
+  /// Counts the puts of a database that no entry of a log from entry 1 on has made.
+  ///
+  /// - Returns: Their number and the first of them; nil unless they show that the database began
+  ///   elsewhere, because damage can change a few rows, too.
+  func unloggedRows(of stored: StoredDatabase, drift: Int64) throws -> UnloggedRows? {
+    var origins = try RowOrigins(of: stored.file, runner, progress: progress)
+    try log.forEach(of: survey, progress: progress) { entry, data, _ in
+      if entry.type == .normal { origins.take(data) }
+      return true
+    }
+    let puts = origins.rows.filter { !$0.at.isTombstone && !origins.updatedKeys.contains($0.key) }
+    let unmade = puts.filter { !origins.isMade($0) }
+    guard origins.isWhole, let first = unmade.first,
+      drift > 0 || unmade.count == puts.count && puts.count > 1
+    else { return nil }
+    return UnloggedRows(count: unmade.count, first: first.at)
   }
 
   /// Returns the entry up to which the log writes some rows that no applied entry writes.

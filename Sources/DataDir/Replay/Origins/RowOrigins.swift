@@ -79,6 +79,14 @@ struct RowOrigins {
   private(set) var putCount = 0
   /// Whether an entry is about alarms or switches auth off, so that plain puts may have failed.
   private(set) var mayHaveRefusals = false
+  /// All deletions of single keys, and the puts whose content no row has.
+  private(set) var attempts: [(key: UInt64, write: UInt32, isDeletion: Bool)] = []
+  /// Numbers of the writes that delete a range.
+  private(set) var rangeDeletions: [UInt32] = []
+  /// Number of the last write that deletes a range or the keys of a lease; 0 for none.
+  private(set) var lastWideDeletion: UInt32 = 0
+  /// The last write of each content that several have, by the position of its first row.
+  private var lastWrites: [Int: UInt32] = [:]
   /// Hash table with the positions of rows by their content, from 1.
   private var slots: [UInt32] = []
 
@@ -157,35 +165,40 @@ struct RowOrigins {
       switch write {
       case .put(let key, let value, let lease):
         (putCount, hasNoLease) = (putCount + 1, lease == 0)
-        let value = data.extracting(value)
-        note(
-          Self.content(
-            data.extracting(key).tableHash,
-            CRC32C.checksum(value),
-            value.byteCount,
-            lease: lease
-          ),
-          number
-        )
-      case .deletion(let key): note(Self.deletion(of: data.extracting(key).tableHash), number)
+        let (hash, value) = (data.extracting(key).tableHash, data.extracting(value))
+        let content = Self.content(hash, CRC32C.checksum(value), value.byteCount, lease: lease)
+        if !note(content, number) { attempts.append((hash, number, false)) }
+      case .deletion(let key):
+        let hash = data.extracting(key).tableHash
+        _ = note(Self.deletion(of: hash), number)
+        attempts.append((hash, number, true))
       case .update(let key): updatedKeys.insert(data.extracting(key).tableHash)
-      case .deletions: break
+      case .deletions: lastWideDeletion = number
       }
     }
     let field = LoggedWrite.requestField(of: data)
     if field == 10 || field == 1011 { mayHaveRefusals = true }
     guard isWrite else { return false }
     writeCount = number
+    if lastWideDeletion == number, field != 9 { rangeDeletions.append(number) }
     arePlainPuts.append(field == 4 && hasNoLease)
     return true
   }
 
-  /// Remembers which write has a content.
-  private mutating func note(_ content: UInt64, _ number: UInt32) {
+  /// Remembers which write has a content; returns whether a row has it.
+  private mutating func note(_ content: UInt64, _ number: UInt32) -> Bool {
     let position = Int(slots[slot(of: content)]) &- 1
-    guard position >= 0 else { return }
+    guard position >= 0 else { return false }
     let known = rows[position].write
     rows[position].write = known == 0 || known == number ? number : Self.ambiguous
+    if rows[position].write == Self.ambiguous { lastWrites[position] = number }
+    return true
+  }
+
+  /// Returns the number of the last write with the content of a row; 0 for none.
+  func lastWrite(of row: Row) -> UInt32 {
+    let position = Int(slots[slot(of: row.content)]) &- 1
+    return lastWrites[position] ?? rows[position].write
   }
 
   /// Returns whether an entry of the log writes the content of a row.

@@ -35,6 +35,9 @@ extension ReplayReport {
       "  \(paint("error", .error)) entry \(index) is refused for one of its ranges, but the database"
         + " has its writes: a known bug of etcd (etcd#18667)"
     }
+    lines += lostWrites.prefix(RowProof.listedCountMax).map { lost in
+      "  \(paint("error", .error)) entry \(lost.index) counts as applied, but \(lost.observed)"
+    }
     lines += faults.map { "  " + paint("error", .error) + " " + $0 }
     lines += remarks.map { "  " + $0 }
     lines.append(verdict(paint))

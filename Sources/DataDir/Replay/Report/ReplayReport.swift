@@ -59,6 +59,12 @@ package struct ReplayReport: Sendable {
   ///
   /// > Source: etcd#18667.
   package var refusedWrites: [UInt64] = []
+  /// Entries that count as applied and have left no trace, if the log begins later.
+  var lostWrites: [LostWrite] = []
+  /// Whether a restore has made the log, and no row is from one of its entries.
+  var isRestoreUnused = false
+  /// Set if the log begins with entry 1, and the database began elsewhere.
+  var unlogged: UnloggedRows?
   /// The first rows of bucket `key` that differ, without their contents.
   var mismatches: [RowMismatch] = []
   /// The first rows that differ: of bucket `key` in revision order, then one of each other bucket.
@@ -86,8 +92,16 @@ package struct ReplayReport: Sendable {
   /// Whether there are no errors and no differences; unproven rows are no error.
   package var isClean: Bool {
     faults.isEmpty && differentCount == 0 && staleIndex == nil && refusedWrites.isEmpty
-      && untraced == nil
+      && untraced == nil && lostWrites.isEmpty
   }
+}
+
+/// Rows that no entry of the log has made.
+struct UnloggedRows: Sendable {
+  /// Number of the rows.
+  var count: Int
+  /// The first of them.
+  var first: RevisionKey
 }
 
 /// Revisions that differ from those of the log, which entries in doubt may explain.

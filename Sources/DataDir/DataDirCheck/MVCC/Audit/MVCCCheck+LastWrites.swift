@@ -53,7 +53,7 @@ extension MVCCCheck {
   private func isCertain(_ put: RecentPut, _ wal: WALReport) -> Bool {
     let isRoot = put.user == Array(AuthKey.rootName.utf8)
     guard isRoot || (put.user.isEmpty && !mayAuthenticate(wal)) else { return false }
-    if let first = wal.firstIndex, first > 1 || isRestored(wal) {
+    if let first = wal.firstIndex, first > 1 || wal.isRestored {
       // An entry that was purged, or came before the backup, may have raised an alarm or changed
       // permissions, so that the put failed.
       let mayHaveAlarm =
@@ -80,7 +80,7 @@ extension MVCCCheck {
   /// Whether auth may have been on at any time, by the database and the log.
   private func mayAuthenticate(_ wal: WALReport) -> Bool {
     backend.auth(.authEnabled)?.value.first == 1
-      || (wal.firstIndex != 1 || isRestored(wal)) && !backend.pairs(.authUsers).isEmpty
+      || (wal.firstIndex != 1 || wal.isRestored) && !backend.pairs(.authUsers).isEmpty
       || wal.keptEntries.contains { $0.payload.kind == .authEnable }
   }
 }

@@ -167,21 +167,16 @@ package struct MVCCCheck {
   private func arrival(_ wal: WALReport) -> UInt64 {
     let indexes = wal.snapshots.map(\.snapshot.index)
     guard let firstIndex = wal.firstIndex else { return indexes.last ?? 0 }
-    if isRestored(wal) { return indexes.first { $0 > 0 } ?? 0 }
+    if wal.isRestored { return indexes.first { $0 > 0 } ?? 0 }
     // After a snapshot from a leader, the entries begin at the next index.
     return firstIndex > 1 && indexes.contains(firstIndex - 1) ? firstIndex - 1 : 0
-  }
-
-  /// Whether a restore created the log: its snapshot has term 1, which no elected leader has.
-  func isRestored(_ wal: WALReport) -> Bool {
-    wal.snapshots.contains { $0.snapshot.index > 0 && $0.snapshot.term <= 1 }
   }
 
   /// M10: the revision is not higher than the entries of a complete log allow.
   private mutating func checkRevisionAgainstLog() {
     guard let wal, let index = backend.consistentIndex else { return }
     guard let last = rows.lastRevision?.main, wal.isWhole, wal.firstIndex == 1,
-      !isRestored(wal), let lastIndex = wal.lastIndex, lastIndex >= index
+      !wal.isRestored, let lastIndex = wal.lastIndex, lastIndex >= index
     else {
       result.unproven.append(
         "the number of revisions: the log does not have every entry since the first"

@@ -174,7 +174,7 @@ extension Array {
   /// too.
   ///
   /// - Complexity: O(log *n*)
-  fileprivate func partition(_ isBehind: (Element) -> Bool) -> Int {
+  package func partition(_ isBehind: (Element) -> Bool) -> Int {
     var low = 0
     var high = count
     while low < high {

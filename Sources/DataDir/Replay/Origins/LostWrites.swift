@@ -1,0 +1,190 @@
+internal import ByteCoding
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+internal import Findings
+internal import ProtoWire
+internal import SchemaFormat
+
+/// An entry that the database counts as applied, and whose effect it does not have.
+struct LostWrite: Sendable {
+  /// Bucket of the row that the entry must have changed.
+  var bucket: EtcdBucket
+  /// The user key in bucket `key`, the row's own key in others.
+  var key: [UInt8]
+  /// Revision of the row that outlived the entry, in bucket `key`.
+  var revision: RevisionKey?
+  /// Raft index of the entry.
+  var index: UInt64
+  /// Request of the entry.
+  var request: String
+  /// What the database has.
+  var observed: String
+
+  /// The key as findings name it.
+  var placeKey: Place.Key { bucket == .key ? .text(key, limit: 120) : .decoded(key, in: bucket) }
+}
+
+/// Finds the entries of a log that have left no trace in a database that is older than the log.
+///
+/// A disk that drops a write leaves an old page, which is well-formed. The state at the beginning
+/// of the log is unknown, but the state at its end is not. If no entry from some entry on can have
+/// made what the database has for a key, then that entry has met exactly this state. If it must
+/// have changed that state, its write is lost. The same holds for users, roles and leases.
+///
+/// > Source: wire.md §8 to §10, for the requests that a server refuses.
+struct LostWrites {
+  /// Something in a small bucket that an entry makes or removes.
+  private enum Subject: Hashable {
+    case user([UInt8])
+    case role([UInt8])
+    case grant(user: [UInt8], role: [UInt8])
+    case permission(role: [UInt8], key: [UInt8], rangeEnd: [UInt8])
+    case lease(Int64)
+  }
+
+  /// The last entry about a subject, which says the opposite of the database.
+  private struct Claim {
+    var index: UInt64
+    var request: InternalRaftRequest
+    var isThere: Bool
+  }
+
+  /// The database.
+  let stored: StoredDatabase
+  /// Index and place of each applied entry that may have made a revision.
+  private(set) var writes: [(index: UInt64, place: EntryPlace)] = []
+  /// Hashes of the keys that entries after the consistent index name.
+  private(set) var laterKeys: Set<UInt64> = []
+  /// Whether such an entry deletes a range or revokes a lease.
+  private(set) var hasLaterDeletions = false
+  private var claims: [Subject: Claim] = [:]
+  /// The last index at which authentication may have been on.
+  private var authEnd: UInt64
+  /// The last index at which an alarm may have been active.
+  private var alarmEnd: UInt64
+
+  /// Begins without entries.
+  init(_ stored: StoredDatabase) {
+    self.stored = stored
+    authEnd = stored.value(AuthKey.authEnabled.rawValue, in: .auth) ?? [0] == [0] ? 0 : .max
+    alarmEnd = stored.buckets[.alarm, default: []].isEmpty ? 0 : .max
+  }
+
+  /// Adds the next normal entry of the log, also one after the consistent index.
+  ///
+  /// Up to 3.4 the database can have changes of such entries, so they take earlier claims back.
+  mutating func take(_ data: RawSpan, index: UInt64, at place: EntryPlace, isWrite: Bool) {
+    let isApplied = index <= stored.consistentIndex
+    if isWrite { writes.append((index, place)) }
+    if !isApplied {
+      LoggedWrite.visit(data) { write in
+        switch write {
+        case .put(let key, _, _), .update(let key), .deletion(let key):
+          laterKeys.insert(data.extracting(key).tableHash)
+        case .deletions: hasLaterDeletions = true
+        }
+      }
+    }
+    // Fields up to 7 are about keys.
+    guard LoggedWrite.requestField(of: data) ?? 0 > 7,
+      let request = InternalRaftRequest(ifValid: data.array())
+    else { return }
+    if case .authDisable = request.request { authEnd = max(authEnd, index) }
+    if case .alarm(let alarm) = request.request, alarm.action == .deactivate {
+      alarmEnd = max(alarmEnd, index)
+    }
+    guard let (subject, isMade, isCertain) = Self.effect(of: request) else { return }
+    let isOpposed = isApplied && isCertain && has(subject) != isMade
+    claims[subject] = isOpposed ? Claim(index: index, request: request, isThere: !isMade) : nil
+  }
+
+  /// The lost changes of users, roles and leases, in the order of the log.
+  var ofSmallBuckets: [LostWrite] {
+    guard stored.damage.isEmpty else { return [] }
+    return claims.compactMap { subject, claim in
+      guard isAdmitted(claim, about: subject) else { return nil }
+      let (bucket, key, noun) = Self.row(of: subject)
+      return LostWrite(
+        bucket: bucket,
+        key: key,
+        index: claim.index,
+        request: EntryPayload.request(claim.request).describe(),
+        observed: claim.isThere ? "the \(noun) is still there" : "the \(noun) is missing"
+      )
+    }
+    .sorted { $0.index < $1.index }
+  }
+
+  /// Whether neither an alarm nor authentication can have refused a request about keys.
+  func admits(_ request: InternalRaftRequest, at index: UInt64) -> Bool {
+    guard index > alarmEnd else { return false }
+    if index > authEnd { return true }
+    // A token is stale if it is older than the auth revision, which only rises.
+    guard let header = request.header, header.username == AuthKey.rootName,
+      let revision = stored.value(AuthKey.authRevision.rawValue, in: .auth), revision.count == 8
+    else { return false }
+    return header.authRevision >= max(revision.rawSpan.bigEndian(at: 0, as: UInt64.self), 1)
+  }
+
+  private func isAdmitted(_ claim: Claim, about subject: Subject) -> Bool {
+    if case .lease = subject { return admits(claim.request, at: claim.index) }
+    // User and role `root` cannot go while authentication is on.
+    return claim.index > authEnd
+      || claim.request.header?.username == AuthKey.rootName
+        && Self.row(of: subject).key != AuthKey.rootName.nameBytes
+  }
+
+  /// Returns what a request makes or removes, and whether it does so in any state.
+  private static func effect(
+    of request: InternalRaftRequest
+  ) -> (Subject, isMade: Bool, isCertain: Bool)? {
+    switch request.request {
+    case .authUserAdd(let add):
+      // A server refuses a password that it cannot hash or decode.
+      let isValid = add.password.utf8.count <= 72 && Base64.decode(add.hashedPassword) != nil
+      return (.user(add.name.nameBytes), true, isValid && !add.name.isEmpty)
+    case .authUserDelete(let delete): return (.user(delete.name.nameBytes), false, true)
+    case .authRoleAdd(let add): return (.role(add.name.nameBytes), true, !add.name.isEmpty)
+    case .authRoleDelete(let delete): return (.role(delete.role.nameBytes), false, true)
+    case .authUserGrantRole(let grant):
+      return (.grant(user: grant.user.nameBytes, role: grant.role.nameBytes), true, false)
+    case .authUserRevokeRole(let revoke):
+      return (.grant(user: revoke.name.nameBytes, role: revoke.role.nameBytes), false, true)
+    case .authRoleGrantPermission(let grant):
+      let (key, end) = (grant.perm?.key ?? [], grant.perm?.rangeEnd ?? [])
+      return (.permission(role: grant.name.nameBytes, key: key, rangeEnd: end), true, false)
+    case .authRoleRevokePermission(let revoke):
+      let role = revoke.role.nameBytes
+      return (.permission(role: role, key: revoke.key, rangeEnd: revoke.rangeEnd), false, true)
+    case .leaseGrant(let grant): return (.lease(grant.id), true, false)
+    case .leaseRevoke(let revoke): return (.lease(revoke.id), false, true)
+    case _: return nil
+    }
+  }
+
+  /// Whether the database has a subject.
+  private func has(_ subject: Subject) -> Bool {
+    let (bucket, key, _) = Self.row(of: subject)
+    guard let value = stored.value(key, in: bucket) else { return false }
+    switch subject {
+    case .user, .role, .lease: return true
+    case .grant(_, let role):
+      return AuthUser(ifValid: value)?.roles.contains { $0.nameBytes == role } ?? false
+    case .permission(_, let key, let end):
+      let permissions = AuthRole(ifValid: value)?.keyPermission ?? []
+      return permissions.contains { $0.key == key && $0.rangeEnd == end }
+    }
+  }
+
+  private static func row(of subject: Subject) -> (bucket: EtcdBucket, key: [UInt8], noun: String) {
+    switch subject {
+    case .user(let name): (.authUsers, name, "user")
+    case .role(let name): (.authRoles, name, "role")
+    case .grant(let user, _): (.authUsers, user, "role of the user")
+    case .permission(let role, _, _): (.authRoles, role, "permission")
+    case .lease(let id):
+      (.lease, (0..<8).map { UInt8(truncatingIfNeeded: id >> (56 - 8 * $0)) }, "lease")
+    }
+  }
+}

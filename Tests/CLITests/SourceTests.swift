@@ -1,0 +1,69 @@
+import TestSupport
+import Testing
+import ToolDriver
+
+/// What verbs owe to the directories that they read.
+@Suite
+struct SourceTests {
+  @Test(arguments: [
+    "export d --as files --output d/member/wal/x", "export d --output ./d/../d/x",
+    "export d --as db --output link/x", "verify d --html d/x", "snap backup d d/member/snap/x",
+    "snap restore d --data-dir d/x", "snap restore d --data-dir new --wal-dir d/x",
+    "snap restore d --cluster a=http://a:1 --output d/x", "db compact d --revision 9 --output d/x",
+    "kube get d --all --output d/x", "export backup.db --source d --output d/x",
+  ])
+  func `no output lands inside a source`(line: String) throws {
+    let desk = try Desk("ln -s d/member link && find d | sort > before")
+    let run = try desk.run("assay \(line)")
+    #expect(run.status == 8 && run.errors.contains("lies inside d"), "\(run.errors)")
+    #expect(try desk.run("find d | sort | cmp - before").status == 0)
+  }
+
+  @Test func `a folder that only holds a source takes outputs`() throws {
+    let desk = try Desk("rm backup.db")
+    #expect(try desk.run("assay verify . --html report.html && test -s report.html").status == 0)
+  }
+
+  @Test(arguments: ["lease", "key"])
+  func `one repair removes every stray bucket`(parent: String) throws {
+    let desk = try Desk(
+      "assay snap restore backup.db --data-dir r && printf 'create-bucket \(parent)/x\\n"
+        + "create-bucket \(parent)/y\\ncommit\\n' | assay bolt exec r/member/snap/db"
+    )
+    #expect(try desk.run("assay repair r --output new").status == 1)
+    #expect(try desk.run("assay verify new --fail-on warning").status == 0)
+  }
+
+  @Test func `the database of a restore is recognized under the log of the old member`() throws {
+    let desk = try Desk(
+      "assay snap restore backup.db --data-dir r && cp r/member/snap/db d/member/snap/db"
+    )
+    let run = try desk.run("assay verify d")
+    #expect(
+      run.status == 4 && run.output.hasPrefix("the database is from a restore"),
+      "\(run.output)"
+    )
+    #expect(try desk.run("assay verify r").status == 0)
+  }
+
+  @Test func `a restore that drops keys of the v2 API says so, and needs consent`() throws {
+    let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/etcd-3.3.tar.gz"))'")
+    let refused = try desk.run("assay snap restore etcd-3.3 --data-dir new")
+    #expect(refused.status == 4 && refused.output.contains("LOSES 1 key of the v2 API"))
+    #expect(try !desk.names().contains("new"))
+    #expect(try desk.run("assay snap restore etcd-3.3 --data-dir new --accept-loss").status == 0)
+    #expect(
+      try desk.run("assay snap backup etcd-3.3 new.db").output.contains("1 key of the v2 API")
+    )
+  }
+
+  @Test(arguments: ["3.1", "3.3"])
+  func `a healthy member of an old release is named as such, and accused of nothing`(
+    release: String
+  ) throws {
+    let run = try Desk("true").run(
+      "assay verify --fail-on warning '\(Repository.path("Fixtures/etcd-\(release).tar.gz"))'"
+    )
+    #expect(run.status == 0 && run.output.contains(", etcd \(release)\n"), "\(run.output)")
+  }
+}
