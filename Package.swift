@@ -338,8 +338,8 @@ let package = Package(
     tests(
       "DataDirCheck",
       formats + directory + [
-        "DamageRecipes", "DataDirComparison", "DataDirRepair", "FileImages", "PropertyTesting",
-        "RepairLaws", "SystemIO",
+        "AssayKit", "DamageRecipes", "DataDirComparison", "DataDirRepair", "FileImages",
+        "PropertyTesting", "RepairLaws", "Replay", "SystemIO",
       ]
     ),
     tests(
@@ -363,7 +363,9 @@ let package = Package(
     ),
     tests(
       "ReportDrawing",
-      formats + directory + ["DamageRecipes", "DataDirComparison", "ReportDrawing"]
+      formats + directory + [
+        "AssayKit", "DamageRecipes", "DataDirComparison", "DataDirRepair", "ReportDrawing",
+      ]
     ),
     tests(
       "Replay",

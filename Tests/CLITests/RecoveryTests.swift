@@ -61,6 +61,25 @@ struct RecoveryTests {
     #expect(try desk.run(steps.joined(separator: " && ") + "; assay verify m1 m2 m3").status == 0)
   }
 
+  @Test func `without a planned repair, no loss is forecast and no step writes`() throws {
+    let desk = try Desk(zeroMetaPages)
+    #expect(try desk.steps("d --no-replay") == ["assay repair d"])
+    #expect(try desk.run("assay bolt check d").output.hasSuffix("next: assay verify d\n"))
+  }
+
+  @Test func `the keys of two histories are listed, unless they are redacted`() throws {
+    let desk = try Desk(
+      "\(three) && assay snap restore m3 --revision 136 --data-dir old --name m3 "
+        + "--initial-cluster m3=$(assay verify m3 | awk '/this member$/ { print $3 }')"
+    )
+    for form in ["simple", "json"] {
+      let verify = "assay verify m1 m2 old -w \(form)"
+      #expect(try desk.run(verify).output.contains("/obj-"))
+      #expect(try !desk.run(verify + " --redact").output.contains("obj-"))
+    }
+    #expect(try desk.steps("m1 m2 old").isEmpty)
+  }
+
   @Test func `the first line names the objects of damaged pages, unless it is redacted`() throws {
     let page =
       "$(assay bolt pages d | awk '$2 == \"leaf\" && $3 > 5 { last = $1 } END { print last }')"

@@ -1,9 +1,13 @@
+import AssayKit
 import BoltFormat
 import DamageRecipes
 import DataDirAdvice
 import DataDirCheck
+import DataDirComparison
+import DataDirRepair
 import Environment
 import Findings
+import Replay
 
 /// Verifies files in memory.
 func verified(
@@ -12,6 +16,28 @@ func verified(
   runner: some WorkRunner = SerialRunner()
 ) throws -> TargetReport {
   try Verifier(InMemoryFileSystem(files), runner: runner).verify(target)
+}
+
+/// Verifies paths in memory, and decides what to do about them.
+func recovered(_ files: [String: [UInt8]], _ paths: [String], replays: Bool = false) throws
+  -> Recovery
+{
+  let (disk, runner) = (InMemoryFileSystem(files), SerialRunner())
+  let reports = try paths.map { path in
+    var report = try Verifier(disk, runner: runner).verify(path)
+    if replays { try ReplayAudit(disk, runner: runner).run(on: &report) }
+    return report
+  }
+  let comparison = try MemberComparer(disk, runner: runner).compare(reports)
+  let setting = Recovery.Setting(RepairPlanner(disk, runner: runner))
+  return try Recovery(of: reports, comparison: comparison, setting)
+}
+
+/// Verifies one path in memory, and gives its findings their steps.
+func advised(_ files: [String: [UInt8]], _ path: String = "", replays: Bool = false) throws
+  -> TargetReport
+{
+  try recovered(files, [path], replays: replays).reports[0]
 }
 
 /// Verifies a single database.

@@ -33,7 +33,7 @@ struct VerdictTests {
 
   @Test(arguments: [30, 100, 250])
   func `a torn tail is never called safe to cut`(byteCount: Int) throws {
-    let report = try verified(files { $0.removeLast($0.count - end($0) + byteCount) }, "")
+    let report = try advised(files { $0.removeLast($0.count - end($0) + byteCount) }, "")
     let torn = try #require(report.findings.first { $0.problem.id == "W8" }, "\(report.lines)")
     let last = try #require(report.facts.walLastIndex)
     #expect(torn.severity == .warning)
@@ -48,11 +48,11 @@ struct VerdictTests {
 
   @Test func `a log is begun anew after the database, and what that loses is named`() throws {
     let later = files { $0[end($0) - 300] ^= 1 }
-    let cut = try #require(try verified(later, "").groups.first)
+    let cut = try #require(try advised(later, "").groups.first)
     #expect(cut.steps.map(\.command.text) == ["assay repair / --in-place --accept-loss"])
     #expect(cut.steps.last?.lossText?.hasPrefix("entr") == true, "\(cut.steps)")
     let earlier = files { $0[2000] ^= 1 }
-    let whole = try #require(try verified(earlier, "").groups.first)
+    let whole = try #require(try advised(earlier, "").groups.first)
     #expect(whole.steps.map(\.command.text) == ["assay repair / --in-place"])
   }
 
@@ -71,7 +71,7 @@ struct VerdictTests {
     let name = "member/wal/0000000000000000-0000000000000005.wal"
     var files = Self.slow.files
     files[name] = files.removeValue(forKey: EtcdDirectory.segmentPath)
-    let report = try verified(files, "")
+    let report = try advised(files, "")
     let steps = report.groups.first?.steps.map(\.command.text)
     #expect(steps == ["assay repair / --in-place"], "\(report.lines)")
   }
@@ -147,7 +147,7 @@ struct VerdictTests {
 
   @Test(arguments: DamageRecipe.all.filter { $0.problem == .copiedMember })
   func `a copy by etcd's tools starts with the flag that it needs`(recipe: DamageRecipe) throws {
-    let report = try verified(recipe.files(), "")
+    let report = try advised(recipe.files(), "")
     let own = try #require(report.start.first { $0.minor == "3.5" })
     #expect(own.outcome == .servesAll)
     #expect(own.assumptions == [.forcedNewCluster])
@@ -165,11 +165,24 @@ struct VerdictTests {
     #expect(report.count(.error) == 0)
   }
 
+  @Test func `only a torn tail is said to cost nothing after a power cut`() throws {
+    let corrupt = try advised(files { $0[end($0) - 300] ^= 1 })
+    #expect(corrupt.groups.first?.steps.isEmpty == false)
+    #expect(!corrupt.findings.flatMap(\.steps).flatMap(\.losses).contains { $0.isOfTornTail })
+  }
+
+  @Test func `only a NOSPACE alarm is answered by making space`() throws {
+    let alarms = DamageRecipe.all.filter { $0.problem.traits.contains(.isAlarm) }
+    let answered = try alarms.flatMap { try advised($0.files()).findings }
+      .filter { $0.steps.contains { $0.purpose == .disarm } }
+    #expect(alarms.count > 1 && Set(answered.map(\.problem)) == [.noSpaceAlarm])
+  }
+
   @Test func `a backup that lost only free pages at its end is filled up`() throws {
     var image = EtcdImage(.sample())
     image.zeroPageCount = 8
     let whole = BackupTrailer.sealed(image.encoded)
-    let report = try verified(["backup.db": Array(whole.dropLast(32 + 700))], "backup.db")
+    let report = try advised(["backup.db": Array(whole.dropLast(32 + 700))], "backup.db")
     #expect(report.groups.filter { $0.first.severity == .error }.count == 1, "\(report.lines)")
     let commands = report.groups[0].steps.map(\.command.text)
     #expect(commands.contains("truncate -s \(whole.count - 32) backup.db.whole"), "\(report.lines)")
@@ -187,15 +200,49 @@ struct VerdictTests {
     #expect(errors[0].consequences.contains { $0.problem.id == "B8" })
   }
 
-  @Test func `rows that only the database has are never replaced by a replay of the log`() throws {
+  @Test func `rows that only the database has give way to the log only as a named loss`() throws {
     var history = StoreHistory.sample()
     for number in 0..<80 { history.put("/lost/\(number)") }
     var directory = EtcdDirectory(.sample())
     directory.image.rows = history.rows
-    let report = try verified(directory.files, "")
+    let report = try advised(directory.files, "")
     #expect(report.count(.error) > 0)
-    let purposes = report.findings.flatMap(\.steps).map(\.purposeText)
-    #expect(purposes.allSatisfy { !$0.contains("anew from the log") })
+    for step in report.findings.flatMap(\.steps) where step.purposeText.contains("from the log") {
+      let named = Set(step.losses.flatMap(\.keys))
+      #expect((0..<80).allSatisfy { named.contains(Array("/lost/\($0)".utf8)) })
+      #expect(step.command.text.hasSuffix(" --accept-loss"))
+    }
+  }
+
+  @Test func `rows of entries after the consistent index are mended without a loss`() throws {
+    var image = MemberImage()
+    image.set("meta", MetaKey.consistentIndex.rawValue, bigEndian(9))
+    let group = try #require(try advised(image.files(), "/", replays: true).groups.first)
+    #expect(group.first.problem == .indexBehindRows)
+    #expect(group.steps.map(\.command.text) == ["assay repair / --in-place"])
+    #expect(group.steps.first?.lossText == nil)
+  }
+
+  @Test func `a torn first write of the database is set aside, and a cut later one is not`() throws
+  {
+    let new = (0...1).flatMap(newMetaPage)
+    let steps = try advised(["d/member/snap/db": new], "d").groups.first?.steps ?? []
+    #expect(steps.map(\.purpose) == [.setEmptyAside, .allowFirstStart])
+    let used = Array(EtcdImage(.sample()).encoded.prefix(8192))
+    let others = try advised(["d/member/snap/db": used], "d").findings.flatMap(\.steps)
+    #expect(!others.contains { $0.purpose.setsAside })
+  }
+
+  /// A meta page as bolt writes it into a new file.
+  private func newMetaPage(_ number: Int) -> [UInt8] {
+    func little(_ value: Int, _ count: Int) -> [UInt8] {
+      (0..<count).map { UInt8(truncatingIfNeeded: value >> (8 * $0)) }
+    }
+    let fields = [(0xED0C_DAED, 4), (2, 4), (4096, 4), (0, 4), (3, 8), (0, 8), (2, 8), (4, 8)]
+    let meta = (fields + [(number, 8)]).flatMap(little)
+    let sum = meta.reduce(UInt64(0xcbf2_9ce4_8422_2325)) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }
+    let page = little(number, 8) + little(4, 8) + meta + little(Int(truncatingIfNeeded: sum), 8)
+    return page + [UInt8](repeating: 0, count: 4096 - page.count)
   }
 
   @Test func `a term that holds the consistent index back is deleted`() throws {

@@ -67,11 +67,13 @@ struct FindingTests {
     #expect(id == problem.id && rows == [problem])
   }
 
-  @Test func `only the advice for a torn tail cuts the log`() {
-    let cuts = { (problem: Problem) in
-      Advice.list(for: [problem]).contains { $0.text.contains("cut it off") }
-    }
-    #expect(cuts(.tornTail) && !cuts(.corruption) && !cuts(.committedTail))
+  @Test(arguments: Problem.catalogue)
+  func `advice on a finding leads to verify, and changes no file by itself`(problem: Problem) {
+    let commands = Advice.list(for: [problem]).flatMap(\.commands)
+    #expect(problem.remedy == .nothing || commands.first?.hasPrefix("assay verify ") == true)
+    let isRepairable = Finding(problem, at: Place(), observed: "", expected: "").isRepairable
+    #expect(!isRepairable || commands.contains("assay repair DIR"))
+    #expect(!commands.contains { $0.contains("--in-place") || $0.contains("set-aside") })
   }
 
   @Test(arguments: Set(Problem.catalogue.map(\.id)).sorted())

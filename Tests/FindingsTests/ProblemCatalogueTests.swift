@@ -43,17 +43,11 @@ struct ProblemCatalogueTests {
     #expect(Set(released).subtracting(Problem.catalogue.map(\.id)) == [])
   }
 
-  @Test func `a torn tail is cut, and corruption with the same id is not`() {
-    #expect(Problem.tornTail.id == Problem.corruption.id)
-    #expect(Problem.tornTail.procedures.list(at: .warning) == [.cutTail])
-    #expect(!Problem.corruption.procedures.list(at: .error).contains(.cutTail))
-  }
-
-  @Test func `only a NOSPACE alarm is answered by making space`() {
-    let answered = Problem.catalogue.filter {
-      $0.procedures.list(at: $0.severity).contains(.makeSpace)
+  @Test func `damage of log or database is never said to have no repair`() {
+    for problem in Problem.catalogue where problem.severity > .notice {
+      guard !problem.traits.isDisjoint(with: [.spoilsDatabase, .spoilsLog]) else { continue }
+      #expect([.safe, .proof].contains(problem.repair), "\(problem)")
     }
-    #expect(answered == [.noSpaceAlarm])
   }
 
   @Test(arguments: Problem.catalogue)

@@ -37,7 +37,8 @@ struct FindingsReferenceTests {
     # Findings
 
     These are the problems that `assay verify` reports. Several can share an id, and each has a name
-    of its own. Both are stable. `assay explain` takes either, and says what to do.
+    of its own. Both are stable. `assay explain` takes either, and says what may help.
+    Only `assay verify` has the files, so only it prints the commands, and what they lose.
 
     A report can give another severity than the usual one below, if the directory shows that the
     problem matters more or less.
@@ -48,12 +49,12 @@ struct FindingsReferenceTests {
     | warning | etcd runs, but something is wrong or at risk |
     | notice | worth knowing |
 
-    | repair | meaning |
+    | repair | what `assay verify` may offer |
     |---|---|
-    | safe | possible with this directory alone; no committed data can be lost |
-    | proof | safe only with a proof from the log, from another member or from a backup |
-    | never | never automatic; replace the member or restore a backup |
-    | none | nothing needs to be done |
+    | safe | commands that need only this directory, and lose no committed data |
+    | proof | a repair, as far as the log, another member or a backup proves it; or else a new member |
+    | never | a comparison; which directories to keep is your choice |
+    | none | no repair, because the files need none |
     """
 
   private static func section(_ family: (letter: String, heading: String)) -> [String] {

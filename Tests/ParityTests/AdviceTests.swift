@@ -23,7 +23,7 @@ struct AdviceTests {
   @Test func `a database that is gone is made anew from the log`() throws {
     member.stop()
     try Data().write(to: URL(fileURLWithPath: scratch.path("a/member/snap/db")))
-    try member.follow(.rebuildDatabase)
+    try member.followPlan(of: .recover)
     #expect(try member.control("get", "key20", "--print-value-only") == "value20\n")
   }
 
@@ -32,7 +32,7 @@ struct AdviceTests {
     Thread.sleep(forTimeInterval: 1)
     member.stop()
     try damageLog()
-    try member.follow(.keepDatabase)
+    try member.followPlan(of: .recover, adding: " --accept-loss")
     #expect(try member.control("get", "key20", "--print-value-only") == "value20\n")
   }
 
@@ -74,7 +74,7 @@ struct AdviceTests {
     b.stop()
     c.stop()
     member.stop()
-    try member.follow(.forceNewCluster)
+    try member.followPlan(of: .goOnAlone, adding: " --accept-loss")
     #expect(try member.control("member", "list").split(separator: "\n").count == 1)
     #expect(try member.control("get", "key20", "--print-value-only") == "value20\n")
   }
@@ -142,6 +142,13 @@ private final class AdvisedMember {
 
   func start() throws {
     try start(["--name", words["NAME"] ?? "", "--data-dir", words["DIR"] ?? ""])
+  }
+
+  /// Follows advice whose last command shows a plan: carries that out, and starts the server.
+  func followPlan(of advice: Advice, adding options: String = "") throws {
+    let plan = try #require(advice.commands.last)
+    let commands = advice.commands.dropLast() + [plan + " --in-place" + options]
+    try follow(Advice(advice.text, commands + ["etcd --name NAME --data-dir DIR"]))
   }
 
   /// Runs the commands of a piece of advice; what they print is at hand for the next ones.

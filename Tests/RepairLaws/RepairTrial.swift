@@ -170,7 +170,7 @@ struct RepairTrial {
         ranges.contains { $0.contains(revision) }
       case .database, .mixedTimes, .unprovenSource: true
       case .entries, .entriesAfter, .writesOfOthers, .rows, .keptRows, .bucket, .passwords, .v2Keys,
-        .unusedSource:
+        .unusedSource, .tornWrites, .unloggedRows, .history, .backup:
         false
       }
     }

@@ -45,17 +45,13 @@ struct ReplayAuditTests {
     #expect(finding.place.key != nil && finding.observed != finding.expected)
   }
 
-  @Test func `rows of entries after the consistent index are found, and rebuilding loses nothing`()
-    throws
-  {
+  @Test func `rows of entries after the consistent index are found`() throws {
     var image = MemberImage()
     image.set("meta", MetaKey.consistentIndex.rawValue, [0, 0, 0, 0, 0, 0, 0, 9])
     let report = try verified(InMemoryFileSystem(image.files()))
     let group = try #require(report.groups.first)
     #expect(group.first.isOne(of: [.indexBehindRows]), "\(report.lines)")
     #expect(report.groups.filter { $0.first.severity == .error }.count == 1)
-    #expect(group.steps.map(\.command.text) == ["assay repair / --in-place"])
-    #expect(group.steps[0].lossText == nil)
   }
 
   @Test func `rows beyond the consistent index are named so if the log begins late, too`() throws {

@@ -1,9 +1,11 @@
+import AssayKit
 import ByteCoding
 import DamageRecipes
 import DataDirAdvice
 import DataDirCheck
 import DataDirComparison
 import DataDirReading
+import DataDirRepair
 import Environment
 import EtcdMessages
 import Findings
@@ -21,9 +23,12 @@ struct ReportPageTests {
     _ paths: [String] = [""]
   ) throws -> (page: String, reports: [TargetReport]) {
     let disk = InMemoryFileSystem(files)
-    let reports = try paths.map { try Verifier(disk, runner: SerialRunner()).verify($0) }
-    let comparison = try MemberComparer(disk, runner: SerialRunner()).compare(reports)
-    let bytes = try ReportPage(reports, comparison: comparison).bytes(reading: disk)
+    let found = try paths.map { try Verifier(disk, runner: SerialRunner()).verify($0) }
+    let comparison = try MemberComparer(disk, runner: SerialRunner()).compare(found)
+    let setting = Recovery.Setting(RepairPlanner(disk, runner: SerialRunner()))
+    let recovery = try Recovery(of: found, comparison: comparison, setting)
+    let reports = recovery.reports
+    let bytes = try ReportPage(reports, comparison: recovery.comparison).bytes(reading: disk)
     return (String(decoding: bytes, as: UTF8.self), reports)
   }
 

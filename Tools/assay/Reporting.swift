@@ -80,7 +80,7 @@ extension Command {
       examples: [example]
     ) { arguments, output in
       let report = try check(arguments.one(argument), output.progress)
-      return output.show(Verification([report]).completed.redacted(output.redaction), arguments)
+      return output.show(try Verification(ofPart: report).redacted(output.redaction), arguments)
     }
   }
 }

@@ -91,17 +91,15 @@ public struct Assay: Sendable {
       }
     }
     let (files, runner) = (SectorSkippingFileSystem(fileSystem), ThreadRunner())
-    result.comparison =
-      try MemberComparer(files, runner: runner, progress: progress).compare(result.reports)
-    if replays {
-      try Recommendation(
-        planner: RepairPlanner(fileSystem, runner: runner, progress: progress),
-        goal: RepairGoal { $0.flags = member.flags },
-        isDeployed: member.deployment != nil,
-        isPacked: fileSystem.isUnpacked,
-        progress: progress
-      ).revise(&result)
-    }
+    let comparer = MemberComparer(files, runner: runner, progress: progress)
+    let planner = RepairPlanner(fileSystem, runner: runner, progress: progress)
+    var setting = replays ? Recovery.Setting(planner) : Recovery.Setting()
+    setting.goal.flags = member.flags
+    setting.isDeployed = member.deployment != nil
+    (setting.isPacked, setting.progress) = (fileSystem.isUnpacked, progress)
+    let comparison = try comparer.compare(result.reports)
+    let recovery = try Recovery(of: result.reports, comparison: comparison, setting)
+    (result.reports, result.comparison) = (recovery.reports, recovery.comparison)
     result.complete(try supervision(of: member, result.reports.first), unpacking: unpacking)
     return result
   }

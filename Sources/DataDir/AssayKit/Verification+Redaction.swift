@@ -22,6 +22,9 @@ extension Redaction {
   fileprivate func comparison(_ report: MembersReport) -> MembersReport {
     var copy = report
     copy.findings = report.findings.map(finding)
+    for place in report.histories.indices {
+      copy.histories[place].ownKeys = report.histories[place].ownKeys?.map(key)
+    }
     if var first = report.firstDivergence {
       first.key = path(first.key)
       first.request = first.request.map(message)

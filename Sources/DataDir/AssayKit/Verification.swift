@@ -44,7 +44,7 @@ public struct Verification: Sendable {
   public internal(set) var failures: [String] = []
 
   /// Gathers reports that are not compared.
-  package init(_ reports: [TargetReport]) { self.reports = reports }
+  init(_ reports: [TargetReport]) { self.reports = reports }
 
   /// Whether every path could be read, and no issue is an error.
   public var isSound: Bool { failures.isEmpty && worstSeverity != .error }

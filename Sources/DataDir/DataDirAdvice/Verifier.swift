@@ -1,7 +1,8 @@
 package import DataDirCheck
 package import Environment
+internal import Findings
 
-/// Checks a data directory, predicts how each release starts on it, and says what helps.
+/// Checks a data directory, and predicts how each release starts on it.
 package struct Verifier<Runner: WorkRunner> {
   private let check: DirectoryCheck<Runner>
 
@@ -25,13 +26,14 @@ package struct Verifier<Runner: WorkRunner> {
   /// - Parameters:
   ///   - path: A data directory, a part of one, a database or a backup.
   ///   - walDirectory: Directory of the log if the server runs with `--wal-dir`.
-  /// - Returns: Facts, forecasts, findings with their steps, and what could not be proven.
+  /// - Returns: Facts, forecasts, findings, and what could not be proven.
   /// - Throws: `FileError` if a file cannot be read, or `NotEtcd`. Damage is in the report.
   /// - Complexity: O(*n*) in the bytes of all files
   package func verify(_ path: String, walDirectory: String? = nil) throws -> TargetReport {
     var report = try check.run(path, walDirectory: walDirectory)
     report.forecastStart()
-    report.addSteps()
+    let isReplayable = report.isReplayable
+    report.revise { if $0.problem == .missingBucket { $0.isInLog = isReplayable } }
     return report
   }
 }

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
+internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import SchemaFormat
@@ -10,10 +11,10 @@ internal import SnapFormat
 struct ComparedMember: Sendable {
   /// The path from the command line.
   var path: String
-  /// Facts for its recovery.
-  var site: RecoveryFacts
-  /// Findings of its own report.
-  var findings: [Finding]
+  /// Reports of its log, snapshots and database.
+  var parts: DirectoryParts
+  /// Whether its database has rows that no entry of its log has made.
+  var hasUnloggedRows: Bool
   /// Parts in which its own report found an error.
   var damagedLayers: Set<Layer>
   /// Whether its own report found rows that differ from a replay of the log.
@@ -28,18 +29,18 @@ struct ComparedMember: Sendable {
   init?(_ report: TargetReport) {
     guard let parts = report.parts else { return nil }
     path = report.path
-    site = RecoveryFacts(parts, findings: report.findings)
-    findings = report.findings
+    self.parts = parts
+    hasUnloggedRows = report.hasUnloggedRows
     facts = report.facts
     let errors = report.findings.filter { $0.severity == .error }
     damagedLayers = Set(errors.map(\.problem.layer))
-    hasWrongRows = errors.contains { $0.has(.foundByReplay) }
+    hasWrongRows = errors.contains { $0.has(.foundByReplay) && $0.problem != .rowsUnlogged }
     // The patch release is not known, so one that cannot continue is enough.
     startFault = report.relevantStart.lazy.compactMap(\.outcome.fault).first
   }
 
-  /// Reports of its log, snapshots and database.
-  var parts: DirectoryParts { site.parts }
+  /// Path of the database to open.
+  var databasePath: String { parts.layout.database?.path ?? path }
   /// The log; nil if there is none or it has no segment.
   var log: WALReport? { parts.wal.flatMap { $0.segments.isEmpty ? nil : $0 } }
   /// The database; nil if it could not be read.

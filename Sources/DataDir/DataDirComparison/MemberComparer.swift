@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
 package import Environment
@@ -45,7 +46,8 @@ package struct MemberComparer<Runner: WorkRunner> {
     try compareRows(&state)
     state.checkRevisions()
     try compareBuckets(&state)
-    state.findRepairs()
+    try compareHistories(&state)
+    state.checkLogsAlone()
     state.rankSources()
     try addTimes(&state)
     state.finish()
@@ -88,14 +90,12 @@ struct Comparison {
   var digests: [Int: EntryDigests] = [:]
   /// Why a directory must not be used although its own report may be clean, by position.
   var faults: [Int: String] = [:]
-  /// Directories whose fault is in the rows of the database, not in the log.
-  var wrongRowPlaces: Set<Int> = []
-  /// How members can continue that cannot do so as they are, by position.
-  var repairs: [Int: MemberRepair] = [:]
   /// Index of the first entry that was never committed, by position.
   var tails: [Int: UInt64] = [:]
-  /// Whether two histories have equally many members, so that the operator must choose.
-  var hasEqualWays = false
+  /// Groups of directories that hold different histories; a directory counts in its last group.
+  var rivals: [[Int]] = []
+  /// Keys that a directory with a fault has, and the cluster lacks or has otherwise, by position.
+  var ownKeys: [Int: [[UInt8]]] = [:]
   /// The lowest revision so far at which rows differ.
   var firstRevision: Revision?
   /// The report so far.
@@ -140,6 +140,33 @@ struct Comparison {
     grouping.places.map { members[$0].committedIndex }.max() ?? 0
   }
 
+  /// Marks members that have no database, and whose log cannot give one.
+  ///
+  /// A server would start on such a log, and serve only what its entries make.
+  mutating func checkLogsAlone() {
+    let hasUnloggedRows = grouping.places.contains { members[$0].hasUnloggedRows }
+    for place in grouping.places where faults[place] == nil {
+      let member = members[place]
+      guard member.isSound, member.database?.isUnused ?? true,
+        hasUnloggedRows || member.log?.beginsWithoutDatabase == false
+      else { continue }
+      faults[place] = "no database, and its log cannot give one"
+    }
+  }
+
+  /// The voter or learner whose place a directory has: by its id, or for a stranger by its URL.
+  func seat(of place: Int) -> UInt64? {
+    guard let id = members[place].identity?.nodeID else { return nil }
+    guard case .foreign = grouping.standings[place] else {
+      return grouping.standings[place].isMember ? id : nil
+    }
+    let urls = Set(ClusterRoster([members[place]]).member(id)?.peerURLs ?? [])
+    return grouping.roster.members.first { member in
+      !urls.isDisjoint(with: member.peerURLs ?? [])
+        && !grouping.places.contains { members[$0].identity?.nodeID == member.id }
+    }?.id
+  }
+
   /// Ranks the directories by what a recovery from them would keep.
   mutating func rankSources() {
     // Without a log, entries cannot be counted.
@@ -153,29 +180,15 @@ struct Comparison {
       of: members,
       standings: grouping.standings,
       faults: faults,
-      repairs: repairs,
       tails: tails,
       committedIndex: committedIndex
     )
   }
 
-  /// Makes the recovery plan and completes the report.
+  /// Completes the report.
   mutating func finish() {
-    report.plan =
-      hasEqualWays
-      ? RecoveryPlan(
-        summary: "Decide which history to keep; `assay diff` lists the keys that differ."
-      )
-      : RecoveryPlanner(
-        members: members,
-        grouping: grouping,
-        sources: report.sources,
-        faults: faults,
-        repairs: repairs,
-        committedIndex: committedIndex
-      ).plan()
-    report.isUndecided = hasEqualWays
-    report.voterCount = grouping.roster.voters.count
+    report.roster = grouping.roster.members
+    report.committedIndex = committedIndex
     report.members = members.indices.map { place in
       let member = members[place]
       let record = member.identity.flatMap { grouping.roster.member($0.nodeID) }
@@ -187,7 +200,10 @@ struct Comparison {
         lastTerm: member.lastEntry.term,
         lastIndex: max(member.lastEntry.index, member.appliedIndex),
         revision: member.database?.revision,
-        source: report.sources.first { $0.place == place }
+        source: report.sources.first { $0.place == place },
+        seat: seat(of: place),
+        isSound: member.isSound && faults[place] == nil,
+        ownKeys: ownKeys[place] ?? []
       )
     }
     report.findings = report.findings.ordered { $0.problem.id < $1.problem.id }

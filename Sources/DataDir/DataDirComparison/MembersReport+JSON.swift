@@ -1,4 +1,5 @@
 package import ByteCoding
+internal import DataDirReading
 internal import Findings
 
 /// The JSON form of a comparison, which `verify` prints as the member `comparison`.
@@ -24,6 +25,9 @@ extension MembersReport {
     }
     writer.field("bestMember", bestMember)
     writer.objects("members", members) { writer, member in member.write(to: &writer) }
+    if isUndecided {
+      writer.objects("histories", histories) { writer, history in history.write(to: &writer) }
+    }
     writer.key("findings")
     writer.beginArray()
     for finding in findings { finding.write(to: &writer, path: "") }
@@ -33,6 +37,10 @@ extension MembersReport {
       writer.key("recovery")
       writer.beginObject()
       writer.field("summary", plan.summary)
+      writer.objects("fates", Array(zip(members, plan.fates))) { writer, pair in
+        writer.field("path", pair.0.path)
+        writer.field("fate", pair.1.rawValue)
+      }
       writer.key("steps")
       writer.beginArray()
       for step in plan.steps { step.write(to: &writer) }
@@ -83,5 +91,18 @@ extension MembersReport.Divergence {
     writer.strings("wrong", wrongPaths)
     writer.field("proof", proof)
     writer.endObject()
+  }
+}
+
+extension MembersReport.History {
+  fileprivate func write(to writer: inout JSONWriter) {
+    writer.strings("paths", paths)
+    writer.field("lastIndex", lastIndex)
+    writer.field("revision", revision)
+    guard let ownKeys else { return }
+    writer.objects("keys", ownKeys) { writer, key in
+      writer.field("key", Base64.encode(key))
+      writer.field("text", printable(key, limit: .max))
+    }
   }
 }

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirReading
 package import Findings
 
 /// The text form of a comparison, which follows the reports of the directories.
@@ -10,7 +11,11 @@ extension MembersReport {
     var lines = form.wrap(clusterText, after: label("compared"))
     if let logMatching { lines += form.wrap(logMatching, after: label("logs")) }
     if let rowText { lines += form.wrap(rowText, after: label("rows")) }
-    lines += sourceLines
+    if !isUndecided { lines += sourceLines }
+    for history in histories {
+      lines += form.wrap(history.text, after: label("history"))
+      lines += history.keyLines.map { label("") + "  " + $0 }
+    }
     if !findings.isEmpty { lines.append("") }
     for finding in findings { lines += finding.lines(form) }
     for text in unproven { lines += form.wrap(text, after: "unproven  ") }
@@ -63,6 +68,29 @@ extension MembersReport {
       }
       return "\(head) not usable: \(reason)"
     }
+  }
+}
+
+extension MembersReport.History {
+  /// Greatest number of keys in the text form.
+  private static let listedCountMax = 8
+
+  /// The directories, how far they have come, and how many keys only they have.
+  package var text: String {
+    let keys = ownKeys.map { keys in
+      keys.isEmpty
+        ? "no key of its own" : "\(countedGrouped(keys.count, "key")) only here, or otherwise here:"
+    }
+    return "\(listed(paths.map(shown))): up to entry \(lastIndex)"
+      + (revision.map { ", revision \($0)" } ?? "")
+      + "; \(keys ?? "its keys cannot be compared, because a database is missing or damaged")"
+  }
+
+  /// The first of these keys, and the number of the others.
+  package var keyLines: [String] {
+    let names = (ownKeys ?? []).prefix(Self.listedCountMax).map { printable($0, limit: 120) }
+    let rest = (ownKeys?.count ?? 0) - names.count
+    return names + (rest > 0 ? ["and \(grouped(rest)) more, which -w json lists"] : [])
   }
 }
 

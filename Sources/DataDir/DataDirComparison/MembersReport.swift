@@ -1,6 +1,7 @@
 package import Findings
+package import SchemaFormat
 
-/// Result of comparing several directories, with a recovery plan.
+/// Result of comparing several directories.
 package struct MembersReport: Sendable {
   /// One of the directories.
   package struct Member: Sendable {
@@ -20,6 +21,24 @@ package struct MembersReport: Sendable {
     package var revision: Int64?
     /// What a recovery from the directory would keep; nil outside the cluster.
     package var source: RecoverySource?
+    /// Id of the member of the cluster whose place the directory has; nil if it has none.
+    package var seat: UInt64?
+    /// Whether a server can continue with the directory as it is.
+    package var isSound: Bool
+    /// Keys that the cluster lacks or has otherwise; empty unless the directory differs from it.
+    package var ownKeys: [[UInt8]]
+  }
+
+  /// Directories that hold one history, while others hold another.
+  package struct History: Sendable {
+    /// Their paths, the most up to date first.
+    package var paths: [String]
+    /// Raft index of the newest entry.
+    package var lastIndex: UInt64
+    /// Current revision of the newest database; nil if none can be read.
+    package var revision: Int64?
+    /// The keys of that database which no other history has in this state; nil if not known.
+    package var ownKeys: [[UInt8]]?
   }
 
   /// The first difference between rows, and which directory is right.
@@ -54,8 +73,10 @@ package struct MembersReport: Sendable {
   package var members: [Member] = []
   /// Cluster id, hexadecimal; nil if no directory has a log.
   package var clusterID: String?
-  /// Members with a vote.
-  package var voterCount = 0
+  /// The members of the cluster, in the order of their names.
+  package var roster: [MemberRecord] = []
+  /// The highest index that any member knows to be committed.
+  package var committedIndex: UInt64 = 0
   /// Result of comparing the logs, in one line; nil with fewer than two.
   package var logMatching: String?
   /// Newest revision that all compared databases have reached; nil with fewer than two.
@@ -70,14 +91,19 @@ package struct MembersReport: Sendable {
   package var unproven: [String] = []
   /// Directories ranked by what a recovery from them would keep, the best first.
   package var sources: [RecoverySource] = []
-  /// The recovery plan; nil if the directories belong to no cluster.
+  /// The histories between which the operator must choose; empty if there is only one.
+  package var histories: [History] = []
+  /// The plan that a recovery has made of all this; nil if the directories belong to no cluster.
   package var plan: RecoveryPlan?
 
   /// Creates an empty report.
   package init() {}
 
-  /// Whether two histories have equally many members, so that the operator must choose.
-  package var isUndecided = false
+  /// Members with a vote.
+  package var voterCount: Int { roster.count { !$0.isLearner } }
+
+  /// Whether the directories hold different histories, so that the operator must choose.
+  package var isUndecided: Bool { !histories.isEmpty }
 
   /// The directory from which a recovery loses least; nil if none is usable or the operator must
   /// choose a history.
@@ -89,5 +115,32 @@ package struct MembersReport: Sendable {
   /// Adds something that could not be proven, unless the report has it already.
   mutating func addUnproven(_ text: String) {
     if !unproven.contains(text) { unproven.append(text) }
+  }
+}
+
+/// What a recovery does with several directories, as reports show it.
+package struct RecoveryPlan: Equatable, Sendable {
+  /// What becomes of a directory.
+  package enum Fate: String, Sendable {
+    /// No step changes it.
+    case kept
+    /// Its files are repaired.
+    case repaired
+    /// Its files are set aside, and the member gets its data from elsewhere.
+    case replaced
+    /// The operator decides.
+    case undecided
+  }
+
+  /// The result, as a sentence.
+  package var summary: String
+  /// The commands, in the order to run them; none if members only have to be started.
+  package var steps: [RecoveryStep]
+  /// What becomes of each directory, in the order of the command line.
+  package var fates: [Fate] = []
+
+  /// Creates a plan.
+  package init(summary: String, steps: [RecoveryStep] = []) {
+    (self.summary, self.steps) = (summary, steps)
   }
 }

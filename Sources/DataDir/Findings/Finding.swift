@@ -34,18 +34,6 @@ package enum Layer: String, CaseIterable, Sendable {
   case members
 }
 
-/// What a repair may do about a problem.
-package enum RepairClass: String, Sendable {
-  /// Safe locally: no committed data can be lost.
-  case safe
-  /// Safe only with a proof from the log or from another member.
-  case proof
-  /// Never automatic: replace the member or restore a backup.
-  case never
-  /// Nothing needs to be done.
-  case none
-}
-
 /// A problem that was found in a data directory.
 package struct Finding: Sendable {
   /// The kind of damage.
@@ -60,12 +48,14 @@ package struct Finding: Sendable {
   package var expected: String
   /// What etcd does in this case.
   package var consequence: String
-  /// What a repair may do in this case.
-  package var repair: RepairClass
   /// Number of findings that this one stands for; above 1 if only the last of them was kept.
   package var count = 1
-  /// Commands that help in this directory, in the order to run them.
+  /// Whether a replay of the whole log is known to make what is missing here.
+  package var isInLog = false
+  /// Commands that help in this directory, in the order to run them; a recovery sets them.
   package var steps: [RecoveryStep] = []
+  /// Why a recovery has no command for it, and what to do instead; nil if none has said so.
+  package var refusal: String?
 
   /// Creates a finding; severity and consequence are those of the problem unless given.
   package init(
@@ -82,7 +72,6 @@ package struct Finding: Sendable {
     self.observed = observed
     self.expected = expected
     self.consequence = consequence ?? problem.consequence
-    repair = problem.repair
   }
 }
 
@@ -93,29 +82,15 @@ extension Finding {
   /// Whether its problem has a trait.
   package func has(_ trait: Problem.Traits) -> Bool { problem.traits.contains(trait) }
 
-  /// Procedures for this finding, the one that loses least first.
-  ///
-  /// Empty if nothing needs to be done, or nothing is known to help.
-  package var procedures: [Procedure] { problem.procedures.list(at: severity) }
-
-  /// Whether `assay repair` is among its steps.
-  package var isRepairable: Bool { steps.contains(where: \.isRepair) }
-
-  /// Whether a server deals with it by itself, so that the operator has nothing to do.
-  package var needsNothing: Bool {
-    switch severity {
-    case .notice: !has(.isAlarm)
-    case .warning: has(.harmlessAsWarning)
-    case .error: false
-    }
-  }
+  /// Whether a repair of the files takes it away, if the sources allow one.
+  package var isRepairable: Bool { isInLog || problem.remedy(at: severity) == .repair }
 
   /// Whether the database cannot be used as it is, whatever the log holds.
   package var concernsDatabase: Bool {
     guard severity != .notice, !has(.deletable), !has(.memberRows), problem != .startFails else {
       return false
     }
-    return procedures.contains(.rebuildDatabase) || has(.rowsBeyondLog) || problem == .rowUnmade
-      || severity == .error && procedures.contains(.deleteFromDatabase)
+    return severity == .error && has(.spoilsDatabase) || has(.rowsBeyondLog)
+      || isOne(of: [.missingBucket, .rowUnmade])
   }
 }

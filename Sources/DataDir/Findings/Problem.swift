@@ -1,5 +1,3 @@
-package import ByteCoding
-
 /// A kind of damage that a check can name, with all that is known of it in general.
 ///
 /// A check gives only the problem, the place, and what was observed and expected. The records are
@@ -35,7 +33,7 @@ package final class Problem: Sendable, Hashable {
     package static let panicsWhenApplied = Traits(rawValue: 1 << 4)
     /// Where it is a warning, a server deals with it by itself.
     package static let harmlessAsWarning = Traits(rawValue: 1 << 5)
-    /// The check gives the steps, not a ``Procedure``.
+    /// It is about a file as such, so the check that finds it knows the commands that help.
     package static let hasOwnSteps = Traits(rawValue: 1 << 6)
     /// The database has more revisions than the entries of the log can make.
     package static let rowsBeyondLog = Traits(rawValue: 1 << 7)
@@ -47,6 +45,14 @@ package final class Problem: Sendable, Hashable {
     package static let isAlarm = Traits(rawValue: 1 << 10)
     /// The database differs from a replay of the log.
     package static let foundByReplay = Traits(rawValue: 1 << 11)
+    /// Where it is an error, the database cannot be used as it is.
+    package static let spoilsDatabase = Traits(rawValue: 1 << 20)
+    /// Where it is an error, the log and its snapshots cannot be used as they are.
+    package static let spoilsLog = Traits(rawValue: 1 << 21)
+    /// A server starts where it is a warning, but the damage is still in the files.
+    package static let mendedAsWarning = Traits(rawValue: 1 << 22)
+    /// Nothing that the member has stored is wrong or missing.
+    package static let leavesDataIntact = Traits(rawValue: 1 << 23)
   }
 
   /// Stable name of this problem alone, such as `wal.torn-tail`; never reused.
@@ -61,16 +67,10 @@ package final class Problem: Sendable, Hashable {
   package let layer: Layer
   /// What etcd does when it meets this problem.
   package let consequence: String
-  /// What a repair may do.
-  package let repair: RepairClass
-  /// Command that repairs it, with the word `PATH` for the directory; nil if there is none.
-  package let command: ShellCommand?
   /// Threads that report it, such as `etcd#13766`.
   package let references: [String]
   /// Which other findings it explains, and which explain it.
   package let evidence: Evidence
-  /// The ways to recover from it.
-  package let procedures: Procedures
   /// What else is true of it.
   package let traits: Traits
   /// What `--redact` hides.
@@ -83,11 +83,8 @@ package final class Problem: Sendable, Hashable {
     _ severity: Severity,
     _ layer: Layer,
     consequence: String,
-    repair: RepairClass = .none,
-    command: ShellCommand? = nil,
     references: [String] = [],
     evidence: Evidence = .independent,
-    procedures: Procedures = .always(),
     traits: Traits = [],
     redacts: Redacted
   ) {
@@ -97,11 +94,8 @@ package final class Problem: Sendable, Hashable {
     self.severity = severity
     self.layer = layer
     self.consequence = consequence
-    self.repair = repair
-    self.command = command
     self.references = references
     self.evidence = evidence
-    self.procedures = procedures
     self.traits = traits
     self.redacts = redacts
   }

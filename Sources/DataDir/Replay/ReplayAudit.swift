@@ -1,5 +1,4 @@
 internal import ByteCoding
-internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
 package import Environment
@@ -40,7 +39,6 @@ package struct ReplayAudit {
   package func run(on report: inout TargetReport) throws -> FinishedReplay? {
     guard let parts = report.parts, parts.backend != nil, parts.wal?.segments.isEmpty == false
     else { return nil }
-    defer { report.addSteps() }
     let replay: ReplayReport
     let finished: FinishedReplay?
     do {

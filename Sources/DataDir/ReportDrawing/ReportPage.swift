@@ -167,6 +167,9 @@ package struct ReportPage {
     html.add("damage: members stop at different moments.</figcaption></figure>\n<dl>")
     html.add(term: "logs", comparison?.logMatching)
     html.add(term: "rows", comparison?.rowText)
+    for history in comparison?.histories ?? [] {
+      html.add(term: "history", "\(history.text) \(history.keyLines.joined(separator: ", "))")
+    }
     html.add(term: "best source", comparison?.bestMember)
     for text in comparison?.unproven ?? [] { html.add(term: "unproven", text) }
     html.add("</dl>\(LogChart(reports, comparison).markup)")

@@ -14,7 +14,7 @@ import Testing
 @Suite
 struct HealthyMemberTests {
   private func report(_ image: MemberImage) throws -> TargetReport {
-    try Verifier(InMemoryFileSystem(image.files()), runner: SerialRunner()).verify("/")
+    try advised(image.files(), "/")
   }
 
   private func added(_ id: UInt64, host: Int? = nil, isLearner: Bool = false) -> MemberRecord {

@@ -1,6 +1,8 @@
+import AssayKit
 import DamageRecipes
 import DataDirAdvice
 import DataDirCheck
+import DataDirRepair
 import Environment
 import Findings
 import Testing
@@ -28,7 +30,9 @@ private struct Disk: FileSystem {
   }
 
   func findings() throws -> [Finding] {
-    try Verifier(self, runner: SerialRunner()).verify("d").findings
+    let report = try Verifier(self, runner: SerialRunner()).verify("d")
+    let setting = Recovery.Setting(RepairPlanner(self, runner: SerialRunner()))
+    return try Recovery(of: [report], setting).reports[0].findings
   }
 }
 

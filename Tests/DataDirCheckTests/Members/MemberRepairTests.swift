@@ -1,5 +1,6 @@
 import ByteCoding
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import DataDirComparison
 import DataDirRepair
@@ -39,26 +40,16 @@ struct MemberRepairTests {
     return files
   }
 
-  /// Does what the commands of a plan do to the files; they must be `mv`, `cp` and `assay repair`.
+  /// Does what the commands of a plan do to the files; they must be `assay repair`.
   private func carryOut(_ plan: RecoveryPlan, on files: inout [String: [UInt8]]) throws {
     for step in plan.steps {
       let words = step.command.text.split(separator: " ").map(String.init)
-      if words[0] == "assay" {
-        try #require(words[1] == "repair" && words.last == "--in-place")
-        let disk = InMemoryFileSystem(files)
-        let repair = try RepairPlanner(disk, runner: SerialRunner())
-          .plan(words[2], others: Array(words[3...].dropLast()))
-        try Repair(repair, on: disk, runner: SerialRunner()).replaceMember()
-        files = disk.files
-        continue
-      }
-      let (source, target) = (words[words.count - 2], words[words.count - 1])
-      let found = files.keys.filter { $0 == source || $0.hasPrefix(source + "/") }
-      try #require(!found.isEmpty && (words[0] == "mv" || words[0] == "cp"), "\(step.command.text)")
-      for path in found {
-        files[target + path.dropFirst(source.count)] = files[path]
-        if words[0] == "mv" { files[path] = nil }
-      }
+      try #require(words.starts(with: ["assay", "repair"]) && words.last == "--in-place")
+      let disk = InMemoryFileSystem(files)
+      let repair = try RepairPlanner(disk, runner: SerialRunner())
+        .plan(words[2], others: Array(words[3...].dropLast()))
+      try Repair(repair, on: disk, runner: SerialRunner()).replaceMember()
+      files = disk.files
     }
   }
 
@@ -75,7 +66,10 @@ struct MemberRepairTests {
       let put = try #require(files[path]?.firstRange(of: Array("/0/version".utf8)))
       files[path]?[put.lowerBound] ^= 1
     }
-    let best = try #require(try compared(files, ["m1", "m2", "m3"]).sources.first)
+    let (disk, runner) = (InMemoryFileSystem(files), SerialRunner())
+    let reports = try ["m1", "m2", "m3"].map { try Verifier(disk, runner: runner).verify($0) }
+    let comparison = try MemberComparer(disk, runner: runner).compare(reports)
+    let best = try #require(comparison?.sources.first)
     #expect(best.keptIndex == 12 && best.lostEntryCount == 3)
   }
 
@@ -85,7 +79,7 @@ struct MemberRepairTests {
     let report = try compared(files, paths)
     let plan = try #require(report.plan)
     #expect(report.sources.first?.lostEntryCount == 0)
-    #expect(plan.summary.hasSuffix("start m1, m2 and m3: no committed entry is missing."))
+    #expect(plan.summary.hasSuffix(": nothing is lost."), "\(plan.summary)")
     #expect(plan.steps.allSatisfy { $0.lossText == nil })
     var repaired = files
     try carryOut(plan, on: &repaired)
@@ -118,11 +112,16 @@ struct MemberRepairTests {
     var directories = MembersRecipe.healthy
     for place in 0...1 { directories[place].image.purge(before: 9) }
     directories[2].image.rollBack(to: 8)
+    try checkNothingIsLost(try files(.everything, of: 0..<2, in: directories))
+    directories[2].image.rollBack(to: 7)
     let report = try compared(
       try files(.everything, of: 0..<2, in: directories),
       ["m1", "m2", "m3"]
     )
     let plan = try #require(report.plan)
-    #expect(plan.summary.hasPrefix("Start m3 alone, which lacks entries 9 to 12;"))
+    #expect(plan.summary.hasPrefix("Start m3 alone, which lacks entries 8 to 12;"))
+    let asides = plan.steps.filter(\.purpose.setsAside)
+    #expect(asides.map(\.lossText) == Array(repeating: "entries 8 to 12 of the log", count: 2))
+    #expect(plan.fates == [.replaced, .replaced, .kept])
   }
 }

@@ -1,5 +1,5 @@
+import AssayKit
 import DamageRecipes
-import DataDirAdvice
 import DataDirCheck
 import DataDirComparison
 import Environment
@@ -19,12 +19,7 @@ func compared(_ directories: [MembersRecipe.Directory]) throws -> MembersReport 
 
 /// Verifies paths in memory, and compares them.
 func compared(_ files: [String: [UInt8]], _ paths: [String]) throws -> MembersReport {
-  let fileSystem = InMemoryFileSystem(files)
-  let verifier = Verifier(fileSystem, runner: SerialRunner())
-  let reports = try paths.map { try verifier.verify($0) }
-  return try #require(
-    try MemberComparer(fileSystem, runner: SerialRunner()).compare(reports)
-  )
+  try #require(try recovered(files, paths).comparison)
 }
 
 extension MembersReport {

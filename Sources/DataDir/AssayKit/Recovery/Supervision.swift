@@ -83,7 +83,7 @@ struct Supervision {
     let changed = steps.filter(\.purpose.changesMember).compactMap(\.directory)
       .reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
     // A restore raises the revision, so that clients notice by themselves.
-    let goesBack = steps.contains { $0.isRepair && $0.losses.contains(where: \.isAudited) }
+    let goesBack = steps.contains { $0.isRepair && !$0.losses.allSatisfy(\.isOfTornTail) }
     if goesBack, apiServer == nil { steps[steps.count - 1].hints.append(.restartClients) }
     for directory in changed { addStart(of: directory, to: &steps) }
     let stops = changed.flatMap(stop)
@@ -153,10 +153,6 @@ struct Supervision {
     step.hints.removeAll { $0 == .addCertificates }
     return step
   }
-}
-
-extension Loss {
-  fileprivate var isAudited: Bool { if case .audited = self { true } else { false } }
 }
 
 extension RecoveryStep.Hint {

@@ -12,8 +12,9 @@ extension TargetReport {
   mutating func describe() {
     guard impact == nil, let harm else { return }
     impact = Impact(harm)
-    let isReplaced = groups.first?.steps.contains { $0.purpose == .removeThisMember } == true
-    if isReplaced { impact?.outlook = .replaced }
+    let steps = groups.first?.steps ?? []
+    let isReplaced = steps.contains { if case .removeMember = $0.purpose { true } else { false } }
+    if isReplaced, steps.allSatisfy(\.losses.isEmpty) { impact?.outlook = .replaced }
   }
 
   /// Sets the impact from a planned repair.

@@ -1,19 +1,20 @@
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 internal import DataDirComparison
 internal import DataDirReading
 internal import Findings
 internal import SchemaFormat
 
 extension Verification {
-  /// Returns the result of a check with its first line, and with steps that stop etcd first.
-  package var completed: Verification {
-    var result = self
-    result.complete(Supervision()) { _ in nil }
-    return result
+  /// Gives the check of one part its first line, and steps that lead to a check of all parts.
+  package init(ofPart report: TargetReport) throws {
+    var setting = Recovery.Setting()
+    setting.isPartial = true
+    self.init(try Recovery(of: [report], setting).reports)
+    complete(Supervision()) { _ in nil }
   }
 
-  /// Gives all findings that ask for a recovery the same steps, and fits them to the supervisor.
+  /// Fits the steps of the recovery to the supervisor, and sets the first lines.
   ///
   /// - Parameters:
   ///   - supervision: What starts the members.
@@ -23,17 +24,15 @@ extension Verification {
       let changed = steps.filter(\.purpose.changesMember).compactMap { $0.directory ?? root }
       return changed.lazy.compactMap(unpacking).first ?? supervision.steps(steps, in: root)
     }
-    let common = fitted(comparison?.plan?.steps ?? [], in: nil)
+    let generic = comparison?.plan?.steps ?? []
+    let common = fitted(generic, in: nil)
     comparison?.plan?.steps = common
     for place in reports.indices {
       let parts = reports[place].parts
       let mayHaveLog = parts?.wal == nil && parts?.layout.kind == .dataDir && !supervision.knowsLog
       reports[place].describe()
-      let isRecovered = common.contains {
-        $0.directory != nil && $0.directory == parts?.layout.rootPath
-      }
       reports[place].revise { finding in
-        let takesCommon = isRecovered && finding.asksForRecovery
+        let takesCommon = finding.steps == generic
         finding.steps = takesCommon ? common : fitted(finding.steps, in: parts?.layout.rootPath)
         if mayHaveLog, !takesCommon, !finding.steps.isEmpty {
           finding.steps[0].hints.append(.unlessLogIsElsewhere)

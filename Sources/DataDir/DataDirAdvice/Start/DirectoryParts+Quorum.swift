@@ -1,8 +1,8 @@
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 internal import EtcdMessages
 internal import Findings
-internal import SchemaFormat
+package import SchemaFormat
 
 /// C10: whether the voters that have ever run are a quorum.
 ///
@@ -12,7 +12,7 @@ internal import SchemaFormat
 /// > Source: wire.md §7; upstream `server/etcdserver/api/membership/member.go`, `IsStarted`.
 extension DirectoryParts {
   /// Voters that were added, and of which no part shows a start.
-  var absentVoters: [MemberRecord] {
+  package var absentVoters: [MemberRecord] {
     guard let wal, wal.isWhole, snap?.loaded.map({ $0.membership != nil }) ?? true else {
       return []
     }

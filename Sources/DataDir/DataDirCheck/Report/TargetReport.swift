@@ -153,19 +153,6 @@ package struct TargetReport: Sendable {
     facts.memberName = parts.owner.flatMap { $0.name.isEmpty ? nil : $0.name }
   }
 
-  /// Sets the recovery steps of each finding.
-  package mutating func setSteps(_ steps: [[RecoveryStep]]) {
-    precondition(steps.count == findings.count, "\(steps.count) steps, \(findings.count) findings")
-    for index in findings.indices {
-      findings[index].steps = steps[index]
-      if steps[index].isEmpty {
-        if findings[index].needsNothing { findings[index].repair = .none }
-      } else if steps[index].allSatisfy({ $0.losses.isEmpty }) {
-        findings[index].repair = .safe
-      }
-    }
-  }
-
   /// Adds something that could not be proven, unless it is already in the list.
   package mutating func addUnproven(_ text: String) {
     if !unproven.contains(text) { unproven.append(text) }

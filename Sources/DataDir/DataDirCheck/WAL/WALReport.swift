@@ -240,10 +240,10 @@ extension WALReport {
   package static let indexBound: UInt64 = 1 << 62
 
   /// Entries after an index that are or may be lost; nil for none.
-  package func loss(after index: UInt64) -> Loss? {
+  package func loss(after index: UInt64) -> DataLoss? {
     let known = lastKnownIndex
-    if known > index { return .entries(index + 1...known) }
-    return end.isCorrupt ? .everyEntry(after: index) : nil
+    if known > index { return DataLoss(.lost, .entries(index + 1...known)) }
+    return end.isCorrupt ? DataLoss(.mayBeLost, .entriesAfter(index)) : nil
   }
 }
 

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
@@ -33,9 +34,8 @@ extension MemberComparer {
 extension Comparison {
   /// Groups the logs that agree, finds copies of a member, and writes the summary.
   ///
-  /// A group of logs that agree is a history. The history with the most members is that of the
-  /// cluster. If two histories have equally many members, only the operator can decide which one to
-  /// keep.
+  /// A group of logs that agree is a history. The directories are described from that of the first
+  /// one. That chooses nothing: only the operator can decide which history to keep.
   mutating func compareLogs() {
     let newestFirst = grouping.places.ordered {
       let entries = (members[$0].lastEntry, members[$1].lastEntry)
@@ -46,10 +46,11 @@ extension Comparison {
       let way = ways.firstIndex { way in way.allSatisfy { conflict($0, place) == nil } }
       if let way { ways[way].append(place) } else { ways.append([place]) }
     }
-    let counts = ways.map { Set($0.compactMap { members[$0].identity?.nodeID }).count }
-    guard let most = counts.max(), let main = counts.firstIndex(of: most) else { return }
-    hasEqualWays = counts.count { $0 == most } > 1
-    if ways.count > 1 { grouping.keep(ways[main].sorted(), of: members) }
+    guard let main = ways.firstIndex(where: { $0.contains(grouping.places[0]) }) else { return }
+    if ways.count > 1 {
+      grouping.keep(ways[main].sorted(), of: members)
+      rivals += ways
+    }
     for (number, way) in ways.enumerated() where number != main {
       for place in way.sorted() { reportOtherWay(place, than: ways[main]) }
     }
@@ -142,18 +143,9 @@ extension Comparison {
       return "\(path) removed the other members, as --force-new-cluster does, and continued "
         + "alone; the two can never be joined again"
     }
-    guard members[place].restorePoint != nil else { return nil }
+    guard members[place].log?.restorePoint != nil else { return nil }
     return
       "\(path) was restored from a backup and continued alone; the two can never be joined again"
-  }
-}
-
-extension ComparedMember {
-  /// Index of the snapshot that a restore made; nil if the log has no record of one.
-  ///
-  /// `etcdutl snapshot restore` writes term 1, and no elected leader ever has that term.
-  var restorePoint: UInt64? {
-    log?.snapshots.first { $0.snapshot.index > 0 && $0.snapshot.term <= 1 }?.snapshot.index
   }
 }
 
@@ -195,11 +187,11 @@ extension Comparison {
   mutating func checkRestores() {
     let originals = grouping.places.filter { place in
       members[place].log?.isWhole == true && members[place].log?.firstIndex == 1
-        && members[place].restorePoint == nil
+        && members[place].log?.restorePoint == nil
     }
     guard let original = originals.first(where: { faults[$0] == nil }) else { return }
     for place in grouping.places {
-      guard let index = members[place].restorePoint, members[place].lastEntry.index == index,
+      guard let index = members[place].log?.restorePoint, members[place].lastEntry.index == index,
         members[original].lastEntry.index > index
       else { continue }
       faults[place] = "it was restored from a backup, and the others were not"
@@ -232,6 +224,10 @@ extension Comparison {
           + " \(paths(missing.holders))",
         expected: "in the logs of \(quorum)"
       )
+      // A damaged member may have had the entries. Sound ones that never did are a cluster of
+      // their own, if they can elect a leader.
+      let others = voters.filter { !missing.holders.contains($0) && members[$0].isSound }
+      if others.count >= grouping.roster.quorumCount { rivals += [missing.holders, others] }
     }
     if let missing = check.missingVote() {
       let silent =

@@ -18,7 +18,9 @@ extension Comparison {
     while let (place, other, expected) = worstRevision() {
       let revision = members[place].database?.revision ?? 0
       faults[place] = "its revision does not fit its entries"
-      wrongRowPlaces.insert(place)
+      if members[place].hasSoundDatabase, members[other].hasSoundDatabase {
+        addRival(place)
+      }
       add(
         .revisionsDiffer,
         place,
@@ -29,8 +31,8 @@ extension Comparison {
     }
   }
 
-  /// The directory that contradicts the most others, one of those, and the revision that would fit
-  /// it.
+  /// The directory that has errors or contradicts the most others, one of those, and the revision
+  /// that would fit it.
   private func worstRevision() -> (place: Int, other: Int, expected: String)? {
     let places = grouping.places.filter { place in
       // Databases with wrong rows are included, because such errors are searched here.
@@ -45,11 +47,10 @@ extension Comparison {
         }
       }
     }
-    func count(_ place: Int) -> Int { misfits.count { $0.place == place } }
-    return misfits.max { left, right in
-      let counts = (count(left.place), count(right.place))
-      return counts.0 == counts.1 ? left.place < right.place : counts.0 < counts.1
+    func suspicion(_ place: Int) -> (Int, Int, Int) {
+      (members[place].hasSoundDatabase ? 0 : 1, misfits.count { $0.place == place }, place)
     }
+    return misfits.max { suspicion($0.place) < suspicion($1.place) }
   }
 
   /// The revisions that would fit another database; nil if the database has one of them, or if no

@@ -74,14 +74,28 @@ extension MemberComparer {
     let verdict = RowVerdict(
       difference,
       evidence: evidence,
-      holdings: zip(comparison.sides.map(\.position), holdings).map { ($0, $1) }
+      holdings: zip(comparison.sides.map(\.position), holdings).map { ($0, $1) },
+      isSound: places.map { state.members[$0].hasSoundDatabase }
     )
     let request = try verdict.maker.flatMap { try witness?.request(at: $0.index) }
-    state.take(verdict, of: difference, holdings: verdict.holdings, request: request)
+    let agreesAgain = try comparison.endsAlike(places, after: difference.revision)
+    state.take(verdict, of: difference, agreesAgain: agreesAgain, request: request)
   }
 }
 
 extension RowComparison {
+  /// Whether two databases have the same row at their last common revision, after a difference.
+  fileprivate mutating func endsAlike(_ places: [Int], after revision: Revision) throws(FileError)
+    -> Bool
+  {
+    let both = sides.indices.filter { places.contains(sides[$0].position) }
+    guard let last = both.map({ sides[$0].revision }).min(), last > revision.main else {
+      return false
+    }
+    let rows = try holdings(at: Revision(main: last))
+    return rows[both[0]] == rows[both[1]] && ![.nothing, .compacted].contains(rows[both[0]])
+  }
+
   /// One difference for each database that differs from the reference, which is the one that equals
   /// the most others.
   ///
@@ -135,7 +149,8 @@ struct RowVerdict {
   init(
     _ difference: RowDifference,
     evidence: [RowEvidence],
-    holdings: [(place: Int, holding: RowHolding)]
+    holdings: [(place: Int, holding: RowHolding)],
+    isSound: [Bool]
   ) {
     self.holdings = holdings
     (right, wrong) = difference.sides
@@ -157,6 +172,9 @@ struct RowVerdict {
       }
     }
     guard proof == .none else { return }
+    // No majority speaks for a database in which its own report has found errors.
+    if isSound == [false, true] { swap(&right, &wrong) }
+    guard isSound[0] == isSound[1] else { return }
     let votes = [right, wrong].map { side in
       let own = holdings.first { $0.place == side }?.holding
       return holdings.count { $0.holding == own }
@@ -210,16 +228,20 @@ extension Comparison {
   }
 
   /// Reports a difference, and marks the wrong directory as unusable for a recovery.
+  ///
+  /// A majority decides only between copies of one history, which have the same rows again after
+  /// the difference.
   fileprivate mutating func take(
     _ verdict: RowVerdict,
     of difference: RowDifference,
-    holdings: [(place: Int, holding: RowHolding)],
+    agreesAgain: Bool,
     request: String?
   ) {
     let (right, wrong) = (verdict.right, verdict.wrong)
     let revision = difference.revision.description
     faults[wrong] = "its rows are wrong from revision \(revision) on"
-    wrongRowPlaces.insert(wrong)
+    let isRefuted = verdict.proof == .log || !members[wrong].hasSoundDatabase
+    if !isRefuted, verdict.proof == .none || !agreesAgain { addRival(wrong) }
     let words = RowHolding.words(verdict.holding(wrong), verdict.holding(right))
     let proof: String?
     switch verdict.proof {
@@ -246,7 +268,7 @@ extension Comparison {
       index: verdict.maker?.index,
       term: verdict.maker?.term,
       request: request,
-      holdings: holdings.map { place, holding in
+      holdings: verdict.holdings.map { place, holding in
         let pair = RowHolding.words(holding, verdict.holding(place == right ? wrong : right))
         return MembersReport.Divergence.Holding(path: members[place].path, text: pair.own)
       },

@@ -20,7 +20,7 @@ private struct EntrySource {
   /// Whose they are.
   var owner = RepairStep.Entries.own
   /// Entries that the member may have acknowledged and that are not among them; nil for none.
-  var missing: Loss?
+  var missing: DataLoss?
 }
 
 extension PlanSearch {
@@ -170,7 +170,7 @@ extension PlanSearch {
   /// Returns the entries of the old log.
   private func ownEntries(after start: UInt64) throws -> EntrySource {
     guard let wal = parts.wal, let (log, whole) = try parts.entries(on: fileSystem) else {
-      return EntrySource(lastIndex: start, missing: .everyEntry(after: start))
+      return EntrySource(lastIndex: start, missing: DataLoss(.mayBeLost, .entriesAfter(start)))
     }
     // A database from before the newest snapshot may be continued by entries that a server skips.
     guard
@@ -191,7 +191,9 @@ extension PlanSearch {
     let last = max(min(survey.lastIndex, end - 1), start)
     // The log may have lost entries that the damaged database had already applied.
     let applied = parts.backend?.consistentIndex ?? 0
-    let missing = wal.loss(after: last) ?? (applied > last ? .entries(last + 1...applied) : nil)
+    let missing =
+      wal.loss(after: last)
+      ?? (applied > last ? DataLoss(.lost, .entries(last + 1...applied)) : nil)
     return EntrySource(entries: (log, survey), lastIndex: last, missing: missing)
   }
 

@@ -21,7 +21,7 @@ package enum RepairRefusal: Error, Sendable {
   /// A member of several would lack something that the others have, or rely on.
   case wouldDiffer(DataLoss)
   /// A member of several would forget entries that it may have acknowledged.
-  case wouldForget(Loss)
+  case wouldForget(DataLoss)
   /// The log may have lost the last vote of a member of several.
   case voteUnknown
   /// No log shows the last entry that the database says it has applied.

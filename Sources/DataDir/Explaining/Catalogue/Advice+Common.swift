@@ -1,12 +1,20 @@
-/// Recovery procedures that many explanations share, in the order in which they are usually tried.
+internal import Findings
+
+/// Advice that many explanations share.
 ///
-/// `assay verify` prints the same procedures, with the names and paths of the directory filled in.
-/// `Tests/ParityTests` runs each of them on real servers.
+/// What depends on the files is left to `assay verify`. `Tests/ParityTests` runs the commands on
+/// real servers.
 extension Advice {
   /// The options without which clients that keep a cache miss a restore.
   static let bump = " --bump-revision 1000000000 --mark-compacted"
 
-  /// For one damaged member of a cluster that still works.
+  /// For damage that the files show.
+  static let recover = Advice(.repair)
+
+  /// For members that may not belong together.
+  static let compareMembers = Advice(.choose)
+
+  /// For one member of a cluster that still works, if its files are gone or show no damage.
   static let replaceMember = Advice(
     "While the other members have a quorum, replace this one: it gets everything from them. First "
       + "stop whatever restarts etcd, and give that the two flags of the last command. "
@@ -21,53 +29,25 @@ extension Advice {
     ]
   )
 
-  /// For the only remaining member, if its database is intact.
-  static let keepDatabase = Advice(
-    "If it is the only member left and `assay verify` finds no error in its database, make a new "
-      + "cluster from the database.",
-    [
-      "assay snap restore DIR/member/snap/db --data-dir DIR --in-place --name NAME"
-        + " --initial-cluster NAME=URL" + bump,
-      "etcd --name NAME --data-dir DIR",
-    ],
-    loses: "entries of the log that the database has not applied"
+  /// For a cluster that lost its quorum for good.
+  static let goOnAlone = Advice(
+    "If more than half of the members are lost for good, one member goes on alone; then add new "
+      + "members one at a time. Name all directories and backups that are left after DIR. The "
+      + "second command shows the plan, and writes nothing yet.",
+    ["assay verify DIR", "assay repair DIR --alone"],
+    loses: "entries that only the lost members had"
   )
 
-  /// The last resort.
+  /// For a cluster of which no directory is left.
   static let restoreBackup = Advice(
-    "Otherwise restore a backup, for every member from the same file. CLUSTER is NAME=URL of all "
-      + "members.",
+    "If no directory is left, restore a backup, for every member from the same file. CLUSTER is "
+      + "NAME=URL of all members.",
     [
       "assay verify BACKUP",
       "assay snap restore BACKUP --data-dir NEW --name NAME --initial-cluster CLUSTER" + bump,
       "etcd --name NAME --data-dir NEW",
     ],
     loses: "everything written after the backup"
-  )
-
-  /// For a damaged or lost database if the log is complete.
-  static let rebuildDatabase = Advice(
-    "Repair the database: if the log is complete, it is written anew from it. The old files stay "
-      + "beside the new ones.",
-    ["assay repair DIR --in-place", "etcd --name NAME --data-dir DIR"]
-  )
-
-  /// For a log that ends in a torn write.
-  static let cutTail = Advice(
-    "If `assay verify` calls the end of the log a torn tail, and the power was cut, cut it off.",
-    ["assay repair DIR --in-place", "etcd --name NAME --data-dir DIR"],
-    loses: "nothing after a power cut; otherwise the last writes, if no other member has them"
-  )
-
-  /// For a cluster that lost its quorum for good.
-  static let forceNewCluster = Advice(
-    "If more than half of the members are lost for good, continue with one member, on the best "
-      + "directory that is left. Then add new members one at a time.",
-    [
-      "assay verify DIR", "assay repair DIR --alone --in-place --accept-loss",
-      "etcd --name NAME --data-dir DIR",
-    ],
-    loses: "entries that only the lost members had"
   )
 
   /// For a database that has reached its quota.
@@ -117,5 +97,5 @@ extension Advice {
   )
 
   /// For messages that need no action.
-  static let nothing = Advice("Nothing needs to be done.")
+  static let nothing = Advice(.nothing)
 }

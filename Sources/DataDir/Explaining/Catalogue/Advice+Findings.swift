@@ -1,43 +1,33 @@
 package import Findings
 
 extension Advice {
-  /// Returns what to do about findings, in general form.
-  ///
-  /// `assay verify` prints the same advice with the names and paths of a directory.
+  /// Says what `assay verify` may offer, and leads to it.
+  init(_ remedy: Remedy) {
+    switch remedy {
+    case .nothing: self.init(remedy.text)
+    case .repair:
+      let commands = ["assay verify DIR", "assay repair DIR"]
+      self.init(remedy.text, commands, loses: "what the plan names, which is often nothing")
+    case .restoreBackup: self.init(remedy.text, ["assay verify BACKUP"])
+    case .removeCause, .compare, .choose, .commands, .deletePair:
+      self.init(remedy.text, ["assay verify DIR"])
+    }
+  }
+
+  /// Returns what to do about findings, as far as that can be said without their files.
   package static func list(for rows: [Problem]) -> [Advice] {
-    if let own = byProblem.first(where: { $0.problems.contains(where: rows.contains) }) {
-      return own.advice
+    let remedies = rows.map(\.remedy).reduce(into: [Remedy]()) { all, remedy in
+      if remedy != .nothing, !all.contains(remedy) { all.append(remedy) }
     }
-    guard let worst = rows.filter({ $0.repair != .none }).max(by: { $0.severity < $1.severity })
-    else { return [.nothing] }
-    return switch worst.layer {
-    case .wal, .snap, .members: [.replaceMember, .keepDatabase, .restoreBackup]
-    case .bolt, .mvcc: [.rebuildDatabase, .replaceMember, .restoreBackup]
-    case .cross: [.replaceMember, .restoreBackup]
-    }
+    let names = rows.compactMap { explanations[$0] }
+    let advice =
+      remedies.map { Advice($0) }
+      + Catalogue.explanations.filter { names.contains($0.id) }.flatMap(\.advice)
+    return advice.isEmpty ? [.nothing] : advice
   }
 
-  /// Returns the advice of an explanation.
-  private static func advice(on id: String) -> [Advice] {
-    Catalogue.explanations.first { $0.id == id }?.advice ?? []
-  }
-
-  /// Problems that have other advice than the rest of their layer.
-  private static let byProblem: [(problems: [Problem], advice: [Advice])] = [
-    ([.tornTail], [.cutTail, .replaceMember, .keepDatabase, .restoreBackup]),
-    ([.v2Requests], advice(on: "v2-content")),
-    ([.snapshotUnreadable], advice(on: "snapshot-file-damaged")),
-    ([.storeUnreadable, .storeMember], advice(on: "snapshot-store-damaged")),
-    ([.databaseBehindSnapshot], advice(on: "snapshot-database-missing")),
-    (
-      [.backupUnsealed, .backupDigest, .backupSize],
-      advice(on: "backup-without-digest") + [.restoreBackup]
-    ),
-    ([.noSpaceAlarm], advice(on: "space-exceeded")),
-    ([.schemaFields, .termLeftover, .storageVersion], advice(on: "schema-unknown")),
-    (
-      [.memberForeign, .copiedMember, .databaseForeign, .memberUnnamed],
-      advice(on: "cluster-id-mismatch")
-    ),
+  /// Explanations whose advice is about servers and releases, so that it adds to that of `verify`.
+  private static let explanations: [Problem: String] = [
+    .v2Requests: "v2-content", .noSpaceAlarm: "space-exceeded", .schemaFields: "schema-unknown",
   ]
 }

@@ -19,7 +19,7 @@ extension Catalogue {
         + "full of zeros, cut short, or not a bolt database. A compressed backup gives the same "
         + "error.",
       findings: ["B1", "B2"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#9214", "bbolt#778"]
     ),
     Explanation(
@@ -54,7 +54,7 @@ extension Catalogue {
         + "the file. Usually the last commit before a power cut did not reach the disk completely, "
         + "or the end of the volume was lost.",
       findings: ["B7", "B3", "B4", "B10", "B5", "B2"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#18642", "etcd#10722", "etcd#13406", "bbolt#778"]
     ),
     Explanation(
@@ -76,7 +76,7 @@ extension Catalogue {
       "The list of free pages disagrees with the pages in use, so the next write could overwrite "
         + "live data. bolt stops instead.",
       findings: ["B5"],
-      advice: [.rebuildDatabase, .replaceMember, .keepDatabase, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#17084", "bbolt#402"]
     ),
     Explanation(
@@ -99,7 +99,7 @@ extension Catalogue {
       "A page of the database has the wrong content: zeros, another page, or garbage. Everything "
         + "below this page in the tree is lost in this file.",
       findings: ["B7", "B3", "B5", "B2", "B9"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#18096", "etcd#20271"]
     ),
     Explanation(
@@ -115,8 +115,7 @@ extension Catalogue {
         + "its pages say, a damaged page points past its end, or the disk could not read a page.",
       findings: ["B2", "B3", "B7"],
       advice: [
-        Advice("Look for I/O errors of the disk first.", ["dmesg | tail -50"]), .rebuildDatabase,
-        .replaceMember, .restoreBackup,
+        Advice("Look for I/O errors of the disk first.", ["dmesg | tail -50"]), .recover,
       ],
       threads: ["etcd#18642", "rancher/rancher#35248"]
     ),
@@ -127,7 +126,7 @@ extension Catalogue {
       "The log and the snapshots exist, but the file `db` is missing. etcd does not start, because "
         + "it would have no data.",
       findings: ["B1"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#9214"]
     ),
     Explanation(
@@ -173,7 +172,7 @@ extension Catalogue {
         + "message: no space, an I/O error, or a damaged page. The log has everything that was "
         + "acknowledged.",
       findings: ["B3", "B5", "B7"],
-      advice: [.freeDisk, .rebuildDatabase, .replaceMember]
+      advice: [.freeDisk, .recover]
     ),
     Explanation(
       "database-bucket",
@@ -190,7 +189,7 @@ extension Catalogue {
       "A bucket that every etcd database has is missing, or it is not a bucket. The database is "
         + "damaged, or it belongs to another program.",
       findings: ["B9"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#13109"]
     ),
     Explanation(
@@ -229,7 +228,7 @@ extension Catalogue {
         + "as much free space again. The old file stays in use unless the new one was renamed over "
         + "it.",
       findings: ["S7"],
-      advice: [.freeDisk, .replaceMember],
+      advice: [.freeDisk, .recover],
       threads: ["etcd#14685", "etcd#14730"]
     ),
   ]

@@ -40,7 +40,7 @@ extension Catalogue {
           "If cp reports a read error, it has cut that file off. Remove the copy; this goes on "
             + "after bad sectors, and says what they cost.",
           ["assay repair DIR --output NEW"]
-        ), .replaceMember, .restoreBackup,
+        ), .recover,
       ]
     ),
     Explanation(

@@ -17,7 +17,7 @@ extension Catalogue {
         + "records are missing. etcd refuses to start. Its own repair fixes only the end of the "
         + "log, and cutting the log here would lose entries that may be committed.",
       findings: ["W2", "W1"],
-      advice: [.replaceMember, .keepDatabase, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#11220", "etcd#11488", "etcd#6191", "etcd#12487"]
     ),
     Explanation(
@@ -33,7 +33,7 @@ extension Catalogue {
         + "write, which never finished: etcd repairs that by itself if it can, but older releases "
         + "cannot repair every length. Further inside the log it is corruption.",
       findings: ["W8"],
-      advice: [.cutTail, .replaceMember, .keepDatabase, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#14025", "etcd#16526", "etcd#15090"]
     ),
     Explanation(
@@ -70,7 +70,7 @@ extension Catalogue {
           "Look for the missing file where the directory was copied from, and put it back under "
             + "its name. The number before the dash counts up by one from file to file.",
           ["assay wal list DIR"]
-        ), .replaceMember, .keepDatabase, .restoreBackup,
+        ), .recover,
       ],
       threads: ["etcd#14252", "etcd#12841", "etcd#4220"]
     ),
@@ -81,7 +81,7 @@ extension Catalogue {
       "Entries are missing between the snapshot that etcd starts from and the log, or within the "
         + "log. etcd refuses to start, as it cannot apply entries with a gap.",
       findings: ["W4", "S4", "W1", "W6"],
-      advice: [.replaceMember, .keepDatabase, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#10219", "etcd#8935"]
     ),
     Explanation(
@@ -95,7 +95,7 @@ extension Catalogue {
         Advice(
           "See which files belong together, and move those of the other member away.",
           ["assay wal dump DIR --kind metadata"]
-        ), .replaceMember, .restoreBackup,
+        ), .recover,
       ],
       threads: ["etcd#7540"]
     ),
@@ -112,7 +112,7 @@ extension Catalogue {
       "The log's record of a snapshot is missing, or it disagrees with the snapshot: the `.snap` "
         + "files and the log come from different members or times.",
       findings: ["W7", "S4"],
-      advice: [.replaceMember, .keepDatabase, .restoreBackup]
+      advice: [.recover]
     ),
     Explanation(
       "log-record-unknown",
@@ -127,7 +127,7 @@ extension Catalogue {
       "This etcd does not write such a file or record in the log directory: it is damaged, or it "
         + "comes from another program or a newer release.",
       findings: ["W2", "W8", "W9", "W1"],
-      advice: [.replaceMember, .keepDatabase, .restoreBackup]
+      advice: [.recover]
     ),
     Explanation(
       "log-foreign-file",

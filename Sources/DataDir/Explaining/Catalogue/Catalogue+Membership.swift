@@ -70,7 +70,7 @@ extension Catalogue {
             + "keep must be replaced; after a restore, restore all again with the same values of "
             + "`--initial-cluster` and `--initial-cluster-token`.",
           ["assay verify DIR -w json | grep -o '\"clusterID\":\"[^\"]*\"'"]
-        ), .replaceMember,
+        ), .compareMembers,
       ],
       threads: ["etcd#7540", "gardener/etcd-druid#1022"]
     ),
@@ -170,7 +170,7 @@ extension Catalogue {
           "Start the members that are down, or remove one that will not come back before you add "
             + "its successor.",
           ["etcdctl --endpoints ENDPOINT member list -w table"]
-        ), .forceNewCluster,
+        ), .goOnAlone,
       ]
     ),
     Explanation(
@@ -251,7 +251,7 @@ extension Catalogue {
       "The database or the newest `.snap` file has a member, a cluster version or a downgrade that "
         + "cannot be decoded.",
       findings: ["C5", "C6", "S2"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup]
+      advice: [.recover]
     ),
   ]
 }

@@ -19,7 +19,7 @@ extension Catalogue {
         + "may be intact, but the member must not vote with this log, so do not start it on this "
         + "directory.",
       findings: ["W6", "C1", "W8", "W5"],
-      advice: [.replaceMember, .keepDatabase, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#15699", "etcd#13509", "etcd#10817", "etcd#3519"]
     ),
     Explanation(
@@ -33,12 +33,7 @@ extension Catalogue {
         + "two histories: members that were restored separately are in one cluster, or a directory "
         + "was replaced by an older copy.",
       findings: ["W5", "C8"],
-      advice: [
-        Advice(
-          "Find the member whose history differs before you replace one.",
-          ["assay verify DIR", "etcdctl --endpoints ENDPOINT endpoint hashkv --cluster -w table"]
-        ), .replaceMember,
-      ],
+      advice: [.compareMembers],
       threads: ["etcd#13509"]
     ),
     Explanation(
@@ -55,7 +50,7 @@ extension Catalogue {
       "What this member has applied does not match what its log says is committed: log, snapshots "
         + "and database come from different times or members.",
       findings: ["C1", "W6"],
-      advice: [.replaceMember, .keepDatabase, .restoreBackup]
+      advice: [.recover]
     ),
     Explanation(
       "log-window",
@@ -85,7 +80,7 @@ extension Catalogue {
       "etcd looked for an entry that is not in the log in its memory. With an intact directory "
         + "this does not happen: entries are missing between snapshot, log and database.",
       findings: ["W4", "W6", "S4"],
-      advice: [.replaceMember, .keepDatabase, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#5664", "etcd#8935"]
     ),
     Explanation(
@@ -104,7 +99,7 @@ extension Catalogue {
         + "last voter was removed, or the snapshot, the log's metadata or the `members` bucket is "
         + "damaged.",
       findings: ["C5", "C8", "W3", "W12", "S3"],
-      advice: [.keepDatabase, .restoreBackup]
+      advice: [.recover]
     ),
     Explanation(
       "quorum-lost",
@@ -120,7 +115,7 @@ extension Catalogue {
         + "can be written until more than half of the members are connected. A single line after a "
         + "restart is normal.",
       check: "etcdctl --endpoints ENDPOINT endpoint status --cluster -w table",
-      advice: [.findQuorum, .forceNewCluster, .restoreBackup]
+      advice: [.findQuorum, .goOnAlone, .restoreBackup]
     ),
     Explanation(
       "heartbeat-late",

@@ -25,7 +25,7 @@ extension Catalogue {
         + "one, or is deleted although it never existed. Rows are damaged or missing, even if all "
         + "pages are intact.",
       findings: ["M8", "M3", "B6"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#13456"]
     ),
     Explanation(
@@ -46,7 +46,7 @@ extension Catalogue {
       "A row of the database cannot be decoded: its key is not a revision, or its value is not a "
         + "key-value pair. The page may look intact, because bolt has no checksums for pages.",
       findings: ["M1", "M2", "M7", "B7", "B9"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#13456"]
     ),
     Explanation(
@@ -59,7 +59,7 @@ extension Catalogue {
       "The index in memory knows a revision that the database does not have. A row was lost, or a "
         + "compaction removed one that it should have kept.",
       findings: ["M3", "M5", "B8"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#10010", "etcd#14211", "etcd#22376"]
     ),
     Explanation(
@@ -86,7 +86,7 @@ extension Catalogue {
       "etcd found something in its data that should be impossible, and stopped. The directory is "
         + "most likely damaged; the function names in the stack trace say in which part.",
       findings: ["M1", "M2", "M8", "B7", "B9", "W9"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup]
+      advice: [.recover]
     ),
     Explanation(
       "entry-damaged",
@@ -114,7 +114,7 @@ extension Catalogue {
           "Start the release that wrote it. From 3.5 go to 3.6 first, and let it take a snapshot "
             + "before 3.7: `--snapshot-count 1` and two writes are enough."
         ),
-        .replaceMember, .keepDatabase,
+        .recover,
       ]
     ),
     Explanation(
@@ -127,7 +127,7 @@ extension Catalogue {
       "The consistent index, which says how much of the log the database has applied, does not "
         + "have eight bytes. The value is damaged.",
       findings: ["C1"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup]
+      advice: [.recover]
     ),
     Explanation(
       "lease-damaged",
@@ -137,7 +137,7 @@ extension Catalogue {
       ],
       "A lease in the database cannot be decoded. etcd refuses to start.",
       findings: ["C3"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup]
+      advice: [.recover]
     ),
     Explanation(
       "lease-missing",
@@ -172,7 +172,7 @@ extension Catalogue {
       ],
       "A user, a role or a permission in the database cannot be decoded.",
       findings: ["C4"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup]
+      advice: [.recover]
     ),
     Explanation(
       "self-check",

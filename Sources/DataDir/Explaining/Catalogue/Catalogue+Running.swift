@@ -101,7 +101,7 @@ extension Catalogue {
           "Find the member that differs from the majority. A replay of its log shows whether its "
             + "database is what the log made.",
           ["assay verify DIR", "assay replay DIR"]
-        ), .replaceMember,
+        ), .recover,
         Advice(
           "Then disarm the alarm.",
           ["etcdctl --endpoints ENDPOINT alarm disarm"]

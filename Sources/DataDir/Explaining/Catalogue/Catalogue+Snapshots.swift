@@ -25,7 +25,7 @@ extension Catalogue {
         + "time, and the rest of the directory was not. The name of the message misleads: a "
         + "`.snap` file is no backup of the database.",
       findings: ["S5", "B1", "C1"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#14569", "etcd#11949", "etcd#13937", "kubernetes#88574"]
     ),
     Explanation(
@@ -35,7 +35,7 @@ extension Catalogue {
       "The database has applied less than the snapshot that etcd starts from already covers. The "
         + "file `db` is a copy from an older time than the rest of the directory.",
       findings: ["S5"],
-      advice: [.rebuildDatabase, .replaceMember, .restoreBackup],
+      advice: [.recover],
       threads: ["etcd#14569"]
     ),
     Explanation(
@@ -49,7 +49,7 @@ extension Catalogue {
         + "again. That is right for a new or a 2.x directory. A database that has rows gets them a "
         + "second time.",
       findings: ["C1"],
-      advice: [.rebuildDatabase, .replaceMember]
+      advice: [.recover]
     ),
     Explanation(
       "snapshot-file-damaged",
@@ -72,7 +72,7 @@ extension Catalogue {
       findings: ["S1"],
       advice: [
         Advice("If etcd runs, nothing else is needed; the next snapshot replaces the file."),
-        .replaceMember, .restoreBackup,
+        .recover,
       ],
       threads: ["etcd#20732", "etcd#7149"]
     ),
@@ -98,12 +98,7 @@ extension Catalogue {
       "The members and keys of the v2 store in the newest `.snap` file cannot be decoded, although "
         + "the file's checksum is right.",
       findings: ["S2"],
-      advice: [
-        Advice(
-          "Move that file aside, so that etcd starts from the one before it.",
-          ["assay snap list DIR", "mv DIR/member/snap/NEWEST.snap DIR/"]
-        ), .replaceMember, .restoreBackup,
-      ]
+      advice: [.recover]
     ),
     Explanation(
       "v2-content",

@@ -9,7 +9,6 @@ extension Problem {
     .bolt,
     consequence:
       "etcd uses the other meta page; if this one was newer, its last commit is lost",
-    repair: .safe,
     references: ["bbolt#778"],
     evidence: .stage(40, reliesOn: .database),
     traits: .harmlessAsWarning,
@@ -23,10 +22,9 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd refuses to start: invalid database",
-    repair: .proof,
     references: ["etcd#9214"],
     evidence: .stage(21, loses: .database, reliesOn: .database),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
   /// B1: there is no database.
@@ -37,11 +35,9 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd refuses to start: failed to recover v3 backend from snapshot",
-    repair: .proof,
     references: ["etcd#9214"],
     evidence: .stage(20, loses: .database),
-    procedures: .forDatabase,
-    traits: [.decidesStart, .harmlessAsWarning],
+    traits: [.decidesStart, .harmlessAsWarning, .spoilsDatabase],
     redacts: .detailsOfKey
   )
   /// B1: the newer meta page's tree is damaged, but the older one's is not.
@@ -53,7 +49,6 @@ extension Problem {
     .bolt,
     consequence: "`bbolt surgery revert-meta-page` goes back to it, and etcd then replays the "
       + "newer entries: none that the log still has is lost",
-    repair: .safe,
     references: ["bbolt#778"],
     evidence: .stage(80, reliesOn: .content),
     redacts: .detailsOfKey
@@ -78,11 +73,9 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd panics or is killed by a bus error when it reads past the end",
-    repair: .proof,
     references: ["etcd#18642", "etcd#13406", "rancher/rancher#35248"],
     evidence: .stage(20, loses: .database, reliesOn: .database),
-    procedures: .onError(.fillBackup, .rebuildDatabase, .replaceMember),
-    traits: [.decidesStart, .harmlessAsWarning],
+    traits: [.decidesStart, .harmlessAsWarning, .spoilsDatabase],
     redacts: .detailsOfKey
   )
   /// B2: a field of a valid meta page has an impossible value.
@@ -93,9 +86,8 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd panics when it opens the database",
-    repair: .proof,
     evidence: .stage(20, loses: .database),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
   /// B2: a valid meta page has a page size that is not the file's.
@@ -106,9 +98,8 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd panics when it opens the database, or refuses to",
-    repair: .proof,
     evidence: .stage(20, loses: .database),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
   /// B3: a branch page or bucket refers to a page outside the database.
@@ -119,10 +110,9 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd panics when it follows the reference; everything below it is lost",
-    repair: .proof,
     references: ["etcd#18642", "etcd#10722"],
     evidence: .stage(30, loses: .pages, reliesOn: .database),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
   /// B3: a page is neither used nor free.
@@ -133,9 +123,7 @@ extension Problem {
     .warning,
     .bolt,
     consequence: "etcd runs; the page is never used again until a defragmentation",
-    repair: .safe,
     evidence: .stage(50, reliesOn: [.database, .pages, .freelist]),
-    procedures: .always(.defragment),
     redacts: .detailsOfKey
   )
   /// B4: two references lead to one page.
@@ -146,10 +134,9 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd panics at start, or the next write destroys the data of one reference",
-    repair: .proof,
     references: ["etcd#18642", "bbolt#335"],
     evidence: .stage(30, loses: .pages, reliesOn: .database),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
   /// B5: the freelist offers a page that is in use.
@@ -161,10 +148,9 @@ extension Problem {
     .bolt,
     consequence:
       "the next write overwrites it: \"page … already freed\", or data are lost without an error",
-    repair: .safe,
     references: ["etcd#17084", "bbolt#402"],
     evidence: .stage(40, loses: .freelist, reliesOn: [.database, .pages]),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
   /// B5: the freelist itself is damaged.
@@ -175,10 +161,9 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd panics when it loads the freelist, or hands out wrong pages",
-    repair: .safe,
     references: ["etcd#17084"],
     evidence: .stage(40, loses: .freelist, reliesOn: [.database, .pages]),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
   /// B6: keys are not in order.
@@ -189,10 +174,9 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd starts but does not find some keys, because searches go the wrong way",
-    repair: .proof,
     references: ["bbolt#1033"],
     evidence: .stage(36, loses: .pages, reliesOn: .database),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// B6: a key is outside the bounds that the branch pages give.
@@ -203,10 +187,9 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd starts but does not find some keys, because searches never reach them",
-    repair: .proof,
     references: ["bbolt#1033"],
     evidence: .stage(30, loses: .pages, reliesOn: .database),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// B7: a page has the number of another page.
@@ -218,10 +201,9 @@ extension Problem {
     .bolt,
     consequence:
       "etcd panics when it reads the page: \"Page expected to be: …, but self identifies as …\"",
-    repair: .proof,
     references: ["etcd#18096", "etcd#20271"],
     evidence: .stage(30, loses: .pages, reliesOn: .database),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
   /// B7: a page has a type that is not possible at its place.
@@ -232,10 +214,9 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd panics when it reads the page; everything below it is lost",
-    repair: .proof,
     references: ["etcd#18096"],
     evidence: .stage(30, loses: .pages, reliesOn: .database),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
   /// B7: an element or an overflow run reaches outside its page.
@@ -246,10 +227,9 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd reads wrong bytes or is killed by a bus error; the page's rows are lost",
-    repair: .proof,
     references: ["etcd#18096"],
     evidence: .stage(30, loses: .pages, reliesOn: .database),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
   /// B8: unreachable pages hold rows that the tree does not have.
@@ -260,10 +240,9 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd starts and serves without these rows: data is lost",
-    repair: .proof,
     references: ["bbolt#1033", "etcd#19584"],
     evidence: .stage(40, loses: .rows, reliesOn: [.database, .pages]),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
   /// B8: rows of a transaction that never became durable.
@@ -288,7 +267,6 @@ extension Problem {
     .bolt,
     consequence:
       "etcd ignores it; if its name is damaged, the data of the original bucket are missing",
-    repair: .proof,
     references: ["etcd#13109"],
     evidence: .stage(40, loses: .pages, reliesOn: [.database, .pages]),
     traits: .harmlessAsWarning,
@@ -302,10 +280,9 @@ extension Problem {
     .error,
     .bolt,
     consequence: "every server creates it at start, so it existed, and its data are lost",
-    repair: .proof,
     references: ["etcd#13109"],
     evidence: .stage(40, loses: .pages, reliesOn: [.database, .pages]),
-    procedures: .always(.rebuildDatabase, .replaceMember),
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
   /// B9: the root bucket has a key with a value instead of a bucket.
@@ -316,10 +293,8 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd refuses to start: failed to create a bucket",
-    repair: .proof,
     evidence: .stage(40, loses: .pages, reliesOn: [.database, .pages]),
-    procedures: .forDatabase,
-    traits: [.decidesStart, .deletable],
+    traits: [.decidesStart, .deletable, .spoilsDatabase],
     redacts: .detailsOfKey
   )
   /// B9: a bucket is inside a bucket of etcd, where only keys with values are allowed.
@@ -330,10 +305,8 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd treats the bucket's name as a key, and panics at start if it reads that key",
-    repair: .proof,
     evidence: .stage(40, loses: .pages, reliesOn: [.database, .pages]),
-    procedures: .always(.deleteFromDatabase),
-    traits: [.decidesStart, .deletable],
+    traits: [.decidesStart, .deletable, .spoilsDatabase, .mendedAsWarning],
     redacts: .detailsOfKey
   )
   /// B10: a page is its own ancestor.
@@ -344,10 +317,9 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd and bbolt loop forever below this page",
-    repair: .proof,
     references: ["bbolt#701"],
     evidence: .stage(30, loses: .pages, reliesOn: .database),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
   /// B10: buckets are nested deeper than the check follows them.
@@ -358,9 +330,8 @@ extension Problem {
     .error,
     .bolt,
     consequence: "etcd never nests buckets; the deeper ones were not checked",
-    repair: .proof,
     evidence: .stage(30, loses: .pages, reliesOn: .database),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
 }

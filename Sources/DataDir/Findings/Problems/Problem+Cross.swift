@@ -10,11 +10,9 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd starts and drops every write until its log has passed the consistent index",
-    repair: .proof,
     references: ["etcd#15699", "etcd#13509", "etcd#14370"],
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
-    procedures: .onError(.restoreCopy, .continueFromDatabase, .replaceMember, .restoreFromDatabase),
-    traits: [.decidesStart, .logEndsEarly, .harmlessAsWarning],
+    traits: [.decidesStart, .logEndsEarly, .harmlessAsWarning, .spoilsLog],
     redacts: .key
   )
   /// C1: the term in the database is not that of the entry at the consistent index.
@@ -25,10 +23,9 @@ extension Problem {
     .error,
     .cross,
     consequence: "the database has entries of another history than the log",
-    repair: .never,
     references: ["etcd#13766"],
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .key
   )
   /// C1: the consistent index or its term does not have 8 bytes.
@@ -39,10 +36,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd panics when it reads the index, or applies the whole log again",
-    repair: .proof,
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
-    procedures: .onError(.rebuildDatabase, .replaceMember, .restoreFromDatabase),
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsDatabase],
     redacts: .key
   )
   /// C1: there are rows, but no consistent index.
@@ -53,10 +48,9 @@ extension Problem {
     .warning,
     .cross,
     consequence: "etcd applies the whole log again, although its rows exist",
-    repair: .proof,
     references: ["etcd#13766"],
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
-    procedures: .onError(.rebuildDatabase, .replaceMember, .restoreFromDatabase),
+    traits: .spoilsDatabase,
     redacts: .key
   )
   /// C3: a lease does not decode.
@@ -67,10 +61,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd panics at start: \"failed to unmarshal lease proto item\"",
-    repair: .proof,
     evidence: .stage(60, loses: .pages),
-    procedures: .onError(.rebuildDatabase, .replaceMember, .deleteFromDatabase),
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsDatabase],
     redacts: .details
   )
   /// C3: the key of a lease does not match its id, or its time to live is not positive.
@@ -81,9 +73,8 @@ extension Problem {
     .warning,
     .cross,
     consequence: "etcd runs; revoking the lease leaves this row behind",
-    repair: .proof,
     evidence: .stage(60, loses: .pages),
-    procedures: .always(.deleteFromDatabase),
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// C3: keys are attached to a lease that does not exist.
@@ -94,7 +85,6 @@ extension Problem {
     .warning,
     .cross,
     consequence: "etcd logs an error at start, and the keys never expire",
-    repair: .proof,
     references: ["etcd#6093", "etcd#12651", "etcd#14758"],
     evidence: .stage(70, reliesOn: [.database, .pages, .rows]),
     redacts: .details
@@ -107,10 +97,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd panics when it loads users and roles, or runs without authentication",
-    repair: .proof,
     evidence: .stage(60, loses: .pages),
-    procedures: .onError(.rebuildDatabase, .replaceMember, .deleteFromDatabase),
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsDatabase],
     redacts: .details
   )
   /// C4: users, roles and permissions do not fit together.
@@ -121,7 +109,6 @@ extension Problem {
     .warning,
     .cross,
     consequence: "etcd runs, but it may refuse or allow the wrong requests",
-    repair: .proof,
     references: ["etcd#11651", "etcd#14571"],
     evidence: .stage(70, reliesOn: [.database, .pages]),
     redacts: .details
@@ -134,10 +121,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd panics at start when it recovers the cluster",
-    repair: .proof,
     evidence: .stage(60, loses: .pages),
-    procedures: .onError(.rebuildDatabase, .replaceMember, .deleteFromDatabase),
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsDatabase],
     redacts: .details
   )
   /// C6: the cluster version differs from the one in the log.
@@ -148,7 +133,6 @@ extension Problem {
     .warning,
     .cross,
     consequence: "etcd may refuse to start, or allow features that the cluster has not agreed on",
-    repair: .proof,
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
     redacts: .details
   )
@@ -162,8 +146,7 @@ extension Problem {
     consequence: "every put and lease grant is refused until the cluster is compacted, "
       + "defragmented and the alarm disarmed, in that order",
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
-    procedures: .always(.makeSpace),
-    traits: .isAlarm,
+    traits: [.isAlarm, .leavesDataIntact],
     redacts: .details
   )
   /// C6: members have found that their hashes differ.
@@ -175,7 +158,6 @@ extension Problem {
     .cross,
     consequence: "members have different data; every write is refused until the alarm is "
       + "disarmed; first compare all members with `assay verify`, and replace the wrong one",
-    repair: .proof,
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
     traits: .isAlarm,
     redacts: .details
@@ -189,7 +171,7 @@ extension Problem {
     .cross,
     consequence: "etcd keeps the alarm, although it does not know its type",
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
-    traits: .isAlarm,
+    traits: [.isAlarm, .leavesDataIntact],
     redacts: .details
   )
   /// C6: a downgrade is under way.
@@ -201,8 +183,7 @@ extension Problem {
     .cross,
     consequence: "servers above the target version refuse to join until it is done or cancelled",
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
-    procedures: .forDatabase,
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsDatabase],
     redacts: .details
   )
   /// C7: a key of bucket `meta` does not fit the schema.
@@ -213,8 +194,6 @@ extension Problem {
     .warning,
     .cross,
     consequence: "etcd since 3.6 cannot detect the schema, and refuses to migrate it",
-    repair: .safe,
-    command: ["etcdutl", "migrate", "--data-dir", "PATH", "--target-version", "VERSION"],
     evidence: .stage(70, reliesOn: [.database, .pages]),
     redacts: .details
   )
@@ -227,9 +206,8 @@ extension Problem {
     .cross,
     consequence: "etcd 3.4 and 3.5.3 or later run well; 3.5.0 to 3.5.2 never advance the "
       + "consistent index, and apply the log again at every start",
-    repair: .safe,
     evidence: .stage(70, reliesOn: [.database, .pages]),
-    procedures: .always(.deleteFromDatabase),
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// C7: the storage version does not parse, or is below 3.6.
@@ -240,10 +218,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd since 3.6 refuses to start: it cannot detect the storage schema",
-    repair: .safe,
     evidence: .stage(70, reliesOn: [.database, .pages]),
-    procedures: .onError(.rebuildDatabase, .replaceMember, .deleteFromDatabase),
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsDatabase],
     redacts: .details
   )
   /// C9: a server does not start correctly here, but no other finding says so.
@@ -254,9 +230,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "the member stays down",
-    repair: .proof,
     evidence: .stage(70, reliesOn: [.database, .pages]),
-    procedures: .onError(.addAgain, .rebuildDatabase, .replaceMember),
+    traits: .spoilsDatabase,
     redacts: .key
   )
 }

@@ -8,7 +8,6 @@ extension Problem {
     .warning,
     .cross,
     consequence: "etcd stops at start with \"permission denied\", unless it runs as root",
-    repair: .safe,
     traits: .hasOwnSteps,
     redacts: .details
   )
@@ -43,10 +42,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd cannot read the file: every line feed now has a carriage return before it",
-    repair: .safe,
     evidence: .stage(0, loses: .content),
-    procedures: .forDatabase,
-    traits: .hasOwnSteps,
+    traits: [.hasOwnSteps, .spoilsDatabase],
     redacts: .details
   )
   /// D5: the file in place of the database is that of another program.
@@ -57,9 +54,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd treats it as an empty database, and panics at start if there is a snapshot",
-    repair: .never,
     evidence: .stage(0, loses: .content),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// D6: pages of several commits are newer than both meta pages.
@@ -71,9 +67,8 @@ extension Problem {
     .cross,
     consequence: "etcd panics or serves a mixture of old and new rows; a copy that was made while "
       + "etcd ran looks like this, and so does a disk that has lost writes in a power cut",
-    repair: .never,
     evidence: .stage(0, loses: .content),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// D10: the disk answers a read with an error.
@@ -84,7 +79,6 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd fails when it reads them, at the latest for a backup; the disk is dying",
-    repair: .proof,
     traits: .hasOwnSteps,
     redacts: .key
   )
@@ -96,10 +90,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd panics when it opens the database",
-    repair: .safe,
     evidence: .stage(0, loses: .content),
-    procedures: .forDatabase,
-    traits: .hasOwnSteps,
+    traits: [.hasOwnSteps, .spoilsDatabase],
     redacts: .details
   )
   /// D8: the disk has no room for the next segment of the log.
@@ -112,6 +104,7 @@ extension Problem {
     consequence: "etcd stops with \"no space left on device\" as soon as its database grows or it "
       + "needs the next segment; free some space, but delete nothing in this directory",
     references: ["etcd#3591", "etcd#8935"],
+    traits: .leavesDataIntact,
     redacts: .key
   )
   /// D9: the directory of the log is a link whose target is missing.
@@ -124,6 +117,7 @@ extension Problem {
     consequence: "etcd replaces the link with a new, empty log; do not start it, but mount that "
       + "disk, or give verify the log's directory with --wal-dir",
     evidence: .stage(0, loses: .log),
+    traits: .leavesDataIntact,
     redacts: .key
   )
 }

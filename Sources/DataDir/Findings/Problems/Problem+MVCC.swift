@@ -8,10 +8,9 @@ extension Problem {
     .error,
     .mvcc,
     consequence: "etcd panics or misreads the row when it restores its index",
-    repair: .proof,
     references: ["etcd#13456"],
     evidence: .stage(35, loses: .rows),
-    procedures: .onError(.rebuildDatabase, .replaceMember, .deleteFromDatabase),
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// M2: a value of bucket `key` is not a KeyValue.
@@ -22,10 +21,9 @@ extension Problem {
     .error,
     .mvcc,
     consequence: "etcd panics at start: the index cannot be restored",
-    repair: .proof,
     references: ["etcd#13456"],
     evidence: .stage(35, loses: .rows),
-    procedures: .onError(.rebuildDatabase, .replaceMember, .deleteFromDatabase),
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// M3: create revision, mod revision and version do not follow from the rows before.
@@ -36,10 +34,9 @@ extension Problem {
     .error,
     .mvcc,
     consequence: "a row is missing or damaged: etcd serves a wrong history for this key",
-    repair: .proof,
     references: ["etcd#13766", "etcd#22376"],
     evidence: .stage(60, loses: .history, reliesOn: .content),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// M4: `mod_revision` is not the row's revision.
@@ -50,9 +47,8 @@ extension Problem {
     .error,
     .mvcc,
     consequence: "etcd serves the key with a wrong mod_revision; compares and watches are wrong",
-    repair: .proof,
     evidence: .stage(35, loses: .rows),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// M5: the change numbers of a transaction have a gap or a duplicate.
@@ -63,10 +59,9 @@ extension Problem {
     .error,
     .mvcc,
     consequence: "a change is missing or duplicated: watches and reads at this revision are wrong",
-    repair: .proof,
     references: ["etcd#13766"],
     evidence: .stage(60, loses: .history, reliesOn: .content),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .key
   )
   /// M5: transactions after the compaction have no row.
@@ -77,10 +72,9 @@ extension Problem {
     .error,
     .mvcc,
     consequence: "changes are lost: etcd serves a history with holes, and members may differ",
-    repair: .proof,
     references: ["etcd#13766", "bbolt#1033"],
     evidence: .stage(50, loses: .history, reliesOn: [.database, .pages, .rows]),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .key
   )
   /// M6: a row that compaction should have removed is still there.
@@ -91,7 +85,6 @@ extension Problem {
     .warning,
     .mvcc,
     consequence: "etcd keeps the row in its index; hashes may differ between members",
-    repair: .proof,
     references: ["etcd#8311", "etcd#14325"],
     evidence: .stage(60, loses: .history, reliesOn: .content),
     redacts: .details
@@ -104,9 +97,8 @@ extension Problem {
     .error,
     .mvcc,
     consequence: "etcd panics or forgets its compact revision at start",
-    repair: .proof,
     evidence: .stage(60),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// M7: the last finished compaction is above the last scheduled one.
@@ -140,10 +132,9 @@ extension Problem {
     .error,
     .mvcc,
     consequence: "etcd panics at start: \"'put' with an unexpected smaller revision\"",
-    repair: .proof,
     references: ["etcd#13456", "etcd#14211"],
     evidence: .stage(70, reliesOn: .content),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// M9: the hash depends on the release that computes it.
@@ -166,10 +157,9 @@ extension Problem {
     .error,
     .mvcc,
     consequence: "applied changes are gone: the revision goes backwards for clients",
-    repair: .never,
     references: ["etcd#17780"],
     evidence: .stage(70, loses: .history, reliesOn: [.content, .log]),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// M10: the last puts of the log have no row.
@@ -181,10 +171,9 @@ extension Problem {
     .mvcc,
     consequence: "changes that count as applied are missing, or entries will be applied again: "
       + "revisions and data differ from the other members'",
-    repair: .never,
     references: ["etcd#17780", "etcd#14370", "etcd#13766"],
     evidence: .stage(80, loses: .history, reliesOn: [.content, .log]),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// M10: the database has more revisions than the log has changes.
@@ -196,10 +185,8 @@ extension Problem {
     .mvcc,
     consequence:
       "entries were applied twice, the log lost some, or the database belongs to another log",
-    repair: .never,
     references: ["etcd#13766"],
     evidence: .stage(70, loses: .history, reliesOn: [.content, .log]),
-    procedures: .onError(.replaceMember, .restoreFromDatabase),
     traits: .rowsBeyondLog,
     redacts: .details
   )

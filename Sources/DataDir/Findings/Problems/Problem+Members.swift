@@ -9,7 +9,6 @@ extension Problem {
     .members,
     consequence: "each member applies its own entry, and they serve different data; etcd treats "
       + "entries with the same index and term as equal and never repairs this",
-    repair: .never,
     references: ["etcd#13766"],
     redacts: .details
   )
@@ -22,7 +21,6 @@ extension Problem {
     .members,
     consequence: "its rows already have changes that its log has not reached: the leader sends it "
       + "those entries, it applies them a second time, and from then on its data differ",
-    repair: .never,
     references: ["etcd#13766"],
     redacts: .details
   )
@@ -35,7 +33,6 @@ extension Problem {
     .members,
     consequence: "an entry was applied twice or skipped, or the database came from elsewhere; the "
       + "member serves other revisions than the rest",
-    repair: .never,
     references: ["etcd#13766"],
     redacts: .details
   )
@@ -48,7 +45,6 @@ extension Problem {
     .members,
     consequence: "reads return other data on this member; a corruption check raises the alarm "
       + "CORRUPT, and the cluster refuses writes",
-    repair: .never,
     references: ["etcd#13766", "etcd#18337"],
     redacts: .details
   )
@@ -61,7 +57,6 @@ extension Problem {
     .members,
     consequence:
       "the cluster gives other answers after the next change of leader, or after a restart",
-    repair: .never,
     references: ["etcd#11651", "etcd#13205", "etcd#19557"],
     redacts: .details
   )
@@ -73,7 +68,6 @@ extension Problem {
     .error,
     .members,
     consequence: "the members without them can elect a leader, and acknowledged writes are lost",
-    repair: .never,
     references: ["etcd#15699", "etcd#13509"],
     redacts: .details
   )
@@ -86,7 +80,6 @@ extension Problem {
     .members,
     consequence: "if it is started instead of the newer one, the member has forgotten entries and "
       + "votes that others rely on, and committed writes can be lost",
-    repair: .never,
     references: ["etcd#13509"],
     redacts: .details
   )
@@ -98,7 +91,6 @@ extension Problem {
     .notice,
     .members,
     consequence: "never start more than one of the two",
-    repair: .none,
     redacts: .details
   )
   /// Two directories that continued one member in different ways.
@@ -110,7 +102,6 @@ extension Problem {
     .members,
     consequence: "two servers acted as one member: it voted and acknowledged entries twice, and "
       + "what it acknowledged can differ",
-    repair: .never,
     redacts: .details
   )
   /// The votes on disk are too few for the winner of an election.
@@ -122,7 +113,6 @@ extension Problem {
     .members,
     consequence: "it can vote twice in one term, which allows two leaders; an old directory was "
       + "copied back, or the disk lost writes that it had confirmed",
-    repair: .never,
     references: ["etcd#13509"],
     redacts: .details
   )
@@ -134,7 +124,6 @@ extension Problem {
     .error,
     .members,
     consequence: "the members ignore each other: \"cluster ID mismatch\"",
-    repair: .never,
     references: ["etcd#7540"],
     redacts: .details
   )
@@ -147,7 +136,6 @@ extension Problem {
     .members,
     consequence:
       "the other members reject it, and it stops; it can only be replaced by a new member",
-    repair: .never,
     redacts: .details
   )
 }

@@ -8,10 +8,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd panics when it recovers the cluster from the database",
-    repair: .proof,
     evidence: .stage(60, loses: .members),
-    procedures: .forDatabase,
-    traits: [.decidesStart, .memberRows],
+    traits: [.decidesStart, .memberRows, .spoilsDatabase],
     redacts: .key
   )
   /// C5: the members in the database are not those in the log and the snapshot.
@@ -22,11 +20,9 @@ extension Problem {
     .warning,
     .cross,
     consequence: "etcd up to 3.5 uses its v2 store; after an upgrade, 3.6 uses these members",
-    repair: .proof,
     references: ["etcd#19557", "etcd#20793", "etcd#20340", "etcd#13629"],
     evidence: .stage(70, reliesOn: [.database, .pages, .log, .members]),
-    procedures: .always(.deleteFromDatabase),
-    traits: .memberRows,
+    traits: [.memberRows, .spoilsDatabase, .mendedAsWarning],
     redacts: .key
   )
   /// C5: the database still has a removed member.
@@ -37,11 +33,9 @@ extension Problem {
     .warning,
     .cross,
     consequence: "etcd up to 3.5 uses its v2 store; an upgrade to 3.6 brings the member back",
-    repair: .proof,
     references: ["etcd#20793", "etcd#21694", "etcd#13629"],
     evidence: .stage(60, loses: .members),
-    procedures: .always(.deleteFromDatabase),
-    traits: .memberRows,
+    traits: [.memberRows, .spoilsDatabase, .mendedAsWarning],
     redacts: .key
   )
   /// C5: the ConfState in the database differs from the one in the log.
@@ -53,11 +47,9 @@ extension Problem {
     .cross,
     consequence: "etcd up to 3.6 counts votes by the snapshot's ConfState, 3.7 and later by the "
       + "members in the database",
-    repair: .proof,
     references: ["etcd#19557"],
     evidence: .stage(70, reliesOn: [.database, .pages, .log, .members]),
-    procedures: .always(.deleteFromDatabase),
-    traits: [.decidesStart, .memberRows],
+    traits: [.decidesStart, .memberRows, .spoilsDatabase, .mendedAsWarning],
     redacts: .key
   )
   /// C8: the cluster does not have the member to which the log belongs.
@@ -68,7 +60,6 @@ extension Problem {
     .warning,
     .cross,
     consequence: "the files may be of two members; etcd stops if this member was removed",
-    repair: .never,
     references: ["etcd#7540", "gardener/etcd-druid#1022"],
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
     redacts: .key
@@ -81,9 +72,7 @@ extension Problem {
     .warning,
     .cross,
     consequence: "etcd answers no request until it has been started once with --force-new-cluster",
-    repair: .safe,
     evidence: .stage(0, loses: .members),
-    procedures: .always(.startCopy),
     redacts: .key
   )
   /// C8: the database has none of the members in the log.
@@ -94,10 +83,9 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd refuses to start, or serves the other cluster's data as its own",
-    repair: .never,
     references: ["etcd#7540", "gardener/etcd-druid#1022"],
     evidence: .stage(60, loses: .members, reliesOn: .index),
-    procedures: .forDatabase,
+    traits: .spoilsDatabase,
     redacts: .key
   )
   /// C8: a restore has made the database, but not the log.
@@ -109,9 +97,7 @@ extension Problem {
     .cross,
     consequence: "etcd refuses to start, or applies the old log to the restored keys, which undoes "
       + "the restore; a restore replaces the whole directory",
-    repair: .never,
     evidence: .stage(58, loses: [.members, .index, .history], reliesOn: [.database, .log]),
-    procedures: .onError(.restoreFromDatabase),
     traits: .rowsBeyondLog,
     redacts: .key
   )
@@ -123,9 +109,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd starts with an id that no other member knows",
-    repair: .never,
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
-    procedures: .onError(.restoreCopy, .continueFromDatabase, .replaceMember, .restoreFromDatabase),
+    traits: .spoilsLog,
     redacts: .key
   )
   /// W12: neither the log nor a snapshot names a voter.
@@ -136,9 +121,8 @@ extension Problem {
     .error,
     .wal,
     consequence: "etcd runs, but elects no leader and answers no request",
-    repair: .never,
     evidence: .stage(0, loses: .log, reliesOn: .log),
-    procedures: .always(.startAnew, .replaceMember, .restoreFromDatabase),
+    traits: .spoilsLog,
     redacts: .detailsOfKey
   )
   /// C10: the voters that have ever run are no quorum.
@@ -149,7 +133,7 @@ extension Problem {
     .warning,
     .cross,
     consequence: "etcd elects no leader and answers no request until they are started",
-    procedures: .always(.dropAbsentVoters),
+    traits: .leavesDataIntact,
     redacts: .key
   )
 }

@@ -8,10 +8,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd serves this row; members with an undamaged database serve the log's row",
-    repair: .proof,
     evidence: .stage(90, reliesOn: [.content, .log]),
-    procedures: .forDatabase,
-    traits: .foundByReplay,
+    traits: [.foundByReplay, .spoilsDatabase],
     redacts: .details
   )
   /// C2: an entry of the log makes a row that the database does not have.
@@ -22,10 +20,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd answers as if the write had never happened",
-    repair: .proof,
     evidence: .stage(90, reliesOn: [.content, .log]),
-    procedures: .forDatabase,
-    traits: .foundByReplay,
+    traits: [.foundByReplay, .spoilsDatabase],
     redacts: .details
   )
   /// C2: the database has a row that no entry of the log makes.
@@ -36,9 +32,7 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd serves a write that other members do not have",
-    repair: .proof,
     evidence: .stage(90, reliesOn: [.content, .log]),
-    procedures: .onError(.replaceMember, .restoreFromDatabase),
     traits: .foundByReplay,
     redacts: .details
   )
@@ -50,10 +44,8 @@ extension Problem {
     .error,
     .cross,
     consequence: "this member decides differently from the rest of the cluster",
-    repair: .proof,
     evidence: .stage(90, reliesOn: [.content, .log, .members]),
-    procedures: .forDatabase,
-    traits: .foundByReplay,
+    traits: [.foundByReplay, .spoilsDatabase],
     redacts: .details
   )
   /// C2: an applied entry must have changed a key, user, role or lease, and has not.
@@ -65,10 +57,8 @@ extension Problem {
     .cross,
     consequence: "etcd serves the state before the entry: what it deleted is back, and what it "
       + "wrote is missing",
-    repair: .proof,
     evidence: .stage(90, reliesOn: [.content, .log, .index]),
-    procedures: .forDatabase,
-    traits: .foundByReplay,
+    traits: [.foundByReplay, .spoilsDatabase],
     redacts: .details
   )
   /// C2: the log begins with the cluster, but the database began elsewhere.
@@ -80,9 +70,7 @@ extension Problem {
     .cross,
     consequence: "a database that was restored or copied under an existing log looks like this; "
       + "a member that joins may get only the log, and then lacks these rows",
-    repair: .never,
     evidence: .stage(62, loses: .history, reliesOn: [.database, .pages, .log]),
-    procedures: .onError(.restoreFromDatabase),
     traits: [.rowsBeyondLog, .foundByReplay],
     redacts: .key
   )
@@ -96,11 +84,9 @@ extension Problem {
     consequence:
       "etcd applies entries again, and its data then differ from those of other members; "
       + "a crash of some releases leaves this (etcd#13766, etcd#14685)",
-    repair: .safe,
     references: ["etcd#13766", "etcd#14685"],
     evidence: .stage(65, loses: [.history, .index], reliesOn: [.database, .pages, .log]),
-    procedures: .forDatabase,
-    traits: .foundByReplay,
+    traits: [.foundByReplay, .spoilsDatabase],
     redacts: .details
   )
   /// C2: the revision is higher than the applied entries can explain.
@@ -112,10 +98,8 @@ extension Problem {
     .cross,
     consequence: "entries were applied more than once, or the database belongs to another log; "
       + "revisions permanently differ from those of other members",
-    repair: .never,
     references: ["etcd#13766", "etcd#14685"],
     evidence: .stage(90, reliesOn: [.content, .log]),
-    procedures: .onError(.replaceMember, .restoreFromDatabase),
     traits: [.rowsBeyondLog, .foundByReplay],
     redacts: .details
   )
@@ -127,11 +111,9 @@ extension Problem {
     .error,
     .cross,
     consequence: "this member has lost acknowledged writes, and its revisions are behind",
-    repair: .never,
     references: ["etcd#13766", "etcd#14370"],
     evidence: .stage(90, reliesOn: [.content, .log]),
-    procedures: .forDatabase,
-    traits: .foundByReplay,
+    traits: [.foundByReplay, .spoilsDatabase],
     redacts: .details
   )
   /// C2: the database has the writes of a transaction that is refused for one of its ranges.
@@ -144,7 +126,6 @@ extension Problem {
     consequence: "up to 3.6 only the member that answers the client checks the ranges of a "
       + "transaction (etcd#18667), so its keys and revisions can differ from this member's; "
       + "verify all members together",
-    repair: .proof,
     references: ["etcd#18667"],
     evidence: .stage(90, reliesOn: [.content, .log]),
     traits: .foundByReplay,
@@ -160,6 +141,7 @@ extension Problem {
     consequence: "either entries were skipped or applied twice, or releases, flags and restarts "
       + "explain it; verify all members together",
     evidence: .stage(90, reliesOn: [.content, .log]),
+    traits: .leavesDataIntact,
     redacts: .key
   )
 }

@@ -9,11 +9,9 @@ extension Problem {
     .warning,
     .snap,
     consequence: "etcd renames the file .broken and falls back to an older snapshot",
-    repair: .safe,
     references: ["etcd#20732", "etcd#7149", "etcd#2661"],
     evidence: .stage(10, loses: [.snapshots, .members]),
-    procedures: .forSnapshot,
-    traits: [.decidesStart, .harmlessAsWarning],
+    traits: [.decidesStart, .harmlessAsWarning, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// S2: the v2 store of a `.snap` file does not decode.
@@ -24,10 +22,8 @@ extension Problem {
     .warning,
     .snap,
     consequence: "etcd up to 3.6 panics when it loads this file",
-    repair: .proof,
     evidence: .stage(10, loses: [.snapshots, .members]),
-    procedures: .forSnapshot,
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsLog],
     redacts: .details
   )
   /// S2: a member in the v2 store does not decode.
@@ -38,10 +34,8 @@ extension Problem {
     .warning,
     .snap,
     consequence: "etcd up to 3.6 panics when it loads this file",
-    repair: .proof,
     evidence: .stage(10, loses: [.snapshots, .members]),
-    procedures: .forSnapshot,
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsLog],
     redacts: .details
   )
   /// S3: the members in a snapshot file differ from its ConfState, or from the log's.
@@ -52,7 +46,6 @@ extension Problem {
     .warning,
     .snap,
     consequence: "raft counts the votes of other members than those in the cluster's member list",
-    repair: .proof,
     references: ["etcd#19557", "etcd#20793"],
     evidence: .stage(10, loses: .members, reliesOn: [.snapshots, .log]),
     redacts: .detailsOfKey
@@ -67,7 +60,6 @@ extension Problem {
     consequence:
       "etcd loads and purges snapshots in the order of their names, so it may start from an old "
       + "one",
-    repair: .safe,
     evidence: .stage(10, reliesOn: [.snapshots, .log]),
     redacts: .detailsOfKey
   )
@@ -79,7 +71,6 @@ extension Problem {
     .warning,
     .snap,
     consequence: "etcd since 3.4.8 ignores the file and starts from an older snapshot",
-    repair: .proof,
     evidence: .stage(10, reliesOn: [.snapshots, .log]),
     traits: .harmlessAsWarning,
     redacts: .detailsOfKey
@@ -93,11 +84,9 @@ extension Problem {
     .snap,
     consequence: "etcd refuses to start: \"wal: file not found\" or "
       + "\"wal: slice bounds out of range\"",
-    repair: .never,
     references: ["etcd#14252", "etcd#10219"],
     evidence: .stage(10, reliesOn: [.snapshots, .log]),
-    procedures: .forSnapshot,
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// S5: the database is older than the snapshot.
@@ -109,11 +98,9 @@ extension Problem {
     .snap,
     consequence:
       "etcd refuses to start: failed to recover v3 backend from snapshot (snapshot file doesn't exist)",
-    repair: .proof,
     references: ["etcd#14569", "etcd#11949", "etcd#13937", "etcd#14730"],
     evidence: .stage(70, reliesOn: [.database, .pages, .index]),
-    procedures: .onError(.rebuildDatabase, .replaceMember, .restoreFromDatabase),
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsDatabase],
     redacts: .detailsOfKey
   )
   /// S6: a backup has no sha256 trailer.
@@ -126,7 +113,6 @@ extension Problem {
     consequence: "etcdctl snapshot restore refuses it without --skip-hash-check",
     references: ["etcd#18340", "etcd#10119"],
     evidence: .stage(10),
-    procedures: .always(.restoreBackup, .fillBackup),
     redacts: .detailsOfKey
   )
   /// S6: the sha256 trailer of a backup does not match.
@@ -137,10 +123,8 @@ extension Problem {
     .error,
     .snap,
     consequence: "etcdctl snapshot restore refuses it: bytes changed after it was taken",
-    repair: .never,
     references: ["etcd#18340", "k3s-io/k3s#8824"],
     evidence: .stage(80, reliesOn: .content),
-    procedures: .always(.restoreBackup, .fillBackup),
     redacts: .detailsOfKey
   )
   /// S6: a backup has an impossible size.
@@ -151,10 +135,8 @@ extension Problem {
     .error,
     .snap,
     consequence: "bytes were lost at its end; etcdctl snapshot restore refuses it",
-    repair: .never,
     references: ["etcd#10119", "etcd#16809"],
     evidence: .stage(10, loses: .database, reliesOn: .database),
-    procedures: .always(.restoreBackup, .fillBackup),
     redacts: .detailsOfKey
   )
   /// S7: a file is left from an interrupted or failed operation.
@@ -165,7 +147,6 @@ extension Problem {
     .notice,
     .snap,
     consequence: "it only takes up disk space",
-    repair: .safe,
     references: ["etcd#18055", "etcd#20657"],
     evidence: .stage(10),
     redacts: .detailsOfKey
@@ -178,11 +159,9 @@ extension Problem {
     .warning,
     .wal,
     consequence: "etcd up to 3.6 starts from an older snapshot and replays more of the log",
-    repair: .proof,
     references: ["etcd#20732"],
     evidence: .stage(0, reliesOn: .log),
-    procedures: .forLog,
-    traits: [.decidesStart, .harmlessAsWarning],
+    traits: [.decidesStart, .harmlessAsWarning, .spoilsLog],
     redacts: .detailsOfKey
   )
 }

@@ -12,11 +12,9 @@ extension Problem {
     .error,
     .wal,
     consequence: "etcd treats the directory as that of a new member and starts without the log",
-    repair: .never,
     references: ["etcd#14252", "etcd#4220"],
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// A sequence number is missing in the segment names.
@@ -28,11 +26,9 @@ extension Problem {
     .wal,
     consequence: refuses + "\"wal: crc mismatch\", even if it starts from a snapshot after the "
       + "gap, or \"wal: file not found\" up to 3.4.7",
-    repair: .never,
     references: ["etcd#14252", "etcd#12841"],
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// Two segment names have the same sequence number.
@@ -43,11 +39,9 @@ extension Problem {
     .error,
     .wal,
     consequence: refuses + "\"wal: file not found\"",
-    repair: .never,
     references: ["etcd#14252"],
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// The index in a name is not the one after the last entry before the segment.
@@ -71,11 +65,9 @@ extension Problem {
     .error,
     .wal,
     consequence: refuses + "\"wal: file not found\"",
-    repair: .never,
     references: ["etcd#14252"],
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// By the segment names, a server starts to read after the entries that follow its snapshot.
@@ -86,11 +78,9 @@ extension Problem {
     .error,
     .wal,
     consequence: refuses + "\"wal: slice bounds out of range\"",
-    repair: .never,
     references: ["etcd#10219"],
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// A file that servers ignore with a warning.
@@ -137,11 +127,9 @@ extension Problem {
     .error,
     .wal,
     consequence: refuses + "\"walpb: crc mismatch\", and no version repairs it",
-    repair: .never,
     references: ["etcd#11220", "etcd#11488", "etcd#6191"],
     evidence: .stage(0, loses: .log, reliesOn: .log),
-    procedures: .forLog,
-    traits: .stopsReading,
+    traits: [.stopsReading, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// The last record's checksum is wrong, and no sector of it reads as zero.
@@ -154,11 +142,9 @@ extension Problem {
     consequence: refuses
       + "\"walpb: crc mismatch\"; it is the last record, but none of its sectors is all zeros, so "
       + "etcd does not treat it as a torn write",
-    repair: .never,
     references: ["etcd#11220"],
     evidence: .stage(0, loses: .log, reliesOn: .log),
-    procedures: .forLog,
-    traits: .stopsReading,
+    traits: [.stopsReading, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// A crc record disagrees with the chain before it.
@@ -170,11 +156,9 @@ extension Problem {
     .wal,
     consequence: refuses
       + "\"wal: crc mismatch\"; records are missing, or a segment belongs to another log",
-    repair: .never,
     references: ["etcd#12487"],
     evidence: .stage(0, loses: .log, reliesOn: .log),
-    procedures: .forLog,
-    traits: .stopsReading,
+    traits: [.stopsReading, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// A segment does not start with a crc record.
@@ -186,10 +170,8 @@ extension Problem {
     .wal,
     consequence: "after its next snapshot etcd starts to read at this segment, and then refuses "
       + "to start: \"walpb: crc mismatch\"",
-    repair: .never,
     evidence: .stage(0, reliesOn: .log),
-    procedures: .forLog,
-    traits: .harmlessAsWarning,
+    traits: [.harmlessAsWarning, .spoilsLog],
     redacts: .detailsOfKey
   )
 
@@ -203,10 +185,9 @@ extension Problem {
     .error,
     .wal,
     consequence: refuses + "\"wal: conflicting metadata found\"",
-    repair: .never,
     references: ["etcd#7540"],
     evidence: .stage(0, reliesOn: .log),
-    procedures: .forLog,
+    traits: .spoilsLog,
     redacts: .detailsOfKey
   )
   /// No metadata record at all.
@@ -217,9 +198,8 @@ extension Problem {
     .error,
     .wal,
     consequence: "etcd panics: \"cannot use none as id\"",
-    repair: .never,
     evidence: .stage(0, reliesOn: .log),
-    procedures: .forLog,
+    traits: .spoilsLog,
     redacts: .detailsOfKey
   )
   /// A segment without a metadata record.
@@ -231,7 +211,6 @@ extension Problem {
     .wal,
     consequence:
       "every etcd writes one at the head; without it, the segment alone does not show its member",
-    repair: .never,
     evidence: .stage(0, reliesOn: .log),
     traits: .harmlessAsWarning,
     redacts: .detailsOfKey
@@ -244,9 +223,8 @@ extension Problem {
     .error,
     .wal,
     consequence: "etcd panics when it reads its own id",
-    repair: .never,
     evidence: .stage(0, reliesOn: .log),
-    procedures: .forLog,
+    traits: .spoilsLog,
     redacts: .detailsOfKey
   )
 }

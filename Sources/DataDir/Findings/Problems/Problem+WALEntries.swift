@@ -12,11 +12,9 @@ extension Problem {
     .error,
     .wal,
     consequence: refuses + "\"wal: slice bounds out of range\"",
-    repair: .proof,
     references: ["etcd#10219", "etcd#8935"],
     evidence: .stage(0, loses: .log, reliesOn: .log),
-    procedures: .forLog,
-    traits: .decidesStart,
+    traits: [.decidesStart, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// An index of 0, which no entry has.
@@ -27,9 +25,8 @@ extension Problem {
     .error,
     .wal,
     consequence: "etcd ignores the entry; no server writes one",
-    repair: .never,
     evidence: .stage(0, loses: .log, reliesOn: .log),
-    procedures: .forLog,
+    traits: .spoilsLog,
     redacts: .detailsOfKey
   )
   /// A term below that of the entry before.
@@ -40,9 +37,8 @@ extension Problem {
     .error,
     .wal,
     consequence: "raft's log matching no longer holds: members may diverge without an error",
-    repair: .never,
     evidence: .stage(0, loses: .log, reliesOn: .log),
-    procedures: .forLog,
+    traits: .spoilsLog,
     redacts: .detailsOfKey
   )
 
@@ -56,10 +52,9 @@ extension Problem {
     .error,
     .wal,
     consequence: "etcd uses the later entry: acknowledged writes may be lost, and members diverge",
-    repair: .never,
     references: ["etcd#15699"],
     evidence: .stage(0, reliesOn: .log),
-    procedures: .forLog,
+    traits: .spoilsLog,
     redacts: .detailsOfKey
   )
   /// An entry was overwritten in the same term, so without a change of leader.
@@ -70,9 +65,8 @@ extension Problem {
     .error,
     .wal,
     consequence: "the log has two versions of one term, which raft rules out: members may diverge",
-    repair: .never,
     evidence: .stage(0, reliesOn: .log),
-    procedures: .forLog,
+    traits: .spoilsLog,
     redacts: .detailsOfKey
   )
   /// The same, by the membership changes that `--force-new-cluster` appends.
@@ -98,10 +92,9 @@ extension Problem {
     .error,
     .wal,
     consequence: "the member forgets an election it took part in and may vote twice",
-    repair: .never,
     references: ["etcd#13509"],
     evidence: .stage(0, reliesOn: .log),
-    procedures: .forLog,
+    traits: .spoilsLog,
     redacts: .detailsOfKey
   )
   /// The vote changed within a term.
@@ -112,9 +105,8 @@ extension Problem {
     .error,
     .wal,
     consequence: "two leaders in one term are possible",
-    repair: .never,
     evidence: .stage(0, reliesOn: .log),
-    procedures: .forLog,
+    traits: .spoilsLog,
     redacts: .detailsOfKey
   )
   /// The commit index decreased.
@@ -125,10 +117,9 @@ extension Problem {
     .error,
     .wal,
     consequence: "acknowledged writes may be overwritten",
-    repair: .never,
     references: ["etcd#13509"],
     evidence: .stage(0, reliesOn: .log),
-    procedures: .forLog,
+    traits: .spoilsLog,
     redacts: .detailsOfKey
   )
   /// The commit index is after the last entry.
@@ -140,10 +131,9 @@ extension Problem {
     .wal,
     consequence: "etcd panics: \"tocommit(…) is out of range [lastIndex(…)]\" or "
       + "\"state.commit … is out of range\"",
-    repair: .never,
     references: ["etcd#15699", "etcd#13509", "etcd#10817"],
     evidence: .stage(0, reliesOn: .log),
-    procedures: .forLog,
+    traits: .spoilsLog,
     redacts: .detailsOfKey
   )
 
@@ -170,7 +160,6 @@ extension Problem {
     .warning,
     .wal,
     consequence: "etcd starts, but no release since 3.5 writes such a record",
-    repair: .never,
     evidence: .stage(0, reliesOn: .log),
     traits: .harmlessAsWarning,
     redacts: .detailsOfKey

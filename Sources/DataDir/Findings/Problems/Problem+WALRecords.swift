@@ -27,11 +27,9 @@ extension Problem {
     .warning,
     .wal,
     consequence: tornConsequence(after: nil),
-    repair: .proof,
-    command: ["assay", "wal", "repair", "PATH", "--output", "DIR"],
     references: ["etcd#5230", "etcd#14114", "etcd#14025"],
     evidence: .stage(0, loses: .log),
-    procedures: .always(.cutTail),
+    traits: [.spoilsLog, .mendedAsWarning],
     redacts: .detailsOfKey
   )
   /// A torn tail after which the log ends before the database's consistent index.
@@ -43,11 +41,9 @@ extension Problem {
     .wal,
     consequence: "etcd cuts the tail off and drops every write until its log has passed the "
       + "database's consistent index",
-    repair: .proof,
     references: ["etcd#14370", "etcd#15699"],
     evidence: .stage(0, loses: .log),
-    procedures: .forLog.otherwise(.cutTail),
-    traits: [.decidesStart, .logEndsEarly],
+    traits: [.decidesStart, .logEndsEarly, .spoilsLog, .mendedAsWarning],
     redacts: .detailsOfKey
   )
   /// The last segment does not begin with the records that every server writes first.
@@ -58,11 +54,9 @@ extension Problem {
     .error,
     .wal,
     consequence: refuses + "\"failed to read WAL, cannot be repaired\"",
-    repair: .never,
     references: ["etcd#4220"],
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .stopsReading,
+    traits: [.stopsReading, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// Damage at the end that held committed entries, as the commit index proves.
@@ -74,11 +68,9 @@ extension Problem {
     .wal,
     consequence: "etcd cuts the tail off and then panics: \"tocommit(…) is out of range\"; this "
       + "member has lost acknowledged entries",
-    repair: .never,
     references: ["etcd#15699"],
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .stopsReading,
+    traits: [.stopsReading, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// Damage with valid records after it.
@@ -89,11 +81,9 @@ extension Problem {
     .error,
     .wal,
     consequence: refuses + "\"failed to read WAL, cannot be repaired\"",
-    repair: .never,
     references: ["etcd#11220", "etcd#6191"],
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .stopsReading,
+    traits: [.stopsReading, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// Damage at the end of the log that servers do not repair.
@@ -104,11 +94,9 @@ extension Problem {
     .error,
     .wal,
     consequence: refuses + "\"failed to read WAL, cannot be repaired\"",
-    repair: .never,
     references: ["etcd#11488"],
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .stopsReading,
+    traits: [.stopsReading, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// Valid records after the zeros that end the log.
@@ -120,11 +108,9 @@ extension Problem {
     .wal,
     consequence: "etcd treats the zeros as the end and erases the records after them at its next "
       + "start; acknowledged entries may be among them",
-    repair: .never,
     references: ["etcd#6515"],
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .stopsReading,
+    traits: [.stopsReading, .spoilsLog],
     redacts: .detailsOfKey
   )
 
@@ -138,10 +124,8 @@ extension Problem {
     .error,
     .wal,
     consequence: "etcd panics while it reads the log",
-    repair: .never,
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .panicsWhenRead,
+    traits: [.panicsWhenRead, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// The request in an entry is not a valid protobuf message.
@@ -152,11 +136,9 @@ extension Problem {
     .error,
     .wal,
     consequence: "etcd panics when it applies the entry",
-    repair: .never,
     references: ["etcd#13456"],
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .panicsWhenApplied,
+    traits: [.panicsWhenApplied, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// The member in a membership change is not valid JSON.
@@ -167,10 +149,8 @@ extension Problem {
     .error,
     .wal,
     consequence: "etcd panics when it applies the change",
-    repair: .never,
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .panicsWhenApplied,
+    traits: [.panicsWhenApplied, .spoilsLog],
     redacts: .detailsOfKey
   )
   /// A state or snapshot record that is not a valid protobuf message.
@@ -181,10 +161,8 @@ extension Problem {
     .error,
     .wal,
     consequence: "etcd panics while it reads the log",
-    repair: .never,
     evidence: .stage(0, loses: .log),
-    procedures: .forLog,
-    traits: .panicsWhenRead,
+    traits: [.panicsWhenRead, .spoilsLog],
     redacts: .detailsOfKey
   )
 

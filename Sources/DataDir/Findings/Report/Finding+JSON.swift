@@ -36,9 +36,10 @@ extension Finding {
     writer.endObject()
   }
 
-  /// Returns the command that repairs this finding in a directory; nil if there is none.
+  /// Returns a command that is no step, because the operator must complete it; nil for none.
   private func command(for path: String) -> ShellCommand? {
-    problem.repair == .none ? nil : problem.command?.replacing("PATH", with: path)
+    guard problem == .schemaFields else { return nil }
+    return ["etcdutl", "migrate", "--data-dir", path, "--target-version", "VERSION"]
   }
 }
 

@@ -25,19 +25,6 @@ extension Finding {
       ? [both] : ["observed \(observed)", "expected \(expected)"]
     return (texts + [consequence]).flatMap { form.wrap($0, after: Self.margin) }
   }
-
-  /// What can be done if no command is known.
-  package var repairText: String {
-    if isOne(of: [.backupSize, .backupDigest]) {
-      return "fetch the backup again, or take another one"
-    }
-    return switch repair {
-    case .none: "nothing needs to be done"
-    case .safe: "possible without losing acknowledged writes"
-    case .proof: "needs another member's log, or a backup"
-    case .never: "not possible from this directory alone: replace the member, or restore a backup"
-    }
-  }
 }
 
 extension Place {

@@ -1,7 +1,7 @@
 internal import DataDirReading
 package import SchemaFormat
 
-/// Something that the result of a repair lacks, or may have wrong.
+/// Something that the result of a repair, or of another step, lacks, or may have wrong.
 package struct DataLoss: Equatable, Sendable {
   /// How sure the loss is, the worst first.
   package enum Kind: String, CaseIterable, Sendable {
@@ -45,6 +45,14 @@ package struct DataLoss: Equatable, Sendable {
     case unusedSource(String)
     /// All keys, because each has its newest value that can be read, whatever the others have.
     case mixedTimes
+    /// Writes in a torn tail after an entry; after a power cut none of them was acknowledged.
+    case tornWrites(after: UInt64)
+    /// Rows at a path that no entry of the log has made, so that no new member gets them.
+    case unloggedRows(of: String)
+    /// Overwritten and deleted values.
+    case history(before: Int64)
+    /// A backup whose digest does not match, or that has none.
+    case backup(hasDigest: Bool)
   }
 
   /// Why a row that is kept may be wrong.
@@ -80,9 +88,9 @@ package struct DataLoss: Equatable, Sendable {
   /// Whether it is about the log, so that another database cannot make up for it.
   package var isOfEntries: Bool {
     switch subject {
-    case .entries, .entriesAfter, .writesOfOthers, .v2Keys, .unusedSource: true
+    case .entries, .entriesAfter, .writesOfOthers, .v2Keys, .unusedSource, .tornWrites: true
     case .revisions, .unreadableRows, .rows, .keptRows, .bucket, .passwords, .database,
-      .unprovenSource, .mixedTimes:
+      .unprovenSource, .mixedTimes, .unloggedRows, .history, .backup:
       false
     }
   }
@@ -92,6 +100,9 @@ package struct DataLoss: Equatable, Sendable {
     if case .bucket = subject { false } else { subject != .passwords }
   }
 
+  /// Whether it is no loss after a power cut, which its text says itself.
+  package var isOfTornTail: Bool { if case .tornWrites = subject { true } else { false } }
+
   /// About how many writes it concerns.
   private var size: Double {
     switch subject {
@@ -100,7 +111,7 @@ package struct DataLoss: Equatable, Sendable {
       ranges.reduce(0) { $0 + Double($1.upperBound - $1.lowerBound) + 1 }
     case .database, .mixedTimes: .infinity
     case .entriesAfter, .writesOfOthers, .unreadableRows, .rows, .keptRows, .bucket, .passwords,
-      .v2Keys, .unprovenSource, .unusedSource:
+      .v2Keys, .unprovenSource, .unusedSource, .tornWrites, .unloggedRows, .history, .backup:
       Double(max(keys.count, 1))
     }
   }
@@ -127,7 +138,7 @@ extension DataLoss {
       switch kind {
       case .lost: ""
       case .changed: "the present state of "
-      case .mayBeLost: "perhaps "
+      case .mayBeLost: isOfTornTail ? "" : "perhaps "
       case .doubtful: "certainty about "
       }
     return how + text
@@ -136,7 +147,7 @@ extension DataLoss {
   /// What the loss is about.
   package var text: String {
     switch subject {
-    case .entries(let range): Loss.entries(range).text + " of the log"
+    case .entries(let range): Self.text(ofEntries: range) + " of the log"
     case .entriesAfter(let index):
       "later writes: the end of the log is missing after entry \(index)"
     case .writesOfOthers(let names): "the last writes, which only \(listed(names.map(shown))) had"
@@ -156,7 +167,20 @@ extension DataLoss {
       "what comes from \(shown(path)): nothing proves that it is of this history"
     case .unusedSource(let path): "later writes that \(shown(path)) has, if it is of this history"
     case .mixedTimes: "all keys: each has its newest readable value, and some may be missing"
+    case .tornWrites(let index):
+      "writes after entry \(index), unless the torn tail comes from a power cut"
+    case .unloggedRows(let path):
+      "the rows of \(shown(path)) that no entry has made: a member that joins may get only the log"
+    case .history(let revision): "the history before revision \(revision), but no current key"
+    case .backup(hasDigest: true): "the changed bytes, which may be in any value"
+    case .backup(hasDigest: false): "the backup: no check finds damage, but no digest proves it"
     }
+  }
+
+  /// Returns `entry 7` or `entries 7 to 9`.
+  package static func text(ofEntries range: ClosedRange<UInt64>) -> String {
+    let (first, last) = (range.lowerBound, range.upperBound)
+    return first == last ? "entry \(first)" : "entries \(first) to \(last)"
   }
 
   private static func text(_ ranges: [ClosedRange<Int64>]) -> String {

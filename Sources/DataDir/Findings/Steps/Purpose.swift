@@ -2,28 +2,10 @@ internal import DataDirReading
 
 /// What a step of a recovery does.
 package enum Purpose: Equatable, Sendable {
-  /// What `assay repair` is expected to do.
-  package enum Repair: Equatable, Sendable {
-    /// Cuts a torn write off the log.
-    case cutTail
-    /// Leaves out damaged segments that a snapshot covers.
-    case dropSegments
-    /// Begins a new log after the last entry that the database has applied.
-    case newLog(after: UInt64)
-    /// Replaces a damaged snapshot.
-    case newSnapshot
-    /// Writes the database anew from the log.
-    case rebuildDatabase
-    /// Deletes what no server writes.
-    case deleteStray
-    /// Writes the members of the log into the database.
-    case replaceMembers
-    /// What the steps of its plan say.
-    case planned(String)
-  }
-
-  /// Runs `assay repair`, on the directory itself or into a copy.
-  case repair(Repair, isInPlace: Bool)
+  /// Runs `assay repair`, on the directory itself or into a copy; with the actions of its plan.
+  case repair(String, isInPlace: Bool)
+  /// Leads to a command that can tell what helps, and changes nothing.
+  case planRepair, verifyAll
 
   /// Lets the server's user use the files.
   case giveFiles(user: UInt32), allowOwner
@@ -46,18 +28,18 @@ package enum Purpose: Equatable, Sendable {
   case setFlags, startPod(name: String), startUnit
 
   /// Sets the files of a member aside, and allows a start on the empty directory.
-  case setEmptyAside, setAside(member: String?), setRemovedAside, allowFirstStart, allowJoining
+  case setEmptyAside, setAside(member: String), setRemovedAside, allowFirstStart, allowJoining
   /// Makes a new cluster with one member.
-  case restoreBackup(revision: Int64), restoreDatabase(revision: Int64)
+  case restoreBackup(revision: Int64)
   /// Makes a new cluster from a copy, or one member of a new cluster.
   case restoreCopy(revision: Int64), restoreMember(name: String)
   /// Makes a member the only one of its cluster.
   case dropAbsentVoters, goOnAlone
 
   /// Changes the members of a running cluster.
-  case removeThisMember, removeMember(name: String), addThisMember, addMember(name: String)
+  case removeMember(name: String), addMember(name: String)
   /// Starts a server.
-  case startThisMember, startNewMember(name: String), startEmptyMember(name: String), startCopy
+  case startNewMember(name: String), startEmptyMember(name: String), startCopy
   /// Frees space in a running cluster.
   case compact, defragmentCluster, disarm
 }
@@ -71,13 +53,24 @@ extension Purpose {
     }
   }
 
+  /// Whether it only tells what would help.
+  package var onlyLooks: Bool { [.planRepair, .verifyAll, .goOnAlone].contains(self) }
+
+  /// Whether it takes all files of a member out of use.
+  package var setsAside: Bool {
+    switch self {
+    case .setEmptyAside, .setAside, .setRemovedAside, .restoreMember: true
+    case _: false
+    }
+  }
+
   /// Whether it changes the files of a member, which must be stopped for that.
   package var changesMember: Bool {
     switch self {
     case .repair(_, let isInPlace): isInPlace
     case .keepFoundFile, .placeOriginal, .ownOriginal, .keepDatabase, .deleteKey, .defragmentFile,
       .setEmptyAside, .setAside, .setRemovedAside, .allowFirstStart, .allowJoining,
-      .restoreDatabase, .restoreMember, .dropAbsentVoters:
+      .restoreMember, .dropAbsentVoters:
       true
     case _: false
     }
@@ -86,8 +79,10 @@ extension Purpose {
   /// The purpose as a clause without a subject.
   package var text: String {
     switch self {
-    case .repair(let repair, isInPlace: true): "\(repair.text), and keeps the old files"
-    case .repair(let repair, isInPlace: false): "\(repair.text), in a new data directory"
+    case .repair(let actions, isInPlace: true): "\(actions), and keeps the old files"
+    case .repair(let actions, isInPlace: false): "\(actions), in a new data directory"
+    case .planRepair: "shows what a repair would do and lose, or what helps instead"
+    case .verifyAll: "checks all parts together, and prints the commands that help"
     case .giveFiles(let user): "gives all files to user \(user)"
     case .leaveDisk:
       "writes what can be read to NEW, which must be on another disk; it first says what is lost"
@@ -112,7 +107,7 @@ extension Purpose {
     case .startPod(let name): "makes the kubelet start \(name)"
     case .startUnit: "starts etcd"
     case .setEmptyAside: "sets the files aside: they have no data"
-    case .setAside(let member): "sets the old files\(member.map { " of " + shown($0) } ?? "") aside"
+    case .setAside(let member): "sets the old files of \(shown(member)) aside"
     case .setRemovedAside:
       "sets the old files aside; do this only if the member is to join its cluster again"
     case .allowFirstStart: "lets etcd start on the empty directory, as for the first time"
@@ -121,8 +116,6 @@ extension Purpose {
         + "--initial-cluster-state it may found an empty cluster, so change them first"
     case .restoreBackup(let revision):
       "makes a directory for a new cluster with one member, from the keys at revision \(revision)"
-    case .restoreDatabase(let revision):
-      "makes a new cluster from the database, at revision \(revision), and keeps the old files"
     case .restoreCopy(let revision):
       "makes a new cluster with one member from the database, at revision \(revision); then start "
         + "etcd with the new directory"
@@ -130,13 +123,9 @@ extension Purpose {
     case .dropAbsentVoters:
       "only if they never ran and are not going to: removes all other members"
     case .goOnAlone: "shows how this member can go on alone, and what that may lose"
-    case .removeThisMember: "removes this member from the cluster; the others must be running"
     case .removeMember(let name):
-      "removes \(shown(name)) from the cluster, so that it no longer counts for the quorum"
-    case .addThisMember: "adds it to the cluster again, with a new id"
+      "removes \(shown(name)) from the cluster; the others must be running"
     case .addMember(let name): "adds \(shown(name)) as a new member"
-    case .startThisMember:
-      "starts it empty; add your other flags; it gets all data from the other members"
     case .startNewMember(let name):
       "starts \(shown(name)) with an empty directory, which the leader fills; add its usual flags, "
         + "such as those for certificates"
@@ -157,22 +146,5 @@ extension Purpose {
       product.map { "\($0), which restarts it" }
       ?? "whatever restarts it, such as a kubelet or systemd (--deployment gives the commands)"
     return "first stop etcd, and \(what); this waits until etcd has ended"
-  }
-}
-
-extension Purpose.Repair {
-  /// What is done, as a clause without a subject.
-  package var text: String {
-    switch self {
-    case .cutTail: "cuts the torn write off the log"
-    case .dropSegments: "leaves out the damaged segments, which a snapshot covers"
-    case .newLog(let index):
-      "begins a new log after entry \(index), the last one that the database has"
-    case .newSnapshot: "writes a new snapshot, and a log that begins after it"
-    case .rebuildDatabase: "writes the database anew from the log"
-    case .deleteStray: "takes out what no server writes"
-    case .replaceMembers: "writes the members of the log into the database"
-    case .planned(let text): text
-    }
   }
 }

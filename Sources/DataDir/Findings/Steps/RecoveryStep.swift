@@ -34,18 +34,23 @@ package struct RecoveryStep: Equatable, Sendable {
   /// What else to know.
   package var hints: [Hint]
   /// What is lost by running it.
-  package var losses: [Loss]
+  package var losses: [DataLoss]
   /// The data directory that it changes, or on which it starts a server; nil for none.
   package var directory: String?
   /// The flags that a server needs for this start, whatever else starts it.
   package var flags: [String: String] = [:]
 
   /// Creates a step.
-  package init(_ command: ShellCommand, _ purpose: Purpose, hints: [Hint] = [], loses: Loss?...) {
+  package init(
+    _ command: ShellCommand,
+    _ purpose: Purpose,
+    hints: [Hint] = [],
+    loses losses: [DataLoss] = []
+  ) {
     self.command = command
     self.purpose = purpose
     self.hints = hints
-    losses = loses.compactMap { $0 }
+    self.losses = losses
   }
 
   /// Returns the step as one that concerns a data directory.
@@ -67,7 +72,11 @@ extension RecoveryStep {
 
   /// The losses as the object of "loses"; nil if there are none.
   package var lossText: String? {
-    losses.isEmpty ? nil : losses.map(\.text).joined(separator: ", and ")
+    let texts = losses.map { loss in
+      let hasKeys = loss.isOfKeys && !loss.keys.isEmpty
+      return loss.clause + (hasKeys ? " (\(counted(loss.keys.count, "key")))" : "")
+    }
+    return texts.isEmpty ? nil : texts.joined(separator: ", and ")
   }
 
   /// Returns the purpose as a comment of the shell, and the command.

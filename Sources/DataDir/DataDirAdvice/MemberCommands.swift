@@ -126,14 +126,16 @@ extension ShellCommand {
 
 extension RecoveryStep {
   /// Sets the files of a member aside; etcd then does not start until that is allowed.
-  package static func setAside(_ layout: DataDirLayout, _ purpose: Purpose) -> RecoveryStep {
+  package static func setAside(_ layout: DataDirLayout, _ purpose: Purpose, loses: [DataLoss])
+    -> RecoveryStep
+  {
     let root = layout.rootPath ?? layout.path
     let command = ShellCommand(["assay", "member", "set-aside", root]).adding(layout.logOption)
-    return RecoveryStep(command, purpose).on(root)
+    return RecoveryStep(command, purpose, loses: loses).on(root)
   }
 
   /// Removes what keeps etcd from starting after its files were set aside.
-  static func allowStart(in root: String, _ purpose: Purpose) -> RecoveryStep {
+  package static func allowStart(in root: String, _ purpose: Purpose) -> RecoveryStep {
     RecoveryStep(["rmdir", root + "/member/snap/db"], purpose).on(root)
   }
 }

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
+internal import Findings
 
 /// What a recovery from one directory keeps and loses.
 package struct RecoverySource: Equatable, Sendable {
@@ -37,6 +38,18 @@ package struct RecoverySource: Equatable, Sendable {
     case .unusable: false
     }
   }
+
+  /// The entries that a recovery would lose; nil if none.
+  package var lostEntries: ClosedRange<UInt64>? {
+    lostEntryCount > 0 ? keptIndex + 1...keptIndex + lostEntryCount : nil
+  }
+
+  /// What the directory lacks, as text after "which".
+  package var lossClause: String {
+    guard let lostEntries else { return "has every entry" }
+    return "lacks \(DataLoss.text(ofEntries: lostEntries))"
+      + (lostSeconds.map { " (written in \($0) s, by the Lease objects of Kubernetes)" } ?? "")
+  }
 }
 
 extension RecoverySource {
@@ -52,7 +65,6 @@ extension RecoverySource {
   ///   - standings: The standing of each directory.
   ///   - faults: Why a directory must not be used although its own report may be clean, by
   ///     position.
-  ///   - repairs: How members can continue that cannot do so as they are, by position.
   ///   - tails: Index of the first entry that was never committed, by position.
   ///   - committedIndex: The highest index that any of them knows to be committed.
   /// - Returns: One source for each directory in `places`.
@@ -61,7 +73,6 @@ extension RecoverySource {
     of members: [ComparedMember],
     standings: [MemberStanding],
     faults: [Int: String],
-    repairs: [Int: MemberRepair],
     tails: [Int: UInt64],
     committedIndex: UInt64
   ) -> [RecoverySource] {
@@ -76,8 +87,7 @@ extension RecoverySource {
         members[place],
         at: place,
         isVoter: standings[place] == .voter,
-        fault: faults[place],
-        isRepairable: repairs[place] != nil
+        fault: faults[place]
       )
       if let tail = tails[place] { source.keptIndex = min(source.keptIndex, tail - 1) }
       source.lostEntryCount = last > source.keptIndex ? last - source.keptIndex : 0
@@ -88,7 +98,7 @@ extension RecoverySource {
 
   /// Sort key: usable directories first, then those that keep more, then those that a server can
   /// start on.
-  private var rank: [UInt64] {
+  fileprivate var rank: [UInt64] {
     [isUsable ? 0 : 1, .max - keptIndex, effort, .max - lastIndex]
   }
 
@@ -104,8 +114,7 @@ extension RecoverySource {
     _ member: ComparedMember,
     at place: Int,
     isVoter: Bool,
-    fault: String?,
-    isRepairable: Bool
+    fault: String?
   ) {
     self.place = place
     lastIndex = max(member.lastEntry.index, member.appliedIndex)
@@ -113,9 +122,6 @@ extension RecoverySource {
     keptIndex = 0
     if let fault {
       method = .unusable(fault)
-    } else if isRepairable {
-      method = .repairedDirectory
-      keptIndex = member.lastEntry.index
     } else if isVoter, member.isSound {
       method = .directory
       keptIndex = member.lastEntry.index
@@ -125,5 +131,23 @@ extension RecoverySource {
       method = .database
       keptIndex = member.appliedIndex
     }
+  }
+}
+
+extension MembersReport {
+  /// Ranks a directory by what it has once it is repaired without a loss.
+  ///
+  /// - Parameters:
+  ///   - place: Position of the directory.
+  ///   - lastIndex: The last entry of its repaired log.
+  package mutating func noteRepair(of place: Int, upTo lastIndex: UInt64) {
+    guard let rank = sources.firstIndex(where: { $0.place == place }) else { return }
+    var source = sources[rank]
+    let newest = source.keptIndex + source.lostEntryCount
+    (source.method, source.lostSeconds) = (.repairedDirectory, nil)
+    (source.keptIndex, source.lastIndex) = (lastIndex, lastIndex)
+    source.lostEntryCount = newest - min(newest, lastIndex)
+    (sources[rank], members[place].source) = (source, source)
+    sources = sources.ordered { $0.rank.lexicographicallyPrecedes($1.rank) }
   }
 }

@@ -1,0 +1,218 @@
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirComparison
+internal import DataDirReading
+internal import Findings
+internal import SchemaFormat
+
+/// The part of a ``Recovery`` that brings the members of one cluster back together.
+///
+/// If sound and repaired members are a quorum that has every committed entry, the plan starts them
+/// and replaces the others. Without a quorum, it starts the best member alone and then fills the
+/// others. These begin with empty directories, so that no other log can conflict with that of the
+/// best member. If only a database is usable, the plan restores a new cluster from it. It never
+/// chooses between histories.
+///
+/// > Source: etcd's operations guide, "Runtime reconfiguration" and "Disaster recovery".
+struct ClusterRecovery {
+  /// The comparison; positions are those of its members.
+  let comparison: MembersReport
+  /// The directories.
+  let sites: [MemberSite]
+  /// Members that cannot go on as they are.
+  let damaged: [Int]
+  /// Those of them whose files cannot be judged before the steps of their own reports.
+  let waiting: [Int]
+  /// The repairs that the planner has found, by position.
+  let repairs: [Int: RecoveryStep]
+  /// Whether the planner was asked.
+  let isPlanned: Bool
+
+  private var members: [MembersReport.Member] { comparison.members }
+  private var voters: [MemberRecord] { comparison.roster.filter { !$0.isLearner } }
+  private var quorumCount: Int { voters.count / 2 + 1 }
+
+  /// Returns the plan, with what becomes of each directory.
+  func plan() -> RecoveryPlan {
+    var plan = comparison.isUndecided ? choice : decided()
+    plan.fates = sites.map { site in
+      let own = plan.steps.filter { $0.directory == site.directory }
+      if comparison.isUndecided { return .undecided }
+      if own.contains(where: \.purpose.setsAside) { return .replaced }
+      return own.contains(where: \.isRepair) ? .repaired : .kept
+    }
+    return plan
+  }
+
+  /// How the operator chooses between histories.
+  private var choice: RecoveryPlan {
+    let commands = comparison.histories.compactMap { history -> String? in
+      let own = history.paths.compactMap { path in sites.first { $0.report.path == path } }
+      guard let first = own.first(where: { $0.root != nil }) else {
+        return own.first.map { ShellCommand.restore($0.report.path, to: "NEW").text }
+      }
+      let others = members.map(\.path).filter { $0 != first.report.path }
+      return ShellCommand(["assay", "repair", first.directory] + others + ["--alone"])
+        .adding(first.parts.layout.logOption).text
+    }
+    return RecoveryPlan(
+      summary: "Decide which history to keep, and start no member before. The directory that is "
+        + "named first in `assay repair ... --alone` chooses: "
+        + commands.map { "`\($0)`" }.joined(separator: " or ")
+        + ". Then add the other members anew."
+    )
+  }
+
+  private func decided() -> RecoveryPlan {
+    guard waiting.isEmpty else {
+      return RecoveryPlan(
+        summary: "First do what is said for \(names(waiting)); then verify again."
+      )
+    }
+    let hasStranger = members.contains { $0.seat != nil && !$0.standing.isMember }
+    if !damaged.isEmpty, repairs.count == damaged.count, !hasStranger {
+      let steps = damaged.compactMap { repairs[$0] }
+      let end = steps.allSatisfy(\.losses.isEmpty) ? "nothing is lost" : "that loses least"
+      return RecoveryPlan(
+        summary: "Repair \(names(damaged)) with the other paths, then start "
+          + "\(steps.count > 1 ? "them" : "it"): \(end).",
+        steps: steps
+      )
+    }
+    let absent = voters.filter { place(of: $0) == nil }
+    let usable = members.indices.filter { members[$0].standing == .voter && isUsable($0) }
+    let complete = usable.filter { members[$0].source?.keptIndex ?? 0 >= comparison.committedIndex }
+    // Members that lack committed entries must not be able to elect a leader among themselves. A
+    // new member has no vote before the leader has committed that it was added.
+    if usable.count >= quorumCount, usable.count - complete.count + absent.count < quorumCount {
+      return planToKeep(usable)
+    }
+    if !isPlanned, damaged.contains(where: { sites[$0].report.isLogSound }) {
+      let command = ShellCommand(["assay", "verify"] + members.map(\.path)).text
+      return RecoveryPlan(summary: "Verify with the replay, which plans the repairs: \(command)")
+    }
+    let best = comparison.sources.first { $0.isUsable }
+    if !absent.isEmpty, voters.count - complete.count - absent.count < quorumCount {
+      let names = absent.map { "\($0.shownName) (\($0.idText))" }.joined(separator: " and ")
+      let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
+      let alone = voter.flatMap { sites[$0.place].goOnAlone }
+      return RecoveryPlan(
+        summary: "Before you change anything, verify the directory of \(names) too: with it the "
+          + "cluster may still have a quorum."
+          + (alone.map { " If it is lost, let one member go on alone: \($0.text)" } ?? "")
+      )
+    }
+    guard let best else {
+      return RecoveryPlan(
+        summary: "No directory can be used as it is. Name a backup, too; or see what one member "
+          + "keeps alone: `assay repair DIR OTHER... --alone`."
+      )
+    }
+    return best.method == .database ? planToRestore(from: best) : planToFill(from: best, complete)
+  }
+
+  private func isUsable(_ place: Int) -> Bool {
+    members[place].standing.isMember && members[place].isSound || repairs[place] != nil
+  }
+
+  /// Position of the directory that has the place of a member; nil if none was named.
+  private func place(of member: MemberRecord) -> Int? {
+    members.firstIndex { $0.seat == member.id }
+  }
+
+  private func names(_ places: [Int]) -> String { listed(places.map { shown(members[$0].path) }) }
+
+  private func names(_ members: [MemberRecord]) -> String {
+    members.map(\.shownName).joined(separator: " and ")
+  }
+
+  private func planToKeep(_ usable: [Int]) -> RecoveryPlan {
+    let lost = comparison.roster.filter { place(of: $0).map { !isUsable($0) } ?? false }
+    let (first, steps) = repair(repairs.keys.sorted(), thenStart: usable)
+    guard !lost.isEmpty else {
+      let summary = "\(first) \(names(usable)): no committed entry is missing."
+      return RecoveryPlan(summary: summary, steps: steps)
+    }
+    let running = comparison.roster.filter { place(of: $0).map(usable.contains) ?? false }
+    let control = sites[usable[0]].control(of: running, hasPlaceholder: true)
+    return RecoveryPlan(
+      summary: "\(first) \(names(usable)), which have every committed entry,"
+        + " then replace \(names(lost)).",
+      steps: steps + lost.flatMap { newMember($0, from: usable).replacing(control) }
+    )
+  }
+
+  private func planToFill(from best: RecoverySource, _ complete: [Int]) -> RecoveryPlan {
+    let others = complete.filter { $0 != best.place }
+    let kept = [best.place] + others
+    let lost = voters.filter { !(place(of: $0).map(kept.contains) ?? false) }
+    let later = others.isEmpty ? "" : " Start \(names(others)) when that is done."
+    let (first, steps) = repair(kept, thenStart: [best.place])
+    return RecoveryPlan(
+      summary: "\(first) \(names([best.place])) alone, which \(best.lossClause);"
+        + " then fill \(names(lost)) from it.\(later)\(best.watchClause)",
+      steps: steps + lost.flatMap { newMember($0, from: kept, lacking: best.losses).filling }
+    )
+  }
+
+  private func planToRestore(from best: RecoverySource) -> RecoveryPlan {
+    let database = sites[best.place].parts.layout.database?.path ?? members[best.place].path
+    // A restore in place moves the database that the others are made from.
+    let inOrder = voters.ordered { place(of: $0) != best.place && place(of: $1) == best.place }
+    return RecoveryPlan(
+      summary: "Restore a new cluster from \(names([best.place])),"
+        + " which \(best.lossClause).\(best.watchClause)",
+      steps: inOrder.map { voter in
+        var new = newMember(voter, from: [], lacking: best.losses)
+        new.cluster = voters
+        return new.restoring(database, token: "restored-at-\(best.keptIndex)")
+      }
+    )
+  }
+
+  /// Returns the beginning of a plan's sentence, and the repairs that some members need first.
+  private func repair(_ places: [Int], thenStart started: [Int]) -> (String, [RecoveryStep]) {
+    let repaired = places.filter { repairs[$0] != nil }
+    var steps = repaired.compactMap { repairs[$0] }
+    guard !steps.isEmpty else { return ("Start", []) }
+    steps[steps.count - 1].hints.append(.thenStart(started.map { members[$0].path }))
+    return ("Repair \(names(repaired)), then start", steps)
+  }
+
+  /// Describes a member that begins anew, with all that it then no longer has.
+  ///
+  /// - Parameters:
+  ///   - member: The member.
+  ///   - donors: The members from whose logs it gets its data.
+  ///   - lacking: What these lack.
+  /// - Returns: The new member.
+  private func newMember(_ member: MemberRecord, from donors: [Int], lacking: [DataLoss] = [])
+    -> NewMember
+  {
+    let own = place(of: member)
+    var losses = lacking
+    if let own, !members[own].ownKeys.isEmpty {
+      losses.append(DataLoss(.changed, .rows(of: members[own].path), keys: members[own].ownKeys))
+    }
+    if !donors.isEmpty {
+      let all = [own].compactMap { $0 } + donors
+      losses += all.flatMap { sites[$0].lossOfUnloggedRows }.prefix(1)
+    }
+    let layout = own.map { sites[$0].parts.layout }
+    return NewMember(member: member, cluster: comparison.roster, old: layout, losses: losses)
+  }
+}
+
+extension RecoverySource {
+  /// The entries that a recovery from the directory loses.
+  fileprivate var losses: [DataLoss] { lostEntries.map { [DataLoss(.lost, .entries($0))] } ?? [] }
+
+  /// What to do with clients after entries were lost; empty if none were.
+  fileprivate var watchClause: String {
+    lostEntryCount == 0
+      ? ""
+      : " Restart the API servers and all other clients that watch: they may have seen revisions "
+        + "that are lost."
+  }
+}

@@ -1,0 +1,232 @@
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirReading
+internal import EtcdMessages
+internal import Findings
+internal import SchemaFormat
+
+/// One verified path, with the steps of a ``Recovery`` that no repair takes.
+struct MemberSite {
+  /// The report on it.
+  let report: TargetReport
+  /// Results for its parts.
+  let parts: DirectoryParts
+  private let members: [MemberRecord]
+  /// The member whose directory this is; nil if the log does not show it and there are several.
+  private let owner: MemberRecord?
+
+  /// Takes the facts from a report; nil if it is about a single segment or snapshot.
+  init?(_ report: TargetReport) {
+    guard let parts = report.parts else { return nil }
+    (self.report, self.parts) = (report, parts)
+    members = parts.members
+    owner = parts.owner ?? (members.count == 1 ? members[0] : nil)
+  }
+
+  /// Path of the data directory; nil if only a part of one was checked.
+  var root: String? { parts.layout.rootPath }
+  /// The path that steps name.
+  var directory: String { root ?? parts.layout.path }
+
+  /// Returns the steps for a finding that need no planner; empty if there are none.
+  func steps(for finding: Finding) -> [RecoveryStep] {
+    let isError = finding.severity == .error
+    if isError, finding.isRepairable, let root, parts.isUnstarted {
+      return [
+        .setAside(parts.layout, .setEmptyAside, loses: []), .allowStart(in: root, .allowFirstStart),
+      ]
+    }
+    let steps: [RecoveryStep]? =
+      switch finding.problem {
+      case .startFails: addAgain
+      case .indexBeyondLog, .memberUnnamed: isError ? restoreCopy : nil
+      case .copiedMember:
+        root.map { [RecoveryStep(["etcd", "--data-dir", $0, "--force-new-cluster"], .startCopy)] }
+      case .votersNeverStarted: dropAbsentVoters
+      case .noSpaceAlarm: makeSpace
+      case .unreachable: defragment
+      case .leaseRow, .termLeftover: delete(at: finding.place)
+      case .fileTooShort: isError ? fillBackup : nil
+      case .backupUnsealed, .backupDigest, .backupSize: restoreBackup ?? fillBackup
+      case _: nil
+      }
+    return steps ?? []
+  }
+
+  /// What cutting off a torn tail may lose; nil if the log has none that a server would cut.
+  var lossOfTornTail: DataLoss? {
+    guard let wal = parts.wal, case .torn = wal.end else { return nil }
+    let index = parts.backend?.consistentIndex
+    let isCut = report.findings.contains {
+      $0.isOne(of: [.tornTail, .tailBehindDatabase]) && $0.severity != .error
+    }
+    guard isCut || index == nil else { return nil }
+    return DataLoss(.mayBeLost, .tornWrites(after: max(wal.lastValidIndex, index ?? 0)))
+  }
+
+  /// What a member does not get that joins with the log of this one.
+  var lossOfUnloggedRows: [DataLoss] {
+    report.hasUnloggedRows ? [DataLoss(.mayBeLost, .unloggedRows(of: report.path))] : []
+  }
+}
+
+// MARK: With running members
+
+extension MemberSite {
+  /// Replaces the member; nil unless the others have a quorum without it.
+  var replacement: [RecoveryStep]? {
+    let voters = members.filter { !$0.isLearner }
+    guard let owner, voters.count(where: { $0.id != owner.id }) > voters.count / 2, let goOnAlone
+    else { return nil }
+    var steps = newMember(owner).replacing(controlOfOthers)
+    steps[0].hints.append(.ifAlone(goOnAlone))
+    return steps
+  }
+
+  /// Plans to make the member the only one of its cluster; nil without a data directory.
+  var goOnAlone: ShellCommand? {
+    root.map { ShellCommand(["assay", "repair", $0, "--alone"]).adding(parts.layout.logOption) }
+  }
+
+  /// Adds a member again that the cluster removed; its id cannot be used again.
+  private var addAgain: [RecoveryStep]? {
+    guard let owner = parts.removedOwner, !members.isEmpty, let root, let goOnAlone else {
+      return nil
+    }
+    var steps = newMember(owner).adding(controlOfOthers, aside: .setRemovedAside)
+    steps[0].hints = [.ifAlone(goOnAlone)]
+    if report.isDatabaseSound {
+      steps[0].hints.append(.orRestore(ShellCommand.restore(root, to: root + ".restored")))
+    }
+    return steps
+  }
+
+  /// The owner with an empty directory, and with etcd's defaults for what is not known of it.
+  private func newMember(_ owner: MemberRecord) -> NewMember {
+    var own = owner
+    if own.name.isEmpty { own.name = "default" }
+    if (own.peerURLs ?? []).isEmpty { own.peerURLs = ["http://localhost:2380"] }
+    let cluster = (members.filter { $0.id != own.id } + [own]).ordered { $0.id < $1.id }
+    return NewMember(member: own, cluster: cluster, old: parts.layout, losses: lossOfUnloggedRows)
+  }
+
+  private var controlOfOthers: Control {
+    control(of: members.filter { $0.id != owner?.id }, hasPlaceholder: true)
+  }
+
+  /// Returns `etcdctl` for some members, with `--user` if authentication is on.
+  ///
+  /// Up to 3.5, only the log and the snapshot files have the client URLs, and they may be damaged.
+  /// The command then has a placeholder, or else its default endpoint.
+  func control(of targets: [MemberRecord], hasPlaceholder: Bool = false) -> Control {
+    var urls = targets.flatMap(\.clientURLs)
+    let isSecure = (members + targets).flatMap(\.clientURLs).contains { $0.hasPrefix("https:") }
+    var hints: [RecoveryStep.Hint] = isSecure ? [.addCertificates] : []
+    if urls.isEmpty, hasPlaceholder { (urls, hints) = (["ENDPOINT"], [.replaceEndpoint] + hints) }
+    let command = ShellCommand(["etcdctl"])
+      .adding(urls.isEmpty ? [] : ["--endpoints=" + urls.joined(separator: ",")])
+      .adding(parts.backend?.auth(.authEnabled)?.value == [1] ? ["--user=root"] : [])
+    return Control(command: command, hints: hints)
+  }
+
+  /// Frees space in a cluster that refuses writes because its quota is exceeded.
+  private var makeSpace: [RecoveryStep]? {
+    guard let backend = parts.backend else { return nil }
+    let one = control(of: owner.map { [$0] } ?? [])
+    let compaction = RecoveryStep(
+      one.command.adding(["compact", "\(backend.revision)"]),
+      .compact,
+      hints: one.hints,
+      loses: [DataLoss(.lost, .history(before: backend.revision))]
+    )
+    return (backend.revision > backend.finishedCompactRevision ?? 0 ? [compaction] : []) + [
+      RecoveryStep(control(of: members).command.adding(["defrag"]), .defragmentCluster),
+      RecoveryStep(one.command.adding(["alarm", "disarm"]), .disarm),
+    ]
+  }
+}
+
+// MARK: With files that need no repair
+
+extension MemberSite {
+  /// Removes the voters that never started, if no other voter can have a write that this one lacks.
+  private var dropAbsentVoters: [RecoveryStep]? {
+    let started = members.filter { !$0.isLearner && !parts.absentVoters.contains($0) }
+    guard let goOnAlone, report.isLogSound, let owner, started == [owner] else { return nil }
+    return [RecoveryStep(goOnAlone.adding(["--in-place"]), .dropAbsentVoters)]
+  }
+
+  /// Makes a new cluster from the database of a copy, because a start with its log would drop
+  /// writes.
+  private var restoreCopy: [RecoveryStep]? {
+    guard parts.isCopy, report.isDatabaseSound, let root, let backend = parts.backend,
+      let database = parts.layout.database?.path
+    else { return nil }
+    let command = ShellCommand.restore(database, to: root + ".restored")
+    return [RecoveryStep(command, .restoreCopy(revision: backend.revision))]
+  }
+
+  /// Defragments the database, which removes its unreachable pages.
+  private var defragment: [RecoveryStep]? {
+    guard report.isDatabaseSound, let root else { return nil }
+    let tool = (report.minorVersion ?? 5) >= 5 ? "etcdutl" : "etcdctl"
+    return [RecoveryStep([tool, "defrag", "--data-dir", root], .defragmentFile)]
+  }
+
+  /// Copies the database, then deletes the pair at a place.
+  private func delete(at place: Place) -> [RecoveryStep]? {
+    guard let root, let path = parts.layout.database?.path,
+      let deletion = parts.backend?.deletion(at: place)
+    else { return nil }
+    let isPlain = !deletion.key.isEmpty && deletion.key.allSatisfy { (0x61...0x7a).contains($0) }
+    let key =
+      isPlain
+      ? String(decoding: deletion.key, as: UTF8.self)
+      : "0x" + deletion.key.map { hexadecimal(UInt64($0), digits: 2) }.joined()
+    let script = ShellCommand(["printf", "delete \(deletion.bucket) \(key)\\ncommit\\n"])
+    return [
+      RecoveryStep(["cp", "-p", path, root + "/db.before"], .keepDatabase),
+      RecoveryStep(
+        script.followed(by: .pipe, ["assay", "bolt", "exec", path]),
+        .deleteKey(bucket: deletion.bucket)
+      ),
+    ]
+  }
+
+  private var errors: [Problem] { report.findings.filter { $0.severity == .error }.map(\.problem) }
+
+  /// Extends a backup that was cut off after its last used page, and restores it.
+  private var fillBackup: [RecoveryStep]? {
+    guard parts.layout.isSealable, !errors.isEmpty,
+      errors.allSatisfy([Problem.backupSize, .fileTooShort].contains),
+      let path = parts.layout.database?.path, let backend = parts.backend, backend.rowCount > 0
+    else { return nil }
+    let (byteCount, isHuge) =
+      backend.pageCount.multipliedReportingOverflow(by: UInt64(backend.pageByteCount))
+    guard !isHuge else { return nil }
+    let whole = path + ".whole"
+    return [
+      RecoveryStep(["cp", path, whole], .keepBackup),
+      RecoveryStep(["truncate", "-s", "\(byteCount)", whole], .extendBackup),
+      restore(backup: whole, backend, loses: [DataLoss(.doubtful, .backup(hasDigest: false))]),
+    ]
+  }
+
+  /// Restores a backup whose digest is missing or does not match.
+  private var restoreBackup: [RecoveryStep]? {
+    guard parts.layout.isSealable, report.isDatabaseSound, let path = parts.layout.database?.path,
+      let backend = parts.backend
+    else { return nil }
+    let losses = errors.contains(.backupDigest) ? [DataLoss(.lost, .backup(hasDigest: true))] : []
+    return [restore(backup: path, backend, loses: losses)]
+  }
+
+  private func restore(backup: String, _ backend: BackendFacts, loses: [DataLoss]) -> RecoveryStep {
+    RecoveryStep(
+      ShellCommand.restore(backup, to: "restored.etcd").adding(["--skip-hash-check"]),
+      .restoreBackup(revision: backend.revision),
+      loses: loses
+    )
+  }
+}

@@ -1,0 +1,89 @@
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirReading
+internal import Findings
+internal import SchemaFormat
+
+/// The steps that give a member a new directory, and set its old one aside.
+struct NewMember {
+  /// The member.
+  let member: MemberRecord
+  /// All members that it is going to know.
+  var cluster: [MemberRecord]
+  /// Its old directory; nil if none was named.
+  let old: DataDirLayout?
+  /// What only the old directory has, as far as the named sources show.
+  let losses: [DataLoss]
+
+  private var name: String { member.shownName }
+  private var directory: String { old.map { $0.rootPath ?? $0.path } ?? "\(name).etcd" }
+
+  /// Its commands, in which members without a name have their id instead.
+  private var commands: MemberCommands {
+    func named(_ member: MemberRecord) -> MemberRecord {
+      var member = member
+      member.name = member.shownName
+      return member
+    }
+    return MemberCommands(member: named(member), cluster: cluster.map(named), directory: directory)
+  }
+
+  /// Replaces it in a running cluster; it is removed first, so that the quorum does not grow.
+  func replacing(_ control: Control) -> [RecoveryStep] {
+    let removal = control.command.adding(["member", "remove", member.idText])
+    return [RecoveryStep(removal, .removeMember(name: name), hints: control.hints)]
+      + adding(Control(command: control.command), aside: .setAside(member: name))
+  }
+
+  /// Adds it to a running cluster that does not have it.
+  func adding(_ control: Control, aside purpose: Purpose) -> [RecoveryStep] {
+    let urls = "--peer-urls=" + (member.peerURLs ?? []).joined(separator: ",")
+    let addition = RecoveryStep(
+      control.command.adding(
+        ["member", "add", name, urls] + (member.isLearner ? ["--learner"] : [])
+      ),
+      .addMember(name: name),
+      hints: control.hints + [.repeatUntilHealthy]
+    )
+    return setAside(purpose) + [addition]
+      + commands.join(.startNewMember(name: name), isSetAside: old != nil)
+  }
+
+  /// Starts it with an empty directory, if only one member is left and there is no quorum.
+  ///
+  /// With `--initial-cluster-state existing`, the member gets its old id from the running member,
+  /// and then the data. This is safe only because no other member with a longer log is running.
+  ///
+  /// > Source: `server/etcdserver/server.go`, `NewServer`, no log and an existing cluster.
+  var filling: [RecoveryStep] {
+    var start = commands.join(.startEmptyMember(name: name), isSetAside: old != nil)
+    if old == nil { start[0].losses = losses }
+    return setAside(.setAside(member: name)) + start
+  }
+
+  /// Writes it as a member of a new cluster.
+  ///
+  /// > Source: formats.md §4.4.
+  func restoring(_ database: String, token: String) -> RecoveryStep {
+    let command = commands.restore(database, replacing: old, token: token)
+    return RecoveryStep(command, .restoreMember(name: name), loses: losses)
+      .on(old == nil ? nil : directory)
+  }
+
+  private func setAside(_ purpose: Purpose) -> [RecoveryStep] {
+    old.map { [.setAside($0, purpose, loses: losses)] } ?? []
+  }
+}
+
+/// `etcdctl` with the options that reach some members.
+struct Control {
+  /// The program and its options.
+  var command: ShellCommand
+  /// What the operator must add to them.
+  var hints: [RecoveryStep.Hint] = []
+}
+
+extension MemberRecord {
+  /// The name, or the id if the member has no name.
+  var shownName: String { name.isEmpty ? idText : name }
+}

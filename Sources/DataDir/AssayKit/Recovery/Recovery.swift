@@ -1,0 +1,255 @@
+internal import ByteCoding
+internal import DataDirAdvice
+package import DataDirCheck
+package import DataDirComparison
+internal import DataDirReading
+package import DataDirRepair
+package import Environment
+internal import Findings
+internal import SchemaFormat
+
+/// What to do about all paths that were named: the one place that gives steps.
+///
+/// Whether and how files are repaired is only the planner's answer, so a printed `assay repair`
+/// does what it is said to. ``MemberSite`` has the steps that no repair takes.
+package struct Recovery {
+  /// What is known besides the reports.
+  package struct Setting {
+    /// Plans a repair with further sources; nil to only lead to the command that does.
+    package var plan: ((TargetReport, [TargetReport], RepairGoal) throws -> RepairPlan)?
+    /// The goal for the first path, whose flags may be known.
+    var goal = RepairGoal()
+    /// Whether it is known what starts the first path's member, so that steps can be complete.
+    var isDeployed = false
+    /// Whether only one part of each path was checked.
+    var isPartial = false
+    /// Whether a path was unpacked, and cannot be changed.
+    var isPacked: (String) -> Bool = { _ in false }
+    /// Receives the number of bytes read.
+    var progress: any ProgressSink = SilentProgress()
+
+    /// Knows no planner.
+    package init() {}
+
+    /// Knows a planner.
+    package init(_ planner: RepairPlanner<some WorkRunner>) {
+      plan = { try planner.plan($0, others: $1, goal: $2) }
+    }
+  }
+
+  /// The reports, with the steps of their findings.
+  package private(set) var reports: [TargetReport]
+  /// The comparison, with the plan for its cluster.
+  package private(set) var comparison: MembersReport?
+  private let setting: Setting
+
+  /// Decides for some verified paths.
+  ///
+  /// - Throws: `FileError` if a file cannot be read a second time.
+  package init(of reports: [TargetReport], comparison: MembersReport? = nil, _ setting: Setting)
+    throws
+  {
+    (self.reports, self.comparison, self.setting) = (reports, comparison, setting)
+    for place in reports.indices {
+      guard let site = MemberSite(reports[place]) else { continue }
+      self.reports[place].revise { if $0.steps.isEmpty { $0.steps = site.steps(for: $0) } }
+    }
+    let decided = try decideForCluster()
+    for place in reports.indices {
+      if !decided.contains(place) { try decideAlone(place) }
+      self.reports[place].passStepsToConsequences()
+    }
+  }
+
+  /// Plans the repair of a path with some others; nil without a planner.
+  private func plan(_ place: Int, with others: [Int]) throws -> RepairPlan? {
+    let goal = place == 0 ? setting.goal : RepairGoal()
+    return try setting.plan?(reports[place], others.map { reports[$0] }, goal)
+  }
+
+  /// Returns the command that carries out a plan; nil if it is no repair.
+  private func step(for plan: RepairPlan, options: [String] = []) -> RecoveryStep? {
+    guard case .repair(let steps, _) = plan.verdict, let layout = plan.report.parts?.layout else {
+      return nil
+    }
+    let (root, isInPlace) = (layout.rootPath ?? plan.path, !setting.isPacked(plan.path))
+    let command = ShellCommand(["assay", "repair", root] + options + layout.logOption)
+      .adding(isInPlace ? ["--in-place"] : ["--output", "repaired.etcd"])
+      .adding(plan.losesData ? ["--accept-loss"] : [])
+    // The action of a deletion names its key, which a redacted report must not have.
+    let actions = steps.map { step in
+      if case .delete = step { "takes out what no server writes" } else { step.action }
+    }
+    let text = actions.reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
+    let purpose = Purpose.repair(text.joined(separator: "; "), isInPlace: isInPlace)
+    return RecoveryStep(command, purpose, loses: plan.losses).on(root)
+  }
+}
+
+// MARK: Members together
+
+extension Recovery {
+  /// Makes the plan of the comparison, and returns the positions of the paths that it is for.
+  private mutating func decideForCluster() throws -> [Int] {
+    guard var found = comparison, found.isUndecided || found.voterCount > 0 else { return [] }
+    let compared = reports.indices.filter { reports[$0].parts != nil }
+    let own = compared.indices.filter { found.members[$0].belongs(to: reports[compared[$0]]) }
+    var repairs: [Int: RecoveryStep] = [:]
+    let damaged = own.filter { found.members[$0].isDamaged(reports[compared[$0]]) }
+    for number in damaged where !found.isUndecided {
+      let place = compared[number]
+      // A database in another format can be made anew like any other.
+      guard reports[place].firstThings.allSatisfy({ $0.has(.spoilsDatabase) }) else { continue }
+      let others = compared.indices.filter { $0 != number && found.members[$0].isOfCluster }
+      guard let plan = try plan(place, with: others.map { compared[$0] }) else { continue }
+      reports[place].explainRefusal(of: plan)
+      // A member of several can be replaced, which loses nothing.
+      guard case .repair(_, let promise) = plan.verdict, !plan.losesData || found.voterCount <= 1
+      else { continue }
+      let paths = others.map { found.members[$0].path }.filter { !plan.unusedPaths.contains($0) }
+      repairs[number] = step(for: plan, options: paths)
+      if !plan.losesData { found.noteRepair(of: number, upTo: promise.lastIndex) }
+      try reports[place].describe(plan, progress: setting.progress)
+    }
+    let plan = ClusterRecovery(
+      comparison: found,
+      sites: compared.compactMap { MemberSite(reports[$0]) },
+      damaged: damaged,
+      waiting: damaged.filter { repairs[$0] == nil && !reports[compared[$0]].firstThings.isEmpty },
+      repairs: repairs,
+      isPlanned: setting.plan != nil
+    ).plan()
+    found.plan = plan
+    comparison = found
+    // No plan for the cluster is about what a server mends by itself, such as a torn tail.
+    let decided = compared.indices.filter { damaged.contains($0) || plan.fates[$0] != .kept }
+    for number in decided {
+      let isChanged = [.repaired, .replaced].contains(plan.fates[number])
+      reports[compared[number]].revise { finding in
+        let setsAside = finding.steps.contains(where: \.purpose.setsAside)
+        let isMended = isChanged && finding.severity == .error
+        guard isMended || finding.asksForRecovery || setsAside && found.isUndecided else { return }
+        if isChanged || setsAside { finding.steps = isChanged ? plan.steps : [] }
+        finding.refusal = finding.refusal ?? "see the last line, about all paths"
+      }
+    }
+    return decided.map { compared[$0] }
+  }
+}
+
+extension MembersReport.Member {
+  /// Whether the directory or backup is of the compared cluster.
+  fileprivate var isOfCluster: Bool { if case .foreign = standing { false } else { true } }
+
+  /// Whether it is the data directory of a member, or may be one that has lost its log.
+  fileprivate func belongs(to report: TargetReport) -> Bool {
+    report.kind == .dataDir && (seat != nil || standing == .database)
+  }
+
+  /// Whether it is of the cluster, and cannot go on as it is.
+  fileprivate func isDamaged(_ report: TargetReport) -> Bool {
+    isOfCluster
+      && (source?.isUsable == false
+        || report.findings.contains { $0.asksForRecovery && $0.severity == .error })
+  }
+}
+
+// MARK: One path
+
+extension Recovery {
+  /// Gives steps to the findings of a path that ask for them, by what that path alone shows.
+  private mutating func decideAlone(_ place: Int) throws {
+    let report = reports[place]
+    guard report.firstThings.isEmpty else { return }
+    let asking = report.groups.flatMap(\.causes).filter(\.asksForRecovery)
+    guard report.kind == .dataDir, let site = MemberSite(report), let root = site.root else {
+      guard setting.isPartial else { return }
+      return reports[place].offer([RecoveryStep(["assay", "verify", report.path], .verifyAll)])
+    }
+    if asking.isEmpty { return try addWayOut(to: place, site) }
+    let replacement = site.replacement
+    if replacement != nil,
+      asking.contains(where: { $0.isOne(of: [.rowsUnlogged, .databaseRestored]) })
+    {
+      let text =
+        "verify the directories of all members together; if the others have the same rows, "
+        + "neither a repair nor a new member keeps them, but a restore of all does"
+      return reports[place].revise { if $0.asksForRecovery { $0.refusal = text } }
+    }
+    guard let plan = try plan(place, with: []) else {
+      let command = ShellCommand(["assay", "repair", root]).adding(site.parts.layout.logOption)
+      return reports[place].offer([RecoveryStep(command, .planRepair)])
+    }
+    var isDamaged = asking.contains { $0.severity == .error }
+    // A power cut leaves a torn tail, but so does a copy that was cut short. Beside other damage
+    // that is likely, and a voter must not come back without entries that it has acknowledged.
+    let torn = site.lossOfTornTail
+    if case .repair(let steps, _) = plan.verdict, torn != nil, steps.count > 1 { isDamaged = true }
+    let mayLose = plan.losesData || isDamaged && torn != nil
+    guard var step = step(for: plan), !mayLose || replacement == nil else {
+      reports[place].explainRefusal(of: plan)
+      // Among members that were compared, only the plan for their cluster replaces one.
+      if isDamaged, let replacement, comparison?.plan == nil { reports[place].offer(replacement) }
+      return
+    }
+    if !plan.losesData, let torn { step.losses = [torn] }
+    reports[place].offer([step])
+    try reports[place].describe(plan, progress: setting.progress)
+    if !plan.losesData, torn != nil {
+      reports[place].impact?.outlook = isDamaged ? .mayLose : .mendedAfterPowerCut
+    }
+  }
+
+  /// Adds the steps that turn a healthy voter into a single-member cluster after quorum loss.
+  private mutating func addWayOut(to place: Int, _ site: MemberSite) throws {
+    let report = reports[place]
+    guard comparison == nil, let plan = setting.plan, site.parts.owner != nil,
+      site.parts.members.count(where: { !$0.isLearner }) > 1, report.verdict != .errors,
+      report.findings.allSatisfy(\.steps.isEmpty), let command = site.goOnAlone
+    else { return }
+    reports[place].wayOut = [RecoveryStep(command, .goOnAlone)]
+    guard setting.isDeployed else { return }
+    let alone = try plan(report, [], RepairGoal { $0.goesOnAlone = true })
+    if let step = step(for: alone, options: ["--alone"]) { reports[place].wayOut = [step] }
+  }
+}
+
+extension Finding {
+  /// Whether the files of the member must change, and no step does that yet.
+  ///
+  /// The steps for a torn copy and for a leftover term are the second best.
+  fileprivate var asksForRecovery: Bool {
+    (isRepairable || severity == .error && has(.spoilsDatabase))
+      && (steps.isEmpty || isOne(of: [.tornCopy, .termLeftover]))
+  }
+}
+
+extension TargetReport {
+  /// Findings that ask for something first that no repair does, such as to stop a running server.
+  fileprivate var firstThings: [Finding] {
+    findings.filter { finding in
+      finding.isOne(of: [.inUse, .changing, .brokenLogLink])
+        || finding.severity == .error && finding.has(.hasOwnSteps) && !finding.asksForRecovery
+    }
+  }
+
+  /// Gives steps to the findings that ask for a recovery.
+  fileprivate mutating func offer(_ steps: [RecoveryStep]) {
+    revise { if $0.asksForRecovery { $0.steps = steps } }
+  }
+
+  /// Tells the findings that ask for a recovery why the planner has refused one, if it has.
+  fileprivate mutating func explainRefusal(of plan: RepairPlan) {
+    guard case .refused(let refusal) = plan.verdict else { return }
+    let text = "not possible, because \(refusal.reason); \(refusal.advice(for: plan.path))"
+    revise { if $0.asksForRecovery { $0.refusal = text } }
+  }
+
+  /// Gives a finding that follows from another one the steps of its cause.
+  fileprivate mutating func passStepsToConsequences() {
+    var steps = zip(findings, findings.causes).map { own, cause in
+      cause.map { findings[$0].steps } ?? own.steps
+    }[...]
+    revise { $0.steps = steps.removeFirst() }
+  }
+}

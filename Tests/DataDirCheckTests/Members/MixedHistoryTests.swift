@@ -1,0 +1,72 @@
+import AssayKit
+import DamageRecipes
+import DataDirCheck
+import DataDirComparison
+import EtcdMessages
+import Findings
+import Testing
+
+/// Members between which only the operator can choose, and members that have what no other has.
+@Suite
+struct MixedHistoryTests {
+  private static let orders = [["m1", "m2", "m3"], ["m3", "m1", "m2"], ["m2", "m3", "m1"]]
+
+  /// Checks that m3 stands beside the others with some keys, and that no step chooses.
+  private func checkUndecided(_ directories: [MembersRecipe.Directory], keys: [String]) throws {
+    for order in Self.orders {
+      let recovery = try recovered(MembersRecipe.files(of: directories), order)
+      let report = try #require(recovery.comparison)
+      #expect(report.isUndecided && report.bestMember == nil, "\(order)")
+      #expect(Set(report.histories.map { $0.paths.sorted() }) == [["m1", "m2"], ["m3"]])
+      #expect(report.histories.first { $0.paths == ["m3"] }?.ownKeys == keys.map { Array($0.utf8) })
+      #expect(report.plan?.steps == [])
+      #expect(report.plan?.summary.contains("`assay repair m3 ") == true)
+      let steps = recovery.reports.flatMap(\.findings).flatMap(\.steps)
+      #expect(!steps.contains { $0.purpose.setsAside })
+      let lines = report.lines(ReportForm())
+      #expect(keys.allSatisfy { key in lines.contains { $0.hasSuffix("  " + key) } })
+    }
+  }
+
+  @Test func `a majority does not choose between logs that conflict`() throws {
+    var directories = MembersRecipe.healthy
+    directories[2].image.replacePut(at: 11, value: "another")
+    try checkUndecided(directories, keys: ["key-7"])
+  }
+
+  @Test func `a minority that alone has committed entries is shown with their keys`() throws {
+    var directories = MembersRecipe.healthy
+    for place in 0...1 { directories[place].image.rollBack(to: 10) }
+    try checkUndecided(directories, keys: ["key-7", "key-8"])
+  }
+
+  @Test func `a member of another cluster is not replaced while it has keys of its own`() throws {
+    var directories = MembersRecipe.healthy
+    directories[2].image.metadata = MemberMetadata(nodeID: 0x3c, clusterID: 0xc2)
+    #expect(try compared(directories).plan?.fates == [.kept, .kept, .replaced])
+    directories[2].image.replacePut(at: 12, value: "another")
+    try checkUndecided(directories, keys: ["key-8"])
+  }
+
+  @Test func `a log that cannot give a database is never the best member`() throws {
+    var directories = MembersRecipe.healthy
+    for place in 1...2 {
+      for revision: Int64 in 9...40 { directories[place].image.addRow(revision) }
+    }
+    let files = MembersRecipe.files(of: directories).filter { !$0.key.hasPrefix("m1/member/snap") }
+    let report = try compared(files, ["m1", "m2", "m3"])
+    #expect(report.bestMember != "m1")
+    #expect(report.plan?.steps.allSatisfy { !$0.purpose.setsAside || $0.lossText != nil } == true)
+  }
+
+  @Test func `a member with rows that no entry has made is not set aside without a loss`() throws {
+    var image = MemberImage()
+    for revision: Int64 in 9...40 { image.addRow(revision) }
+    // Without the replay, nothing shows that the database was copied.
+    let steps = try advised(image.files(), "/").findings.flatMap(\.steps)
+    let asides = steps.filter(\.purpose.setsAside)
+    #expect(!asides.isEmpty && asides.allSatisfy { $0.lossText != nil })
+    let replayed = try advised(image.files(), "/", replays: true).findings.flatMap(\.steps)
+    #expect(replayed.allSatisfy { !$0.purpose.setsAside || $0.lossText != nil })
+  }
+}
