@@ -90,7 +90,7 @@ let messages = base + ["ProtoWire", "EtcdMessages", "GRPCFormat"]
 /// What a program needs to call servers.
 let client = messages + ["ClientEngine", "SystemIO", "Networking", "ClientTransport"]
 let directory: [Target.Dependency] = [
-  "DataDirReading", "Findings", "DataDirCheck", "DataDirAdvice",
+  "DataDirReading", "Findings", "DataDirCheck", "Histories", "DataDirAdvice",
 ]
 
 let package = Package(
@@ -179,6 +179,7 @@ let package = Package(
     module("DataDir/Unpacking", system + ["BoltFormat", "DataDirReading", "Inflating"]),
     module("DataDir/Findings", formats + ["DataDirReading"]),
     module("DataDir/DataDirCheck", formats + ["DataDirReading", "Findings"]),
+    module("DataDir/Histories", formats + ["DataDirReading", "Findings", "DataDirCheck"]),
     module("DataDir/DataDirAdvice", formats + ["DataDirReading", "Findings", "DataDirCheck"]),
     module("DataDir/DataDirComparison", formats + directory),
     module("DataDir/Explaining", formats + ["Findings"]),

@@ -7,6 +7,7 @@ import DataDirRepair
 import Environment
 import FileImages
 import Findings
+import Histories
 import RepairAudit
 import SchemaFormat
 import TestSupport
@@ -28,13 +29,12 @@ struct DatabaseSalvageTests {
     let salvage = try JoinedDatabase(SalvageWorld.path, on: files)
     try salvage.write(to: "/new", on: files).sync()
     let report = try Verifier(files, runner: SerialRunner()).verify("/new")
+    let source = try DirectoryCheck(files, runner: SerialRunner()).run(SalvageWorld.path)
+    let own = try #require(try Witnesses(source, on: files, progress: SilentProgress()))
     return Result(
       report: salvage,
-      losses: try LossAudit(
-        of: try DirectoryCheck(files, runner: SerialRunner()).run(SalvageWorld.path),
-        on: files
-      )
-      .losses(of: salvage.result(lastIndex: salvage.consistentIndex)),
+      losses: try LossAudit(try Lineage(own, []))
+        .verdict(on: salvage.result(lastIndex: salvage.consistentIndex)).losses,
       rows: try files.salvagedRows("/new"),
       findings: report.findings.filter { $0.severity == .error }
     )

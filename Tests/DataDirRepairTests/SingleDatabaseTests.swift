@@ -55,15 +55,12 @@ struct SingleDatabaseTests {
     }
     let files = InMemoryFileSystem(["/backup.db": image.bytes])
     let plan = try repair(files, "/backup.db")
-    #expect(plan.steps.map(\.name) == ["join-rows"])
+    #expect(plan.steps.map(\.name) == ["join-rows", "compact"])
     #expect(plan.losses.lostRevisions.first?.lowerBound == leaf.revisions[0].main, "\(plan.losses)")
-    guard
-      case .refused(let refusal) = try RepairPlanner(files, runner: SerialRunner())
-        .plan("/new.db").verdict
-    else {
-      Issue.record("the second repair is not refused")
+    let second = try RepairPlanner(files, runner: SerialRunner()).plan("/new.db").verdict
+    guard case .sound = second else {
+      Issue.record("the second repair has something to do: \(second)")
       return
     }
-    #expect(refusal.reason.contains("lacks rows"))
   }
 }

@@ -70,16 +70,14 @@ extension ParsedArguments {
       in: userFiles,
       progress: output.progress
     )
-    output.remark(unused: history.unusedPaths)
+    output.remark(sources: history.remarks)
     return history
   }
 }
 
 extension Output {
-  /// Says that some paths were of no use.
-  func remark(unused paths: [String]) {
-    for path in paths {
-      remark("\(shown(path)): proves nothing: it is not of this cluster, or of another history")
-    }
+  /// Says why some paths are not used, or only in part.
+  func remark(sources: [(path: String, reason: String)]) {
+    for (path, reason) in sources { remark("\(shown(path)): \(reason)") }
   }
 }

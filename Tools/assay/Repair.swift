@@ -40,9 +40,14 @@ extension Command {
       checksum. `assay snap restore --accept-loss` and `etcdutl snapshot restore
       --skip-hash-check` make a new member of it.
 
-      OTHER names directories of other members, and backups. All that is sound in them is used:
-      they prove what a damaged log has held, and give rows or a whole database. A backup that
-      reaches into the log loses nothing.
+      OTHER names directories of other members, and backups. They prove what a damaged log has
+      held, and give rows or a whole database; a backup that reaches into the log loses nothing.
+      Each counts only as far as its rows and entries show that it is of the history of PATH. A
+      second copy of PATH, or a segment from lost+found, fills the gaps of its log.
+
+      Where something must be lost, the plan shows two results. The first keeps the most data, and
+      may mix times. --consistent writes the second: the newest state that the cluster really
+      had. Its revision goes forward by a billion, so that clients with a cache notice.
 
       --alone is for the survivor of a lost quorum: it becomes the only member of its cluster,
       and starts with its usual flags. Then add new members one by one.
@@ -63,7 +68,7 @@ extension Command {
       errors remain or nothing was written, and 8 if PATH cannot be read.
       """,
     arguments: [path, others],
-    options: [outputDirectory, inPlace, .acceptRepairLoss, alone] + Option.moments
+    options: [outputDirectory, inPlace, .acceptRepairLoss, consistent, alone] + Option.moments
       + [peerURLs, .logDirectory, .deployment, .writeOut],
     examples: [
       Example("repair demo.etcd", "shows the plan"),
@@ -84,6 +89,7 @@ private let path = Argument(
   "data directory of a stopped member, or a database",
   count: .optional
 )
+private let consistent = Option.flag("consistent", "keep only a state that the cluster really had")
 private let alone = Option.flag("alone", "make it the only member of its cluster")
 private let others = Argument(
   "OTHER",
@@ -107,6 +113,7 @@ private let peerURLs = Option.text(
 
 private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   if arguments.has(inPlace) { try arguments.refuse([outputDirectory], with: "--in-place") }
+  if arguments.has(consistent) { try arguments.refuse(Option.moments, with: "--consistent") }
   let given = arguments.all(path) + arguments.all(others)
   if given.isEmpty, !arguments.has(.deployment) { throw UsageError("missing argument PATH") }
   let (moved, moment) = (try movedMembers(arguments), try arguments.moment())
@@ -124,17 +131,20 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
     mayLackLog: member.isLogOfDeployment,
     goal: RepairGoal { goal in
       (goal.peerURLs, goal.moment, goal.flags) = (moved, moment, member.flags)
-      goal.goesOnAlone = arguments.has(alone)
+      (goal.goesOnAlone, goal.isConsistent) = (arguments.has(alone), arguments.has(consistent))
+      goal.member = member.record
     }
   )
   let isFile = repair.plan.report.kind != .dataDir
-  if isFile { try arguments.refuse([peerURLs, alone] + Option.moments, with: "a single database") }
+  if isFile {
+    try arguments.refuse([peerURLs, alone, consistent] + Option.moments, with: "a single database")
+  }
   if isFile, arguments.has(inPlace) {
     throw UsageError("--in-place repairs only a data directory; use --output FILE")
   }
   if arguments.has(inPlace) { try remarkOnLink(in: repair.plan.path, output) }
   let command = ShellCommand(["assay", "repair"] + given)
-    .adding(arguments.words(of: [alone, peerURLs, .deployment] + Option.moments))
+    .adding(arguments.words(of: [consistent, alone, peerURLs, .deployment] + Option.moments))
   let target = arguments.text(outputDirectory)
   return try RepairRun(
     repair,

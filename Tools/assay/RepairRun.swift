@@ -5,6 +5,7 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
 internal import DataDirWriting
+internal import Findings
 internal import SystemIO
 
 extension Option {
@@ -39,7 +40,10 @@ struct RepairRun {
   }
 
   func run() throws -> ExitStatus {
-    output.remark(unused: repair.plan.unusedPaths)
+    for source in repair.plan.sources {
+      guard let reason = source.reason else { continue }
+      output.remark("\(shown(source.path)): \(source.isUsed ? "" : "not used: ")\(reason)")
+    }
     for line in repair.lines { tell(line) }
     // The plan is shown before the long work begins.
     output.flush()
@@ -72,7 +76,7 @@ struct RepairRun {
       if let cut {
         try cut.write(to: target)
       } else {
-        try repair.write(to: target, acceptsLoss: true)
+        report(try repair.writeCopy(to: target, acceptsLoss: true))
       }
       let restore = ShellCommand.restore(target, to: "DIR").adding(["--accept-loss"])
       let use =
@@ -93,13 +97,21 @@ struct RepairRun {
     return target ?? repair.plan.path
   }
 
+  /// Shows what the audit has found in the written files, if the plan did not say so.
+  private func report(_ losses: [DataLoss]) {
+    let more = losses.filter { !repair.plan.losses.contains($0) }
+    if !more.isEmpty { output.remark("the audit of the written files names more than the plan:") }
+    for line in more.flatMap(\.lines) { output.remark(line) }
+  }
+
   private func repairInPlace() throws {
     let done = "repaired in place, synced and verified; start etcd as before"
     if let cut {
       try cut.repairInPlace()
       return tell(done)
     }
-    let member = try repair.replaceMember(acceptsLoss: true)
+    let (member, losses) = try repair.replaceMember(acceptsLoss: true)
+    report(losses)
     for line in [done] + member.lines { tell(line) }
   }
 }

@@ -18,3 +18,17 @@ extension Collection {
 private func positions(count: Int, by isBefore: (Int, Int) -> Bool) -> [Int] {
   (0..<count).sorted { isBefore($0, $1) || ($0 < $1 && !isBefore($1, $0)) }
 }
+
+extension Array {
+  /// The first position whose element fulfills a condition that holds for all later ones, too.
+  ///
+  /// - Complexity: O(log *n*)
+  package func partitioningIndex(where isAfter: (Element) -> Bool) -> Int {
+    var (low, high) = (0, count)
+    while low < high {
+      let middle = (low + high) / 2
+      if isAfter(self[middle]) { high = middle } else { low = middle + 1 }
+    }
+    return low
+  }
+}

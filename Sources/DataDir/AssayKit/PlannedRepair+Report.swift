@@ -2,7 +2,7 @@ package import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
-internal import Findings
+package import Findings
 internal import KubernetesObjects
 internal import SchemaFormat
 
@@ -17,13 +17,22 @@ extension PlannedRepair {
         ? ["nothing to repair: etcd starts on \(path) and serves everything"]
         : ["nothing to repair: \(path) has no error"]
     case .refused(let refusal):
-      return ["not repaired: \(refusal.reason)", "instead: \(advice(refusal))"]
+      return ["not repaired: \(refusal.reason)", "instead: \(advice(refusal))"] + secondResult
     case .repair(let steps, let promise):
       let told = steps.enumerated().flatMap {
         ["\($0 + 1). \($1.action)", "   because \($1.proof)"]
       }
-      return told + plan.losses.flatMap(\.lines) + ["result: \(promise.text)"]
+      return told + plan.losses.flatMap(\.lines) + ["result: \(promise.text)"] + secondResult
     }
+  }
+
+  /// The state that the cluster really had, and what it gives up; empty if none is offered.
+  private var secondResult: [String] {
+    guard let consistent = plan.consistent, consistent.losses != plan.losses else { return [] }
+    return [
+      "or, with --consistent: the state that the cluster had at revision \(consistent.revision)"
+    ]
+      + consistent.losses.flatMap(\.lines).map { "   " + $0 }
   }
 
   /// Writes the fields of the JSON form into an open object.
@@ -50,6 +59,17 @@ extension PlannedRepair {
       writer.field("hashKV", promise.hashKV)
     }
     writer.objects("losses", plan.losses) { writer, loss in loss.writeFields(to: &writer) }
+    writer.objects("sources", plan.sources) { writer, source in
+      writer.field("path", source.path)
+      writer.field("used", source.isUsed)
+      writer.field("reason", source.reason)
+    }
+    guard let consistent = plan.consistent else { return }
+    writer.key("consistent")
+    writer.beginObject()
+    writer.field("revision", consistent.revision)
+    writer.objects("losses", consistent.losses) { writer, loss in loss.writeFields(to: &writer) }
+    writer.endObject()
   }
 
   private func advice(_ refusal: RepairRefusal) -> String { refusal.advice(for: plan.path) }
@@ -70,7 +90,7 @@ extension DataLoss {
   private static let listedCountMax = 8
 
   /// What is lost, then the first keys.
-  fileprivate var lines: [String] {
+  package var lines: [String] {
     guard !keys.isEmpty else { return ["LOSES \(clause)"] }
     let names = keys.prefix(Self.listedCountMax).map { key in
       "      " + (isOfKeys ? ObjectKey.title(of: key) ?? printable(key) : name(of: key))
@@ -105,8 +125,8 @@ extension DataLoss {
     case .passwords: writer.field("bucket", EtcdBucket.authUsers.rawValue)
     case .database(let problem): writer.field("finding", problem.name)
     case .unprovenSource(let path), .unusedSource(let path): writer.field("source", path)
-    case .v2Keys, .writesOfOthers, .mixedTimes, .tornWrites, .unloggedRows, .history, .backup:
-      break
+    case .mixedTimes: writer.objects("revisions", [2]) { $0.field("first", $1) }
+    case .v2Keys, .writesOfOthers, .tornWrites, .unloggedRows, .history, .backup: break
     }
     writer.field("keyCount", keys.count)
     writer.objects("keys", keys) { writer, key in

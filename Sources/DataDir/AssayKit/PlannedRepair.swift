@@ -1,10 +1,12 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirComparison
 internal import DataDirReading
 package import DataDirRepair
 package import DataDirWriting
 internal import Environment
-internal import Findings
+package import Findings
+internal import Histories
 package import Replay
 internal import SchemaFormat
 internal import SystemIO
@@ -61,8 +63,13 @@ public struct PlannedRepair: Sendable {
   ///   - acceptsLoss: Whether to write it although ``losesData`` is true.
   /// - Throws: ``AssayError``; the sources are then as they were, and nothing is left behind.
   public func write(to target: String, acceptsLoss: Bool = false) throws(AssayError) {
+    _ = try writeCopy(to: target, acceptsLoss: acceptsLoss)
+  }
+
+  /// Does the same, and returns the losses that the audit has found in the written files.
+  package func writeCopy(to target: String, acceptsLoss: Bool) throws(AssayError) -> [DataLoss] {
     let repair = try repair(acceptsLoss: acceptsLoss)
-    try AssayError.describing { try repair.write(to: target) }
+    return try AssayError.describing { try repair.write(to: target) }
   }
 
   /// Exchanges `member` for a repaired one, and keeps the old one as `member.before-repair`.
@@ -73,8 +80,10 @@ public struct PlannedRepair: Sendable {
     _ = try replaceMember(acceptsLoss: acceptsLoss)
   }
 
-  /// Does the same, and returns where everything is.
-  package func replaceMember(acceptsLoss: Bool) throws(AssayError) -> ReplacedMember {
+  /// Does the same, and returns where everything is and what the audit has found.
+  package func replaceMember(acceptsLoss: Bool) throws(AssayError) -> (
+    member: ReplacedMember, losses: [DataLoss]
+  ) {
     let repair = try repair(acceptsLoss: acceptsLoss)
     guard let layout = plan.report.parts?.layout, layout.kind == .dataDir else {
       throw AssayError(description: "\(plan.path): only a data directory is repaired in place")
@@ -128,8 +137,18 @@ extension Assay {
       unpack([path] + others)
       // A wrong directory would look like a lost log.
       if let walDirectory, !mayLackLog { _ = try fileSystem.list(walDirectory) }
-      let plan = try RepairPlanner(fileSystem, runner: ThreadRunner(), progress: progress)
+      var plan = try RepairPlanner(fileSystem, runner: ThreadRunner(), progress: progress)
         .plan(path, walDirectory: walDirectory, others: others, goal: goal)
+      // Sound files are of no use if the other members are going to overwrite them.
+      if case .sound = plan.verdict, !goal.goesOnAlone, goal.scope == .everything {
+        let comparer = MemberComparer(fileSystem, runner: ThreadRunner(), progress: progress)
+        let members = plan.otherReports.filter {
+          $0.kind == .dataDir && $0.facts.memberID != plan.report.facts.memberID
+        }
+        if try comparer.compare([plan.report] + members)?.isUndecided == true {
+          plan.verdict = .refused(.historiesDiffer)
+        }
+      }
       return PlannedRepair(plan: plan, fileSystem: fileSystem, progress: progress)
     }
   }
@@ -140,10 +159,17 @@ extension Assay {
     of path: String,
     using others: [String],
     walDirectory: String?
-  ) throws -> (keys: ExportedKeys, unusedPaths: [String]) {
-    let own = try report(path, walDirectory: walDirectory, replays: true)
-    let reports = try others.map { try report($0, walDirectory: nil, replays: true) }
-    return try EarlierState(at: moment, of: own, others: reports)
-      .read(in: SectorSkippingFileSystem(fileSystem), progress: progress)
+  ) throws -> (keys: ExportedKeys, remarks: [(path: String, reason: String)]) {
+    let files = SectorSkippingFileSystem(fileSystem)
+    let sources = try ([path] + others).enumerated().map { place, path in
+      let report = try report(path, walDirectory: place == 0 ? walDirectory : nil, replays: true)
+      guard let source = try Witnesses(report, on: files, progress: progress) else {
+        throw AssayError(description: "\(shown(path)): it has no database and no whole log")
+      }
+      return source
+    }
+    let lineage = try Lineage(sources[0], Array(sources.dropFirst()))
+    let keys = try EarlierState(at: moment, of: lineage).read(in: files, progress: progress)
+    return (keys, ClusterHistory(lineage, in: files, progress: progress).remarks)
   }
 }

@@ -2,24 +2,24 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import EtcdMessages
 internal import Findings
+internal import Histories
 internal import ProtoWire
 internal import SchemaFormat
 
-/// Compares the leases, users, roles and members of a result with those of the old database.
+/// Compares the leases, users and roles of a result with those of the old database.
 struct BucketAudit {
   private let result: RepairResult
-  private let own: AuditedDatabase
-  private let others: ArraySlice<AuditedDatabase>
+  private let rows: ResultComparison
+  private var own: Witnesses { rows.sources[0].witnesses }
 
-  /// Prepares the comparison; the member's own database comes first.
-  init(_ result: RepairResult, _ sources: [AuditedDatabase]) {
-    (self.result, own, others) = (result, sources[0], sources.dropFirst())
+  /// Prepares the comparison, after that of the rows.
+  init(_ result: RepairResult, _ rows: ResultComparison) {
+    (self.result, self.rows) = (result, rows)
   }
 
   /// Returns the losses.
   func losses() throws -> [DataLoss] {
-    guard result.database != .own else { return [] }
-    let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles, .members]
+    let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles]
     return try buckets.compactMap(loss) + [try lostPasswords()].compactMap { $0 }
   }
 
@@ -27,11 +27,22 @@ struct BucketAudit {
     let kept = result.buckets[bucket] ?? [:]
     let (old, isWhole) = try own.pairs(of: bucket)
     let dropped = old.keys.filter { kept[$0] == nil }
-    if result.isJoined {
-      guard !isWhole || !dropped.isEmpty, try !isConfirmed(bucket) else { return nil }
-      return DataLoss(dropped.isEmpty ? .mayBeLost : .lost, .bucket(bucket), keys: dropped)
+    let errors = (own.report?.findings ?? []).filter { finding in
+      finding.severity == .error && finding.place.bucket == bucket.rawValue
+        && !finding.has(.deletable)
     }
-    guard result.database == .replayed, isWhole, isComparable(bucket) else { return nil }
+    // A replay of the entries up to its moment has made the buckets, or a database of that time.
+    let isOfReplay = rows.isReplay || result.claim.isOfEntry
+    guard isOfReplay else {
+      if try isConfirmed(bucket) { return nil }
+      if !dropped.isEmpty, result.claim == .latest {
+        return DataLoss(.lost, .bucket(bucket), keys: dropped)
+      }
+      let isRight = isWhole && errors.isEmpty && (bucket != .lease || !lacksLease)
+      return isRight
+        ? nil : DataLoss(.mayBeLost, .bucket(bucket), keys: errors.compactMap(\.place.key?.bytes))
+    }
+    guard rows.isReplay, isWhole, isComparable(bucket) else { return nil }
     var changed = dropped + kept.keys.filter { old[$0] == nil }
     // etcd does not keep the order of permissions, and the rest of a lease depends on flags.
     if bucket == .authUsers || bucket == .authRoles {
@@ -40,21 +51,26 @@ struct BucketAudit {
     return changed.isEmpty ? nil : DataLoss(.changed, .bucket(bucket), keys: changed)
   }
 
+  /// Whether a key has a lease that a damaged database has lost.
+  private var lacksLease: Bool {
+    own.isDamaged && rows.newest.values.contains(where: rows.endedLeases.contains)
+  }
+
   /// Whether another database has the same pairs after the same entry.
   private func isConfirmed(_ bucket: EtcdBucket) throws -> Bool {
-    try others.contains { other in
-      guard other.consistentIndex == result.consistentIndex else { return false }
-      let found = try other.pairs(of: bucket)
+    try rows.sources.dropFirst().contains { other in
+      guard other.appliedIndex == result.consistentIndex else { return false }
+      let found = try other.witnesses.pairs(of: bucket)
       return found.isWhole && found.pairs == result.buckets[bucket] ?? [:]
     }
   }
 
   /// Whether the old bucket is sound, and no entry between the two databases can have changed it.
   private func isComparable(_ bucket: EtcdBucket) -> Bool {
-    guard let parts = own.report.parts, let backend = parts.backend,
+    guard let parts = own.report?.parts, let backend = parts.backend,
       let index = backend.consistentIndex, index > 0
     else { return false }
-    let isRefuted = own.report.findings.contains { finding in
+    let isRefuted = (own.report?.findings ?? []).contains { finding in
       finding.place.bucket == bucket.rawValue && !finding.has(.foundByReplay)
     }
     if isRefuted || own.isDamaged && backend.pairs(bucket).isEmpty { return false }
@@ -62,8 +78,6 @@ struct BucketAudit {
     // 3.4 changes leases without moving the consistent index.
     case .lease:
       return index == result.consistentIndex && (backend.term != nil || index == result.lastIndex)
-    // Up to 3.5 nothing reads this bucket.
-    case .members where !backend.isAuthoritative: return false
     case _:
       return index <= result.consistentIndex && parts.wal?.keptEntries.last?.index ?? 0 <= index
     }
@@ -71,7 +85,7 @@ struct BucketAudit {
 
   /// In 3.4 each member hashes a password itself, so only its database has the hash.
   private func lostPasswords() throws -> DataLoss? {
-    guard result.database == .replayed else { return nil }
+    guard rows.isReplay || result.claim.isOfEntry else { return nil }
     let old = try own.pairs(of: .authUsers).pairs
     let users = (result.buckets[.authUsers] ?? [:]).filter { name, row in
       do throws(ProtoError) {
@@ -83,4 +97,8 @@ struct BucketAudit {
     }
     return users.isEmpty ? nil : DataLoss(.lost, .passwords, keys: users.keys)
   }
+}
+
+extension RepairResult.Claim {
+  fileprivate var isOfEntry: Bool { if case .earlier(_, _?) = self { true } else { false } }
 }

@@ -3,6 +3,7 @@ internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 internal import Findings
+internal import Histories
 internal import SchemaFormat
 internal import SnapFormat
 internal import WALFormat
@@ -10,8 +11,9 @@ internal import WALFormat
 /// Compares the end of a result with the marks: signs that an entry once existed.
 extension LossAudit {
   /// Returns the losses of entries.
-  func entryLosses(of result: RepairResult) throws -> [DataLoss] {
+  func entryLosses(of result: RepairResult) throws -> [HashedLoss] {
     var losses = lostV2Keys(in: result)
+    guard result.claim == .latest else { return losses }
     let reached = max(result.lastIndex, result.isAlone ? 0 : indexOfPeers)
     let marks =
       own.marks(isAlone: result.isAlone)
@@ -19,17 +21,23 @@ extension LossAudit {
     let known = max(marks.filter { $0 < WALReport.indexBound }.max() ?? 0, reached)
     if known > reached {
       let range = reached + 1...known
-      losses.append(DataLoss(.lost, .entries(range), keys: try logs.keys(writtenBy: [range])))
+      let sources = [lineage.own] + lineage.relatives.filter { $0.use == .everything }.map(\.source)
+      let writes = try sources.flatMap { try $0.log().writes }.filter { write in
+        range.contains(write.index) && write.kind != .range && write.kind != .revocation
+      }
+      losses.append(HashedLoss(.lost, .entries(range), keys: Set(writes.map(\.content.key))))
     }
     // The log of another member stands for an end that is missing.
     let isProven = !result.isAlone && indexOfPeers > 0
-    if !isProven, isEndMissing(result) { losses.append(DataLoss(.mayBeLost, .entriesAfter(known))) }
+    if !isProven, isEndMissing(result) {
+      losses.append(HashedLoss(.mayBeLost, .entriesAfter(known)))
+    }
     if result.isAlone { losses += writesOfOthers }
     return losses
   }
 
   /// What a member that goes on alone may lack: the others can have been a quorum without it.
-  private var writesOfOthers: [DataLoss] {
+  private var writesOfOthers: [HashedLoss] {
     guard own.kind == .dataDir, let parts = own.parts else { return [] }
     let voters = parts.members.filter { !$0.isLearner }
     let logs = ([own] + others).compactMap(\.parts?.wal).filter(\.isWhole)
@@ -38,7 +46,7 @@ extension LossAudit {
     guard !isOwner, unseen.count > voters.count / 2 else { return [] }
     let rest = unseen.filter { $0.id != parts.wal?.metadata?.nodeID }
     return [
-      DataLoss(.mayBeLost, .writesOfOthers(rest.map { $0.name.isEmpty ? $0.idText : $0.name }))
+      HashedLoss(.mayBeLost, .writesOfOthers(rest.map { $0.name.isEmpty ? $0.idText : $0.name }))
     ]
   }
 
@@ -53,7 +61,7 @@ extension LossAudit {
   /// tail beyond all marks is what a power cut leaves, and no client knows of it.
   private func isEndMissing(_ result: RepairResult) -> Bool {
     guard own.kind == .dataDir else {
-      return result.database == .copied && own.parts?.backend?.consistentIndex == nil
+      return own.parts?.backend?.consistentIndex == nil && result.consistentIndex > 0
     }
     guard let wal = own.parts?.wal, let last = wal.segments.last, !wal.end.isCorrupt else {
       return true
@@ -74,14 +82,17 @@ extension LossAudit {
   }
 
   /// A new log has the v2 store of a snapshot, without the requests between the two.
-  func lostV2Keys(in result: RepairResult) -> [DataLoss] {
-    guard let index = result.newLogStoreIndex else { return [] }
-    let requests = own.parts?.wal?.clientV2Requests ?? []
-    let stores = (own.parts?.snap?.candidates ?? []).filter { $0.store?.customLeafCount ?? 0 > 0 }
+  private func lostV2Keys(in result: RepairResult) -> [HashedLoss] {
+    let files = (own.parts?.snap?.candidates ?? []).filter { $0.fault == nil }
+    let keepsLog = result.firstIndex == own.parts?.wal?.firstIndex
+    let last = files.first { $0.metadata?.index ?? .max <= result.consistentIndex }
+    let index = last?.metadata?.index ?? 0
     let isLost =
-      requests.contains { $0.index > index && $0.index <= result.consistentIndex }
-      || index == 0 && !stores.isEmpty
-    return isLost ? [DataLoss(.lost, .v2Keys)] : []
+      own.parts?.wal?.clientV2Requests.contains { $0.index > index && $0.index < result.firstIndex }
+      == true
+      || index == 0 && files.contains { $0.store?.customLeafCount ?? 0 > 0 }
+      || result.v2KeyCount ?? .max < last?.store?.customLeafCount ?? 0
+    return isLost && !keepsLog ? [HashedLoss(.lost, .v2Keys)] : []
   }
 }
 

@@ -1,58 +1,77 @@
 internal import ByteCoding
-package import DataDirCheck
+internal import DataDirCheck
 internal import DataDirReading
-package import Environment
+internal import Environment
 internal import EtcdMessages
 package import Findings
+package import Histories
 internal import SchemaFormat
+internal import WALFormat
 
 /// Compares the result of a repair with all sources; what it finds is the loss.
 ///
-/// It reads the sources itself, and knows nothing of how the result was planned. So a mistake of a
-/// plan shows as a loss, and no plan can declare itself harmless.
-package struct LossAudit {
-  /// The report on what is repaired.
-  let own: TargetReport
-  /// Reports on other members of its cluster, and on its backups.
-  let others: [TargetReport]
-  /// Whether the report has compared the rows with a replay of the log.
-  private let isReplayed: Bool
-  /// File system with all of them.
-  let fileSystem: any FileSystem
-  let progress: any ProgressSink
-
-  /// Prepares an audit.
-  package init(
-    of own: TargetReport,
-    others: [TargetReport] = [],
-    isReplayed: Bool = true,
-    on fileSystem: any FileSystem,
-    progress: any ProgressSink = SilentProgress()
-  ) {
-    self.own = own
-    self.others = others
-    self.isReplayed = isReplayed
-    self.fileSystem = fileSystem
-    self.progress = progress
+/// Each row and entry that can be read is in the result, is superseded in it, or is a loss. Each row
+/// of the result comes from that history. The audit reads the sources itself, and is told nothing
+/// of how the result was made. So a mistake of a plan shows as a loss, and no plan can declare
+/// itself harmless. It runs twice: on what a plan is going to write, and on the written files.
+package struct LossAudit: Sendable {
+  /// What an audit has found.
+  package struct Verdict: Sendable {
+    /// What the result lacks or may have wrong, the worst first.
+    package var losses: [DataLoss] = []
+    /// The last revision up to which its rows are complete and right; nil if there is none.
+    package var provenRevision: Int64?
   }
 
-  /// Returns what a result lacks or may have wrong, the worst first.
+  /// What is repaired, and all other sources.
+  let lineage: Lineage
+  /// The report on what is repaired.
+  let own: TargetReport
+  /// Whether that report has compared the rows with a replay of the log.
+  private let isReplayed: Bool
+  /// What the member's log leads to; nil if it does not reach back, or was not applied.
+  package var replay: ReplayedLog?
+
+  /// Prepares an audit.
+  package init(_ lineage: Lineage, isReplayed: Bool = true) {
+    guard let report = lineage.own.report else { preconditionFailure("the source is not verified") }
+    (self.lineage, own, self.isReplayed) = (lineage, report, isReplayed)
+  }
+
+  /// Reports on the other sources with the same log.
+  var others: [TargetReport] {
+    lineage.relatives.filter { $0.use == .everything }.compactMap(\.source.report)
+  }
+
+  /// Audits a result.
   ///
   /// - Throws: `FileError` if a source cannot be read.
-  /// - Complexity: O(*n* log *n*) in the rows of all sources; O(1) for the member's own sound
-  ///   database with its own log
-  package func losses(of result: RepairResult) throws -> [DataLoss] {
-    if case .earlier(let revision, let index) = result.database {
-      return try changes(after: revision, index: index) + lostV2Keys(in: result)
-    }
-    var losses = try entryLosses(of: result) + unexplainedFindings(in: result)
+  /// - Complexity: O(*n* log *n*) in the rows and writes of all sources; O(1) for the member's own
+  ///   sound database with its own log
+  package func verdict(on result: RepairResult) throws -> Verdict {
+    var verdict = Verdict(provenRevision: result.revision)
+    var found = try entryLosses(of: result) + unusedSources(beside: result)
     if !hasNothingToCompare(result) {
-      let sources = try ([own] + others).map { try AuditedDatabase($0, on: fileSystem) }
-      var rows = try ResultComparison(result, sources, logs: logs, progress: progress)
-      losses += try rows.losses(checksLog: dropsEvidence(result))
-      losses += try BucketAudit(result, sources).losses()
+      var rows = try ResultComparison(result, lineage, replay)
+      found += try rows.losses()
+      verdict.provenRevision = rows.provenRevision
+      verdict.losses = try BucketAudit(result, rows).losses()
+      if rows.usesOwnPages { verdict.losses += unexplainedFindings(isUnchanged: isOwn(result)) }
+    } else {
+      verdict.losses = unexplainedFindings(isUnchanged: true)
     }
-    return DataLoss.Kind.allCases.flatMap { kind in losses.filter { $0.kind == kind } }
+    // Entries that are applied to such a database undo the restore, and so does any other database.
+    if !isOwn(result), own.findings.contains(where: { $0.problem == .databaseRestored }) {
+      verdict.losses.append(DataLoss(.changed, .database(.databaseRestored)))
+    }
+    if verdict.losses.contains(where: \.isOfAllRows) { verdict.provenRevision = nil }
+    let names = try keys(Set(found.flatMap(\.keys)), in: result)
+    verdict.losses += found.map {
+      DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] })
+    }
+    let all = verdict.losses
+    verdict.losses = DataLoss.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
+    return verdict
   }
 
   /// Returns the keys that the member's own database has lost or has wrong, and a result has.
@@ -60,75 +79,99 @@ package struct LossAudit {
   /// - Throws: `FileError` if a source cannot be read.
   /// - Complexity: O(*n* log *n*) in the rows; memory grows with them
   package func mendedKeys(of result: RepairResult) throws -> [[UInt8]] {
-    guard result.database != .own, var last = own.parts?.backend?.revision else { return [] }
-    var sound: [Revision: UInt32] = [:]
-    let gaps = try AuditedDatabase(own, on: fileSystem).forEachRow(progress: progress) { row, _ in
-      sound[row.sum.at.revision] = row.sum.crc
+    guard !isOwn(result), var last = own.parts?.backend?.revision else { return [] }
+    let old = try lineage.own.rows()
+    let sound = Dictionary(old.rows.lazy.filter(\.isReached).map { ($0.revision, $0.sum.crc) }) {
+      $1
     }
     // If the last leaf is lost, the database does not show where its rows ended.
-    if !sound.isEmpty, gaps.last?.upperBound == .max { last = .max }
+    if !sound.isEmpty, !old.shown.contains(where: { $0.upperBound == RowWitnesses.end }) {
+      last = .max
+    }
     var keys: Set<[UInt8]> = []
-    try result.forEachRow { at, value, _ in
-      let key = value.array(ResultComparison.view(value).key)
-      let crc = CRC32C.update(CRC32C.checksum(at.encoded.rawSpan), value)
+    try result.forEachRow { at, value in
+      let view = ResultComparison.view(value)
       // Only the newest row of a key is what clients read.
-      if at.isTombstone || at.revision.main > last || sound[at.revision] == crc {
-        if at.revision.main <= last || at.isTombstone { keys.remove(key) }
-      } else {
-        keys.insert(key)
+      if at.isTombstone || sound[at.revision] == WitnessRow(at, view, in: value).sum.crc {
+        keys.remove(value.array(view.key))
+      } else if at.revision.main <= last {
+        keys.insert(value.array(view.key))
       }
     }
     return keys.sorted { $0.lexicographicallyPrecedes($1) }
   }
 
-  /// Returns what any source has changed after a revision.
-  private func changes(after revision: Int64, index: UInt64?) throws -> [DataLoss] {
-    var (keys, applied) = (Set<[UInt8]>(), UInt64(0))
-    for source in try ([own] + others).map({ try AuditedDatabase($0, on: fileSystem) }) {
-      if !source.isDamaged { applied = max(applied, source.consistentIndex ?? 0) }
-      _ = try source.forEachRow(progress: progress) { row, value in
-        if row.sum.main > revision { keys.insert(value.array(row.view.key)) }
-      }
-    }
-    keys.formUnion(try logs.keys(writtenBy: [min(index ?? applied, .max - 1) + 1 ... .max]))
-    return [DataLoss(.lost, .revisions([revision + 1 ... .max], olderKeyCount: 0), keys: keys)]
+  /// Whether a result has the member's own rows.
+  private func isOwn(_ result: RepairResult) -> Bool {
+    guard let backend = own.parts?.backend, result.hasDatabase else { return !result.hasDatabase }
+    return result.hashKV != nil && result.hashKV == own.facts.hashKV && result.claim == .latest
+      && result.consistentIndex == backend.consistentIndex ?? 0
+      && result.revision == backend.revision
   }
 
-  /// The logs of all sources.
-  var logs: AuditedLogs {
-    AuditedLogs(reports: [own] + others, fileSystem: fileSystem, progress: progress)
-  }
-
-  /// Whether a new log takes the place of entries with which nobody has compared the rows.
-  private func dropsEvidence(_ result: RepairResult) -> Bool {
-    result.newLogStoreIndex != nil && (!isReplayed || own.parts?.wal?.soundPart != nil)
-  }
-
+  /// Whether `verify` has compared the rows of a result with all that there is.
   private func hasNothingToCompare(_ result: RepairResult) -> Bool {
-    let isTouched = own.findings.contains { $0.problem == .unreadableSectors }
-    return result.database == .own && others.isEmpty && !dropsEvidence(result) && !isTouched
+    guard result.hasDatabase else { return true }
+    let wal = own.parts?.wal
+    let keepsLog = wal?.firstIndex ?? result.firstIndex == result.firstIndex
+    return isOwn(result) && lineage.relatives.isEmpty && !lineage.own.isDamaged
+      && (keepsLog || isReplayed && wal?.soundPart == nil)
   }
 
   /// Errors which say that the rows as a whole are not what they should be.
-  private func unexplainedFindings(in result: RepairResult) -> [DataLoss] {
-    let problems: [Problem] = [
-      .revisionAboveLog, .surplusRevisions, .writesSkipped, .revisionBelowLog, .lastWritesMissing,
-      .indexBehindRows, .databaseForeign, .backupDigest, .tornCopy,
+  ///
+  /// - Parameter isUnchanged: Whether the result has no other rows.
+  /// - Returns: A loss for each.
+  private func unexplainedFindings(isUnchanged: Bool) -> [DataLoss] {
+    var problems: [Problem] = [
+      .revisionAboveLog, .surplusRevisions, .writesSkipped, .indexBehindRows, .databaseForeign,
+      .backupDigest,
     ]
-    guard result.usesOwnPages else { return [] }
+    // In other rows, the comparison finds what is still missing.
+    if isUnchanged { problems += [.revisionBelowLog, .lastWritesMissing, .tornCopy] }
     return own.groups.map(\.first).filter { $0.severity == .error && $0.isOne(of: problems) }
-      .filter { $0.problem != .lastWritesMissing || !hasLastWritesFromLog(result) }
       .map { DataLoss(.doubtful, .database($0.problem)) }
   }
 
-  /// Whether the log has shown all revisions that its last puts can have made.
-  private func hasLastWritesFromLog(_ result: RepairResult) -> Bool {
-    guard case .joined(let logged) = result.database,
-      let oldest = own.parts?.wal?.recentPuts.first?.index, oldest <= result.lastIndex
-    else { return false }
-    let first = result.revision - Int64(clamping: result.lastIndex - oldest)
-    return logged.contains {
-      $0.lowerBound <= max(first, result.compactRevision + 1) && $0.upperBound >= result.revision
-    }
+  /// Returns the sources that may be of this history, and have writes that a result cannot reach.
+  private func unusedSources(beside result: RepairResult) throws -> [HashedLoss] {
+    try lineage.relatives.filter { relative in
+      guard relative.use == .unproven, result.claim == .latest else { return false }
+      let source = relative.source
+      let last = max(try source.log().runs.last?.upperBound ?? 0, source.consistentIndex ?? 0)
+      return try last > result.lastIndex && source.revision() != result.revision
+    }.map { HashedLoss(.mayBeLost, .unusedSource($0.source.path)) }
   }
+
+  /// Finds the keys that have some hashes.
+  private func keys(_ hashes: Set<UInt64>, in result: RepairResult) throws -> [UInt64: [UInt8]] {
+    var names: [UInt64: [UInt8]] = [:]
+    func take(_ key: RawSpan) {
+      let hash = WrittenContent(key: key).key
+      if hashes.contains(hash), names[hash] == nil, key.byteCount > 0 { names[hash] = key.array() }
+    }
+    for source in [lineage.own] + lineage.relatives.map(\.source) where names.count < hashes.count {
+      try source.forEachRow { _, view, value in take(value.extracting(view.key)) }
+      guard names.count < hashes.count else { break }
+      try source.forEachWrittenKey(take)
+    }
+    guard names.count < hashes.count else { return names }
+    try result.forEachRow { _, value in take(value.extracting(ResultComparison.view(value).key)) }
+    return names
+  }
+}
+
+/// A loss whose keys are known by their hashes.
+struct HashedLoss {
+  let kind: DataLoss.Kind
+  let subject: DataLoss.Subject
+  let keys: Set<UInt64>
+
+  init(_ kind: DataLoss.Kind, _ subject: DataLoss.Subject, keys: Set<UInt64> = []) {
+    (self.kind, self.subject, self.keys) = (kind, subject, keys)
+  }
+}
+
+extension DataLoss {
+  fileprivate var isOfAllRows: Bool { if case .database = subject { true } else { false } }
 }

@@ -1,77 +1,103 @@
 package import DataDirCheck
+internal import DataDirReading
+package import Environment
+internal import EtcdMessages
+internal import Histories
 package import SchemaFormat
+internal import SnapFormat
 
-/// What a repair would write, as the audit sees it: contents and origins, but no verdict on them.
+/// The contents of a repaired directory or database, without a word on where they come from.
 package struct RepairResult {
-  /// How the database is made.
-  package enum Database: Equatable, Sendable {
-    /// The member's own file, in its last state; it may be missing.
-    case own
-    /// A file without damage: an earlier state, a backup, or that of another member.
-    case copied
-    /// By applying the log.
-    case replayed
-    /// Row by row from several sources; the log has shown all that these revisions did.
-    case joined(logged: [ClosedRange<Int64>])
-    /// With the keys of an earlier revision, and the index of that moment if it is known.
+  /// Which state of the cluster a result is said to be; the audit tests that.
+  package enum Claim: Equatable, Sendable {
+    /// The one after the last entry that it has applied.
+    case latest
+    /// The keys of an earlier revision, with the index of that moment if it is known.
     case earlier(revision: Int64, index: UInt64?)
+    /// None: each key has its newest value that can be read.
+    case mixed
   }
 
-  /// Where a row comes from, the weakest first.
-  package enum Origin: UInt8, Comparable, Sendable {
-    /// A page that the tree does not reach.
-    case freePage
-    /// The log, without a proof of the row's numbers.
-    case inferred
-    /// A database from before the last compaction.
-    case olderSource
-    /// A page that the tree of a database reaches.
-    case page
-    /// A record of the log.
-    case log
+  /// Calls a body with the key and the encoded value of each row, in order.
+  package typealias Rows = (_ body: (RevisionKey, RawSpan) -> Void) throws -> Void
 
-    package static func < (left: Origin, right: Origin) -> Bool { left.rawValue < right.rawValue }
-  }
-
-  /// Calls a body with the key, the encoded value and the origin of each row, in order.
-  package typealias Rows = (_ body: (RevisionKey, RawSpan, Origin) -> Void) throws -> Void
-
-  /// How the database is made.
-  package var database: Database
+  /// Which state it is said to be.
+  package var claim = Claim.latest
   /// Index of the last entry that the database has applied.
   package var consistentIndex: UInt64
+  /// Index of the first entry of the log; if it has none, of the one that comes next.
+  package var firstIndex: UInt64
   /// Index of the last entry of the log.
   package var lastIndex: UInt64
   /// Current revision of the database.
   package var revision: Int64
-  /// Its compact revision; 0 for none.
-  package var compactRevision: Int64 = 0
+  /// The revisions of its last compaction that was begun, and that was finished; 0 for none.
+  package var compaction: (scheduled: Int64, finished: Int64) = (0, 0)
+  /// Its HashKV; nil if that is not known.
+  package var hashKV: UInt32?
+  /// Whether there is a database; a server can make one from a whole log.
+  package var hasDatabase = true
   /// The rows of bucket `key`.
   package var forEachRow: Rows = { _ in }
   /// Checksums of these rows, if they are known without reading the rows.
   package var rowSums: [RowSum]?
   /// The pairs of the other buckets.
   package var buckets: [EtcdBucket: [[UInt8]: [UInt8]]] = [:]
-  /// For a new log, the index of the snapshot whose v2 store it has, or 0; nil if the log stays.
-  package var newLogStoreIndex: UInt64?
+  /// Number of keys of the v2 API in the snapshot that a server loads; nil if that is not known.
+  package var v2KeyCount: Int?
   /// Whether the member is the only voter, so that nobody sends it what it lacks.
   package var isAlone = true
 
-  /// Describes a result without rows.
-  package init(_ database: Database, consistentIndex: UInt64, lastIndex: UInt64, revision: Int64) {
-    self.database = database
-    self.consistentIndex = consistentIndex
-    self.lastIndex = lastIndex
-    self.revision = revision
+  /// Describes a result without rows, and with a log that begins after its database.
+  package init(consistentIndex: UInt64, lastIndex: UInt64, revision: Int64) {
+    (self.consistentIndex, self.lastIndex, self.revision) = (consistentIndex, lastIndex, revision)
+    firstIndex = consistentIndex &+ 1
   }
 
-  /// Whether the rows are those of the member's own pages, as far as these can be read.
-  var usesOwnPages: Bool {
-    switch database {
-    case .own, .joined: true
-    case .copied, .replayed, .earlier: false
+  /// Reads the result from files that were verified.
+  ///
+  /// - Throws: `FileError` if they cannot be read.
+  package init(_ report: TargetReport, on fileSystem: any FileSystem) throws {
+    let (parts, index) = (report.parts, report.parts?.backend?.consistentIndex ?? 0)
+    self.init(
+      consistentIndex: index,
+      lastIndex: parts?.wal?.lastValidIndex ?? index,
+      revision: parts?.backend?.revision ?? 1
+    )
+    firstIndex = parts?.wal?.firstIndex ?? lastIndex &+ 1
+    (hashKV, hasDatabase) = (report.facts.hashKV, parts?.backend != nil)
+    isAlone = report.kind != .dataDir || parts?.members.count { !$0.isLearner } ?? 0 <= 1
+    let loaded = parts?.snap?.candidates.first { $0.metadata?.index == parts?.snap?.loaded?.index }
+    v2KeyCount = loaded?.store?.customLeafCount
+    guard let path = parts?.layout.database?.path, hasDatabase else { return }
+    try read(databaseAt: path, on: fileSystem)
+  }
+
+  /// Takes rows, buckets and compaction from a database without damage.
+  ///
+  /// - Throws: `FileError` if it cannot be read.
+  package mutating func read(databaseAt path: String, on fileSystem: any FileSystem) throws {
+    let layout = try DataDirLayout(path, on: fileSystem)
+    let file = try Witnesses(layout, on: fileSystem, progress: SilentProgress())
+    compaction = (file.compactRevision, file.finishedCompactRevision)
+    for bucket in EtcdBucket.allCases where bucket != .key {
+      buckets[bucket] = try file.pairs(of: bucket).pairs
     }
+    forEachRow = { body in try file.forEachRow { row, _, value in body(row.sum.at, value) } }
   }
+}
 
-  var isJoined: Bool { if case .joined = database { true } else { false } }
+/// What the log of a member leads to when it is applied from its first entry on.
+package struct ReplayedLog: Sendable {
+  /// Checksums of the rows, in order.
+  let rowSums: [RowSum]
+  /// Index of the last entry that was applied.
+  let index: UInt64
+  /// The revision after it.
+  let revision: Int64
+
+  /// Describes a replay.
+  package init(rowSums: [RowSum], index: UInt64, revision: Int64) {
+    (self.rowSums, self.index, self.revision) = (rowSums, index, revision)
+  }
 }

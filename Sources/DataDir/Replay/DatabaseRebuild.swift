@@ -24,7 +24,7 @@ package struct DatabaseRebuild: Sendable {
   /// In 3.4 each member hashes the passwords itself, so the hashes come from the old database.
   package let smallBuckets: [EtcdBucket: [StoredRow]]
   /// Which rows it will have in bucket `key`.
-  private var remainingRows: RemainingRows
+  private let remainingRows: RemainingRows
 
   /// Rebuilds the database to which a replay has led.
   init(_ replay: FinishedReplay) throws {
@@ -61,8 +61,8 @@ package struct DatabaseRebuild: Sendable {
     }
   }
 
-  /// Hands over the checksums of the rows that it will have; they are large, and not kept.
-  package mutating func takeRowSums() -> [RowSum] { exchange(&remainingRows.sums, with: []) }
+  /// Checksums of the rows that it will have.
+  package var rowSums: [RowSum] { remainingRows.sums }
 
   /// Applies the log, and calls a body with each row that it will have and its encoded value.
   ///

@@ -108,13 +108,13 @@ extension Output {
     _ arguments: ParsedArguments,
     _ acceptsLoss: Bool
   ) throws -> ExportedKeys? {
-    let (keys, unused) = try Assay(userFiles, progress: progress).state(
+    let (keys, remarks) = try Assay(userFiles, progress: progress).state(
       at: try arguments.moment(),
       of: path,
       using: arguments.texts(.source),
       walDirectory: walDirectory
     )
-    remark(unused: unused)
+    remark(sources: remarks)
     let source = keys.databasePath.map(shown) ?? "the log"
     line(
       "\(countedGrouped(keys.keys.count, "key")) as of revision \(keys.revision), from \(source)"

@@ -2,6 +2,7 @@ internal import DataDirReading
 internal import Deployments
 internal import Environment
 package import Replay
+package import SchemaFormat
 internal import Unpacking
 
 /// The paths of a command line, completed by the file that starts the first one's member.
@@ -16,6 +17,13 @@ package struct DeployedPaths {
   private(set) var deployment: Deployment?
   /// Whether the deployment has named the directory of the log, so that no typing error has.
   package private(set) var isLogOfDeployment = false
+
+  /// Name and peer URLs of the member; nil if no deployment has them.
+  package var record: MemberRecord? {
+    guard let name = deployment?["name"], let urls = deployment?["initial-advertise-peer-urls"]
+    else { return nil }
+    return MemberRecord(id: 0, peerURLs: urls.split(separator: ",").map(String.init), name: name)
+  }
 
   /// Reads the manifest, configuration file or environment file, if one is given.
   ///

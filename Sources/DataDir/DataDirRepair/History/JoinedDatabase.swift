@@ -1,10 +1,13 @@
 internal import BoltFormat
 internal import BoltStore
 internal import ByteCoding
-package import DataDirCheck
+internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 package import Environment
+internal import EtcdMessages
+package import Histories
+internal import ProtoWire
 package import RepairAudit
 package import Replay
 internal import SchemaFormat
@@ -16,7 +19,7 @@ internal import SchemaFormat
 /// pages. Rows outside of gaps are never added: they were compacted.
 ///
 /// The other buckets come from the newest state of the database in which they are whole.
-package struct JoinedDatabase {
+package struct JoinedDatabase: Sendable {
   /// Raft index of the last entry that the database has applied.
   package let consistentIndex: UInt64
   /// Raft term of that entry; nil if it is not stored.
@@ -27,24 +30,20 @@ package struct JoinedDatabase {
   package private(set) var counts = JoinedRowCounts()
 
   private var history: RowHistory
-  /// Main revisions of which the log has shown every change.
-  private var logged: [ClosedRange<Int64>] = []
   /// The pairs of all buckets but `key`.
-  private var buckets: [EtcdBucket: [[UInt8]: [UInt8]]] = [:]
-  private var hasDamagedBucket = false
+  private(set) var buckets: [EtcdBucket: [[UInt8]: [UInt8]]] = [:]
   private let progress: any ProgressSink
 
   /// Number of bytes that are written with one commit.
   private static let batchByteCount = 4 << 20
-  /// Errors that `verify` may report about the result.
-  static let acceptedProblems = CheckedDatabase.missingRows
 
   /// Joins the sources, without writing anything.
   ///
   /// - Parameters:
   ///   - path: The damaged database.
-  ///   - refuted: Main revisions of its rows that are known to be wrong.
-  ///   - others: Reports on other databases of the same history, damaged or not.
+  ///   - damaged: What is known of its damage; nil for nothing.
+  ///   - others: Other databases of the same history, damaged or not.
+  ///   - replay: What the beginning of the log leads to; nil if it does not reach back.
   ///   - logs: Entries of that history, each sequence without a gap.
   ///   - fileSystem: File system of all these.
   ///   - progress: Receives the number of bytes read.
@@ -53,8 +52,9 @@ package struct JoinedDatabase {
   /// - Complexity: O(*n*) in the bytes of the files; keeps an index of the rows outside the tree
   package init(
     _ path: String,
-    refuted: [Int64] = [],
-    others: [TargetReport] = [],
+    _ damaged: Witnesses? = nil,
+    others: [(source: Witnesses, lastRevision: Int64, sharesLog: Bool)] = [],
+    replay: DatabaseRebuild? = nil,
     logs: [(log: EntryLog, survey: LogSurvey)] = [],
     on fileSystem: any FileSystem,
     progress: any ProgressSink = SilentProgress()
@@ -66,25 +66,34 @@ package struct JoinedDatabase {
     (consistentIndex, term, self.progress) = (index, best.term, progress)
     revision = max(best.compactRevision, 1)
     progress.begin("join", totalByteCount: best.file.byteCount)
-    let rows = try SalvagedTreeRows(best, progress: progress)
+    let rows = try SalvagedTreeRows(best, hidesEnds: damaged?.hidesEnds == true, progress: progress)
     let older = Array(trees.dropFirst())
-    let databases = try others.compactMap { report -> RowHistory.Other? in
-      guard let path = report.parts?.layout.database?.path, try fileSystem.exists(path),
+    let databases = try others.compactMap { other -> RowHistory.Other? in
+      guard let path = other.source.layout.database?.path, try fileSystem.exists(path),
         let tree = try RootSearch(path: path, fileSystem: fileSystem).trees().first
       else { return nil }
-      let isSealed = report.kind == .backup && report.firstError == nil
       return RowHistory.Other(
         rows: try SalvagedTreeRows(tree, progress: progress),
-        isSealed: isSealed
+        isSealed: other.source.isSealed,
+        lastRevision: other.lastRevision,
+        sharesLog: other.sharesLog
       )
     }
     let unreached = try UnreachedRows(missingIn: rows, others: older, progress: progress)
     history = try RowHistory(rows, unreached, databases)
-    let peers = databases.map(\.rows.tree).filter { $0.consistentIndex == index }
+    let peers = databases.filter(\.sharesLog).map(\.rows.tree).filter {
+      $0.consistentIndex == index
+    }
     let hasLeases = try readBuckets(from: [best] + peers + older)
-    var fromLog = RowsFromLog(history, refuted: Set(refuted))
+    if let replay, replay.lastIndex <= index, !rows.gaps.isEmpty {
+      try replay.forEachRow { at, value in
+        guard rows.isMissing(at.revision) else { return }
+        history.additions[at.revision] = .init(place: .made(at, value.array()), origin: .log)
+      }
+    }
+    var fromLog = RowsFromLog(history, refuted: Set(damaged?.report?.refutedRevisions ?? []))
     for run in logs { try fromLog.take(run, through: index) }
-    (history, logged) = (fromLog.history, fromLog.logged)
+    history = fromLog.history
     let leases = buckets[.lease, default: [:]].keys.map {
       Int64(bitPattern: $0.rawSpan.bigEndian(at: 0))
     }
@@ -92,28 +101,38 @@ package struct JoinedDatabase {
     try countRows()
   }
 
-  /// Whether it has something that the damaged database has not.
-  var addsSomething: Bool {
-    !history.additions.isEmpty || hasDamagedBucket
-      || history.tree.gaps.last?.upper == SalvagedTreeRows.end
-  }
-
   /// Describes it for the audit.
   ///
   /// - Parameter lastIndex: Index of the last entry of the log that continues it.
-  /// - Returns: Its rows with their origins, and its other buckets.
+  /// - Returns: Its rows, and its other buckets.
   package func result(lastIndex: UInt64) -> RepairResult {
     var result = RepairResult(
-      .joined(logged: logged),
       consistentIndex: consistentIndex,
       lastIndex: lastIndex,
       revision: revision
     )
-    (result.compactRevision, result.buckets) = (history.compactRevision, buckets)
-    result.forEachRow = { body in
-      try history.forEachRow { at, _, value, origin in body(at, value, origin) }
-    }
+    let finished = buckets[.meta]?[Array(MetaKey.finishedCompactRev.rawValue.utf8)]
+    result.compaction = (
+      history.compactRevision,
+      finished.map { Int64(clamping: $0.rawSpan.bigEndian(at: 0, as: UInt64.self)) } ?? 0
+    )
+    result.buckets = buckets
+    result.forEachRow = { body in try history.forEachRow { at, _, value, _ in body(at, value) } }
     return result
+  }
+
+  /// Returns the keys that exist at a revision.
+  ///
+  /// - Throws: `FileError` if a source cannot be read.
+  /// - Complexity: O(*n*) in the bytes of the rows; keeps the keys with their values
+  func keys(at revision: Int64) throws -> ExportedKeys {
+    var live: [[UInt8]: (Revision, KeyValue)] = [:]
+    try history.forEachRow { at, view, value, _ in
+      guard at.revision.main <= revision, !view.key.isEmpty else { return }
+      live[value.array(view.key)] =
+        at.isTombstone ? nil : (at.revision, try KeyValue(decoding: value))
+    }
+    return ExportedKeys(Array(live.values), at: revision, buckets: buckets)
   }
 
   /// Takes each bucket from the first tree in which it is whole, or else the first that has it.
@@ -131,7 +150,6 @@ package struct JoinedDatabase {
         if isWhole || buckets[bucket] == nil { buckets[bucket] = pairs }
         if bucket == .lease, place == 0 { hasLeases = isWhole }
       }
-      if !isWhole { hasDamagedBucket = true }
     }
     return hasLeases
   }

@@ -23,11 +23,13 @@ struct KeyStates {
   ///   - request: The request.
   ///   - revision: The revision that it makes if it changes something.
   ///   - isForced: Whether it is known to make one, whatever the keys say about its conditions.
+  ///   - mayChange: Whether a key is not newer than the request.
   /// - Returns: Its changes, in the order of their rows.
   mutating func apply(
     _ request: InternalRaftRequest.Request,
     at revision: Int64,
-    isForced: Bool = false
+    isForced: Bool = false,
+    mayChange: ([UInt8]) -> Bool = { _ in true }
   ) -> [Change] {
     var operations: [RequestOp.Request] = []
     switch request {
@@ -41,7 +43,7 @@ struct KeyStates {
     case .leaseGrant(let grant): revoked.remove(grant.id)
     case .leaseRevoke(let revoke):
       revoked.insert(revoke.id)
-      return delete(pairs.values.filter { $0.lease == revoke.id }.map(\.key))
+      return delete(pairs.values.filter { $0.lease == revoke.id }.map(\.key).filter(mayChange))
     case _: break
     }
     let isRefused = operations.contains { operation in
@@ -49,7 +51,7 @@ struct KeyStates {
       return revoked.contains(put.lease)
         || (put.ignoreValue || put.ignoreLease) && pairs[put.key] == nil
     }
-    return isRefused ? [] : operations.flatMap { run($0, at: revision) }
+    return isRefused ? [] : operations.flatMap { run($0, at: revision, mayChange) }
   }
 
   /// All conditions are decided before anything is written, those of nested transactions too.
@@ -65,11 +67,17 @@ struct KeyStates {
     return [operation.request].compactMap { $0 }
   }
 
-  private mutating func run(_ operation: RequestOp.Request, at revision: Int64) -> [Change] {
+  private mutating func run(
+    _ operation: RequestOp.Request,
+    at revision: Int64,
+    _ mayChange: ([UInt8]) -> Bool
+  ) -> [Change] {
     switch operation {
     case .range, .txn: return []
-    case .deleteRange(let request): return delete(keys(request.key, request.rangeEnd))
+    case .deleteRange(let request):
+      return delete(keys(request.key, request.rangeEnd).filter(mayChange))
     case .put(let put):
+      guard mayChange(put.key) else { return [] }
       let old = pairs[put.key]
       let pair = KeyValue.with {
         ($0.key, $0.modRevision) = (put.key, revision)

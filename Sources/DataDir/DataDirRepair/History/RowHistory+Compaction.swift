@@ -3,7 +3,6 @@ internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 internal import ProtoWire
-internal import RepairAudit
 internal import Replay
 internal import SchemaFormat
 

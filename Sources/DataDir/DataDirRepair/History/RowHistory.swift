@@ -3,7 +3,6 @@ internal import ByteCoding
 internal import Environment
 internal import EtcdMessages
 internal import ProtoWire
-internal import RepairAudit
 internal import SchemaFormat
 
 /// The rows of a damaged tree, joined with those that other sources have for its gaps and errors.
@@ -11,6 +10,20 @@ internal import SchemaFormat
 /// Each row keeps its origin. A record of the log beats rows that members agree on; these beat one
 /// page of a tree; that beats a free page.
 struct RowHistory {
+  /// Where a row comes from, the weakest first.
+  enum Origin: Comparable {
+    /// A page that the tree does not reach.
+    case freePage
+    /// The log, without a proof of the row's numbers.
+    case inferred
+    /// A database from before the last compaction.
+    case olderSource
+    /// A page that the tree of a database reaches.
+    case page
+    /// A record of the log.
+    case log
+  }
+
   /// A row that the tree lacks, or has wrong.
   struct Addition {
     /// Where the bytes of a row are.
@@ -24,7 +37,7 @@ struct RowHistory {
     }
 
     var place: Place
-    var origin: RepairResult.Origin
+    var origin: Origin
   }
 
   /// Another database of the same history.
@@ -32,6 +45,10 @@ struct RowHistory {
     var rows: SalvagedTreeRows
     /// Whether a SHA-256 proves its bytes.
     var isSealed: Bool
+    /// Its rows are of this history up to this revision.
+    var lastRevision: Int64
+    /// Whether its consistent index is one of the same log.
+    var sharesLog: Bool
   }
 
   /// The rows of the damaged tree.
@@ -40,6 +57,9 @@ struct RowHistory {
   private let others: [Other]
   /// Rows that take the place of those in the tree, or lie in its gaps.
   var additions: [Revision: Addition] = [:]
+
+  /// The revision after the last entry that counts as applied; later rows are left out.
+  var lastRevision = Int64.max
 
   /// The compact revision.
   var compactRevision: Int64 { tree.tree.compactRevision }
@@ -57,11 +77,12 @@ struct RowHistory {
   ///
   /// - Complexity: O(*n*) in the bytes of the rows
   func forEachRow(
-    _ body: (RevisionKey, KeyValueView, RawSpan, RepairResult.Origin) throws -> Void
+    _ body: (RevisionKey, KeyValueView, RawSpan, Origin) throws -> Void
   ) throws {
     var reader = AdditionReader(unreached: UnreachedPageReader(unreached), others: others)
     var added = additions.sorted { $0.key < $1.key }[...]
-    func send(_ at: RevisionKey, _ value: RawSpan, _ origin: RepairResult.Origin) throws {
+    func send(_ at: RevisionKey, _ value: RawSpan, _ origin: Origin) throws {
+      guard at.revision.main <= lastRevision else { return }
       try body(at, try KeyValueView(decoding: value), value, origin)
     }
     /// Sends the additions up to a revision; returns whether one is at that revision.
@@ -90,7 +111,7 @@ struct RowHistory {
   /// Goes through all trees at once, and takes at each revision the row with the most votes.
   private mutating func takeRowsOfOthers() throws {
     var own = try RowCursor(tree)
-    var cursors = try others.map { try RowCursor($0.rows) }
+    var cursors = try others.map { try RowCursor($0.rows, through: $0.lastRevision) }
     while let revision = cursors.compactMap(\.revision).min() {
       while let next = own.revision, next < revision { try own.advance() }
       let holders = cursors.indices.filter { cursors[$0].revision == revision }
@@ -103,7 +124,9 @@ struct RowHistory {
         let best = holders.max(by: { votes(cursors[$0].hash) < votes(cursors[$1].hash) }),
         ownHash.map({ votes(cursors[best].hash) > votes($0) }) ?? fillsGap(revision, from: holders)
       {
-        let isCurrent = holders.contains { others[$0].rows.revision >= compactRevision }
+        let isCurrent = holders.contains {
+          min(others[$0].rows.revision, others[$0].lastRevision) >= compactRevision
+        }
         additions[revision] = Addition(
           place: .other(database: best, leaf: cursors[best].leaf, row: cursors[best].row),
           origin: isCurrent || ownHash != nil ? .page : .olderSource
@@ -120,7 +143,8 @@ struct RowHistory {
     let isLast = tree.leaves.last.map { revision.main > $0.last.main } ?? true
     return !isLast || revision.main <= compactRevision
       || holders.contains {
-        others[$0].rows.tree.consistentIndex ?? .max <= tree.tree.consistentIndex ?? 0
+        !others[$0].sharesLog
+          || others[$0].rows.tree.consistentIndex ?? .max <= tree.tree.consistentIndex ?? 0
       }
   }
 }
@@ -133,19 +157,22 @@ extension SalvagedTreeRows {
 /// A position in the rows of a tree.
 private struct RowCursor {
   private let source: SalvagedTreeRows
+  private let last: Int64
   private var page: (bytes: [UInt8], rows: [LeafRows.Row]) = ([], [])
   private(set) var leaf = -1
   private(set) var row = 0
   /// Hash of the row's key and value.
   private(set) var hash: UInt64 = 0
 
-  init(_ source: SalvagedTreeRows) throws(FileError) {
-    self.source = source
+  init(_ source: SalvagedTreeRows, through last: Int64 = .max) throws(FileError) {
+    (self.source, self.last) = (source, last)
     try advance()
   }
 
   /// Revision of the row; nil after the last one.
-  var revision: Revision? { row < page.rows.count ? page.rows[row].revision : nil }
+  var revision: Revision? {
+    row < page.rows.count && page.rows[row].revision.main <= last ? page.rows[row].revision : nil
+  }
 
   mutating func advance() throws(FileError) {
     row += 1

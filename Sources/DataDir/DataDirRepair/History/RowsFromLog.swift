@@ -3,7 +3,6 @@ internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 internal import ProtoWire
-internal import RepairAudit
 internal import Replay
 internal import SchemaFormat
 
@@ -12,7 +11,7 @@ struct RowsFromLog {
   /// The history, with the rows so far.
   private(set) var history: RowHistory
   /// Main revisions of which the log has shown every change; `.max` for all after the last row.
-  private(set) var logged: [ClosedRange<Int64>] = []
+  private var logged: [ClosedRange<Int64>] = []
   /// Main revisions whose rows are known to be wrong.
   private var refuted: Set<Int64>
   /// Rows of the keys that the windows touch, in revision order.
@@ -115,6 +114,8 @@ struct RowsFromLog {
       versions[change.pair.key] = rows
     }
     let end = window.last ?? (reachesEnd ? .max : made.last?.revision.main ?? window.base)
+    // Pages of later commits have rows that a server writes again when it applies their entries.
+    if end == .max, isProven { history.lastRevision = made.last?.revision.main ?? window.base }
     refuted = refuted.filter { $0 <= window.base || $0 > end }
     if isProven, end > window.base { logged.append(window.base + 1...end) }
   }

@@ -3,6 +3,7 @@ internal import ByteCoding
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
+internal import Histories
 internal import ProtoWire
 internal import SchemaFormat
 
@@ -90,48 +91,5 @@ extension BoltBrowser {
     } catch is BoltBrowserError {
       return nil
     }
-  }
-}
-
-extension EtcdBucket {
-  /// Whether a server can read a pair of this bucket; many of them panic if one does not decode.
-  fileprivate func accepts(_ key: RawSpan, _ value: RawSpan) -> Bool {
-    do {
-      switch self {
-      case .lease:
-        let lease = try Lease(decoding: value)
-        return key.byteCount == 8 && key.bigEndian(at: 0) == UInt64(bitPattern: lease.id)
-      case .alarm: _ = try AlarmMember(decoding: key)
-      case .members: _ = try MemberRecord(parsing: value)
-      case .authUsers: _ = try AuthUser(decoding: value)
-      case .authRoles: _ = try AuthRole(decoding: value)
-      case .meta: return try Self.acceptsMeta(key, value)
-      case .cluster:
-        if key.isEqual(to: Array(ClusterKey.clusterVersion.rawValue.utf8).rawSpan) {
-          return SemanticVersion(parsing: value) != nil
-        }
-        _ = try DowngradeRecord(parsing: value)
-      case .auth:
-        let isRevision = key.isEqual(to: Array(AuthKey.authRevision.rawValue.utf8).rawSpan)
-        return value.byteCount == (isRevision ? 8 : 1)
-      case .key, .membersRemoved: return true
-      }
-      return true
-    } catch {
-      return false
-    }
-  }
-
-  private static func acceptsMeta(_ key: RawSpan, _ value: RawSpan) throws -> Bool {
-    guard let name = MetaKey(rawValue: String(decoding: key.array(), as: UTF8.self)) else {
-      return false
-    }
-    switch name.shape {
-    case .integer: return value.byteCount == 8
-    case .revision: return try !RevisionKey(parsing: value).isTombstone
-    case .confState: _ = try ConfStateRecord.parse(value)
-    case .version: return SemanticVersion(parsing: value) != nil
-    }
-    return true
   }
 }

@@ -118,18 +118,18 @@ struct SalvagedTreeRows {
   /// Revision at the end of a gap after which no row follows.
   static let end = Revision(main: .max, sub: .max)
 
-  /// Walks the tree.
+  /// Walks the tree, which may be an old one that hides where the rows begin and end.
   ///
   /// - Throws: `FileError` if the file cannot be read.
   /// - Complexity: O(*n*) in the bytes of the bucket; keeps a few words for each leaf
-  init(_ tree: SalvageTree, progress: any ProgressSink) throws(FileError) {
+  init(_ tree: SalvageTree, hidesEnds: Bool = false, progress: any ProgressSink) throws(FileError) {
     self.tree = tree
     let browser = tree.browser
     let boundary = tree.compactRevision
     reached = browser.freshPageSet()
     used = reached
     var walk = LeafWalk(compactedAt: boundary)
-    walk.isAfterDamage = tree.rows == nil
+    walk.isAfterDamage = tree.rows == nil || hidesEnds
     if let root = tree.rows {
       try browser.walk(root, bucket: EtcdBucket.key.rawValue, seen: &reached) { event in
         if case .page(let page, _) = event { progress.advance(byteCount: page.bytes.count) }
@@ -138,7 +138,7 @@ struct SalvagedTreeRows {
       }
     }
     inlinePage = walk.inlinePage
-    let endsInDamage = walk.isAfterDamage || walk.damagedDepth != nil
+    let endsInDamage = hidesEnds || walk.isAfterDamage || walk.damagedDepth != nil
     misnumbered = walk.misnumbered
     let others = takeInOrder(walk.leaves) + walk.strays
     for leaf in leaves {
@@ -235,19 +235,5 @@ struct SalvagedTreeRows {
   func isMissing(_ revision: Revision) -> Bool {
     let next = gaps.partitioningIndex { $0.upper > revision }
     return next < gaps.count && gaps[next].contains(revision)
-  }
-}
-
-extension Array {
-  /// The first position whose element fulfills a condition that holds for all later ones, too.
-  ///
-  /// - Complexity: O(log *n*)
-  func partitioningIndex(where isAfter: (Element) -> Bool) -> Int {
-    var (low, high) = (0, count)
-    while low < high {
-      let middle = (low + high) / 2
-      if isAfter(self[middle]) { high = middle } else { low = middle + 1 }
-    }
-    return low
   }
 }

@@ -3,6 +3,9 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 internal import Environment
+internal import EtcdMessages
+internal import Histories
+internal import ProtoWire
 internal import RepairAudit
 internal import Replay
 internal import SchemaFormat
@@ -16,7 +19,9 @@ struct DatabaseChoice {
   /// Description of the changes.
   var steps: [RepairStep] = []
   /// What a check has found in the file; nil for a database that is written anew.
-  var facts: BackendFacts?
+  var facts: BackendFacts? { report?.parts?.backend }
+  /// The report of that check.
+  var report: TargetReport?
   /// Index of the last entry that it has applied.
   let index: UInt64
   /// Term of that entry; nil if the database does not say so, as up to 3.4.
@@ -31,7 +36,7 @@ struct DatabaseChoice {
   {
     guard let backend = result.parts?.backend, backend.isWhole, let index = backend.consistentIndex
     else { return nil }
-    (self.changes, self.steps, facts) = (changes, steps, backend)
+    (self.changes, self.steps, report) = (changes, steps, result)
     (self.index, term, revision, hashKV) = (
       index, backend.term, backend.revision, result.facts.hashKV
     )
@@ -48,10 +53,15 @@ struct DatabaseChoice {
     )
   }
 
-  /// Uses the keys of an earlier moment, at a later index and revision.
-  init(_ state: EarlierState, _ keys: ExportedKeys, index: UInt64, revision: Int64) {
-    let step = RepairStep.earlierKeys(revision: keys.revision, from: keys.databasePath)
-    (source, steps) = (.earlier(state), [step])
+  /// Uses the database with which a restore began the log, at the index that it gave it.
+  init(origin changes: FileChanges, _ step: RepairStep, index: UInt64, revision: Int64) {
+    (self.changes, steps) = (changes, [step])
+    (self.index, term, self.revision, hashKV) = (index, 1, revision, nil)
+  }
+
+  /// Uses some keys, at a later index and revision.
+  init(_ state: KeptState, _ step: RepairStep, index: UInt64, revision: Int64) {
+    (source, steps) = (.keys(state), [step])
     (self.index, term, self.revision, hashKV) = (index, nil, revision, nil)
   }
 
@@ -66,55 +76,46 @@ extension RepairPlan {
   /// Describes what the plan would write, for the audit.
   ///
   /// - Throws: `FileError` if the database cannot be read.
-  mutating func result(_ promise: RepairPromise, progress: any ProgressSink) throws -> RepairResult
-  {
+  func result(_ promise: RepairPromise) throws -> RepairResult {
     var result = RepairResult(
-      .own,
       consistentIndex: promise.consistentIndex,
       lastIndex: promise.lastIndex,
       revision: promise.revision
     )
     switch database {
-    case .file: try describeFile(in: &result)
+    case .file:
+      let (view, path) = (
+        ChangedView(base: reader, changes: changes), report.parts?.layout.database?.path ?? ""
+      )
+      let isOwn = changes.patches[path] == nil && changes.substitutes[path] == nil
+      result.hasDatabase = !isOwn || report.parts?.backend != nil
+      if isOwn { result.hashKV = report.facts.hashKV }
+      if result.hasDatabase { try result.read(databaseAt: path, on: view) }
     case .joined(let joined): result = joined.result(lastIndex: promise.lastIndex)
-    case .earlier(let state):
-      let keys = try state.read(in: reader, progress: progress).keys
-      result.database = .earlier(revision: keys.revision, index: keys.index)
-    case .rebuilt(var rebuild):
-      result.database = .replayed
-      result.compactRevision = max(rebuild.report.compactRevision, 0)
-      result.rowSums = rebuild.takeRowSums()
-      result.buckets = rebuild.smallBuckets.mapValues(Self.pairs)
-      result.forEachRow = { [rebuild] body in try rebuild.forEachRow { body($0, $1, .log) } }
-      database = .rebuilt(rebuild)
+    case .keys(let state):
+      let keys = try state.read()
+      (result.claim, result.buckets) = (state.claim, try keys.buckets().mapValues(Self.pairs))
+      result.forEachRow = { body in
+        for key in keys.keys.sorted(by: { $0.modified < $1.modified }) {
+          let value = try keys.pair(of: key).encoded(as: .gogo)
+          body(RevisionKey(revision: key.modified), value.rawSpan)
+        }
+      }
+    case .rebuilt(let rebuild):
+      let compacted = max(rebuild.report.compactRevision, 0)
+      (result.compaction, result.rowSums) = ((compacted, compacted), rebuild.rowSums)
+      (result.buckets, result.forEachRow) = (
+        rebuild.smallBuckets.mapValues(Self.pairs), rebuild.forEachRow
+      )
     }
-    result.newLogStoreIndex = log.map { $0.olderStore?.index ?? 0 }
+    if log == nil, let first = report.parts?.wal?.firstIndex { result.firstIndex = first }
     let members = log?.membership.members ?? report.parts?.members ?? []
     result.isAlone = report.kind != .dataDir || members.count { !$0.isLearner } <= 1
     return result
   }
 
-  private func describeFile(in result: inout RepairResult) throws {
-    let view = ChangedView(base: reader, changes: changes)
-    guard let path = report.parts?.layout.database?.path, try view.exists(path) else { return }
-    if changes.patches[path] != nil || changes.substitutes[path] != nil {
-      result.database = .copied
-    } else if report.parts?.backend == nil {
-      return
-    }
-    let stored = try StoredDatabase(try view.open(path), path: path, name: path)
-    result.compactRevision = max(stored.scheduledCompactRevision, stored.finishedCompactRevision)
-    result.buckets = stored.buckets.mapValues(Self.pairs)
-    result.forEachRow = { body in
-      var rows = try RowStream(stored.browser)
-      try rows.forEach(progress: SilentProgress()) { row, value in
-        body(row.at, value, .page)
-        return true
-      }
-    }
-  }
-
-  private static func pairs(_ rows: [StoredRow]) -> [[UInt8]: [UInt8]] {
+  /// Returns the rows of a bucket by their keys.
+  static func pairs(_ rows: [StoredRow]) -> [[UInt8]: [UInt8]] {
     Dictionary(rows.map { ($0.key, $0.value) }) { $1 }
   }
 }

@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import ClusterState
 internal import DataDirCheck
 internal import DataDirReading
+internal import DataDirWriting
 internal import Environment
 internal import EtcdMessages
 internal import Findings
@@ -33,9 +34,9 @@ extension PlanSearch {
     let start = database.index
     var joined = parts
     if let facts = database.facts { joined.database = .read(facts) }
-    let found = ([joined] + sources.map(\.parts)).lazy.map { $0.membership(at: start) }
+    let found = ([joined] + peers.map(\.parts)).lazy.map { $0.membership(at: start) }
       .first { !$0.confState.voters.isEmpty }
-    guard let old = found else { throw RepairRefusal.membersUnknown }
+    let old = try found ?? lastKnownMembership()
     let metadata = try metadata(old)
     let source = try entries(after: start, metadata, old)
     let membership = leavesOthers ? try alone(metadata.nodeID, in: old) : old
@@ -83,6 +84,27 @@ extension PlanSearch {
       move?.1, .newLog(after: start, entryCount: source.lastIndex - start, from: source.owner),
     ]
     return (log, steps.compactMap { $0 })
+  }
+
+  /// Returns the membership if no part has that of the database's last entry.
+  private func lastKnownMembership() throws(RepairRefusal) -> Membership {
+    var membership = parts.membership(at: .max)
+    membership.members = parts.members
+    if membership.members.count == 1 || goal.goesOnAlone && !membership.members.isEmpty {
+      return membership
+    }
+    // The id of a cluster shows whether this member has founded it alone.
+    let metadata = parts.wal?.metadata
+    let isFounder = metadata.map { $0 == MemberMetadata(founder: $0.nodeID) } ?? false
+    guard membership.members.isEmpty, goal.goesOnAlone || isFounder else { throw .membersUnknown }
+    var member =
+      goal.peerURLs.first ?? goal.member
+      ?? MemberRecord(id: 0, peerURLs: ["http://localhost:2380"], name: "default")
+    let urls = member.peerURLs ?? []
+    member.id =
+      metadata?.nodeID ?? ClusterIDs.member(peerURLs: urls, token: InitialCluster.defaultToken)
+    membership.members = [member]
+    return membership
   }
 
   /// Whether a log shows that an entry exists.

@@ -7,6 +7,7 @@ internal import DataDirWriting
 internal import Environment
 internal import EtcdMessages
 internal import Findings
+internal import Histories
 internal import Replay
 internal import SchemaFormat
 internal import WALStore
@@ -94,32 +95,61 @@ extension PlanSearch {
     return !report.concernsDatabase && parts.backend != nil
   }
 
-  /// Returns the undamaged databases besides the member's own, the newest first.
-  func otherDatabases() throws -> [DatabaseChoice] {
-    guard let path = parts.layout.database?.path else { return [] }
-    var found: [DatabaseChoice] = []
-    for source in sources where source.hasSoundDatabase {
-      guard let file = source.databasePath, let index = source.parts.backend?.consistentIndex
-      else { continue }
-      var changes = try withoutDigest(file, source.report, as: path)
-      changes.substitutes[path] = file
+  /// Returns the undamaged databases of some sources, the newest first.
+  func databases(of sources: [Source]) throws -> [DatabaseChoice] {
+    try sources.filter(\.hasSoundDatabase).compactMap { source in
+      guard let index = source.parts.backend?.consistentIndex else { return nil }
       let step = RepairStep.copyDatabase(from: source.report.path, index: index)
-      found += [DatabaseChoice(source.report, changes, [step])].compactMap { $0 }
+      return DatabaseChoice(source.report, try substitution(by: source.report), [step])
+    }.ordered { $0.index > $1.index }
+  }
+
+  /// Returns the databases with which a restore may have begun the log, the proven one first.
+  ///
+  /// The member's own is among them if it has no row of its log: the backup was copied over it.
+  func origins() throws -> [DatabaseChoice] {
+    guard report.kind == .dataDir, let index = try lineage.own.log().restoreIndex else { return [] }
+    var reports = [true, false].flatMap { isProven in
+      sources.filter { $0.relative.use == .origin(isProven: isProven) && $0.hasSoundDatabase }.map(
+        \.report
+      )
     }
-    return [try olderState()].compactMap { $0 } + found.ordered { $0.index > $1.index }
+    if parts.backend?.consistentIndex ?? 0 > index, try lineage.own.hasNoRowOfItsLog() {
+      reports.append(report)
+    }
+    return try reports.map { origin in
+      let revision = origin.parts?.backend?.revision ?? 1
+      let step = RepairStep.restoreAgain(from: origin.path, index: index)
+      return DatabaseChoice(
+        origin: try substitution(by: origin),
+        step,
+        index: index,
+        revision: revision
+      )
+    }
+  }
+
+  /// Returns the changes that put the database of a source in the place of the member's.
+  private func substitution(by source: TargetReport) throws(FileError) -> FileChanges {
+    guard let path = parts.layout.database?.path, let file = source.parts?.layout.database?.path
+    else { return FileChanges() }
+    var changes = try withoutDigest(file, as: path)
+    changes.substitutes[path] = file
+    return changes
   }
 
   /// Returns the cut that takes the SHA-256 off a backup, which would not match after a change.
-  private func withoutDigest(_ file: String, _ report: TargetReport, as path: String)
+  private func withoutDigest(_ file: String, as path: String)
     throws(FileError) -> FileChanges
   {
     var changes = FileChanges()
-    if report.kind == .backup { changes.cuts[path] = try fileSystem.status(file).byteCount - 32 }
+    let byteCount = try fileSystem.status(file).byteCount
+    if byteCount % 512 == 32 { changes.cuts[path] = byteCount - 32 }
     return changes
   }
 
   /// Returns the state of a damaged database before its last commit; nil if it is damaged, too.
-  private func olderState() throws -> DatabaseChoice? {
+  func olderState() throws -> DatabaseChoice? {
     guard !isOwnDatabaseUsable, let part = parts.layout.database, parts.backend != nil,
       !report.findings.contains(where: { $0.problem == .otherTreeDamaged })
     else { return nil }
@@ -129,7 +159,7 @@ extension PlanSearch {
     else { return nil }
     // Both meta pages are then the same, so one is left if the next commit is interrupted.
     let offset = active * database.pageByteCount + Meta.pageOffset
-    var changes = try withoutDigest(part.path, report, as: part.path)
+    var changes = try withoutDigest(part.path, as: part.path)
     changes.patches[part.path] = FileChanges.Patch(offset: offset, bytes: older.encoded())
     guard try checks.isDatabaseSound(changes) else { return nil }
     var all = logChanges.files
@@ -139,27 +169,25 @@ extension PlanSearch {
     return DatabaseChoice(result, changes, [.olderState(transaction: UInt64(older.txid))])
   }
 
-  /// Joins what can be read of a database with all other sources; nil if that changes nothing.
-  func joined(from path: String) throws -> DatabaseChoice? {
-    let all = [report] + sources.map(\.report)
-    let isPrimary = { (report: TargetReport) in report.parts?.layout.database?.path == path }
+  /// Joins what can be read of a database with all other sources; nil if it has none.
+  func joined(_ primary: Witnesses) throws -> JoinedDatabase? {
+    guard let path = primary.layout.database?.path, try fileSystem.exists(path) else { return nil }
+    let all =
+      [(lineage.own, Int64.max, true)]
+      + lineage.relatives.map { ($0.source, $0.lastRevision, $0.use == .everything) }
     var logs = try [parts.entries(on: fileSystem)].compactMap { $0 }.flatMap { log, survey in
       survey.runs.map { (log: log, survey: $0) }
     }
     logs += witnesses.map { ($0.log, $0.survey.committed) }
-    let joined = try JoinedDatabase(
+    return try JoinedDatabase(
       path,
-      refuted: all.filter(isPrimary).flatMap(\.refutedRevisions),
-      others: all.filter { !isPrimary($0) },
+      primary,
+      others: all.filter { $0.0 !== primary && $0.1 > 0 },
+      replay: rebuild,
       logs: logs,
       on: fileSystem,
       progress: progress
     )
-    let hasOtherErrors = report.firstError(except: JoinedDatabase.acceptedProblems) != nil
-    guard joined.addsSomething || hasOtherErrors || !isPrimary(report) else {
-      throw RepairRefusal.rowsAreGone
-    }
-    return DatabaseChoice(joined)
   }
 }
 
@@ -197,34 +225,6 @@ extension PlanSearch {
     return plan
   }
 
-  /// Proposes to go on from the keys of an earlier moment.
-  ///
-  /// Raft's index and the revision go forward all the same, so that clients with a cache notice.
-  ///
-  /// - Throws: ``RepairRefusal`` unless the member is alone; `LogMomentError` or `RangeError`.
-  func earlierPlan() throws -> RepairPlan {
-    guard report.kind == .dataDir, goal.goesOnAlone || parts.members.count <= 1 else {
-      throw RepairRefusal.notAlone
-    }
-    let state = EarlierState(at: goal.moment, of: report, others: sources.map(\.report))
-    let keys = try state.read(in: fileSystem, progress: progress).keys
-    guard keys.damage.isEmpty else { throw RepairRefusal.noDatabase(nil) }
-    let all = [parts] + sources.map(\.parts)
-    let index = all.flatMap { [$0.wal?.lastKnownIndex, $0.backend?.consistentIndex] }
-      .compactMap { $0 }.filter { $0 < WALReport.indexBound }.max()
-    let known = (all.compactMap(\.backend?.revision) + [keys.revision]).filter { $0 < .max / 2 }
-    let revision = (known.max() ?? 0) + MemberCommands.revisionBump
-    let database = DatabaseChoice(state, keys, index: max(index ?? 0, 1), revision: revision)
-    var plan = try plan(with: database)
-    guard let log = plan.log else { preconditionFailure("\(report.path) keeps its log") }
-    let isOld = report.release == .v3_4
-    plan.edits = [
-      .setPosition(index: log.start.index, term: isOld ? nil : log.start.term),
-      .replaceMembers(log.membership, hasConfState: !isOld),
-    ]
-    return plan
-  }
-
   /// Whether the old log and its snapshots can stay; a torn write is no error.
   private var isLogUsable: Bool {
     guard let wal = parts.wal else { return false }
@@ -234,13 +234,5 @@ extension PlanSearch {
         finding.severity == .error && finding.problem != .databaseBehindSnapshot
           && [.wal, .snap].contains(finding.problem.layer)
       }
-  }
-}
-
-extension TargetReport {
-  /// Main revisions of rows that are wrong in themselves.
-  fileprivate var refutedRevisions: [Int64] {
-    rootFindings.filter { $0.severity == .error && $0.isOne(of: [.rowChain, .indexRebuild]) }
-      .compactMap(\.place.revision?.main)
   }
 }

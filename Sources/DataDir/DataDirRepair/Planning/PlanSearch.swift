@@ -4,6 +4,7 @@ internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 internal import Findings
+internal import Histories
 internal import RepairAudit
 internal import Replay
 internal import SchemaFormat
@@ -24,10 +25,14 @@ struct PlanSearch {
   let report: TargetReport
   /// Its parts.
   let parts: DirectoryParts
-  /// Other members and backups.
+  /// What other members and backups can give to its history.
+  let lineage: Lineage
+  /// These sources.
   let sources: [Source]
+  /// Those of them that have the same log.
+  var peers: [Source] { sources.filter { $0.relative.use == .everything } }
   /// Those of them whose logs prove what this one held.
-  let witnesses: [Witness]
+  let witnesses: [PeerLog]
   /// File system with the directories.
   let fileSystem: any FileSystem
   let checks: Checks
@@ -35,7 +40,7 @@ struct PlanSearch {
   /// What any plan does to a log that stays.
   let logChanges: WALChanges
   /// What a plan is to reach.
-  var goal = RepairGoal()
+  let goal: RepairGoal
   /// What a plan may change.
   var scope: RepairScope { goal.scope }
 
@@ -43,61 +48,92 @@ struct PlanSearch {
   private var least: RepairPlan?
   /// The first reason why a proposal was not safe.
   private var refusal: RepairRefusal?
+  private var auditor: LossAudit
+  /// The database before its last commit, if that is sound and the later one is not.
+  private(set) var older: DatabaseChoice?
+  /// What the log leads to from its first entry on.
+  private(set) var rebuild: DatabaseRebuild?
+  /// Joined rows, and the revision up to which the audit has no doubt about them.
+  private(set) var proven: (rows: JoinedDatabase, revision: Int64)?
 
   /// Prepares a search.
   init(
-    _ report: TargetReport,
-    _ parts: DirectoryParts,
-    _ sources: [Source],
+    _ lineage: Lineage,
+    _ goal: RepairGoal,
     on fileSystem: any FileSystem,
     _ checks: Checks,
     progress: any ProgressSink
-  ) throws(FileError) {
-    (self.report, self.parts, self.sources) = (report, parts, sources)
+  ) throws {
+    guard let report = lineage.own.report, let parts = report.parts else {
+      preconditionFailure("\(lineage.own.path) is not verified")
+    }
+    (self.report, self.parts, self.lineage, self.goal) = (report, parts, lineage, goal)
     (self.fileSystem, self.checks, self.progress) = (fileSystem, checks, progress)
-    witnesses = sources.compactMap { Witness($0, for: parts) }
+    sources = try lineage.relatives.compactMap { try Source($0, on: fileSystem) }
+    witnesses = sources.compactMap { PeerLog($0, for: parts) }
     logChanges = try WALChanges(parts, on: fileSystem)
+    auditor = LossAudit(lineage, isReplayed: goal.scope == .everything)
   }
 
-  /// Returns the best plan, or the refusal.
+  /// Returns the plan that the goal asks for, or the refusal.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  mutating func best() throws -> RepairPlan {
+  mutating func result() throws -> RepairPlan {
+    var plan = try best()
+    guard plan.losesData || plan.isRefused, goal.moment == .end else { return plan }
+    let consistent = try consistentPlan()
+    if goal.isConsistent { plan = consistent ?? refused(isAlone ? .noStateProven : .notAlone) }
+    if let consistent, case .earlier(let revision, _) = consistent.claim {
+      plan.consistent = ConsistentResult(revision: revision, losses: consistent.losses)
+    }
+    return plan
+  }
+
+  private func refused(_ reason: RepairRefusal) -> RepairPlan {
+    RepairPlan(report, on: fileSystem, .refused(reason))
+  }
+
+  /// Returns the plan that keeps the most data.
+  private mutating func best() throws -> RepairPlan {
     if scope == .everything, !goal.goesOnAlone, let member = removedMember {
-      return RepairPlan(report, on: fileSystem, .refused(.removed(member: member)))
+      return refused(.removed(member: member))
     }
-    if parts.isUnstarted, !report.isServable {
-      return RepairPlan(report, on: fileSystem, .refused(.unstarted))
-    }
+    if parts.isUnstarted, !report.isServable { return refused(.unstarted) }
     if goal.moment != .end {
-      try consider { try $0.earlierPlan() }
-      return least ?? RepairPlan(report, on: fileSystem, .refused(refusal ?? lastRefusal))
+      try consider { try $0.plan(at: $0.goal.moment, of: $0.lineage, on: $0.fileSystem) }
+      return least ?? refused(refusal ?? lastRefusal)
     }
     var doubts: [DataLoss] = []
     if !changesMembers, needsNoRepair {
       var plan = RepairPlan(report, on: fileSystem, .sound)
-      let result = try plan.result(RepairPromise(report), progress: progress)
+      plan.audit = auditor
+      let result = try plan.result(RepairPromise(report))
       // The leader sends a member the entries that it lacks.
-      doubts = try audit.losses(of: result).filter { result.isAlone || !$0.isOfEntries }
+      doubts = try auditor.verdict(on: result).losses.filter { result.isAlone || !$0.isOfEntries }
       if doubts.isEmpty { return plan }
+      if case .unusedSource(let path) = doubts[0].subject { return refused(.unprovenSource(path)) }
     }
     try searchFiles()
     if scope == .everything, needsNewDatabase { try searchNewDatabases() }
+    if scope == .everything, doubts.isEmpty, !isSettled { try searchLastResorts() }
     if let least, doubts.isEmpty || least.losses.isEmpty || doubts.contains(where: \.isOfEntries) {
       return least
     }
-    let reason = doubts.first.map(RepairRefusal.undecided) ?? refusal ?? lastRefusal
-    return RepairPlan(report, on: fileSystem, .refused(reason))
+    return refused(doubts.first.map(RepairRefusal.undecided) ?? refusal ?? lastRefusal)
   }
 
-  private var audit: LossAudit {
-    LossAudit(
-      of: report,
-      others: sources.map(\.report),
-      isReplayed: scope == .everything,
-      on: fileSystem,
-      progress: progress
-    )
+  /// Gives a plan the losses that the audit finds in what it is going to write.
+  func audit(_ plan: inout RepairPlan) throws -> LossAudit.Verdict {
+    guard case .repair(_, let promise) = plan.verdict else {
+      preconditionFailure("the proposal for \(plan.path) is no repair")
+    }
+    let result = try plan.result(promise)
+    let verdict = try auditor.verdict(on: result)
+    (plan.audit, plan.losses) = (auditor, verdict.losses)
+    if !result.isAlone, let loss = plan.losses.first(where: \.splitsCluster) {
+      throw RepairRefusal.wouldDiffer(loss)
+    }
+    return verdict
   }
 
   private var needsNoRepair: Bool {
@@ -129,45 +165,71 @@ struct PlanSearch {
     try consider { try $0.editPlan() }
     try consider { try $0.keepingLog(FileChanges(), []) }
     var databases = isOwnDatabaseUsable ? [DatabaseChoice(report)].compactMap { $0 } : []
-    if !isSettled, scope == .everything { databases += try otherDatabases() }
+    if !isSettled, scope == .everything {
+      older = try olderState()
+      databases += [older].compactMap { $0 } + (try self.databases(of: peers))
+    }
     for database in databases where !database.steps.isEmpty {
       try consider { try $0.keepingLog(database.changes, database.steps) }
     }
     for database in databases { try consider { try $0.plan(with: database) } }
   }
 
-  /// Tries a replay of the log, and then what can be read of each damaged database.
+  /// Tries a replay of the log, the backup that a restore began it with, and then what can be read
+  /// of each damaged database.
   private mutating func searchNewDatabases() throws {
     var failure: ReplayError?
-    try consider { search in
-      guard search.report.kind == .dataDir else { return nil }
-      do {
-        return try search.plan(with: DatabaseChoice(try search.checks.rebuild()))
-      } catch let error as ReplayError {
-        failure = error
-        return nil
-      }
+    if report.kind == .dataDir {
+      do { rebuild = try checks.rebuild() } catch let error as ReplayError { failure = error }
+    }
+    if let rebuild {
+      auditor.replay = ReplayedLog(
+        rowSums: rebuild.rowSums,
+        index: rebuild.lastIndex,
+        revision: rebuild.report.revision
+      )
+      try consider { try $0.plan(with: DatabaseChoice(rebuild)) }
+    }
+    for origin in isSettled ? [] : try origins() {
+      try consider { try $0.plan(refounding: origin) }
     }
     guard !isOwnDatabaseUsable || least != nil else { return }
-    let own = parts.layout.database?.path
-    let damaged = sources.filter { !$0.hasSoundDatabase }.map(\.databasePath)
-    for path in ([own] + damaged).compactMap({ $0 }) where try fileSystem.exists(path) {
-      try consider { search in try search.joined(from: path).map { try search.plan(with: $0) } }
+    for primary in [lineage.own] + peers.filter({ !$0.hasSoundDatabase }).map(\.relative.source) {
+      try consider { search in
+        try search.joined(primary).map { try search.plan(with: DatabaseChoice($0)) }
+      }
     }
     if refusal == nil { refusal = .noDatabase(failure) }
+  }
+
+  /// Tries databases that may be of this history, and then single keys.
+  private mutating func searchLastResorts() throws {
+    for database in try databases(of: sources.filter { $0.relative.use == .unproven }) {
+      try consider { try $0.plan(with: database) }
+    }
+    // If the tree is too old or too broken to join them in, a plan drops many keys that can be read.
+    if let least {
+      let dropped = least.losses.filter { $0.subject == .rows(of: report.path) }.flatMap(\.keys)
+      guard lineage.own.isDamaged, !dropped.isEmpty,
+        try dropped.count * 10 > Set(lineage.own.rows().rows.map(\.content.key)).count
+      else { return }
+    }
+    let other = least.take()
+    try consider { try $0.salvagePlan() }
+    least = least ?? other
   }
 
   /// Has a proposal audited, unless a plan without a loss is known.
   private mutating func consider(_ propose: (PlanSearch) throws -> RepairPlan?) throws {
     guard !isSettled else { return }
     do {
-      guard var plan = try propose(self), case .repair(_, let promise) = plan.verdict else {
-        return
-      }
-      let result = try plan.result(promise, progress: progress)
-      plan.losses = try audit.losses(of: result)
-      if !result.isAlone, let loss = plan.losses.first(where: \.splitsCluster) {
-        throw RepairRefusal.wouldDiffer(loss)
+      guard var plan = try propose(self) else { return }
+      let verdict = try audit(&plan)
+      if case .joined(let rows) = plan.database {
+        if let revision = verdict.provenRevision, revision > proven?.revision ?? 0 {
+          proven = (rows, revision)
+        }
+        if plan.losses.contains(where: \.leavesGaps) { plan.compact() }
       }
       if least.map({ DataLoss.isLess(plan.losses, than: $0.losses) }) ?? true { least = plan }
     } catch let reason as RepairRefusal {
@@ -176,7 +238,25 @@ struct PlanSearch {
   }
 }
 
+extension RepairPlan {
+  /// Whether there is no repair.
+  fileprivate var isRefused: Bool { if case .refused = verdict { true } else { false } }
+
+  /// Lets a server compact the rows when it starts, so that no watcher reads a history with gaps.
+  fileprivate mutating func compact() {
+    guard case .repair(let steps, let promise) = verdict, log?.membership.members.count ?? 1 == 1
+    else { return }
+    verdict = .repair(steps + [.compact(revision: promise.revision)], promise)
+    edits.append(.compact(revision: promise.revision))
+  }
+}
+
 extension DataLoss {
+  /// Whether the history of some key may lack a change, or have a wrong one.
+  fileprivate var leavesGaps: Bool {
+    if case .bucket = subject { false } else { !isOfEntries }
+  }
+
   /// Whether a member with this loss would forget entries, or answer other than the others.
   fileprivate var splitsCluster: Bool {
     guard kind == .lost || kind == .mayBeLost else { return false }

@@ -20,10 +20,30 @@ package struct RepairPromise: Equatable, Sendable {
   package var hashKV: UInt32?
 }
 
+/// A state that the cluster really had, as the result of `repair --consistent`.
+package struct ConsistentResult: Equatable, Sendable {
+  /// Its revision; the repaired member goes on at a far higher one.
+  package var revision: Int64
+  /// What it gives up.
+  package var losses: [DataLoss]
+}
+
+/// What a repair makes of a further path.
+package struct SourceUse: Equatable, Sendable {
+  /// The path, as it was given.
+  package var path: String
+  /// Whether the result may have something of it.
+  package var isUsed: Bool
+  /// Why not all of it can be used, as a clause; nil if it can.
+  package var reason: String?
+}
+
 /// A change to single keys of a database.
 enum DatabaseChange: Equatable, Sendable {
   /// Deletes a key or a nested bucket.
   case delete(DatabaseDeletion)
+  /// Begins a compaction, which a server carries out when it starts.
+  case compact(revision: Int64)
   /// Sets the consistent index, and its term if the release keeps one.
   case setPosition(index: UInt64, term: UInt64?)
   /// Replaces the members, and raft's ConfState if the release keeps it there.
@@ -53,8 +73,8 @@ package struct RepairPlan: Sendable {
     case rebuilt(DatabaseRebuild)
     /// What can be read of a damaged file, and what other sources have.
     case joined(JoinedDatabase)
-    /// The keys of an earlier moment.
-    case earlier(EarlierState)
+    /// The keys of an earlier moment, or those that can still be read.
+    case keys(KeptState)
   }
 
   /// The data directory.
@@ -62,11 +82,15 @@ package struct RepairPlan: Sendable {
   /// The report on it.
   package let report: TargetReport
   /// The decision.
-  package internal(set) var verdict: Verdict
+  package var verdict: Verdict
   /// What the audit has found missing or in doubt in the result.
   package internal(set) var losses: [DataLoss] = []
-  /// Other paths that were of no use, because they are not of this cluster or of this history.
-  package internal(set) var unusedPaths: [String] = []
+  /// The second result where something is lost: the newest state that the cluster really had.
+  package internal(set) var consistent: ConsistentResult?
+  /// What became of each further path.
+  package internal(set) var sources: [SourceUse] = []
+  /// The reports on these paths.
+  package internal(set) var otherReports: [TargetReport] = []
   /// Whether the same must be done to all members before one starts, because peer URLs change.
   package internal(set) var mustMatchOthers = false
   /// Changes to files that stay.
@@ -78,6 +102,10 @@ package struct RepairPlan: Sendable {
   /// The new log; nil if the old one stays.
   var log: ContinuedLog?
 
+  /// Segments that the reader has from other sources, as a whole or in part.
+  var mendedPaths: Set<String> = []
+  /// Compares a result with the sources; nil for a refusal.
+  var audit: LossAudit?
   /// Reads the sources, also around bad sectors.
   let reader: any FileSystem
 
@@ -88,9 +116,12 @@ package struct RepairPlan: Sendable {
     self.verdict = verdict
   }
 
-  /// Errors that may remain in the result, because rows are missing that nothing has.
-  var acceptedProblems: [Problem] {
-    if case .joined = database { JoinedDatabase.acceptedProblems } else { [] }
+  /// Further paths that were of no use, because nothing shows that they are of this history.
+  package var unusedPaths: [String] { sources.filter { !$0.isUsed }.map(\.path) }
+
+  /// Which state of the cluster the result is.
+  var claim: RepairResult.Claim {
+    if case .keys(let state) = database { state.claim } else { .latest }
   }
 
   /// Whether something is lost that the directory may hold.
@@ -106,9 +137,7 @@ package struct RepairPlan: Sendable {
   /// - Throws: `FileError` or `ReplayError`.
   package func mendedKeys(progress: any ProgressSink) throws -> [[UInt8]] {
     guard case .repair(_, let promise) = verdict else { return [] }
-    var plan = self
-    return try LossAudit(of: report, on: reader, progress: progress)
-      .mendedKeys(of: try plan.result(promise, progress: progress))
+    return try audit?.mendedKeys(of: try result(promise)) ?? []
   }
 
   /// Whether the disk could not read a part of a source, so that its files must not stay in use.
@@ -118,8 +147,10 @@ package struct RepairPlan: Sendable {
   var anyFile: String {
     guard let parts = report.parts else { return path }
     if case .absent = parts.database {
-      guard let log = parts.layout.wal, let last = parts.wal?.segments.last else { return path }
-      return log.path + "/" + last.name
+      let segments = (parts.wal?.segments ?? []).map {
+        (parts.layout.wal?.path ?? path) + "/" + $0.name
+      }
+      return segments.last { !mendedPaths.contains($0) } ?? path
     }
     return parts.layout.database?.path ?? path
   }
@@ -153,12 +184,7 @@ extension TargetReport {
   var rootFindings: [Finding] { groups.flatMap(\.causes) }
 
   /// The first error; nil if there is none.
-  var firstError: Finding? { firstError(except: []) }
-
-  /// The first error that is not one of some problems; nil if there is none.
-  func firstError(except problems: [Problem]) -> Finding? {
-    findings.first { $0.severity == .error && !$0.isOne(of: problems) }
-  }
+  var firstError: Finding? { findings.first { $0.severity == .error } }
 
   /// Whether a server serves everything as it is, and no finding asks for a repair.
   var needsNoRepair: Bool {
@@ -179,11 +205,14 @@ extension TargetReport {
   /// everything.
   ///
   /// The directory does not say which patch release it belongs to, so all of them count.
-  var isServable: Bool { isServable(despite: []) }
+  var isServable: Bool {
+    firstError == nil
+      && (kind != .dataDir || start(despite: []).allSatisfy { $0.severity != .error })
+  }
 
-  /// The same, but findings about some problems are ignored.
-  func isServable(despite problems: [Problem]) -> Bool {
-    guard firstError(except: problems) == nil else { return false }
-    return kind != .dataDir || start(despite: problems).allSatisfy { $0.severity != .error }
+  /// Main revisions of rows that are wrong in themselves.
+  var refutedRevisions: [Int64] {
+    rootFindings.filter { $0.severity == .error && $0.isOne(of: [.rowChain, .indexRebuild]) }
+      .compactMap(\.place.revision?.main)
   }
 }

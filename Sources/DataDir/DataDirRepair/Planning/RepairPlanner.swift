@@ -3,6 +3,7 @@ package import DataDirCheck
 internal import DataDirReading
 package import Environment
 internal import Findings
+internal import Histories
 internal import RepairAudit
 package import Replay
 package import SchemaFormat
@@ -82,18 +83,52 @@ package struct RepairPlanner<Runner: WorkRunner> {
     _ others: [TargetReport],
     _ goal: RepairGoal
   ) throws -> RepairPlan {
+    let kinds: [TargetKind] =
+      goal.scope == .log ? [.dataDir] : [.dataDir, .database, .backup, .snapDir]
+    guard kinds.contains(report.kind),
+      let own = try Witnesses(report, on: fileSystem, progress: progress)
+    else { return RepairPlan(report, on: fileSystem, .refused(.notWhole)) }
+    let relatives = try others.compactMap { try Witnesses($0, on: fileSystem, progress: progress) }
+      .filter { $0.layout != own.layout }
+    var lineage = try Lineage(own, relatives)
+    let loose = others.filter { $0.kind == .segment }.map(\.path)
+    let mending = try LogMending(lineage, loose: loose, on: fileSystem)
+    var files: any FileSystem = fileSystem
+    if !mending.changes.isEmpty {
+      files = ChangedView(base: fileSystem, changes: mending.changes)
+      var mended: TargetReport
+      (mended, finished) = try files.verify(
+        report.path,
+        walDirectory: own.layout.outerLogPath,
+        goal.scope,
+        runner,
+        progress
+      )
+      mended.addUnreadableSectors(of: fileSystem)
+      lineage = try Lineage(try Witnesses(mended, on: files, progress: progress) ?? own, relatives)
+    }
+    var plan = try search(lineage, on: files, &finished, goal)
+    plan.add(mending)
+    plan.otherReports = others
+    plan.sources = others.map { other in
+      if mending.paths.contains(other.path) { return SourceUse(path: other.path, isUsed: true) }
+      let relative = lineage.relatives.first { $0.source.path == other.path }
+      let reason =
+        other.parts == nil ? "it is no part that the member's log lacks" : "it is what is repaired"
+      return relative.map(plan.use) ?? SourceUse(path: other.path, isUsed: false, reason: reason)
+    }
+    return plan
+  }
+
+  private func search(
+    _ lineage: Lineage,
+    on fileSystem: any FileSystem,
+    _ finished: inout FinishedReplay?,
+    _ goal: RepairGoal
+  ) throws -> RepairPlan {
     var replay = finished.take()
-    let (path, scope) = (report.path, goal.scope)
-    let kinds: [TargetKind] = scope == .log ? [.dataDir] : [.dataDir, .database, .backup, .snapDir]
-    guard kinds.contains(report.kind), let parts = report.parts else {
-      return RepairPlan(report, on: fileSystem, .refused(.notWhole))
-    }
-    let walDirectory = parts.layout.outerLogPath
-    var (sources, unusedPaths) = ([Source](), [String]())
-    for other in others {
-      let source = try Source(other, for: parts, on: fileSystem)
-      if let source { sources.append(source) } else { unusedPaths.append(other.path) }
-    }
+    let (path, layout, scope) = (lineage.own.path, lineage.own.layout, goal.scope)
+    let walDirectory = layout.outerLogPath
     var last: (changes: FileChanges, report: TargetReport)?
     let checks = PlanSearch.Checks { changes in
       if let last, last.changes == changes { return last.report }
@@ -104,32 +139,53 @@ package struct RepairPlanner<Runner: WorkRunner> {
       last = (changes, result)
       return result
     } isDatabaseSound: { changes in
-      try isDatabaseSound(parts, changes, replay)
+      try isDatabaseSound(layout, ChangedView(base: fileSystem, changes: changes), replay)
     } rebuild: {
       defer { replay = nil }
       return try Replayer(fileSystem, runner: runner, progress: progress)
-        .rebuild(parts.layout, path: path, continuing: replay, flags: goal.flags)
+        .rebuild(layout, path: path, continuing: replay, flags: goal.flags)
     }
-    var search = try PlanSearch(report, parts, sources, on: fileSystem, checks, progress: progress)
-    search.goal = goal
-    var plan = try search.best()
-    plan.unusedPaths = unusedPaths
-    return plan
+    var search = try PlanSearch(lineage, goal, on: fileSystem, checks, progress: progress)
+    return try search.result()
   }
 
   /// Checks a database alone, as it would be after some changes.
   ///
   /// Most candidates fail here, before the whole directory is verified with them.
   private func isDatabaseSound(
-    _ parts: DirectoryParts,
-    _ changes: FileChanges,
+    _ layout: DataDirLayout,
+    _ view: ChangedView,
     _ replay: FinishedReplay?
   ) throws -> Bool {
-    guard let path = parts.layout.database?.path else { return false }
-    let view = ChangedView(base: fileSystem, changes: changes)
+    guard let path = layout.database?.path else { return false }
     if let replay, try replay.hasSameDamage(as: try view.open(path), path: path) { return false }
     return try !Verifier(view, runner: runner, progress: progress).verify(path).rootFindings
       .contains { $0.severity == .error && !$0.has(.deletable) && !$0.has(.memberRows) }
+  }
+}
+
+extension RepairPlan {
+  /// Puts the mending of the log before all other steps.
+  fileprivate mutating func add(_ mending: LogMending) {
+    guard !mending.paths.isEmpty else { return }
+    mendedPaths = Set(mending.changes.substitutes.keys).union(mending.changes.overlays.keys)
+    let step = RepairStep.mendLog(from: mending.paths)
+    switch verdict {
+    case .sound: verdict = .repair([step], RepairPromise(report))
+    case .repair(let steps, let promise): verdict = .repair([step] + steps, promise)
+    case .refused: break
+    }
+  }
+
+  /// Says what the plan makes of a source.
+  fileprivate func use(of relative: Lineage.Relative) -> SourceUse {
+    let path = relative.source.path
+    var isUsed = relative.use == .everything || relative.use == .origin(isProven: true)
+    if case .joined(let joined) = database, joined.counts.others > 0 {
+      isUsed = isUsed || relative.lastRevision > 0
+    }
+    isUsed = isUsed || losses.contains { $0.subject == .unprovenSource(path) }
+    return SourceUse(path: path, isUsed: isUsed, reason: relative.remark)
   }
 }
 
@@ -145,6 +201,10 @@ package struct RepairGoal: Sendable {
   package var goesOnAlone = false
   /// The state to go on from.
   package var moment = LogMoment.end
+  /// Whether only a state that the cluster really had will do, if something must be lost.
+  package var isConsistent = false
+  /// Name and peer URLs of the member by its deployment, in case that no file has them.
+  package var member: MemberRecord?
   /// The flags of the server, as far as they are known.
   package var flags = ApplyFlags()
 

@@ -14,8 +14,12 @@ package enum RepairRefusal: Error, Sendable {
   case noDatabase(ReplayError?)
   /// No page of the database tells which entries it has applied.
   case indexUnreadable
-  /// The database lacks rows that no source has, and nothing else is wrong.
-  case rowsAreGone
+  /// No state that the cluster had is complete in the files.
+  case noStateProven
+  /// The member is sound, but a source that may be of its history has later writes.
+  case unprovenSource(String)
+  /// The member is sound, but the named members do not have one history that a quorum can keep.
+  case historiesDiffer
   /// Two sources differ, and nothing proves which is right.
   case undecided(DataLoss)
   /// A member of several would lack something that the others have, or rely on.
@@ -55,7 +59,11 @@ package enum RepairRefusal: Error, Sendable {
       "no database can be used" + (error.map { ", and \($0.reason)" } ?? "")
     case .indexUnreadable:
       "the database is damaged, and no page of it tells which entries it has applied"
-    case .rowsAreGone: "the database lacks rows that no page and no log has; etcd runs without them"
+    case .noStateProven: "the files prove no state complete that the cluster had"
+    case .unprovenSource(let path):
+      "\(shown(path)) has later writes, and nothing proves whether it is of this history"
+    case .historiesDiffer:
+      "the files of this member are sound, but the members do not have the same committed writes"
     case .undecided(let loss):
       "the sources differ in \(counted(loss.keys.count, "key")), and nothing proves which is right"
     case .wouldDiffer(let loss) where loss.isOfEntries:
@@ -82,7 +90,6 @@ package enum RepairRefusal: Error, Sendable {
   /// Returns what to do instead, for the directory at a path.
   package func advice(for path: String) -> String {
     let repair: ShellCommand = ["assay", "repair", path]
-    let restore = ShellCommand.restore(path, to: "NEW").adding(["--accept-loss"])
     let alone = repair.adding(["--alone"]).text
     let others =
       "name the directories of the other members, too: \(repair.adding(["OTHER", "OTHER"]).text); "
@@ -91,8 +98,16 @@ package enum RepairRefusal: Error, Sendable {
     case .notWhole:
       return "name the directory that holds `member`, with --wal-dir if its log is elsewhere"
     case .databaseFirst: return "repair all of it: \(repair.text)"
-    case .noDatabase, .indexUnreadable, .rowsAreGone:
+    case .noDatabase, .indexUnreadable:
       return "name a backup or another member, too: \(repair.adding(["OTHER"]).text)"
+    case .noStateProven:
+      return "name a backup, too; or keep the most data, without --consistent: \(repair.text)"
+    case .unprovenSource(let other):
+      let diff = ShellCommand(["assay", "diff", path, other]).text
+      return "compare the keys: \(diff); then repair the one to keep, without the other"
+    case .historiesDiffer:
+      return "give all of them to `assay verify`, which shows the keys that only each has. To keep "
+        + "the history of this member, let it go on alone: \(alone)"
     case .undecided:
       return "name a third member or a backup, too; `assay diff` lists the keys that differ"
     case .wouldDiffer, .wouldForget, .voteUnknown, .indexUnproven, .termUnknown:
@@ -105,7 +120,7 @@ package enum RepairRefusal: Error, Sendable {
       return "give --alone, too, and add the others anew; or write all members with "
         + "`assay snap restore`, which takes the same options"
     case .membersUnknown, .ownerUnknown:
-      return "make a new cluster of its data: \(restore.text)"
+      return "if it is the only member left, let it go on alone: \(alone) --peer-urls NAME=URL"
     case .noSuchMember(_, let known): return "name these: " + shown(known.joined(separator: ", "))
     case .urlTaken: return "give each member a URL of its own"
     case .membersChange:

@@ -41,6 +41,16 @@ package enum RepairStep: Equatable, Sendable {
   case dropMembers([String])
   /// Writes a database with the keys of an earlier revision, from a database or the log alone.
   case earlierKeys(revision: Int64, from: String?)
+  /// Writes a database with the keys of the last revision up to which no row is missing.
+  case provenKeys(revision: Int64)
+  /// Writes a database with the newest value of each key that any page or entry has.
+  case salvageKeys(count: Int)
+  /// Takes the database with which a restore began the log, at the index that it gave it.
+  case restoreAgain(from: String, index: UInt64)
+  /// Takes records of the member's own log from other paths.
+  case mendLog(from: [String])
+  /// Lets a server compact a history that has gaps.
+  case compact(revision: Int64)
 }
 
 /// How many rows of a joined database come from where.
@@ -71,7 +81,11 @@ extension RepairStep {
     case .replaceMembers: "replace-members"
     case .movePeers: "move-peers"
     case .dropMembers: "drop-members"
-    case .earlierKeys: "earlier-keys"
+    case .earlierKeys, .provenKeys: "earlier-keys"
+    case .salvageKeys: "salvage-keys"
+    case .restoreAgain: "restore-again"
+    case .mendLog: "mend-log"
+    case .compact: "compact"
     }
   }
 
@@ -114,6 +128,16 @@ extension RepairStep {
     case .earlierKeys(let revision, let path):
       return "writes a database with the keys of revision \(revision), from "
         + (path.map(shown) ?? "the log")
+    case .provenKeys(let revision):
+      return
+        "writes a database with the keys of revision \(revision), up to which no row is missing"
+    case .salvageKeys(let count):
+      return
+        "writes a database with the newest value that can be read of \(countedGrouped(count, "key"))"
+    case .restoreAgain(let path, let index):
+      return "takes the database of \(shown(path)) as the one that was restored at entry \(index)"
+    case .mendLog(let paths): return "takes missing records of the log from \(listed(paths))"
+    case .compact(let revision): return "lets etcd compact at revision \(revision) when it starts"
     }
   }
 
@@ -143,7 +167,10 @@ extension RepairStep {
     case .movePeers: "a server takes them from there when it starts; keys and ids stay as they are"
     case .dropMembers:
       "one member is a quorum; never start the others on their old directories, but add them anew"
-    case .earlierKeys:
+    case .restoreAgain: "the log has the entries since that restore"
+    case .mendLog: "they are this member's, and continue the checksums of its log"
+    case .compact: "watchers then list again, and do not read a history with gaps"
+    case .earlierKeys, .provenKeys, .salvageKeys:
       "the revision goes forward and all older ones count as compacted, so clients list again"
     }
   }

@@ -1,11 +1,10 @@
-internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 internal import Findings
+internal import Histories
 internal import Replay
-internal import SchemaFormat
 
 /// A path besides the one that is repaired: another member, an older copy, or a backup.
 ///
@@ -15,26 +14,18 @@ struct Source {
   let report: TargetReport
   /// Its parts.
   let parts: DirectoryParts
-  /// Its log, and which of its entries count; nil if it has none.
+  /// What it can give to the history that is repaired.
+  let relative: Lineage.Relative
+  /// Its log, and which of its entries count; nil if it has none of this history.
   let entries: (log: EntryLog, survey: LogSurvey)?
 
-  /// Examines a path; nil if it is not of the same cluster and history as the damaged one.
+  /// Opens a source.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  init?(_ report: TargetReport, for own: DirectoryParts, on fileSystem: any FileSystem) throws {
-    guard let parts = report.parts, parts.layout.database?.path != own.layout.database?.path else {
-      return nil
-    }
-    (self.report, self.parts) = (report, parts)
-    entries = try parts.entries(on: fileSystem)
-    if let cluster = parts.wal?.metadata?.clusterID, let known = own.wal?.metadata?.clusterID,
-      known != 0
-    {
-      guard cluster == known else { return nil }
-    } else {
-      guard hasMember(of: own) else { return nil }
-    }
-    guard try isContinued(by: own, on: fileSystem) else { return nil }
+  init?(_ relative: Lineage.Relative, on fileSystem: any FileSystem) throws {
+    guard let report = relative.source.report, let parts = report.parts else { return nil }
+    (self.report, self.parts, self.relative) = (report, parts, relative)
+    entries = relative.use == .everything ? try parts.entries(on: fileSystem) : nil
   }
 
   /// Path of its database; nil if it has none.
@@ -49,25 +40,10 @@ struct Source {
         $0.severity == .error && $0.isOne(of: [.backupDigest, .backupSize])
       }
   }
-
-  /// Whether a backup has a member of the damaged directory; it has no cluster id.
-  private func hasMember(of own: DirectoryParts) -> Bool {
-    let known = own.members.map(\.id) + [own.wal?.metadata?.nodeID].compactMap { $0 }
-    return known.isEmpty || parts.members.contains { known.contains($0.id) }
-  }
-
-  /// Whether the database fits the damaged member's log where they overlap.
-  private func isContinued(by own: DirectoryParts, on fileSystem: any FileSystem) throws -> Bool {
-    guard entries == nil, let backend = parts.backend, backend.consistentIndex != nil,
-      let path = databasePath, let (log, survey) = try own.entries(on: fileSystem)
-    else { return true }
-    let database = try StoredDatabase(try fileSystem.open(path), path: path, name: path)
-    return try log.continues(database, at: backend.isWhole ? backend.revision : nil, survey)
-  }
 }
 
 /// A source whose log proves what another member's log held.
-struct Witness {
+struct PeerLog {
   /// Its parts.
   let parts: DirectoryParts
   /// Its log.

@@ -2,6 +2,7 @@ internal import DataDirCheck
 internal import DataDirReading
 package import DataDirWriting
 internal import Environment
+package import Findings
 
 extension Repair {
   /// Repairs the directory itself.
@@ -12,11 +13,14 @@ extension Repair {
   /// change it and there is no room for a copy. What a symbolic link leads to stays on its disk.
   ///
   /// - Parameter room: Number of bytes that are free on the disk.
-  /// - Returns: Where everything is.
+  /// - Returns: Where everything is, and the losses that the audit has found in the written files.
   /// - Throws: `FileError`, ``RepairError``, or the error of what is written anew.
   /// - Precondition: The plan is a repair of a data directory.
   @discardableResult
-  package func replaceMember(room: Int = .max) throws -> ReplacedMember {
+  package func replaceMember(room: Int = .max) throws -> (
+    member: ReplacedMember, losses: [DataLoss]
+  ) {
+    var losses: [DataLoss] = []
     let (promise, parts) = details
     let lock = try lockDatabase(.exclusive)
     defer { lock?.unlock() }
@@ -26,9 +30,9 @@ extension Repair {
     if plan.hasUnreadableSectors { shared = .none }
     let database = try writeFiles(to: exchange.path, log: exchange.logPath, shared: shared)
     var result = try exchange.complete(like: try ownership(parts, exchange.member)) { path in
-      try verify(path, promise, syncing: database)
+      losses = try verify(path, promise, syncing: database)
     }
     result.isOldKept = shared != .withDatabase
-    return result
+    return (result, losses)
   }
 }

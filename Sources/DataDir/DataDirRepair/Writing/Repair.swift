@@ -4,9 +4,11 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 package import Environment
-internal import Findings
+package import Findings
+internal import RepairAudit
 internal import Replay
 internal import SchemaFormat
+internal import Synchronization
 
 /// Carries out a plan, on a copy of the data directory or in place.
 ///
@@ -34,17 +36,20 @@ package struct Repair<Runner: WorkRunner>: Sendable {
   /// Writes the repaired directory, or the repaired database if the source is a single file.
   ///
   /// - Parameter target: Path of the new directory or file; nothing may exist there.
+  /// - Returns: The losses that the audit has found in the written files.
   /// - Throws: `FileError`, ``RepairError``, or the error of what is written anew.
   /// - Precondition: The plan is a repair.
-  package func write(to target: String) throws {
+  @discardableResult
+  package func write(to target: String) throws -> [DataLoss] {
+    var losses: [DataLoss] = []
     let (promise, parts) = details
     let lock = try lockDatabase(.shared)
     defer { lock?.unlock() }
     guard plan.report.kind == .dataDir else {
       let file = try StagedOutput(file: target, on: fileSystem)
       let database = try writeDatabase(to: file.path, isShared: false)
-      try file.complete { path in try verify(path, promise, syncing: database) }
-      return
+      try file.complete { path in losses = try verify(path, promise, syncing: database) }
+      return losses
     }
     let sources = [parts.layout.path, parts.wal == nil ? nil : parts.layout.wal?.path].compactMap {
       $0
@@ -54,8 +59,9 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     try fileSystem.createDirectory(member)
     let database = try writeFiles(to: member, shared: .none)
     try directory.complete(like: try ownership(parts, parts.layout.rootPath ?? plan.path)) { path in
-      try verify(path, promise, syncing: database)
+      losses = try verify(path, promise, syncing: database)
     }
+    return losses
   }
 
   /// Which files a repaired directory has in common with the old one.
@@ -82,7 +88,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
   private func isKept(_ path: String) -> Bool {
     let changes = plan.changes
     return changes.cuts[path] == nil && changes.patches[path] == nil
-      && changes.substitutes[path] == nil
+      && changes.substitutes[path] == nil && !plan.mendedPaths.contains(path)
   }
 
   var details: (RepairPromise, DirectoryParts) {
@@ -163,9 +169,9 @@ package struct Repair<Runner: WorkRunner>: Sendable {
       file = try copyWithoutSync(path, to: newDatabase)
     case .rebuilt(let rebuild): file = try rebuild.write(to: newDatabase, on: fileSystem)
     case .joined(let joined): file = try joined.write(to: newDatabase, on: fileSystem)
-    case .earlier(let state):
+    case .keys(let state):
       try ExportedDatabase(on: fileSystem, runner: runner, progress: progress).writeDatabase(
-        try state.read(in: plan.reader, progress: progress).keys,
+        try state.read(),
         at: details.0.revision,
         to: newDatabase
       )
@@ -237,7 +243,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     isShared: Bool
   ) throws(FileError) {
     try fileSystem.createDirectory(target)
-    let segments = try WALDirectory(fileSystem: fileSystem, path: source).segments
+    let segments = try WALDirectory(fileSystem: plan.reader, path: source).segments
       .filter { !plan.changes.hidden.contains($0.path) }
     for segment in segments {
       // A server goes on writing to the last one.
@@ -256,40 +262,50 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     return try rebuild.hasSmallBuckets(path, on: fileSystem, except: edited)
   }
 
-  /// Checks the result while the disk writes its database.
+  /// Checks and audits the result while the disk writes its database.
   ///
+  /// - Returns: The losses that the audit has found.
   /// - Throws: ``RepairError`` unless the result is what the plan promised; `FileError` if it is not
   ///   durable.
   func verify(
     _ path: String,
     _ promise: RepairPromise,
     syncing database: (any WritableFile)?
-  ) throws {
+  ) throws -> [DataLoss] {
+    let losses = Mutex<[DataLoss]>([])
     _ = try together {
       try database?.sync()
       return nil
     } and: {
-      try verify(path, promise)
+      let found = try audit(try verify(path, promise))
+      losses.withLock { $0 = found }
     }
+    return losses.withLock { $0 }
+  }
+
+  /// Compares the written files with the sources; throws if they lose what nobody has accepted.
+  private func audit(_ written: TargetReport) throws -> [DataLoss] {
+    var result = try RepairResult(written, on: fileSystem)
+    result.claim = plan.claim
+    let losses = try plan.audit?.verdict(on: result).losses ?? []
+    if let loss = losses.first, !plan.losesData {
+      throw RepairError.unverified(path: written.path, reason: "it loses \(loss.clause)")
+    }
+    return losses
   }
 
   /// Throws unless the result is what the plan promised.
   ///
   /// The plan has compared the rows with the log. If it has their hash, they are not compared again.
-  private func verify(_ path: String, _ promise: RepairPromise) throws {
+  private func verify(_ path: String, _ promise: RepairPromise) throws -> TargetReport {
     let result =
       promise.hashKV == nil
       ? try fileSystem.verify(path, .everything, runner, progress).report
       : try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
-    let accepted = plan.acceptedProblems
-    if let error = result.firstError(except: accepted) {
-      throw RepairError.unverified(path: path, reason: error.problem.title)
-    }
-    guard result.isServable(despite: accepted) else {
-      let start =
-        result.start(despite: accepted).first { $0.severity == .error }?.text
-        ?? "no server starts on it"
-      throw RepairError.unverified(path: path, reason: start)
+    guard result.isServable else {
+      let start = result.start(despite: []).first { $0.severity == .error }?.text
+      let reason = result.firstError?.problem.title ?? start ?? "no server starts on it"
+      throw RepairError.unverified(path: path, reason: reason)
     }
     let found = RepairPromise(result)
     guard found.revision == promise.revision,
@@ -299,6 +315,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     else {
       throw RepairError.unverified(path: path, reason: "its contents are not those of the plan")
     }
+    return result
   }
 }
 
@@ -307,6 +324,11 @@ extension DatabaseChange {
     switch self {
     case .delete(let deletion):
       try edit.delete(deletion.key, isBucket: deletion.isBucket, in: deletion.bucket)
+    case .compact(let revision):
+      try edit.put(
+        RevisionKey(revision: Revision(main: revision)).encoded,
+        for: .scheduledCompactRev
+      )
     case .setPosition(let index, let term):
       try edit.put(index, for: .consistentIndex)
       if let term { try edit.put(term, for: .term) }

@@ -22,7 +22,17 @@ package struct ExportQuery {
   ///
   /// - Throws: `RangeError`, `LogMomentError`, `ReplayError`, `BoltBrowserError` or `FileError` if
   ///   the state cannot be read.
-  package func run() throws -> ExportedKeys { try keys(at: moment) }
+  package func run() throws -> ExportedKeys {
+    var (query, isFiltered) = (self, false)
+    query.isWanted = { key in
+      let isWanted = self.isWanted(key)
+      isFiltered = isFiltered || !isWanted
+      return isWanted
+    }
+    var found = try query.keys(at: moment)
+    found.isPart = isFiltered || interval != .all
+    return found
+  }
 
   private func keys(at moment: LogMoment) throws -> ExportedKeys {
     switch moment {

@@ -64,7 +64,14 @@ package struct ExportedDatabase<Runner: WorkRunner> {
       StoredRow(Array(key.rawValue.utf8), mark)
     }
     let others = (buckets[.meta] ?? []).filter { row in !marks.contains { $0.key == row.key } }
-    buckets[.meta] = others + marks
+    // No entry leads to a part of the keys; so nobody takes it for the database of a member.
+    let position = [MetaKey.consistentIndex, .term].map { Array($0.rawValue.utf8) }
+    buckets[.meta] =
+      marks
+      + others.map { row in
+        keys.isPart && position.contains(row.key)
+          ? StoredRow(row.key, row.value.map { _ in 0 }) : row
+      }
     progress.begin("export", total: rows.count, in: .things("keys"))
     try PendingRows.writeDatabase(path, PageSize.byteCountDefault, on: fileSystem) { database in
       var (batch, leases) = (

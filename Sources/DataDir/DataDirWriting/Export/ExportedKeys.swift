@@ -27,6 +27,8 @@ package struct ExportedKeys {
   package private(set) var index: UInt64?
   /// Path of the database that was read, or continued; nil if the log has everything.
   package private(set) var databasePath: String?
+  /// Whether they were chosen among all keys.
+  var isPart = false
   private var read: (Key) throws -> KeyValue?
   private var readBuckets: () throws -> [EtcdBucket: [StoredRow]]
 
@@ -99,6 +101,24 @@ package struct ExportedKeys {
     keys = found
     read = { try state.pair(of: $0.bytes) }
     readBuckets = { try state.buckets() }
+  }
+
+  /// Takes keys that are in memory, each with the revision of its row, and the other buckets.
+  package init(
+    _ rows: [(Revision, KeyValue)],
+    at revision: Int64,
+    buckets: [EtcdBucket: [[UInt8]: [UInt8]]]
+  ) {
+    let pairs = Dictionary(rows.lazy.map { ($1.key, $1) }) { $1 }
+    self.revision = revision
+    keys = rows.map { Key(bytes: $1.key, modified: $0, place: nil) }
+      .sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
+    read = { pairs[$0.bytes] }
+    readBuckets = {
+      buckets.mapValues {
+        $0.map(StoredRow.init).sorted { $0.key.lexicographicallyPrecedes($1.key) }
+      }
+    }
   }
 
   /// The same keys with digests for all keys and values; users and roles are left out.

@@ -3,6 +3,7 @@ internal import DataDirCheck
 package import DataDirReading
 package import Environment
 internal import EtcdMessages
+package import Histories
 internal import SchemaFormat
 
 /// What is at hand of the history of a cluster: a member or a backup, and further ones.
@@ -11,9 +12,9 @@ internal import SchemaFormat
 /// log give every state between the backup and the end of the log, also behind a compaction.
 package final class ClusterHistory {
   /// The paths that are used; the one that was named first is the first.
-  package private(set) var layouts: [DataDirLayout]
-  /// Paths that are not of this cluster, or of another history.
-  package private(set) var unusedPaths: [String] = []
+  package let layouts: [DataDirLayout]
+  /// Further paths that are not used, or not proven to be of this history, each with the reason.
+  package let remarks: [(path: String, reason: String)]
   /// Paths of databases in which a check has found errors; no replay begins with them.
   package var distrustedPaths: Set<String> = []
   /// File system of all paths.
@@ -24,7 +25,7 @@ package final class ClusterHistory {
   private var directories: [String: LoggedDirectory] = [:]
   private var revisions: [String: Int64?] = [:]
 
-  /// Finds the parts of all paths; with further paths, it reads the logs to see whether they fit.
+  /// Finds the parts of all paths; with further paths, it reads them to see whether they fit.
   ///
   /// - Parameters:
   ///   - path: A data directory, a database or a backup.
@@ -33,18 +34,28 @@ package final class ClusterHistory {
   ///   - files: File system of all paths.
   ///   - progress: Receives the number of bytes read.
   /// - Throws: `FileError`, `NotEtcd` or ``ReplayError``.
-  package init(
+  package convenience init(
     _ path: String,
     walDirectory: String? = nil,
     others: [String] = [],
     in files: any FileSystem,
     progress: any ProgressSink = SilentProgress()
   ) throws {
+    let own = try DataDirLayout(path, walDirectory: walDirectory, on: files)
+    let all = try ([own] + others.map { try DataDirLayout($0, on: files) }).map { layout in
+      try Witnesses(layout, on: files, progress: progress)
+    }
+    self.init(try Lineage(all[0], Array(all.dropFirst())), in: files, progress: progress)
+  }
+
+  /// Uses the first source, and those that have its log or may have it.
+  package init(_ lineage: Lineage, in files: any FileSystem, progress: any ProgressSink) {
     (self.files, self.progress) = (files, progress)
-    layouts = [try DataDirLayout(path, walDirectory: walDirectory, on: files)]
-    for other in others {
-      let layout = try DataDirLayout(other, on: files)
-      if try belongs(layout) { layouts.append(layout) } else { unusedPaths.append(other) }
+    let used = lineage.relatives.filter { $0.use == .everything || $0.use == .unproven }
+    layouts = [lineage.own.layout] + used.map(\.source.layout)
+    remarks = lineage.relatives.filter { $0.use != .everything }.map { relative in
+      let reason = relative.remark ?? "it is from before the restore that began this log"
+      return (relative.source.path, (relative.use == .unproven ? "" : "not used: ") + reason)
     }
   }
 
@@ -99,9 +110,7 @@ package final class ClusterHistory {
   func bases(of log: LoggedDirectory) throws -> [StoredDatabase] {
     var found = try log.databases()
     for layout in layouts where layout.path != log.path {
-      found += try directory(layout).databases().filter {
-        try $0.consistentIndex <= log.survey.lastIndex && fits($0, log)
-      }
+      found += try directory(layout).databases().filter { $0.consistentIndex <= log.lastKnownIndex }
     }
     return found.filter {
       $0.consistentIndex >= log.survey.baseIndex && $0.damage.isEmpty
@@ -142,82 +151,5 @@ package final class ClusterHistory {
     return log.missing(after: max(index, applied.max() ?? 0))
       ?? (index < log.survey.lastIndex
         ? "entries \(index + 1) to \(log.survey.lastIndex) of the log cannot be applied" : nil)
-  }
-
-  // MARK: - Belonging together
-
-  private func belongs(_ layout: DataDirLayout) throws -> Bool {
-    let (own, other) = (try directory(layouts[0]), try directory(layout))
-    if let one = own.survey.metadata?.clusterID, let two = other.survey.metadata?.clusterID,
-      one != two
-    {
-      return false
-    }
-    let ids = try [own, other].map { directory in
-      let rows = try directory.ownDatabase()?.buckets[.members] ?? []
-      let owner = directory.survey.metadata.map { Array(hexadecimal($0.nodeID).utf8) }
-      return Set(rows.map(\.key) + [owner].compactMap { $0 })
-    }
-    guard ids[0].isEmpty || ids[1].isEmpty || !ids[0].isDisjoint(with: ids[1]) else { return false }
-    return try other.ownDatabase().map { try fits($0, own) } ?? true
-  }
-
-  private func fits(_ database: StoredDatabase, _ directory: LoggedDirectory) throws -> Bool {
-    try directory.log?.continues(database, at: try revision(of: database), directory.survey) ?? true
-  }
-}
-
-extension EntryLog {
-  /// Returns whether a database from elsewhere fits this log where the two overlap.
-  ///
-  /// Ids follow from names and URLs, so a cluster that was founded again or restored has the same.
-  ///
-  /// - Parameters:
-  ///   - database: The database.
-  ///   - revision: Its current revision; nil if it is damaged, and only its term is compared.
-  ///   - survey: Which entries of this log count.
-  /// - Returns: Whether both may be of one history.
-  /// - Throws: `FileError` or `BoltBrowserError`.
-  package func continues(
-    _ database: StoredDatabase,
-    at revision: Int64?,
-    _ survey: LogSurvey
-  ) throws -> Bool {
-    let index = database.consistentIndex
-    guard index > survey.baseIndex else { return true }
-    guard let run = survey.runs.first(where: { $0.baseIndex < index && index <= $0.lastIndex })
-    else {
-      guard index > survey.lastIndex else { return true }
-      return try !survey.isRestored
-        && (revision == nil || !ties(database, from: 0, survey, revision: nil).isUnrelated)
-    }
-    if let term = database.term, term != run.entries.prefix(through: index).termRuns.last?.term {
-      return false
-    }
-    guard let revision else { return true }
-    let found = try ties(database, from: max(revision - 64, 0), run, revision: revision)
-    // The rows of another history are those of later entries, or of none.
-    guard found.writeIndexes.isEmpty || found.ties.count > 1 || found.contradicted.isEmpty,
-      try !found.isUnrelated || !ties(database, from: 0, run, revision: nil).isUnrelated
-    else { return false }
-    return found.contradicted.count <= 1
-      && (!survey.isRestored || found.ties.count > 1
-        || found.writeIndexes.isEmpty && database.term ?? 2 > 1)
-  }
-
-  /// Ties the rows of a database from a revision on to the entries that it has applied.
-  private func ties(
-    _ database: StoredDatabase,
-    from first: Int64,
-    _ survey: LogSurvey,
-    revision: Int64?
-  ) throws -> LogTies {
-    var rows = LogTies.Rows()
-    var stream = try RowStream(database.browser)
-    try stream.forEach(from: first, progress: SilentProgress()) { row, value in
-      rows.append(row.at, row.view, in: value)
-      return true
-    }
-    return try LogTies(rows, self, survey, through: database.consistentIndex, revision: revision)
   }
 }

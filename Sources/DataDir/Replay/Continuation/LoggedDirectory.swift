@@ -17,7 +17,7 @@ struct LoggedDirectory {
   /// The log; nil if there is none, as beside a backup.
   let log: EntryLog?
   /// Which entries of the log are valid.
-  let survey: LogSurvey
+  private(set) var survey: LogSurvey
   private let layout: DataDirLayout
   private let files: any FileSystem
   private let progress: any ProgressSink
@@ -51,6 +51,17 @@ struct LoggedDirectory {
   }
 
   private var search: BaseSearch { BaseSearch(files: files, layout: layout, survey: survey) }
+
+  /// Index of the last entry, also if it lies behind damage.
+  var lastKnownIndex: UInt64 { max(survey.lastIndex, survey.entries.laterIndexes?.upperBound ?? 0) }
+
+  /// Returns the directory with the entries that follow a database; damage before them is passed.
+  func continuing(after index: UInt64) -> LoggedDirectory {
+    var later = self
+    let run = survey.runs.last { $0.baseIndex <= index && index < $0.lastIndex }
+    if index >= survey.lastIndex, let run { later.survey = run }
+    return later
+  }
 
   /// What is missing where there is no log.
   static let noLog = "there is no log, which may hold later writes"

@@ -81,7 +81,11 @@ package final class ReplayedState {
     guard let log = directory.log else { return nil }
     for base in bases {
       do {
-        let state = try ReplayedState(directory, log, after: base)
+        let state = try ReplayedState(
+          directory.continuing(after: base?.consistentIndex ?? 0),
+          log,
+          after: base
+        )
         if !state.rows.lacksRows { return state }
       } catch ReplayError.failed where base != nil {
         continue

@@ -24,8 +24,6 @@ package struct LogTies {
   package private(set) var writeIndexes: [UInt64] = []
   /// Main revisions of rows that no entry writes, although the log must have their entries.
   package let contradicted: [Int64]
-  /// Whether no row matches a put in the log, although at least one put should have succeeded.
-  let isUnrelated: Bool
 
   /// Reads a log.
   ///
@@ -54,9 +52,6 @@ package struct LogTies {
     let revision = survey.lastIndex >= last ? revision : nil
     let isFounding = survey.baseIndex == 0
     writeIndexes = indexes
-    isUnrelated =
-      (origins.arePlainPuts.contains(true) || origins.putCount >= 8)
-      && !origins.rows.contains { !$0.at.isTombstone && origins.isMade($0) }
     ties = origins.trustedTies(revision: revision, isFounding: isFounding)
       .map { ($0.main, Int($0.write)) }
     contradicted = origins.verdict(revision: revision, isFounding: isFounding).damaged

@@ -75,8 +75,6 @@ struct RowOrigins {
   private(set) var updatedKeys: Set<UInt64> = []
   /// For each write, whether it is a put without a lease, which only an alarm or auth can stop.
   private(set) var arePlainPuts: [Bool] = []
-  /// Number of puts so far, also of those in transactions.
-  private(set) var putCount = 0
   /// Whether an entry is about alarms or switches auth off, so that plain puts may have failed.
   private(set) var mayHaveRefusals = false
   /// All deletions of single keys, and the puts whose content no row has.
@@ -164,7 +162,7 @@ struct RowOrigins {
       isWrite = true
       switch write {
       case .put(let key, let value, let lease):
-        (putCount, hasNoLease) = (putCount + 1, lease == 0)
+        hasNoLease = lease == 0
         let (hash, value) = (data.extracting(key).tableHash, data.extracting(value))
         let content = Self.content(hash, CRC32C.checksum(value), value.byteCount, lease: lease)
         if !note(content, number) { attempts.append((hash, number, false)) }

@@ -1,7 +1,7 @@
 internal import Applying
 internal import ByteCoding
 internal import EtcdMessages
-internal import ProtoWire
+package import ProtoWire
 internal import SchemaFormat
 
 /// Compares a row of a small bucket with that of the replay, where bytes may differ without damage.
@@ -132,7 +132,7 @@ struct RowMeaning {
 
 extension ProtoMessage {
   /// Decodes the value of a row; nil if it is damaged, which the checks of the database report.
-  init?(ifValid value: [UInt8]) {
+  package init?(ifValid value: [UInt8]) {
     do throws(ProtoError) { try self.init(decoding: value.rawSpan) } catch { return nil }
   }
 }

@@ -45,8 +45,8 @@ struct RemainingRows: Sendable {
   let compactRevision: Int64
   /// Revisions of the other rows that are left, in ascending order.
   var older: ArraySlice<Revision>
-  /// Checksums of all these rows, until somebody takes them.
-  var sums: [RowSum]
+  /// Checksums of all these rows.
+  let sums: [RowSum]
 
   /// Moves to a row, and returns whether it is left; rows must come in ascending order.
   ///

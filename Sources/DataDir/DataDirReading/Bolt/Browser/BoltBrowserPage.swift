@@ -17,6 +17,13 @@ package struct BoltPage: Sendable {
   package var isInline = false
 }
 
+extension BoltPage {
+  /// Creates a page that was read where its header says that it is.
+  package init(_ header: PageHeader, _ bytes: [UInt8], pageByteCount: Int) {
+    self.init(id: header.id, header: header, bytes: bytes, pageCount: bytes.count / pageByteCount)
+  }
+}
+
 extension BoltBrowser {
   /// Reads a page and its overflow.
   ///

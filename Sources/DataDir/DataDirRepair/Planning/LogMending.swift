@@ -1,0 +1,143 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+internal import Histories
+internal import ProtoWire
+internal import WALFormat
+
+/// Puts records of a member's own log back that lie elsewhere.
+///
+/// A second copy of the member has the same bytes at the same offsets, so its sound records fill
+/// the damaged places. A segment that has lost its name, as in `lost+found`, belongs where it
+/// continues the checksums: each segment begins with the last checksum of the one before.
+struct LogMending {
+  /// What can be read of a segment.
+  private struct Segment {
+    var path: String
+    /// The checksum with which it begins, and the one with which it ends.
+    var seed: UInt32?
+    var crc: UInt32?
+    var metadata: MemberMetadata?
+    var indexes: (first: UInt64, last: UInt64)?
+    /// Bytes of the records whose checksum is right.
+    var ranges: [Range<Int>] = []
+
+    init(_ path: String, on fileSystem: any FileSystem) throws(FileError) {
+      self.path = path
+      var reader = try SegmentReader(fileSystem: fileSystem, path: path, seed: nil)
+      try reader.forEach { step, window in
+        if case .record(let record) = step { take(record, window.extracting(record.data ?? 0..<0)) }
+        return true
+      }
+      crc = reader.crc
+    }
+
+    private mutating func take(_ record: DecodedRecord, _ data: RawSpan) {
+      if record.offset == 0, record.kind == .crc { seed = record.crc }
+      guard record.crcState != .reseeded else { return }
+      let start =
+        ranges.last?.upperBound == record.offset ? ranges.removeLast().lowerBound : record.offset
+      ranges.append(start..<record.end)
+      do throws(ProtoError) {
+        if record.kind == .metadata { metadata = try MemberMetadata(decoding: data) }
+        guard record.kind == .entry else { return }
+        let index = try EntryView(decoding: data).index
+        indexes = (indexes?.first ?? index, index)
+      } catch {
+        return
+      }
+    }
+  }
+
+  /// The changes that mend the log.
+  private(set) var changes = FileChanges()
+  /// The paths that they take records from.
+  private(set) var paths: [String] = []
+  private let fileSystem: any FileSystem
+
+  /// Looks for records of the member's log in other sources.
+  ///
+  /// - Parameters:
+  ///   - lineage: The member, and the sources with a database or a log.
+  ///   - loose: Paths of single segments.
+  ///   - fileSystem: File system of all.
+  /// - Throws: `FileError` if a file cannot be read.
+  init(_ lineage: Lineage, loose: [String], on fileSystem: any FileSystem) throws {
+    self.fileSystem = fileSystem
+    guard let parts = lineage.own.report?.parts, let wal = parts.wal,
+      let folder = parts.layout.wal?.path
+    else { return }
+    for relative in lineage.relatives where relative.use == .everything {
+      guard let copy = relative.source.report?.parts, let theirs = copy.layout.wal?.path,
+        copy.wal?.metadata != nil, copy.wal?.metadata == wal.metadata
+      else { continue }
+      let before = changes
+      let first = wal.segments.first?.sequence ?? 0
+      for segment in copy.wal?.segments ?? [] where segment.sequence >= first {
+        let own = wal.segments.first { $0.sequence == segment.sequence }
+        guard own.map({ $0.name == segment.name }) ?? true else { break }
+        guard own.map({ $0.damageCount > 0 || $0.validByteCount < segment.validByteCount }) ?? true
+        else { continue }
+        try fill(
+          folder + "/" + segment.name,
+          isThere: own != nil,
+          from: theirs + "/" + segment.name
+        )
+      }
+      if changes != before { paths.append(relative.source.path) }
+    }
+    if !loose.isEmpty {
+      try place(loose, in: try WALDirectory(fileSystem: fileSystem, path: folder), wal.metadata)
+    }
+  }
+
+  /// Takes the records of a copy that lie where a segment has none.
+  private mutating func fill(_ path: String, isThere: Bool, from copy: String) throws(FileError) {
+    guard changes.substitutes[path] == nil, changes.overlays[path] == nil else { return }
+    guard isThere else {
+      changes.substitutes[path] = copy
+      return
+    }
+    let own = try Segment(path, on: fileSystem).ranges
+    let missing = try Segment(copy, on: fileSystem).ranges.filter { range in
+      !own.contains { $0.lowerBound <= range.lowerBound && range.upperBound <= $0.upperBound }
+    }
+    if !missing.isEmpty {
+      changes.overlays[path] = FileChanges.Overlay(path: copy, ranges: missing)
+    }
+  }
+
+  /// Gives each segment the name at which it continues the checksums, or is continued.
+  private mutating func place(
+    _ loose: [String],
+    in directory: WALDirectory,
+    _ owner: MemberMetadata?
+  ) throws {
+    var known = try directory.segments.map {
+      ($0.name.sequence, try Segment($0.path, on: fileSystem))
+    }
+    var open = try loose.map { try Segment($0, on: fileSystem) }.filter { $0.metadata == owner }
+    func name(of segment: Segment) -> SegmentName? {
+      let isFree = { (sequence: UInt64) in !known.contains { $0.0 == sequence } }
+      if let (sequence, before) = known.first(where: { $1.crc != nil && $1.crc == segment.seed }),
+        sequence < .max, isFree(sequence + 1), let last = before.indexes?.last, last < .max
+      {
+        return SegmentName(sequence: sequence + 1, firstIndex: last + 1)
+      }
+      guard let (sequence, _) = known.first(where: { $1.seed != nil && $1.seed == segment.crc }),
+        sequence > 0, isFree(sequence - 1), let first = segment.indexes?.first
+      else { return nil }
+      return SegmentName(sequence: sequence - 1, firstIndex: sequence == 1 ? 0 : first)
+    }
+    while let place = open.firstIndex(where: { name(of: $0) != nil }),
+      let name = name(of: open[place])
+    {
+      let segment = open.remove(at: place)
+      changes.substitutes[directory.path + "/" + name.fileName] = segment.path
+      paths.append(segment.path)
+      known.append((name.sequence, segment))
+    }
+  }
+}

@@ -1,0 +1,139 @@
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirReading
+internal import DataDirWriting
+internal import Environment
+internal import Findings
+internal import Histories
+internal import RepairAudit
+internal import Replay
+internal import SchemaFormat
+internal import WALStore
+
+/// The keys from which a member that is alone goes on, with a new database and a new log.
+struct KeptState: Sendable {
+  /// Which state of the cluster they are.
+  let claim: RepairResult.Claim
+  /// Reads the keys.
+  let read: @Sendable () throws -> ExportedKeys
+}
+
+// Raft's index and the revision go forward in all these results, so that clients with a cache
+// notice.
+extension PlanSearch {
+  /// Whether the member is the only one afterwards.
+  var isAlone: Bool { report.kind == .dataDir && (goal.goesOnAlone || parts.members.count <= 1) }
+
+  /// Proposes to go on from the keys of an earlier moment.
+  ///
+  /// - Throws: ``RepairRefusal``; `LogMomentError` or `RangeError` if no file leads to the moment.
+  func plan(at moment: LogMoment, of lineage: Lineage, on files: any FileSystem) throws
+    -> RepairPlan
+  {
+    guard isAlone else { throw RepairRefusal.notAlone }
+    let state = EarlierState(at: moment, of: lineage)
+    let read: @Sendable () throws -> ExportedKeys = { [progress] in
+      try state.read(in: files, progress: progress)
+    }
+    let keys = try read()
+    guard keys.damage.isEmpty else { throw RepairRefusal.noDatabase(nil) }
+    let claim = RepairResult.Claim.earlier(revision: keys.revision, index: keys.index)
+    let step = RepairStep.earlierKeys(revision: keys.revision, from: keys.databasePath)
+    return try plan(keeping: KeptState(claim: claim, read: read), at: keys.revision, step)
+  }
+
+  /// Returns the newest state that the cluster had, and that the files prove complete.
+  ///
+  /// It is the end of what the log leads to, from its first entry or from a sound database; or the
+  /// revision before the first doubt in the rows that were joined.
+  ///
+  /// - Returns: The audited plan; nil if no state can be proven.
+  /// - Throws: `FileError` if a file cannot be read.
+  func consistentPlan() throws -> RepairPlan? {
+    guard isAlone, scope == .everything else { return nil }
+    var proposals: [(revision: Int64, plan: () throws -> RepairPlan)] = []
+    var views: [(Lineage, any FileSystem)] = [(lineage, fileSystem)]
+    if let older, let report = older.report {
+      let view = ChangedView(base: fileSystem, changes: older.changes)
+      let own = try Witnesses(report, on: view, progress: progress)
+      views += try [own].compactMap { $0 }.map { (try Lineage($0, []), view) }
+    }
+    for (lineage, files) in views {
+      guard
+        let end = try ifReached({
+          try EarlierState(at: .end, of: lineage).read(in: files, progress: progress)
+        })
+      else { continue }
+      proposals.append(
+        (end.revision, { try plan(at: .revision(end.revision), of: lineage, on: files) })
+      )
+    }
+    if let (joined, revision) = proven {
+      let state = KeptState(claim: .earlier(revision: revision, index: nil)) {
+        try joined.keys(at: revision)
+      }
+      proposals.append(
+        (revision, { try plan(keeping: state, at: revision, .provenKeys(revision: revision)) })
+      )
+    }
+    for proposal in proposals.ordered(by: { $0.revision > $1.revision }) {
+      guard var plan = try ifReached(proposal.plan) else { continue }
+      if try audit(&plan).provenRevision == proposal.revision { return plan }
+    }
+    return nil
+  }
+
+  /// Returns what some work gives; nil if the files do not lead there.
+  private func ifReached<Value>(_ work: () throws -> Value) throws(FileError) -> Value? {
+    do { return try work() } catch let error as FileError { throw error } catch { return nil }
+  }
+
+  /// Proposes to give each key the newest value that can be read; nil if nothing can be read.
+  func salvagePlan() throws -> RepairPlan? {
+    guard isAlone else { return nil }
+    let isEmpty = try lineage.own.rows().rows.isEmpty
+    let databases =
+      [(lineage.own, Int64.max)]
+      + lineage.relatives.map { ($0.source, isEmpty && $0.isUnproven ? .max : $0.lastRevision) }
+    let logged = try parts.entries(on: fileSystem) ?? witnesses.first.map { ($0.log, $0.survey) }
+    let runs = logged.map { log, survey in survey.runs.map { (log: log, survey: $0) } } ?? []
+    var buckets = rebuild?.smallBuckets.mapValues(RepairPlan.pairs) ?? [:]
+    for bucket in EtcdBucket.allCases where bucket != .key {
+      let found = try databases.filter { $1 == .max }.map { try $0.0.pairs(of: bucket) }
+      let best = found.first { $0.isWhole && !$0.pairs.isEmpty }?.pairs
+      buckets[bucket] = best ?? buckets[bucket] ?? found[0].pairs
+    }
+    let state = KeptState(claim: .mixed) { [buckets] in
+      try SalvagedKeys(databases, runs).keys(buckets: buckets)
+    }
+    let keys = try state.read()
+    guard !keys.keys.isEmpty || !runs.isEmpty else { return nil }
+    return try plan(keeping: state, at: keys.revision, .salvageKeys(count: keys.keys.count))
+  }
+
+  private func plan(keeping state: KeptState, at last: Int64, _ step: RepairStep) throws
+    -> RepairPlan
+  {
+    let all = [parts] + peers.map(\.parts)
+    let index = all.flatMap { [$0.wal?.lastKnownIndex, $0.backend?.consistentIndex] }
+      .compactMap { $0 }.filter { $0 < WALReport.indexBound }.max()
+    let known = (all.compactMap(\.backend?.revision) + [last]).filter { $0 < .max / 2 }
+    let revision = (known.max() ?? 0) + MemberCommands.revisionBump
+    return try plan(
+      refounding: DatabaseChoice(state, step, index: max(index ?? 0, 1), revision: revision)
+    )
+  }
+
+  /// Proposes to go on from a database whose index and members must become those of the new log.
+  func plan(refounding database: DatabaseChoice) throws -> RepairPlan {
+    var plan = try plan(with: database)
+    guard let log = plan.log else { preconditionFailure("\(report.path) keeps its log") }
+    let isOld = report.release == .v3_4
+    plan.edits = [
+      .setPosition(index: log.start.index, term: isOld ? nil : log.start.term),
+      .replaceMembers(log.membership, hasConfState: !isOld),
+    ]
+    return plan
+  }
+}

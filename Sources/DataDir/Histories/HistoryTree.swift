@@ -1,0 +1,185 @@
+package import ByteCoding
+package import DataDirCheck
+internal import DataDirReading
+package import Environment
+internal import SchemaFormat
+
+/// Which source lies on which branch of which history, and where the branches fork.
+package struct HistoryTree: Sendable {
+  /// A source on a branch.
+  package struct Stop: Sendable {
+    /// Its path, as it was given.
+    package let path: String
+    /// The revision of its database; nil if it has none.
+    package let revision: Int64?
+    /// Index of the last entry of its log; nil if it has none.
+    package let lastIndex: UInt64?
+    /// What it can give to the first source; nil for that one.
+    package let help: String?
+  }
+
+  /// Sources that all agree, and the ways on which others have gone on from them.
+  package struct Branch: Sendable {
+    /// The sources, the oldest first.
+    package fileprivate(set) var stops: [Stop] = []
+    /// The last revision that the later branches are known to share; nil if no row shows one.
+    package fileprivate(set) var forkRevision: Int64?
+    /// The later branches; none, or at least two.
+    package fileprivate(set) var branches: [Branch] = []
+  }
+
+  /// The histories that have no witness in common.
+  package private(set) var roots: [Branch] = []
+  private var stops: [Stop] = []
+  /// For each source, its kinship with each earlier one.
+  private var kinships: [[Kinship]] = []
+
+  /// Relates every two of some verified paths; nil if fewer than two have a database or a log.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  /// - Complexity: O(*n*) in the rows and entries, for each pair of paths
+  package init?(
+    _ reports: [TargetReport],
+    on fileSystem: any FileSystem,
+    progress: any ProgressSink
+  )
+    throws
+  {
+    let sources = try reports.compactMap { try Witnesses($0, on: fileSystem, progress: progress) }
+    guard sources.count > 1 else { return nil }
+    let lineage = try Lineage(sources[0], Array(sources.dropFirst()))
+    for (place, source) in sources.enumerated() {
+      let relative = place == 0 ? nil : lineage.relatives[place - 1]
+      let later = try sources[..<place].dropFirst().map { try Kinship($0, source) }
+      kinships.append([relative?.kinship].compactMap { $0 } + later)
+      stops.append(
+        Stop(
+          path: source.path,
+          revision: source.report?.parts?.backend == nil ? nil : try source.revision(),
+          lastIndex: try source.log().runs.last?.upperBound,
+          help: try relative.map { try $0.help(for: sources[0]) }
+        )
+      )
+    }
+    roots = groups(of: Array(sources.indices)) { [.same, .forked].contains($0.kind) }.map(branch)
+  }
+
+  private func kinship(_ one: Int, _ other: Int) -> Kinship {
+    kinships[max(one, other)][min(one, other)]
+  }
+
+  /// Divides sources into the groups within which a relation leads from each to each.
+  private func groups(of places: [Int], by isLinked: (Kinship) -> Bool) -> [[Int]] {
+    var groups: [[Int]] = []
+    for place in places {
+      let linked = groups.indices.filter { groups[$0].contains { isLinked(kinship($0, place)) } }
+      let joined = linked.flatMap { groups[$0] } + [place]
+      for position in linked.reversed() { groups.remove(at: position) }
+      groups.insert(joined.sorted(), at: linked.first ?? groups.count)
+    }
+    return groups
+  }
+
+  /// Puts the sources that agree with all others on the trunk, and divides the rest.
+  private func branch(_ places: [Int]) -> Branch {
+    func conflicts(_ place: Int) -> [Kinship] {
+      places.filter { $0 != place }.map { kinship($0, place) }
+        .filter { [.forked, .unrelated].contains($0.kind) }
+    }
+    let rest = places.filter { !conflicts($0).isEmpty }
+    var branch = Branch()
+    branch.stops = places.filter { !rest.contains($0) }.map { stops[$0] }
+      .ordered {
+        ($0.revision ?? .max, $0.lastIndex ?? 0) < ($1.revision ?? .max, $1.lastIndex ?? 0)
+      }
+    guard !rest.isEmpty else { return branch }
+    let fork = rest.flatMap(conflicts).map { $0.sharedRevision ?? 0 }.min() ?? 0
+    let ways = groups(of: rest) {
+      $0.kind == .same || $0.kind == .forked && $0.sharedRevision ?? 0 > fork
+    }
+    branch.forkRevision = fork > 0 ? fork : nil
+    branch.branches = (ways.count > 1 ? ways : rest.map { [$0] }).map(self.branch)
+    return branch
+  }
+}
+
+extension Lineage.Relative {
+  /// What it can give to the first source, as a clause.
+  fileprivate func help(for own: Witnesses) throws -> String {
+    if let remark { return remark }
+    guard use == .everything else { return "\(shown(own.path)) was restored from it" }
+    let (first, end) = (try own.log().runs.first?.lowerBound, source.consistentIndex ?? 0)
+    guard source.layout.isSealable, let first else { return "the same history" }
+    return end >= first - 1
+      ? "the same history, and it reaches into the log of \(shown(own.path))"
+      : "the same history, but it ends before the log of \(shown(own.path)) begins"
+  }
+}
+
+extension HistoryTree {
+  /// The tree as lines of text.
+  package var lines: [String] {
+    roots.enumerated().flatMap { place, root in
+      (roots.count > 1 ? ["history \(place + 1) of \(roots.count)"] : ["one history"])
+        + lines(of: root, first: "  ", then: "  ")
+    }
+  }
+
+  private func lines(of branch: Branch, first: String, then margin: String) -> [String] {
+    var lines = branch.stops.map { "o " + $0.text }
+    if !branch.branches.isEmpty { lines.append(branch.forkText) }
+    for (place, later) in branch.branches.enumerated() {
+      let isLast = place == branch.branches.count - 1
+      lines += self.lines(of: later, first: isLast ? "└─" : "├─", then: isLast ? "  " : "│ ")
+    }
+    return lines.enumerated().map { ($0 == 0 ? first : margin) + $1 }
+  }
+
+  /// Writes the tree, and the kinship of every two sources, as an object.
+  ///
+  /// > Source: verify.md, "JSON form".
+  package func write(to writer: inout JSONWriter) {
+    writer.beginObject()
+    writer.objects("roots", roots) { writer, root in root.writeFields(to: &writer) }
+    let pairs = stops.indices.flatMap { later in (0..<later).map { ($0, later) } }
+    writer.objects("pairs", pairs) { writer, pair in
+      let kinship = kinship(pair.0, pair.1)
+      writer.strings("paths", [stops[pair.0].path, stops[pair.1].path])
+      writer.field("relation", kinship.kind.rawValue)
+      writer.field("sharedRevision", kinship.sharedRevision)
+      writer.field("sharesLog", kinship.sharesLog)
+      writer.field("witness", kinship.witness.text)
+    }
+    writer.endObject()
+  }
+}
+
+extension HistoryTree.Stop {
+  /// How far the source reaches.
+  package var reach: String {
+    let parts = [revision.map { "revision \($0)" }, lastIndex.map { "entry \($0)" }].compactMap {
+      $0
+    }
+    return parts.isEmpty ? "nothing can be read" : parts.joined(separator: ", ")
+  }
+
+  fileprivate var text: String { "\(shown(path)): \(reach)" + (help.map { "; \($0)" } ?? "") }
+}
+
+extension HistoryTree.Branch {
+  /// Where the later branches part.
+  package var forkText: String {
+    forkRevision.map { "fork after revision \($0)" } ?? "fork, at a revision that no file shows"
+  }
+
+  fileprivate func writeFields(to writer: inout JSONWriter) {
+    writer.objects("sources", stops) { writer, stop in
+      writer.field("path", stop.path)
+      writer.field("revision", stop.revision)
+      writer.field("lastIndex", stop.lastIndex)
+      writer.field("help", stop.help)
+    }
+    writer.field("forkRevision", forkRevision)
+    writer.objects("branches", branches) { writer, branch in branch.writeFields(to: &writer) }
+  }
+}

@@ -1,0 +1,288 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import EtcdMessages
+internal import SchemaFormat
+
+/// What two sources have in common, by their witnesses.
+///
+/// Equal ids prove nothing: etcd derives them from names and URLs, so a cluster that is wiped,
+/// restored or forced has them again. A witness is the same entry at one index, the same row at
+/// one revision, or a row with the content of a put.
+package struct Kinship: Equatable, Sendable {
+  /// How two sources are related.
+  package enum Kind: String, Sendable {
+    /// One is an earlier state of the other, or both are the same.
+    case same
+    /// They had one history, and went on differently.
+    case forked
+    /// They differ, and have no witness in common.
+    case unrelated
+    /// They have nothing to compare.
+    case untold
+  }
+
+  /// What decides it.
+  package enum Witness: Equatable, Sendable {
+    /// Both have the same entry or row, or the rows of one have the puts of the other.
+    case sameEntry(UInt64), sameRow(Int64), loggedRows
+    /// They have different entries or rows, or the rows of one are not what the other writes.
+    case otherEntry(UInt64), otherRow(Int64), unloggedRows
+    /// Their logs have different cluster ids, or they have no member in common.
+    case otherCluster
+    /// There is none.
+    case none
+  }
+
+  /// How they are related.
+  package private(set) var kind = Kind.untold
+  /// What decides it.
+  package private(set) var witness = Witness.none
+  /// The last revision at which both have the same row, before any fork; nil for none.
+  package private(set) var sharedRevision: Int64?
+  /// Whether an index means the same entry in both; a restore begins a new log.
+  package private(set) var sharesLog = false
+
+  /// Compares two sources.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  /// - Complexity: O(*n*) in their rows and entries
+  package init(_ one: Witnesses, _ other: Witnesses) throws {
+    var (logs, rows) = (try Self.compareLogs(one, other), Outcome())
+    if logs.isSilent {
+      logs = try Self.fit(other, into: one)
+      if logs.isSilent { logs = try Self.fit(one, into: other) }
+    }
+    // Such a database is a fault of its own directory, and says nothing of that of the log.
+    let isRefuted = one.damage.contradictsLog || other.damage.contradictsLog
+    if !isRefuted || logs.isSilent { (rows, sharedRevision) = try Self.compareRows(one, other) }
+    let isForeign = try Self.haveOtherIDs(one, other)
+    let isShared = logs.shared != nil && logs.conflict != .unloggedRows || rows.shared != nil
+    if let conflict = rows.conflict ?? logs.conflict {
+      (kind, witness) = (isShared ? .forked : .unrelated, conflict)
+      // A restore begins a new log, and the rows go on from those of its backup.
+      if rows.conflict == nil, rows.shared != nil, try Self.isOrigin(one, other) { kind = .same }
+    } else if isForeign, rows.shared == nil {
+      (kind, witness) = (.unrelated, .otherCluster)
+    } else if let shared = logs.shared ?? rows.shared {
+      (kind, witness) = (.same, shared)
+      sharesLog = try !isForeign && (logs.shared != nil || Self.mayShareLog(one, other))
+    }
+  }
+
+  /// The last thing that two parts have in common, and the first in which they differ.
+  private struct Outcome {
+    var shared: Witness?
+    var conflict: Witness?
+
+    var isSilent: Bool { shared == nil && conflict == nil }
+  }
+
+  private static func haveOtherIDs(_ one: Witnesses, _ other: Witnesses) throws -> Bool {
+    let clusters = try [one, other].compactMap { try $0.log().metadata?.clusterID }.filter {
+      $0 != 0
+    }
+    if clusters.count == 2 { return clusters[0] != clusters[1] }
+    let members = (try one.memberIDs(), try other.memberIDs())
+    return !members.0.isEmpty && !members.1.isEmpty && members.0.isDisjoint(with: members.1)
+  }
+
+  /// Whether one of two sources ends before the restore with which the log of the other begins.
+  private static func isOrigin(_ one: Witnesses, _ other: Witnesses) throws -> Bool {
+    try one.revisionAtRestore()?.upperBound ?? 0 >= other.revision()
+      || other.revisionAtRestore()?.upperBound ?? 0 >= one.revision()
+  }
+
+  /// Whether the indexes of two databases with the same rows can be those of one log.
+  private static func mayShareLog(_ one: Witnesses, _ other: Witnesses) throws -> Bool {
+    guard let first = one.consistentIndex, let second = other.consistentIndex else { return false }
+    let revisions = (try one.revision(), try other.revision())
+    let isComparable = try one.isSound() && other.isSound() && revisions.0 != revisions.1
+    if isComparable, first != second, (first < second) != (revisions.0 < revisions.1) {
+      return false
+    }
+    // Without a row of a restored log, a database may be of the cluster before the restore.
+    return try [(one, other), (other, one)].allSatisfy { source, database in
+      let (log, index) = (try source.log(), database.consistentIndex ?? 0)
+      guard log.restoreIndex != nil else { return true }
+      guard let term = database.term, term > 1, log.committedTerm(at: index) == term else {
+        return false
+      }
+      return !log.writes.contains { $0.index <= index }
+    }
+  }
+
+  // MARK: - Entries
+
+  /// Compares two logs by the rules of raft: a term has one entry at an index, and so has a commit.
+  ///
+  /// > Source: Raft, section 5.3, Log Matching.
+  private static func compareLogs(_ one: Witnesses, _ other: Witnesses) throws -> Outcome {
+    let (left, right) = (try one.log(), try other.log())
+    var (outcome, rest) = (Outcome(), right.entries[...])
+    for entry in left.entries {
+      rest = rest.drop { $0.index < entry.index }
+      guard let match = rest.first else { break }
+      guard match.index == entry.index else { continue }
+      if match.term == entry.term, match.hash == entry.hash {
+        if entry.isUnique { outcome.shared = .sameEntry(entry.index) }
+      } else if match.term == entry.term
+        || left.committed.contains(entry.index) && right.committed.contains(entry.index)
+      {
+        outcome.conflict = .otherEntry(entry.index)
+        break
+      }
+    }
+    return outcome
+  }
+
+  /// Compares the rows of a database with the entries that it says it has applied.
+  private static func fit(_ database: Witnesses, into source: Witnesses) throws -> Outcome {
+    let log = try source.log()
+    guard let applied = database.consistentIndex, !log.entries.isEmpty else { return Outcome() }
+    var outcome = Outcome()
+    let writes = log.writes.prefix { $0.index <= applied }
+    let rows = try database.rows().rows.filter(\.isReached)
+    let puts = Set(writes.lazy.filter { $0.kind == .put }.map(\.content))
+    let lastLogged = rows.lastIndex { puts.contains($0.content) }
+    if lastLogged != nil { outcome.shared = .loggedRows }
+    if let term = database.term, let own = log.committedTerm(at: applied), own != term {
+      outcome.conflict = .otherEntry(applied)
+    }
+    guard outcome.conflict == nil, try database.isSound() else { return outcome }
+    let run = log.runs.first { $0.contains(applied) }
+    var isWrong =
+      lastLogged == nil && puts.count >= 8 && (run != nil || database.compactRevision == 0)
+    if let run {
+      let recent = writes.drop { $0.index < run.lowerBound }
+      // The rows after one that the log has made must be of the log, too.
+      if let lastLogged, recent.contains(where: { $0.content == rows[lastLogged].content }) {
+        let updated = Set(recent.lazy.filter { $0.kind == .update }.map(\.content.key))
+        isWrong = rows[(lastLogged + 1)...].contains {
+          !$0.isTombstone && !updated.contains($0.content.key)
+        }
+      }
+      if try !log.mayRefuse && !database.mayRefuse() { isWrong = isWrong || lacksPut(rows, recent) }
+    }
+    if isWrong { outcome.conflict = .unloggedRows }
+    return outcome
+  }
+
+  /// Whether the last write of some key must have succeeded, and the rows do not have it.
+  private static func lacksPut(_ rows: [WitnessRow], _ writes: ArraySlice<WitnessWrite>) -> Bool {
+    let newest = Dictionary(rows.lazy.map { ($0.content.key, $0) }) { $1 }
+    var seen: Set<UInt64> = []
+    for write in writes.reversed() {
+      if write.kind == .range { break }
+      guard seen.insert(write.content.key).inserted, write.kind == .put else { continue }
+      let row = newest[write.content.key]
+      let revision = row.map { $0.isTombstone ? 0 : $0.sum.main } ?? 0
+      // A key that a lease has deleted since may have existed when it was to be created.
+      if revision == 0, write.expectedRevision != nil,
+        writes.contains(where: { $0.kind == .revocation })
+      {
+        continue
+      }
+      if row?.content != write.content, write.succeeds(at: revision) == true { return true }
+    }
+    return false
+  }
+
+  // MARK: - Rows
+
+  /// Compares the rows that two databases have at the same revisions.
+  ///
+  /// Pages have no checksums, so a difference may be damage. That hits few rows, keeps their size,
+  /// and leaves their key or their value.
+  private static func compareRows(_ one: Witnesses, _ other: Witnesses) throws -> (Outcome, Int64?)
+  {
+    var rest = try other.rows().rows[...]
+    var pairs: [(left: WitnessRow, right: WitnessRow, sameCount: Int, shared: Int64?)] = []
+    var (sameCount, shared) = (0, Int64?.none)
+    for row in try one.rows().rows where row.isIntact {
+      rest = rest.drop { $0.revision < row.revision }
+      let matches = rest.prefix { $0.revision == row.revision }.filter(\.isIntact)
+      if matches.contains(where: { $0.sum.isEqual(to: row.sum) }) {
+        (sameCount, shared) = (sameCount + 1, row.sum.main)
+      } else if let match = matches.first(where: \.isReached) ?? matches.first {
+        // Nothing but its place proves the revision of a tombstone.
+        if row.isTombstone && one.isDamaged || match.isTombstone && other.isDamaged { continue }
+        pairs.append((row, match, sameCount, shared))
+      }
+    }
+    let proofs = try [one, other].map { source in
+      pairs.isEmpty ? [] : Set(try source.log().writes.lazy.map(\.content))
+    }
+    let areSound = try one.isSound() && other.isSound()
+    let fork = pairs.indices.first { place in
+      let (left, right, before, _) = pairs[place]
+      let isNear =
+        left.content.key == right.content.key || left.content.value == right.content.value
+      let isLikeDamage = isNear && left.sum.byteCount == right.sum.byteCount
+      let areProven =
+        (one.isSealed || proofs[0].contains(left.content))
+        && (other.isSealed || proofs[1].contains(right.content)) && left.content != right.content
+      let count = pairs.count - place
+      return areProven || !isLikeDamage && areSound
+        || count >= 3 && count > sameCount - before
+    }
+    if let fork { shared = pairs[fork].shared }
+    let conflict = fork.map { Witness.otherRow(pairs[$0].left.sum.main) }
+    return (Outcome(shared: shared.map(Witness.sameRow), conflict: conflict), shared)
+  }
+}
+
+extension Witnesses {
+  /// Returns whether the database is sound, and no put of the log has made any of its rows.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func hasNoRowOfItsLog() throws -> Bool {
+    let puts = Set(try log().writes.lazy.filter { $0.kind == .put }.map(\.content))
+    return try !puts.isEmpty && isSound() && !rows().rows.contains { puts.contains($0.content) }
+  }
+
+  /// Returns the revisions that the database may have had when a restore began its log.
+  ///
+  /// - Returns: nil if no restore did, or if the rows do not tell.
+  func revisionAtRestore() throws -> ClosedRange<Int64>? {
+    let log = try log()
+    guard let start = log.restoreIndex, let run = log.runs.first, run.lowerBound <= start + 1
+    else { return nil }
+    let writes = log.writes.prefix { $0.index <= run.upperBound }
+    let places = Dictionary(writes.indices.lazy.map { (writes[$0].content, $0) }) { first, _ in
+      first
+    }
+    let rows = try rows().rows.filter { $0.isIntact && !$0.isTombstone }
+    // A put may repeat what the backup had, so the rows of the log are the last ones.
+    let logged = rows.reversed().prefix { places[$0.content] != nil }
+    guard
+      let first = logged.min(by: {
+        (places[$0.content] ?? 0, $1.sum.main) < (places[$1.content] ?? 0, $0.sum.main)
+      }),
+      let place = places[first.content]
+    else {
+      let hasNone = !writes.contains { $0.index <= consistentIndex ?? .max }
+      return try hasNone && !isDamaged && !rows.isEmpty ? revision()...revision() : nil
+    }
+    let earlier = writes[..<place].filter { $0.index < writes[place].index }
+    let certain = earlier.filter { $0.kind == .put && $0.succeeds(at: -1) == true }
+    let counts = [earlier, log.mayRefuse ? [] : certain].map { Int64(Set($0.map(\.index)).count) }
+    return first.sum.main - 1 - counts[0]...first.sum.main - 1 - counts[1]
+  }
+}
+
+extension Kinship.Witness {
+  /// The witness as a clause.
+  package var text: String {
+    switch self {
+    case .sameEntry(let index): "both have the same entry \(index)"
+    case .sameRow(let revision): "both have the same row at revision \(revision)"
+    case .loggedRows: "the rows of one have what the log of the other writes"
+    case .otherEntry(let index): "they have different entries at index \(index)"
+    case .otherRow(let revision): "they have different rows at revision \(revision)"
+    case .unloggedRows: "the rows of one are not what the log of the other writes"
+    case .otherCluster: "they are of different clusters"
+    case .none: "they have no row and no entry to compare"
+    }
+  }
+}

@@ -1,0 +1,155 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import SchemaFormat
+
+/// What each of several sources can give to the history of the first one.
+///
+/// The source that is named first chooses the history. No majority of others changes that.
+package struct Lineage: Sendable {
+  /// What a source can give.
+  package enum Use: Equatable, Sendable {
+    /// Rows, entries, or its whole database.
+    case everything
+    /// Its rows up to a revision: it has forked there, or has another log.
+    case rows(through: Int64)
+    /// Rows, but their absence proves nothing: it has only some of the keys.
+    case someRows(through: Int64)
+    /// The database with which a restore began the log.
+    case origin(isProven: Bool)
+    /// Perhaps everything, but no witness shows that.
+    case unproven
+    /// Nothing.
+    case nothing
+  }
+
+  /// A further source.
+  package struct Relative: Sendable {
+    /// Its rows and entries.
+    package let source: Witnesses
+    /// What it has in common with the first source.
+    package let kinship: Kinship
+    /// What it can give.
+    package internal(set) var use: Use
+  }
+
+  /// The source that is named first.
+  package let own: Witnesses
+  /// The others, in their order.
+  package private(set) var relatives: [Relative] = []
+
+  /// Compares the first source with the others.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  /// - Complexity: O(*n*) in the rows and entries, for each of the others
+  package init(_ own: Witnesses, _ others: [Witnesses]) throws {
+    self.own = own
+    for other in others {
+      let kinship = try Kinship(own, other)
+      relatives.append(Relative(source: other, kinship: kinship, use: try use(of: other, kinship)))
+    }
+    try followChains()
+  }
+
+  private func use(of other: Witnesses, _ kinship: Kinship) throws -> Use {
+    let revision = try other.revision()
+    if kinship.kind == .same, try lacksKeys(other) {
+      return .someRows(through: kinship.sharesLog ? revision : kinship.sharedRevision ?? 0)
+    }
+    if kinship.sharesLog { return .everything }
+    if try mayBeOrigin(other, kinship) {
+      let known = try own.revisionAtRestore()
+      if known?.contains(revision) ?? true {
+        return .origin(isProven: kinship.sharedRevision != nil && known == revision...revision)
+      }
+    }
+    if let shared = kinship.sharedRevision { return .rows(through: shared) }
+    return kinship.kind == .untold ? .unproven : .nothing
+  }
+
+  /// Whether the own log was begun by a restore, and nothing shows that it was not of a database.
+  private func mayBeOrigin(_ other: Witnesses, _ kinship: Kinship) throws -> Bool {
+    let log = try own.log()
+    guard let start = log.restoreIndex, log.runs.first?.lowerBound ?? 0 <= start + 1,
+      try other.isSound(), try other.log().entries.isEmpty, other.consistentIndex != nil
+    else { return false }
+    if case .otherRow = kinship.witness { return false }
+    // After `--bump-revision`, writes expect revisions that no replay from the backup reaches.
+    let highest = try other.revision() &+ Int64(log.writes.count) &+ 1
+    return !log.writes.contains { $0.expectedRevision ?? 0 > highest }
+  }
+
+  /// Whether a database has only some of the keys, as `export --prefix` writes it.
+  private func lacksKeys(_ other: Witnesses) throws -> Bool {
+    guard try other.isSound(), try other.log().entries.isEmpty else { return false }
+    guard other.consistentIndex != nil else { return true }
+    let (end, rows) = (other.compactRevision, try own.rows().rows)
+    guard try other.revision() == end else { return false }
+    let theirs = try other.rows().rows
+    // No deletion is missing after this revision, because each later one has a row.
+    var first = end
+    let revisions = Set((rows + theirs).lazy.map(\.sum.main))
+    while first > own.compactRevision, revisions.contains(first) { first -= 1 }
+    var live: [UInt64: WitnessRow] = [:]
+    for row in rows where row.sum.main <= end && (row.isReached || row.isTombstone) {
+      live[row.content.key] = row
+    }
+    for row in theirs { live[row.content.key] = nil }
+    return live.values.contains { row in
+      row.isIntact && !row.isTombstone && (row.sum.main >= first || first <= own.compactRevision)
+    }
+  }
+
+  /// Relates the sources that have nothing to compare with the first one through the others.
+  private mutating func followChains() throws {
+    let open = relatives.indices.filter { relatives[$0].use == .unproven }
+    // Where nothing can be read, there is nothing to mix: the others only have to agree.
+    if let first = open.first, try own.rows().rows.isEmpty,
+      try !own.log().entries.contains(where: \.isUnique),
+      try open.dropFirst().allSatisfy({
+        try Kinship(relatives[first].source, relatives[$0].source).sharesLog
+      })
+    {
+      relatives[first].use = .everything
+    }
+    var known = relatives.indices.filter { relatives[$0].use == .everything }[...]
+    while let next = known.popFirst() {
+      for place in open where relatives[place].use == .unproven {
+        guard try Kinship(relatives[next].source, relatives[place].source).sharesLog else {
+          continue
+        }
+        relatives[place].use = .everything
+        known.append(place)
+      }
+    }
+  }
+}
+
+extension Lineage.Relative {
+  /// The last revision up to which its rows are proven to be of this history; 0 for none.
+  package var lastRevision: Int64 {
+    switch use {
+    case .everything, .origin(isProven: true): .max
+    case .rows(let last), .someRows(let last): last
+    case .origin(isProven: false), .unproven, .nothing: kinship.sharedRevision ?? 0
+    }
+  }
+
+  /// Whether it may be of this history, although no witness shows that.
+  package var isUnproven: Bool { use == .unproven || use == .origin(isProven: false) }
+
+  /// Why not all of it can be used, as a clause; nil if it can.
+  package var remark: String? {
+    let why = kinship.witness.text
+    switch use {
+    case .everything, .origin(isProven: true): return nil
+    case .rows(let last) where kinship.kind == .forked:
+      return "it has another history after revision \(last): \(why)"
+    case .rows(let last): return "it has the same rows up to revision \(last), but another log"
+    case .someRows: return "it has only some of the keys"
+    case .origin: return "the member may have been restored from it, but nothing proves that"
+    case .unproven: return "nothing proves that it is of this history: \(why)"
+    case .nothing: return "it is of another history: \(why)"
+    }
+  }
+}

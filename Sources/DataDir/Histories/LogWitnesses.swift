@@ -1,0 +1,174 @@
+internal import ByteCoding
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+internal import ProtoWire
+internal import WALFormat
+
+/// A write that an entry asks for; a transaction asks for those of both its branches.
+package struct WitnessWrite: BitwiseCopyable, Sendable {
+  /// What it does.
+  package enum Kind: UInt8, BitwiseCopyable, Sendable {
+    /// Writes key, value and lease.
+    case put
+    /// Writes a key and keeps its value or lease, so that the entry does not show the row.
+    case update
+    /// Deletes one key.
+    case deletion
+    /// Deletes a range of keys.
+    case range
+    /// Deletes the keys of a lease.
+    case revocation
+  }
+
+  /// Index of the entry.
+  package let index: UInt64
+  /// The key and, of a put, the value.
+  package let content: WrittenContent
+  /// What the write depends on, besides users and alarms.
+  fileprivate let condition: WriteCondition
+  /// What it does.
+  package let kind: Kind
+  /// Whether it gives its key a lease.
+  package let isLeased: Bool
+
+  /// Whether it takes effect, unless a user or an alarm forbids it; nil if that is not known.
+  ///
+  /// - Parameters:
+  ///   - revision: The `mod_revision` of its key before it; 0 if there is no such key.
+  ///   - hasLease: Whether its lease is known to have existed.
+  /// - Returns: The outcome.
+  package func succeeds(at revision: Int64, hasLease: Bool = false) -> Bool? {
+    if let expected = condition.modRevision, expected != revision { return false }
+    return condition == .unknown || isLeased && !hasLease || kind == .update ? nil : true
+  }
+
+  /// The `mod_revision` that it expects of its key; nil for none.
+  package var expectedRevision: Int64? { condition.modRevision }
+}
+
+/// The entries of a log whose checksum is right, also behind damage, without their bytes.
+package struct LogWitnesses: Sendable {
+  /// An entry.
+  struct Entry: BitwiseCopyable, Sendable {
+    var index: UInt64
+    var term: UInt64
+    /// Hash of its data; 0 without data, and for the entries with which each founder begins.
+    var hash: UInt64
+    /// Whether it has a request, whose id no other entry of any cluster has.
+    var isUnique: Bool
+  }
+
+  /// The entries in the order of their indexes.
+  private(set) var entries: [Entry] = []
+  /// Their writes in the same order.
+  package private(set) var writes: [WitnessWrite] = []
+  /// Indexes of the entries, in sequences without a gap.
+  package private(set) var runs: [ClosedRange<UInt64>] = []
+  /// Indexes that are known to be committed; entries before a snapshot of the leader may not be.
+  package private(set) var committed: Range<UInt64> = 0..<0
+  /// Whether an entry is about alarms or switches auth, so that any write may have been refused.
+  package private(set) var mayRefuse = false
+  /// Ids of member and cluster.
+  private(set) var metadata: MemberMetadata?
+  /// Index of the snapshot with which a restore began the log; nil if none did.
+  ///
+  /// A restore writes term 1, in which no member ever campaigns (formats.md §4.4).
+  package private(set) var restoreIndex: UInt64?
+
+  /// Reads a log.
+  ///
+  /// - Complexity: O(*n*) in its bytes; keeps 32 bytes for each entry, and 40 for each write
+  init(_ walk: WALWalk?, progress: any ProgressSink) throws(FileError) {
+    var (valid, commit) = (ValidEntries(), UInt64(0))
+    var (all, firstWrites, allWrites) = ([Entry](), [Int](), [WitnessWrite]())
+    _ = try walk?.forEach(progress: progress) { _, step, window in
+      if case .damage = step { valid.takeDamage() }
+      guard case .record(let record) = step else { return true }
+      let bytes = window.extracting(record.data ?? 0..<0)
+      do throws(ProtoError) {
+        switch record.kind {
+        case .entry:
+          let entry = try EntryView(decoding: bytes)
+          guard entry.isProven(by: record) else {
+            valid.takeDamage()
+            break
+          }
+          valid.take(entry.index...entry.index, term: entry.term, ordinal: all.count)
+          firstWrites.append(allWrites.count)
+          all.append(take(entry, bytes.extracting(entry.data ?? 0..<0), into: &allWrites))
+        case .state:
+          commit = max(commit, try HardState(decoding: bytes).commit)
+          valid.take(commit: commit)
+        case .snapshot:
+          let snapshot = try WALSnapshot(decoding: bytes)
+          valid.take(snapshot: snapshot.index, term: snapshot.term)
+          if snapshot.index > 0, snapshot.term <= 1 { restoreIndex = snapshot.index }
+        case .metadata: if metadata == nil { metadata = try MemberMetadata(decoding: bytes) }
+        case .crc: break
+        }
+      } catch {
+        valid.takeDamage()
+      }
+      return true
+    }
+    firstWrites.append(allWrites.count)
+    for run in valid.runs {
+      guard let indexes = run.indexes else { continue }
+      runs.append(indexes)
+      for ordinals in run.pieces.map(\.ordinals) {
+        entries += all[ordinals]
+        writes += allWrites[firstWrites[ordinals.lowerBound]..<firstWrites[ordinals.upperBound]]
+      }
+    }
+    let first = min(valid.baseIndex, commit, .max - 1) + 1
+    committed = first..<max(first, min(commit, .max - 1) + 1)
+  }
+
+  private mutating func take(_ entry: EntryView, _ data: RawSpan, into writes: inout [WitnessWrite])
+    -> Entry
+  {
+    let isUnique = entry.type == .normal && data.byteCount > 0
+    let hash = entry.term > 1 && data.byteCount > 0 ? data.tableHash | 1 : 0
+    let found = Entry(index: entry.index, term: entry.term, hash: hash, isUnique: isUnique)
+    guard isUnique, let field = LoggedWrite.requestField(of: data) else { return found }
+    if [10, 1000, 1011].contains(field) { mayRefuse = true }
+    let condition = field == 6 ? WriteCondition(ofTransactionIn: data) : .always
+    LoggedWrite.visit(data) { write in
+      var (key, kind, content, lease) = (
+        0..<0, WitnessWrite.Kind.put, WrittenContent?.none, 0 as Int64
+      )
+      switch write {
+      case .put(let name, let value, let id):
+        content = WrittenContent(
+          key: data.extracting(name),
+          value: data.extracting(value),
+          lease: id
+        )
+        lease = id
+      case .update(let name): (key, kind) = (name, .update)
+      case .deletion(let name): (key, kind) = (name, .deletion)
+      case .deletions: kind = field == 9 ? .revocation : .range
+      }
+      writes.append(
+        WitnessWrite(
+          index: entry.index,
+          content: content ?? WrittenContent(key: data.extracting(key)),
+          condition: condition,
+          kind: kind,
+          isLeased: lease != 0
+        )
+      )
+    }
+    return found
+  }
+
+  /// Returns the term of an entry that is known to be committed; otherwise nil.
+  func committedTerm(at index: UInt64) -> UInt64? {
+    let place = entries.partitioningIndex { $0.index >= index }
+    guard committed.contains(index), place < entries.count, entries[place].index == index else {
+      return nil
+    }
+    return entries[place].term
+  }
+}

@@ -1,0 +1,202 @@
+internal import BoltFormat
+internal import ByteCoding
+package import DataDirCheck
+package import DataDirReading
+package import Environment
+package import EtcdMessages
+internal import Findings
+internal import ProtoWire
+package import SchemaFormat
+internal import Synchronization
+internal import WALFormat
+
+/// The rows and entries at one path, which show what history it is of.
+///
+/// Database and log are each read once, when they are first asked for.
+package final class Witnesses: Sendable {
+  /// The path, as it was given.
+  package let path: String
+  /// Its parts.
+  package let layout: DataDirLayout
+  /// The report on it; nil if it was not verified.
+  package let report: TargetReport?
+  /// What `verify` has found wrong with the database.
+  let damage: KnownDamage
+  private let fileSystem: any FileSystem
+  private let progress: any ProgressSink
+  private let pages: WitnessPages?
+  private let known = Mutex<(rows: RowWitnesses?, log: LogWitnesses?)>((nil, nil))
+  private let meta: [[UInt8]: [UInt8]]
+
+  /// Opens a path that was verified; nil for a single segment or snapshot.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package convenience init?(
+    _ report: TargetReport,
+    on fileSystem: any FileSystem,
+    progress: any ProgressSink
+  ) throws {
+    guard let layout = report.parts?.layout else { return nil }
+    try self.init(layout, report, KnownDamage(report), fileSystem, progress, isOlder: false)
+  }
+
+  /// Opens a path that was not verified.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package convenience init(
+    _ layout: DataDirLayout,
+    on fileSystem: any FileSystem,
+    progress: any ProgressSink
+  ) throws {
+    try self.init(layout, nil, KnownDamage(), fileSystem, progress, isOlder: false)
+  }
+
+  private init(
+    _ layout: DataDirLayout,
+    _ report: TargetReport?,
+    _ damage: KnownDamage,
+    _ fileSystem: any FileSystem,
+    _ progress: any ProgressSink,
+    isOlder: Bool
+  ) throws {
+    (path, self.layout, self.report) = (report?.path ?? layout.path, layout, report)
+    (self.damage, self.fileSystem, self.progress) = (damage, fileSystem, progress)
+    guard let part = layout.database, try fileSystem.exists(part.path),
+      try fileSystem.status(part.path).kind == .file
+    else {
+      (pages, meta) = (nil, [:])
+      return
+    }
+    let file = try DatabaseFile(try fileSystem.open(part.path), name: part.name)
+    var browser = try file.activeMeta.map { _ in try BoltBrowser(file: file.file, path: part.path) }
+    if isOlder, let active = file.activeMeta { try browser?.follow(meta: 1 - active) }
+    let pages = WitnessPages(file: file, browser: browser, damage: damage, progress: progress)
+    (self.pages, meta) = (pages, try pages.pairs(of: .meta).pairs)
+  }
+
+  /// Returns the database as it was before its last commit; nil if no meta page leads there.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func olderState() throws -> Witnesses? {
+    guard let file = pages?.file, file.metas.allSatisfy({ $0?.isValid == true }) else { return nil }
+    return try Witnesses(layout, nil, KnownDamage(), fileSystem, progress, isOlder: true)
+  }
+
+  /// Returns the rows.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func rows() throws -> RowWitnesses {
+    let found = try known.withLock { $0.rows } ?? RowWitnesses(pages)
+    known.withLock { $0.rows = found }
+    return found
+  }
+
+  /// Returns the entries.
+  ///
+  /// - Throws: `FileError` if the log cannot be read.
+  package func log() throws(FileError) -> LogWitnesses {
+    if let log = known.withLock({ $0.log }) { return log }
+    let found = try LogWitnesses(try walk(), progress: progress)
+    known.withLock { $0.log = found }
+    return found
+  }
+
+  /// Reads the database again, and calls a body with each row, its fields and its encoded value.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func forEachRow(_ body: (WitnessRow, KeyValueView, RawSpan) -> Void) throws {
+    try pages?.forEachRow { row, _, view, value in if let row { body(row, view, value) } }
+  }
+
+  /// Reads the log again, and calls a body with each key that a write names.
+  ///
+  /// - Throws: `FileError` if the log cannot be read.
+  package func forEachWrittenKey(_ body: (RawSpan) -> Void) throws(FileError) {
+    _ = try walk()?.forEach(progress: progress) { _, step, window in
+      guard case .record(let record) = step, record.kind == .entry else { return true }
+      let bytes = window.extracting(record.data ?? 0..<0)
+      do throws(ProtoError) {
+        let data = bytes.extracting(try EntryView(decoding: bytes).data ?? 0..<0)
+        LoggedWrite.visit(data) { write in
+          switch write {
+          case .put(let key, _, _), .update(let key), .deletion(let key): body(data.extracting(key))
+          case .deletions: break
+          }
+        }
+      } catch {
+        return true
+      }
+      return true
+    }
+  }
+
+  private func walk() throws(FileError) -> WALWalk? {
+    guard let path = layout.wal?.path, layout.kind != .segment, try fileSystem.exists(path) else {
+      return nil
+    }
+    return WALWalk(fileSystem, try WALDirectory(fileSystem: fileSystem, path: path))
+  }
+
+  /// Returns the pairs of a bucket besides `key` that a server can read, and whether these are all.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func pairs(of bucket: EtcdBucket) throws -> (pairs: [[UInt8]: [UInt8]], isWhole: Bool) {
+    try pages?.pairs(of: bucket) ?? ([:], false)
+  }
+}
+
+extension Witnesses {
+  /// Whether `verify` has found an error in its pages or rows.
+  package var isDamaged: Bool { damage.isDamaged }
+
+  /// Whether its tree may be an old one, which does not show where the rows begin and end.
+  package var hidesEnds: Bool { damage.hidesEnds }
+
+  /// Returns whether its tree is whole and has no error, also if it was not verified.
+  func isSound() throws -> Bool {
+    try !isDamaged && rows().shown == [RowWitnesses.start...RowWitnesses.end]
+  }
+
+  /// Whether its bytes are proven by the SHA-256 of a backup.
+  package var isSealed: Bool { layout.kind == .backup && report?.verdict != .errors }
+
+  /// Index of the last entry that the database has applied; nil if it does not say so.
+  package var consistentIndex: UInt64? { integer(.consistentIndex).flatMap { $0 > 0 ? $0 : nil } }
+
+  /// Term of that entry; nil up to 3.4.
+  var term: UInt64? { integer(.term) }
+
+  /// The revision of the last compaction that was begun; 0 for none.
+  package var compactRevision: Int64 {
+    max(Int64(clamping: integer(.scheduledCompactRev) ?? 0), finishedCompactRevision)
+  }
+
+  /// The revision of the last compaction that was finished; 0 for none.
+  package var finishedCompactRevision: Int64 { Int64(clamping: integer(.finishedCompactRev) ?? 0) }
+
+  /// Returns the current revision of the database; 1 without one.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func revision() throws -> Int64 {
+    max(try rows().rows.last { $0.isReached && $0.isIntact }?.sum.main ?? 1, compactRevision)
+  }
+
+  /// Returns whether the database has an alarm or auth, so that any write may have been refused.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func mayRefuse() throws -> Bool {
+    try !pairs(of: .alarm).pairs.isEmpty
+      || pairs(of: .auth).pairs[Array(AuthKey.authEnabled.rawValue.utf8)] == [1]
+  }
+
+  /// Returns the ids of the members that database and log name, as text.
+  func memberIDs() throws -> Set<[UInt8]> {
+    let owner = try log().metadata.map { hexadecimal($0.nodeID) }
+    let logged = (report?.parts?.members ?? []).map(\.idText) + [owner].compactMap { $0 }
+    return Set(try pairs(of: .members).pairs.keys).union(logged.map { Array($0.utf8) })
+  }
+
+  private func integer(_ key: MetaKey) -> UInt64? {
+    meta[Array(key.rawValue.utf8)].map { $0.rawSpan.bigEndian(at: 0) }
+  }
+}

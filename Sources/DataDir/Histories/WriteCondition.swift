@@ -1,0 +1,85 @@
+internal import ByteCoding
+internal import ProtoWire
+
+/// What the only write of an entry depends on.
+///
+/// Kubernetes writes with a transaction that compares the `mod_revision` of the one key that it
+/// changes. So the rows of that key alone tell whether such a write took effect.
+struct WriteCondition: BitwiseCopyable, Equatable, Sendable {
+  private var word: Int64
+
+  /// Nothing.
+  static let always = WriteCondition(word: -1)
+  /// Anything else, or more than that.
+  static let unknown = WriteCondition(word: -2)
+
+  /// The `mod_revision` that the key must have, 0 if it must not exist; nil for other conditions.
+  var modRevision: Int64? { word >= 0 ? word : nil }
+
+  private init(word: Int64) { self.word = word }
+
+  /// Reads the condition of the transaction in the data of an entry.
+  ///
+  /// > Source: formats.md §10, `TxnRequest`, `Compare`, `RequestOp`.
+  init(ofTransactionIn data: RawSpan) {
+    self = .unknown
+    do throws(ProtoError) {
+      var request = ProtoReader(data)
+      while !request.isAtEnd {
+        let tag = try request.tag(data)
+        guard tag.number == 6, tag.wireType == .lengthDelimited else {
+          try request.skip(tag, data)
+          continue
+        }
+        self = try Self.read(try request.nested(data), data)
+      }
+    } catch {
+      self = .unknown
+    }
+  }
+
+  private static func read(_ txn: ProtoReader, _ data: borrowing RawSpan) throws(ProtoError) -> Self
+  {
+    var (reader, compared, written) = (txn, [(key: Range<Int>, word: Int64)](), [Range<Int>]())
+    while !reader.isAtEnd {
+      let tag = try reader.tag(data)
+      guard tag.wireType == .lengthDelimited else { return .unknown }
+      var part = try reader.nested(data)
+      if tag.number == 1 {
+        compared.append(try comparison(part, data))
+        continue
+      }
+      let operation = try part.tag(data)
+      guard operation.wireType == .lengthDelimited else { return .unknown }
+      // After a failed comparison, Kubernetes reads the key.
+      if tag.number == 3, operation.number == 1 { continue }
+      guard tag.number == 2, operation.number == 2 || operation.number == 3 else { return .unknown }
+      var write = try part.nested(data)
+      let first = try write.tag(data)
+      guard first.number == 1, first.wireType == .lengthDelimited else { return .unknown }
+      written.append(try write.lengthDelimited(data))
+    }
+    guard written.count == 1, compared.count <= 1 else { return .unknown }
+    guard let (key, word) = compared.first else { return .always }
+    return data.extracting(key).isEqual(to: data.extracting(written[0]))
+      ? Self(word: word) : .unknown
+  }
+
+  private static func comparison(_ compare: ProtoReader, _ data: borrowing RawSpan)
+    throws(ProtoError) -> (key: Range<Int>, word: Int64)
+  {
+    var (reader, key, target, operand, field) = (compare, 0..<0, 0 as UInt64, 0 as UInt64, 0)
+    while !reader.isAtEnd {
+      let tag = try reader.tag(data)
+      switch (tag.number, tag.wireType) {
+      case (2, .varint): target = try reader.varint(data)
+      case (3, .lengthDelimited): key = try reader.lengthDelimited(data)
+      case (4...6, .varint): (operand, field) = (try reader.varint(data), Int(tag.number))
+      case (_, _): return (key, unknown.word)
+      }
+    }
+    // A version or a create revision of 0 says the same as a mod revision of 0.
+    let isKnown = target <= 2 && (operand == 0 || target == 2 && field == 6)
+    return (key, isKnown ? Int64(exactly: operand) ?? unknown.word : unknown.word)
+  }
+}
