@@ -19,8 +19,14 @@ struct Judge {
   var mayHaveStaleIndex = false
   /// Whether a restart can make one member refuse what others apply.
   var mayDiverge = false
+  /// Whether a client has sent a transaction, which etcd#18667 needs.
+  var hasTransactions = false
+  /// Whether a client has asked for a lease, whose end makes a revision at any time.
+  var hasLeases = false
   /// Whether a kill has left a wrong consistent index; the next start then changes the data.
   private(set) var hasWrongIndex = false
+  /// Whether the last directories have shown a known bug of etcd.
+  private(set) var hasShownBug = false
   /// Receives copies of the directories about which `assay` is wrong; nil to keep none.
   let keptFolder: String?
 
@@ -34,6 +40,7 @@ struct Judge {
     let run = try Tool.assay(["verify", "-w", "json"] + paths)
     try hold([0, 4].contains(run.status), "verify ends with \(run.status): \(run.errors)", paths)
     let report = try JSONDecoder().decode(VerifyOutput.self, from: Data(run.output.utf8))
+    try hold(report.targets.count == paths.count, "\(report.targets.count) targets", paths)
     choices.sometimes("a directory is verified")
     let own = report.targets.flatMap(\.findings)
     if mayHaveStaleIndex,
@@ -44,8 +51,9 @@ struct Judge {
       hasWrongIndex = true
     }
     // The rows of a member that has such a fault do differ from those of the others.
-    let doDiverge = mayDiverge || own.contains { $0.references.contains("etcd#18667") }
-    let findings = own + (report.comparison?.findings ?? []).filter { !doDiverge || $0.id != "N2" }
+    let doDiverge = mayDiverge || own.contains(where: isOfRefusedTransaction)
+    let all = own + (report.comparison?.findings ?? [])
+    let findings = all.filter { !doDiverge || $0.id != "N2" }
     for finding in findings where finding.severity != "notice" {
       let text = "\(finding.severity) \(finding.id) \(finding.title)"
       let details = "\(text): \(finding.observed), expected \(finding.expected)"
@@ -53,25 +61,41 @@ struct Judge {
       choices.tally(text + (bug.map { " (\($0))" } ?? ""))
       try hold(finding.severity == "warning" || bug != nil, details, paths)
     }
-    // A lease may have expired, or a compaction gone on, after the server's answer.
-    guard let said, let facts = report.targets.first?.facts, run.status == 0,
-      facts.revision == said.header?.revision, facts.compactRevision ?? 0 <= 0
-    else { return }
-    try hold(facts.hashKV == said.hash, "the server's hash is \(said.hash): \(facts)", paths)
+    // Each error that is left has been traced to a bug of etcd.
+    hasShownBug = all.contains { $0.severity == "error" }
+    try hold(run.status == (hasShownBug ? 4 : 0), "verify ends with \(run.status)", paths)
+    if let said, !hasShownBug { try compare(report.targets[0].facts, with: said, paths) }
+  }
+
+  /// Holds the revision and the hash of a directory to the last answer of its server.
+  private func compare(_ facts: VerifyOutput.Facts?, with said: HashKVResponse, _ paths: [String])
+    throws
+  {
+    let (found, revision) = (facts?.revision ?? 0, said.header?.revision ?? 0)
+    let message = "the server had revision \(revision) and hash \(said.hash): \(facts as Any)"
+    try hold(found == revision || found > revision && hasLeases, message, paths)
+    // After a compaction, the hash depends on the patch release.
+    guard found == revision, said.compactRevision <= 0 else { return }
+    try hold(facts?.hashKV == said.hash, message, paths)
+    choices.sometimes("a hash is compared with the server's")
+  }
+
+  private func isOfRefusedTransaction(_ finding: VerifyOutput.Finding) -> Bool {
+    hasTransactions && finding.references.contains("etcd#18667")
   }
 
   /// Returns the bug of etcd that a finding names, or that an earlier stop of this life has shown.
   private func knownBug(behind finding: VerifyOutput.Finding) -> String? {
-    if finding.references.contains("etcd#18667") { return "etcd#18667" }
+    if isOfRefusedTransaction(finding) { return "etcd#18667" }
     return hasWrongIndex && finding.severity == "error" ? "a wrong consistent index" : nil
   }
 
-  /// Runs one of the commands that only look.
+  /// Runs one of the commands that only look, on a directory that was just verified.
   func look(at path: String) throws {
     let words = choices.element(of: Self.looks)
     let run = try Tool.assay(words + [path])
-    guard run.status != 0, try Tool.assay("verify", path).status == 0 else { return }
-    try hold(false, "\(words) ends with \(run.status): \(run.output)\(run.errors)", [path])
+    let message = "\(words) ends with \(run.status): \(run.output)\(run.errors)"
+    try hold(run.status == 0 || run.status == 4 && hasShownBug, message, [path])
   }
 
   /// Copies directories into the folder for failures, if there is one.
@@ -98,7 +122,6 @@ private struct VerifyOutput: Decodable {
 
   struct Facts: Decodable {
     var revision: Int64?
-    var compactRevision: Int64?
     var hashKV: UInt32?
   }
 

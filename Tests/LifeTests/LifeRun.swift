@@ -49,6 +49,7 @@ final class LifeRun {
     choices.note(life.endsWithKill ? "kill all" : "stop all")
     try stopAll(isKilled: life.endsWithKill)
     try judge.look(at: servers[0].directory)
+    choices.sometimes("a life is lived to its end")
   }
 
   private func newServer(_ launch: Life.Launch) -> LiveServer {
@@ -64,6 +65,8 @@ final class LifeRun {
     let first = servers[0]
     switch step {
     case .request(let request, let user, let member):
+      if case .txn = request { judge.hasTransactions = true }
+      if case .leaseGrant = request { judge.hasLeases = true }
       let isAnswered = send(request, as: user, to: servers[member % servers.count])
       choices.sometimes(isAnswered ? "a request is answered" : "a request is refused")
     case .compact(let before):

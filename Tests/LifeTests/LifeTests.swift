@@ -20,7 +20,10 @@ struct LifeTests {
     return Law(
       "an error in an undamaged directory names a known bug of etcd",
       cases: 12,
-      reaching: ["a directory is verified", "a request is answered", "a request is refused"]
+      reaching: [
+        "a directory is verified", "a request is answered", "a request is refused",
+        "a hash is compared with the server's", "a life is lived to its end",
+      ]
     ) { choices in
       let life = Life(choices, releases: releases)
       do {

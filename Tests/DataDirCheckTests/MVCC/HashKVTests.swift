@@ -96,23 +96,43 @@ struct HashKVTests {
     )
   }
 
-  @Test(arguments: 0..<300)
-  func `the hash equals one that is computed row by row`(
-    _ seed: Int
-  ) throws {
-    var random = SeededGenerator(seed: UInt64(seed))
-    let history = Self.history(&random)
-    let image = EtcdImage(history, pageByteCount: [512, 4096][seed % 2])
-    let naive = NaiveHashKV(
+  private static func naive(_ history: StoreHistory) -> NaiveHashKV {
+    NaiveHashKV(
       rows: history.rows,
       compactRevision: history.scheduled ?? 0,
       revision: history.revision
     )
+  }
+
+  /// Expects both hashes, and M9 exactly if they differ.
+  private func expectHashes(of history: StoreHistory, _ image: EtcdImage, besides ids: [String])
+    throws
+  {
+    let (old, new) = (Self.naive(history).value(.old), Self.naive(history).value(.new))
     let found = try Self.hashes(image)
-    #expect(found.old == naive.value(.old))
-    #expect(found.new == naive.value(.new))
+    #expect(found.old == old)
+    #expect(found.new == new)
     let report = try verified(image.encoded)
-    #expect(report.findings.allSatisfy { $0.problem.id == "M9" }, "\(report.lines)")
+    #expect(report.facts.hashKV == old)
+    let expected = ids + (old == new ? [] : ["M9"])
+    #expect(report.findings.map(\.problem.id).sorted() == expected, "\(report.lines)")
+  }
+
+  @Test(arguments: 0..<300)
+  func `the hash equals one that is computed row by row`(_ seed: Int) throws {
+    var random = SeededGenerator(seed: UInt64(seed))
+    let history = Self.history(&random)
+    let image = EtcdImage(history, pageByteCount: [512, 4096][seed % 2])
+    try expectHashes(of: history, image, besides: [])
+  }
+
+  @Test func `the random histories include some on which the releases disagree`() {
+    let isDisputed = (0..<300).contains { seed in
+      var random = SeededGenerator(seed: UInt64(seed))
+      let naive = Self.naive(Self.history(&random))
+      return naive.value(.old) != naive.value(.new)
+    }
+    #expect(isDisputed)
   }
 
   @Test(arguments: 0..<100)
@@ -120,19 +140,9 @@ struct HashKVTests {
     var random = SeededGenerator(seed: UInt64(seed) + 1000)
     var history = Self.history(&random)
     let lowest = (history.finished ?? 0) + 1
-    guard lowest <= history.revision else { return }
+    if lowest > history.revision { history.put("key-0") }
     history.schedule(Int64.random(in: lowest...history.revision, using: &random))
-    let naive = NaiveHashKV(
-      rows: history.rows,
-      compactRevision: history.scheduled ?? 0,
-      revision: history.revision
-    )
-    let image = EtcdImage(history)
-    let found = try Self.hashes(image)
-    #expect(found.old == naive.value(.old))
-    #expect(found.new == naive.value(.new))
-    let report = try verified(image.encoded)
-    #expect(report.findings.allSatisfy { ["M7", "M9"].contains($0.problem.id) }, "\(report.lines)")
+    try expectHashes(of: history, EtcdImage(history), besides: ["M7"])
   }
 }
 
