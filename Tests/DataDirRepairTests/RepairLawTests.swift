@@ -23,4 +23,12 @@ struct `repair under damage` {
   @Test func `a repair with the other members loses nothing that they have`() throws {
     try RepairLaws.withPeers().check()
   }
+
+  @Test func `a further source never makes the result worse`() throws {
+    try RepairLaws.furtherSource().check()
+  }
+
+  @Test func `a consistent repair gives a state that existed`() throws {
+    try RepairLaws.consistent().check()
+  }
 }

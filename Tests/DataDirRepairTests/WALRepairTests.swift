@@ -88,7 +88,7 @@ struct WALRepairTests {
     let plan = try RepairPlan(ofLog: "/demo", on: disk)
     if recipe.severity == "error" {
       #expect(try LogCut(plan, on: disk) == nil, "\(plan.verdict)")
-      guard !plan.isRefused else { return }
+      try #require(!plan.isRefused, "\(plan.verdict)")
       #expect(plan.steps.map(\.name) == ["new-log"])
       try Repair(plan, on: disk, runner: SerialRunner()).write(to: "/repaired")
     } else {

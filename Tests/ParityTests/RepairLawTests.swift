@@ -2,6 +2,7 @@ import Environment
 import Foundation
 import PropertyTesting
 import RepairLaws
+import SchemaFormat
 import Testing
 import ToolDriver
 
@@ -11,13 +12,15 @@ struct RepairLawTests {
     struct Pair: Decodable {
       var key: Data
       var value: Data
+      var lease: Int64?
+      var modRevision: Int64
     }
 
     var kvs: [Pair]?
   }
 
   @Test func `real etcd serves every write whose loss a repair has not named`() throws {
-    let law = RepairLaws.alone(cases: Lab.isWhole ? 300 : 15) { disk in
+    let etcd = LedgerServer([.key]) { disk in
       let scratch = try Scratch()
       _ = try scratch.write(disk.files.filter { $0.key.hasPrefix("new/") }, below: "disk")
       let directory = scratch.path("disk/new")
@@ -27,10 +30,16 @@ struct RepairLawTests {
       let server = try Peer(.v3_5, data: directory, options: quick)
       defer { server.kill() }
       let text = try server.control("get", "/", "--prefix", "-w", "json")
-      let pairs = try JSONDecoder().decode(Answer.self, from: Data(text.utf8)).kvs ?? []
-      return Dictionary(uniqueKeysWithValues: pairs.map { (Array($0.key), Array($0.value)) })
+      let decoder = JSONDecoder()
+      decoder.keyDecodingStrategy = .convertFromSnakeCase
+      var state = Ledger.State()
+      for pair in try decoder.decode(Answer.self, from: Data(text.utf8)).kvs ?? [] {
+        state[Ledger.Item(.key, pair.key)] =
+          Ledger.Value(pair.value, lease: pair.lease ?? 0, revision: pair.modRevision)
+      }
+      return state
     }
-    try law.check()
+    try RepairLaws.alone(cases: Lab.isWhole ? 300 : 15, server: etcd).check()
   }
 
   @Test(arguments: Lab.releases(turn: 0), [false, true])

@@ -1,100 +1,108 @@
-internal import ByteCoding
-package import Environment
-package import PropertyTesting
+internal import PropertyTesting
 
 /// One thing that happens to the files of a member.
-package enum FileDamage: CaseIterable, Sendable {
+///
+/// A *lost* write leaves what an earlier moment had at its place, a *misdirected* one lands at
+/// another place too, and files that are *rolled back* are wholly those of an earlier moment.
+enum FileDamage: CaseIterable {
   /// Damage to the database.
   case zeroPage, zeroSector, flipValue, cutDatabase, removeDatabase, badDatabaseSector
+  case losePages, misdirectPage, rollBackDatabase
   /// Damage to the log and the snapshots.
   case cutLog, zeroLogTail, flipLog, badLogSector, removeLastSegment, removeLog, removeSnapshots
+  case loseLogSector, misdirectLogSector, rollBackLog
 
-  /// Whether the log stays as it is.
-  package var sparesLog: Bool {
-    [.zeroPage, .zeroSector, .flipValue, .cutDatabase, .removeDatabase, .badDatabaseSector]
-      .contains(self)
+  /// The kinds of damage that leave the log as it is.
+  static let ofDatabase = Array(allCases.prefix { $0 != .cutLog })
+}
+
+/// The files of a cluster, with what the law has done to them.
+struct DamagedFiles {
+  /// Contents by path.
+  private(set) var files: [String: [UInt8]]
+  /// Numbers of bad sectors by path.
+  private(set) var badSectors: [String: [Int]] = [:]
+  /// What has happened to `m1`.
+  private(set) var damages: [FileDamage] = []
+  private let earlierFiles: [[String: [UInt8]]]
+  private let choices: Choices
+
+  /// Begins without damage.
+  init(_ cluster: LivedCluster, _ choices: Choices) {
+    (files, earlierFiles, self.choices) = (cluster.files, cluster.earlierFiles, choices)
+  }
+
+  /// Whether the log and the snapshots of `m1` are as they were.
+  var isLogSpared: Bool { damages.allSatisfy(FileDamage.ofDatabase.contains) }
+
+  /// Returns a file with zeros for its bad sectors; nothing if it is missing.
+  func readable(_ path: String) -> [UInt8] {
+    var bytes = files[path] ?? []
+    for sector in badSectors[path] ?? [] { bytes.overwrite(sector * 512..<sector * 512 + 512) }
+    return bytes
   }
 
   /// Damages a member at a random place.
-  package func apply(to member: String, in disk: inout DamagedFiles, _ choices: Choices) {
-    let database = member + "/member/snap/db"
-    let segments = disk.files.keys.filter { $0.hasPrefix(member) && $0.hasSuffix(".wal") }.sorted()
-    let isAtEnd = [.cutLog, .zeroLogTail, .removeLastSegment, .removeLog].contains(self)
-    let segment = isAtEnd || segments.isEmpty ? segments.last : choices.element(of: segments)
-    let path = sparesLog ? database : segment ?? ""
-    guard var bytes = disk.files[path], let last = bytes.lastIndex(where: { $0 != 0 }) else {
-      return
-    }
-    var offset = choices.int(in: 0...last)
-    switch self {
-    case .zeroPage, .zeroSector, .zeroLogTail:
-      let size = self == .zeroPage ? 4096 : 512
-      offset -= offset % size
-      for place in offset..<(self == .zeroLogTail ? bytes.count : min(offset + size, bytes.count)) {
-        bytes[place] = 0
+  mutating func apply(_ damage: FileDamage, to member: String = "m1") {
+    if member == "m1" { damages.append(damage) }
+    choices.tally("\(damage)")
+    let segments = files.keys.filter { $0.hasPrefix(member) && $0.hasSuffix(".wal") }.sorted()
+    switch damage {
+    case .removeLog, .rollBackLog, .removeSnapshots:
+      let suffix = damage == .removeSnapshots ? ".snap" : ".wal"
+      files = files.filter { !$0.key.hasPrefix(member) || !$0.key.hasSuffix(suffix) }
+      if damage == .rollBackLog {
+        files.merge(choices.element(of: earlierFiles).filter { $0.key.hasSuffix(suffix) }) { $1 }
       }
+      choices.note("\(damage): \(member)")
+    case .cutLog, .zeroLogTail, .removeLastSegment:
+      if let last = segments.last { apply(damage, toFile: last) }
+    case .flipLog, .badLogSector, .loseLogSector, .misdirectLogSector:
+      if !segments.isEmpty { apply(damage, toFile: choices.element(of: segments)) }
+    case .zeroPage, .zeroSector, .flipValue, .cutDatabase, .removeDatabase, .badDatabaseSector,
+      .losePages, .misdirectPage, .rollBackDatabase:
+      apply(damage, toFile: member + "/member/snap/db")
+    }
+  }
+
+  private mutating func apply(_ damage: FileDamage, toFile path: String) {
+    guard var bytes = files[path], let last = bytes.lastIndex(where: { $0 != 0 }) else { return }
+    let size = [.zeroPage, .losePages, .misdirectPage].contains(damage) ? 4096 : 512
+    var offset = choices.int(in: 0...last)
+    let block = offset / size * size..<offset / size * size + size
+    switch damage {
+    case .zeroPage, .zeroSector, .loseLogSector: bytes.overwrite(block)
+    case .zeroLogTail: bytes.overwrite(block.lowerBound..<bytes.count)
     case .flipValue:
       guard let found = bytes[offset...].firstRange(of: Array("value ".utf8)) else { return }
       offset = found.lowerBound
       bytes[offset] ^= 2
     case .flipLog: bytes[offset] ^= 2
     case .cutDatabase, .cutLog: bytes.removeSubrange(offset...)
-    case .badDatabaseSector, .badLogSector: disk.badSectors[path, default: []].append(offset / 512)
-    case .removeDatabase, .removeLastSegment, .removeLog, .removeSnapshots: break
+    case .badDatabaseSector, .badLogSector: badSectors[path, default: []].append(offset / 512)
+    case .losePages:
+      let (earlier, odds) = (choices.element(of: earlierFiles)[path] ?? [], choices.int(in: 2...8))
+      for start in stride(from: 0, through: last, by: size) where choices.chance(1, in: odds) {
+        choices.note("page \(start / size) is old")
+        bytes.overwrite(start..<start + size, with: earlier.dropFirst(start))
+      }
+    case .misdirectPage, .misdirectLogSector:
+      let start = choices.int(in: 0...last / size) * size
+      choices.note("from \(start)")
+      bytes.overwrite(block, with: Array(bytes[start...].prefix(size))[...])
+    case .rollBackDatabase: bytes = choices.element(of: earlierFiles)[path] ?? []
+    case .removeDatabase, .removeLastSegment, .removeLog, .removeSnapshots, .rollBackLog: break
     }
-    disk.files[path] = self == .removeDatabase || self == .removeLastSegment ? nil : bytes
-    if self == .removeLog { for path in segments { disk.files[path] = nil } }
-    if self == .removeSnapshots {
-      disk.files = disk.files.filter { !$0.key.hasPrefix(member) || !$0.key.hasSuffix(".snap") }
-    }
-    choices.note("\(self): \(path) at \(offset)")
+    files[path] = damage == .removeDatabase || damage == .removeLastSegment ? nil : bytes
+    choices.note("\(damage): \(path) at \(offset)")
   }
 }
 
-/// Files, some of whose sectors cannot be read.
-package struct DamagedFiles {
-  /// Contents by path.
-  package var files: [String: [UInt8]]
-  /// Numbers of bad sectors by path.
-  package var badSectors: [String: [Int]] = [:]
-
-  /// Begins without bad sectors.
-  package init(_ files: [String: [UInt8]]) { self.files = files }
-}
-
-/// A disk that answers reads of some sectors with an error.
-package struct DyingDisk: FileSystem {
-  private let base: any FileSystem
-  private let badSectors: [String: [Int]]
-
-  /// Creates the disk.
-  package init(_ base: any FileSystem, badSectors: [String: [Int]]) {
-    (self.base, self.badSectors) = (base, badSectors)
-  }
-
-  package func status(_ path: String) throws(FileError) -> FileStatus { try base.status(path) }
-
-  package func list(_ path: String) throws(FileError) -> [DirectoryEntry] { try base.list(path) }
-
-  package func open(_ path: String) throws(FileError) -> any ReadableFile {
-    DyingFile(base: try base.open(path), path: path, badSectors: badSectors[path] ?? [])
-  }
-}
-
-private struct DyingFile: ReadableFile {
-  let base: any ReadableFile
-  let path: String
-  let badSectors: [Int]
-
-  var byteCount: Int { base.byteCount }
-
-  func read(at offset: Int, into buffer: inout [UInt8], from start: Int, byteCount: Int)
-    throws(FileError) -> Int
-  {
-    let wanted = offset..<max(offset, min(offset + byteCount, base.byteCount))
-    if badSectors.contains(where: { wanted.overlaps($0 * 512..<$0 * 512 + 512) }) {
-      throw .failed(path: path, operation: "read", reason: "Input/output error")
-    }
-    return try base.read(at: offset, into: &buffer, from: start, byteCount: byteCount)
+extension [UInt8] {
+  /// Overwrites a range, as far as it exists, with the beginning of other bytes and then zeros.
+  fileprivate mutating func overwrite(_ range: Range<Int>, with other: ArraySlice<UInt8> = []) {
+    let range = range.clamped(to: indices)
+    let bytes = other.prefix(range.count)
+    replaceSubrange(range, with: bytes + repeatElement(0, count: range.count - bytes.count))
   }
 }

@@ -5,175 +5,198 @@ internal import DataDirCheck
 internal import DataDirWriting
 internal import Environment
 internal import EtcdMember
-internal import EtcdMessages
 internal import MemberDriver
-package import PropertyTesting
-internal import ProtoWire
-internal import SchemaFormat
+internal import PropertyTesting
 
 /// The files of real members after a random life, with a ledger of what clients were told.
-package struct LivedCluster {
-  /// The keys that exist, with their values.
-  package typealias Ledger = [[UInt8]: [UInt8]]
+struct LivedCluster {
+  /// What has happened to a cluster before its last writes.
+  enum Past: CaseIterable {
+    case nothing
+    /// It was restored from its newest backup.
+    case restored
+    /// It was restored from an older backup, and the writes since then were abandoned.
+    case forked
+    /// It is what `--force-new-cluster` has left of three, of which the others may have gone on.
+    case forced
+  }
 
-  /// Files by path: `m1/member/…` for each member, and perhaps `backup.db`.
-  package private(set) var files: [String: [UInt8]] = [:]
+  /// A directory or backup that can be named beside member `m1`.
+  struct Source {
+    /// How it is related to the member.
+    enum Kinship {
+      /// It has a state of the ledger, and is of the member's log.
+      case own
+      /// The member was restored from it.
+      case origin
+      /// It has the first writes of the ledger, and then perhaps others.
+      case fork
+      /// It has the same ids, and nothing else in common.
+      case twin
+    }
+
+    let path: String
+    let kinship: Kinship
+    /// How many writes of the ledger it has.
+    let count: Int
+  }
+
+  /// Files by path: `m1/member/…` for each member, and those of the sources.
+  private(set) var files: [String: [UInt8]] = [:]
+  /// The files of `m1` at earlier moments of its log.
+  private(set) var earlierFiles: [[String: [UInt8]]] = []
+  /// What lies around besides the members.
+  private(set) var sources: [Source] = []
+  /// The consistent indexes that the database had before a restore, which free pages still show.
+  private(set) var staleIndexes: Set<UInt64> = []
   /// Number of members.
-  package let memberCount: Int
-  /// The keys after the last acknowledged write.
-  package private(set) var ledger = Ledger()
-  /// Every value that was ever written, by key.
-  package private(set) var written: [[UInt8]: Set<[UInt8]>] = [:]
-  /// The keys at each revision, from 1.
-  package private(set) var ledgers: [Ledger] = [[:]]
-  /// The revision at which each key was last written or deleted.
-  package private(set) var changes: [[UInt8]: Int64] = [:]
-  /// The revision of the backup; nil if there is none, or if the member was restored since.
-  package private(set) var backupRevision: Int64?
-  /// Whether the member was restored, so that its log does not have the first rows.
-  package private(set) var isRestored = false
-  /// Whether there is a backup.
-  package var hasBackup: Bool { files["backup.db"] != nil }
+  let memberCount: Int
+  let past: Past
+  /// The acknowledged writes.
+  var ledger: Ledger { client.ledger }
+  /// Whether the log has never had the first writes.
+  var isRestored: Bool { past == .restored || past == .forked }
 
-  private var leases: [Int64: Set<[UInt8]>] = [:]
-  private var revisions: [[UInt8]: Int64] = [:]
-  private var revision: Int64 = 1
-  private var compacted: Int64 = 0
-  private var count = 0
+  private let group: MemberGroup
+  private let choices: Choices
+  private var client: LedgerClient
 
-  /// Lives a life: young, restored or with a purged log, alone or as three, stopped or killed.
+  /// Lives a life: with a whole or a purged log, alone or as three, stopped or killed.
   ///
-  /// An old member has purged most of its log, so that many rows are only in its database.
-  package init(_ choices: Choices, memberCount: Int, isOld: Bool = false) throws {
-    self.memberCount = memberCount
+  /// - Parameters:
+  ///   - choices: Decides all else.
+  ///   - memberCount: Number of members in the end.
+  ///   - past: What happens on the way; only to a member that ends alone.
+  ///   - isOld: Whether most of the log is purged, so that many rows are only in the database.
+  ///   - hasTwin: Whether a cluster with the same ids has lived before, and was wiped.
+  /// - Throws: `Falsified` if the sound member does not serve the ledger's state.
+  init(
+    _ choices: Choices,
+    memberCount: Int,
+    past: Past = .nothing,
+    isOld: Bool = false,
+    hasTwin: Bool = false
+  ) throws {
+    (self.choices, self.memberCount, self.past) = (choices, memberCount, past)
     let isPurged = isOld || choices.bool()
-    choices.note("\(memberCount) members, \(isPurged ? "purged" : "whole") log")
-    let group = try MemberGroup(memberCount) { options in
+    choices.note("\(memberCount) members, \(isPurged ? "purged" : "whole") log, past: \(past)")
+    group = try MemberGroup(past == .forced ? 3 : memberCount) { options in
+      options.checksReconfiguration = false
       options.segmentByteCount = isOld ? 2 << 10 : isPurged ? 12 << 10 : 1 << 20
       if isPurged { (options.snapshotCount, options.keptSegmentCount) = (isOld ? 5 : 15, 2) }
     }
+    client = LedgerClient(group, choices)
+    if hasTwin { try liveAsTwin() }
     for phase in 0..<3 {
-      try choices.steps(8...30) { _ in try write(choices, group) }
-      if choices.chance(1, in: 3), revision - 3 > compacted {
-        compacted = revision - 3
-        choices.note("compact \(compacted)")
-        _ = try ask(.compaction(.with { $0.revision = compacted }), group)
-      }
+      try client.write(12...40)
       if phase == 2, choices.bool() { break }
       // The database is committed, and old segments are purged.
       group.pass(isPurged && phase == 1 ? 31_000 : 200)
-      guard phase < 2, choices.chance(1, in: 3) else { continue }
-      choices.note("backup at revision \(revision)")
-      files["backup.db"] = try Self.backup(of: group.disks[0].afterKill())
-      backupRevision = revision
-      if memberCount == 1, phase == 0, choices.chance(1, in: 3) { try restore(group, choices) }
+      if phase == 0, isRestored { try restore() }
+      if phase == 0, past == .forced { try force() }
+      guard phase < 2 else { break }
+      earlierFiles.append(directory(0, as: "m1"))
+      if choices.chance(1, in: 3) { try keepBackup("backup\(phase).db", .own, ledger.count) }
+      if choices.chance(1, in: 4) { keepDirectory(0, "copy\(phase)", .own, ledger.count) }
     }
-    for (place, disk) in group.disks.enumerated() {
-      for (path, bytes) in disk.afterKill().files
-      where path.hasPrefix("member/") && !path.hasSuffix(".tmp") {
-        files["m\(place + 1)/" + path] = Self.trimmed(bytes, path)
-      }
-    }
-    for place in group.members.indices { try group.stop(place) }
-    if isRestored, backupRevision == nil, try hardlyOverlapsLog() { files["backup.db"] = nil }
+    for place in 0..<memberCount { files.merge(directory(place, as: "m\(place + 1)")) { $1 } }
+    let served = try Ledger.State { try group.ask(0, $0) }
+    try choices.hold(served == ledger.state, "the ledger is not what the sound member serves")
+    try stopAll()
   }
 
-  /// Whether the backup ends where the log begins: then nothing shows that its history is another.
-  private func hardlyOverlapsLog() throws -> Bool {
-    let verifier = Verifier(InMemoryFileSystem(files), runner: SerialRunner())
-    let first = try verifier.verify("m1").facts.walFirstIndex ?? 1
-    let index = try verifier.verify("backup.db").facts.consistentIndex ?? 0
-    return first > 1 && (first - 1..<first + 8).contains(index)
+  private mutating func liveAsTwin() throws {
+    try client.write(8...90)
+    group.pass(200)
+    try keepBackup("twin.db", .twin, 0)
+    keepDirectory(0, "twin", .twin, 0)
+    try stopAll()
+    for disk in group.disks { try disk.rename("member", to: "wiped") }
+    group.pass(60_000)
+    for place in group.members.indices { try group.start(place) }
+    group.pass(10_000)
+    client.goBack(to: 0)
   }
 
-  /// Goes on with a new cluster from the backup.
-  private mutating func restore(_ group: MemberGroup, _ choices: Choices) throws {
-    choices.note("restore")
-    try group.stop(0)
+  /// Goes on with a new cluster from a backup, which has the same ids.
+  private mutating func restore() throws {
+    let count = ledger.count
+    try keepBackup("origin.db", .origin, count)
+    if past == .forked {
+      try client.write(4...60)
+      group.pass(200)
+      try keepBackup("abandoned.db", .fork, count)
+    }
+    keepDirectory(0, "abandoned", .fork, count)
+    try stopAll()
     let (disk, cluster) = (group.disks[0], try InitialCluster(parsing: "m1=http://m1:2380"))
-    disk.set("backup.db", files["backup.db"] ?? [])
-    let source = try CheckedDatabase("backup.db", on: disk, runner: SerialRunner())
+    disk.set("origin.db", files["origin.db"] ?? [])
+    staleIndexes = Set(Traces.consistentIndexes(in: files["origin.db"] ?? []))
+    let source = try CheckedDatabase("origin.db", on: disk, runner: SerialRunner())
     defer { source.close() }
     try MemberRestore(source, as: cluster, on: disk, runner: SerialRunner())
       .write(cluster.members[0], to: "restored")
-    try disk.remove("backup.db")
     try disk.rename("member", to: "old")
     try disk.rename("restored/member", to: "member")
     try group.start(0)
     group.pass(10_000)
-    (isRestored, backupRevision) = (true, nil)
+    client.goBack(to: count)
+    try client.dropLearners()
+    client.ledger.beginLog()
   }
 
-  /// Cuts off most of the zeros that a server has allocated ahead, which only take time.
-  private static func trimmed(_ bytes: [UInt8], _ path: String) -> [UInt8] {
-    var end = bytes.count
-    while end > 8192, bytes.rawSpan.isZero(end - 8192..<end) { end -= 4096 }
-    return Array(bytes[..<end])
+  /// Lets the first member go on alone, perhaps after the others have written without it.
+  private mutating func force() throws {
+    let count = ledger.count
+    try group.stop(0)
+    if choices.bool() {
+      group.pass(5_000)
+      try client.write(4...60)
+      group.pass(200)
+    }
+    keepDirectory(1, "stale", .fork, count)
+    try stopAll()
+    try group.start(0) { $0.forcesNewCluster = true }
+    group.pass(10_000)
+    client.goBack(to: count)
+    try client.dropLearners()
   }
 
-  private static func backup(of disk: InMemoryFileSystem) throws -> [UInt8]? {
+  private func stopAll() throws { for place in group.members.indices { try group.stop(place) } }
+
+  private mutating func keepBackup(_ path: String, _ kinship: Source.Kinship, _ count: Int) throws {
+    let disk = group.disks[0].afterKill()
     let source = try CheckedDatabase("", on: disk, runner: SerialRunner())
     defer { source.close() }
     _ = try DatabaseBackup(of: source, on: disk, runner: SerialRunner()).write(to: "backup.db")
-    return disk.files["backup.db"]
+    keep([path: disk.files["backup.db"] ?? []], Source(path: path, kinship: kinship, count: count))
   }
 
-  private func ask(_ request: InternalRaftRequest.Request, _ group: MemberGroup) throws {
-    _ = try group.ask(group.leader ?? 0, .request(request))
+  private mutating func keepDirectory(
+    _ place: Int,
+    _ path: String,
+    _ kinship: Source.Kinship,
+    _ count: Int
+  ) {
+    keep(directory(place, as: path), Source(path: path, kinship: kinship, count: count))
   }
 
-  /// Makes one request, and notes in the ledger what it must do.
-  private mutating func write(_ choices: Choices, _ group: MemberGroup) throws {
-    count += 1
-    let kind = choices.int(in: 0...11)
-    let key = Array("/k/\(choices.bool() ? choices.int(in: 0...9) : 100 + count)".utf8)
-    let value = Array(String(repeating: "value \(count) ", count: choices.bool() ? 25 : 70).utf8)
-    var put = PutRequest.with { ($0.key, $0.value) = (key, value) }
-    switch kind {
-    case 6, 7, 8:
-      // As Kubernetes writes; one in three has an outdated revision.
-      let known = (revisions[key] ?? 0) + (kind == 8 ? 1 : 0)
-      let compare = Compare.with {
-        ($0.key, $0.target, $0.targetUnion) = (key, .mod, .modRevision(known))
-      }
-      try ask(.txn(.with { ($0.compare, $0.success) = ([compare], [RequestOp(.put(put))]) }), group)
-      if kind != 8 { note(put) }
-    case 9:
-      try ask(.deleteRange(.with { $0.key = key }), group)
-      noteDeletion([key])
-    case 10:
-      put.lease = Int64(count)
-      try ask(.leaseGrant(.with { ($0.id, $0.ttl) = (put.lease, 3600) }), group)
-      try ask(.put(put), group)
-      note(put)
-    case 11:
-      guard let lease = leases.keys.min(), let keys = leases.removeValue(forKey: lease) else {
-        return
-      }
-      try ask(.leaseRevoke(.with { $0.id = lease }), group)
-      noteDeletion(Array(keys))
-    case _:
-      try ask(.put(put), group)
-      note(put)
+  private mutating func keep(_ found: [String: [UInt8]], _ source: Source) {
+    choices.note("\(source.path): \(source.kinship), at revision \(ledger.revision)")
+    files.merge(found) { $1 }
+    sources.append(source)
+  }
+
+  /// Returns the files of a member as a kill would leave them.
+  private func directory(_ place: Int, as folder: String) -> [String: [UInt8]] {
+    var found: [String: [UInt8]] = [:]
+    for (path, bytes) in group.disks[place].afterKill().files
+    where path.hasPrefix("member/") && !path.hasSuffix(".tmp") {
+      // Most of the zeros that a server has allocated ahead only take time.
+      var end = bytes.count
+      while end > 8192, bytes.rawSpan.isZero(end - 8192..<end) { end -= 4096 }
+      found[folder + "/" + path] = Array(bytes[..<end])
     }
-  }
-
-  private mutating func note(_ put: PutRequest) {
-    revision += 1
-    (ledger[put.key], revisions[put.key]) = (put.value, revision)
-    written[put.key, default: []].insert(put.value)
-    leases = leases.mapValues { $0.subtracting([put.key]) }
-    if put.lease != 0 { leases[put.lease] = [put.key] }
-    changes[put.key] = revision
-    ledgers.append(ledger)
-  }
-
-  private mutating func noteDeletion(_ keys: [[UInt8]]) {
-    let deleted = keys.filter { ledger[$0] != nil }
-    guard !deleted.isEmpty else { return }
-    revision += 1
-    for key in deleted { (ledger[key], revisions[key], changes[key]) = (nil, nil, revision) }
-    ledgers.append(ledger)
-    leases = leases.mapValues { $0.subtracting(keys) }
+    return found
   }
 }

@@ -1,42 +1,23 @@
-internal import Applying
-internal import ByteCoding
-internal import DataDirAdvice
-internal import DataDirCheck
 internal import DataDirRepair
-package import Environment
-internal import EtcdMember
-internal import EtcdMessages
 internal import Findings
-internal import MemberDriver
 package import PropertyTesting
-internal import ProtoWire
 internal import RepairAudit
+internal import Replay
+internal import SchemaFormat
 
 /// Laws of `assay repair`, on the files of real members and a ledger of acknowledged writes.
+///
+/// In all of them, a second repair has nothing to do, and a member that is alone gets a result as
+/// long as any row or entry can be read.
 package enum RepairLaws {
-  /// Starts a server on the directory `new`, and returns the keys that it serves.
-  package typealias Server = @Sendable (InMemoryFileSystem) throws -> LivedCluster.Ledger
-
-  /// Returns the law for a member that is alone, with or without a backup.
-  package static func alone(cases: Int = 30, server: @escaping Server = ownServer(isForced: false))
-    -> Law
-  {
+  /// Returns the law for a member that is alone, with any sources.
+  ///
+  /// A server in the place of our own member gets no log that names other hosts.
+  package static func alone(cases: Int = 30, server: LedgerServer? = nil) -> Law {
     Law("a repair names every acknowledged write that it loses", cases: cases) { choices in
-      let cluster = try LivedCluster(choices, memberCount: 1, isOld: choices.chance(1, in: 3))
-      var disk = DamagedFiles(cluster.files)
-      var damages: [FileDamage] = []
-      choices.steps(1...3) { _ in
-        damages.append(choices.element(of: FileDamage.allCases))
-        damages.last?.apply(to: "m1", in: &disk, choices)
-      }
-      let trial = try RepairTrial(
-        cluster,
-        disk,
-        others: cluster.hasBackup ? ["backup.db"] : [],
-        choices
-      )
-      let isWhole = damages.allSatisfy(\.sparesLog) && trial.hasEveryWriteInLog
-      try trial.check(mustBeWhole: isWhole, damages, server)
+      var trial = try lone(choices, mayBeForced: server == nil, hasTwin: choices.chance(1, in: 5))
+      trial.server = server ?? .lone
+      try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
     }
   }
 
@@ -44,14 +25,12 @@ package enum RepairLaws {
   package static func pages(cases: Int = 15) -> Law {
     Law("a repair of lost pages names every write that it loses", cases: cases) { choices in
       let cluster = try LivedCluster(choices, memberCount: 1, isOld: true)
-      var disk = DamagedFiles(cluster.files)
-      choices.steps(2...4) { _ in FileDamage.zeroPage.apply(to: "m1", in: &disk, choices) }
-      let trial = try RepairTrial(cluster, disk, others: [], choices)
-      try trial.check(
-        mustBeWhole: trial.hasEveryWriteInLog,
-        [.zeroPage],
-        ownServer(isForced: false)
-      )
+      var files = DamagedFiles(cluster, choices)
+      choices.steps(2...4) { _ in
+        files.apply(choices.weighted([(4, .zeroPage), (1, .losePages), (1, .misdirectPage)]))
+      }
+      let trial = try RepairTrial(cluster, files, sources: [], choices)
+      try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
     }
   }
 
@@ -59,15 +38,13 @@ package enum RepairLaws {
   package static func withPeers(cases: Int = 8) -> Law {
     Law("a repair with the other members loses nothing that they have", cases: cases) { choices in
       let cluster = try LivedCluster(choices, memberCount: 3)
-      var disk = DamagedFiles(cluster.files)
-      let damage = choices.element(of: FileDamage.allCases)
-      damage.apply(to: "m1", in: &disk, choices)
+      var files = DamagedFiles(cluster, choices)
+      files.apply(choices.element(of: FileDamage.allCases))
       let arePeersSound = choices.bool()
-      for peer in ["m2", "m3"] where !arePeersSound {
-        FileDamage.zeroPage.apply(to: peer, in: &disk, choices)
-      }
-      let trial = try RepairTrial(cluster, disk, others: ["m2", "m3"], choices)
-      try trial.check(mustBeWhole: arePeersSound, [damage], ownServer(isForced: true))
+      for peer in ["m2", "m3"] where !arePeersSound { files.apply(.zeroPage, to: peer) }
+      var trial = try RepairTrial(cluster, files, sources: cluster.peers, choices)
+      trial.server = .rejoined(cluster.files)
+      try trial.check(mustBeWhole: arePeersSound)
     }
   }
 
@@ -75,16 +52,13 @@ package enum RepairLaws {
   package static func survivor(cases: Int = 6) -> Law {
     Law("a member that goes on alone names every write that it loses", cases: cases) { choices in
       let cluster = try LivedCluster(choices, memberCount: 3)
-      var disk = DamagedFiles(cluster.files)
-      let damages = choices.bool() ? [choices.element(of: FileDamage.allCases)] : []
-      for damage in damages { damage.apply(to: "m1", in: &disk, choices) }
-      let others = choices.bool() ? ["m2"] : []
-      let trial = try RepairTrial(cluster, disk, others: others, choices) { $0.goesOnAlone = true }
-      try trial.check(
-        mustBeWhole: damages.isEmpty && !others.isEmpty,
-        damages,
-        ownServer(isForced: false)
-      )
+      var files = DamagedFiles(cluster, choices)
+      if choices.bool() { files.apply(choices.element(of: FileDamage.allCases)) }
+      let sources = choices.bool() ? [cluster.peers[0]] : []
+      let trial = try RepairTrial(cluster, files, sources: sources, choices)
+      try trial.check(mustBeWhole: files.damages.isEmpty && !sources.isEmpty) {
+        $0.goesOnAlone = true
+      }
     }
   }
 
@@ -92,39 +66,110 @@ package enum RepairLaws {
   package static func moments(cases: Int = 12) -> Law {
     Law("a repair to a revision has its keys, and names all later changes", cases: cases) {
       choices in
-      let cluster = try LivedCluster(choices, memberCount: 1, isOld: choices.chance(1, in: 3))
-      var disk = DamagedFiles(cluster.files)
-      if choices.chance(1, in: 3) {
-        choices.element(of: FileDamage.allCases.filter(\.sparesLog)).apply(
-          to: "m1",
-          in: &disk,
-          choices
+      var trial = try lone(choices, damageCount: 0...1, of: FileDamage.ofDatabase)
+      trial.server.buckets = [.key]
+      let count = choices.int(in: 0...trial.ledger.count)
+      let revision = trial.ledger.writes[count].revision
+      choices.note("back to revision \(revision)")
+      guard let outcome = try trial.repair({ $0.moment = .revision(revision) }) else {
+        choices.tally("out of reach")
+        return try choices.hold(count < trial.firstLoggedCount ?? .max, "the log leads there")
+      }
+      let wrong = trial.wrongItems(in: outcome, after: count).map(\.text)
+      try choices.hold(wrong.isEmpty, "\(wrong) are not as at revision \(revision)")
+      for write in trial.ledger.writes where write.revision > revision {
+        let isDeclared = outcome.losses.contains { trial.declares($0, write) }
+        try choices.hold(isDeclared, "revision \(write.revision) is not declared")
+      }
+    }
+  }
+
+  /// Returns the law that compares a repair with one that has one more source.
+  package static func furtherSource(cases: Int = 10) -> Law {
+    Law("a further source never makes the result worse", cases: cases) { choices in
+      var trial = try lone(choices, hasTwin: choices.bool(), damageCount: 0...2)
+      guard !trial.cluster.sources.isEmpty else { try choices.discard() }
+      let further = choices.element(of: trial.cluster.sources)
+      choices.tally("the further source is \(further.kinship)")
+      trial.sources.removeAll { $0.path == further.path }
+      let before = try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
+      trial.sources.insert(further, at: choices.int(in: 0...trial.sources.count))
+      let after = try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
+      if further.kinship == .twin {
+        try choices.hold(before?.served == after?.served, "a foreign source changes the result")
+      }
+      guard let before else { return }
+      guard let after else { throw Falsified("refused only with \(further.path)") }
+      let wrong = Set(trial.wrongItems(in: before))
+      for item in trial.wrongItems(in: after) where !wrong.contains(item) {
+        let isNamed = after.losses.contains { $0.names(item) }
+        try choices.hold(
+          isNamed,
+          "\(item.text) was right without \(further.path), and is not named"
         )
       }
-      try RepairTrial.goBack(to: choices.int(in: 1...cluster.ledgers.count), cluster, disk, choices)
     }
   }
 
-  /// Returns our own member as the server; forced, it makes itself a cluster of one.
-  package static func ownServer(isForced: Bool) -> Server {
-    { disk in
-      // Unlike etcd, it refuses a file whose unused end is cut off; pages of zeros are no less wrong.
-      let path = "new/member/snap/db"
-      if try disk.exists(path), case let bytes = try disk.contents(of: path, byteCountMax: .max),
-        !bytes.isEmpty
-      {
-        disk.set(path, bytes + [UInt8](repeating: 0, count: (1 << 16) - bytes.count % 4096))
+  /// Returns the law for `--consistent`.
+  package static func consistent(cases: Int = 15) -> Law {
+    Law("a consistent repair gives a state that existed", cases: cases) { choices in
+      let trial = try lone(choices, hasTwin: choices.chance(1, in: 5))
+      // Nothing may show that the last whole entry was committed.
+      let whole = trial.ledger.count(upTo: max(trial.traces.wholeIndex, 1) - 1)
+      let proven = trial.beginsWithFirstWrite || trial.firstLoggedCount != nil ? whole : 0
+      guard let outcome = try trial.repair({ $0.isConsistent = true }) else {
+        return try choices.hold(
+          proven == 0,
+          "refused, although the log has the first \(proven) writes"
+        )
       }
-      return try keys(of: try LoneMember(in: disk, "new") { $0.forcesNewCluster = isForced })
+      // The members are those of today.
+      var past = outcome
+      past.buckets = past.buckets.filter { bucket in
+        bucket == .key
+          || bucket != .members && !outcome.losses.contains { $0.subject == .bucket(bucket) }
+      }
+      let count = (0...trial.ledger.count).last { trial.wrongItems(in: past, after: $0).isEmpty }
+      guard let count else { throw Falsified("the state never existed") }
+      try choices.hold(count >= proven, "the state is that after \(count) writes, not \(proven)")
+      try trial.checkLosses(of: outcome)
     }
   }
 
-  private static func keys(of member: LoneMember) throws -> LivedCluster.Ledger {
-    defer { _ = Result { try member.member.stop() } }
-    let request = RangeRequest.with { ($0.key, $0.rangeEnd) = ([0], [0]) }
-    guard case .applied(.range(let found)) = try member.ask(.request(.range(request))) else {
-      throw Falsified("the member does not answer a read")
-    }
-    return Dictionary(uniqueKeysWithValues: found.kvs.map { ($0.key, $0.value) })
+  /// Draws a member that is alone, its damage, and the sources that are named.
+  private static func lone(
+    _ choices: Choices,
+    mayBeForced: Bool = true,
+    hasTwin: Bool = false,
+    damageCount: ClosedRange<Int> = 1...3,
+    of damages: [FileDamage] = FileDamage.allCases
+  ) throws -> RepairTrial {
+    let past: LivedCluster.Past = choices.weighted([
+      (5, .nothing), (1, .restored), (2, .forked), (mayBeForced ? 1 : 0, .forced),
+    ])
+    let isOld = choices.chance(1, in: 3)
+    let cluster = try LivedCluster(
+      choices,
+      memberCount: 1,
+      past: past,
+      isOld: isOld,
+      hasTwin: hasTwin
+    )
+    var files = DamagedFiles(cluster, choices)
+    choices.steps(damageCount) { _ in files.apply(choices.element(of: damages)) }
+    return try RepairTrial(
+      cluster,
+      files,
+      sources: cluster.sources.filter { _ in choices.bool() },
+      choices
+    )
+  }
+}
+
+extension LivedCluster {
+  /// The second and the third member.
+  fileprivate var peers: [Source] {
+    ["m2", "m3"].map { Source(path: $0, kinship: .own, count: ledger.count) }
   }
 }

@@ -1,193 +1,232 @@
-internal import Applying
 internal import ByteCoding
-internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
 internal import Environment
-internal import EtcdMember
-internal import EtcdMessages
 internal import Findings
-internal import MemberDriver
 internal import PropertyTesting
-internal import ProtoWire
 internal import RepairAudit
 internal import Replay
+internal import SchemaFormat
 
 /// The repair of member `m1`, and the comparison of what it serves with the ledger.
+///
+/// Of the plan only its claims are read: the verdict and the losses. What a repair cannot know, and
+/// what it must achieve, follow from the life and from the damage that the law has done.
 struct RepairTrial {
+  /// What a repair has given.
+  struct Outcome {
+    let served: Ledger.State
+    let losses: [DataLoss]
+    /// The kinds of items that must be as in the ledger.
+    var buckets: Set<EtcdBucket>
+  }
+
   let cluster: LivedCluster
-  let disk: InMemoryFileSystem
-  let plan: RepairPlan
+  let files: DamagedFiles
   let choices: Choices
-  private let isBackupNamed: Bool
-  /// Whether the member is the only one afterwards.
-  private let isAlone: Bool
+  /// What is named beside `m1`.
+  var sources: [LivedCluster.Source]
+  var server = LedgerServer.lone
+  let traces: Traces
+  var ledger: Ledger { cluster.ledger }
 
   init(
     _ cluster: LivedCluster,
     _ files: DamagedFiles,
-    others: [String],
-    _ choices: Choices,
-    _ goal: (inout RepairGoal) -> Void = { _ in }
+    sources: [LivedCluster.Source],
+    _ choices: Choices
   ) throws {
-    (self.cluster, self.choices, disk) = (cluster, choices, InMemoryFileSystem(files.files))
+    (self.cluster, self.files, self.sources, self.choices) = (cluster, files, sources, choices)
+    traces = try Traces(cluster, files)
+  }
+
+  // MARK: What the files allow
+
+  /// Whether any row, or any entry of a client, can be read.
+  var canBeRead: Bool {
+    traces.lastRevision > 0
+      || ledger.writes.contains { !$0.items.isEmpty && traces.entries.contains($0.index) }
+  }
+
+  /// Whether the sound log has every write from the first.
+  var beginsWithFirstWrite: Bool { traces.firstIndex == 1 && !cluster.isRestored }
+
+  /// The number of writes from which on the log leads to every state; nil if nothing leads into it.
+  var firstLoggedCount: Int? {
+    guard files.isLogSpared else { return nil }
+    if beginsWithFirstWrite { return 0 }
+    // Equal indexes prove nothing: the source must have a value that the log has put.
+    return sources.filter { $0.kinship == .own }.map(\.count).filter { count in
+      ledger.writes[count].state.keys.contains { item in
+        item.bucket == .key
+          && traces.entries.contains(
+            ledger.writes[ledger.lastChange(of: item, within: count)].index
+          )
+      }
+    }.min()
+  }
+
+  /// The number of writes that a repair must answer for.
+  ///
+  /// These are all, unless the log ends early and after everything that any file shows.
+  private var tracedCount: Int {
+    guard let end = traces.entries.max(), end >= traces.lastIndex else { return ledger.count }
+    let count = ledger.count(upTo: end)
+    let isPassed =
+      traces.lastRevision > ledger.writes[count].revision || sources.contains { $0.count > count }
+    return isPassed ? ledger.count : count
+  }
+
+  /// Takes back damage inside a value that no other file has: pages have no checksums.
+  func withoutUnseenDamage(_ served: Ledger.State) -> Ledger.State {
+    guard files.damages.contains(.flipValue) || files.damages.contains(.zeroSector) else {
+      return served
+    }
+    var mended = served
+    for (item, value) in served where item.bucket == .key {
+      let place = ledger.writes.firstIndex { $0.state[item]?.revision == value.revision }
+      guard let place, let written = ledger.writes[place].state[item]?.bytes,
+        written.count == value.bytes.count,
+        zip(written, value.bytes).allSatisfy({ $0 == $1 || $0 ^ 2 == $1 || $1 == 0 })
+      else { continue }
+      let index = ledger.writes[place].index
+      let isLogged = traces.entries.contains(index) && index <= traces.wholeIndex
+      let isCopied = sources.contains {
+        $0.kinship == .own && ledger.writes[$0.count].state[item]?.revision == value.revision
+      }
+      if !isLogged, !isCopied { mended[item]?.bytes = written }
+    }
+    return mended
+  }
+
+  // MARK: Repairs
+
+  /// Repairs with the loss accepted, and starts the server; nil if there is no result.
+  ///
+  /// A lone member whose files may name others can be told to go on alone.
+  func repair(_ change: (inout RepairGoal) -> Void = { _ in }) throws -> Outcome? {
+    var goal = RepairGoal(change)
+    if let outcome = try repair(to: goal) { return outcome }
+    let hadLearner = ledger.writes.contains { $0.items.contains { $0.bucket == .members } }
+    guard cluster.memberCount == 1, hadLearner || cluster.past == .forced else { return nil }
+    goal.goesOnAlone = true
+    return try repair(to: goal)
+  }
+
+  /// The plan forecasts the audit, no source changes, and a second repair has nothing to do.
+  private func repair(to goal: RepairGoal) throws -> Outcome? {
+    let disk = InMemoryFileSystem(files.files)
     for folder in ["m1", "m1/member", "m1/member/snap"] where try !disk.exists(folder) {
       try disk.createDirectory(folder)
     }
-    isBackupNamed = others.contains("backup.db")
-    isAlone = cluster.memberCount == 1 || RepairGoal(goal).goesOnAlone
-    let reader = DyingDisk(disk, badSectors: files.badSectors)
-    plan = try RepairPlanner(reader, runner: SerialRunner()).plan(
-      "m1",
-      others: others,
-      goal: RepairGoal(goal)
-    )
+    choices.note("repair with \(sources.map(\.path))\(goal.goesOnAlone ? ", alone" : "")")
+    let plan: RepairPlan
+    do {
+      plan = try RepairPlanner(
+        DyingDisk(disk, badSectors: files.badSectors),
+        runner: SerialRunner()
+      )
+      .plan("m1", others: sources.map(\.path), goal: goal)
+    } catch let error where error is LogMomentError || error is RangeError || error is NotEtcd {
+      choices.note("\(error)")
+      return nil
+    }
     choices.note(
       "findings: \(plan.report.groups.map(\.first.problem)); unused: \(plan.unusedPaths)"
     )
-    choices.note(
-      "losses: \(plan.losses.map { "\($0.kind) \($0.subject) \($0.keys.map { printable($0) })" })"
-    )
-  }
-
-  /// Whether the log has every write, or all since the backup.
-  var hasEveryWriteInLog: Bool { firstLoggedRevision != nil }
-
-  /// The revision from which on the log leads to every state; nil if nothing leads into the log.
-  private var firstLoggedRevision: Int64? {
-    guard let first = plan.report.facts.walFirstIndex else { return nil }
-    if first == 1, !cluster.isRestored { return 1 }
-    let backup = try? Verifier(disk, runner: SerialRunner()).verify("backup.db").facts
-    let isNamed = backup != nil && isBackupNamed
-    return isNamed && backup?.consistentIndex ?? 0 >= first - 1 ? cluster.backupRevision : nil
-  }
-
-  /// Repairs to a revision, which must be reached if the log leads to it.
-  static func goBack(
-    to revision: Int,
-    _ cluster: LivedCluster,
-    _ files: DamagedFiles,
-    _ choices: Choices
-  ) throws {
-    choices.note("back to revision \(revision)")
-    let others = cluster.hasBackup ? ["backup.db"] : []
-    let trial: RepairTrial
-    do {
-      trial = try RepairTrial(cluster, files, others: others, choices) {
-        $0.moment = .revision(Int64(revision))
-      }
-    } catch let error where error is LogMomentError || error is RangeError {
-      choices.tally("out of reach")
-      let first = try RepairTrial(cluster, files, others: others, choices).firstLoggedRevision
-      return try choices.hold(revision < first ?? .max, "\(error), although the log leads there")
+    for loss in plan.losses {
+      choices.note("loses \(loss.clause): \(loss.keys.map { printable($0) })")
     }
-    guard case .repair = trial.plan.verdict else {
-      return try choices.hold(revision < trial.firstLoggedRevision ?? .max, "\(trial.plan.verdict)")
-    }
-    try Repair(trial.plan, on: trial.disk, runner: SerialRunner()).write(to: "new")
-    let (served, wanted) = (
-      try RepairLaws.ownServer(isForced: false)(trial.disk), cluster.ledgers[revision - 1]
-    )
-    let wrong = Set(served.keys).union(wanted.keys).filter { served[$0] != wanted[$0] }
-    try choices.hold(
-      wrong.isEmpty
-        || files.files["m1/member/snap/db"] != cluster.files["m1/member/snap/db"]
-          && trial.firstLoggedRevision != 1
-          && wrong.allSatisfy { trial.isNeverWritten(served[$0], $0) },
-      "\(wrong.count) keys are not as at revision \(revision)"
-    )
-    try choices.hold(
-      trial.isDeclaredLost(Int64(revision) + 1),
-      "the later changes are not declared"
-    )
-  }
-
-  func check(mustBeWhole: Bool, _ damages: [FileDamage], _ server: RepairLaws.Server) throws {
-    let before = disk.files
     switch plan.verdict {
     case .refused(let refusal):
       choices.tally("refused")
-      return try choices.hold(
-        !mustBeWhole,
-        "refused, although the files have all: \(refusal.reason)"
-      )
+      choices.note("refused: \(refusal.reason)")
+      return nil
     case .sound:
       choices.tally("sound")
       try disk.rename("m1", to: "new")
     case .repair(let steps, _):
       choices.note("steps: \(steps.map(\.action))")
       for step in steps { choices.tally(step.name) }
-      try Repair(plan, on: disk, runner: SerialRunner()).write(to: "new")
-      let isSame = try before.allSatisfy { try disk.contents(of: $0, byteCountMax: .max) == $1 }
-      try choices.hold(isSame, "a source has changed")
+      let found = try Repair(plan, on: disk, runner: SerialRunner()).write(to: "new")
+      try choices.hold(found == plan.losses, "the written files lose \(found.map(\.clause))")
+      let after = disk.files
+      try choices.hold(files.files.allSatisfy { after[$0.key] == $0.value }, "a source has changed")
+      let second = try RepairPlanner(disk, runner: SerialRunner()).plan("new").verdict
+      guard case .sound = second else { throw Falsified("a second repair is needed: \(second)") }
     }
-    choices.tally("with a loss", if: plan.losesData)
-    if mustBeWhole { try choices.hold(!plan.losesData, "a loss, although the files have all") }
-    // The leader sends a member what its log lacks, and a forced new cluster drops what is open.
-    guard isAlone || hasAllCommitted else { return }
-    let reached = try ReplayedState.at(.end, in: ClusterHistory("new", in: disk)).revision
-    try compare(try server(disk), reached: reached, damages)
+    choices.tally("with a loss", if: !plan.losses.isEmpty)
+    return Outcome(
+      served: withoutUnseenDamage(try server.serve(disk)),
+      losses: plan.losses,
+      buckets: server.buckets.subtracting(goal.goesOnAlone ? [.members] : [])
+    )
   }
 
-  private var hasAllCommitted: Bool {
-    let verifier = Verifier(disk, runner: SerialRunner())
-    let ends = ["m2", "m3"].map { try? verifier.verify($0).facts.walLastIndex }
-    return (try? verifier.verify("new").facts.commit) ?? 0 >= ends.compactMap { $0 }.max() ?? .max
-  }
-
-  /// Every key is as acknowledged, or is named, or was last changed where a loss is declared.
-  private func compare(_ served: LivedCluster.Ledger, reached: Int64, _ damages: [FileDamage])
-    throws
+  /// Repairs, and holds the result to the ledger; whole, if the files have every write.
+  @discardableResult
+  func check(mustBeWhole: Bool, _ change: (inout RepairGoal) -> Void = { _ in }) throws -> Outcome?
   {
-    let keys = Set(served.keys).union(cluster.ledger.keys).subtracting(plan.losses.flatMap(\.keys))
-    for key in keys.sorted(by: { $0.lexicographicallyPrecedes($1) })
-    where served[key] != cluster.ledger[key] {
-      guard !isNeverWritten(served[key], key) else {
-        try choices.hold(
-          isUnchecked(key, damages),
-          "\(printable(key)) has a value that was never written"
-        )
-        continue
-      }
-      let changed = cluster.changes[key] ?? 0
-      let isEndLost = plan.losses.contains(where: \.isOfEntries) || isCutUnseen(damages)
+    guard let outcome = try repair(change) else {
+      try choices.hold(!mustBeWhole, "refused, although the files have all")
+      let isAlone = cluster.memberCount == 1 || RepairGoal(change).goesOnAlone
+      try choices.hold(!isAlone || !canBeRead, "refused, although rows or entries can be read")
+      return nil
+    }
+    if mustBeWhole {
+      let wrong = wrongItems(in: outcome).map(\.text)
+      try choices.hold(wrong.isEmpty, "\(wrong) differ, although the files have all")
+      // Nothing may tell whether another history is a later part of this one.
+      let mayDoubt = sources.contains { $0.kinship == .fork || $0.kinship == .twin }
+      try choices.hold(outcome.losses.isEmpty || mayDoubt, "a loss, although the files have all")
+    }
+    try checkLosses(of: outcome)
+    return outcome
+  }
+
+  /// Returns the items that are not as after some writes; without a loss, also by their revisions.
+  func wrongItems(in outcome: Outcome, after count: Int? = nil) -> [Ledger.Item] {
+    let state = ledger.writes[count ?? ledger.count].state
+    return outcome.served
+      .differences(from: state, in: outcome.buckets, withRevisions: outcome.losses.isEmpty)
+  }
+
+  /// Each wrong item is named, or its last write is declared or has left no trace.
+  func checkLosses(of outcome: Outcome) throws {
+    let traced = tracedCount
+    let wrong = Set(wrongItems(in: outcome, after: traced))
+    choices.tally("writes without a trace", if: traced < ledger.count)
+    for item in wrongItems(in: outcome) where wrong.contains(item) {
+      let places = [traced, ledger.count].map { ledger.lastChange(of: item, within: $0) }
+      let write = ledger.writes[places[0]]
       try choices.hold(
-        changed > reached && isEndLost || isDeclaredLost(changed),
-        "the change of \(printable(key)) at revision \(changed) is lost, and not declared"
+        outcome.losses.contains { loss in
+          loss.names(item) || places.contains { $0 > 0 && declares(loss, ledger.writes[$0]) }
+        },
+        "\(item.text) is \(outcome.served[item] == nil ? "missing" : "wrong") and not named; its "
+          + "last write is entry \(write.index), at revision \(write.revision)"
       )
     }
   }
 
-  private func isNeverWritten(_ value: [UInt8]?, _ key: [UInt8]) -> Bool {
-    value.map { cluster.written[key]?.contains($0) != true } ?? false
-  }
-
-  private func isDeclaredLost(_ revision: Int64) -> Bool {
-    plan.losses.contains { loss in
-      switch loss.subject {
-      case .revisions(let ranges, _), .unreadableRows(let ranges):
-        ranges.contains { $0.contains(revision) }
-      case .database, .mixedTimes, .unprovenSource: true
-      case .entries, .entriesAfter, .writesOfOthers, .rows, .keptRows, .bucket, .passwords, .v2Keys,
-        .unusedSource, .tornWrites, .unloggedRows, .history, .backup:
-        false
-      }
+  /// Whether a write lies in the range of a loss; a doubt about everything declares nothing.
+  func declares(_ loss: DataLoss, _ write: Ledger.Write) -> Bool {
+    let revision = write.revision + (write.items.contains { $0.bucket == .key } ? 0 : 1)
+    switch loss.subject {
+    case .revisions(let ranges, _), .unreadableRows(let ranges):
+      return ranges.contains { $0.contains(revision) }
+    case .entries(let range): return range.contains(write.index)
+    case .entriesAfter(let index): return write.index > index
+    case .writesOfOthers, .unusedSource: return write.index > traces.entries.max() ?? 0
+    case _: return false
     }
   }
+}
 
-  /// Whether no file can show that a value was changed: pages have no checksums.
-  private func isUnchecked(_ key: [UInt8], _ damages: [FileDamage]) -> Bool {
-    guard damages.contains(.flipValue) || damages.contains(.zeroSector) else { return false }
-    let first = plan.report.facts.walFirstIndex
-    return first != 1 || cluster.isRestored || !damages.allSatisfy(\.sparesLog)
-  }
-
-  /// Whether no file can show that the log had more: it ends after all that anything refers to.
-  private func isCutUnseen(_ damages: [FileDamage]) -> Bool {
-    let cuts: [FileDamage] = [.cutLog, .zeroLogTail, .removeLastSegment, .flipLog]
-    let facts = plan.report.facts
-    return damages.contains(where: cuts.contains) && facts.walLastIndex != nil
-      && facts.walLastIndex ?? 0 >= facts.consistentIndex ?? 0
+extension DataLoss {
+  /// Whether it names a key, or the bucket of another item.
+  func names(_ item: Ledger.Item) -> Bool {
+    item.bucket == .key ? isOfKeys && keys.contains(item.name) : subject == .bucket(item.bucket)
   }
 }
