@@ -135,4 +135,13 @@ struct LostWriteTests {
     #expect(first.problem == .rowsUnlogged && first.observed.hasPrefix("3 rows"))
     #expect(first.concernsDatabase)
   }
+
+  @Test func `rows without entries after many with entries do not count as a copied database`()
+    throws
+  {
+    let member = try ScriptedMember("3.5.1")
+    for _ in 0..<3 { try member.putSome() }
+    try member.apply(.range("a"), applying: .put("a", "1"))
+    #expect(try verified(try member.files()).replayed.map(\.problem) == [.surplusRevisions])
+  }
 }

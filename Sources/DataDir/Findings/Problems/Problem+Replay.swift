@@ -70,7 +70,7 @@ extension Problem {
     .cross,
     consequence: "a database that was restored or copied under an existing log looks like this; "
       + "a member that joins may get only the log, and then lacks these rows",
-    evidence: .stage(62, loses: .history, reliesOn: [.database, .pages, .log]),
+    evidence: .stage(62, loses: .history, reliesOn: [.content, .log]),
     traits: [.rowsBeyondLog, .foundByReplay],
     redacts: .key
   )

@@ -75,7 +75,8 @@ extension ReplayContext {
     }
     let puts = origins.rows.filter { !$0.at.isTombstone && !origins.updatedKeys.contains($0.key) }
     let unmade = puts.filter { !origins.isMade($0) }
-    guard origins.isWhole, let first = unmade.first,
+    // Such rows at the end are those of entries that the log has lost.
+    guard origins.isWhole, let first = puts.prefix(8).first(where: { !origins.isMade($0) }),
       drift > 0 || unmade.count == puts.count && puts.count > 1
     else { return nil }
     return UnloggedRows(count: unmade.count, first: first.at)
