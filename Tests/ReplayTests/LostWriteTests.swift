@@ -144,4 +144,17 @@ struct LostWriteTests {
     try member.apply(.range("a"), applying: .put("a", "1"))
     #expect(try verified(try member.files()).replayed.map(\.problem) == [.surplusRevisions])
   }
+
+  /// Real 3.4.7 applies the changes of users after the last write again at each start.
+  @Test(arguments: [("3.4.7", true), ("3.5.1", false)])
+  func `a higher auth revision is an error unless a start of the release can raise it`(
+    release: String,
+    isClean: Bool
+  ) throws {
+    let member = try Self.member(release, hasAuth: false)
+    try member.restart(release)
+    try member.putSome()
+    try member.tamper(.auth, Array(AuthKey.authRevision.rawValue.utf8), [0, 0, 0, 0, 0, 0, 0, 9])
+    #expect(try Replayer(try member.files()).replay("/").isClean == isClean)
+  }
 }

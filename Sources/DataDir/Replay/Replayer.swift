@@ -114,7 +114,7 @@ package struct Replayer {
     if showsContents { try replay.giveUpRun() }
     report.differences = try context.differences(of: report, replay.assumptions)
     if let database = stored.database, report.rows.different > 0, !report.endsBeforeDatabase,
-      survey.reachesBack, verified != nil
+      report.drift > 0 || report.rows.proven == 0, survey.reachesBack, verified != nil
     {
       report.unlogged = try context.unloggedRows(of: database, drift: report.drift)
     }

@@ -22,11 +22,14 @@ struct RowMeaning {
   private let hasRestarted: Bool
   /// Whether a release before 3.4 has applied a part of the log.
   private let isOld: Bool
+  /// Whether a start may have applied changes of users again, as 3.4.7 still does.
+  private let mayRepeatAuth: Bool
 
   init(of stored: StoredDatabase, _ machine: StateMachine) {
     shortestTTL = stored.leases.map(\.ttl).min()
     hasRestarted = machine.hasRestarted
     isOld = machine.oldestMinor < 4
+    mayRepeatAuth = machine.oldestMinor <= 4 && machine.hasRestarted
   }
 
   /// Compares two values of one key.
@@ -43,6 +46,8 @@ struct RowMeaning {
     return switch bucket {
     case .authUsers: Self.differsInHashAlone(stored, replayed) ? .unproven : .different
     case .authRoles: Self.hasSamePermissions(stored, replayed) ? .proven : .different
+    case .auth where mayRepeatAuth:
+      stored.count == 8 && replayed.lexicographicallyPrecedes(stored) ? .unproven : .different
     case .lease: differsInMinTTLAlone(stored, replayed) ? .proven : .different
     default: .different
     }
@@ -51,10 +56,7 @@ struct RowMeaning {
   /// Returns whether a new database may have the stored value in the place of the replayed one.
   func canKeep(_ stored: [UInt8], for replayed: [UInt8], in bucket: EtcdBucket) -> Bool {
     // Further roles and permissions may be those that a later entry revokes.
-    if isOld, bucket == .auth {
-      return stored.count == 8 && replayed.lexicographicallyPrecedes(stored)
-    }
-    return matchStrictly(stored, replayed, in: bucket) != .different
+    matchStrictly(stored, replayed, in: bucket) != .different
   }
 
   /// Returns whether a row differs only in what 3.1 to 3.3 may leave beyond the log.
