@@ -103,9 +103,11 @@ extension Recovery {
       let others = compared.indices.filter { $0 != number && found.members[$0].isOfCluster }
       guard let plan = try plan(place, with: others.map { compared[$0] }) else { continue }
       reports[place].explainRefusal(of: plan)
-      // A member of several can be replaced, which loses nothing.
-      guard case .repair(_, let promise) = plan.verdict, !plan.losesData || found.voterCount <= 1
-      else { continue }
+      guard case .repair(_, let promise) = plan.verdict else { continue }
+      // A member of several can be replaced, which loses nothing. If it comes back instead, the
+      // others rely on the committed entries that it had.
+      let owed = min(found.members[number].lastIndex, found.committedIndex)
+      guard found.voterCount <= 1 || !plan.losesData && promise.lastIndex >= owed else { continue }
       let paths = others.map { found.members[$0].path }.filter { !plan.unusedPaths.contains($0) }
       repairs[number] = step(for: plan, options: paths)
       if !plan.losesData { found.noteRepair(of: number, upTo: promise.lastIndex) }
