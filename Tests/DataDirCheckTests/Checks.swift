@@ -19,7 +19,12 @@ func verified(
 }
 
 /// Verifies paths in memory, and decides what to do about them.
-func recovered(_ files: [String: [UInt8]], _ paths: [String], replays: Bool = false) throws
+func recovered(
+  _ files: [String: [UInt8]],
+  _ paths: [String],
+  replays: Bool = false,
+  plans: Bool = true
+) throws
   -> Recovery
 {
   let (disk, runner) = (InMemoryFileSystem(files), SerialRunner())
@@ -29,7 +34,7 @@ func recovered(_ files: [String: [UInt8]], _ paths: [String], replays: Bool = fa
     return report
   }
   let comparison = try MemberComparer(disk, runner: runner).compare(reports)
-  let setting = Recovery.Setting(RepairPlanner(disk, runner: runner))
+  let setting = plans ? Recovery.Setting(RepairPlanner(disk, runner: runner)) : Recovery.Setting()
   return try Recovery(of: reports, comparison: comparison, setting)
 }
 

@@ -108,20 +108,19 @@ struct MemberRepairTests {
     try checkNothingIsLost(try files(damage, of: 0..<2, in: directories))
   }
 
-  @Test func `a database older than the purged log cannot be used, and the loss is named`() throws {
+  @Test(arguments: [7, 8] as [UInt64])
+  func `a database older than the purged log cannot be used, and the loss is named`(last: UInt64)
+    throws
+  {
     var directories = MembersRecipe.healthy
     for place in 0...1 { directories[place].image.purge(before: 9) }
-    directories[2].image.rollBack(to: 8)
-    try checkNothingIsLost(try files(.everything, of: 0..<2, in: directories))
-    directories[2].image.rollBack(to: 7)
-    let report = try compared(
-      try files(.everything, of: 0..<2, in: directories),
-      ["m1", "m2", "m3"]
-    )
+    directories[2].image.rollBack(to: last)
+    let report = try compared(try files(.pages, of: 0..<2, in: directories), ["m1", "m2", "m3"])
+    let lost = "entries \(last + 1) to 12"
     let plan = try #require(report.plan)
-    #expect(plan.summary.hasPrefix("Start m3 alone, which lacks entries 8 to 12;"))
+    #expect(plan.summary.hasPrefix("Start m3 alone, which lacks \(lost);"))
     let asides = plan.steps.filter(\.purpose.setsAside)
-    #expect(asides.map(\.lossText) == Array(repeating: "entries 8 to 12 of the log", count: 2))
+    #expect(asides.map(\.lossText) == Array(repeating: "\(lost) of the log", count: 2))
     #expect(plan.fates == [.replaced, .replaced, .kept])
   }
 }

@@ -60,13 +60,16 @@ struct MixedHistoryTests {
   }
 
   @Test func `a member with rows that no entry has made is not set aside without a loss`() throws {
-    var image = MemberImage()
-    for revision: Int64 in 9...40 { image.addRow(revision) }
-    // Without the replay, nothing shows that the database was copied.
-    let steps = try advised(image.files(), "/").findings.flatMap(\.steps)
-    let asides = steps.filter(\.purpose.setsAside)
-    #expect(!asides.isEmpty && asides.allSatisfy { $0.lossText != nil })
-    let replayed = try advised(image.files(), "/", replays: true).findings.flatMap(\.steps)
-    #expect(replayed.allSatisfy { !$0.purpose.setsAside || $0.lossText != nil })
+    var directories = MembersRecipe.healthy
+    for revision: Int64 in 9...40 { directories[2].image.addRow(revision) }
+    let files = MembersRecipe.files(of: directories)
+    let plan = try recovered(files, Self.orders[0], plans: false).comparison?.plan
+    let aside = try #require(plan?.steps.first { $0.purpose.setsAside })
+    #expect(aside.directory == "m3")
+    #expect(Set(aside.losses.flatMap(\.keys)) == Set((9...40).map { Array("again-\($0)".utf8) }))
+    for replays in [false, true] {
+      let steps = try advised(files, "m3", replays: replays).findings.flatMap(\.steps)
+      #expect(steps.allSatisfy { !$0.purpose.setsAside || $0.lossText != nil })
+    }
   }
 }

@@ -104,6 +104,7 @@ extension TargetReport {
       return "\(verdict); stop etcd; next: \((steps.firstAction ?? steps[0]).command.text)"
     }
     guard let cause = groups.first?.first, cause.severity == .error else { return verdict }
+    if cause.refusal != nil { return verdict }
     return "\(verdict); next: assay explain \(cause.problem.id)"
   }
 

@@ -20,7 +20,7 @@ extension Problem {
     .cross,
     consequence:
       "the directory may change while it is read; another server would wait for the lock",
-    traits: .hasOwnSteps,
+    traits: [.hasOwnSteps, .leavesDataIntact],
     redacts: .details
   )
   /// D3: files changed during the check.
@@ -31,7 +31,7 @@ extension Problem {
     .warning,
     .cross,
     consequence: "the parts were read at different times, and this alone can cause findings",
-    traits: .hasOwnSteps,
+    traits: [.hasOwnSteps, .leavesDataIntact],
     redacts: .details
   )
   /// D4: a file in which a carriage return was added before every line feed.

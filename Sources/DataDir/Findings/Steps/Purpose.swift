@@ -53,8 +53,8 @@ extension Purpose {
     }
   }
 
-  /// Whether it only tells what would help.
-  package var onlyLooks: Bool { [.planRepair, .verifyAll, .goOnAlone].contains(self) }
+  /// Whether only the command can tell what is lost, so that the step forecasts nothing.
+  var tellsLossItself: Bool { [.planRepair, .verifyAll, .goOnAlone, .leaveDisk].contains(self) }
 
   /// Whether it takes all files of a member out of use.
   package var setsAside: Bool {

@@ -81,7 +81,7 @@ extension Problem {
   /// Returns the help for a finding of a severity.
   package func remedy(at severity: Severity) -> Remedy {
     if traits.contains(.leavesDataIntact) { return .removeCause }
-    if traits.contains(.hasOwnSteps) { return .commands }
+    if traits.contains(.hasOwnSteps), self != .unreadableSectors { return .commands }
     if [.backupUnsealed, .backupDigest, .backupSize].contains(self) { return .restoreBackup }
     if layer == .members, severity > .notice {
       return [.rowsDiffer, .revisionsDiffer].contains(self) ? .repair : .choose
@@ -96,7 +96,8 @@ extension Problem {
 extension Finding {
   /// What a repair may do in this case.
   package var repair: RepairClass {
-    let isSafe = !steps.isEmpty && steps.allSatisfy { $0.losses.isEmpty && !$0.purpose.onlyLooks }
+    let isSafe =
+      !steps.isEmpty && steps.allSatisfy { $0.losses.isEmpty && !$0.purpose.tellsLossItself }
     return isSafe ? .safe : problem.remedy(at: severity).repairClass
   }
 
