@@ -205,7 +205,7 @@ private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> E
   return try restore(folder.path + "/backup", plan, arguments, output)
 }
 
-/// Says that the keys of the v2 API are lost, if there are any; returns whether that is accepted.
+/// Says that the keys of the v2 API are lost, if there are any; returns whether to go on.
 private func acceptsV2Keys(
   in layout: DataDirLayout,
   _ arguments: ParsedArguments,
@@ -213,7 +213,8 @@ private func acceptsV2Keys(
 ) throws -> Bool {
   guard let keys = try v2Keys(in: layout, output) else { return true }
   output.line("LOSES \(keys): a restore takes only the database")
-  if arguments.has(acceptLoss) { return true }
+  let writes = arguments.has(dataDirectory) || arguments.has(outputDirectory)
+  if arguments.has(acceptLoss) || !writes { return true }
   output.line("nothing was written; --accept-loss writes what there is")
   return false
 }
