@@ -66,4 +66,16 @@ struct SourceTests {
     )
     #expect(run.status == 0 && run.output.contains(", etcd \(release)\n"), "\(run.output)")
   }
+
+  @Test func `a commit that only a free page shows is a warning if the log lacks its entries`()
+    throws
+  {
+    let desk = try Desk(
+      "head -c 8192 d/member/snap/db > metas && printf 'put meta consistent_index "
+        + "0x0000000000001bc6\\ncommit\\n' | assay bolt exec d/member/snap/db"
+        + " && dd if=metas of=d/member/snap/db conv=notrunc"
+    )
+    let run = try desk.run("assay verify d --fail-on warning")
+    #expect(run.status == 4 && run.output.contains("a free page with consistent index 7110"))
+  }
 }

@@ -115,6 +115,7 @@ extension TargetReport {
     if let wal = parts?.wal {
       marks.append(isAlone ? wal.lastKnownIndex : wal.hardState?.commit ?? 0)
       if isAlone { marks += wal.segments.map { max($0.firstIndexInName, 1) - 1 } }
+      if isAlone, let later = parts?.backend?.laterIndex(than: wal) { marks.append(later) }
     }
     for file in parts?.snap?.files ?? [] where isAlone {
       // The name counts only if the file is damaged: it has no checksum.

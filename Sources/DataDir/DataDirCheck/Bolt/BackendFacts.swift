@@ -109,6 +109,8 @@ package struct BackendFacts: Sendable {
   /// What the log shows about the server that wrote the database; nil without a log.
   var author: LoggedAuthor?
 
+  /// Consistent indexes on the root pages of other commits.
+  var freeRootIndexes: [UInt64] = []
   /// Free pages with rows above the last revision.
   ///
   /// They are from a commit that never finished, or from a lost part of the tree; the log shows

@@ -27,6 +27,13 @@ extension CrossCheck {
     }
     checkRestoredDatabase(backend, index, wal)
     checkReach(backend, index, wal)
+    guard index <= wal.lastKnownIndex, let later = backend.laterIndex(than: wal) else { return }
+    add(
+      .commitBeyondLog,
+      at: Place(file: backend.file, index: later),
+      observed: "a free page with consistent index \(later)",
+      expected: "at most \(wal.lastKnownIndex), the last index of the log"
+    )
   }
 
   private mutating func checkAbsentIndex(_ backend: BackendFacts) {
@@ -124,5 +131,19 @@ extension WALReport {
   /// Last index that the log covers: its last entry, or a snapshot that was received later.
   package var lastValidIndex: UInt64 {
     max(lastIndex ?? 0, snapshots.map(\.snapshot.index).max() ?? 0)
+  }
+}
+
+extension BackendFacts {
+  /// Returns the highest index beyond a log that a free page shows to have been applied, or nil.
+  ///
+  /// A database that was restored, or received as a snapshot, has free pages of another log. Those of
+  /// an earlier restore hardly lie just above the end of this one.
+  package func laterIndex(than wal: WALReport) -> UInt64? {
+    guard let first = wal.firstIndex, !wal.isRestored,
+      first == 1 || !wal.snapshots.contains(where: { $0.snapshot.index == first - 1 })
+    else { return nil }
+    let last = wal.lastKnownIndex
+    return freeRootIndexes.filter { $0 > last && $0 - last <= 1_000 }.max()
   }
 }

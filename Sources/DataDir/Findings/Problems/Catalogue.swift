@@ -30,6 +30,7 @@ extension Problem {
     .cycle,
     .nesting,
     .indexBeyondLog,
+    .commitBeyondLog,
     .indexTerm,
     .indexMalformed,
     .indexMissing,

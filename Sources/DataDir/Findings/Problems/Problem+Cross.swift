@@ -15,6 +15,18 @@ extension Problem {
     traits: [.decidesStart, .logEndsEarly, .harmlessAsWarning, .spoilsLog],
     redacts: .key
   )
+  /// C1: a root page that no meta page leads to has a consistent index beyond the log.
+  package static let commitBeyondLog = Problem(
+    "cross.free-page-ahead-of-log",
+    "C1",
+    "a free page is from a commit after the end of the log",
+    .warning,
+    .cross,
+    consequence: "entries were applied that neither log nor database has; other members send them "
+      + "again, but a member that is alone has lost these writes",
+    evidence: .stage(70, reliesOn: [.database, .pages, .log]),
+    redacts: .key
+  )
   /// C1: the term in the database is not that of the entry at the consistent index.
   package static let indexTerm = Problem(
     "cross.index-term",

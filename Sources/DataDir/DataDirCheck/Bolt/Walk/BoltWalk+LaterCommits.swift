@@ -70,7 +70,7 @@ extension BoltWalk {
   }
 
   /// The consistent index on a page of etcd's root bucket; nil for any other page.
-  private static func consistentIndex(onRoot page: RawSpan) -> UInt64? {
+  static func consistentIndex(onRoot page: RawSpan) -> UInt64? {
     do throws(BoltError) {
       for item in 0..<(try LeafPage.count(in: page)) {
         let element = try LeafPage.element(item, in: page)

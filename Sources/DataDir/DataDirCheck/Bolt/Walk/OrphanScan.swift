@@ -48,25 +48,29 @@ struct OrphanScan: Sendable {
     }
   }
 
-  /// Scans the pages of one piece.
+  /// Scans the pages of one piece for rows, and for the consistent indexes of root pages.
   func scan(
     _ pages: Range<UInt64>,
     readingTo end: UInt64
-  ) throws(FileError) -> (found: [OrphanPage], byteCount: Int) {
+  ) throws(FileError) -> (found: [OrphanPage], rootIndexes: [UInt64], byteCount: Int) {
     let size = database.pageByteCount
     let bytes = try database.file.bytes(
       at: Int(pages.lowerBound) * size,
       byteCount: Int(end - pages.lowerBound) * size
     )
     var found: [OrphanPage] = []
+    var rootIndexes: [UInt64] = []
     for page in pages {
       let offset = Int(page - pages.lowerBound) * size
       guard offset + size <= bytes.count else { break }
       let rest = bytes.rawSpan.extracting(offset..<bytes.count)
       guard rest.littleEndian(at: 0, as: UInt64.self) == page else { continue }
       if let orphan = rows(on: rest, page: page) { found.append(orphan) }
+      if let index = BoltWalk.consistentIndex(onRoot: rest.extracting(0..<size)) {
+        rootIndexes.append(index)
+      }
     }
-    return (found, pages.count * size)
+    return (found, rootIndexes, pages.count * size)
   }
 
   /// Rows on a leaf page that the tree does not have; nil if there are none.
@@ -146,6 +150,7 @@ extension BoltWalk {
       switch result {
       case .success(let orphans):
         for orphan in orphans.found { note(orphan, lastRevision: last) }
+        facts.freeRootIndexes += orphans.rootIndexes
         readByteCount += orphans.byteCount
         searchedPageCount += orphans.byteCount / database.pageByteCount
         progress.advance(byteCount: orphans.byteCount)
