@@ -130,9 +130,16 @@ package enum RepairLaws {
         bucket == .key
           || bucket != .members && !outcome.losses.contains { $0.subject == .bucket(bucket) }
       }
-      let count = (0...trial.ledger.count).last { trial.wrongItems(in: past, after: $0).isEmpty }
-      guard let count else { throw Falsified("the state never existed") }
-      try choices.hold(count >= proven, "the state is that after \(count) writes, not \(proven)")
+      let distances = (0...trial.ledger.count).map { trial.wrongItems(in: past, after: $0) }
+      guard let count = distances.lastIndex(where: \.isEmpty) else {
+        let nearest = distances.min { $0.count < $1.count } ?? []
+        throw Falsified("the state never existed; the nearest differs in \(nearest.map(\.text))")
+      }
+      let (found, wanted) = (trial.ledger.writes[count], trial.ledger.writes[proven])
+      try choices.hold(
+        found.revision >= wanted.revision,
+        "the state is that of revision \(found.revision), and the log leads to \(wanted.revision)"
+      )
       try trial.checkLosses(of: outcome)
     }
   }
