@@ -12,6 +12,10 @@ struct `repair under damage` {
     try RepairLaws.pages().check()
   }
 
+  @Test func `a repair of a log that ends early names every write that it loses`() throws {
+    try RepairLaws.ends().check()
+  }
+
   @Test func `a member that goes on alone names every write that it loses`() throws {
     try RepairLaws.survivor().check()
   }

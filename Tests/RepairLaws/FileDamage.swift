@@ -10,7 +10,7 @@ enum FileDamage: CaseIterable {
   case losePages, misdirectPage, rollBackDatabase
   /// Damage to the log and the snapshots.
   case cutLog, zeroLogTail, flipLog, badLogSector, removeLastSegment, removeLog, removeSnapshots
-  case loseLogSector, misdirectLogSector, rollBackLog
+  case loseLogSector, misdirectLogSector, rollBackLog, dropRecords
 
   /// The kinds of damage that leave the log as it is.
   static let ofDatabase = Array(allCases.prefix { $0 != .cutLog })
@@ -24,12 +24,14 @@ struct DamagedFiles {
   private(set) var badSectors: [String: [Int]] = [:]
   /// What has happened to `m1`.
   private(set) var damages: [FileDamage] = []
+  private let sound: [String: [UInt8]]
   private let earlierFiles: [[String: [UInt8]]]
   private let choices: Choices
 
   /// Begins without damage.
   init(_ cluster: LivedCluster, _ choices: Choices) {
-    (files, earlierFiles, self.choices) = (cluster.files, cluster.earlierFiles, choices)
+    (files, sound, earlierFiles) = (cluster.files, cluster.files, cluster.earlierFiles)
+    self.choices = choices
   }
 
   /// Whether the log and the snapshots of `m1` are as they were.
@@ -55,7 +57,7 @@ struct DamagedFiles {
         files.merge(choices.element(of: earlierFiles).filter { $0.key.hasSuffix(suffix) }) { $1 }
       }
       choices.note("\(damage): \(member)")
-    case .cutLog, .zeroLogTail, .removeLastSegment:
+    case .cutLog, .zeroLogTail, .removeLastSegment, .dropRecords:
       if let last = segments.last { apply(damage, toFile: last) }
     case .flipLog, .badLogSector, .loseLogSector, .misdirectLogSector:
       if !segments.isEmpty { apply(damage, toFile: choices.element(of: segments)) }
@@ -73,6 +75,10 @@ struct DamagedFiles {
     switch damage {
     case .zeroPage, .zeroSector, .loseLogSector: bytes.overwrite(block)
     case .zeroLogTail: bytes.overwrite(block.lowerBound..<bytes.count)
+    case .dropRecords:
+      offset =
+        Traces.records(in: sound[path] ?? []).last { $0.0.lowerBound <= offset }?.0.lowerBound ?? 0
+      bytes.overwrite(offset..<bytes.count)
     case .flipValue:
       guard let found = bytes[offset...].firstRange(of: Array("value ".utf8)) else { return }
       offset = found.lowerBound

@@ -34,6 +34,18 @@ package enum RepairLaws {
     }
   }
 
+  /// Returns the law for a log that loses its end without a torn record.
+  package static func ends(cases: Int = 10) -> Law {
+    Law("a repair of a log that ends early names every write that it loses", cases: cases) {
+      choices in
+      let cluster = try LivedCluster(choices, memberCount: 1, isOld: choices.bool())
+      var files = DamagedFiles(cluster, choices)
+      if choices.chance(1, in: 3) { files.apply(.losePages) }
+      choices.steps(1...3) { _ in files.apply(choices.element(of: [.rollBackLog, .dropRecords])) }
+      try RepairTrial(cluster, files, sources: [], choices).check(mustBeWhole: false)
+    }
+  }
+
   /// Returns the law for a member of three whose databases are damaged in different places.
   package static func withPeers(cases: Int = 8) -> Law {
     Law("a repair with the other members loses nothing that they have", cases: cases) { choices in

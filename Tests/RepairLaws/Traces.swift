@@ -81,7 +81,7 @@ struct Traces {
   }
 
   /// Returns the records of a sound segment, with the places of their frames.
-  private static func records(in bytes: [UInt8]) -> [(Range<Int>, RecordKind?, [UInt8])] {
+  static func records(in bytes: [UInt8]) -> [(Range<Int>, RecordKind?, [UInt8])] {
     var (records, offset) = ([(Range<Int>, RecordKind?, [UInt8])](), 0)
     while offset + 8 <= bytes.count {
       let header = FrameHeader(word: bytes.rawSpan.littleEndian(at: offset))
