@@ -125,8 +125,7 @@ extension DataLoss {
     case .passwords: writer.field("bucket", EtcdBucket.authUsers.rawValue)
     case .database(let problem): writer.field("finding", problem.name)
     case .unprovenSource(let path), .unusedSource(let path): writer.field("source", path)
-    case .mixedTimes: writer.objects("revisions", [2]) { $0.field("first", $1) }
-    case .v2Keys, .writesOfOthers, .tornWrites, .unloggedRows, .history, .backup: break
+    case .v2Keys, .writesOfOthers, .mixedTimes, .tornWrites, .unloggedRows, .history, .backup: break
     }
     writer.field("keyCount", keys.count)
     writer.objects("keys", keys) { writer, key in

@@ -145,7 +145,9 @@ package struct Kinship: Equatable, Sendable {
     let rows = try database.rows().rows.filter(\.isReached)
     let puts = Set(writes.lazy.filter { $0.kind == .put }.map(\.content))
     let lastLogged = rows.lastIndex { puts.contains($0.content) }
-    if lastLogged != nil { outcome.shared = .loggedRows }
+    if lastLogged != nil || expectsRows(rows, log.writes.dropFirst(writes.count)) {
+      outcome.shared = .loggedRows
+    }
     if let term = database.term, let own = log.committedTerm(at: applied), own != term {
       outcome.conflict = .otherEntry(applied)
     }
@@ -166,6 +168,22 @@ package struct Kinship: Equatable, Sendable {
     }
     if isWrong { outcome.conflict = .unloggedRows }
     return outcome
+  }
+
+  /// Whether later transactions compare their keys with the revisions that some rows have.
+  private static func expectsRows(_ rows: [WitnessRow], _ writes: ArraySlice<WitnessWrite>) -> Bool
+  {
+    var newest = Dictionary(rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
+    var (matchCount, otherCount) = (0, 0)
+    for write in writes {
+      guard let own = newest.removeValue(forKey: write.content.key),
+        let expected = write.expectedRevision,
+        (1...max(rows.last?.sum.main ?? 1, 1)).contains(expected)
+      else { continue }
+      if own == expected { matchCount += 1 } else { otherCount += 1 }
+    }
+    // A twin cluster may have written a few keys at the same revisions.
+    return matchCount >= 16 && matchCount > 8 * otherCount
   }
 
   /// Whether the last write of some key must have succeeded, and the rows do not have it.

@@ -11,7 +11,7 @@ package struct Lineage: Sendable {
   package enum Use: Equatable, Sendable {
     /// Rows, entries, or its whole database.
     case everything
-    /// Its rows up to a revision: it has forked there, or has another log.
+    /// Its rows up to a revision: it has forked there, or nothing later is proven.
     case rows(through: Int64)
     /// Rows, but their absence proves nothing: it has only some of the keys.
     case someRows(through: Int64)
@@ -56,10 +56,21 @@ package struct Lineage: Sendable {
     if kinship.kind == .same, try lacksKeys(other) {
       return .someRows(through: kinship.sharesLog ? revision : kinship.sharedRevision ?? 0)
     }
-    if kinship.sharesLog { return .everything }
+    if kinship.sharesLog {
+      // Where the own rows cannot be read after the last witness, the two may have forked unseen.
+      guard case .sameRow(let shared) = kinship.witness, shared < revision else {
+        return .everything
+      }
+      let (first, last) = (Revision(main: shared), Revision(main: revision))
+      let isShown = try own.rows().shown.contains {
+        $0.upperBound >= last && $0.lowerBound.main <= first.main
+      }
+      return isShown ? .everything : .rows(through: shared)
+    }
     if try mayBeOrigin(other, kinship) {
       let known = try own.revisionAtRestore()
-      if known?.contains(revision) ?? true {
+      let isOpen = try kinship.sharedRevision != nil || !own.rows().rows.contains(where: \.isIntact)
+      if known?.contains(revision) ?? isOpen {
         return .origin(isProven: kinship.sharedRevision != nil && known == revision...revision)
       }
     }
@@ -145,7 +156,8 @@ extension Lineage.Relative {
     case .everything, .origin(isProven: true): return nil
     case .rows(let last) where kinship.kind == .forked:
       return "it has another history after revision \(last): \(why)"
-    case .rows(let last): return "it has the same rows up to revision \(last), but another log"
+    case .rows(let last):
+      return "only its rows up to revision \(last) are proven to be of this history"
     case .someRows: return "it has only some of the keys"
     case .origin: return "the member may have been restored from it, but nothing proves that"
     case .unproven: return "nothing proves that it is of this history: \(why)"

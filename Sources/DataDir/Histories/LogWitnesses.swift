@@ -1,8 +1,9 @@
 internal import ByteCoding
 internal import DataDirReading
 internal import Environment
-internal import EtcdMessages
+package import EtcdMessages
 internal import ProtoWire
+internal import SchemaFormat
 internal import WALFormat
 
 /// A write that an entry asks for; a transaction asks for those of both its branches.
@@ -29,8 +30,8 @@ package struct WitnessWrite: BitwiseCopyable, Sendable {
   fileprivate let condition: WriteCondition
   /// What it does.
   package let kind: Kind
-  /// Whether it gives its key a lease.
-  package let isLeased: Bool
+  /// The lease that it gives its key, or that it revokes; 0 for none.
+  package let lease: Int64
 
   /// Whether it takes effect, unless a user or an alarm forbids it; nil if that is not known.
   ///
@@ -40,7 +41,7 @@ package struct WitnessWrite: BitwiseCopyable, Sendable {
   /// - Returns: The outcome.
   package func succeeds(at revision: Int64, hasLease: Bool = false) -> Bool? {
     if let expected = condition.modRevision, expected != revision { return false }
-    return condition == .unknown || isLeased && !hasLease || kind == .update ? nil : true
+    return condition == .unknown || lease != 0 && !hasLease || kind == .update ? nil : true
   }
 
   /// The `mod_revision` that it expects of its key; nil for none.
@@ -63,6 +64,8 @@ package struct LogWitnesses: Sendable {
   private(set) var entries: [Entry] = []
   /// Their writes in the same order.
   package private(set) var writes: [WitnessWrite] = []
+  /// The deletions of ranges that depend on no comparison, in the same order.
+  package private(set) var ranges: [(index: UInt64, term: UInt64, keys: KeyInterval)] = []
   /// Indexes of the entries, in sequences without a gap.
   package private(set) var runs: [ClosedRange<UInt64>] = []
   /// Indexes that are known to be committed; entries before a snapshot of the leader may not be.
@@ -121,6 +124,11 @@ package struct LogWitnesses: Sendable {
         writes += allWrites[firstWrites[ordinals.lowerBound]..<firstWrites[ordinals.upperBound]]
       }
     }
+    ranges = ranges.filter { [entries] range in
+      let place = entries.partitioningIndex { $0.index >= range.index }
+      return place < entries.count
+        && (entries[place].index, entries[place].term) == (range.index, range.term)
+    }
     let first = min(valid.baseIndex, commit, .max - 1) + 1
     committed = first..<max(first, min(commit, .max - 1) + 1)
   }
@@ -148,7 +156,16 @@ package struct LogWitnesses: Sendable {
         lease = id
       case .update(let name): (key, kind) = (name, .update)
       case .deletion(let name): (key, kind) = (name, .deletion)
-      case .deletions: kind = field == 9 ? .revocation : .range
+      case .deletions:
+        kind = field == 9 ? .revocation : .range
+        switch field == 6 ? nil : Self.request(in: data) {
+        case .leaseRevoke(let revoke): lease = revoke.id
+        case .deleteRange(let range):
+          ranges.append(
+            (entry.index, entry.term, KeyInterval(key: range.key, rangeEnd: range.rangeEnd))
+          )
+        case _: break
+        }
       }
       writes.append(
         WitnessWrite(
@@ -156,11 +173,17 @@ package struct LogWitnesses: Sendable {
           content: content ?? WrittenContent(key: data.extracting(key)),
           condition: condition,
           kind: kind,
-          isLeased: lease != 0
+          lease: lease
         )
       )
     }
     return found
+  }
+
+  private static func request(in data: RawSpan) -> InternalRaftRequest.Request? {
+    do throws(ProtoError) { return try InternalRaftRequest(decoding: data).request } catch {
+      return nil
+    }
   }
 
   /// Returns the term of an entry that is known to be committed; otherwise nil.

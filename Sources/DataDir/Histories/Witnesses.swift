@@ -152,8 +152,13 @@ extension Witnesses {
   /// Whether its tree may be an old one, which does not show where the rows begin and end.
   package var hidesEnds: Bool { damage.hidesEnds }
 
+  /// Whether it has pages of other commits, so that a leaf without an error may be an old one.
+  package var isMixed: Bool { damage.isMixed }
+
   /// Returns whether its tree is whole and has no error, also if it was not verified.
-  func isSound() throws -> Bool {
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func isSound() throws -> Bool {
     try !isDamaged && rows().shown == [RowWitnesses.start...RowWitnesses.end]
   }
 

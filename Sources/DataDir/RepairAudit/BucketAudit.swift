@@ -53,7 +53,7 @@ struct BucketAudit {
 
   /// Whether a key has a lease that a damaged database has lost.
   private var lacksLease: Bool {
-    own.isDamaged && rows.newest.values.contains(where: rows.endedLeases.contains)
+    own.isDamaged && rows.newest.values.contains(where: rows.hasEndedLease)
   }
 
   /// Whether another database has the same pairs after the same entry.

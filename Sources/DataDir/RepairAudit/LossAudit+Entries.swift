@@ -14,7 +14,7 @@ extension LossAudit {
   func entryLosses(of result: RepairResult) throws -> [HashedLoss] {
     var losses = lostV2Keys(in: result)
     guard result.claim == .latest else { return losses }
-    let reached = max(result.lastIndex, result.isAlone ? 0 : indexOfPeers)
+    let reached = result.lastIndex
     let marks =
       own.marks(isAlone: result.isAlone)
       + (result.isAlone ? others.flatMap { $0.marks(isAlone: false) } : [])

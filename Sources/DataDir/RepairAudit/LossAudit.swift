@@ -21,6 +21,10 @@ package struct LossAudit: Sendable {
     package var losses: [DataLoss] = []
     /// The last revision up to which its rows are complete and right; nil if there is none.
     package var provenRevision: Int64?
+    /// The first revision at which it lacks a row or a write that can be read; nil for none.
+    package var firstMissedWrite: Int64?
+    /// Number of keys whose newest row can be read, and is not in the result.
+    package var droppedKeyCount = 0
   }
 
   /// What is repaired, and all other sources.
@@ -54,7 +58,10 @@ package struct LossAudit: Sendable {
     if !hasNothingToCompare(result) {
       var rows = try ResultComparison(result, lineage, replay)
       found += try rows.losses()
-      verdict.provenRevision = rows.provenRevision
+      (verdict.provenRevision, verdict.firstMissedWrite) = (
+        rows.provenRevision, rows.firstMissedWrite
+      )
+      verdict.droppedKeyCount = rows.droppedKeyCount
       verdict.losses = try BucketAudit(result, rows).losses()
       if rows.usesOwnPages { verdict.losses += unexplainedFindings(isUnchanged: isOwn(result)) }
     } else {
@@ -65,6 +72,9 @@ package struct LossAudit: Sendable {
       verdict.losses.append(DataLoss(.changed, .database(.databaseRestored)))
     }
     if verdict.losses.contains(where: \.isOfAllRows) { verdict.provenRevision = nil }
+    found = found.reduce(into: []) { all, loss in
+      if !all.indices.contains(where: { all[$0].absorb(loss) }) { all.append(loss) }
+    }
     let names = try keys(Set(found.flatMap(\.keys)), in: result)
     verdict.losses += found.map {
       DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] })
@@ -125,12 +135,14 @@ package struct LossAudit: Sendable {
   private func unexplainedFindings(isUnchanged: Bool) -> [DataLoss] {
     var problems: [Problem] = [
       .revisionAboveLog, .surplusRevisions, .writesSkipped, .indexBehindRows, .databaseForeign,
-      .backupDigest,
+      .backupDigest, .rowsUnlogged,
     ]
     // In other rows, the comparison finds what is still missing.
     if isUnchanged { problems += [.revisionBelowLog, .lastWritesMissing, .tornCopy] }
-    return own.groups.map(\.first).filter { $0.severity == .error && $0.isOne(of: problems) }
-      .map { DataLoss(.doubtful, .database($0.problem)) }
+    return own.groups.compactMap { $0.causes.first { $0.isOne(of: problems) } }.filter {
+      $0.severity == .error
+    }
+    .map { DataLoss(.doubtful, .database($0.problem)) }
   }
 
   /// Returns the sources that may be of this history, and have writes that a result cannot reach.
@@ -164,11 +176,24 @@ package struct LossAudit: Sendable {
 /// A loss whose keys are known by their hashes.
 struct HashedLoss {
   let kind: DataLoss.Kind
-  let subject: DataLoss.Subject
-  let keys: Set<UInt64>
+  private(set) var subject: DataLoss.Subject
+  private(set) var keys: Set<UInt64>
 
   init(_ kind: DataLoss.Kind, _ subject: DataLoss.Subject, keys: Set<UInt64> = []) {
     (self.kind, self.subject, self.keys) = (kind, subject, keys)
+  }
+
+  /// Takes in another loss if both are about revisions in the same way; returns whether they are.
+  fileprivate mutating func absorb(_ other: HashedLoss) -> Bool {
+    switch (subject, other.subject) {
+    case (.revisions(let own, let count), .revisions(let more, let otherCount)):
+      subject = .revisions((own + more).merged(), olderKeyCount: max(count, otherCount))
+    case (.unreadableRows(let own), .unreadableRows(let more)):
+      subject = .unreadableRows((own + more).merged())
+    case (_, _): return false
+    }
+    keys.formUnion(other.keys)
+    return true
   }
 }
 

@@ -21,6 +21,12 @@ extension Array {
     overlaps(number...number)
   }
 
+  /// Whether one of some merged ranges has all of another range.
+  func covers<Bound>(_ other: ClosedRange<Bound>) -> Bool where Element == ClosedRange<Bound> {
+    let place = partitioningIndex { $0.upperBound >= other.upperBound }
+    return place < count && self[place].lowerBound <= other.lowerBound
+  }
+
   /// Whether one of some merged ranges overlaps another range.
   func overlaps<Bound>(_ other: ClosedRange<Bound>) -> Bool where Element == ClosedRange<Bound> {
     let place = partitioningIndex { $0.upperBound >= other.lowerBound }

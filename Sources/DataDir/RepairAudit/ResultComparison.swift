@@ -35,7 +35,7 @@ struct ResultComparison {
   }
 
   /// A row of a source that the result lacks or has otherwise.
-  private struct Difference {
+  struct Difference {
     var source: Int
     var row: WitnessRow
     /// Position of the result's row at the same revision; nil if there is none.
@@ -44,7 +44,7 @@ struct ResultComparison {
 
   let result: RepairResult
   let replay: ReplayedLog?
-  private let lineage: Lineage
+  let lineage: Lineage
   /// The sources of this history, the member itself first.
   private(set) var sources: [AuditedSource] = []
   /// Checksums of the result's rows, in order.
@@ -53,16 +53,22 @@ struct ResultComparison {
   private(set) var rows: [WitnessRow] = []
   /// Position of the newest row of each key.
   private(set) var newest: [UInt64: Int] = [:]
-  /// Positions of rows whose lease the result does not have.
-  private(set) var endedLeases: Set<Int> = []
-  private(set) var support: [Support] = []
+  /// The leases of rows, by position.
+  private(set) var rowLeases: [Int: Int64] = [:]
+  /// The leases that the result has.
+  private(set) var leases: Set<Int64> = []
+  var support: [Support] = []
   /// Whether the rows are exactly those of the replay.
   private(set) var isReplay = false
   /// The source without damage that has exactly these rows after the same entry; nil for none.
   private(set) var original: Int?
   /// The lowest revision that is lost or in doubt.
-  var firstDoubt = Int64.max
-  private var differences: [Difference] = []
+  private var firstDoubt = Int64.max
+  /// The first revision at which the result lacks a row or a write that can be read.
+  private(set) var firstMissedWrite: Int64?
+  /// Number of keys whose newest row the member's own pages have, and the result has not.
+  private(set) var droppedKeyCount = 0
+  private(set) var differences: [Difference] = []
   /// Sources that the result has rows of, although nothing proves that they are of this history.
   private var unprovenPaths: [String] = []
 
@@ -72,6 +78,14 @@ struct ResultComparison {
   /// The last revision up to which the rows are complete and right; nil if there is none.
   var provenRevision: Int64? {
     firstDoubt > max(bounds.compacted, 1) ? min(firstDoubt - 1, bounds.last) : nil
+  }
+
+  /// Whether the rows are those of the replay or of a sound database, so that none can be missing.
+  var isCopy: Bool { isReplay || original != nil }
+
+  /// The sources whose logs are of this history, the member itself first.
+  var logged: [Witnesses] {
+    [lineage.own] + lineage.relatives.filter { $0.use == .everything }.map(\.source)
   }
 
   /// Whether the result rests on the member's own pages.
@@ -150,19 +164,22 @@ struct ResultComparison {
 
   mutating func readResult() throws {
     guard rows.isEmpty else { return }
-    var (rows, ended) = ([WitnessRow](), Set<Int>())
-    let leases = Set(
-      (result.buckets[.lease] ?? [:]).keys.map { $0.rawSpan.bigEndian(at: 0, as: UInt64.self) }
-    )
+    var (rows, rowLeases) = ([WitnessRow](), [Int: Int64]())
     try result.forEachRow { at, value in
       let view = Self.view(value)
-      if view.lease != 0, !leases.contains(UInt64(bitPattern: view.lease)) {
-        ended.insert(rows.count)
-      }
+      if view.lease != 0 { rowLeases[rows.count] = view.lease }
       rows.append(WitnessRow(at, view, in: value))
     }
-    (self.rows, sums, endedLeases) = (rows, rows.map(\.sum), ended)
+    (self.rows, sums, self.rowLeases) = (rows, rows.map(\.sum), rowLeases)
+    leases = Set(
+      (result.buckets[.lease] ?? [:]).keys.map { Int64(bitPattern: $0.rawSpan.bigEndian(at: 0)) }
+    )
     newest = Dictionary(rows.indices.lazy.map { (rows[$0].content.key, $0) }) { $1 }
+  }
+
+  /// Whether a row has a lease that the result does not have.
+  func hasEndedLease(at position: Int) -> Bool {
+    rowLeases[position].map { !leases.contains($0) } ?? false
   }
 
   /// The fields of a row; none if it does not decode, which the check of the result then reports.
@@ -208,7 +225,7 @@ struct ResultComparison {
         support[position].isOnFreePage = true
       }
     }
-    let isWhole = !witnesses.isDamaged && source.hasAllKeys && all.count == sums.count
+    let isWhole = try witnesses.isSound() && source.hasAllKeys && all.count == sums.count
     if isWhole, differences.count == before, original == nil,
       source.appliedIndex ?? 0 == result.consistentIndex,
       all.last?.sum.main ?? 0 <= source.lastRevision
@@ -223,223 +240,38 @@ struct ResultComparison {
   /// - Throws: `FileError` if a source cannot be read.
   mutating func losses() throws -> [HashedLoss] {
     var losses = unprovenPaths.map { HashedLoss(.doubtful, .unprovenSource($0)) }
-    if !unprovenPaths.isEmpty { firstDoubt = 0 }
+    if !unprovenPaths.isEmpty {
+      firstDoubt = 0
+      losses.append(HashedLoss(.mayBeLost, .unreadableRows([2 ... .max])))
+    }
     if !isReplay { try readResult() }
-    if result.claim == .mixed { return losses + [HashedLoss(.doubtful, .mixedTimes)] }
-    var (changed, suspects) = (try vanishedRows(), Set<UInt64>())
+    if result.claim == .mixed {
+      let open = HashedLoss(.mayBeLost, .unreadableRows([2 ... .max]), keys: try unsureKeys())
+      return losses + [open, HashedLoss(.doubtful, .mixedTimes)]
+    }
+    var vanished = try VanishedRows(&self)
+    (firstDoubt, droppedKeyCount) = (
+      min(firstDoubt, vanished.firstRevision ?? .max), vanished.ownKeyCount
+    )
+    firstMissedWrite = vanished.firstRevision
     if case .earlier(let revision, let index) = result.claim {
       let later = try keysChanged(after: revision, index: index)
       losses.append(
         HashedLoss(.lost, .revisions([revision + 1 ... .max], olderKeyCount: 0), keys: later)
       )
     }
-    if isReplay {
-      try changed[0, default: []].formUnion(changesBeyondDatabase())
-      if changed[0]?.isEmpty == true, firstDoubt == .max { changed[0] = nil }
-    }
-    for (source, keys) in changed.sorted(by: { $0.key < $1.key }) {
-      let isLost = source > 0 || sources[0].appliedIndex ?? 0 > result.lastIndex
-      losses.append(
-        HashedLoss(isLost ? .lost : .changed, .rows(of: sources[source].witnesses.path), keys: keys)
-      )
-    }
+    if isReplay { vanished.addOwn(try changesBeyondDatabase()) }
+    losses += vanished.losses(of: self)
     guard !isReplay || support.contains(where: { $0.doubt == .disputed }) else { return losses }
     try readResult()
     var timeline = try Timeline(self)
+    let deletions = try LoggedDeletions(timeline)
     if result.claim == .latest, !isReplay {
-      suspects = keysOnlyInFreePages(between: timeline.open)
-      losses += timeline.missingRows(naming: suspects)
+      losses += timeline.missingRows(naming: keysOnlyInFreePages(between: timeline.open), deletions)
     }
-    losses += timeline.doubtfulRows()
+    losses += timeline.doubtfulRows(deletions)
     firstDoubt = min(firstDoubt, timeline.firstDoubt)
+    firstMissedWrite = [firstMissedWrite, timeline.firstMissedWrite].compactMap { $0 }.min()
     return losses
-  }
-
-  // MARK: - Rows that the result lacks
-
-  /// Returns the sources with rows that the result lacks or has otherwise, with the keys that
-  /// clients would find wrong.
-  private mutating func vanishedRows() throws -> [Int: Set<UInt64>] {
-    var found: [Int: Set<UInt64>] = [:]
-    var deletions: [UInt64: Revision] = [:]
-    for row in differences.lazy.map(\.row) where row.isTombstone {
-      deletions[row.content.key] = max(deletions[row.content.key] ?? row.revision, row.revision)
-    }
-    var context = (
-      firstWithoutGap: Int64?.none, parts: Set<UInt64>?.none, puts: Set<WrittenContent>()
-    )
-    for difference in differences {
-      let (row, source) = (difference.row, sources[difference.source])
-      if let position = difference.position {
-        guard try !isDamage(difference, at: position, &context.parts, &context.puts) else {
-          continue
-        }
-        if difference.source > 0 || !row.isReached {
-          support[position].doubt = .disputed
-          continue
-        }
-      } else if row.sum.main > bounds.last {
-        guard result.claim == .latest, try !comesBack(row, of: difference.source) else { continue }
-      } else if row.sum.main <= bounds.compacted {
-        guard try isMissed(row, of: source, deletions, &context.firstWithoutGap) else { continue }
-      } else if !row.isIntact
-        || row.isTombstone && source.witnesses.isDamaged && (isReplay || original != nil)
-      {
-        continue
-      }
-      firstDoubt = min(firstDoubt, row.sum.main)
-      try readResult()
-      let isSuperseded = newest[row.content.key].map { rows[$0].revision > row.revision } ?? false
-      found[difference.source, default: []].formUnion(isSuperseded ? [] : [row.content.key])
-    }
-    return found
-  }
-
-  /// Whether bytes prove that the row of a source is wrong, and not that of the result.
-  private mutating func isDamage(
-    _ difference: Difference,
-    at position: Int,
-    _ parts: inout Set<UInt64>?,
-    _ puts: inout Set<WrittenContent>
-  ) throws -> Bool {
-    let (row, isDamaged) = (difference.row, sources[difference.source].witnesses.isDamaged)
-    // Nothing but its place proves a tombstone, and damage proves nothing for the row it has hit.
-    if isDamaged && (row.isTombstone || !row.isIntact) || support[position].votes >= 2 {
-      return true
-    }
-    if !row.isReached, support[position].votes > 0, !rows.isEmpty, !rows[position].overflows {
-      return true
-    }
-    if parts == nil {
-      let writes = try sources.filter { $0.appliedIndex != nil || $0.witnesses === lineage.own }
-        .flatMap { try $0.witnesses.log().writes }.filter { $0.kind == .put }
-      puts = Set(writes.map(\.content))
-      parts = Set(writes.flatMap { [$0.content.key, $0.content.value] })
-    }
-    // Damage keeps the size of a row, and leaves its key or its value.
-    if support[position].isReplayed, sums[position].byteCount == row.sum.byteCount,
-      !puts.contains(row.content),
-      parts?.isDisjoint(with: [row.content.key, row.content.value]) == false
-    {
-      return true
-    }
-    try readResult()
-    let kept = rows[position].content
-    if kept == row.content { return sums[position].isOfRow(row.sum) }
-    let isNear = kept.key == row.content.key || kept.value == row.content.value || isDamaged
-    return isNear && puts.contains(kept) && !puts.contains(row.content)
-  }
-
-  /// Whether a row beyond the result is written again when a server starts on it.
-  private func comesBack(_ row: WitnessRow, of place: Int) throws -> Bool {
-    if place > 0, !result.isAlone || sources[place].appliedIndex == nil { return true }
-    guard row.isIntact else { return true }
-    let pending = result.lastIndex - min(result.consistentIndex, result.lastIndex)
-    let index = sources[place].appliedIndex ?? result.lastIndex
-    guard UInt64(row.sum.main - bounds.last) <= pending else { return false }
-    if !row.isReached || index > result.consistentIndex { return true }
-    // A page of a later commit has taken the place of another.
-    let writes = try lineage.own.log().writes
-    let later = writes[writes.partitioningIndex { $0.index > result.consistentIndex }...]
-    return sources[place].witnesses.isDamaged
-      && (row.isTombstone
-        || later.contains { $0.content == row.content && $0.index <= result.lastIndex })
-  }
-
-  /// Whether a compaction would have kept a row that the result lacks, or the result has brought
-  /// back what a tombstone has deleted.
-  private func isMissed(
-    _ row: WitnessRow,
-    of source: AuditedSource,
-    _ deletions: [UInt64: Revision],
-    _ firstWithoutGap: inout Int64?
-  ) throws -> Bool {
-    let witnesses = source.witnesses
-    let isCompacted = witnesses.finishedCompactRevision >= bounds.compacted
-    guard !isReplay else { return isCompacted && !witnesses.isDamaged && !row.isTombstone }
-    guard row.isIntact, original == nil || !witnesses.isDamaged || !row.isTombstone else {
-      return false
-    }
-    if let kept = newest[row.content.key].map({ rows[$0] }) {
-      return kept.revision < row.revision && !(kept.isTombstone && row.isTombstone)
-        && deletions[row.content.key].map { $0 <= row.revision || !kept.isTombstone } ?? true
-    }
-    guard row.isReached, !row.isTombstone else { return false }
-    if let deletion = deletions[row.content.key], deletion > row.revision,
-      deletion.main <= bounds.compacted
-    {
-      return false
-    }
-    if isCompacted { return try !witnesses.isDamaged || original == nil && !isDeletedByLog(row) }
-    // It was not deleted if every later revision has rows, and none of them is its tombstone.
-    if firstWithoutGap == nil {
-      let seen = Set(sums.lazy.map(\.main)).union(differences.lazy.map(\.row.sum.main))
-      var first = bounds.compacted
-      while seen.contains(first) { first -= 1 }
-      firstWithoutGap = first
-    }
-    return !witnesses.isDamaged
-      && max(row.sum.main, witnesses.compactRevision) >= firstWithoutGap ?? .max
-  }
-
-  /// Whether the log asks for the deletion of a key, so that its row lies on an old page.
-  private func isDeletedByLog(_ row: WitnessRow) throws -> Bool {
-    let last = try lineage.own.log().writes.last { write in
-      write.index <= result.consistentIndex && write.content.key == row.content.key
-    }
-    return last?.kind == .deletion
-  }
-
-  /// Returns the keys that the result lacks, and that a free page has where rows may be missing.
-  private func keysOnlyInFreePages(between spans: [ClosedRange<Int64>]) -> Set<UInt64> {
-    var last: [UInt64: WitnessRow] = [:]
-    for row in differences.lazy.map(\.row)
-    where last[row.content.key]?.revision ?? RowWitnesses.start < row.revision {
-      last[row.content.key] = row
-    }
-    return Set(
-      last.values.filter { row in
-        let kept = newest[row.content.key].map { rows[$0].revision }
-        return spans.holds(row.sum.main) && (kept.map { $0 < row.revision } ?? !row.isTombstone)
-      }.map(\.content.key)
-    )
-  }
-
-  /// Returns the keys that any source has changed after a revision.
-  private func keysChanged(after revision: Int64, index: UInt64?) throws -> Set<UInt64> {
-    var keys = Set(differences.lazy.map(\.row).filter { $0.sum.main > revision }.map(\.content.key))
-    let applied = sources.filter { !$0.witnesses.isDamaged }.compactMap(\.appliedIndex).max()
-    let kept = Set(rows.lazy.map(\.content))
-    for source in sources where source.appliedIndex != nil || source.witnesses === lineage.own {
-      let writes = try source.witnesses.log().writes
-      // Without a sound database, nothing tells the entry of the revision but the rows.
-      let last = index ?? applied ?? writes.last { kept.contains($0.content) }?.index ?? 0
-      let later = writes.filter { $0.index > last && $0.kind != .range && $0.kind != .revocation }
-      keys.formUnion(later.map(\.content.key))
-    }
-    return keys
-  }
-
-  /// Returns the keys of an undamaged database that a replay changes although no later entry does.
-  ///
-  /// etcd has then refused what the replay carries out, or a restore has undone it.
-  private mutating func changesBeyondDatabase() throws -> Set<UInt64> {
-    let own = lineage.own
-    guard !own.isDamaged, let report = own.report, let backend = report.parts?.backend,
-      let index = backend.consistentIndex, backend.rowCount > 0, result.revision > backend.revision
-    else { return [] }
-    // A restore sets the index back to the entries that add the members.
-    let isRestored = index > 0 && index <= backend.pairs(.members).count
-    let later = try own.log().writes.map(\.index).filter {
-      $0 > index && $0 <= result.consistentIndex
-    }
-    let isStale = report.findings.contains { $0.problem == .indexBehindRows } && !isRestored
-    guard result.revision - backend.revision > (isRestored ? 0 : Set(later).count), !isStale else {
-      return []
-    }
-    try readResult()
-    let changed = Set(rows.lazy.filter { $0.sum.main > backend.revision }.map(\.content.key))
-    let live = Dictionary(try own.rows().rows.lazy.map { ($0.content.key, !$0.isTombstone) }) { $1 }
-    return changed.filter { live[$0] == true }
   }
 }

@@ -42,6 +42,7 @@ package struct JoinedDatabase: Sendable {
   /// - Parameters:
   ///   - path: The damaged database.
   ///   - damaged: What is known of its damage; nil for nothing.
+  ///   - first: The revision from which on its tree may have old leaves; nil for none.
   ///   - others: Other databases of the same history, damaged or not.
   ///   - replay: What the beginning of the log leads to; nil if it does not reach back.
   ///   - logs: Entries of that history, each sequence without a gap.
@@ -53,6 +54,7 @@ package struct JoinedDatabase: Sendable {
   package init(
     _ path: String,
     _ damaged: Witnesses? = nil,
+    distrusting first: Int64? = nil,
     others: [(source: Witnesses, lastRevision: Int64, sharesLog: Bool)] = [],
     replay: DatabaseRebuild? = nil,
     logs: [(log: EntryLog, survey: LogSurvey)] = [],
@@ -66,7 +68,12 @@ package struct JoinedDatabase: Sendable {
     (consistentIndex, term, self.progress) = (index, best.term, progress)
     revision = max(best.compactRevision, 1)
     progress.begin("join", totalByteCount: best.file.byteCount)
-    let rows = try SalvagedTreeRows(best, hidesEnds: damaged?.hidesEnds == true, progress: progress)
+    let rows = try SalvagedTreeRows(
+      best,
+      hidesEnds: damaged?.hidesEnds == true,
+      distrusting: first,
+      progress: progress
+    )
     let older = Array(trees.dropFirst())
     let databases = try others.compactMap { other -> RowHistory.Other? in
       guard let path = other.source.layout.database?.path, try fileSystem.exists(path),
@@ -86,6 +93,10 @@ package struct JoinedDatabase: Sendable {
     }
     let hasLeases = try readBuckets(from: [best] + peers + older)
     if let replay, replay.lastIndex <= index, !rows.gaps.isEmpty {
+      // What else free pages have of these revisions was compacted.
+      history.additions = history.additions.filter {
+        $0.main > replay.report.revision || $1.origin != .freePage
+      }
       try replay.forEachRow { at, value in
         guard rows.isMissing(at.revision) else { return }
         history.additions[at.revision] = .init(place: .made(at, value.array()), origin: .log)
@@ -98,6 +109,7 @@ package struct JoinedDatabase: Sendable {
       Int64(bitPattern: $0.rawSpan.bigEndian(at: 0))
     }
     try history.removeCompacted(leases: hasLeases ? Set(leases) : nil, logs, through: index)
+    if !history.additions.isEmpty || damaged?.isDamaged == true { try history.mendChains() }
     try countRows()
   }
 

@@ -60,6 +60,38 @@ extension RowHistory {
     for key in deleted { if let revision = open[key]?.revision { additions[revision] = nil } }
   }
 
+  /// Makes the rows of each key fit each other, as those that a compaction has partly removed do.
+  ///
+  /// Where rows are missing, the versions of those from the log are guesses. The newest row of a key
+  /// stays, and earlier ones give way.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  mutating func mendChains() throws {
+    var lives: [UInt64: (rows: [Revision], create: Int64, version: Int64)] = [:]
+    let before = self
+    try before.forEachRow { at, view, value, origin in
+      let (key, main) = (value.extracting(view.key).tableHash, at.revision.main)
+      var (create, version) = at.isTombstone ? (0, 0) : (view.createRevision, view.version)
+      if !at.isTombstone, !view.key.isEmpty,
+        create < 1 || create > main || version < 1 || (version == 1) != (create == main)
+      {
+        var pair = try KeyValue(decoding: value)
+        (create, version) = (1..<main).contains(create) ? (create, max(version, 2)) : (main, 1)
+        (pair.createRevision, pair.version) = (create, version)
+        additions[at.revision] = Addition(place: .made(at, pair.encoded(as: .gogo)), origin: origin)
+      }
+      var rows =
+        lives.removeValue(forKey: key).map { last in
+          let follows =
+            create == last.create ? version > last.version : create >= last.rows.last?.main ?? 0
+          if !follows, !at.isTombstone { superseded.formUnion(last.rows) }
+          return follows || at.isTombstone ? last.rows : []
+        } ?? []
+      rows.append(at.revision)
+      lives[key] = (rows, create, version)
+    }
+  }
+
   /// Returns the keys of added tombstones that have older rows in the tree.
   ///
   /// An unfinished compaction leaves such rows; without the tombstone the key would come back.

@@ -60,6 +60,8 @@ struct RowHistory {
 
   /// The revision after the last entry that counts as applied; later rows are left out.
   var lastRevision = Int64.max
+  /// Rows that are left out, because later rows of their keys do not follow from them.
+  var superseded: Set<Revision> = []
 
   /// The compact revision.
   var compactRevision: Int64 { tree.tree.compactRevision }
@@ -82,7 +84,7 @@ struct RowHistory {
     var reader = AdditionReader(unreached: UnreachedPageReader(unreached), others: others)
     var added = additions.sorted { $0.key < $1.key }[...]
     func send(_ at: RevisionKey, _ value: RawSpan, _ origin: Origin) throws {
-      guard at.revision.main <= lastRevision else { return }
+      guard at.revision.main <= lastRevision, !superseded.contains(at.revision) else { return }
       try body(at, try KeyValueView(decoding: value), value, origin)
     }
     /// Sends the additions up to a revision; returns whether one is at that revision.

@@ -120,9 +120,16 @@ struct SalvagedTreeRows {
 
   /// Walks the tree, which may be an old one that hides where the rows begin and end.
   ///
+  /// Leaves with rows from the revision `first` on count as free pages.
+  ///
   /// - Throws: `FileError` if the file cannot be read.
   /// - Complexity: O(*n*) in the bytes of the bucket; keeps a few words for each leaf
-  init(_ tree: SalvageTree, hidesEnds: Bool = false, progress: any ProgressSink) throws(FileError) {
+  init(
+    _ tree: SalvageTree,
+    hidesEnds: Bool = false,
+    distrusting first: Int64? = nil,
+    progress: any ProgressSink
+  ) throws(FileError) {
     self.tree = tree
     let browser = tree.browser
     let boundary = tree.compactRevision
@@ -138,9 +145,9 @@ struct SalvagedTreeRows {
       }
     }
     inlinePage = walk.inlinePage
-    let endsInDamage = hidesEnds || walk.isAfterDamage || walk.damagedDepth != nil
+    let endsInDamage = first != nil || hidesEnds || walk.isAfterDamage || walk.damagedDepth != nil
     misnumbered = walk.misnumbered
-    let others = takeInOrder(walk.leaves) + walk.strays
+    let others = takeInOrder(walk.leaves.filter { $0.last.main < first ?? .max }) + walk.strays
     for leaf in leaves {
       for place in 0..<leaf.pageCount { _ = used.insert(leaf.page.rawValue + UInt64(place)) }
     }

@@ -31,6 +31,11 @@ struct DatabaseChoice {
   /// HashKV at that revision.
   let hashKV: UInt32?
 
+  /// Whether it is joined from what can be read.
+  var isJoined: Bool { if case .joined = source { true } else { false } }
+  /// Whether it has only keys, at a revision that no other member knows.
+  var isNewState: Bool { if case .keys = source { true } else { false } }
+
   /// Uses a verified database; nil if it is damaged, or has no consistent index.
   init?(_ result: TargetReport, _ changes: FileChanges = FileChanges(), _ steps: [RepairStep] = [])
   {

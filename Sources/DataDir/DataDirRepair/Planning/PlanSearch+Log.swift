@@ -39,6 +39,10 @@ extension PlanSearch {
     let old = try found ?? lastKnownMembership()
     let metadata = try metadata(old)
     let source = try entries(after: start, metadata, old)
+    // A learner would keep the old keys.
+    let leavesOthers =
+      leavesOthers
+      || database.isNewState && (old.members + parts.members).contains { $0.id != metadata.nodeID }
     let membership = leavesOthers ? try alone(metadata.nodeID, in: old) : old
     let isAlone = membership.confState.voters.count == 1
     if let missing = source.missing, !isAlone { throw RepairRefusal.wouldForget(missing) }
@@ -78,7 +82,9 @@ extension PlanSearch {
       olderStore: try newestStore(upTo: start),
       dropsMemberChanges: leavesOthers
     )
-    let others = old.members.filter { $0.id != metadata.nodeID }
+    let others =
+      (old.members + parts.members.filter { member in !old.members.contains { $0.id == member.id } })
+      .filter { $0.id != metadata.nodeID }
     let steps: [RepairStep?] = [
       leavesOthers ? .dropMembers(others.map { $0.name.isEmpty ? $0.idText : $0.name }) : nil,
       move?.1, .newLog(after: start, entryCount: source.lastIndex - start, from: source.owner),
@@ -123,8 +129,11 @@ extension PlanSearch {
     if metadata == nil || metadata?.clusterID == 0 || metadata?.nodeID == 0 {
       let others = Set(witnesses.map(\.metadata.nodeID))
       let left = members.filter { !others.contains($0) }
-      if members.count == 1 {
-        metadata = MemberMetadata(founder: members[0])
+      let voters = membership.confState.voters
+      let names = (goal.peerURLs + [goal.member].compactMap { $0 }).map(\.name)
+      let named = membership.members.filter { names.contains($0.name) }.map(\.id)
+      if voters.count == 1 || goal.goesOnAlone && named.count == 1 {
+        metadata = MemberMetadata(founder: voters.count == 1 ? voters[0] : named[0])
       } else if left.count == 1, let cluster = witnesses.first?.metadata.clusterID {
         metadata = MemberMetadata(nodeID: left[0], clusterID: cluster)
       }
@@ -171,7 +180,8 @@ extension PlanSearch {
       }
     }
     guard hasQuorum(without: metadata.nodeID, of: membership),
-      let (witness, survey) = newestFirst.first
+      let (witness, survey) = newestFirst.first,
+      witnesses.allSatisfy({ $0.lastEntry <= witness.lastEntry })
     else { return own }
     return EntrySource(
       entries: (witness.log, survey),

@@ -17,23 +17,29 @@ internal import WALStore
 extension PlanSearch {
   /// Proposes to change only single keys of the database; nil if that is not enough.
   func editPlan() throws -> RepairPlan? {
-    guard scope == .everything, report.kind == .dataDir, !changesMembers else { return nil }
-    var edits = memberEdits(report)
-    for finding in report.rootFindings where finding.severity == .error || finding.isRepairable {
-      if finding.has(.memberRows) { continue }
-      guard finding.has(.deletable), let deletion = parts.backend?.deletion(at: finding.place)
-      else { return nil }
-      edits.append(
-        (
-          .delete(deletion),
-          .delete(key: finding.place.key?.description ?? "a key", bucket: deletion.bucket)
-        )
-      )
+    guard scope == .everything, report.kind == .dataDir, !changesMembers, !lineage.own.isMixed
+    else { return nil }
+    let edits = memberEdits(report) + deletions
+    let rest = report.rootFindings.filter {
+      ($0.severity == .error || $0.isRepairable) && !$0.has(.memberRows)
     }
-    guard !edits.isEmpty, parts.backend != nil else { return nil }
+    guard !edits.isEmpty, parts.backend != nil, rest.count == deletions.count else { return nil }
     var promise = RepairPromise(report)
     promise.hashKV = nil
     return plan(logChanges.steps, promise, logChanges.files, edits: edits)
+  }
+
+  /// The changes that take out of the member's database what no server writes.
+  private var deletions: [(DatabaseChange, RepairStep)] {
+    report.rootFindings.compactMap { finding in
+      guard finding.has(.deletable), finding.severity == .error || finding.isRepairable,
+        let deletion = parts.backend?.deletion(at: finding.place)
+      else { return nil }
+      return (
+        .delete(deletion),
+        .delete(key: finding.place.key?.description ?? "a key", bucket: deletion.bucket)
+      )
+    }
   }
 
   /// Proposes to only cut, leave out, patch or copy files.
@@ -92,12 +98,12 @@ extension PlanSearch {
   /// Whether the member's database can stay as it is.
   var isOwnDatabaseUsable: Bool {
     guard report.kind == .dataDir else { return false }
-    return !report.concernsDatabase && parts.backend != nil
+    return !report.concernsDatabase && parts.backend != nil && !lineage.own.isMixed
   }
 
-  /// Returns the undamaged databases of some sources, the newest first.
-  func databases(of sources: [Source]) throws -> [DatabaseChoice] {
-    try sources.filter(\.hasSoundDatabase).compactMap { source in
+  /// Returns the undamaged databases of the sources with the same log, the newest first.
+  func databasesOfPeers() throws -> [DatabaseChoice] {
+    try peers.filter(\.hasSoundDatabase).compactMap { source in
       guard let index = source.parts.backend?.consistentIndex else { return nil }
       let step = RepairStep.copyDatabase(from: source.report.path, index: index)
       return DatabaseChoice(source.report, try substitution(by: source.report), [step])
@@ -170,7 +176,9 @@ extension PlanSearch {
   }
 
   /// Joins what can be read of a database with all other sources; nil if it has none.
-  func joined(_ primary: Witnesses) throws -> JoinedDatabase? {
+  ///
+  /// The tree is not followed to rows from a revision on, if one is given.
+  func joined(_ primary: Witnesses, distrusting first: Int64? = nil) throws -> JoinedDatabase? {
     guard let path = primary.layout.database?.path, try fileSystem.exists(path) else { return nil }
     let all =
       [(lineage.own, Int64.max, true)]
@@ -182,6 +190,7 @@ extension PlanSearch {
     return try JoinedDatabase(
       path,
       primary,
+      distrusting: first,
       others: all.filter { $0.0 !== primary && $0.1 > 0 },
       replay: rebuild,
       logs: logs,
@@ -207,19 +216,20 @@ extension PlanSearch {
     } else if report.kind == .dataDir {
       let (log, logSteps) = try continuedLog(after: database)
       (plan.log, lastIndex) = (log, log.lastIndex)
-      let edits = database.steps.isEmpty && scope == .everything ? memberEdits(report) : []
+      let isOwn = database.steps.isEmpty && scope == .everything
+      let edits = isOwn ? deletions + (changesMembers ? [] : memberEdits(report)) : []
       plan.edits = edits.map(\.0)
-      steps += (changesMembers ? [] : edits.map(\.1)) + logSteps
-      if changesMembers {
-        plan.edits = [.replaceMembers(log.membership, hasConfState: report.release != .v3_4)]
-        plan.mustMatchOthers = log.membership.members.count > 1
+      steps += edits.map(\.1) + logSteps
+      if changesMembers || database.isJoined {
+        plan.edits.append(.replaceMembers(log.membership, hasConfState: report.release != .v3_4))
+        plan.mustMatchOthers = changesMembers && log.membership.members.count > 1
       }
     }
     let promise = RepairPromise(
       consistentIndex: database.index,
       lastIndex: lastIndex,
       revision: database.revision,
-      hashKV: database.hashKV
+      hashKV: deletions.isEmpty ? database.hashKV : nil
     )
     plan.verdict = .repair(steps, promise)
     return plan

@@ -22,8 +22,10 @@ struct KeptState: Sendable {
 // Raft's index and the revision go forward in all these results, so that clients with a cache
 // notice.
 extension PlanSearch {
-  /// Whether the member is the only one afterwards.
-  var isAlone: Bool { report.kind == .dataDir && (goal.goesOnAlone || parts.members.count <= 1) }
+  /// Whether the member is the only voter afterwards.
+  var isAlone: Bool {
+    report.kind == .dataDir && (goal.goesOnAlone || parts.members.count { !$0.isLearner } <= 1)
+  }
 
   /// Proposes to go on from the keys of an earlier moment.
   ///
@@ -92,10 +94,8 @@ extension PlanSearch {
   /// Proposes to give each key the newest value that can be read; nil if nothing can be read.
   func salvagePlan() throws -> RepairPlan? {
     guard isAlone else { return nil }
-    let isEmpty = try lineage.own.rows().rows.isEmpty
     let databases =
-      [(lineage.own, Int64.max)]
-      + lineage.relatives.map { ($0.source, isEmpty && $0.isUnproven ? .max : $0.lastRevision) }
+      [(lineage.own, Int64.max)] + lineage.relatives.map { ($0.source, $0.lastRevision) }
     let logged = try parts.entries(on: fileSystem) ?? witnesses.first.map { ($0.log, $0.survey) }
     let runs = logged.map { log, survey in survey.runs.map { (log: log, survey: $0) } } ?? []
     var buckets = rebuild?.smallBuckets.mapValues(RepairPlan.pairs) ?? [:]

@@ -46,9 +46,13 @@ struct PlanSearch {
 
   /// The plan that loses least so far.
   private var least: RepairPlan?
+  /// Number of keys whose newest row can be read, and that this plan drops.
+  private var droppedKeyCount = 0
   /// The first reason why a proposal was not safe.
   private var refusal: RepairRefusal?
   private var auditor: LossAudit
+  /// The first revision of a write that the log has, and that joined rows have lacked.
+  private var firstMissedWrite: Int64?
   /// The database before its last commit, if that is sound and the later one is not.
   private(set) var older: DatabaseChoice?
   /// What the log leads to from its first entry on.
@@ -115,7 +119,7 @@ struct PlanSearch {
     }
     try searchFiles()
     if scope == .everything, needsNewDatabase { try searchNewDatabases() }
-    if scope == .everything, doubts.isEmpty, !isSettled { try searchLastResorts() }
+    if scope == .everything, doubts.isEmpty, !isSettled { try searchKeys() }
     if let least, doubts.isEmpty || least.losses.isEmpty || doubts.contains(where: \.isOfEntries) {
       return least
     }
@@ -167,7 +171,7 @@ struct PlanSearch {
     var databases = isOwnDatabaseUsable ? [DatabaseChoice(report)].compactMap { $0 } : []
     if !isSettled, scope == .everything {
       older = try olderState()
-      databases += [older].compactMap { $0 } + (try self.databases(of: peers))
+      databases += [older].compactMap { $0 } + (try databasesOfPeers())
     }
     for database in databases where !database.steps.isEmpty {
       try consider { try $0.keepingLog(database.changes, database.steps) }
@@ -199,19 +203,23 @@ struct PlanSearch {
         try search.joined(primary).map { try search.plan(with: DatabaseChoice($0)) }
       }
     }
+    // From the first write that the tree lacks, its leaves may be old ones, and the log knows better.
+    if lineage.own.isMixed, let first = firstMissedWrite {
+      try consider { search in
+        try search.joined(search.lineage.own, distrusting: first).map {
+          try search.plan(with: DatabaseChoice($0))
+        }
+      }
+    }
     if refusal == nil { refusal = .noDatabase(failure) }
   }
 
-  /// Tries databases that may be of this history, and then single keys.
-  private mutating func searchLastResorts() throws {
-    for database in try databases(of: sources.filter { $0.relative.use == .unproven }) {
-      try consider { try $0.plan(with: database) }
-    }
+  /// Tries to salvage single keys.
+  private mutating func searchKeys() throws {
     // If the tree is too old or too broken to join them in, a plan drops many keys that can be read.
-    if let least {
-      let dropped = least.losses.filter { $0.subject == .rows(of: report.path) }.flatMap(\.keys)
-      guard lineage.own.isDamaged, !dropped.isEmpty,
-        try dropped.count * 10 > Set(lineage.own.rows().rows.map(\.content.key)).count
+    if least != nil {
+      guard lineage.own.isDamaged, droppedKeyCount > 0,
+        try droppedKeyCount * 10 > Set(lineage.own.rows().rows.map(\.content.key)).count
       else { return }
     }
     let other = least.take()
@@ -226,12 +234,15 @@ struct PlanSearch {
       guard var plan = try propose(self) else { return }
       let verdict = try audit(&plan)
       if case .joined(let rows) = plan.database {
+        firstMissedWrite = firstMissedWrite ?? verdict.firstMissedWrite
         if let revision = verdict.provenRevision, revision > proven?.revision ?? 0 {
           proven = (rows, revision)
         }
         if plan.losses.contains(where: \.leavesGaps) { plan.compact() }
       }
-      if least.map({ DataLoss.isLess(plan.losses, than: $0.losses) }) ?? true { least = plan }
+      if least.map({ DataLoss.isLess(plan.losses, than: $0.losses) }) ?? true {
+        (least, droppedKeyCount) = (plan, verdict.droppedKeyCount)
+      }
     } catch let reason as RepairRefusal {
       refusal = refusal ?? reason
     }
@@ -244,7 +255,8 @@ extension RepairPlan {
 
   /// Lets a server compact the rows when it starts, so that no watcher reads a history with gaps.
   fileprivate mutating func compact() {
-    guard case .repair(let steps, let promise) = verdict, log?.membership.members.count ?? 1 == 1
+    guard case .repair(let steps, let promise) = verdict,
+      log?.membership.confState.voters.count ?? 1 == 1
     else { return }
     verdict = .repair(steps + [.compact(revision: promise.revision)], promise)
     edits.append(.compact(revision: promise.revision))

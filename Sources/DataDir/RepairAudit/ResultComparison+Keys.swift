@@ -1,0 +1,83 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import EtcdMessages
+internal import Findings
+internal import Histories
+internal import SchemaFormat
+
+/// Names the keys of some losses.
+extension ResultComparison {
+  /// Returns the keys that the result lacks, and that a free page has where rows may be missing.
+  func keysOnlyInFreePages(between spans: [ClosedRange<Int64>]) -> Set<UInt64> {
+    var last: [UInt64: WitnessRow] = [:]
+    for row in differences.lazy.map(\.row)
+    where last[row.content.key]?.revision ?? RowWitnesses.start < row.revision {
+      last[row.content.key] = row
+    }
+    return Set(
+      last.values.filter { row in
+        let kept = newest[row.content.key].map { rows[$0].revision }
+        return spans.holds(row.sum.main) && (kept.map { $0 < row.revision } ?? !row.isTombstone)
+      }.map(\.content.key)
+    )
+  }
+
+  /// Returns the keys of a mixture that are not as their newest row or their last put has them.
+  func unsureKeys() throws -> Set<UInt64> {
+    var last: [UInt64: WitnessRow] = [:]
+    for row in differences.lazy.map(\.row) where row.isIntact && !row.isTombstone {
+      last[row.content.key] = row
+    }
+    for row in differences.lazy.map(\.row)
+    where row.isTombstone && last[row.content.key]?.revision ?? row.revision < row.revision {
+      last[row.content.key] = nil
+    }
+    let writes = try lineage.own.log().writes
+    let sure = Set(writes.lazy.filter { $0.succeeds(at: -1) == true }.map(\.content))
+    let dropped = last.values.filter { row in
+      newest[row.content.key].map { rows[$0].revision < row.revision } ?? true
+    }
+    let guessed = zip(rows, support).filter {
+      $1.votes == 0 && !$1.isOnFreePage && !sure.contains($0.content)
+    }
+    return Set(dropped.map(\.content.key) + guessed.map(\.0.content.key))
+  }
+
+  /// Returns the keys that any source has changed after a revision.
+  func keysChanged(after revision: Int64, index: UInt64?) throws -> Set<UInt64> {
+    var keys = Set(differences.lazy.map(\.row).filter { $0.sum.main > revision }.map(\.content.key))
+    let applied = sources.filter { !$0.witnesses.isDamaged }.compactMap(\.appliedIndex).max()
+    let kept = Set(rows.lazy.map(\.content))
+    for source in logged {
+      let writes = try source.log().writes
+      // Without a sound database, nothing tells the entry of the revision but the rows.
+      let last = index ?? applied ?? writes.last { kept.contains($0.content) }?.index ?? 0
+      let later = writes.filter { $0.index > last && $0.kind != .range && $0.kind != .revocation }
+      keys.formUnion(later.map(\.content.key))
+    }
+    return keys
+  }
+
+  /// Returns the keys of an undamaged database that a replay changes although no later entry does.
+  ///
+  /// etcd has then refused what the replay carries out, or a restore has undone it.
+  mutating func changesBeyondDatabase() throws -> Set<UInt64> {
+    let own = lineage.own
+    guard !own.isDamaged, let report = own.report, let backend = report.parts?.backend,
+      let index = backend.consistentIndex, backend.rowCount > 0, result.revision > backend.revision
+    else { return [] }
+    // A restore sets the index back to the entries that add the members.
+    let isRestored = index > 0 && index <= backend.pairs(.members).count
+    let later = try own.log().writes.map(\.index).filter {
+      $0 > index && $0 <= result.consistentIndex
+    }
+    let isStale = report.findings.contains { $0.problem == .indexBehindRows } && !isRestored
+    guard result.revision - backend.revision > (isRestored ? 0 : Set(later).count), !isStale else {
+      return []
+    }
+    try readResult()
+    let changed = Set(rows.lazy.filter { $0.sum.main > backend.revision }.map(\.content.key))
+    let live = Dictionary(try own.rows().rows.lazy.map { ($0.content.key, !$0.isTombstone) }) { $1 }
+    return changed.filter { live[$0] == true }
+  }
+}

@@ -1,0 +1,76 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import Findings
+internal import Histories
+internal import SchemaFormat
+
+/// The rows that a result keeps although nothing vouches for them.
+extension Timeline {
+  /// Returns the rows that are kept although nothing vouches for them.
+  mutating func doubtfulRows(_ deletions: LoggedDeletions) -> [HashedLoss] {
+    var found: [DataLoss.Doubt: Set<UInt64>] = [:]
+    var previous: [UInt64: Int64] = [:]
+    for (position, row) in rows.enumerated() {
+      let before = previous.updateValue(row.isTombstone ? 0 : row.sum.main, forKey: row.content.key)
+      let isNewest = comparison.newest[row.content.key] == position
+      // No client can read a row that a compaction is going to remove.
+      guard isNewest || row.sum.main > compacted else { continue }
+      guard
+        let doubt = doubt(at: position, after: before ?? 0)
+          ?? doubtOfDeletion(at: position, deletions)
+      else { continue }
+      firstDoubt = min(firstDoubt, row.sum.main)
+      found[doubt, default: []].formUnion(isNewest ? [row.content.key] : [])
+    }
+    return DataLoss.Doubt.allCases.compactMap { doubt in
+      found[doubt].map { HashedLoss(.doubtful, .keptRows(doubt), keys: $0) }
+    }
+  }
+
+  /// Returns why the bytes of a row may be wrong; its key had a revision before, or 0.
+  private func doubt(at position: Int, after revision: Int64) -> DataLoss.Doubt? {
+    let (row, support) = (rows[position], comparison.support[position])
+    if support.doubt == .disputed { return .disputed }
+    guard !support.isReplayed, support.votes < 2, comparison.original ?? 0 == 0 else { return nil }
+    let (put, isLogged) = (puts[row.content], logged.holds(row.sum.main))
+    let isShown = put != nil || row.isTombstone || updatedKeys.contains(row.content.key)
+    let isBetweenTies = logged.covers(row.sum.main - 1...row.sum.main)
+    if !isShown, isBetweenTies { return .contradicted }
+    if support.votes > 0 || support.isOnFreePage { return nil }
+    if let doubt = support.doubt { return put != nil && doubt != .contradicted ? nil : doubt }
+    // No page has it, so it was made from the log. Earlier versions of its key may be compacted.
+    guard comparison.result.claim == .latest else { return isShown ? nil : .contradicted }
+    guard isShown, isLogged || support.hasPlace, row.sum.main > compacted || support.hasPlace else {
+      return .inferred
+    }
+    guard row.sum.main > ties.last?.main ?? 0, let write = put.map({ writes[$0.position] }) else {
+      return nil
+    }
+    // After the last tie, nothing counts the revisions.
+    let outcome = write.succeeds(at: revision, hasLease: !comparison.hasEndedLease(at: position))
+    return outcome == true && !mayRefuse ? nil : .inferred
+  }
+
+  /// Returns a doubt for a row that a compacted tombstone may have deleted.
+  private func doubtOfDeletion(at position: Int, _ deletions: LoggedDeletions) -> DataLoss.Doubt? {
+    let (row, support) = (rows[position], comparison.support[position])
+    guard row.sum.main <= compacted, !row.isTombstone, !support.isCurrent, !comparison.isReplay,
+      comparison.result.claim == .latest
+    else { return nil }
+    let sound = comparison.sources.filter { !$0.witnesses.isDamaged }.compactMap(\.appliedIndex)
+    let index =
+      puts[row.content].map { writes[$0.position].index } ?? (support.votes > 0 ? sound.min() : nil)
+    // A later deletion has left its tombstone.
+    if let index, isCovered(after: index, through: lastCompactedIndex),
+      !deletions.names(row, after: index),
+      !deletions.mayDelete(
+        row.content.key,
+        lease: comparison.rowLeases[position] ?? 0,
+        after: index
+      )
+    {
+      return nil
+    }
+    return support.votes > 0 ? .olderSource : support.hasPlace ? .freePage : .inferred
+  }
+}

@@ -1,0 +1,214 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import Findings
+internal import Histories
+internal import SchemaFormat
+
+/// The rows of the sources that a result lacks or has otherwise, although nothing supersedes them.
+struct VanishedRows {
+  /// The sources that have some, each with the keys that clients would find wrong.
+  private var keys: [Int: Set<UInt64>] = [:]
+  /// Rows in a damaged file that lie beyond all that the result leads to.
+  private var beyond = (last: Int64(0), keys: Set<UInt64>())
+  /// The lowest revision of such a row up to that of the result; nil for none.
+  private(set) var firstRevision: Int64?
+  /// The last tombstone of each key that the result lacks.
+  private var deletions: [UInt64: Revision] = [:]
+  /// Every revision after this one has a row somewhere, up to the compaction.
+  private var lastUnseen: Int64?
+  private var knownWrites: Writes?
+
+  /// What the logs ask for.
+  private struct Writes {
+    /// The contents of all puts, and the hashes of their keys and values.
+    var (puts, parts) = (Set<WrittenContent>(), Set<UInt64>())
+    /// Keys whose last applied write is a deletion.
+    var deleted: Set<UInt64> = []
+    var (hasRange, hasRevocation) = (false, false)
+    /// The writes that a server applies when it starts on the result.
+    var later = (indexes: Set<UInt64>(), puts: Set<WrittenContent>(), updated: Set<UInt64>())
+  }
+
+  /// Judges each difference, and notes in the comparison which rows of the result are disputed.
+  init(_ comparison: inout ResultComparison) throws {
+    let bounds = comparison.bounds
+    for row in comparison.differences.lazy.map(\.row) where row.isTombstone {
+      deletions[row.content.key] = max(deletions[row.content.key] ?? row.revision, row.revision)
+    }
+    for difference in comparison.differences {
+      let (row, source) = (difference.row, comparison.sources[difference.source].witnesses)
+      if let position = difference.position {
+        guard try !isDamage(row, of: source, at: position, &comparison) else { continue }
+        if difference.source > 0 || !row.isReached {
+          comparison.support[position].doubt = .disputed
+          continue
+        }
+      } else if row.sum.main > bounds.last {
+        guard comparison.result.claim == .latest,
+          try !comesBack(row, of: difference.source, comparison)
+        else { continue }
+        if source.isDamaged {
+          beyond.last = max(beyond.last, row.sum.main)
+          beyond.keys.insert(row.content.key)
+          continue
+        }
+      } else if row.sum.main <= bounds.compacted {
+        guard try isMissed(row, of: source, comparison) else { continue }
+      } else if !row.isIntact || row.isTombstone && source.isDamaged && comparison.isCopy {
+        continue
+      }
+      firstRevision = min(firstRevision ?? .max, row.sum.main)
+      try comparison.readResult()
+      let isSuperseded = comparison.newest[row.content.key].map {
+        comparison.rows[$0].revision > row.revision
+      }
+      keys[difference.source, default: []].formUnion(isSuperseded == true ? [] : [row.content.key])
+    }
+  }
+
+  /// Number of keys whose newest row only a damaged file or the member's own has.
+  var ownKeyCount: Int { (keys[0] ?? []).union(beyond.keys).count }
+
+  /// Adds keys of the member's own database that the result changes.
+  mutating func addOwn(_ changed: Set<UInt64>) {
+    if !changed.isEmpty { keys[0, default: []].formUnion(changed) }
+  }
+
+  /// Returns the losses.
+  func losses(of comparison: ResultComparison) -> [HashedLoss] {
+    let sources = comparison.sources
+    let losses = keys.sorted { $0.key < $1.key }.map { source, keys in
+      let isLost = source > 0 || sources[0].appliedIndex ?? 0 > comparison.result.lastIndex
+      return HashedLoss(
+        isLost ? .lost : .changed,
+        .rows(of: sources[source].witnesses.path),
+        keys: keys
+      )
+    }
+    guard case let (last, keys) = beyond, !keys.isEmpty else { return losses }
+    // The log ends too early, and nothing tells where the history did.
+    return losses + [
+      HashedLoss(
+        .lost,
+        .revisions([comparison.bounds.last + 1...last], olderKeyCount: 0),
+        keys: keys
+      ),
+      HashedLoss(.mayBeLost, .unreadableRows([last ... .max])),
+    ]
+  }
+
+  private mutating func writes(_ comparison: ResultComparison) throws -> Writes {
+    if let knownWrites { return knownWrites }
+    var found = Writes()
+    let result = comparison.result
+    for write in try comparison.logged.map({ try $0.log() }).flatMap(\.writes) {
+      let key = write.content.key
+      if write.kind == .put {
+        found.puts.insert(write.content)
+        found.parts.formUnion([key, write.content.value])
+      }
+      if write.index <= result.consistentIndex {
+        if write.kind == .deletion { found.deleted.insert(key) }
+        if write.kind == .put, write.succeeds(at: -1) == true { found.deleted.remove(key) }
+        found.hasRange = found.hasRange || write.kind == .range
+        found.hasRevocation = found.hasRevocation || write.kind == .revocation
+      } else if write.index <= result.lastIndex {
+        found.later.indexes.insert(write.index)
+        found.later.puts.insert(write.content)
+        if write.kind == .update { found.later.updated.insert(key) }
+      }
+    }
+    knownWrites = found
+    return found
+  }
+
+  /// Whether bytes prove that the row of a source is wrong, and not that of the result.
+  private mutating func isDamage(
+    _ row: WitnessRow,
+    of source: Witnesses,
+    at position: Int,
+    _ comparison: inout ResultComparison
+  ) throws -> Bool {
+    let (support, sum) = (comparison.support[position], comparison.sums[position])
+    // Nothing but its place proves a tombstone, and damage proves nothing for the row it has hit.
+    if source.isDamaged && (row.isTombstone || !row.isIntact) || support.votes >= 2 { return true }
+    let writes = try writes(comparison)
+    // Damage keeps the size of a row, and leaves its key or its value.
+    if support.isReplayed, sum.byteCount == row.sum.byteCount, !writes.puts.contains(row.content),
+      !writes.parts.isDisjoint(with: [row.content.key, row.content.value])
+    {
+      return true
+    }
+    try comparison.readResult()
+    let kept = comparison.rows[position]
+    if kept.content == row.content { return sum.isOfRow(row.sum) }
+    // An old copy counts against a row of the tree only if that may have an old overflow page.
+    if !row.isReached, support.votes > 0, !kept.overflows { return true }
+    let isNear = kept.content.key == row.content.key || kept.content.value == row.content.value
+    return (isNear || source.isDamaged) && writes.puts.contains(kept.content)
+      && !writes.puts.contains(row.content)
+  }
+
+  /// Whether a row beyond the result is written again when a server starts on it.
+  private mutating func comesBack(_ row: WitnessRow, of place: Int, _ comparison: ResultComparison)
+    throws -> Bool
+  {
+    let (source, result) = (comparison.sources[place], comparison.result)
+    // The leader sends a member what it lacks, and its free pages may be those of a sender.
+    if !result.isAlone && (place > 0 || !row.isReached) || place > 0 && source.appliedIndex == nil {
+      return true
+    }
+    let distance = UInt64(row.sum.main - comparison.bounds.last)
+    guard source.witnesses.isDamaged else {
+      let index = source.appliedIndex ?? result.lastIndex
+      return index > result.consistentIndex && index <= result.lastIndex
+        && distance <= index - result.consistentIndex
+    }
+    let later = try writes(comparison).later
+    // Damage to the revision of a tombstone does not show.
+    if row.isTombstone, distance > later.indexes.count + 1_000 { return true }
+    return distance <= later.indexes.count
+      && (row.isTombstone || !row.isIntact || later.puts.contains(row.content)
+        || later.updated.contains(row.content.key)
+        || row.isReached && !source.witnesses.isMixed)
+  }
+
+  /// Whether a compaction would have kept a row that the result lacks, or the result has brought
+  /// back what a tombstone has deleted.
+  private mutating func isMissed(
+    _ row: WitnessRow,
+    of source: Witnesses,
+    _ comparison: ResultComparison
+  ) throws -> Bool {
+    let (key, compacted) = (row.content.key, comparison.bounds.compacted)
+    let isCompacted = source.finishedCompactRevision >= compacted
+    guard !comparison.isReplay else { return isCompacted && !source.isDamaged && !row.isTombstone }
+    guard row.isIntact, !comparison.isCopy || !source.isDamaged || !row.isTombstone else {
+      return false
+    }
+    if let kept = comparison.newest[key].map({ comparison.rows[$0] }) {
+      guard kept.revision < row.revision else { return false }
+      return !kept.isTombstone || !row.isTombstone && deletions[key] ?? row.revision <= row.revision
+    }
+    guard row.isReached, !row.isTombstone else { return false }
+    if let deletion = deletions[key], deletion > row.revision, deletion.main <= compacted {
+      return false
+    }
+    guard !source.isDamaged else {
+      // An old leaf has rows that were deleted since.
+      let writes = try writes(comparison)
+      let mayBeDeleted =
+        writes.deleted.contains(key) || writes.hasRange || writes.hasRevocation && row.isLeased
+      return isCompacted && !comparison.isCopy && !(source.isMixed && mayBeDeleted)
+    }
+    if isCompacted { return true }
+    // It was not deleted if every later revision has rows, and none of them is its tombstone.
+    if lastUnseen == nil {
+      let seen = Set(comparison.sums.lazy.map(\.main)).union(
+        comparison.differences.lazy.map(\.row.sum.main)
+      )
+      lastUnseen = sequence(first: compacted) { $0 - 1 }.first { !seen.contains($0) }
+    }
+    return max(row.sum.main, source.compactRevision) >= lastUnseen ?? .max
+  }
+}
