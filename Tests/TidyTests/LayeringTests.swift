@@ -21,6 +21,7 @@ private struct Layering {
     "Monitoring": ["Synchronization"], "Cryptography": ["Synchronization"],
     "PeerTransport": ["Synchronization"], "ClientV3": ["Synchronization"],
     "Unpacking": ["Synchronization"], "ImplementationLaws": ["Synchronization"],
+    "Histories": ["Synchronization"],
   ]
 
   init() throws {

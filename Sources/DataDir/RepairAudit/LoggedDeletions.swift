@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirCheck
 internal import EtcdMessages
 internal import Histories
 internal import SchemaFormat

@@ -71,7 +71,7 @@ extension RowHistory {
     let before = self
     try before.forEachRow { at, view, value, origin in
       let (key, main) = (value.extracting(view.key).tableHash, at.revision.main)
-      var (create, version) = at.isTombstone ? (0, 0) : (view.createRevision, view.version)
+      var (create, version): (Int64, Int64) = at.isTombstone ? (0, 0) : (view.createRevision, view.version)
       if !at.isTombstone, !view.key.isEmpty,
         create < 1 || create > main || version < 1 || (version == 1) != (create == main)
       {
@@ -80,13 +80,11 @@ extension RowHistory {
         (pair.createRevision, pair.version) = (create, version)
         additions[at.revision] = Addition(place: .made(at, pair.encoded(as: .gogo)), origin: origin)
       }
-      var rows =
-        lives.removeValue(forKey: key).map { last in
-          let follows =
-            create == last.create ? version > last.version : create >= last.rows.last?.main ?? 0
-          if !follows, !at.isTombstone { superseded.formUnion(last.rows) }
-          return follows || at.isTombstone ? last.rows : []
-        } ?? []
+      var rows: [Revision] = []
+      if let last = lives.removeValue(forKey: key) {
+        let isLater = create == last.create ? version > last.version : create >= last.rows.last?.main ?? 0
+        if isLater || at.isTombstone { rows = last.rows } else { superseded.formUnion(last.rows) }
+      }
       rows.append(at.revision)
       lives[key] = (rows, create, version)
     }

@@ -8,7 +8,6 @@ package import Findings
 internal import RepairAudit
 internal import Replay
 internal import SchemaFormat
-internal import Synchronization
 
 /// Carries out a plan, on a copy of the data directory or in place.
 ///
@@ -126,29 +125,29 @@ package struct Repair<Runner: WorkRunner>: Sendable {
 
   /// Runs two pieces of work at the same time.
   ///
-  /// - Returns: The file of the first.
+  /// - Returns: What the first gives.
   /// - Throws: The error of the first, or else of the second.
-  private func together(
-    _ first: @escaping @Sendable () throws -> (any WritableFile)?,
+  private func together<Value: Sendable>(
+    _ first: @escaping @Sendable () throws -> Value?,
     and second: @escaping @Sendable () throws -> Void
-  ) throws -> (any WritableFile)? {
-    var file: (any WritableFile)?
+  ) throws -> Value? {
+    var value: Value?
     var failure: (any Error)?
     runner.inOrder(2) { place in
-      Result { () throws -> (any WritableFile)? in
+      Result { () throws -> Value? in
         if place == 0 { return try first() }
         try second()
         return nil
       }
     } consume: { result in
       switch result {
-      case .success(let found): file = found ?? file
+      case .success(let found): value = found ?? value
       case .failure(let error): failure = failure ?? error
       }
       return failure == nil
     }
     if let failure { throw failure }
-    return file
+    return value
   }
 
   /// Writes the database, which is not durable yet; returns nil if there is nothing to sync.
@@ -272,15 +271,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     _ promise: RepairPromise,
     syncing database: (any WritableFile)?
   ) throws -> [DataLoss] {
-    let losses = Mutex<[DataLoss]>([])
-    _ = try together {
-      try database?.sync()
-      return nil
-    } and: {
-      let found = try audit(try verify(path, promise))
-      losses.withLock { $0 = found }
-    }
-    return losses.withLock { $0 }
+    try together { try audit(try verify(path, promise)) } and: { try database?.sync() } ?? []
   }
 
   /// Compares the written files with the sources; throws if they lose what nobody has accepted.
