@@ -55,7 +55,8 @@ package struct Kinship: Equatable, Sendable {
     }
     // Such a database is a fault of its own directory, and says nothing of that of the log.
     let isRefuted = one.damage.contradictsLog || other.damage.contradictsLog
-    if !isRefuted || logs.isSilent { (rows, sharedRevision) = try Self.compareRows(one, other) }
+    if !isRefuted || logs.isSilent { rows = try Self.compareRows(one, other) }
+    sharedRevision = rows.revision
     let isForeign = try Self.haveOtherIDs(one, other)
     let isShared = logs.shared != nil && logs.conflict != .unloggedRows || rows.shared != nil
     if let conflict = rows.conflict ?? logs.conflict {
@@ -66,6 +67,7 @@ package struct Kinship: Equatable, Sendable {
       (kind, witness) = (.unrelated, .otherCluster)
     } else if let shared = logs.shared ?? rows.shared {
       (kind, witness) = (.same, shared)
+      sharedRevision = [rows.revision, logs.revision].compactMap { $0 }.max()
       sharesLog = try !isForeign && (logs.shared != nil || Self.mayShareLog(one, other))
     }
   }
@@ -74,6 +76,8 @@ package struct Kinship: Equatable, Sendable {
   private struct Outcome {
     var shared: Witness?
     var conflict: Witness?
+    /// The last revision that a witness shows both to have.
+    var revision: Int64?
 
     var isSilent: Bool { shared == nil && conflict == nil }
   }
@@ -145,9 +149,10 @@ package struct Kinship: Equatable, Sendable {
     let rows = try database.rows().rows.filter(\.isReached)
     let puts = Set(writes.lazy.filter { $0.kind == .put }.map(\.content))
     let lastLogged = rows.lastIndex { puts.contains($0.content) }
-    if lastLogged != nil || expectsRows(rows, log.writes.dropFirst(writes.count)) {
-      outcome.shared = .loggedRows
-    }
+    outcome.revision =
+      lastLogged.map { rows[$0].sum.main }
+      ?? lastExpected(of: rows, log.writes.dropFirst(writes.count))
+    if outcome.revision != nil { outcome.shared = .loggedRows }
     if let term = database.term, let own = log.committedTerm(at: applied), own != term {
       outcome.conflict = .otherEntry(applied)
     }
@@ -170,20 +175,21 @@ package struct Kinship: Equatable, Sendable {
     return outcome
   }
 
-  /// Whether later transactions compare their keys with the revisions that some rows have.
-  private static func expectsRows(_ rows: [WitnessRow], _ writes: ArraySlice<WitnessWrite>) -> Bool
+  /// Returns the last of some rows, if later transactions compare many keys with their revisions.
+  private static func lastExpected(of rows: [WitnessRow], _ writes: ArraySlice<WitnessWrite>)
+    -> Int64?
   {
     var newest = Dictionary(rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
-    var (matchCount, otherCount) = (0, 0)
+    var (matches, otherCount) = ([Int64](), 0)
     for write in writes {
       guard let own = newest.removeValue(forKey: write.content.key),
         let expected = write.expectedRevision,
         (1...max(rows.last?.sum.main ?? 1, 1)).contains(expected)
       else { continue }
-      if own == expected { matchCount += 1 } else { otherCount += 1 }
+      if own == expected { matches.append(own) } else { otherCount += 1 }
     }
     // A twin cluster may have written a few keys at the same revisions.
-    return matchCount >= 16 && matchCount > 8 * otherCount
+    return matches.count >= 16 && matches.count > 8 * otherCount ? matches.max() : nil
   }
 
   /// Whether the last write of some key must have succeeded, and the rows do not have it.
@@ -212,8 +218,7 @@ package struct Kinship: Equatable, Sendable {
   ///
   /// Pages have no checksums, so a difference may be damage. That hits few rows, keeps their size,
   /// and leaves their key or their value.
-  private static func compareRows(_ one: Witnesses, _ other: Witnesses) throws -> (Outcome, Int64?)
-  {
+  private static func compareRows(_ one: Witnesses, _ other: Witnesses) throws -> Outcome {
     var rest = try other.rows().rows[...]
     var pairs: [(left: WitnessRow, right: WitnessRow, sameCount: Int, shared: Int64?)] = []
     var (sameCount, shared) = (0, Int64?.none)
@@ -246,7 +251,7 @@ package struct Kinship: Equatable, Sendable {
     }
     if let fork { shared = pairs[fork].shared }
     let conflict = fork.map { Witness.otherRow(pairs[$0].left.sum.main) }
-    return (Outcome(shared: shared.map(Witness.sameRow), conflict: conflict), shared)
+    return Outcome(shared: shared.map(Witness.sameRow), conflict: conflict, revision: shared)
   }
 }
 

@@ -4,49 +4,65 @@ internal import Findings
 internal import SchemaFormat
 
 /// What `verify` has found wrong with a database.
-struct KnownDamage {
-  /// Whether it has an error in pages or rows.
-  var isDamaged = false
+package struct KnownDamage: Sendable {
+  /// Whether it has an error in its pages or rows.
+  package private(set) var isDamaged = false
+  /// Whether its tree is sound, and only free pages show writes beyond the end of the log.
+  package private(set) var isOnlyOutrun = false
   /// Whether the tree may be an old one, so that it does not show where the rows begin and end.
-  var hidesEnds = false
+  package private(set) var hidesEnds = false
   /// Whether it has pages of other commits, so that a leaf without an error may be an old one.
-  var isMixed = false
+  package private(set) var isMixed = false
   /// Whether its rows as a whole are not what the log beside it makes.
-  var contradictsLog = false
+  private(set) var contradictsLog = false
   /// Whether a tool has put pairs among the rows, which hide none of them.
-  var hasStrays = false
+  private(set) var hasStrays = false
   /// Pages with an error, which may stand in the place of others.
-  var pages: Set<UInt64> = []
+  private(set) var pages: Set<UInt64> = []
   /// Rows that are wrong in themselves.
-  var revisions: Set<Revision> = []
+  private(set) var revisions: Set<Revision> = []
 
+  /// Signs of a page that lies in the place of another.
+  private static let misplaced: [Problem] = [
+    .keyOrder, .keyBounds, .freeAndReachable, .doubleReference, .cycle,
+  ]
+
+  /// Knows of nothing.
   init() {}
 
+  /// Sorts the findings of a report.
   init(_ report: TargetReport) {
+    let backend = report.parts?.backend
     let errors = report.findings.filter { $0.severity == .error && !$0.has(.deletable) }
     let ofRows = errors.filter { finding in
       [.bolt, .mvcc].contains(finding.problem.layer) && !finding.has(.rowsBeyondLog)
         || finding.isOne(of: [.unreadableSectors, .tornCopy, .indexMissing, .rowLost])
     }
-    // An old root page in the place of another looks like stray buckets.
+    let meta = Array(EtcdBucket.meta.rawValue.utf8)
+    // An old root page in the place of another looks like stray buckets, and an old leaf in the
+    // place of a root like a database with few rows.
     let hasStrayRoot =
-      report.parts?.backend?.nestedBuckets.contains {
-        $0.name == Array(EtcdBucket.meta.rawValue.utf8)
-      } == true
-    isDamaged = !ofRows.isEmpty || hasStrayRoot
+      backend?.nestedBuckets.contains { $0.name == meta } == true
+      || report.findings.contains { $0.problem == .uncommittedRows && $0.severity == .warning }
+    let hasStrayLeaf = errors.contains { $0.isOne(of: [.leaseMalformed, .authMalformed]) }
+    isDamaged = !ofRows.isEmpty || hasStrayRoot || hasStrayLeaf
     hasStrays = !isDamaged && report.findings.contains { $0.has(.deletable) }
-    hidesEnds =
-      hasStrayRoot
-      || ofRows.contains {
-        $0.isOne(of: [.orphanRows, .revisionBelowLog, .lastWritesMissing, .tornCopy])
-      }
+    let compacted = backend?.scheduledCompactRevision ?? 0
+    let isOutrun = { (finding: Finding) in
+      finding.problem == .orphanRows && finding.place.page == backend?.newerOrphans.first?.page
+        && backend?.lastRowRevision ?? 0 > compacted
+        && report.parts?.wal?.term(at: backend?.consistentIndex ?? 0) != nil
+    }
+    let ends: [Problem] = [.orphanRows, .revisionBelowLog, .lastWritesMissing, .tornCopy]
+    hidesEnds = hasStrayRoot || ofRows.contains { $0.isOne(of: ends) && !isOutrun($0) }
+    isMixed = hidesEnds || errors.contains { $0.isOne(of: Self.misplaced + [.writeLost]) }
+    isOnlyOutrun =
+      isDamaged && !hasStrayRoot && errors.filter(\.concernsDatabase).allSatisfy(isOutrun)
+      && ofRows.allSatisfy(isOutrun) && !hasStrayLeaf
     contradictsLog = errors.contains {
       $0.has(.rowsBeyondLog) || $0.isOne(of: [.writesSkipped, .databaseForeign])
     }
-    let misplaced: [Problem] = [.keyOrder, .keyBounds, .freeAndReachable, .doubleReference]
-    pages = Set(errors.filter { $0.isOne(of: misplaced) }.compactMap(\.place.page))
-    isMixed =
-      hidesEnds || errors.contains { $0.isOne(of: misplaced + [.cycle, .pageNumber, .writeLost]) }
+    pages = Set(errors.filter { $0.isOne(of: Self.misplaced) }.compactMap(\.place.page))
     let wrong: [Problem] = [.rowChain, .rowChanged, .rowUnmade, .indexRebuild]
     let causes = report.groups.flatMap(\.causes).filter { $0.severity == .error }
     revisions = Set(

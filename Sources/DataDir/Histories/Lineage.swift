@@ -58,9 +58,8 @@ package struct Lineage: Sendable {
     }
     if kinship.sharesLog {
       // Where the own rows cannot be read after the last witness, the two may have forked unseen.
-      guard case .sameRow(let shared) = kinship.witness, shared < revision else {
-        return .everything
-      }
+      let shared = kinship.sharedRevision ?? 0
+      guard shared < revision, try !isWitnessedToItsEnd(other, kinship) else { return .everything }
       let (first, last) = (Revision(main: shared), Revision(main: revision))
       let isShown = try own.rows().shown.contains {
         $0.upperBound >= last && $0.lowerBound.main <= first.main
@@ -76,6 +75,15 @@ package struct Lineage: Sendable {
     }
     if let shared = kinship.sharedRevision { return .rows(through: shared) }
     return kinship.kind == .untold ? .unproven : .nothing
+  }
+
+  /// Whether the own log has the last entry that a database has applied, or ends before it.
+  private func isWitnessedToItsEnd(_ other: Witnesses, _ kinship: Kinship) throws -> Bool {
+    let (runs, index) = (try own.log().runs, other.consistentIndex ?? 0)
+    if case .sameEntry(let last) = kinship.witness, last >= index { return true }
+    if case .sameRow = kinship.witness { return false }
+    return runs.contains { $0.contains(index) }
+      || index >= max(runs.last?.upperBound ?? 0, own.consistentIndex ?? 0)
   }
 
   /// Whether the own log was begun by a restore, and nothing shows that it was not of a database.
@@ -156,6 +164,7 @@ extension Lineage.Relative {
     case .everything, .origin(isProven: true): return nil
     case .rows(let last) where kinship.kind == .forked:
       return "it has another history after revision \(last): \(why)"
+    case .rows(through: 0): return "nothing proves up to which revision it is of this history"
     case .rows(let last):
       return "only its rows up to revision \(last) are proven to be of this history"
     case .someRows: return "it has only some of the keys"

@@ -21,7 +21,7 @@ package final class Witnesses: Sendable {
   /// The report on it; nil if it was not verified.
   package let report: TargetReport?
   /// What `verify` has found wrong with the database.
-  let damage: KnownDamage
+  package let damage: KnownDamage
   private let fileSystem: any FileSystem
   private let progress: any ProgressSink
   private let pages: WitnessPages?
@@ -148,12 +148,6 @@ package final class Witnesses: Sendable {
 extension Witnesses {
   /// Whether `verify` has found an error in its pages or rows.
   package var isDamaged: Bool { damage.isDamaged }
-
-  /// Whether its tree may be an old one, which does not show where the rows begin and end.
-  package var hidesEnds: Bool { damage.hidesEnds }
-
-  /// Whether it has pages of other commits, so that a leaf without an error may be an old one.
-  package var isMixed: Bool { damage.isMixed }
 
   /// Returns whether its tree is whole and has no error, also if it was not verified.
   ///

@@ -20,7 +20,12 @@ struct BucketAudit {
   /// Returns the losses.
   func losses() throws -> [DataLoss] {
     let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles]
-    return try buckets.compactMap(loss) + [try lostPasswords()].compactMap { $0 }
+    // What rests on a source that is not proven, or on no state at all, may be wrong in any bucket.
+    guard !rows.isUnproven, result.claim != .mixed else {
+      return try (buckets + [.alarm]).map { try loss(in: $0) ?? DataLoss(.mayBeLost, .bucket($0)) }
+    }
+    return try buckets.compactMap(loss)
+      + [try lostPasswords(), try lostMembers()].compactMap { $0 }
   }
 
   private func loss(in bucket: EtcdBucket) throws -> DataLoss? {
@@ -49,6 +54,18 @@ struct BucketAudit {
       changed += old.filter { kept[$0.key]?.sorted() != $0.value.sorted() }.keys
     }
     return changed.isEmpty ? nil : DataLoss(.changed, .bucket(bucket), keys: changed)
+  }
+
+  /// The members, if neither the database nor the log has them whole.
+  private func lostMembers() throws -> DataLoss? {
+    guard !rows.isCopy, let parts = own.report?.parts, try !own.pairs(of: .members).isWhole,
+      try !isConfirmed(.members)
+    else { return nil }
+    let end = parts.wal?.soundPart?.lastIndex ?? parts.wal?.lastValidIndex ?? 0
+    let isLogged =
+      parts.snap?.loaded?.index ?? 0 <= result.consistentIndex
+      && (end >= result.consistentIndex || result.claim != .latest)
+    return isLogged && end > 0 ? nil : DataLoss(.mayBeLost, .bucket(.members))
   }
 
   /// Whether a key has a lease that a damaged database has lost.

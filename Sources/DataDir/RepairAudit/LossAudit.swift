@@ -36,6 +36,9 @@ package struct LossAudit: Sendable {
   /// What the member's log leads to; nil if it does not reach back, or was not applied.
   package var replay: ReplayedLog?
 
+  /// Whether the operator has asked for a member without the others.
+  package var mayDropMembers = false
+
   /// Prepares an audit.
   package init(_ lineage: Lineage, isReplayed: Bool = true) {
     guard let report = lineage.own.report else { preconditionFailure("the source is not verified") }
@@ -71,6 +74,7 @@ package struct LossAudit: Sendable {
     if !isOwn(result), own.findings.contains(where: { $0.problem == .databaseRestored }) {
       verdict.losses.append(DataLoss(.changed, .database(.databaseRestored)))
     }
+    if result.claim != .latest, !mayDropMembers { verdict.losses += droppedMembers }
     if verdict.losses.contains(where: \.isOfAllRows) { verdict.provenRevision = nil }
     found = found.reduce(into: []) { all, loss in
       if !all.indices.contains(where: { all[$0].absorb(loss) }) { all.append(loss) }
@@ -109,6 +113,17 @@ package struct LossAudit: Sendable {
       }
     }
     return keys.sorted { $0.lexicographicallyPrecedes($1) }
+  }
+
+  /// The members besides the voter, which a result with another revision cannot keep.
+  private var droppedMembers: [DataLoss] {
+    guard let parts = own.parts else { return [] }
+    let logged = parts.membership(
+      at: parts.wal?.soundPart?.lastIndex ?? parts.wal?.lastValidIndex ?? 0
+    )
+    let learners = (parts.members + logged.members).filter(\.isLearner)
+    return learners.isEmpty
+      ? [] : [DataLoss(.lost, .bucket(.members), keys: learners.map { Array($0.idText.utf8) })]
   }
 
   /// Whether a result has the member's own rows.

@@ -22,8 +22,8 @@ extension ResultComparison {
     )
   }
 
-  /// Returns the keys of a mixture that are not as their newest row or their last put has them.
-  func unsureKeys() throws -> Set<UInt64> {
+  /// Returns the keys of a mixture that are not as their newest row has them, or that no page has.
+  func unsureKeys() -> Set<UInt64> {
     var last: [UInt64: WitnessRow] = [:]
     for row in differences.lazy.map(\.row) where row.isIntact && !row.isTombstone {
       last[row.content.key] = row
@@ -32,13 +32,11 @@ extension ResultComparison {
     where row.isTombstone && last[row.content.key]?.revision ?? row.revision < row.revision {
       last[row.content.key] = nil
     }
-    let writes = try lineage.own.log().writes
-    let sure = Set(writes.lazy.filter { $0.succeeds(at: -1) == true }.map(\.content))
     let dropped = last.values.filter { row in
       newest[row.content.key].map { rows[$0].revision < row.revision } ?? true
     }
     let guessed = zip(rows, support).filter {
-      $1.votes == 0 && !$1.isOnFreePage && !sure.contains($0.content)
+      $1.votes == 0 && !$1.isOnFreePage
     }
     return Set(dropped.map(\.content.key) + guessed.map(\.0.content.key))
   }

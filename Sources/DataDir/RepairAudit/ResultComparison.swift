@@ -30,6 +30,8 @@ struct ResultComparison {
     var isCurrent = false
     /// Whether any page has a row at its revision.
     var hasPlace = false
+    /// Whether one has this row, or the same with damage.
+    var isSeen = false
     /// What speaks against it.
     var doubt: DataLoss.Doubt?
   }
@@ -82,6 +84,9 @@ struct ResultComparison {
 
   /// Whether the rows are those of the replay or of a sound database, so that none can be missing.
   var isCopy: Bool { isReplay || original != nil }
+
+  /// Whether it has rows of a source that may be of another history.
+  var isUnproven: Bool { !unprovenPaths.isEmpty }
 
   /// The sources whose logs are of this history, the member itself first.
   var logged: [Witnesses] {
@@ -214,6 +219,7 @@ struct ResultComparison {
         differences.append(Difference(source: sources.count, row: row, position: position))
         continue
       }
+      support[position].isSeen = true
       if row.isReached { support[position].isCurrent = support[position].isCurrent || isCurrent }
       if !row.isIntact {
         let doubt: DataLoss.Doubt = row.isTouched ? .damagedPage : .freePage
@@ -239,14 +245,16 @@ struct ResultComparison {
   ///
   /// - Throws: `FileError` if a source cannot be read.
   mutating func losses() throws -> [HashedLoss] {
-    var losses = unprovenPaths.map { HashedLoss(.doubtful, .unprovenSource($0)) }
-    if !unprovenPaths.isEmpty {
+    if !isReplay { try readResult() }
+    var losses = unprovenPaths.map {
+      HashedLoss(.doubtful, .unprovenSource($0), keys: Set(newest.keys))
+    }
+    if isUnproven {
       firstDoubt = 0
       losses.append(HashedLoss(.mayBeLost, .unreadableRows([2 ... .max])))
     }
-    if !isReplay { try readResult() }
     if result.claim == .mixed {
-      let open = HashedLoss(.mayBeLost, .unreadableRows([2 ... .max]), keys: try unsureKeys())
+      let open = HashedLoss(.mayBeLost, .unreadableRows([2 ... .max]), keys: unsureKeys())
       return losses + [open, HashedLoss(.doubtful, .mixedTimes)]
     }
     var vanished = try VanishedRows(&self)

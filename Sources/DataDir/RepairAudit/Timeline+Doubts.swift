@@ -33,9 +33,8 @@ extension Timeline {
     if support.doubt == .disputed { return .disputed }
     guard !support.isReplayed, support.votes < 2, comparison.original ?? 0 == 0 else { return nil }
     let (put, isLogged) = (puts[row.content], logged.holds(row.sum.main))
-    let isShown = put != nil || row.isTombstone || updatedKeys.contains(row.content.key)
-    let isBetweenTies = logged.covers(row.sum.main - 1...row.sum.main)
-    if !isShown, isBetweenTies { return .contradicted }
+    let isShown = isShown(row)
+    if isUnlogged(row) { return .contradicted }
     if support.votes > 0 || support.isOnFreePage { return nil }
     if let doubt = support.doubt { return put != nil && doubt != .contradicted ? nil : doubt }
     // No page has it, so it was made from the log. Earlier versions of its key may be compacted.

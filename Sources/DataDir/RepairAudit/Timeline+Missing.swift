@@ -20,6 +20,12 @@ extension Timeline {
     var unknown = (spans: open.flatMap { $0.subtracting(holes) }, keys: suspects)
     let blind = (holes + open).merged()
     let tail = ties.last?.main ?? 0
+    // Rows that no applied entry writes are of later commits; nothing tells where those ended.
+    if rows.reversed().prefix(while: { $0.sum.main > tail }).contains(where: isUnlogged),
+      !comparison.isCopy
+    {
+      unknown.spans.append(tail + 1 ... .max)
+    }
     let unsure = unshown.filter { $0.lowerBound <= compacted || $0.upperBound > tail }
     for write in unseenWrites(deletions) + unseenDeletions(deletions) {
       if write.isSure {
@@ -77,12 +83,15 @@ extension Timeline {
     var isSure: Bool
     /// Whether nothing in the logs explains that the result does not have it.
     var isLikely: Bool
+    /// Whether it depends on its key to exist.
+    var expectsKey = false
   }
 
   /// Returns such writes that name their key.
   private func unseenWrites(_ deletions: LoggedDeletions) -> [UnseenWrite] {
-    var (found, settled) = ([UnseenWrite](), Set<UInt64>())
+    var (found, settled, deleted) = ([UnseenWrite](), Set<UInt64>(), Set<UInt64>())
     let leased = Set(writes.lazy.filter { $0.kind == .put && $0.lease != 0 }.map(\.content.key))
+    let isMixed = comparison.lineage.own.damage.isMixed
     let (lastRevocation, end) = (deletions.revocations.values.max() ?? 0, lastCompactedIndex)
     for write in writes.reversed()
     where write.index <= applied && write.kind != .range && write.kind != .revocation {
@@ -94,6 +103,7 @@ extension Timeline {
         write.kind == .put ? row?.content == write.content : write.kind == .deletion && live == 0
       guard !isKept, row.map({ !isLater($0, than: write.index) }) ?? true else {
         settled.insert(key)
+        if live == 0 { deleted.insert(key) }
         continue
       }
       // The key may have had an older lease, which has ended since.
@@ -111,17 +121,23 @@ extension Timeline {
       guard outcome != false || write.expectedRevision ?? 0 > live else { continue }
       let isSure = outcome == true && !mayHaveEnded && write.lease == 0 && isCertain(write.index)
       let span = revisions(of: write.index).span
+      // The compaction would have removed a row that the write supersedes.
+      let isCurrent =
+        live > compacted
+        || comparison.newest[key].map { comparison.support[$0].isCurrent } == true && !isMixed
       found.append(
         UnseenWrite(
           key: key,
           span: span,
           isSure: isSure,
-          isLikely: !mayBeDeleted && outcome != false
+          isLikely: !mayBeDeleted && (outcome != false || !isCurrent),
+          expectsKey: write.expectedRevision ?? 0 > 0
         )
       )
       if isSure { settled.insert(key) }
     }
-    return found
+    // After a deletion, a write that expects its key has failed.
+    return found.filter { !deleted.contains($0.key) || !$0.expectsKey }
   }
 
   /// Returns the deletions of ranges and leases that have not deleted a key of the result.

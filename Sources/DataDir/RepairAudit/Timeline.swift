@@ -73,8 +73,7 @@ struct Timeline {
 
   private mutating func findTies() throws {
     var all: [(main: Int64, index: UInt64)] = []
-    for (row, support) in zip(rows, comparison.support) where support.hasPlace || support.isReplayed
-    {
+    for (row, support) in zip(rows, comparison.support) where support.isSeen || support.isReplayed {
       if let put = puts[row.content], put.isOnly {
         all.append((row.sum.main, writes[put.position].index))
       }
@@ -149,8 +148,10 @@ struct Timeline {
   /// Lost writes are recent, so these lie in the time of the log, unless a row shows otherwise.
   private var oldLeaves: [ClosedRange<Int64>] {
     let own = comparison.lineage.own
-    guard own.isMixed else { return [] }
+    guard own.damage.isMixed else { return [] }
     var first = ties.first { $0.index > 0 }?.main ?? 2
+    // Where a compacted leaf is lost, the disk has lost writes of the compaction.
+    if unshown.contains(where: { $0.lowerBound <= compacted }) { first = 2 }
     var kept: Set<UInt64> = []
     for (row, support) in zip(rows, comparison.support).reversed()
     where row.sum.main <= own.finishedCompactRevision {
@@ -179,6 +180,16 @@ struct Timeline {
     let first = next > 0 ? ties[next - 1].main + 1 : 2
     let (last, lastIndex) = next < ties.count ? ties[next] : (.max, applied)
     return (min(first, last)...last, lastIndex)
+  }
+
+  /// Whether the logs have the entry that must have written a row, and none does.
+  func isUnlogged(_ row: WitnessRow) -> Bool {
+    !isShown(row) && logged.covers(row.sum.main - 1...row.sum.main)
+  }
+
+  /// Whether an applied entry writes a row, or may do so without showing it.
+  func isShown(_ row: WitnessRow) -> Bool {
+    puts[row.content] != nil || row.isTombstone || updatedKeys.contains(row.content.key)
   }
 
   /// Whether a row was written after an entry.

@@ -41,7 +41,10 @@ struct VanishedRows {
         guard try !isDamage(row, of: source, at: position, &comparison) else { continue }
         if difference.source > 0 || !row.isReached {
           comparison.support[position].doubt = .disputed
-          continue
+          // Two writes cannot have one revision, so the result lacks that of the source.
+          guard comparison.rows[position].content.key != row.content.key, source.isDamaged else {
+            continue
+          }
         }
       } else if row.sum.main > bounds.last {
         guard comparison.result.claim == .latest,
@@ -141,7 +144,10 @@ struct VanishedRows {
     }
     try comparison.readResult()
     let kept = comparison.rows[position]
-    if kept.content == row.content { return sum.isOfRow(row.sum) }
+    if kept.content == row.content {
+      comparison.support[position].isSeen = true
+      return sum.isOfRow(row.sum)
+    }
     // An old copy counts against a row of the tree only if that may have an old overflow page.
     if !row.isReached, support.votes > 0, !kept.overflows { return true }
     let isNear = kept.content.key == row.content.key || kept.content.value == row.content.value
@@ -170,7 +176,7 @@ struct VanishedRows {
     return distance <= later.indexes.count
       && (row.isTombstone || !row.isIntact || later.puts.contains(row.content)
         || later.updated.contains(row.content.key)
-        || row.isReached && !source.witnesses.isMixed)
+        || row.isReached && !source.witnesses.damage.isMixed)
   }
 
   /// Whether a compaction would have kept a row that the result lacks, or the result has brought
@@ -199,7 +205,7 @@ struct VanishedRows {
       let writes = try writes(comparison)
       let mayBeDeleted =
         writes.deleted.contains(key) || writes.hasRange || writes.hasRevocation && row.isLeased
-      return isCompacted && !comparison.isCopy && !(source.isMixed && mayBeDeleted)
+      return isCompacted && !comparison.isCopy && !(source.damage.isMixed && mayBeDeleted)
     }
     if isCompacted { return true }
     // It was not deleted if every later revision has rows, and none of them is its tombstone.

@@ -70,7 +70,7 @@ package struct JoinedDatabase: Sendable {
     progress.begin("join", totalByteCount: best.file.byteCount)
     let rows = try SalvagedTreeRows(
       best,
-      hidesEnds: damaged?.hidesEnds == true,
+      hidesEnds: damaged?.damage.hidesEnds == true,
       distrusting: first,
       progress: progress
     )

@@ -54,6 +54,14 @@ struct KeyStates {
     return isRefused ? [] : operations.flatMap { run($0, at: revision, mayChange) }
   }
 
+  /// Whether a transaction expects a later revision of its key than the one that is known.
+  func expectsLater(_ request: InternalRaftRequest.Request) -> Bool {
+    guard case .txn(let txn) = request, txn.compare.count == 1,
+      case .modRevision(let expected) = txn.compare[0].targetUnion
+    else { return false }
+    return expected > pairs[txn.compare[0].key]?.modRevision ?? 0
+  }
+
   /// All conditions are decided before anything is written, those of nested transactions too.
   private func path(of txn: TxnRequest) -> [RequestOp.Request] {
     let holds = txn.compare.allSatisfy { compare in
@@ -122,6 +130,9 @@ struct TouchedKeys {
   private var leases: Set<Int64> = []
   /// Whether a request compares or keeps a value.
   private(set) var needsValues = false
+
+  /// The keys; nil if a range or a lease may concern others, too.
+  var onlyKeys: Set<[UInt8]>? { intervals.isEmpty && leases.isEmpty ? keys : nil }
 
   /// Adds the keys of a request.
   mutating func add(_ request: InternalRaftRequest.Request) {

@@ -54,6 +54,7 @@ struct LogWindow {
         windows.append(window)
       }
     }
+    windows = windows.flatMap { $0.divided(at: ties) }
     guard !windows.isEmpty else { return [] }
     var (next, byteCount, hasAlarm) = (0, 0, false)
     try run.log.forEach(of: run.survey) { entry, data, _ in
@@ -94,6 +95,23 @@ struct LogWindow {
     guard !writes.isEmpty || last == nil, base >= 1, last ?? .max >= range.lowerBound else {
       return nil
     }
+  }
+
+  /// Divides the window after each tie in it, so that a wrong guess spoils no later rows.
+  private func divided(at ties: LogTies) -> [LogWindow] {
+    var (parts, rest) = ([LogWindow](), self)
+    let inner = ties.ties[ties.ties.partitioningIndex { $0.main > base }...].prefix {
+      writes.contains($0.write)
+    }
+    for tie in inner {
+      var part = rest
+      (part.last, part.writes) = (tie.main, rest.writes.lowerBound..<tie.write + 1)
+      (rest.base, rest.writes, rest.isTiedBelow) = (
+        tie.main, tie.write + 1..<writes.upperBound, true
+      )
+      parts.append(part)
+    }
+    return parts + (rest.writes.isEmpty && rest.last != nil ? [] : [rest])
   }
 
   /// Indexes of the entries from its first write to its last one.

@@ -89,10 +89,13 @@ struct RowsFromLog {
   // MARK: - Applying a window
 
   private mutating func apply(_ window: LogWindow, reachesEnd: Bool) {
-    guard let made = rows(of: window) else { return }
+    guard let made = rows(of: window, guesses: false) ?? rows(of: window, guesses: true) else {
+      return
+    }
     let isCounted = window.isTiedBelow && window.last != nil
-    let isProven = isCounted || !window.isRefusable && knowsKeys(at: window.base)
-    var lives = NumberedLives(isKnown: knowsKeys(at: window.base))
+    let isKnown = knowsKeys(at: window.base)
+    let isProven = isCounted || !window.isRefusable && isKnown
+    var lives = NumberedLives(isKnown: isKnown)
     for (revision, change) in made {
       var change = change
       let later = versions[change.pair.key]?.first { $0.revision > revision }?.change
@@ -115,9 +118,14 @@ struct RowsFromLog {
     }
     let end = window.last ?? (reachesEnd ? .max : made.last?.revision.main ?? window.base)
     // Pages of later commits have rows that a server writes again when it applies their entries.
-    if end == .max, isProven { history.lastRevision = made.last?.revision.main ?? window.base }
+    if end == .max, window.isTiedBelow {
+      history.lastRevision = made.last?.revision.main ?? window.base
+    }
     refuted = refuted.filter { $0 <= window.base || $0 > end }
-    if isProven, end > window.base { logged.append(window.base + 1...end) }
+    guard isProven, end > window.base else { return }
+    let first =
+      logged.last?.upperBound == window.base ? logged.removeLast().lowerBound : window.base + 1
+    logged.append(first...end)
   }
 
   /// Whether the history has the state of every key at a revision.
@@ -129,16 +137,23 @@ struct RowsFromLog {
   }
 
   /// Returns the rows that the requests of a window make; nil if they do not fit what is known.
-  private func rows(of window: LogWindow) -> [(revision: Revision, change: KeyStates.Change)]? {
-    var keys = KeyStates()
-    for (key, rows) in versions {
+  ///
+  /// With guesses, a transaction succeeds if it expects a revision of its key that no row shows.
+  private func rows(of window: LogWindow, guesses: Bool) -> [(
+    revision: Revision, change: KeyStates.Change
+  )]? {
+    var (keys, touched) = (KeyStates(), TouchedKeys())
+    for request in window.requests { touched.add(request) }
+    for key in touched.onlyKeys.map(Array.init) ?? Array(versions.keys) {
+      let rows = versions[key] ?? []
       let change = rows.last { $0.revision.main <= window.base }?.change
       if let change, !change.isTombstone { keys.pairs[key] = change.pair }
     }
     var made: [(revision: Revision, change: KeyStates.Change)] = []
     var main = window.base
     for request in window.requests {
-      let changes = keys.apply(request, at: main + 1, isForced: window.isForced)
+      let isGuessed = guesses && keys.expectsLater(request)
+      let changes = keys.apply(request, at: main + 1, isForced: window.isForced || isGuessed)
       if case .leaseGrant = request { continue }
       // A deletion of keys that were compacted leaves nothing to show.
       guard !changes.isEmpty || window.isForced && main < history.compactRevision else { continue }
@@ -147,9 +162,12 @@ struct RowsFromLog {
     }
     guard main == window.last ?? main else { return nil }
     let fits = made.allSatisfy { revision, change in
-      guard let (old, isTrusted) = known[revision], isTrusted else { return true }
+      guard let (old, isTrusted) = known[revision], !refuted.contains(revision.main) else {
+        return true
+      }
+      // The value on a free page may go on in a page that was used again.
       return old.isTombstone == change.isTombstone && old.pair.key == change.pair.key
-        && old.pair.value == change.pair.value
+        && (!isTrusted || old.pair.value == change.pair.value)
     }
     return fits ? made : nil
   }

@@ -114,9 +114,9 @@ struct SalvagedKeys {
 
   /// Whether a transaction expects a revision of its key that no page shows.
   private func followsUnknownWrite(_ request: InternalRaftRequest.Request) -> Bool {
-    guard case .txn(let txn) = request, txn.compare.count == 1,
-      case .modRevision(let expected) = txn.compare[0].targetUnion, expected > 0
-    else { return false }
-    return changes[txn.compare[0].key].map { !$0.isOfPage || $0.revision.main < expected } ?? true
+    guard case .txn(let txn) = request, let compare = txn.compare.first else { return false }
+    // The revision of a change that only the log has is an estimate.
+    let isEstimated = changes[compare.key]?.isOfPage == false && state.pairs[compare.key] != nil
+    return state.expectsLater(request) || isEstimated && KeyStates().expectsLater(request)
   }
 }

@@ -18,9 +18,9 @@ struct DatabaseChoice {
   var changes = FileChanges()
   /// Description of the changes.
   var steps: [RepairStep] = []
-  /// What a check has found in the file; nil for a database that is written anew.
-  var facts: BackendFacts? { report?.parts?.backend }
-  /// The report of that check.
+  /// What is known of its small buckets; nil if the log has their contents.
+  var facts: BackendFacts?
+  /// The report on the file; nil for a database that is written anew.
   var report: TargetReport?
   /// Index of the last entry that it has applied.
   let index: UInt64
@@ -41,7 +41,7 @@ struct DatabaseChoice {
   {
     guard let backend = result.parts?.backend, backend.isWhole, let index = backend.consistentIndex
     else { return nil }
-    (self.changes, self.steps, report) = (changes, steps, result)
+    (self.changes, self.steps, report, facts) = (changes, steps, result, backend)
     (self.index, term, revision, hashKV) = (
       index, backend.term, backend.revision, result.facts.hashKV
     )
@@ -73,6 +73,12 @@ struct DatabaseChoice {
   /// Uses a database that is joined from what can be read.
   init(_ joined: JoinedDatabase) {
     (source, steps) = (.joined(joined), [.join(joined.counts)])
+    var facts = BackendFacts(file: "")
+    for (bucket, pairs) in joined.buckets {
+      facts.buckets[bucket.rawValue] = pairs.map { BucketPair(key: $0, value: $1, page: 0) }
+        .sorted { $0.key.lexicographicallyPrecedes($1.key) }
+    }
+    self.facts = facts
     (index, term, revision, hashKV) = (joined.consistentIndex, joined.term, joined.revision, nil)
   }
 }

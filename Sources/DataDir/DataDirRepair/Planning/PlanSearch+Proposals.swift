@@ -17,7 +17,8 @@ internal import WALStore
 extension PlanSearch {
   /// Proposes to change only single keys of the database; nil if that is not enough.
   func editPlan() throws -> RepairPlan? {
-    guard scope == .everything, report.kind == .dataDir, !changesMembers, !lineage.own.isMixed
+    guard scope == .everything, report.kind == .dataDir, !changesMembers,
+      !lineage.own.damage.isMixed
     else { return nil }
     let edits = memberEdits(report) + deletions
     let rest = report.rootFindings.filter {
@@ -98,7 +99,7 @@ extension PlanSearch {
   /// Whether the member's database can stay as it is.
   var isOwnDatabaseUsable: Bool {
     guard report.kind == .dataDir else { return false }
-    return !report.concernsDatabase && parts.backend != nil && !lineage.own.isMixed
+    return !report.concernsDatabase && parts.backend != nil && !lineage.own.damage.isMixed
   }
 
   /// Returns the undamaged databases of the sources with the same log, the newest first.

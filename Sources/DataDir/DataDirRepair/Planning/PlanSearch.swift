@@ -77,6 +77,7 @@ struct PlanSearch {
     witnesses = sources.compactMap { PeerLog($0, for: parts) }
     logChanges = try WALChanges(parts, on: fileSystem)
     auditor = LossAudit(lineage, isReplayed: goal.scope == .everything)
+    auditor.mayDropMembers = goal.goesOnAlone
   }
 
   /// Returns the plan that the goal asks for, or the refusal.
@@ -204,7 +205,7 @@ struct PlanSearch {
       }
     }
     // From the first write that the tree lacks, its leaves may be old ones, and the log knows better.
-    if lineage.own.isMixed, let first = firstMissedWrite {
+    if lineage.own.damage.isMixed, let first = firstMissedWrite {
       try consider { search in
         try search.joined(search.lineage.own, distrusting: first).map {
           try search.plan(with: DatabaseChoice($0))
@@ -240,7 +241,12 @@ struct PlanSearch {
         }
         if plan.losses.contains(where: \.leavesGaps) { plan.compact() }
       }
-      if least.map({ DataLoss.isLess(plan.losses, than: $0.losses) }) ?? true {
+      // Old snapshots and segments would go on showing the entries that are lost.
+      let leavesMarks = least.map {
+        $0.log == nil && $0.losses.contains(where: \.isOfEntries) && $0.losses == plan.losses
+      }
+      if leavesMarks == true || least.map({ DataLoss.isLess(plan.losses, than: $0.losses) }) ?? true
+      {
         (least, droppedKeyCount) = (plan, verdict.droppedKeyCount)
       }
     } catch let reason as RepairRefusal {

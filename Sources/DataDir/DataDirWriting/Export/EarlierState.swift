@@ -20,14 +20,15 @@ package struct EarlierState: Sendable {
   ///   - lineage: A member or a backup, and further ones; all of them verified.
   package init(at moment: LogMoment, of lineage: Lineage) {
     (self.moment, self.lineage) = (moment, lineage)
-    let reports = ([lineage.own] + lineage.relatives.map(\.source)).compactMap(\.report)
-    let damaged = reports.filter { report in
-      report.groups.flatMap(\.causes).contains { finding in
-        finding.severity == .error
-          && (finding.concernsDatabase || finding.isOne(of: [.backupDigest, .backupSize]))
+    let sources = ([lineage.own] + lineage.relatives.map(\.source))
+    let damaged = sources.filter { source in
+      let causes = source.report?.groups.flatMap(\.causes).filter { $0.severity == .error } ?? []
+      let isWrong = causes.contains {
+        $0.concernsDatabase || $0.isOne(of: [.backupDigest, .backupSize])
       }
+      return (isWrong || source.damage.isMixed) && !source.damage.isOnlyOutrun
     }
-    distrustedPaths = Set(damaged.compactMap { $0.parts?.layout.database?.path })
+    distrustedPaths = Set(damaged.compactMap { $0.layout.database?.path })
   }
 
   /// Reads the keys.

@@ -55,11 +55,14 @@ struct LoggedDirectory {
   /// Index of the last entry, also if it lies behind damage.
   var lastKnownIndex: UInt64 { max(survey.lastIndex, survey.entries.laterIndexes?.upperBound ?? 0) }
 
+  /// Whether the log has the first entries of its cluster, also if a server would skip them.
+  var reachesBack: Bool { continuing(after: 0).survey.reachesBack }
+
   /// Returns the directory with the entries that follow a database; damage before them is passed.
   func continuing(after index: UInt64) -> LoggedDirectory {
     var later = self
     let run = survey.runs.last { $0.baseIndex <= index && index < $0.lastIndex }
-    if index >= survey.lastIndex, let run { later.survey = run }
+    if index >= survey.lastIndex || index < survey.baseIndex, let run { later.survey = run }
     return later
   }
 

@@ -48,7 +48,7 @@ package final class ReplayedState {
         guard case .revision(let wanted) = moment else { return true }
         return try history.revision(of: base) ?? .max <= wanted
       }
-      guard let state = try first(of: early + (log.survey.reachesBack ? [nil] : []), log) else {
+      guard let state = try first(of: early + (log.reachesBack ? [nil] : []), log) else {
         continue
       }
       try state.advance(to: moment)
@@ -66,7 +66,7 @@ package final class ReplayedState {
   static func earliest(in history: ClusterHistory) throws -> ReplayedState? {
     var found: ReplayedState?
     for log in try history.logs() {
-      let bases = try (log.survey.reachesBack ? [nil] : []) + history.bases(of: log).reversed()
+      let bases = try (log.reachesBack ? [nil] : []) + history.bases(of: log).reversed()
       let earlier = bases.filter { $0?.consistentIndex ?? 0 < found?.index ?? .max }
       found = try first(of: earlier, log) ?? found
     }
