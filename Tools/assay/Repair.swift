@@ -40,7 +40,7 @@ extension Command {
       checksum. `assay snap restore --accept-loss` and `etcdutl snapshot restore
       --skip-hash-check` make a new member of it.
 
-      OTHER names directories of other members, and backups. They prove what a damaged log has
+      OTHER names directories of other members, backups, or folders of them. They prove what a damaged log has
       held, and give rows or a whole database; a backup that reaches into the log loses nothing.
       Each counts only as far as its rows and entries show that it is of the history of PATH. A
       second copy of PATH, or a segment from lost+found, fills the gaps of its log.
@@ -124,6 +124,7 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
     deployment: arguments.text(.deployment),
     assay
   )
+  for remark in member.remarks { output.remark(remark) }
   let repair = try assay.planRepair(
     of: member.paths[0],
     using: Array(member.paths.dropFirst()),

@@ -25,7 +25,9 @@ extension Command {
 
       Two or more paths are also compared as members of one cluster: whether they belong
       together, whether their logs and rows are the same, and which one would lose the least.
-      The commands that bring the cluster back are printed last.
+      A tree shows which file is of which history, and where histories fork. After the first
+      path, a folder of backups stands for all of them. The commands that bring the cluster back
+      are printed last.
 
       With --deployment, the printed steps stop and start etcd by its supervisor, and have its
       certificates. The file also gives PATH and --wal-dir.
@@ -84,6 +86,7 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
   for (given, found) in result.located {
     output.remark("assay verify: \(given): checked \(found) in it")
   }
+  for remark in result.remarks { output.remark("assay verify: \(remark)") }
   // Paths that could be read are reported even if others could not.
   var status = ExitStatus.unreadable
   if !result.reports.isEmpty {
@@ -92,6 +95,7 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
       let page = ReportPage(
         result.reports,
         comparison: result.comparison,
+        histories: result.histories,
         failures: result.failures,
         headline: result.headline
       )

@@ -7,6 +7,7 @@ internal import DataDirRepair
 internal import Deployments
 package import Environment
 internal import Findings
+internal import Histories
 internal import Replay
 internal import SchemaFormat
 internal import SystemIO
@@ -76,6 +77,7 @@ public struct Assay: Sendable {
     // A wrong directory would look like a lost log.
     if let log = member.walDirectory, !member.isLogOfDeployment { _ = try fileSystem.list(log) }
     var result = Verification([])
+    result.remarks = member.remarks
     for (place, path) in member.paths.enumerated() {
       do {
         let log = place == 0 ? member.walDirectory : nil
@@ -98,6 +100,7 @@ public struct Assay: Sendable {
     setting.isDeployed = member.deployment != nil
     (setting.isPacked, setting.progress) = (fileSystem.isUnpacked, progress)
     let comparison = try comparer.compare(result.reports)
+    result.histories = try HistoryTree(result.reports, on: files, progress: progress)
     let recovery = try Recovery(of: result.reports, comparison: comparison, setting)
     (result.reports, result.comparison) = (recovery.reports, recovery.comparison)
     result.complete(try supervision(of: member, result.reports.first), unpacking: unpacking)

@@ -3,6 +3,7 @@ package import DataDirCheck
 package import DataDirComparison
 internal import DataDirReading
 package import Findings
+package import Histories
 
 /// What ``Assay/verify(_:walDirectory:deployment:replays:redacts:)`` has found.
 public struct Verification: Sendable {
@@ -38,6 +39,10 @@ public struct Verification: Sendable {
   package var reports: [TargetReport]
   /// The comparison of the members; nil with fewer than two.
   package var comparison: MembersReport?
+  /// Which path lies on which branch of which history; nil with fewer than two.
+  package var histories: HistoryTree?
+  /// What was left out of folders of sources.
+  package var remarks: [String] = []
   /// Folders that were given, each with the only directory or backup in it.
   package var located: [(given: String, found: String)] = []
   /// Why paths could not be read, a line for each.
@@ -88,7 +93,7 @@ extension Verification {
     if reports.count > 1, let headline {
       parts.insert([form.paint(headline, worstSeverity)], at: 0)
     }
-    return Array((parts + [comparison?.lines(form)].compactMap { $0 }).joined(separator: [""]))
+    return Array((parts + [histories?.lines, comparison?.lines(form)].compactMap { $0 }).joined(separator: [""]))
   }
 
   /// Writes the JSON form.
@@ -104,6 +109,10 @@ extension Verification {
     writer.beginArray()
     for report in reports { report.write(to: &writer) }
     writer.endArray()
+    if let histories {
+      writer.key("histories")
+      histories.write(to: &writer)
+    }
     if let comparison {
       writer.key("comparison")
       comparison.write(to: &writer)

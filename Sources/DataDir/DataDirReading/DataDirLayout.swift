@@ -155,7 +155,7 @@ package struct DataDirLayout: Equatable, Sendable {
   }
 
   /// Finds the parts in a directory; returns nil if it has none.
-  private static func directory(
+  static func directory(
     _ base: String,
     _ entries: [DirectoryEntry],
     on fileSystem: any FileSystem

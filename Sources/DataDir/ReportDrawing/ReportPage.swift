@@ -4,6 +4,7 @@ package import DataDirComparison
 package import DataDirReading
 package import Environment
 internal import Findings
+package import Histories
 
 /// The result of a verification as one HTML page that needs no other file and no network.
 ///
@@ -11,6 +12,7 @@ internal import Findings
 package struct ReportPage {
   private let reports: [TargetReport]
   private let comparison: MembersReport?
+  private let histories: HistoryTree?
   private let failures: [String]
   private let headline: String?
 
@@ -19,17 +21,20 @@ package struct ReportPage {
   /// - Parameters:
   ///   - reports: One for each path that could be read.
   ///   - comparison: Their comparison as members.
+  ///   - histories: How they are related.
   ///   - failures: Why the other paths could not be read.
   ///   - headline: What the worst finding means; nil to name that finding.
   package init(
     _ reports: [TargetReport],
     comparison: MembersReport?,
+    histories: HistoryTree? = nil,
     failures: [String] = [],
     headline: String? = nil
   ) {
     self.headline = headline
     self.reports = reports
     self.comparison = comparison
+    self.histories = histories
     self.failures = failures
   }
 
@@ -60,6 +65,7 @@ package struct ReportPage {
       <style>\(Self.style)</style></head><body>
       \(verdict(of: paths))
       """
+    if let histories { html.add(histories.markup) }
     if reports.count > 1 { html.add(members) }
     for (place, report) in reports.enumerated() {
       html.add("<section id='path-\(place)'><h2>\(report.path)</h2>\n")

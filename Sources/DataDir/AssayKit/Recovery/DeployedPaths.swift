@@ -13,6 +13,8 @@ package struct DeployedPaths {
   package private(set) var walDirectory: String?
   /// The flags that decide what an entry does.
   package private(set) var flags = ApplyFlags()
+  /// What was left out of a folder of sources, a line for each folder.
+  package private(set) var remarks: [String] = []
   /// The file; nil if none was named.
   private(set) var deployment: Deployment?
   /// Whether the deployment has named the directory of the log, so that no typing error has.
@@ -27,13 +29,24 @@ package struct DeployedPaths {
 
   /// Reads the manifest, configuration file or environment file, if one is given.
   ///
+  /// After the first path, a folder of backups stands for all of them.
+  ///
   /// - Throws: `DeploymentError`, ``AssayError`` or `FileError`.
   package init(
-    _ given: [String],
+    _ named: [String],
     _ walDirectory: String?,
     deployment path: String?,
     _ assay: Assay
   ) throws {
+    assay.unpack(named)
+    var given = Array(named.prefix(1))
+    for path in named.dropFirst() {
+      let folder = try SourceFolder(path, on: assay.fileSystem)
+      given += folder?.paths ?? [path]
+      guard let names = folder?.otherNames, !names.isEmpty else { continue }
+      let more = names.count > 8 ? ["\(names.count - 8) more"] : []
+      remarks.append("\(shown(path)): left out, as no file of etcd: \(listed(names.prefix(8) + more))")
+    }
     (paths, self.walDirectory) = (given, walDirectory)
     assay.unpack(given)
     guard let path else { return }
