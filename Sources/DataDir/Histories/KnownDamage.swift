@@ -9,16 +9,16 @@ package struct KnownDamage: Sendable {
   package private(set) var isDamaged = false
   /// Whether its tree is sound, and only free pages show writes beyond the end of the log.
   package private(set) var isOnlyOutrun = false
+  /// Whether the last meta page leads to no root, so that only an older one can be followed.
+  private(set) var isRootLost = false
   /// Whether the tree may be an old one, so that it does not show where the rows begin and end.
-  package private(set) var hidesEnds = false
+  private(set) var hidesEnds = false
   /// Whether it has pages of other commits, so that a leaf without an error may be an old one.
   package private(set) var isMixed = false
   /// Whether its rows as a whole are not what the log beside it makes.
   private(set) var contradictsLog = false
   /// Whether a tool has put pairs among the rows, which hide none of them.
   private(set) var hasStrays = false
-  /// Pages with an error, which may stand in the place of others.
-  private(set) var pages: Set<UInt64> = []
   /// Rows that are wrong in themselves.
   private(set) var revisions: Set<Revision> = []
 
@@ -55,14 +55,15 @@ package struct KnownDamage: Sendable {
     }
     let ends: [Problem] = [.orphanRows, .revisionBelowLog, .lastWritesMissing, .tornCopy]
     hidesEnds = hasStrayRoot || ofRows.contains { $0.isOne(of: ends) && !isOutrun($0) }
-    isMixed = hidesEnds || errors.contains { $0.isOne(of: Self.misplaced + [.writeLost]) }
+    isRootLost = isDamaged && backend?.consistentIndex == nil
+    isMixed =
+      hidesEnds || isRootLost || errors.contains { $0.isOne(of: Self.misplaced + [.writeLost]) }
     isOnlyOutrun =
       isDamaged && !hasStrayRoot && errors.filter(\.concernsDatabase).allSatisfy(isOutrun)
       && ofRows.allSatisfy(isOutrun) && !hasStrayLeaf
     contradictsLog = errors.contains {
       $0.has(.rowsBeyondLog) || $0.isOne(of: [.writesSkipped, .databaseForeign])
     }
-    pages = Set(errors.filter { $0.isOne(of: Self.misplaced) }.compactMap(\.place.page))
     let wrong: [Problem] = [.rowChain, .rowChanged, .rowUnmade, .indexRebuild]
     let causes = report.groups.flatMap(\.causes).filter { $0.severity == .error }
     revisions = Set(

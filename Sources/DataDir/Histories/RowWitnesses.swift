@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import DataDirCheck
 package import SchemaFormat
 
@@ -11,6 +12,12 @@ package struct RowWitnesses: Sendable {
   /// Spans in which no row is missing; they may overlap.
   package private(set) var shown: [ClosedRange<Revision>] = []
 
+  /// The first of these spans, which the tree shows: only there is a compacted row known to be gone.
+  package var shownByTree: ArraySlice<ClosedRange<Revision>> { shown.prefix(treeSpanCount) }
+  /// Pages that the tree leads to, although they belong elsewhere.
+  package private(set) var misplacedPages: Set<UInt64> = []
+  private var treeSpanCount = 0
+
   /// Before every row.
   package static let start = Revision(main: 0)
   /// After every row; a span ends here if the database had no later row.
@@ -21,7 +28,7 @@ package struct RowWitnesses: Sendable {
   /// - Complexity: O(*n*) in its bytes; keeps 48 bytes for each row
   init(_ pages: WitnessPages?) throws {
     var open: ClosedRange<Revision>?
-    try pages?.forEachRow { row, follows, _, _ in
+    let found = try pages?.forEachRow { row, follows, _, _ in
       let revision = row?.revision ?? Self.end
       if let last = follows ? open ?? Self.start...Self.start : nil, last.upperBound < revision {
         open = last.lowerBound...revision
@@ -29,11 +36,23 @@ package struct RowWitnesses: Sendable {
         if let open { shown.append(open) }
         open = row.map { $0.revision...$0.revision }
       }
-      if let row { rows.append(row) }
+      if let row { rows.append(row) } else { treeSpanCount = shown.count + (open == nil ? 0 : 1) }
     }
     if let open { shown.append(open) }
+    misplacedPages = found ?? []
+    if pages?.damage.isMixed == true { doubtStart() }
     guard !zip(rows, rows.dropFirst()).allSatisfy({ $0.revision < $1.revision }) else { return }
     removeCopies()
+  }
+
+  /// Withdraws that no row lies before the tree if many do: its root may be a part of another tree.
+  private mutating func doubtStart() {
+    guard let span = shown.first, span.lowerBound == Self.start else { return }
+    let first = rows.first { $0.isReached }?.revision ?? Self.end
+    let earlier = Set(rows.lazy.filter { $0.revision < first }.map(\.content.key))
+    if earlier.count * 4 > rows.count(where: \.isReached) {
+      shown[0] = min(first, span.upperBound)...span.upperBound
+    }
   }
 
   /// Orders the rows, and keeps the best copy of each.

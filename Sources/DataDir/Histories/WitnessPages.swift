@@ -26,26 +26,29 @@ struct WitnessPages: Sendable {
   private static let leafByteCountMax = 64 << 20
 
   /// Calls a body with the rows of the tree, and in a damaged file with those of all other pages.
-  func forEachRow(_ body: Body) throws {
+  ///
+  /// - Returns: The pages that the tree leads to, although they belong elsewhere.
+  /// - Throws: `FileError` if the file cannot be read.
+  @discardableResult
+  func forEachRow(_ body: Body) throws -> Set<UInt64> {
     progress.begin("rows", totalByteCount: file.byteCount)
     let bound = UInt64(file.byteCount / file.pageByteCount)
     var leaves = PageSet(bound: bound)
-    var follows = !damage.hidesEnds
-    var isPageSuspect = false
-    var isLeafWhole = true
+    var (follows, isLeafWhole) = (!damage.hidesEnds || damage.isRootLost, true)
+    var (separators, misplaced) = (Separators(), Set<UInt64>())
     let isThere = try walk(.key) { event in
       switch event {
       case .damage: follows = false
-      case .page(let page, _):
+      case .page(let page, let depth):
         progress.advance(byteCount: page.bytes.count)
-        let isSuspect = damage.pages.contains(page.id.rawValue)
-        if isSuspect || isPageSuspect { follows = false }
-        isPageSuspect = isSuspect
-        guard page.header.flags == .leaf, damage.isDamaged else { return }
+        guard damage.isDamaged else { return }
+        separators.take(page, depth: depth)
+        if separators.isMisplaced { (follows, _) = (false, misplaced.insert(page.id.rawValue)) }
+        guard page.header.flags == .leaf, !separators.isMisplaced else { return }
         isLeafWhole = isWhole(page)
         if page.id.rawValue < bound, !page.isInline { _ = leaves.insert(page.id.rawValue) }
       case .item(let page, _, let element):
-        guard !element.isBucket else { return }
+        guard !element.isBucket, !separators.isMisplaced else { return }
         guard case (var row, let view)? = read(element, in: page) else {
           follows = follows && damage.hasStrays
           return
@@ -56,9 +59,16 @@ struct WitnessPages: Sendable {
         follows = true
       }
     }
-    body(nil, follows && isThere && !isPageSuspect && !damage.hidesEnds, KeyValueView(), RawSpan())
-    guard damage.isDamaged || !isThere else { return }
-    try forEachUnreachedRow(in: leaves.gaps(in: 2..<max(2, bound)), body)
+    body(
+      nil,
+      follows && isThere && !damage.hidesEnds && !damage.isRootLost,
+      KeyValueView(),
+      RawSpan()
+    )
+    if damage.isDamaged || !isThere {
+      try forEachUnreachedRow(in: leaves.gaps(in: 2..<max(2, bound)), body)
+    }
+    return misplaced
   }
 
   /// Returns the pairs of a bucket besides `key` that a server can read, and whether these are all.
@@ -66,6 +76,8 @@ struct WitnessPages: Sendable {
     var (pairs, isWhole) = ([[UInt8]: [UInt8]](), true)
     let isThere = try walk(bucket) { event in
       if case .damage = event { isWhole = false }
+      // Later commits may have used the pages of an older root again.
+      if case .page(let page, _) = event, damage.isRootLost, !page.isInline { isWhole = false }
       guard case .item(let page, _, let element) = event, !element.isBucket else { return }
       let key = page.bytes.rawSpan.array(element.key)
       let value = page.bytes.rawSpan.array(element.value)
@@ -188,5 +200,41 @@ struct WitnessPages: Sendable {
 
   private static func header(_ page: RawSpan) -> PageHeader? {
     do throws(BoltError) { return try PageHeader(decoding: page) } catch { return nil }
+  }
+}
+
+/// Follows a walk, and finds pages that are not those which their branch was written with.
+///
+/// A branch has the first key of each child. After a lost write, an older page has another.
+///
+/// > Source: bbolt, `node.spill`.
+private struct Separators {
+  private var expected: [PageID: [UInt8]] = [:]
+  /// Depth of the page that does not fit; nothing below it does either.
+  private var misplacedDepth: Int?
+
+  /// Whether the last page does not belong where it is.
+  var isMisplaced: Bool { misplacedDepth != nil }
+
+  mutating func take(_ page: BoltPage, depth: Int) {
+    if depth <= misplacedDepth ?? 0 { misplacedDepth = nil }
+    let (bytes, isBranch) = (page.bytes, page.header.flags == .branch)
+    do throws(BoltError) {
+      if let key = expected.removeValue(forKey: page.id) {
+        let first =
+          isBranch
+          ? try BranchPage.element(0, in: bytes.rawSpan).key
+          : try LeafPage.element(0, in: bytes.rawSpan).key
+        if !bytes[first].elementsEqual(key) { misplacedDepth = misplacedDepth ?? depth }
+      }
+      guard isBranch, !isMisplaced else { return }
+      for item in 0..<(try BranchPage.count(in: bytes.rawSpan)) {
+        let key = try BranchPage.element(item, in: bytes.rawSpan).key
+        expected[try BranchPage.child(item, in: bytes.rawSpan)] = Array(bytes[key])
+      }
+    } catch {
+      // The walk reports what cannot be read.
+      return
+    }
   }
 }

@@ -67,8 +67,13 @@ package final class Witnesses: Sendable {
       (pages, meta) = (nil, [:])
       return
     }
-    let file = try DatabaseFile(try fileSystem.open(part.path), name: part.name)
+    var file = try DatabaseFile(try fileSystem.open(part.path), name: part.name)
     var browser = try file.activeMeta.map { _ in try BoltBrowser(file: file.file, path: part.path) }
+    if damage.isDamaged,
+      let tree = try RootSearch(path: part.path, fileSystem: fileSystem).trees().first
+    {
+      (file, browser) = (tree.file, tree.browser)
+    }
     if isOlder, let active = file.activeMeta { try browser?.follow(meta: 1 - active) }
     let pages = WitnessPages(file: file, browser: browser, damage: damage, progress: progress)
     (self.pages, meta) = (pages, try pages.pairs(of: .meta).pairs)
@@ -78,7 +83,8 @@ package final class Witnesses: Sendable {
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func olderState() throws -> Witnesses? {
-    guard let file = pages?.file, file.metas.allSatisfy({ $0?.isValid == true }) else { return nil }
+    guard !damage.isRootLost, let file = pages?.file, file.metas.allSatisfy({ $0?.isValid == true })
+    else { return nil }
     return try Witnesses(layout, nil, KnownDamage(), fileSystem, progress, isOlder: true)
   }
 

@@ -7,21 +7,6 @@ internal import SchemaFormat
 
 /// Names the keys of some losses.
 extension ResultComparison {
-  /// Returns the keys that the result lacks, and that a free page has where rows may be missing.
-  func keysOnlyInFreePages(between spans: [ClosedRange<Int64>]) -> Set<UInt64> {
-    var last: [UInt64: WitnessRow] = [:]
-    for row in differences.lazy.map(\.row)
-    where last[row.content.key]?.revision ?? RowWitnesses.start < row.revision {
-      last[row.content.key] = row
-    }
-    return Set(
-      last.values.filter { row in
-        let kept = newest[row.content.key].map { rows[$0].revision }
-        return spans.holds(row.sum.main) && (kept.map { $0 < row.revision } ?? !row.isTombstone)
-      }.map(\.content.key)
-    )
-  }
-
   /// Returns the keys of a mixture that are not as their newest row has them, or that no page has.
   func unsureKeys() -> Set<UInt64> {
     var last: [UInt64: WitnessRow] = [:]

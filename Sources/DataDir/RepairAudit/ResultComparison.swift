@@ -32,6 +32,8 @@ struct ResultComparison {
     var hasPlace = false
     /// Whether one has this row, or the same with damage.
     var isSeen = false
+    /// Whether that row goes on in an overflow page.
+    var overflows = false
     /// What speaks against it.
     var doubt: DataLoss.Doubt?
   }
@@ -219,7 +221,7 @@ struct ResultComparison {
         differences.append(Difference(source: sources.count, row: row, position: position))
         continue
       }
-      support[position].isSeen = true
+      (support[position].isSeen, support[position].overflows) = (true, row.overflows)
       if row.isReached { support[position].isCurrent = support[position].isCurrent || isCurrent }
       if !row.isIntact {
         let doubt: DataLoss.Doubt = row.isTouched ? .damagedPage : .freePage
@@ -275,7 +277,7 @@ struct ResultComparison {
     var timeline = try Timeline(self)
     let deletions = try LoggedDeletions(timeline)
     if result.claim == .latest, !isReplay {
-      losses += timeline.missingRows(naming: keysOnlyInFreePages(between: timeline.open), deletions)
+      losses += timeline.missingRows(deletions)
     }
     losses += timeline.doubtfulRows(deletions)
     firstDoubt = min(firstDoubt, timeline.firstDoubt)

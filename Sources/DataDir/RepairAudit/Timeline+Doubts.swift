@@ -19,12 +19,27 @@ extension Timeline {
         let doubt = doubt(at: position, after: before ?? 0)
           ?? doubtOfDeletion(at: position, deletions)
       else { continue }
-      firstDoubt = min(firstDoubt, row.sum.main)
+      // Key, value and revision of a row are proven if only its version is not.
+      if !isOnlyUnnumbered(at: position, doubt, deletions) {
+        firstDoubt = min(firstDoubt, row.sum.main)
+      }
       found[doubt, default: []].formUnion(isNewest ? [row.content.key] : [])
     }
     return DataLoss.Doubt.allCases.compactMap { doubt in
       found[doubt].map { HashedLoss(.doubtful, .keptRows(doubt), keys: $0) }
     }
+  }
+
+  /// Whether the logs prove all of a compacted row but the versions of its key before it.
+  private func isOnlyUnnumbered(
+    at position: Int,
+    _ doubt: DataLoss.Doubt,
+    _ deletions: LoggedDeletions
+  ) -> Bool {
+    let main = rows[position].sum.main
+    guard doubt == .inferred, doubtOfDeletion(at: position, deletions) == nil else { return false }
+    return comparison.result.claim != .latest
+      || main <= compacted && logged.holds(main) && main < ties.last?.main ?? 0
   }
 
   /// Returns why the bytes of a row may be wrong; its key had a revision before, or 0.
@@ -35,10 +50,20 @@ extension Timeline {
     let (put, isLogged) = (puts[row.content], logged.holds(row.sum.main))
     let isShown = isShown(row)
     if isUnlogged(row) { return .contradicted }
+    // A disk that has lost writes may have an old overflow page under a sound leaf.
+    let isRecent =
+      comparison.lineage.own.damage.isMixed && row.sum.main > ties.first { $0.index > 0 }?.main ?? 0
+    if support.overflows, put == nil, isRecent, support.doubt == nil, !comparison.isCopy {
+      return .damagedPage
+    }
     if support.votes > 0 || support.isOnFreePage { return nil }
     if let doubt = support.doubt { return put != nil && doubt != .contradicted ? nil : doubt }
     // No page has it, so it was made from the log. Earlier versions of its key may be compacted.
-    guard comparison.result.claim == .latest else { return isShown ? nil : .contradicted }
+    if case .earlier(_, let index) = comparison.result.claim {
+      let isUnnumbered =
+        index == nil && !support.hasPlace && row.sum.main <= comparison.lineage.own.compactRevision
+      return !isShown ? .contradicted : isUnnumbered ? .inferred : nil
+    }
     guard isShown, isLogged || support.hasPlace, row.sum.main > compacted || support.hasPlace else {
       return .inferred
     }

@@ -6,35 +6,50 @@ internal import SchemaFormat
 
 /// What a result lacks of the history.
 extension Timeline {
+  /// A write that is later than the newest row of its key, and that may have taken effect.
+  private struct UnseenWrite {
+    /// How much speaks for it.
+    enum Odds: Comparable {
+      /// It may have failed, or a deletion that nothing shows may have followed.
+      case open
+      /// Nothing in the logs explains that the result lacks it.
+      case likely
+      /// The result must have it.
+      case sure
+    }
+
+    var key: UInt64
+    /// The revisions that it can have made.
+    var span: ClosedRange<Int64>
+    var odds: Odds
+  }
+
   /// Returns the revisions without rows, the writes without rows, and the places that nothing shows.
-  ///
-  /// - Parameters:
-  ///   - suspects: Keys that may have had a row in such a place.
-  ///   - deletions: Those of the logs.
-  /// - Returns: What is lost, and what may be.
-  mutating func missingRows(naming suspects: Set<UInt64>, _ deletions: LoggedDeletions)
-    -> [HashedLoss]
-  {
-    let holes = comparison.isCopy ? [] : holes
+  mutating func missingRows(_ deletions: LoggedDeletions) -> [HashedLoss] {
+    let (holes, tail) = (comparison.isCopy ? [] : holes, ties.last?.main ?? 0)
     var lost = (spans: holes, keys: Set<UInt64>())
-    var unknown = (spans: open.flatMap { $0.subtracting(holes) }, keys: suspects)
+    var unknown = (spans: open.flatMap { $0.subtracting(holes) }, keys: Set<UInt64>())
     let blind = (holes + open).merged()
-    let tail = ties.last?.main ?? 0
     // Rows that no applied entry writes are of later commits; nothing tells where those ended.
-    if rows.reversed().prefix(while: { $0.sum.main > tail }).contains(where: isUnlogged),
-      !comparison.isCopy
+    if !comparison.isCopy,
+      rows.reversed().prefix(while: { $0.sum.main > tail }).contains(where: isUnlogged)
     {
       unknown.spans.append(tail + 1 ... .max)
     }
-    let unsure = unshown.filter { $0.lowerBound <= compacted || $0.upperBound > tail }
-    for write in unseenWrites(deletions) + unseenDeletions(deletions) {
-      if write.isSure {
+    // Between two ties above the compaction, the count of revisions shows which writes have failed.
+    let uncounted = outsideTrees.filter { $0.lowerBound <= compacted || $0.upperBound > tail }
+    let unseen = unseenWrites(deletions) + unseenDeletions(deletions) + unreachedRows(deletions)
+    let oldLeaves = comparison.isCopy ? [] : oldLeaves
+    let hasOldLeaf = unseen.contains { $0.odds == .sure && !uncounted.overlaps($0.span) }
+    for write in unseen {
+      let isInOldLeaf = oldLeaves.overlaps(write.span) && (hasOldLeaf || write.odds == .likely)
+      if write.odds == .sure {
         if !holes.overlaps(write.span) { lost.spans.append(write.span) }
         lost.keys.insert(write.key)
         firstMissedWrite = min(firstMissedWrite ?? .max, write.span.lowerBound)
       } else if blind.overlaps(write.span) {
         unknown.keys.insert(write.key)
-      } else if write.isLikely, unsure.overlaps(write.span) {
+      } else if isInOldLeaf || uncounted.overlaps(write.span) {
         unknown.spans.append(write.span)
         unknown.keys.insert(write.key)
       }
@@ -43,21 +58,19 @@ extension Timeline {
     firstDoubt = (lost.spans + unknown.spans).reduce(firstDoubt) { min($0, $1.lowerBound) }
     unknown.keys.formUnion(keysOfLaterComparisons)
     if unknown.spans.isEmpty { lost.keys.formUnion(unknown.keys) }
-    var losses: [HashedLoss] = []
-    if !lost.spans.isEmpty {
-      let last = holes.last?.upperBound ?? 0
-      let older = comparison.newest.values.count {
-        rows[$0].sum.main <= last && !rows[$0].isTombstone
-      }
-      losses.append(
-        HashedLoss(.lost, .revisions(lost.spans.merged(), olderKeyCount: older), keys: lost.keys)
-      )
+    let last = holes.last?.upperBound ?? 0
+    let older = comparison.newest.values.count {
+      rows[$0].sum.main <= last && !rows[$0].isTombstone
     }
-    if !unknown.spans.isEmpty {
-      let keys = unknown.keys.subtracting(lost.keys)
-      losses.append(HashedLoss(.mayBeLost, .unreadableRows(unknown.spans.merged()), keys: keys))
-    }
-    return losses
+    let losses = [
+      HashedLoss(.lost, .revisions(lost.spans.merged(), olderKeyCount: older), keys: lost.keys),
+      HashedLoss(
+        .mayBeLost,
+        .unreadableRows(unknown.spans.merged()),
+        keys: unknown.keys.subtracting(lost.keys)
+      ),
+    ]
+    return zip(losses, [lost.spans, unknown.spans]).filter { !$1.isEmpty }.map(\.0)
   }
 
   /// Revisions above the compaction that lack a change; each has some, numbered from zero.
@@ -74,70 +87,76 @@ extension Timeline {
     return holes.merged()
   }
 
-  /// An applied write that is later than the newest row of its key, and that may have succeeded.
-  private struct UnseenWrite {
-    var key: UInt64
-    /// The revisions that it can have made.
-    var span: ClosedRange<Int64>
-    /// Whether the result must have it.
-    var isSure: Bool
-    /// Whether nothing in the logs explains that the result does not have it.
-    var isLikely: Bool
-    /// Whether it depends on its key to exist.
-    var expectsKey = false
-  }
-
-  /// Returns such writes that name their key.
+  /// Returns the applied writes that name a key, and that its newest row does not show.
   private func unseenWrites(_ deletions: LoggedDeletions) -> [UnseenWrite] {
-    var (found, settled, deleted) = ([UnseenWrite](), Set<UInt64>(), Set<UInt64>())
-    let leased = Set(writes.lazy.filter { $0.kind == .put && $0.lease != 0 }.map(\.content.key))
-    let isMixed = comparison.lineage.own.damage.isMixed
-    let (lastRevocation, end) = (deletions.revocations.values.max() ?? 0, lastCompactedIndex)
+    var byKey: [UInt64: [WitnessWrite]] = [:]
+    var settled: Set<UInt64> = []
     for write in writes.reversed()
     where write.index <= applied && write.kind != .range && write.kind != .revocation {
       let key = write.content.key
       guard !settled.contains(key) else { continue }
       let row = comparison.newest[key].map { rows[$0] }
-      let live = row.map { $0.isTombstone ? 0 : $0.sum.main } ?? 0
-      let isKept =
-        write.kind == .put ? row?.content == write.content : write.kind == .deletion && live == 0
-      guard !isKept, row.map({ !isLater($0, than: write.index) }) ?? true else {
+      if let row, row.content == write.content || isLater(row, than: write.index) {
         settled.insert(key)
-        if live == 0 { deleted.insert(key) }
+      } else {
+        byKey[key, default: []].append(write)
+      }
+    }
+    return byKey.flatMap { key, writes in unseen(writes.reversed(), of: key, deletions) }
+  }
+
+  /// Follows the writes of a key that come after its newest row, and returns those that would last.
+  private func unseen(_ writes: [WitnessWrite], of key: UInt64, _ deletions: LoggedDeletions)
+    -> [UnseenWrite]
+  {
+    let live = comparison.newest[key].map { rows[$0].isTombstone ? 0 : rows[$0].sum.main } ?? 0
+    let (lastRevocation, end) = (deletions.revocations.values.max() ?? 0, lastCompactedIndex)
+    // The revisions that the key may have; before the log, a compacted row may have had any.
+    var possible =
+      [live...live]
+      + (live == 0
+        ? [2...max(2, min(compacted, revisions(of: writes[0].index).span.upperBound))] : [])
+    var (found, isKnown) = ([UnseenWrite](), true)
+    for write in writes {
+      let span = revisions(of: write.index).span
+      let expected = write.expectedRevision
+      if let expected, !possible.contains(where: { $0.contains(expected) }) {
+        // A range or a lease may have deleted the key, and entries may be missing.
+        guard expected == 0 ? live == 0 : expected > live && !logged.holds(expected) else {
+          continue
+        }
+      }
+      let outcome = write.succeeds(
+        at: isKnown ? live : -1,
+        hasLease: comparison.leases.contains(write.lease)
+      )
+      let isSure = outcome == true && isCertain(write.index)
+      if write.kind == .deletion, live == 0, isSure || expected != nil {
+        (found, possible, isKnown) = ([], [0...0], true)
+        continue
+      }
+      (possible, isKnown) = (
+        (isSure ? [] : possible) + [write.kind == .deletion ? 0...0 : span], false
+      )
+      if live == 0,
+        write.kind == .deletion || deletions.lastIndex(of: key, lease: write.lease) > write.index
+      {
+        if write.kind != .deletion { found = [] }
         continue
       }
       // The key may have had an older lease, which has ended since.
       let mayHaveEnded =
-        live == 0 && lastRevocation > write.index
-        && (write.kind == .update || write.expectedRevision != nil)
+        live == 0 && lastRevocation > write.index && (write.kind == .update || expected != nil)
       let mayBeDeleted =
         live == 0
         && (deletions.mayDelete(key, lease: write.lease, after: write.index)
-          || !isCovered(after: write.index, through: end)
-          || mayHaveEnded && (write.kind == .update || leased.contains(key)))
-      let hasLease = comparison.leases.contains(write.lease)
-      let outcome = mayBeDeleted ? nil : write.succeeds(at: live, hasLease: hasLease)
-      // A write that expects a later revision follows one that is missing, or it has failed.
-      guard outcome != false || write.expectedRevision ?? 0 > live else { continue }
-      let isSure = outcome == true && !mayHaveEnded && write.lease == 0 && isCertain(write.index)
-      let span = revisions(of: write.index).span
-      // The compaction would have removed a row that the write supersedes.
-      let isCurrent =
-        live > compacted
-        || comparison.newest[key].map { comparison.support[$0].isCurrent } == true && !isMixed
-      found.append(
-        UnseenWrite(
-          key: key,
-          span: span,
-          isSure: isSure,
-          isLikely: !mayBeDeleted && (outcome != false || !isCurrent),
-          expectsKey: write.expectedRevision ?? 0 > 0
-        )
-      )
-      if isSure { settled.insert(key) }
+          || !isCovered(after: write.index, through: end))
+      let odds: UnseenWrite.Odds =
+        mayBeDeleted || outcome == false
+        ? .open : isSure && !mayHaveEnded && write.lease == 0 ? .sure : .likely
+      found.append(UnseenWrite(key: key, span: span, odds: odds))
     }
-    // After a deletion, a write that expects its key has failed.
-    return found.filter { !deleted.contains($0.key) || !$0.expectsKey }
+    return found
   }
 
   /// Returns the deletions of ranges and leases that have not deleted a key of the result.
@@ -151,9 +170,34 @@ extension Timeline {
       return UnseenWrite(
         key: key,
         span: revisions(of: index).span,
-        isSure: isCertain(index),
-        isLikely: true
+        odds: isCertain(index) ? .sure : .likely
       )
+    }
+  }
+
+  /// Returns the newest rows of keys that only pages outside of the trees have.
+  ///
+  /// Where a tree shows its revisions, such a row was compacted. Elsewhere only the log can say so.
+  private func unreachedRows(_ deletions: LoggedDeletions) -> [UnseenWrite] {
+    var last: [UInt64: WitnessRow] = [:]
+    for row in comparison.differences.lazy.map(\.row)
+    where row.sum.main <= comparison.bounds.last
+      && last[row.content.key]?.revision ?? RowWitnesses.start < row.revision
+    {
+      last[row.content.key] = row
+    }
+    return last.compactMap { key, row in
+      let kept = comparison.newest[key].map { rows[$0].revision }
+      guard outsideTrees.holds(row.sum.main), kept.map({ $0 < row.revision }) ?? !row.isTombstone
+      else { return nil }
+      let put = puts[row.content].map { writes[$0.position] }
+      let index = put?.index ?? 0
+      let hasEnded = row.isLeased && put == nil && !deletions.revocations.isEmpty
+      let isDeleted =
+        deletions.names(row, after: index)
+        || deletions.lastIndex(of: key, lease: put?.lease ?? 0) > index
+      return kept == nil && (isDeleted || hasEnded)
+        ? nil : UnseenWrite(key: key, span: row.sum.main...row.sum.main, odds: .likely)
     }
   }
 

@@ -33,7 +33,9 @@ struct Timeline {
   private(set) var logged: [ClosedRange<Int64>] = []
   /// Revisions in which no page shows that there was no further row.
   private(set) var unshown: [ClosedRange<Int64>] = []
-  /// Those of them that the logs do not make up for.
+  /// Revisions in which no tree shows that.
+  private(set) var outsideTrees: [ClosedRange<Int64>] = []
+  /// Revisions that neither pages nor logs show.
   private(set) var open: [ClosedRange<Int64>] = []
   /// The lowest revision that is lost or in doubt.
   var firstDoubt = Int64.max
@@ -66,9 +68,9 @@ struct Timeline {
     }
     try findTies()
     guard !comparison.isCopy else { return }
-    try findUnshown()
-    unshown = (unshown + oldLeaves).merged()
-    open = unshown.flatMap { $0.subtracting(logged) }
+    unshown = try findUnshown { $0.shown[...] }
+    outsideTrees = try findUnshown(\.shownByTree)
+    open = (unshown + oldLeaves).merged().flatMap { $0.subtracting(logged) }
   }
 
   private mutating func findTies() throws {
@@ -111,8 +113,10 @@ struct Timeline {
   }
 
   /// Finds the places between rows that no source shows.
-  private mutating func findUnshown() throws {
-    var shown: [ClosedRange<Revision>] = []
+  private func findUnshown(_ spans: (RowWitnesses) -> ArraySlice<ClosedRange<Revision>>) throws
+    -> [ClosedRange<Int64>]
+  {
+    var (shown, unshown) = ([ClosedRange<Revision>](), [ClosedRange<Int64>]())
     for source in comparison.sources where source.hasAllKeys {
       let witnesses = source.witnesses
       let isAhead = source.appliedIndex ?? 0 >= applied && source.lastRevision == .max
@@ -122,7 +126,7 @@ struct Timeline {
       let low =
         isComparable ? RowWitnesses.start : Revision(main: witnesses.compactRevision, sub: .max)
       let high = Revision(main: last, sub: .max)
-      for span in try witnesses.rows().shown {
+      for span in spans(try witnesses.rows()) {
         let end = span.upperBound == RowWitnesses.end ? high : min(span.upperBound, high)
         if max(span.lowerBound, low) < end { shown.append(max(span.lowerBound, low)...end) }
       }
@@ -140,18 +144,16 @@ struct Timeline {
       let last = next.sub == 0 ? next.main - 1 : next.main
       if first <= last { unshown.append(first...last) }
     }
-    unshown = unshown.merged()
+    return unshown.merged()
   }
 
   /// The compacted revisions in which a leaf may be an old one, without any sign of that.
   ///
   /// Lost writes are recent, so these lie in the time of the log, unless a row shows otherwise.
-  private var oldLeaves: [ClosedRange<Int64>] {
+  var oldLeaves: [ClosedRange<Int64>] {
     let own = comparison.lineage.own
     guard own.damage.isMixed else { return [] }
     var first = ties.first { $0.index > 0 }?.main ?? 2
-    // Where a compacted leaf is lost, the disk has lost writes of the compaction.
-    if unshown.contains(where: { $0.lowerBound <= compacted }) { first = 2 }
     var kept: Set<UInt64> = []
     for (row, support) in zip(rows, comparison.support).reversed()
     where row.sum.main <= own.finishedCompactRevision {

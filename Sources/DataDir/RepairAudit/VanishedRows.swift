@@ -149,7 +149,7 @@ struct VanishedRows {
       return sum.isOfRow(row.sum)
     }
     // An old copy counts against a row of the tree only if that may have an old overflow page.
-    if !row.isReached, support.votes > 0, !kept.overflows { return true }
+    if !row.isReached, support.votes > 0, !support.overflows { return true }
     let isNear = kept.content.key == row.content.key || kept.content.value == row.content.value
     return (isNear || source.isDamaged) && writes.puts.contains(kept.content)
       && !writes.puts.contains(row.content)

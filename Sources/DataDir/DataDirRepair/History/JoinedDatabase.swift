@@ -70,7 +70,7 @@ package struct JoinedDatabase: Sendable {
     progress.begin("join", totalByteCount: best.file.byteCount)
     let rows = try SalvagedTreeRows(
       best,
-      hidesEnds: damaged?.damage.hidesEnds == true,
+      known: try damaged?.rows(),
       distrusting: first,
       progress: progress
     )

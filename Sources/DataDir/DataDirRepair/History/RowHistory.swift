@@ -2,6 +2,7 @@ internal import BoltFormat
 internal import ByteCoding
 internal import Environment
 internal import EtcdMessages
+internal import Histories
 internal import ProtoWire
 internal import SchemaFormat
 

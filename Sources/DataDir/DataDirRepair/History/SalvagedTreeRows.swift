@@ -2,6 +2,7 @@ internal import BoltFormat
 internal import ByteCoding
 internal import DataDirReading
 internal import Environment
+internal import Histories
 internal import SchemaFormat
 
 /// A leaf page of bucket `key` with rows that can be read.
@@ -32,6 +33,8 @@ private struct LeafWalk {
   private(set) var misnumbered: Set<UInt64> = []
   /// Page image if the bucket is stored inside the page of its parent.
   private(set) var inlinePage: BoltPage?
+  /// Pages that are known to belong elsewhere.
+  var misplaced: Set<UInt64> = []
   /// Whether there was damage since the last row.
   var isAfterDamage = false
   /// Depth of a damaged branch whose pages are being read; any of them may be missing.
@@ -72,6 +75,10 @@ private struct LeafWalk {
   }
 
   private mutating func takeLeaf(_ page: BoltPage) {
+    guard page.isInline || !misplaced.contains(page.id.rawValue) else {
+      isAfterDamage = true
+      return
+    }
     let rows = LeafRows(page.bytes.rawSpan, compactedAt: boundary)
     guard let rows, let first = rows.rows.first, let last = rows.rows.last else {
       if rows?.endsInDamage != false { isAfterDamage = true }
@@ -118,7 +125,7 @@ struct SalvagedTreeRows {
   /// Revision at the end of a gap after which no row follows.
   static let end = Revision(main: .max, sub: .max)
 
-  /// Walks the tree, which may be an old one that hides where the rows begin and end.
+  /// Walks the tree, with what is known of its ends and of pages that belong elsewhere.
   ///
   /// Leaves with rows from the revision `first` on count as free pages.
   ///
@@ -126,7 +133,7 @@ struct SalvagedTreeRows {
   /// - Complexity: O(*n*) in the bytes of the bucket; keeps a few words for each leaf
   init(
     _ tree: SalvageTree,
-    hidesEnds: Bool = false,
+    known: RowWitnesses? = nil,
     distrusting first: Int64? = nil,
     progress: any ProgressSink
   ) throws(FileError) {
@@ -136,7 +143,9 @@ struct SalvagedTreeRows {
     reached = browser.freshPageSet()
     used = reached
     var walk = LeafWalk(compactedAt: boundary)
-    walk.isAfterDamage = tree.rows == nil || hidesEnds
+    walk.isAfterDamage =
+      tree.rows == nil || known?.shown.contains { $0.lowerBound == RowWitnesses.start } == false
+    walk.misplaced = known?.misplacedPages ?? []
     if let root = tree.rows {
       try browser.walk(root, bucket: EtcdBucket.key.rawValue, seen: &reached) { event in
         if case .page(let page, _) = event { progress.advance(byteCount: page.bytes.count) }
@@ -145,7 +154,9 @@ struct SalvagedTreeRows {
       }
     }
     inlinePage = walk.inlinePage
-    let endsInDamage = first != nil || hidesEnds || walk.isAfterDamage || walk.damagedDepth != nil
+    let endsInDamage =
+      first != nil || known?.shown.contains { $0.upperBound == RowWitnesses.end } == false
+      || walk.isAfterDamage || walk.damagedDepth != nil
     misnumbered = walk.misnumbered
     let others = takeInOrder(walk.leaves.filter { $0.last.main < first ?? .max }) + walk.strays
     for leaf in leaves {

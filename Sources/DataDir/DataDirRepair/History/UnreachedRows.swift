@@ -2,6 +2,7 @@ internal import BoltFormat
 internal import ByteCoding
 internal import DataDirReading
 internal import Environment
+internal import Histories
 internal import SchemaFormat
 
 /// A row on a page that the tree does not reach.

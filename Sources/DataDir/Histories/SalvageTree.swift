@@ -1,26 +1,25 @@
 internal import BoltFormat
 internal import ByteCoding
-internal import DataDirReading
+package import DataDirReading
 internal import Environment
 internal import EtcdMessages
-internal import Histories
 internal import ProtoWire
-internal import SchemaFormat
+package import SchemaFormat
 
 /// A state of a damaged database: the buckets to which one root page leads.
-struct SalvageTree {
+package struct SalvageTree: Sendable {
   /// The file; its active meta page is that of this state, or one of a newer state.
-  let file: DatabaseFile
+  package let file: DatabaseFile
   /// Reads the pages of this state.
-  let browser: BoltBrowser
+  package let browser: BoltBrowser
   /// Place of the rows; nil if bucket `key` cannot be found.
-  let rows: BoltTree?
+  package let rows: BoltTree?
   /// Raft index of the last entry that it has applied; nil if it cannot be read.
-  private(set) var consistentIndex: UInt64?
+  package private(set) var consistentIndex: UInt64?
   /// Raft term of that entry; nil if it is not stored.
-  private(set) var term: UInt64?
+  package private(set) var term: UInt64?
   /// The compact revision after a restart; 0 if nothing was compacted.
-  private(set) var compactRevision: Int64 = 0
+  package private(set) var compactRevision: Int64 = 0
   /// Whether all of bucket `meta` can be read.
   private(set) var isMetaWhole = false
 
@@ -50,7 +49,7 @@ struct SalvageTree {
   ///
   /// - Returns: Whether this was the whole bucket; nil if the bucket cannot be found.
   /// - Throws: `FileError` if the file cannot be read, and what the body throws.
-  func forEachPair(
+  package func forEachPair(
     of bucket: EtcdBucket,
     _ body: (_ key: [UInt8], _ value: [UInt8]) throws -> Void
   ) throws -> Bool? {

@@ -1,7 +1,7 @@
 internal import BoltFormat
 internal import ByteCoding
 internal import DataDirReading
-internal import Environment
+package import Environment
 internal import SchemaFormat
 
 /// The states of a database that can still be found.
@@ -10,11 +10,16 @@ internal import SchemaFormat
 /// for roots. A root is a leaf with the names of etcd's buckets. Each commit writes a new one, and
 /// the old ones stay in free pages until they are overwritten. The root with the highest consistent
 /// index belongs to the last commit, so none of its pages has been used again.
-struct RootSearch {
+package struct RootSearch {
   /// Path of the database.
-  let path: String
+  private let path: String
   /// File system of the database.
-  let fileSystem: any FileSystem
+  private let fileSystem: any FileSystem
+
+  /// Prepares the search in a database.
+  package init(path: String, fileSystem: any FileSystem) {
+    (self.path, self.fileSystem) = (path, fileSystem)
+  }
 
   /// Page sizes to try if no meta page tells it.
   private static let pageByteCounts = [PageSize.byteCountDefault, 16384, 65536, 8192]
@@ -25,7 +30,7 @@ struct RootSearch {
   ///
   /// - Throws: `FileError` if the file cannot be read.
   /// - Complexity: O(1) if a meta page leads to the consistent index, otherwise O(*n*) in the file
-  func trees() throws -> [SalvageTree] {
+  package func trees() throws -> [SalvageTree] {
     let file = try fileSystem.open(path)
     let database = try DatabaseFile(file, name: path)
     let newest = database.activeMeta.map { [$0, 1 - $0] } ?? []
@@ -117,12 +122,28 @@ struct RootSearch {
     let head = Array(
       meta.encodedPage(id: 0, pageByteCount: pageByteCount).prefix(PageSizeDetector.probeByteCount)
     )
-    var changes = FileChanges()
-    changes.patches[path] = FileChanges.Patch(offset: 0, bytes: head)
-    let view = try ChangedView(base: fileSystem, changes: changes).open(path)
+    let view = HeadedFile(head: head, base: try fileSystem.open(path))
     return try SalvageTree(
       try BoltBrowser(file: view, path: path),
       of: try DatabaseFile(view, name: path)
     )
+  }
+}
+
+/// A file with other bytes at its beginning.
+private struct HeadedFile: ReadableFile {
+  let head: [UInt8]
+  let base: any ReadableFile
+
+  var byteCount: Int { base.byteCount }
+
+  func read(at offset: Int, into buffer: inout [UInt8], from start: Int, byteCount: Int)
+    throws(FileError) -> Int
+  {
+    let count = try base.read(at: offset, into: &buffer, from: start, byteCount: byteCount)
+    for position in head.indices.clamped(to: offset..<offset + count) {
+      buffer[start + position - offset] = head[position]
+    }
+    return count
   }
 }
