@@ -40,10 +40,10 @@ extension Command {
       checksum. `assay snap restore --accept-loss` and `etcdutl snapshot restore
       --skip-hash-check` make a new member of it.
 
-      OTHER names directories of other members, backups, or folders of them. They prove what a damaged log has
-      held, and give rows or a whole database; a backup that reaches into the log loses nothing.
-      Each counts only as far as its rows and entries show that it is of the history of PATH. A
-      second copy of PATH, or a segment from lost+found, fills the gaps of its log.
+      OTHER names directories of other members, backups, or folders of them. They prove what a
+      damaged log has held, and give rows or a whole database; a backup that reaches into the log
+      loses nothing. Each counts only as far as its rows and entries show that it is of the history
+      of PATH. A second copy of PATH, or a segment from lost+found, fills the gaps of its log.
 
       Where something must be lost, the plan shows two results. The first keeps the most data, and
       may mix times. --consistent writes the second: the newest state that the cluster really

@@ -29,6 +29,11 @@ extension PlannedRepair {
   /// The state that the cluster really had, and what it gives up; empty if none is offered.
   private var secondResult: [String] {
     guard let consistent = plan.consistent, consistent.losses != plan.losses else { return [] }
+    if case .repair(_, let promise) = plan.verdict, promise.revision == consistent.revision,
+      plan.losses.allSatisfy(\.isOfEntries)
+    {
+      return []
+    }
     return [
       "or, with --consistent: the state that the cluster had at revision \(consistent.revision)"
     ]

@@ -93,7 +93,10 @@ extension Verification {
     if reports.count > 1, let headline {
       parts.insert([form.paint(headline, worstSeverity)], at: 0)
     }
-    return Array((parts + [histories?.lines, comparison?.lines(form)].compactMap { $0 }).joined(separator: [""]))
+    return Array(
+      (parts + [histories?.lines, comparison?.lines(form)].compactMap { $0 }).joined(separator: [""]
+      )
+    )
   }
 
   /// Writes the JSON form.

@@ -117,20 +117,20 @@ extension Lineage.Relative {
 }
 
 extension HistoryTree {
-  /// The tree as lines of text.
+  /// The tree as lines of text; none is indented by two spaces, which mark a command.
   package var lines: [String] {
     roots.enumerated().flatMap { place, root in
       (roots.count > 1 ? ["history \(place + 1) of \(roots.count)"] : ["one history"])
-        + lines(of: root, first: "  ", then: "  ")
+        + lines(of: root, first: "", then: "")
     }
   }
 
   private func lines(of branch: Branch, first: String, then margin: String) -> [String] {
-    var lines = branch.stops.map { "o " + $0.text }
+    var lines = branch.stops.map { "* " + $0.text }
     if !branch.branches.isEmpty { lines.append(branch.forkText) }
     for (place, later) in branch.branches.enumerated() {
       let isLast = place == branch.branches.count - 1
-      lines += self.lines(of: later, first: isLast ? "└─" : "├─", then: isLast ? "  " : "│ ")
+      lines += self.lines(of: later, first: isLast ? "└─ " : "├─ ", then: isLast ? "   " : "│  ")
     }
     return lines.enumerated().map { ($0 == 0 ? first : margin) + $1 }
   }

@@ -83,8 +83,7 @@ package final class Witnesses: Sendable {
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func olderState() throws -> Witnesses? {
-    guard !damage.isRootLost, let file = pages?.file, file.metas.allSatisfy({ $0?.isValid == true })
-    else { return nil }
+    guard let file = pages?.file, file.metas.allSatisfy({ $0?.isValid == true }) else { return nil }
     return try Witnesses(layout, nil, KnownDamage(), fileSystem, progress, isOlder: true)
   }
 

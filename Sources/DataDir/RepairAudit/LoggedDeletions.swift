@@ -4,7 +4,9 @@ internal import EtcdMessages
 internal import Histories
 internal import SchemaFormat
 
-/// The deletions that the applied entries ask for. A compaction leaves no other trace of them.
+/// The deletions that the applied entries ask for.
+///
+/// A compaction leaves no other trace of them.
 struct LoggedDeletions {
   /// The deletions of single keys.
   private var single: [UInt64: [WitnessWrite]] = [:]

@@ -45,7 +45,9 @@ package struct DeployedPaths {
       given += folder?.paths ?? [path]
       guard let names = folder?.otherNames, !names.isEmpty else { continue }
       let more = names.count > 8 ? ["\(names.count - 8) more"] : []
-      remarks.append("\(shown(path)): left out, as no file of etcd: \(listed(names.prefix(8) + more))")
+      remarks.append(
+        "\(shown(path)): left out, as no file of etcd: \(listed(names.prefix(8) + more))"
+      )
     }
     (paths, self.walDirectory) = (given, walDirectory)
     assay.unpack(given)

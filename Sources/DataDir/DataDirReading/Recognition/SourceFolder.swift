@@ -22,12 +22,18 @@ package struct SourceFolder {
       let inner = WALDirectory.join(path, entry.name)
       let kind = try Self.kind(of: inner, entry.status.kind, on: fileSystem)
       hasSegment = hasSegment || kind == .segment
-      if kind == nil || kind == .snapshot { otherNames.append(entry.name) } else { paths.append(inner) }
+      if kind == nil || kind == .snapshot {
+        otherNames.append(entry.name)
+      } else {
+        paths.append(inner)
+      }
     }
     guard paths.count > 1 || hasSegment else { return nil }
   }
 
-  /// Returns what is at a path; nil if it is nothing of etcd's. A packed file may be a backup.
+  /// Returns what is at a path; nil if it is nothing of etcd's.
+  ///
+  /// A packed file may be a backup.
   private static func kind(of path: String, _ kind: FileKind, on fileSystem: any FileSystem)
     throws(FileError) -> TargetKind?
   {

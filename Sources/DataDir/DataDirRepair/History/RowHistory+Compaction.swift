@@ -71,7 +71,8 @@ extension RowHistory {
     let before = self
     try before.forEachRow { at, view, value, origin in
       let (key, main) = (value.extracting(view.key).tableHash, at.revision.main)
-      var (create, version): (Int64, Int64) = at.isTombstone ? (0, 0) : (view.createRevision, view.version)
+      var (create, version): (Int64, Int64) =
+        at.isTombstone ? (0, 0) : (view.createRevision, view.version)
       if !at.isTombstone, !view.key.isEmpty,
         create < 1 || create > main || version < 1 || (version == 1) != (create == main)
       {
@@ -82,7 +83,8 @@ extension RowHistory {
       }
       var rows: [Revision] = []
       if let last = lives.removeValue(forKey: key) {
-        let isLater = create == last.create ? version > last.version : create >= last.rows.last?.main ?? 0
+        let isLater =
+          create == last.create ? version > last.version : create >= last.rows.last?.main ?? 0
         if isLater || at.isTombstone { rows = last.rows } else { superseded.formUnion(last.rows) }
       }
       rows.append(at.revision)

@@ -271,7 +271,11 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     _ promise: RepairPromise,
     syncing database: (any WritableFile)?
   ) throws -> [DataLoss] {
-    try together { try audit(try verify(path, promise)) } and: { try database?.sync() } ?? []
+    try together {
+      try audit(try verify(path, promise))
+    } and: {
+      try database?.sync()
+    } ?? []
   }
 
   /// Compares the written files with the sources; throws if they lose what nobody has accepted.
