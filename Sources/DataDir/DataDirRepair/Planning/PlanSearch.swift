@@ -243,7 +243,8 @@ struct PlanSearch {
       }
       // Old snapshots and segments would go on showing the entries that are lost.
       let leavesMarks = least.map {
-        $0.log == nil && $0.losses.contains(where: \.isOfEntries) && $0.losses == plan.losses
+        $0.log == nil && plan.log != nil && $0.losses.contains(where: \.isOfEntries)
+          && $0.losses == plan.losses
       }
       if leavesMarks == true || least.map({ DataLoss.isLess(plan.losses, than: $0.losses) }) ?? true
       {
