@@ -57,7 +57,8 @@ package struct KnownDamage: Sendable {
     hidesEnds = hasStrayRoot || ofRows.contains { $0.isOne(of: ends) && !isOutrun($0) }
     isRootLost = isDamaged && backend?.consistentIndex == nil
     isMixed =
-      hidesEnds || isRootLost || errors.contains { $0.isOne(of: Self.misplaced + [.writeLost]) }
+      hidesEnds || isRootLost
+      || errors.contains { $0.isOne(of: Self.misplaced + [.writeLost, .rowChain]) }
     isOnlyOutrun =
       isDamaged && !hasStrayRoot && errors.filter(\.concernsDatabase).allSatisfy(isOutrun)
       && ofRows.allSatisfy(isOutrun) && !hasStrayLeaf

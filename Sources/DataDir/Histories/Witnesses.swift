@@ -83,7 +83,10 @@ package final class Witnesses: Sendable {
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func olderState() throws -> Witnesses? {
-    guard let file = pages?.file, file.metas.allSatisfy({ $0?.isValid == true }) else { return nil }
+    // The pages may have been opened with a meta page that the file does not have.
+    guard pages != nil, let part = layout.database else { return nil }
+    let file = try DatabaseFile(try fileSystem.open(part.path), name: part.name)
+    guard file.metas.allSatisfy({ $0?.isValid == true }) else { return nil }
     return try Witnesses(layout, nil, KnownDamage(), fileSystem, progress, isOlder: true)
   }
 

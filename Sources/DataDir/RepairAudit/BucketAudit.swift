@@ -21,8 +21,11 @@ struct BucketAudit {
   func losses() throws -> [DataLoss] {
     let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles]
     // What rests on a source that is not proven, or on no state at all, may be wrong in any bucket.
-    guard !rows.isUnproven, result.claim != .mixed else {
+    // So may an earlier state from the rows of a damaged database: these buckets have no history.
+    let isOfRows = if case .earlier(_, nil) = result.claim { own.isDamaged } else { false }
+    guard !rows.isUnproven, result.claim != .mixed, !isOfRows else {
       return try (buckets + [.alarm]).map { try loss(in: $0) ?? DataLoss(.mayBeLost, .bucket($0)) }
+        + (isOfRows ? [try lostMembers()].compactMap { $0 } : [])
     }
     return try buckets.compactMap(loss)
       + [try lostPasswords(), try lostMembers()].compactMap { $0 }

@@ -119,6 +119,7 @@ extension RepairPlan {
         rebuild.smallBuckets.mapValues(Self.pairs), rebuild.forEachRow
       )
     }
+    for case .compact(let revision) in edits { result.compaction.scheduled = revision }
     if log == nil, let first = report.parts?.wal?.firstIndex { result.firstIndex = first }
     let members = log?.membership.members ?? report.parts?.members ?? []
     result.isAlone = report.kind != .dataDir || members.count { !$0.isLearner } <= 1

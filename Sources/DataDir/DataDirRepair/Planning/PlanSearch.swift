@@ -158,6 +158,9 @@ struct PlanSearch {
   /// Whether the database is why there is no plan without a loss.
   private var needsNewDatabase: Bool {
     guard let least else { return true }
+    // Without a root, a log or another source, nothing vouches for the rows of the last commit.
+    let isBare = report.kind != .dataDir && peers.isEmpty && parts.backend?.consistentIndex == nil
+    if isBare, older != nil { return false }
     return !isSettled && (!isOwnDatabaseUsable || least.losses.contains { !$0.isOfEntries })
   }
 
@@ -239,7 +242,10 @@ struct PlanSearch {
         if let revision = verdict.provenRevision, revision > proven?.revision ?? 0 {
           proven = (rows, revision)
         }
-        if plan.losses.contains(where: \.leavesGaps) { plan.compact() }
+        if plan.losses.contains(where: \.leavesGaps) {
+          plan.compact()
+          _ = try audit(&plan)
+        }
       }
       // Old snapshots and segments would go on showing the entries that are lost.
       let leavesMarks = least.map {
