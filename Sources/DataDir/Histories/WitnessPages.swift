@@ -71,6 +71,22 @@ struct WitnessPages: Sendable {
     return misplaced
   }
 
+  /// Returns the rows on free pages that are newer than the last row of their key in the tree.
+  func rowsAheadOfTree(upTo last: Int64) throws -> [WitnessRow] {
+    var newest: [UInt64: Revision] = [:]
+    try forEachRow { row, _, _, _ in
+      if let row, row.isReached { newest[row.content.key] = row.revision }
+    }
+    var found: [WitnessRow] = []
+    let bound = UInt64(file.byteCount / file.pageByteCount)
+    let pages = PageSet(bound: bound).gaps(in: 2..<max(2, bound))
+    try forEachUnreachedRow(in: pages) { row, _, _, _ in
+      guard let row, row.isIntact, !row.isTombstone, row.sum.main <= last else { return }
+      if newest[row.content.key] ?? row.revision < row.revision { found.append(row) }
+    }
+    return found
+  }
+
   /// Returns the pairs of a bucket besides `key` that a server can read, and whether these are all.
   func pairs(of bucket: EtcdBucket) throws -> (pairs: [[UInt8]: [UInt8]], isWhole: Bool) {
     var (pairs, isWhole) = ([[UInt8]: [UInt8]](), true)

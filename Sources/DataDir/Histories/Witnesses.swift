@@ -99,6 +99,13 @@ package final class Witnesses: Sendable {
     return found
   }
 
+  /// Returns the rows that an old leaf hides: no compaction removes a row and keeps an older one.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func hiddenRows() throws -> [WitnessRow] {
+    try pages?.rowsAheadOfTree(upTo: compactRevision) ?? []
+  }
+
   /// Returns the entries.
   ///
   /// - Throws: `FileError` if the log cannot be read.

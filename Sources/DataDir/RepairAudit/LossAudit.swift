@@ -58,6 +58,7 @@ package struct LossAudit: Sendable {
   package func verdict(on result: RepairResult) throws -> Verdict {
     var verdict = Verdict(provenRevision: result.revision)
     var found = try entryLosses(of: result) + unusedSources(beside: result)
+    found += try hiddenRows(in: result)
     if !hasNothingToCompare(result) {
       var rows = try ResultComparison(result, lineage, replay)
       found += try rows.losses()
@@ -132,6 +133,27 @@ package struct LossAudit: Sendable {
     return result.hashKV != nil && result.hashKV == own.facts.hashKV && result.claim == .latest
       && result.consistentIndex == backend.consistentIndex ?? 0
       && result.revision == backend.revision
+  }
+
+  /// The writes behind old leaves of a database that no replay checks, as it is ahead of its log.
+  private func hiddenRows(in result: RepairResult) throws -> [HashedLoss] {
+    guard result.claim == .latest, result.hasDatabase, !lineage.own.isDamaged,
+      own.findings.contains(where: { $0.problem == .indexBeyondLog })
+    else { return [] }
+    var rows = try lineage.own.hiddenRows()
+    if !rows.isEmpty {
+      var lacking = Set(rows.map(\.revision))
+      try result.forEachRow { at, _ in lacking.remove(at.revision) }
+      rows.removeAll { !lacking.contains($0.revision) }
+    }
+    let spans = rows.map { $0.sum.main...$0.sum.main }.merged()
+    guard !spans.isEmpty else { return [] }
+    let keys = Set(rows.map(\.content.key))
+    let around = 2...max(lineage.own.compactRevision, 2)
+    return [
+      HashedLoss(.lost, .revisions(spans, olderKeyCount: 0), keys: keys),
+      HashedLoss(.mayBeLost, .unreadableRows([around])),
+    ]
   }
 
   /// Whether `verify` has compared the rows of a result with all that there is.
