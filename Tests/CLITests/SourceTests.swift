@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 import ToolDriver
 
-/// What verbs owe to the directories that they read.
+/// How commands must treat the directories that they read.
 @Suite
 struct SourceTests {
   @Test(arguments: [

@@ -34,7 +34,7 @@ struct DamagedFiles {
     self.choices = choices
   }
 
-  /// Whether the log and the snapshots of `m1` are as they were.
+  /// Whether the log and the snapshots of `m1` are undamaged.
   var isLogSpared: Bool { damages.allSatisfy(FileDamage.ofDatabase.contains) }
 
   /// Returns a file with zeros for its bad sectors; nothing if it is missing.

@@ -97,7 +97,7 @@ struct RepairRun {
     return target ?? repair.plan.path
   }
 
-  /// Shows what the audit has found in the written files, if the plan did not say so.
+  /// Prints the losses that the audit found in the written files, if the plan lacks them.
   private func report(_ losses: [DataLoss]) {
     let more = losses.filter { !repair.plan.losses.contains($0) }
     if !more.isEmpty { output.remark("the audit of the written files names more than the plan:") }

@@ -82,7 +82,7 @@ extension DirectoryParts {
     }
   }
 
-  /// Whether the database ends within the pages of a new one; every commit needs further pages.
+  /// Whether the file is no longer than a new, empty database, so that it holds no commit.
   private var hasTornFirstPages: Bool {
     guard let backend else { return false }
     return backend.pageCount == 4 && backend.fileByteCount / 4 < backend.pageByteCount

@@ -28,13 +28,13 @@ package struct HistoryTree: Sendable {
     package fileprivate(set) var branches: [Branch] = []
   }
 
-  /// The histories that have no witness in common.
+  /// The unrelated histories: they share no log entry and no database row.
   package private(set) var roots: [Branch] = []
   private var stops: [Stop] = []
   /// For each source, its kinship with each earlier one.
   private var kinships: [[Kinship]] = []
 
-  /// Relates every two of some verified paths; nil if fewer than two have a database or a log.
+  /// Compares each pair of verified paths; nil if fewer than two have a database or a log.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the rows and entries, for each pair of paths

@@ -11,7 +11,7 @@ package struct Lineage: Sendable {
   package enum Use: Equatable, Sendable {
     /// Rows, entries, or its whole database.
     case everything
-    /// Its rows up to a revision: it has forked there, or nothing later is proven.
+    /// Only its rows up to a revision; later rows are of another history, or are not proven.
     case rows(through: Int64)
     /// Rows, but their absence proves nothing: it has only some of the keys.
     case someRows(through: Int64)

@@ -41,7 +41,7 @@ struct VanishedRows {
         guard try !isDamage(row, of: source, at: position, &comparison) else { continue }
         if difference.source > 0 || !row.isReached {
           comparison.support[position].doubt = .disputed
-          // Two writes cannot have one revision, so the result lacks that of the source.
+          // The result has another key at this revision, so it lacks the source's write.
           guard comparison.rows[position].content.key != row.content.key, source.isDamaged else {
             continue
           }

@@ -45,7 +45,7 @@ struct ClusterRecovery {
     return plan
   }
 
-  /// How the operator chooses between histories.
+  /// The instructions for an operator who must choose one of several histories.
   private var choice: RecoveryPlan {
     let commands = comparison.histories.compactMap { history -> String? in
       let own = history.paths.compactMap { path in sites.first { $0.report.path == path } }

@@ -43,7 +43,7 @@ package struct Recovery {
   package private(set) var comparison: MembersReport?
   private let setting: Setting
 
-  /// Decides for some verified paths.
+  /// Chooses the recovery steps for the verified paths.
   ///
   /// - Throws: `FileError` if a file cannot be read a second time.
   package init(of reports: [TargetReport], comparison: MembersReport? = nil, _ setting: Setting)
