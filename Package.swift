@@ -279,7 +279,7 @@ let package = Package(
       "RepairLaws",
       member + directory + [
         "DataDirRepair", "DataDirWriting", "EtcdMember", "MemberDriver", "PropertyTesting",
-        "RepairAudit", "Replay",
+        "RepairAudit", "Replay", "SystemIO",
       ]
     ),
     support(

@@ -1,4 +1,6 @@
+internal import Environment
 internal import PropertyTesting
+internal import SystemIO
 
 /// One thing that happens to the files of a member.
 ///
@@ -37,11 +39,29 @@ struct DamagedFiles {
   /// Whether the log and the snapshots of `m1` are undamaged.
   var isLogSpared: Bool { damages.allSatisfy(FileDamage.ofDatabase.contains) }
 
+  /// Whether damage may lie inside a value, where nothing but another file shows it.
+  var mayHaveChangedValues: Bool { damages.contains(.flipValue) || damages.contains(.zeroSector) }
+
   /// Returns a file with zeros for its bad sectors; nothing if it is missing.
   func readable(_ path: String) -> [UInt8] {
     var bytes = files[path] ?? []
     for sector in badSectors[path] ?? [] { bytes.overwrite(sector * 512..<sector * 512 + 512) }
     return bytes
+  }
+
+  /// Writes the files into a new folder on disk, to try `assay` on them.
+  func write(to folder: String) throws(FileError) {
+    let disk = DiskFileSystem()
+    // A case that fails runs a second time.
+    guard try !disk.exists(folder) else { return }
+    for path in files.keys {
+      var parent = folder
+      for name in path.split(separator: "/") {
+        if try !disk.exists(parent) { try disk.createDirectory(parent) }
+        parent += "/" + name
+      }
+      try disk.createFile(parent, readable(path))
+    }
   }
 
   /// Damages a member at a random place.

@@ -43,6 +43,8 @@ package struct Ledger {
     let items: Set<Item>
     /// The state after it.
     let state: State
+    /// Whether it depends on a comparison or on a lease.
+    var isConditional = false
   }
 
   /// The writes, after one at place 0 that stands for the empty store.
@@ -56,12 +58,18 @@ package struct Ledger {
   var revision: Int64 { writes[count].revision }
 
   /// Notes a write; nil deletes an item.
-  mutating func append(_ changes: [Item: Value?], index: UInt64) {
+  mutating func append(_ changes: [Item: Value?], index: UInt64, isConditional: Bool) {
     var state = state
     for (item, value) in changes { state[item] = value }
     let step: Int64 = changes.keys.contains { $0.bucket == .key } ? 1 : 0
     writes.append(
-      Write(index: index, revision: revision + step, items: Set(changes.keys), state: state)
+      Write(
+        index: index,
+        revision: revision + step,
+        items: Set(changes.keys),
+        state: state,
+        isConditional: isConditional
+      )
     )
   }
 

@@ -56,12 +56,13 @@ struct LedgerClient {
 
   private mutating func ask(_ request: InternalRaftRequest.Request, _ changes: Changes) throws {
     _ = try ask(.request(request))
-    try note(changes)
+    let isPlain = if case .put(let put) = request { put.lease == 0 } else { false }
+    try note(changes, isConditional: !isPlain)
   }
 
-  private mutating func note(_ changes: Changes) throws {
+  private mutating func note(_ changes: Changes, isConditional: Bool = false) throws {
     guard case .status(let status) = try ask(.status) else { throw Falsified("no status") }
-    ledger.append(changes, index: status.appliedIndex)
+    ledger.append(changes, index: status.appliedIndex, isConditional: isConditional)
   }
 
   private mutating func writeKey(isFull: Bool) throws {

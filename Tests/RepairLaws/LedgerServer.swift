@@ -26,7 +26,8 @@ package struct LedgerServer: Sendable {
 
   /// Our own member, alone.
   static let lone = Self(Set(EtcdBucket.allCases)) { disk in
-    let member = try LoneMember(in: InMemoryFileSystem(padded(disk.files, "new/")), "")
+    let files = padded(try disk.storedFiles(in: "new"), "new/")
+    let member = try LoneMember(in: InMemoryFileSystem(files), "")
     defer { _ = Result { try member.member.stop() } }
     return try Ledger.State { try member.ask($0) }
   }
@@ -35,7 +36,8 @@ package struct LedgerServer: Sendable {
   static func rejoined(_ files: [String: [UInt8]]) -> Self {
     Self(lone.buckets) { disk in
       let group = try MemberGroup(3)
-      let all = [padded(disk.files, "new/"), padded(files, "m2/"), padded(files, "m3/")]
+      let repaired = padded(try disk.storedFiles(in: "new"), "new/")
+      let all = [repaired, padded(files, "m2/"), padded(files, "m3/")]
       for place in all.indices { try group.stop(place) }
       for (place, directory) in all.enumerated() {
         try group.disks[place].rename("member", to: "unused")

@@ -95,11 +95,11 @@ struct LivedCluster {
       if phase == 0, isRestored { try restore() }
       if phase == 0, past == .forced { try force() }
       guard phase < 2 else { break }
-      earlierFiles.append(directory(0, as: "m1"))
+      earlierFiles.append(try directory(0, as: "m1"))
       if choices.chance(1, in: 3) { try keepBackup("backup\(phase).db", .own, ledger.count) }
-      if choices.chance(1, in: 4) { keepDirectory(0, "copy\(phase)", .own, ledger.count) }
+      if choices.chance(1, in: 4) { try keepDirectory(0, "copy\(phase)", .own, ledger.count) }
     }
-    for place in 0..<memberCount { files.merge(directory(place, as: "m\(place + 1)")) { $1 } }
+    for place in 0..<memberCount { files.merge(try directory(place, as: "m\(place + 1)")) { $1 } }
     let served = try Ledger.State { try group.ask(0, $0) }
     try choices.hold(served == ledger.state, "the ledger is not what the sound member serves")
     try stopAll()
@@ -109,7 +109,7 @@ struct LivedCluster {
     try client.write(8...90)
     group.pass(200)
     try keepBackup("twin.db", .twin, 0)
-    keepDirectory(0, "twin", .twin, 0)
+    try keepDirectory(0, "twin", .twin, 0)
     try stopAll()
     for disk in group.disks { try disk.rename("member", to: "wiped") }
     group.pass(60_000)
@@ -127,7 +127,7 @@ struct LivedCluster {
       group.pass(200)
       try keepBackup("abandoned.db", .fork, count)
     }
-    keepDirectory(0, "abandoned", .fork, count)
+    try keepDirectory(0, "abandoned", .fork, count)
     try stopAll()
     let (disk, cluster) = (group.disks[0], try InitialCluster(parsing: "m1=http://m1:2380"))
     disk.set("origin.db", files["origin.db"] ?? [])
@@ -154,7 +154,7 @@ struct LivedCluster {
       try client.write(4...60)
       group.pass(200)
     }
-    keepDirectory(1, "stale", .fork, count)
+    try keepDirectory(1, "stale", .fork, count)
     try stopAll()
     try group.start(0) { $0.forcesNewCluster = true }
     group.pass(10_000)
@@ -169,7 +169,8 @@ struct LivedCluster {
     let source = try CheckedDatabase("", on: disk, runner: SerialRunner())
     defer { source.close() }
     _ = try DatabaseBackup(of: source, on: disk, runner: SerialRunner()).write(to: "backup.db")
-    keep([path: disk.files["backup.db"] ?? []], Source(path: path, kinship: kinship, count: count))
+    let bytes = try disk.contents(of: "backup.db", byteCountMax: .max)
+    keep([path: bytes], Source(path: path, kinship: kinship, count: count))
   }
 
   private mutating func keepDirectory(
@@ -177,8 +178,8 @@ struct LivedCluster {
     _ path: String,
     _ kinship: Source.Kinship,
     _ count: Int
-  ) {
-    keep(directory(place, as: path), Source(path: path, kinship: kinship, count: count))
+  ) throws {
+    keep(try directory(place, as: path), Source(path: path, kinship: kinship, count: count))
   }
 
   private mutating func keep(_ found: [String: [UInt8]], _ source: Source) {
@@ -188,10 +189,10 @@ struct LivedCluster {
   }
 
   /// Returns the files of a member as a kill would leave them.
-  private func directory(_ place: Int, as folder: String) -> [String: [UInt8]] {
+  private func directory(_ place: Int, as folder: String) throws -> [String: [UInt8]] {
     var found: [String: [UInt8]] = [:]
-    for (path, bytes) in group.disks[place].afterKill().files
-    where path.hasPrefix("member/") && !path.hasSuffix(".tmp") {
+    for (path, bytes) in try group.disks[place].afterKill().storedFiles(in: "member")
+    where !path.hasSuffix(".tmp") {
       // Most of the zeros that a server has allocated ahead only take time.
       var end = bytes.count
       while end > 8192, bytes.rawSpan.isZero(end - 8192..<end) { end -= 4096 }

@@ -8,6 +8,7 @@ internal import PropertyTesting
 internal import RepairAudit
 internal import Replay
 internal import SchemaFormat
+internal import SystemIO
 
 /// The repair of member `m1`, and the comparison of what it serves with the ledger.
 ///
@@ -39,6 +40,7 @@ struct RepairTrial {
   ) throws {
     (self.cluster, self.files, self.sources, self.choices) = (cluster, files, sources, choices)
     traces = try Traces(cluster, files)
+    if let folder = ThisProcess.environment("ASSAY_KEEP") { try files.write(to: folder) }
   }
 
   // MARK: What the files allow
@@ -79,10 +81,10 @@ struct RepairTrial {
   }
 
   /// Takes back damage inside a value that no other file has: pages have no checksums.
-  func withoutUnseenDamage(_ served: Ledger.State) -> Ledger.State {
-    guard files.damages.contains(.flipValue) || files.damages.contains(.zeroSector) else {
-      return served
-    }
+  ///
+  /// One copy without a digest shows the damage, but not which of the two has it.
+  private func withoutUnseenDamage(_ served: Ledger.State, _ losses: [DataLoss]) -> Ledger.State {
+    guard files.mayHaveChangedValues else { return served }
     var mended = served
     for (item, value) in served where item.bucket == .key {
       let place = ledger.writes.firstIndex { $0.state[item]?.revision == value.revision }
@@ -91,31 +93,50 @@ struct RepairTrial {
         zip(written, value.bytes).allSatisfy({ $0 == $1 || $0 ^ 2 == $1 || $1 == 0 })
       else { continue }
       let index = ledger.writes[place].index
-      let isLogged = traces.entries.contains(index) && index <= traces.wholeIndex
-      let isCopied = sources.contains {
+      let isLogged =
+        traces.entries.contains(index) && index <= traces.wholeIndex && hasSucceeded(place)
+      let copies = sources.filter {
         $0.kinship == .own && ledger.writes[$0.count].state[item]?.revision == value.revision
       }
-      if !isLogged, !isCopied { mended[item]?.bytes = written }
+      let isTied =
+        copies.count == 1 && !copies[0].path.hasSuffix(".db") && losses.contains { $0.names(item) }
+      if !isLogged, copies.isEmpty || isTied { mended[item]?.bytes = written }
     }
     return mended
+  }
+
+  /// Whether the files show that a write in the log has made a row.
+  ///
+  /// At the beginning of a log that lacks the first writes, a sound member looks the same if the
+  /// write has failed and the row is older. Only the rows of earlier entries rule that out.
+  private func hasSucceeded(_ place: Int) -> Bool {
+    let hadAlarm = ledger.writes.contains { $0.items.contains { $0.bucket == .alarm } }
+    guard !beginsWithFirstWrite, hadAlarm || ledger.writes[place].isConditional else { return true }
+    let earlier = ledger.items(in: .key).map { ledger.lastChange(of: $0, within: ledger.count) }
+    return earlier.count { $0 < place && traces.entries.contains(ledger.writes[$0].index) } > 3
   }
 
   // MARK: Repairs
 
   /// Repairs with the loss accepted, and starts the server; nil if there is no result.
   ///
-  /// A lone member whose files may name others can be told to go on alone.
+  /// It follows the advice of a refusal: a member that is the only one left is told so, and its name.
   func repair(_ change: (inout RepairGoal) -> Void = { _ in }) throws -> Outcome? {
-    var goal = RepairGoal(change)
-    if let outcome = try repair(to: goal) { return outcome }
+    var (goal, refusal) = (RepairGoal(change), RepairRefusal?.none)
+    if let outcome = try repair(to: goal, &refusal) { return outcome }
+    guard cluster.memberCount == 1 || goal.goesOnAlone else { return nil }
     let hadLearner = ledger.writes.contains { $0.items.contains { $0.bucket == .members } }
-    guard cluster.memberCount == 1, hadLearner || cluster.past == .forced else { return nil }
+    switch refusal {
+    case .ownerUnknown, .membersUnknown:
+      goal.member = MemberRecord(id: 0, peerURLs: ["http://m1:2380"], name: "m1")
+    case _: guard !goal.goesOnAlone, hadLearner || cluster.past == .forced else { return nil }
+    }
     goal.goesOnAlone = true
-    return try repair(to: goal)
+    return try repair(to: goal, &refusal)
   }
 
   /// The plan forecasts the audit, no source changes, and a second repair has nothing to do.
-  private func repair(to goal: RepairGoal) throws -> Outcome? {
+  private func repair(to goal: RepairGoal, _ reason: inout RepairRefusal?) throws -> Outcome? {
     let disk = InMemoryFileSystem(files.files)
     for folder in ["m1", "m1/member", "m1/member/snap"] where try !disk.exists(folder) {
       try disk.createDirectory(folder)
@@ -138,8 +159,14 @@ struct RepairTrial {
     for loss in plan.losses {
       choices.note("loses \(loss.clause): \(loss.keys.map { printable($0) })")
     }
+    var losses = plan.losses
     switch plan.verdict {
+    case .refused(.undecided(let loss)) where !goal.isConsistent:
+      // The member is sound, and stays as it is.
+      losses = [loss]
+      try disk.rename("m1", to: "new")
     case .refused(let refusal):
+      reason = refusal
       choices.tally("refused")
       choices.note("refused: \(refusal.reason)")
       return nil
@@ -151,15 +178,19 @@ struct RepairTrial {
       for step in steps { choices.tally(step.name) }
       let found = try Repair(plan, on: disk, runner: SerialRunner()).write(to: "new")
       try choices.hold(found == plan.losses, "the written files lose \(found.map(\.clause))")
-      let after = disk.files
-      try choices.hold(files.files.allSatisfy { after[$0.key] == $0.value }, "a source has changed")
+      for (path, bytes) in files.files {
+        try choices.hold(
+          try disk.contents(of: path, byteCountMax: .max) == bytes,
+          "\(path) has changed"
+        )
+      }
       let second = try RepairPlanner(disk, runner: SerialRunner()).plan("new").verdict
       guard case .sound = second else { throw Falsified("a second repair is needed: \(second)") }
     }
     choices.tally("with a loss", if: !plan.losses.isEmpty)
     return Outcome(
-      served: withoutUnseenDamage(try server.serve(disk)),
-      losses: plan.losses,
+      served: withoutUnseenDamage(try server.serve(disk), losses),
+      losses: losses,
       buckets: server.buckets.subtracting(goal.goesOnAlone ? [.members] : [])
     )
   }
@@ -179,7 +210,13 @@ struct RepairTrial {
       try choices.hold(wrong.isEmpty, "\(wrong) differ, although the files have all")
       // Nothing may tell whether another history is a later part of this one.
       let mayDoubt = sources.contains { $0.kinship == .fork || $0.kinship == .twin }
-      try choices.hold(outcome.losses.isEmpty || mayDoubt, "a loss, although the files have all")
+      let isTied =
+        files.mayHaveChangedValues
+        && outcome.losses.allSatisfy { $0.subject == .keptRows(.disputed) }
+      try choices.hold(
+        outcome.losses.isEmpty || mayDoubt || isTied,
+        "a loss, although the files have all"
+      )
     }
     try checkLosses(of: outcome)
     return outcome

@@ -108,12 +108,30 @@ package struct Kinship: Equatable, Sendable {
     // Without a row of a restored log, a database may be of the cluster before the restore.
     return try [(one, other), (other, one)].allSatisfy { source, database in
       let (log, index) = (try source.log(), database.consistentIndex ?? 0)
-      guard log.restoreIndex != nil else { return true }
+      guard log.restoreIndex != nil else { return try fitsWrites(database, of: source) }
       guard let term = database.term, term > 1, log.committedTerm(at: index) == term else {
         return false
       }
       return !log.writes.contains { $0.index <= index }
     }
+  }
+
+  /// Whether the index of a database fits the log of a source, although no entry has made its rows.
+  ///
+  /// The first entries of a log may be purged, so that nothing shows the restore which began it.
+  private static func fitsWrites(_ database: Witnesses, of source: Witnesses) throws -> Bool {
+    let (log, index) = (try source.log(), database.consistentIndex ?? 0)
+    guard try database.isSound() else { return true }
+    guard !log.writes.contains(where: { $0.index <= index && $0.kind == .put }) else {
+      return false
+    }
+    guard let run = log.runs.first(where: { $0.lowerBound <= index + 1 && index < $0.upperBound })
+    else { return true }
+    let writes = log.writes.filter { $0.index > index && $0.index <= run.upperBound }
+    let (puts, revision) = (Set(writes.lazy.map(\.content)), try database.revision())
+    let made = try source.rows().rows.filter { !$0.isTombstone && puts.contains($0.content) }
+    let pending = PendingWrites(writes, after: revision, rows: [])
+    return made.allSatisfy { $0.sum.main <= revision || pending.canMake($0, isExact: true) }
   }
 
   // MARK: - Entries
@@ -246,7 +264,8 @@ package struct Kinship: Equatable, Sendable {
         (one.isSealed || proofs[0].contains(left.content))
         && (other.isSealed || proofs[1].contains(right.content)) && left.content != right.content
       let count = pairs.count - place
-      return areProven || !isLikeDamage && areSound
+      return areProven
+        || !isLikeDamage && (areSound || left.isReached && right.isReached && !isNear)
         || count >= 3 && count > sameCount - before
     }
     if let fork { shared = pairs[fork].shared }

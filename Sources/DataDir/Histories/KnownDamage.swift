@@ -21,6 +21,14 @@ package struct KnownDamage: Sendable {
   private(set) var hasStrays = false
   /// Rows that are wrong in themselves.
   private(set) var revisions: Set<Revision> = []
+  /// Whether there are any.
+  package var hasWrongRows: Bool { !revisions.isEmpty }
+  /// The compact revision of a database without damage that no replay has checked; otherwise nil.
+  private(set) var uncheckedCompactRevision: Int64?
+  /// The highest consistent index that is not suspect.
+  ///
+  /// Indexes begin again after a restore, and free pages still have the roots of the old cluster.
+  private(set) var trustedIndexMax = UInt64.max
 
   /// Signs of a page that lies in the place of another.
   private static let misplaced: [Problem] = [
@@ -28,7 +36,7 @@ package struct KnownDamage: Sendable {
   ]
 
   /// Knows of nothing.
-  init() {}
+  package init() {}
 
   /// Sorts the findings of a report.
   init(_ report: TargetReport) {
@@ -50,6 +58,7 @@ package struct KnownDamage: Sendable {
     let compacted = backend?.scheduledCompactRevision ?? 0
     let isOutrun = { (finding: Finding) in
       finding.problem == .orphanRows && finding.place.page == backend?.newerOrphans.first?.page
+        && finding.place.index == nil
         && backend?.lastRowRevision ?? 0 > compacted
         && report.parts?.wal?.term(at: backend?.consistentIndex ?? 0) != nil
     }
@@ -65,10 +74,18 @@ package struct KnownDamage: Sendable {
     contradictsLog = errors.contains {
       $0.has(.rowsBeyondLog) || $0.isOne(of: [.writesSkipped, .databaseForeign])
     }
+    let isApart = report.findings.contains {
+      $0.isOne(of: [.indexBeyondLog, .databaseBehindSnapshot])
+    }
+    if isApart, !isDamaged, compacted > 0 { uncheckedCompactRevision = compacted }
+    if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
     let wrong: [Problem] = [.rowChain, .rowChanged, .rowUnmade, .indexRebuild]
     let causes = report.groups.flatMap(\.causes).filter { $0.severity == .error }
     revisions = Set(
       causes.filter { $0.isOne(of: wrong) }.compactMap(\.place.revision?.key?.revision)
     )
   }
+
+  /// Notes that the tree has a well-formed leaf of an earlier commit.
+  mutating func noteOldLeaf() { (isDamaged, isMixed, hidesEnds) = (true, true, true) }
 }

@@ -31,6 +31,8 @@ package struct Lineage: Sendable {
     package let kinship: Kinship
     /// What it can give.
     package internal(set) var use: Use
+    /// Whether it is used without any witness, because nothing can be read of the first source.
+    package fileprivate(set) var isAdopted = false
   }
 
   /// The source that is named first.
@@ -49,6 +51,13 @@ package struct Lineage: Sendable {
       relatives.append(Relative(source: other, kinship: kinship, use: try use(of: other, kinship)))
     }
     try followChains()
+  }
+
+  /// The same without the sources of which no witness shows that they are of this history.
+  package var withoutUnproven: Lineage {
+    var copy = self
+    copy.relatives.removeAll { $0.use == .unproven }
+    return copy
   }
 
   private func use(of other: Witnesses, _ kinship: Kinship) throws -> Use {
@@ -123,13 +132,13 @@ package struct Lineage: Sendable {
   private mutating func followChains() throws {
     let open = relatives.indices.filter { relatives[$0].use == .unproven }
     // Where nothing can be read, there is nothing to mix: the others only have to agree.
-    if let first = open.first, try own.rows().rows.isEmpty,
+    if let first = open.first, try !own.rows().rows.contains(where: \.isIntact),
       try !own.log().entries.contains(where: \.isUnique),
       try open.dropFirst().allSatisfy({
         try Kinship(relatives[first].source, relatives[$0].source).sharesLog
       })
     {
-      relatives[first].use = .everything
+      for place in open { (relatives[place].use, relatives[place].isAdopted) = (.everything, true) }
     }
     var known = relatives.indices.filter { relatives[$0].use == .everything }[...]
     while let next = known.popFirst() {

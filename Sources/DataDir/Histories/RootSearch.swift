@@ -15,10 +15,12 @@ package struct RootSearch {
   private let path: String
   /// File system of the database.
   private let fileSystem: any FileSystem
+  /// A root with a higher consistent index is the last choice.
+  private let trustedIndexMax: UInt64
 
   /// Prepares the search in a database.
-  package init(path: String, fileSystem: any FileSystem) {
-    (self.path, self.fileSystem) = (path, fileSystem)
+  package init(path: String, _ damage: KnownDamage, fileSystem: any FileSystem) {
+    (self.path, self.fileSystem, trustedIndexMax) = (path, fileSystem, damage.trustedIndexMax)
   }
 
   /// Page sizes to try if no meta page tells it.
@@ -77,11 +79,16 @@ package struct RootSearch {
           tree.consistentIndex != nil
         else { continue }
         found.append(tree)
-        found.sort { $0.consistentIndex ?? 0 > $1.consistentIndex ?? 0 }
+        found.sort { rank(of: $0) > rank(of: $1) }
         if found.count > Self.treeCountMax { found.removeLast() }
       }
     }
     return found
+  }
+
+  private func rank(of tree: SalvageTree) -> (Int, UInt64) {
+    let index = tree.consistentIndex ?? 0
+    return (index <= trustedIndexMax ? 1 : 0, index)
   }
 
   /// Whether a page is a leaf with buckets `key` and `meta`, the latter with its contents.

@@ -13,10 +13,15 @@ package struct RowWitnesses: Sendable {
   package private(set) var shown: [ClosedRange<Revision>] = []
 
   /// The first of these spans, which the tree shows: only there is a compacted row known to be gone.
-  package var shownByTree: ArraySlice<ClosedRange<Revision>> { shown.prefix(treeSpanCount) }
+  package private(set) var shownByTree: [ClosedRange<Revision>] = []
   /// Pages that the tree leads to, although they belong elsewhere.
   package private(set) var misplacedPages: Set<UInt64> = []
-  private var treeSpanCount = 0
+  /// Rows on free pages that a compaction has removed: other pages have their neighbors side by side.
+  package private(set) var removed: Set<Revision> = []
+  /// For rows of an earlier tree, a revision up to which their keys were not deleted.
+  private var oldTreeRows: [Revision: Int64] = [:]
+  /// The highest revision that a compaction has removed from any page of a damaged file; 0 for none.
+  package private(set) var lastGap: Int64 = 0
 
   /// Before every row.
   package static let start = Revision(main: 0)
@@ -25,22 +30,33 @@ package struct RowWitnesses: Sendable {
 
   /// Reads a database.
   ///
+  /// - Parameters:
+  ///   - pages: The database; nil for none.
+  ///   - loggedPuts: Returns the contents that the log writes.
+  /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in its bytes; keeps 48 bytes for each row
-  init(_ pages: WitnessPages?) throws {
+  init(_ pages: WitnessPages?, loggedPuts: () throws -> Set<WrittenContent>) throws {
+    guard let pages else { return }
     var open: ClosedRange<Revision>?
-    let found = try pages?.forEachRow { row, follows, _, _ in
+    var (leaves, treeSpanCount) = (LeafList(), 0)
+    let found = try pages.forEachRow { row, place, _, _ in
       let revision = row?.revision ?? Self.end
-      if let last = follows ? open ?? Self.start...Self.start : nil, last.upperBound < revision {
+      if let last = place.follows ? open ?? Self.start...Self.start : nil,
+        last.upperBound < revision
+      {
         open = last.lowerBound...revision
       } else {
         if let open { shown.append(open) }
         open = row.map { $0.revision...$0.revision }
       }
+      if pages.damage.isDamaged { leaves.take(row, at: rows.count, place) }
       if let row { rows.append(row) } else { treeSpanCount = shown.count + (open == nil ? 0 : 1) }
     }
     if let open { shown.append(open) }
-    misplacedPages = found ?? []
-    if pages?.damage.isMixed == true { doubtStart() }
+    misplacedPages = found.misplaced
+    if pages.damage.isMixed { doubtStart() }
+    shownByTree = Array(shown.prefix(treeSpanCount))
+    if pages.damage.isDamaged { try take(leaves.all, found.branches, loggedPuts) }
     guard !zip(rows, rows.dropFirst()).allSatisfy({ $0.revision < $1.revision }) else { return }
     removeCopies()
   }
@@ -52,6 +68,43 @@ package struct RowWitnesses: Sendable {
     let earlier = Set(rows.lazy.filter { $0.revision < first }.map(\.content.key))
     if earlier.count * 4 > rows.count(where: \.isReached) {
       shown[0] = min(first, span.upperBound)...span.upperBound
+    }
+  }
+
+  /// Adds what the leaves and the trees of earlier commits prove.
+  private mutating func take(
+    _ leaves: [UInt64: OldTrees.Leaf],
+    _ branches: [UInt64: OldTrees.Branch],
+    _ loggedPuts: () throws -> Set<WrittenContent>
+  ) throws {
+    lastGap = leaves.values.map(\.lastGap).max() ?? 0
+    let puts = branches.isEmpty ? [] : try loggedPuts()
+    let logged = rows.lazy.filter { !$0.isTombstone && puts.contains($0.content) }
+    let firstLogged = logged.map(\.revision).min() ?? Self.start
+    let trees = OldTrees(branches, leaves, firstLogged: firstLogged)
+    for (page, compacted) in trees.compacted {
+      for position in leaves[page]?.rows ?? 0..<0 where !rows[position].isReached {
+        rows[position].isOfOldTree = true
+        let revision = rows[position].revision
+        oldTreeRows[revision] = max(oldTreeRows[revision] ?? 0, compacted)
+      }
+    }
+    shown += trees.spans
+    var gaps = trees.spans.filter { $0.upperBound <= firstLogged }
+    for leaf in leaves.values where leaf.lastGap > 0 {
+      gaps += leaf.rows.dropFirst().map { rows[$0 - 1].revision...rows[$0].revision }
+    }
+    findRemoved(in: gaps)
+  }
+
+  /// Notes the rows that lie between the two ends of any of some spans.
+  private mutating func findRemoved(in gaps: [ClosedRange<Revision>]) {
+    var (rest, end) = (gaps.sorted { $0.lowerBound < $1.lowerBound }[...], Self.start)
+    for revision in rows.lazy.filter({ !$0.isReached }).map(\.revision).sorted() {
+      while let gap = rest.first, gap.lowerBound < revision {
+        (end, rest) = (max(end, gap.upperBound), rest.dropFirst())
+      }
+      if revision < end { removed.insert(revision) }
     }
   }
 
@@ -70,5 +123,50 @@ package struct RowWitnesses: Sendable {
       }
     }
     rows.removeLast(rows.count - kept)
+  }
+
+  /// Returns a revision up to which any deletion of a row's key would have left its tombstone here.
+  ///
+  /// - Parameters:
+  ///   - row: One of the rows.
+  ///   - finished: The last compaction that the tree has finished.
+  /// - Returns: At least the revision of the row.
+  package func lastAlive(_ row: WitnessRow, compactedAt finished: Int64) -> Int64 {
+    let old = max(row.sum.main, oldTreeRows[row.revision] ?? 0)
+    guard row.isReached else { return old }
+    // A compaction that has not finished removes the row before any later tombstone.
+    let from = max(row.revision, Revision(main: finished, sub: .max))
+    let place = shownByTree.partitioningIndex { $0.upperBound >= from }
+    let isShown = place < shownByTree.count && shownByTree[place].lowerBound <= from
+    return max(old, isShown ? shownByTree[place].upperBound.main : from.main)
+  }
+
+  /// Returns whether a row on a free page may be used: it was not removed, and no copy is better.
+  package func admits(_ revision: Revision, crc: UInt32) -> Bool {
+    let copies = rows[rows.partitioningIndex { $0.revision >= revision }...]
+      .prefix { $0.revision == revision }.filter(\.isIntact)
+    // A tombstone keeps older rows of its key from coming back.
+    return (copies.first?.isTombstone == true || !removed.contains(revision))
+      && (copies.isEmpty || copies.contains { $0.sum.crc == crc })
+  }
+}
+
+/// Collects the leaves of which all rows can be read, in ascending order.
+private struct LeafList {
+  private(set) var all: [UInt64: OldTrees.Leaf] = [:]
+  private var broken: Set<UInt64> = []
+
+  mutating func take(_ row: WitnessRow?, at position: Int, _ place: WitnessPages.Place) {
+    guard let row, let page = place.page, !broken.contains(page) else { return }
+    let revision = row.revision
+    var leaf = all[page] ?? .init(rows: position..<position, first: revision, last: .init(main: 0))
+    guard place.isLeafWhole, !row.isTouched, leaf.rows.upperBound == position, leaf.last < revision
+    else {
+      (all[page], _) = (nil, broken.insert(page))
+      return
+    }
+    if !leaf.rows.isEmpty, revision.main - leaf.last.main > 1 { leaf.lastGap = revision.main - 1 }
+    (leaf.rows, leaf.last) = (leaf.rows.lowerBound..<position + 1, revision)
+    all[page] = leaf
   }
 }

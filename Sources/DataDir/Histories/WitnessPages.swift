@@ -9,9 +9,26 @@ internal import SchemaFormat
 
 /// Reads the rows on the pages of a database that may be damaged.
 struct WitnessPages: Sendable {
-  /// Receives a row, or nil at the end of the tree; whether nothing can be missing between it and
-  /// the one before; its fields and its encoded value.
-  typealias Body = (_ row: WitnessRow?, _ follows: Bool, KeyValueView, RawSpan) -> Void
+  /// Where a row was found.
+  struct Place {
+    /// Its leaf; nil if that lies inside another page.
+    var page: UInt64?
+    /// Whether all items of that leaf are rows.
+    var isLeafWhole = false
+    /// Whether nothing can be missing between it and the row before.
+    var follows: Bool
+  }
+
+  /// What a search has found besides the rows.
+  struct Pages {
+    /// The pages that the tree leads to, although they belong elsewhere.
+    var misplaced: Set<UInt64> = []
+    /// The branches of bucket `key` in a damaged file, also those on free pages.
+    var branches: [UInt64: OldTrees.Branch] = [:]
+  }
+
+  /// Receives a row, or nil at the end of the tree; its place, its fields and its encoded value.
+  typealias Body = (_ row: WitnessRow?, Place, KeyValueView, RawSpan) -> Void
 
   /// The file.
   let file: DatabaseFile
@@ -27,10 +44,10 @@ struct WitnessPages: Sendable {
 
   /// Calls a body with the rows of the tree, and in a damaged file with those of all other pages.
   ///
-  /// - Returns: The pages that the tree leads to, although they belong elsewhere.
+  /// - Returns: What else it has found.
   /// - Throws: `FileError` if the file cannot be read.
   @discardableResult
-  func forEachRow(_ body: Body) throws -> Set<UInt64> {
+  func forEachRow(_ body: Body) throws -> Pages {
     progress.begin("rows", totalByteCount: file.byteCount)
     let bound = UInt64(file.byteCount / file.pageByteCount)
     var leaves = PageSet(bound: bound)
@@ -55,37 +72,42 @@ struct WitnessPages: Sendable {
         }
         row.isTouched = row.isTouched || !isLeafWhole
         row.isRefuted = damage.revisions.contains(row.revision)
-        body(row, follows, view, page.bytes.rawSpan.extracting(element.value))
+        let number = page.isInline ? nil : page.id.rawValue
+        let place = Place(page: number, isLeafWhole: isLeafWhole, follows: follows)
+        body(row, place, view, page.bytes.rawSpan.extracting(element.value))
         follows = true
       }
     }
-    body(
-      nil,
-      follows && isThere && !damage.hidesEnds && !damage.isRootLost,
-      KeyValueView(),
-      RawSpan()
-    )
-    if damage.isDamaged || !isThere {
-      try forEachUnreachedRow(in: leaves.gaps(in: 2..<max(2, bound)), body)
-    }
-    return misplaced
+    let isEndShown = follows && isThere && !damage.hidesEnds && !damage.isRootLost
+    body(nil, Place(follows: isEndShown), KeyValueView(), RawSpan())
+    guard damage.isDamaged || !isThere else { return Pages() }
+    let branches = try forEachUnreachedRow(in: leaves.gaps(in: allPages), body)
+    return Pages(misplaced: misplaced, branches: branches)
   }
 
-  /// Returns the rows on free pages that are newer than the last row of their key in the tree.
-  func rowsAheadOfTree(upTo last: Int64) throws -> [WitnessRow] {
-    var newest: [UInt64: Revision] = [:]
+  /// Returns the rows on some pages, as if the tree did not lead to them.
+  func rows(in runs: [Range<UInt64>]) throws -> [WitnessRow] {
+    var rows: [WitnessRow] = []
+    try forEachUnreachedRow(in: runs) { row, _, _, _ in if let row { rows.append(row) } }
+    return rows
+  }
+
+  /// Returns whether a free page has a compacted row, and the tree only an older one of its key.
+  ///
+  /// No compaction removes a row and keeps an older one, so the tree has an old leaf.
+  func hasRowAheadOfTree(upTo last: Int64) throws -> Bool {
+    var (newest, isAhead) = ([UInt64: Revision](), false)
     try forEachRow { row, _, _, _ in
       if let row, row.isReached { newest[row.content.key] = row.revision }
     }
-    var found: [WitnessRow] = []
-    let bound = UInt64(file.byteCount / file.pageByteCount)
-    let pages = PageSet(bound: bound).gaps(in: 2..<max(2, bound))
-    try forEachUnreachedRow(in: pages) { row, _, _, _ in
+    try forEachUnreachedRow(in: [allPages]) { row, _, _, _ in
       guard let row, row.isIntact, !row.isTombstone, row.sum.main <= last else { return }
-      if newest[row.content.key] ?? row.revision < row.revision { found.append(row) }
+      isAhead = isAhead || newest[row.content.key] ?? row.revision < row.revision
     }
-    return found
+    return isAhead
   }
+
+  private var allPages: Range<UInt64> { 2..<max(2, UInt64(file.byteCount / file.pageByteCount)) }
 
   /// Returns the pairs of a bucket besides `key` that a server can read, and whether these are all.
   func pairs(of bucket: EtcdBucket) throws -> (pairs: [[UInt8]: [UInt8]], isWhole: Bool) {
@@ -120,29 +142,51 @@ struct WitnessPages: Sendable {
     }
   }
 
-  private func forEachUnreachedRow(in runs: [Range<UInt64>], _ body: Body) throws {
+  /// Calls a body with the rows of the leaves among some pages, and returns the branches.
+  @discardableResult
+  private func forEachUnreachedRow(in runs: [Range<UInt64>], _ body: Body) throws
+    -> [UInt64: OldTrees.Branch]
+  {
     let size = file.pageByteCount
+    var branches: [UInt64: OldTrees.Branch] = [:]
     // With damaged sizes, each page could claim the rest of the file.
     var spareByteCount = 4 * file.byteCount
     for number in try file.storedPages(runs).joined() {
       var bytes = try file.file.bytes(at: Int(number) * size, byteCount: size)
-      guard let header = Self.header(bytes.rawSpan), header.flags == .leaf,
-        header.id.rawValue == number
-      else { continue }
+      guard let header = Self.header(bytes.rawSpan), header.id.rawValue == number else { continue }
+      if header.flags == .branch { branches[number] = Self.branch(bytes.rawSpan) }
+      guard header.flags == .leaf else { continue }
       let more = min(Int(header.overflow) * size, spareByteCount, Self.leafByteCountMax)
       if more > 0 { bytes = try file.file.bytes(at: Int(number) * size, byteCount: size + more) }
       spareByteCount -= more
       let found = rows(of: BoltPage(header, bytes, pageByteCount: size))
       // Rows in the first page stay as they are when a later commit uses its overflow.
-      let isSpoiled = header.overflow == 0 && found.contains { $0 == nil }
-      var follows = false
+      var place = Place(page: number, isLeafWhole: found.allSatisfy { $0 != nil }, follows: false)
+      let isSpoiled = header.overflow == 0 && !place.isLeafWhole
       for item in found {
-        defer { follows = item != nil }
+        defer { place.follows = item != nil }
         guard case (var row, let view, let value)? = item else { continue }
         (row.isReached, row.isTouched) = (false, row.isTouched || isSpoiled)
-        body(row, follows, view, bytes.rawSpan.extracting(value))
+        body(row, place, view, bytes.rawSpan.extracting(value))
       }
     }
+    return branches
+  }
+
+  /// Reads a branch; nil unless its keys are revisions in ascending order.
+  private static func branch(_ page: RawSpan) -> OldTrees.Branch? {
+    var children: OldTrees.Branch = []
+    do {
+      for item in 0..<(try BranchPage.count(in: page)) {
+        let key = page.extracting(try BranchPage.element(item, in: page).key)
+        let first = try RevisionKey(parsing: key).revision
+        guard children.last?.first ?? RowWitnesses.start < first else { return nil }
+        children.append((first, try BranchPage.child(item, in: page).rawValue))
+      }
+    } catch {
+      return nil
+    }
+    return children
   }
 
   /// Reads the items of a leaf; nil stands for each that is no row.

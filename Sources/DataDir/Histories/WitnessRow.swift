@@ -32,6 +32,8 @@ package struct WitnessRow: BitwiseCopyable, Sendable {
   package let isLeased: Bool
   /// Whether the tree of the database leads to it.
   package internal(set) var isReached = true
+  /// Whether the tree of an earlier commit leads to it, and its leaf is whole.
+  var isOfOldTree = false
   /// Whether its page is damaged, or its value has a sector of zeros.
   package internal(set) var isTouched = false
   /// Whether it goes on in an overflow page, which has no header that shows whose it is.
@@ -58,5 +60,7 @@ package struct WitnessRow: BitwiseCopyable, Sendable {
   package var isTombstone: Bool { sum.at.isTombstone }
 
   /// Whether nothing speaks against its bytes; a later commit may use the overflow of a free page.
-  package var isIntact: Bool { !isTouched && !isRefuted && (isReached || !overflows) }
+  package var isIntact: Bool {
+    !isTouched && !isRefuted && (isReached || isOfOldTree || !overflows)
+  }
 }

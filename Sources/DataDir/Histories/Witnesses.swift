@@ -60,17 +60,25 @@ package final class Witnesses: Sendable {
     isOlder: Bool
   ) throws {
     (path, self.layout, self.report) = (report?.path ?? layout.path, layout, report)
-    (self.damage, self.fileSystem, self.progress) = (damage, fileSystem, progress)
+    (self.fileSystem, self.progress) = (fileSystem, progress)
     guard let part = layout.database, try fileSystem.exists(part.path),
       try fileSystem.status(part.path).kind == .file
     else {
-      (pages, meta) = (nil, [:])
+      (pages, meta, self.damage) = (nil, [:], damage)
       return
     }
     var file = try DatabaseFile(try fileSystem.open(part.path), name: part.name)
     var browser = try file.activeMeta.map { _ in try BoltBrowser(file: file.file, path: part.path) }
+    var damage = damage
+    if let last = damage.uncheckedCompactRevision,
+      try WitnessPages(file: file, browser: browser, damage: damage, progress: progress)
+        .hasRowAheadOfTree(upTo: last)
+    {
+      damage.noteOldLeaf()
+    }
+    self.damage = damage
     if damage.isDamaged,
-      let tree = try RootSearch(path: part.path, fileSystem: fileSystem).trees().first
+      let tree = try RootSearch(path: part.path, damage, fileSystem: fileSystem).trees().first
     {
       (file, browser) = (tree.file, tree.browser)
     }
@@ -94,16 +102,15 @@ package final class Witnesses: Sendable {
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func rows() throws -> RowWitnesses {
-    let found = try known.withLock { $0.rows } ?? RowWitnesses(pages)
+    if let rows = known.withLock({ $0.rows }) { return rows }
+    let found = try RowWitnesses(pages) { Set(try log().writes.lazy.map(\.content)) }
     known.withLock { $0.rows = found }
     return found
   }
 
-  /// Returns the rows that an old leaf hides: no compaction removes a row and keeps an older one.
-  ///
-  /// - Throws: `FileError` if the database cannot be read.
-  package func hiddenRows() throws -> [WitnessRow] {
-    try pages?.rowsAheadOfTree(upTo: compactRevision) ?? []
+  /// Returns the rows on some free pages.
+  func rows(on numbers: [UInt64]) throws -> [WitnessRow] {
+    try pages?.rows(in: numbers.map { $0..<$0 + 1 }) ?? []
   }
 
   /// Returns the entries.

@@ -28,7 +28,15 @@ struct BucketAudit {
         + (isOfRows ? [try lostMembers()].compactMap { $0 } : [])
     }
     return try buckets.compactMap(loss)
-      + [try lostPasswords(), try lostMembers()].compactMap { $0 }
+      + [try lostPasswords(), try lostMembers(), try clearedAlarms()].compactMap { $0 }
+  }
+
+  /// An earlier state has no alarms.
+  private func clearedAlarms() throws -> DataLoss? {
+    guard result.claim != .latest, result.buckets[.alarm]?.isEmpty ?? true else { return nil }
+    let isLogged = own.report?.parts?.wal?.keptEntries.contains { $0.payload.kind == .alarm }
+    let wasRaised = try !own.pairs(of: .alarm).pairs.isEmpty || isLogged == true
+    return wasRaised ? DataLoss(.mayBeLost, .bucket(.alarm)) : nil
   }
 
   private func loss(in bucket: EtcdBucket) throws -> DataLoss? {

@@ -34,6 +34,7 @@ struct LoggedDeletions {
       switch write.kind {
       case .range: if !indexes.contains(write.index) { lastOpenRange = write.index }
       case .revocation: revocations[write.lease] = write.index
+      case .deletion where timeline.hasFailed(write.index): break
       case .deletion: single[write.content.key, default: []].append(write)
       case .put, .update: break
       }

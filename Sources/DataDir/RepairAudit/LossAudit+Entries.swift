@@ -14,7 +14,7 @@ extension LossAudit {
   func entryLosses(of result: RepairResult) throws -> [HashedLoss] {
     var losses = lostV2Keys(in: result)
     guard result.claim == .latest else { return losses }
-    let reached = result.lastIndex
+    let reached = max(result.lastIndex, result.consistentIndex)
     let marks =
       own.marks(isAlone: result.isAlone)
       + (result.isAlone ? others.flatMap { $0.marks(isAlone: false) } : [])
@@ -29,7 +29,7 @@ extension LossAudit {
     }
     // The log of another member stands for an end that is missing.
     let isProven = !result.isAlone && indexOfPeers > 0
-    if !isProven, isEndMissing(result) {
+    if !isProven, own.isEndMissing(in: result) || endsWithCopy(result) {
       losses.append(HashedLoss(.mayBeLost, .entriesAfter(known)))
     }
     if result.isAlone { losses += writesOfOthers }
@@ -55,30 +55,18 @@ extension LossAudit {
     others.compactMap { $0.parts?.wal?.lastValidIndex }.max() ?? 0
   }
 
-  /// Whether the files do not show where the history ended.
-  ///
-  /// A log that ends before a mark has lost its end, and nothing tells how long that was. A torn
-  /// tail beyond all marks is what a power cut leaves, and no client knows of it.
-  private func isEndMissing(_ result: RepairResult) -> Bool {
-    guard own.kind == .dataDir else {
-      return own.parts?.backend?.consistentIndex == nil && result.consistentIndex > 0
+  /// Whether the log has lost its end, and now ends as a copy of the member that may be older.
+  private func endsWithCopy(_ result: RepairResult) -> Bool {
+    guard let unmended, let wal = own.parts?.wal,
+      unmended.parts?.wal?.lastValidIndex ?? 0 < wal.lastValidIndex
+    else { return false }
+    let copies = others.compactMap(\.parts).filter {
+      $0.wal?.metadata == wal.metadata && $0.wal?.lastValidIndex ?? 0 >= wal.lastValidIndex
     }
-    guard let wal = own.parts?.wal, let last = wal.segments.last, !wal.end.isCorrupt else {
-      return true
-    }
-    let written = max(wal.lastValidIndex, wal.entries.writtenIndex ?? 0)
-    let marks = own.marks(isAlone: result.isAlone) + [result.consistentIndex]
-    if marks.contains(where: { $0 > written }) { return true }
-    // A server begins the next segment as soon as one is full.
-    if result.isAlone, wal.end == .clean, last.validByteCount >= SegmentEncoder.segmentByteCount {
-      return true
-    }
-    return own.findings.contains { finding in
-      let isInLast = finding.place.file?.hasSuffix(last.name) == true
-      // A record that begins in the sector before may reach into it.
-      return finding.problem == .unreadableSectors && isInLast
-        && last.hasNoEnd(before: finding.place.offset ?? 0, wal.end)
-    }
+    // Only a later commit shows that a copy was taken after the member's last write.
+    let applied = own.parts?.backend?.consistentIndex ?? .max
+    return unmended.isEndMissing(in: result) && !copies.isEmpty
+      && !copies.contains { $0.backend?.consistentIndex ?? 0 > applied && !lineage.own.isDamaged }
   }
 
   /// A new log has the v2 store of a snapshot, without the requests between the two.
@@ -105,6 +93,32 @@ extension SegmentSummary {
 }
 
 extension TargetReport {
+  /// Whether the files do not show where the history ended.
+  ///
+  /// A log that ends before a mark has lost its end, and nothing tells how long that was. A torn
+  /// tail beyond all marks is what a power cut leaves, and no client knows of it.
+  fileprivate func isEndMissing(in result: RepairResult) -> Bool {
+    guard kind == .dataDir else {
+      return parts?.backend?.consistentIndex == nil && result.consistentIndex > 0
+    }
+    guard let wal = parts?.wal, let last = wal.segments.last, !wal.end.isCorrupt else {
+      return true
+    }
+    let written = max(wal.lastValidIndex, wal.entries.writtenIndex ?? 0)
+    let marks = marks(isAlone: result.isAlone) + [result.consistentIndex]
+    if marks.contains(where: { $0 > written }) { return true }
+    // A server begins the next segment as soon as one is full.
+    if result.isAlone, wal.end == .clean, last.validByteCount >= SegmentEncoder.segmentByteCount {
+      return true
+    }
+    return findings.contains { finding in
+      let isInLast = finding.place.file?.hasSuffix(last.name) == true
+      // A record that begins in the sector before may reach into it.
+      return finding.problem == .unreadableSectors && isInLast
+        && last.hasNoEnd(before: finding.place.offset ?? 0, wal.end)
+    }
+  }
+
   /// Indexes of entries that are known to have existed.
   ///
   /// - Parameter isAlone: Whether the member is the only voter. Another one may have received a

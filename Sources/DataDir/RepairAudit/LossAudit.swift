@@ -1,5 +1,5 @@
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
@@ -35,7 +35,8 @@ package struct LossAudit: Sendable {
   private let isReplayed: Bool
   /// What the member's log leads to; nil if it does not reach back, or was not applied.
   package var replay: ReplayedLog?
-
+  /// The report on it before records of other sources were put into its log; nil if none were.
+  package var unmended: TargetReport?
   /// Whether the operator has asked for a member without the others.
   package var mayDropMembers = false
 
@@ -58,7 +59,6 @@ package struct LossAudit: Sendable {
   package func verdict(on result: RepairResult) throws -> Verdict {
     var verdict = Verdict(provenRevision: result.revision)
     var found = try entryLosses(of: result) + unusedSources(beside: result)
-    found += try hiddenRows(in: result)
     if !hasNothingToCompare(result) {
       var rows = try ResultComparison(result, lineage, replay)
       found += try rows.losses()
@@ -135,33 +135,13 @@ package struct LossAudit: Sendable {
       && result.revision == backend.revision
   }
 
-  /// The writes behind old leaves of a database that no replay checks, as it is ahead of its log.
-  private func hiddenRows(in result: RepairResult) throws -> [HashedLoss] {
-    guard result.claim == .latest, result.hasDatabase, !lineage.own.isDamaged,
-      own.findings.contains(where: { $0.problem == .indexBeyondLog })
-    else { return [] }
-    var rows = try lineage.own.hiddenRows()
-    if !rows.isEmpty {
-      var lacking = Set(rows.map(\.revision))
-      try result.forEachRow { at, _ in lacking.remove(at.revision) }
-      rows.removeAll { !lacking.contains($0.revision) }
-    }
-    let spans = rows.map { $0.sum.main...$0.sum.main }.merged()
-    guard !spans.isEmpty else { return [] }
-    let keys = Set(rows.map(\.content.key))
-    let around = 2...max(lineage.own.compactRevision, 2)
-    return [
-      HashedLoss(.lost, .revisions(spans, olderKeyCount: 0), keys: keys),
-      HashedLoss(.mayBeLost, .unreadableRows([around])),
-    ]
-  }
-
   /// Whether `verify` has compared the rows of a result with all that there is.
   private func hasNothingToCompare(_ result: RepairResult) -> Bool {
     guard result.hasDatabase else { return true }
     let wal = own.parts?.wal
     let keepsLog = wal?.firstIndex ?? result.firstIndex == result.firstIndex
     return isOwn(result) && lineage.relatives.isEmpty && !lineage.own.isDamaged
+      && !lineage.own.damage.hasWrongRows
       && (keepsLog || isReplayed && wal?.soundPart == nil)
   }
 

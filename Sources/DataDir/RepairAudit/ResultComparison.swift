@@ -16,6 +16,8 @@ struct AuditedSource {
   var appliedIndex: UInt64?
   /// Whether it has all keys, so that the absence of a row is a proof.
   var hasAllKeys = true
+  /// A SHA-256 proves its rows up to this revision to be those of this history.
+  var lastSealedRevision: Int64 = 0
 }
 
 /// Compares the rows of a result with those of every source: none may vanish.
@@ -26,8 +28,8 @@ struct ResultComparison {
     var votes: UInt8 = 0
     /// Whether the replay, or a free page, has the same bytes.
     var (isReplayed, isOnFreePage) = (false, false)
-    /// Whether a tree has it in which any deletion before the last compaction would show.
-    var isCurrent = false
+    /// A revision up to which some tree shows that its key was not deleted without a tombstone.
+    var lastAlive: Int64 = 0
     /// Whether any page has a row at its revision.
     var hasPlace = false
     /// Whether one has this row, or the same with damage.
@@ -44,6 +46,8 @@ struct ResultComparison {
     var row: WitnessRow
     /// Position of the result's row at the same revision; nil if there is none.
     var position: Int?
+    /// Whether the source shows that a compaction has removed it.
+    var isRemoved: Bool
   }
 
   let result: RepairResult
@@ -123,11 +127,17 @@ struct ResultComparison {
         count == sums.count && count == replay.rowSums.count
         && replay.index == result.consistentIndex
     }
-    try compare(AuditedSource(witnesses: lineage.own, appliedIndex: lineage.own.consistentIndex))
-    for relative in lineage.relatives where relative.lastRevision > 0 && !relative.isUnproven {
+    var own = AuditedSource(witnesses: lineage.own, appliedIndex: lineage.own.consistentIndex)
+    own.lastSealedRevision = lineage.own.isSealed ? .max : 0
+    try compare(own)
+    // Among several members, the others tell whether a source is of their cluster.
+    let isUnproven = { (relative: Lineage.Relative) in
+      relative.isUnproven || relative.isAdopted && result.isAlone
+    }
+    for relative in lineage.relatives where relative.lastRevision > 0 && !isUnproven(relative) {
       try compare(try source(relative))
     }
-    for relative in lineage.relatives where relative.isUnproven {
+    for relative in lineage.relatives where isUnproven(relative) {
       var source = try source(relative)
       if try givesRows(relative.source) {
         unprovenPaths.append(relative.source.path)
@@ -152,6 +162,10 @@ struct ResultComparison {
 
   private func source(_ relative: Lineage.Relative) throws -> AuditedSource {
     var source = AuditedSource(witnesses: relative.source, lastRevision: relative.lastRevision)
+    // After the last row that both have, the two may have gone on differently.
+    if relative.source.isSealed {
+      source.lastSealedRevision = relative.kinship.sharedRevision ?? .max
+    }
     switch relative.use {
     case .everything, .unproven: source.appliedIndex = relative.source.consistentIndex
     case .origin: source.appliedIndex = try lineage.own.log().restoreIndex
@@ -209,25 +223,28 @@ struct ResultComparison {
 
   private mutating func compare(_ source: AuditedSource) throws {
     let witnesses = source.witnesses
-    let isCurrent =
-      try source.lastRevision >= bounds.compacted
-      && (witnesses.compactRevision >= bounds.compacted
-        || !witnesses.isDamaged && witnesses.revision() >= bounds.compacted)
-    let (all, before) = (try witnesses.rows().rows, differences.count)
+    let found = try witnesses.rows()
+    let (all, before) = (found.rows, differences.count)
+    let last = try min(source.lastRevision, witnesses.revision())
     for row in all.prefix(while: { $0.sum.main <= source.lastRevision }) {
       let position = position(of: row.sum)
       if let position { support[position].hasPlace = true }
       guard let position, isSame(position, row.sum) else {
-        differences.append(Difference(source: sources.count, row: row, position: position))
+        let isRemoved = !row.isReached && found.removed.contains(row.revision)
+        differences.append(
+          Difference(source: sources.count, row: row, position: position, isRemoved: isRemoved)
+        )
         continue
       }
       (support[position].isSeen, support[position].overflows) = (true, row.overflows)
-      if row.isReached { support[position].isCurrent = support[position].isCurrent || isCurrent }
+      let alive = found.lastAlive(row, compactedAt: witnesses.finishedCompactRevision)
+      support[position].lastAlive = max(support[position].lastAlive, min(alive, last))
       if !row.isIntact {
         let doubt: DataLoss.Doubt = row.isTouched ? .damagedPage : .freePage
         support[position].doubt = row.isRefuted ? .contradicted : support[position].doubt ?? doubt
       } else if row.isReached {
-        let votes = Int(support[position].votes) + (witnesses.isSealed ? 2 : 1)
+        let votes =
+          Int(support[position].votes) + (row.sum.main <= source.lastSealedRevision ? 2 : 1)
         support[position].votes = UInt8(clamping: votes)
       } else {
         support[position].isOnFreePage = true
@@ -281,6 +298,10 @@ struct ResultComparison {
     }
     losses += timeline.doubtfulRows(deletions)
     firstDoubt = min(firstDoubt, timeline.firstDoubt)
+    // Pages of a later compaction lack rows that an earlier state needs.
+    if !isCopy, try lineage.own.rows().lastGap >= min(firstDoubt - 1, bounds.last) {
+      firstDoubt = 0
+    }
     firstMissedWrite = [firstMissedWrite, timeline.firstMissedWrite].compactMap { $0 }.min()
     return losses
   }

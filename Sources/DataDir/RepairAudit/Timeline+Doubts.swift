@@ -67,24 +67,27 @@ extension Timeline {
     guard isShown, isLogged || support.hasPlace, row.sum.main > compacted || support.hasPlace else {
       return .inferred
     }
-    guard row.sum.main > ties.last?.main ?? 0, let write = put.map({ writes[$0.position] }) else {
-      return nil
-    }
-    // After the last tie, nothing counts the revisions.
+    guard let write = put.map({ writes[$0.position] }) else { return nil }
     let outcome = write.succeeds(at: revision, hasLease: !comparison.hasEndedLease(at: position))
-    return outcome == true && !mayRefuse ? nil : .inferred
+    // After the last tie, nothing counts the revisions; before it, two wrong guesses can cancel out.
+    let isCounted = row.sum.main <= ties.last?.main ?? 0 && (outcome != false || support.hasPlace)
+    return isCounted || outcome == true && !mayRefuse ? nil : .inferred
   }
 
   /// Returns a doubt for a row that a compacted tombstone may have deleted.
   private func doubtOfDeletion(at position: Int, _ deletions: LoggedDeletions) -> DataLoss.Doubt? {
     let (row, support) = (rows[position], comparison.support[position])
-    guard row.sum.main <= compacted, !row.isTombstone, !support.isCurrent, !comparison.isReplay,
+    let alive = max(support.lastAlive, row.sum.main)
+    guard alive < compacted, !row.isTombstone, !comparison.isReplay,
       comparison.result.claim == .latest
     else { return nil }
-    let sound = comparison.sources.filter { !$0.witnesses.isDamaged }.compactMap(\.appliedIndex)
-    let index =
-      puts[row.content].map { writes[$0.position].index } ?? (support.votes > 0 ? sound.min() : nil)
     // A later deletion has left its tombstone.
+    let place = unseen.partitioningIndex { $0.upperBound > alive }
+    guard place < unseen.count else { return nil }
+    let first = max(unseen[place].lowerBound, alive + 1)
+    let tie = ties.prefix(ties.partitioningIndex { $0.main >= first }).last
+    let index = [puts[row.content].map { writes[$0.position].index }, tie?.index].compactMap { $0 }
+      .max()
     if let index, isCovered(after: index, through: lastCompactedIndex),
       !deletions.names(row, after: index),
       !deletions.mayDelete(
@@ -95,6 +98,7 @@ extension Timeline {
     {
       return nil
     }
+    if support.votes > 0, comparison.sources.count == 1 { return .damagedPage }
     return support.votes > 0 ? .olderSource : support.hasPlace ? .freePage : .inferred
   }
 }

@@ -94,7 +94,7 @@ extension Timeline {
     for write in writes.reversed()
     where write.index <= applied && write.kind != .range && write.kind != .revocation {
       let key = write.content.key
-      guard !settled.contains(key) else { continue }
+      guard !settled.contains(key), !hasFailed(write.index) else { continue }
       let row = comparison.newest[key].map { rows[$0] }
       if let row, row.content == write.content || isLater(row, than: write.index) {
         settled.insert(key)
@@ -110,6 +110,7 @@ extension Timeline {
     -> [UnseenWrite]
   {
     let live = comparison.newest[key].map { rows[$0].isTombstone ? 0 : rows[$0].sum.main } ?? 0
+    let lastAlive = comparison.newest[key].map { comparison.support[$0].lastAlive } ?? 0
     let (lastRevocation, end) = (deletions.revocations.values.max() ?? 0, lastCompactedIndex)
     // The revisions that the key may have; before the log, a compacted row may have had any.
     var possible =
@@ -122,9 +123,10 @@ extension Timeline {
       let expected = write.expectedRevision
       if let expected, !possible.contains(where: { $0.contains(expected) }) {
         // A range or a lease may have deleted the key, and entries may be missing.
-        guard expected == 0 ? live == 0 : expected > live && !logged.holds(expected) else {
-          continue
-        }
+        let mayBeUnseen = expected > max(live, 1) && !logged.holds(expected)
+        guard expected == 0 ? live == 0 : mayBeUnseen else { continue }
+        // A compaction has kept the row, so nothing has followed it.
+        if live > 0, isKnown, span.upperBound <= lastAlive { continue }
       }
       let outcome = write.succeeds(
         at: isKnown ? live : -1,
@@ -179,15 +181,17 @@ extension Timeline {
   ///
   /// Where a tree shows its revisions, such a row was compacted. Elsewhere only the log can say so.
   private func unreachedRows(_ deletions: LoggedDeletions) -> [UnseenWrite] {
-    var last: [UInt64: WitnessRow] = [:]
-    for row in comparison.differences.lazy.map(\.row)
-    where row.sum.main <= comparison.bounds.last
-      && last[row.content.key]?.revision ?? RowWitnesses.start < row.revision
-    {
-      last[row.content.key] = row
+    var last: [UInt64: ResultComparison.Difference] = [:]
+    for difference in comparison.differences {
+      let row = difference.row
+      guard row.sum.main <= comparison.bounds.last,
+        last[row.content.key]?.row.revision ?? RowWitnesses.start < row.revision
+      else { continue }
+      last[row.content.key] = difference
     }
-    return last.compactMap { key, row in
-      let kept = comparison.newest[key].map { rows[$0].revision }
+    return last.compactMap { key, difference in
+      let (row, kept) = (difference.row, comparison.newest[key].map { rows[$0].revision })
+      if difference.isRemoved, kept == nil, row.sum.main <= compacted { return nil }
       guard outsideTrees.holds(row.sum.main), kept.map({ $0 < row.revision }) ?? !row.isTombstone
       else { return nil }
       let put = puts[row.content].map { writes[$0.position] }

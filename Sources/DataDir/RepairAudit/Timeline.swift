@@ -29,12 +29,16 @@ struct Timeline {
   /// Keys with puts that keep the old value or lease, so that no entry shows their rows.
   private(set) var updatedKeys: Set<UInt64> = []
   private(set) var ties: [(main: Int64, index: UInt64)] = []
+  /// The entries that a row ties; the other ties are the ends of databases.
+  private var rowIndexes: Set<UInt64> = []
   /// Revisions of which the logs show every write.
   private(set) var logged: [ClosedRange<Int64>] = []
   /// Revisions in which no page shows that there was no further row.
   private(set) var unshown: [ClosedRange<Int64>] = []
   /// Revisions in which no tree shows that.
   private(set) var outsideTrees: [ClosedRange<Int64>] = []
+  /// Compacted revisions of which no page has a row.
+  private(set) var unseen: [ClosedRange<Int64>] = []
   /// Revisions that neither pages nor logs show.
   private(set) var open: [ClosedRange<Int64>] = []
   /// The lowest revision that is lost or in doubt.
@@ -67,8 +71,10 @@ struct Timeline {
       if write.kind == .update { updatedKeys.insert(write.content.key) }
     }
     try findTies()
+    let seen = (rows + comparison.differences.map(\.row)).map { $0.sum.main...$0.sum.main }
+    unseen = (2...max(compacted, 2)).subtracting(seen.merged())
     guard !comparison.isCopy else { return }
-    unshown = try findUnshown { $0.shown[...] }
+    unshown = try findUnshown(\.shown)
     outsideTrees = try findUnshown(\.shownByTree)
     open = (unshown + oldLeaves).merged().flatMap { $0.subtracting(logged) }
   }
@@ -80,6 +86,11 @@ struct Timeline {
         all.append((row.sum.main, writes[put.position].index))
       }
     }
+    for row in comparison.differences.lazy.filter({ $0.position == nil }).map(\.row) {
+      guard let put = puts[row.content], put.isOnly else { continue }
+      all.append((row.sum.main, writes[put.position].index))
+    }
+    rowIndexes = Set(all.map(\.index))
     for source in comparison.sources
     where !source.witnesses.isDamaged && source.lastRevision == .max {
       guard let index = source.appliedIndex, index <= applied else { continue }
@@ -113,7 +124,7 @@ struct Timeline {
   }
 
   /// Finds the places between rows that no source shows.
-  private func findUnshown(_ spans: (RowWitnesses) -> ArraySlice<ClosedRange<Revision>>) throws
+  private func findUnshown(_ spans: (RowWitnesses) -> [ClosedRange<Revision>]) throws
     -> [ClosedRange<Int64>]
   {
     var (shown, unshown) = ([ClosedRange<Revision>](), [ClosedRange<Int64>]())
@@ -182,6 +193,14 @@ struct Timeline {
     let first = next > 0 ? ties[next - 1].main + 1 : 2
     let (last, lastIndex) = next < ties.count ? ties[next] : (.max, applied)
     return (min(first, last)...last, lastIndex)
+  }
+
+  /// Whether the rows show that an entry has made no revision: those around it follow each other.
+  func hasFailed(_ index: UInt64) -> Bool {
+    let next = ties.partitioningIndex { $0.index >= index }
+    guard next > 0, next < ties.count, ties[next].index > index else { return false }
+    let distance = ties[next].main - ties[next - 1].main
+    return distance == 0 || distance == 1 && rowIndexes.contains(ties[next].index)
   }
 
   /// Whether the logs have the entry that must have written a row, and none does.

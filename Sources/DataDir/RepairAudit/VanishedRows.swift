@@ -17,6 +17,7 @@ struct VanishedRows {
   /// Every revision after this one has a row somewhere, up to the compaction.
   private var lastUnseen: Int64?
   private var knownWrites: Writes?
+  private var knownPending: PendingWrites?
 
   /// What the logs ask for.
   private struct Writes {
@@ -25,8 +26,6 @@ struct VanishedRows {
     /// Keys whose last applied write is a deletion.
     var deleted: Set<UInt64> = []
     var (hasRange, hasRevocation) = (false, false)
-    /// The writes that a server applies when it starts on the result.
-    var later = (indexes: Set<UInt64>(), puts: Set<WrittenContent>(), updated: Set<UInt64>())
   }
 
   /// Judges each difference, and notes in the comparison which rows of the result are disputed.
@@ -115,10 +114,6 @@ struct VanishedRows {
         if write.kind == .put, write.succeeds(at: -1) == true { found.deleted.remove(key) }
         found.hasRange = found.hasRange || write.kind == .range
         found.hasRevocation = found.hasRevocation || write.kind == .revocation
-      } else if write.index <= result.lastIndex {
-        found.later.indexes.insert(write.index)
-        found.later.puts.insert(write.content)
-        if write.kind == .update { found.later.updated.insert(key) }
       }
     }
     knownWrites = found
@@ -165,18 +160,32 @@ struct VanishedRows {
       return true
     }
     let distance = UInt64(row.sum.main - comparison.bounds.last)
-    guard source.witnesses.isDamaged else {
-      let index = source.appliedIndex ?? result.lastIndex
-      return index > result.consistentIndex && index <= result.lastIndex
-        && distance <= index - result.consistentIndex
-    }
-    let later = try writes(comparison).later
+    let damage = source.witnesses.damage
+    if !damage.isDamaged, source.appliedIndex ?? 0 > result.lastIndex { return false }
     // Damage to the revision of a tombstone does not show.
-    if row.isTombstone, distance > later.indexes.count + 1_000 { return true }
-    return distance <= later.indexes.count
-      && (row.isTombstone || !row.isIntact || later.puts.contains(row.content)
-        || later.updated.contains(row.content.key)
-        || row.isReached && !source.witnesses.damage.isMixed)
+    let count = result.lastIndex - min(result.lastIndex, result.consistentIndex)
+    if damage.isDamaged, row.isTombstone, distance > count, distance - count > 1_000 { return true }
+    let isExact = row.isIntact && (!row.isReached || damage.isMixed)
+    return try pending(comparison).canMake(row, isExact: isExact)
+  }
+
+  private mutating func pending(_ comparison: ResultComparison) throws -> PendingWrites {
+    if let knownPending { return knownPending }
+    let result = comparison.result
+    var (writes, known) = ([WitnessWrite](), [ClosedRange<UInt64>]())
+    for log in try comparison.logged.map({ try $0.log() }) {
+      writes += log.writes.filter {
+        $0.index > result.consistentIndex && $0.index <= result.lastIndex && !known.holds($0.index)
+      }
+      known = (known + log.runs).merged()
+    }
+    let found = PendingWrites(
+      writes.ordered { $0.index < $1.index },
+      after: comparison.bounds.last,
+      rows: comparison.differences.map(\.row)
+    )
+    knownPending = found
+    return found
   }
 
   /// Whether a compaction would have kept a row that the result lacks, or the result has brought

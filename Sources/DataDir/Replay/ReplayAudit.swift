@@ -3,12 +3,15 @@ package import DataDirCheck
 internal import DataDirReading
 package import Environment
 internal import Findings
+internal import Histories
 internal import SchemaFormat
 
 /// The replay as part of `verify`: checks that the rows match the entries of the log.
 package struct ReplayAudit {
   private let replayer: Replayer
   private let showsContents: Bool
+  private let files: any FileSystem
+  private let progress: any ProgressSink
 
   /// Creates the audit.
   ///
@@ -24,7 +27,7 @@ package struct ReplayAudit {
     showsContents: Bool = true,
     progress: any ProgressSink = SilentProgress()
   ) {
-    self.showsContents = showsContents
+    (self.showsContents, self.files, self.progress) = (showsContents, files, progress)
     replayer = Replayer(files, runner: runner, progress: progress)
   }
 
@@ -39,6 +42,7 @@ package struct ReplayAudit {
   package func run(on report: inout TargetReport) throws -> FinishedReplay? {
     guard let parts = report.parts, parts.backend != nil, parts.wal?.segments.isEmpty == false
     else { return nil }
+    report.addReplayed(try findingsOfFreePages(report))
     let replay: ReplayReport
     let finished: FinishedReplay?
     do {
@@ -57,6 +61,30 @@ package struct ReplayAudit {
     if let text = replay.unprovenText { report.addUnproven(text) }
     if replay.rows.proven > 0 { report.summaries.append((.cross, replay.provenText)) }
     return finished
+  }
+
+  /// B8: the entries after the consistent index have made the later rows on free pages.
+  private func findingsOfFreePages(_ report: TargetReport) throws -> [Finding] {
+    let errors = report.findings.filter {
+      $0.severity == .error && [.bolt, .mvcc].contains($0.problem.layer)
+    }
+    guard let backend = report.parts?.backend, let first = backend.newerOrphans.first,
+      let wal = report.parts?.wal, !backend.mayHaveRowsOfSender(wal),
+      errors.allSatisfy({ $0.problem == .orphanRows }),
+      let witnesses = try Witnesses(report, on: files, progress: progress)
+    else { return [] }
+    let rows = try witnesses.unexplainedRows(on: backend.newerOrphans.map(\.page))
+    let index = rows.compactMap(\.index).min()
+    guard let last = rows.map(\.revision).max(), errors.isEmpty || index != nil else { return [] }
+    let bucket = EtcdBucket.key.rawValue
+    return [
+      Finding(
+        .orphanRows,
+        at: Place(file: backend.file, page: first.page, bucket: bucket, index: index),
+        observed: "rows up to revision \(last) on free pages",
+        expected: "only rows that the log's entries after the consistent index make"
+      )
+    ]
   }
 }
 

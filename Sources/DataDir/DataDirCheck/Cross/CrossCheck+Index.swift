@@ -126,7 +126,9 @@ extension CrossCheck {
 
 extension WALReport {
   /// Whether a restore created the log: its snapshot has term 1, which no elected leader has.
-  var isRestored: Bool { snapshots.contains { $0.snapshot.index > 0 && $0.snapshot.term <= 1 } }
+  package var isRestored: Bool {
+    snapshots.contains { $0.snapshot.index > 0 && $0.snapshot.term <= 1 }
+  }
 
   /// Last index that the log covers: its last entry, or a snapshot that was received later.
   package var lastValidIndex: UInt64 {

@@ -55,7 +55,9 @@ extension DirectoryParts {
   package var members: [MemberRecord] {
     let stored = storedMembers
     var members = loggedMembers.current
-    if members.isEmpty || wal?.isWhole != true, !stored.isEmpty { members = stored }
+    if members.isEmpty || wal?.isWhole != true || !isMembershipLogged, !stored.isEmpty {
+      members = stored
+    }
     for id in members.keys {
       if let row = stored[id] { members[id]?.fill(from: row) }
     }
@@ -73,6 +75,9 @@ extension DirectoryParts {
     guard owner == nil else { return nil }
     return loggedMembers.removedOwner
   }
+
+  /// Whether the log goes on from the snapshot, or from nothing; a lost snapshot leaves a gap.
+  private var isMembershipLogged: Bool { wal?.firstIndex ?? 0 <= (snap?.loaded?.index ?? 0) &+ 1 }
 
   /// Rows of bucket `members` that can be read.
   private var storedMembers: [UInt64: MemberRecord] {
@@ -145,7 +150,8 @@ extension DirectoryParts {
   package func membership(at index: UInt64) -> Membership {
     let start = snap?.loaded?.index ?? 0
     let soundIndex = wal?.soundPart?.lastIndex ?? wal?.lastValidIndex ?? 0
-    if start <= index, soundIndex >= index, snap?.loaded?.isConsistent != false {
+    if start <= index, soundIndex >= index, isMembershipLogged, snap?.loaded?.isConsistent != false
+    {
       let state = loggedMembership(upTo: index).state
       if !state.members.isEmpty {
         let stored = storedMembers

@@ -61,23 +61,20 @@ package struct JoinedDatabase: Sendable {
     on fileSystem: any FileSystem,
     progress: any ProgressSink = SilentProgress()
   ) throws {
-    let trees = try RootSearch(path: path, fileSystem: fileSystem).trees()
+    let (damage, known) = (damaged?.damage ?? KnownDamage(), try damaged?.rows())
+    let trees = try RootSearch(path: path, damage, fileSystem: fileSystem).trees()
     guard let best = trees.first, let index = best.consistentIndex else {
       throw RepairRefusal.indexUnreadable
     }
     (consistentIndex, term, self.progress) = (index, best.term, progress)
     revision = max(best.compactRevision, 1)
     progress.begin("join", totalByteCount: best.file.byteCount)
-    let rows = try SalvagedTreeRows(
-      best,
-      known: try damaged?.rows(),
-      distrusting: first,
-      progress: progress
-    )
+    let rows = try SalvagedTreeRows(best, known: known, distrusting: first, progress: progress)
     let older = Array(trees.dropFirst())
     let databases = try others.compactMap { other -> RowHistory.Other? in
       guard let path = other.source.layout.database?.path, try fileSystem.exists(path),
-        let tree = try RootSearch(path: path, fileSystem: fileSystem).trees().first
+        let tree = try RootSearch(path: path, other.source.damage, fileSystem: fileSystem).trees()
+          .first
       else { return nil }
       return RowHistory.Other(
         rows: try SalvagedTreeRows(tree, progress: progress),
@@ -86,7 +83,7 @@ package struct JoinedDatabase: Sendable {
         sharesLog: other.sharesLog
       )
     }
-    let unreached = try UnreachedRows(missingIn: rows, others: older, progress: progress)
+    let unreached = try UnreachedRows(missingIn: rows, known, others: older, progress: progress)
     history = try RowHistory(rows, unreached, databases)
     let peers = databases.filter(\.sharesLog).map(\.rows.tree).filter {
       $0.consistentIndex == index
@@ -108,6 +105,7 @@ package struct JoinedDatabase: Sendable {
     let leases = buckets[.lease, default: [:]].keys.map {
       Int64(bitPattern: $0.rawSpan.bigEndian(at: 0))
     }
+    if let damaged, damage.isMixed { try history.replaceOutdated(from: damaged) }
     try history.removeCompacted(leases: hasLeases ? Set(leases) : nil, logs, through: index)
     if !history.additions.isEmpty || damaged?.isDamaged == true { try history.mendChains() }
     try countRows()
@@ -168,11 +166,12 @@ package struct JoinedDatabase: Sendable {
 
   private mutating func countRows() throws {
     let history = history
-    try history.forEachRow { at, _, _, _ in
+    try history.forEachRow { at, _, _, origin in
       revision = max(revision, at.revision.main)
       switch history.additions[at.revision]?.place {
       case nil: counts.own += 1
       case .other: counts.others += 1
+      case .made where origin == .freePage: counts.freePages += 1
       case .made: counts.log += 1
       case .unreached: counts.freePages += 1
       }

@@ -1,7 +1,9 @@
 internal import ByteCoding
+internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
+internal import Histories
 internal import ProtoWire
 internal import Replay
 internal import SchemaFormat
@@ -58,6 +60,34 @@ extension RowHistory {
     )
     deleted.formUnion(try deletedKeys(of: open.mapValues(\.pair), runs, through: last))
     for key in deleted { if let revision = open[key]?.revision { additions[revision] = nil } }
+  }
+
+  /// Replaces the compacted rows of old leaves by the later rows of their keys on free pages.
+  ///
+  /// No compaction removes a row and keeps an older one.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  mutating func replaceOutdated(from source: Witnesses) throws {
+    let boundary = compactRevision
+    var (kept, taken) = ([UInt64: [Revision]](), Set<Revision>())
+    try forEachRow { at, view, value, _ in
+      guard at.revision.main <= boundary else { return }
+      kept[value.extracting(view.key).tableHash, default: []].append(at.revision)
+      taken.insert(at.revision)
+    }
+    var later: [UInt64: (at: RevisionKey, value: [UInt8])] = [:]
+    try source.forEachRow { row, _, value in
+      let key = row.content.key
+      guard row.isIntact, row.sum.main <= boundary, !taken.contains(row.revision),
+        let last = later[key]?.at.revision ?? kept[key]?.last, last < row.revision
+      else { return }
+      later[key] = (row.sum.at, value.array())
+    }
+    for (key, row) in later {
+      superseded.formUnion(kept[key] ?? [])
+      guard !row.at.isTombstone else { continue }
+      additions[row.at.revision] = Addition(place: .made(row.at, row.value), origin: .freePage)
+    }
   }
 
   /// Makes the rows of each key fit each other, as those that a compaction has partly removed do.

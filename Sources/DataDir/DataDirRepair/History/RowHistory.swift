@@ -33,7 +33,7 @@ struct RowHistory {
       case unreached(UnreachedRow)
       /// In a leaf of another database.
       case other(database: Int, leaf: Int, row: Int)
-      /// In memory, made from the log.
+      /// In memory.
       case made(RevisionKey, [UInt8])
     }
 

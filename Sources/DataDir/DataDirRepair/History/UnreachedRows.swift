@@ -13,7 +13,7 @@ struct UnreachedRow {
   var sub: UInt32
   /// Page with the row.
   var page: UInt32
-  /// Hash of key and value, to find rows that differ.
+  /// Checksum of key and value, to find rows that differ.
   var hash: UInt32
   /// Position in the page's element table.
   var item: UInt16
@@ -57,6 +57,7 @@ struct UnreachedRows {
   /// - Complexity: O(*n*) in the pages; keeps 32 bytes for each row that is found
   init(
     missingIn tree: SalvagedTreeRows,
+    _ known: RowWitnesses?,
     others trees: [SalvageTree],
     progress: any ProgressSink
   ) throws(FileError) {
@@ -74,7 +75,7 @@ struct UnreachedRows {
     let bound = UInt64(file.byteCount / file.pageByteCount)
     for run in try file.storedPages(tree.used.gaps(in: 2..<max(2, bound))) {
       for page in run {
-        try search(page)
+        try search(page, known)
         progress.advance(byteCount: file.pageByteCount)
       }
     }
@@ -84,7 +85,7 @@ struct UnreachedRows {
   }
 
   /// Adds the rows of a page that fall into a gap.
-  private mutating func search(_ page: UInt64) throws(FileError) {
+  private mutating func search(_ page: UInt64, _ known: RowWitnesses?) throws(FileError) {
     let boundary = tree.tree.compactRevision
     let size = file.pageByteCount
     let overflowPageCountMax = min(overflowByteCount, Self.overflowByteCountMax) / size
@@ -104,13 +105,14 @@ struct UnreachedRows {
         continue
       }
       let range = row.element.key.lowerBound..<row.element.value.upperBound
-      let hash = bytes.rawSpan.extracting(range).tableHash
+      let crc = CRC32C.checksum(bytes.rawSpan.extracting(range))
+      guard known?.admits(row.revision, crc: crc) ?? true else { continue }
       rows.append(
         UnreachedRow(
           main: row.revision.main,
           sub: sub,
           page: number,
-          hash: UInt32(truncatingIfNeeded: hash),
+          hash: crc,
           item: UInt16(truncatingIfNeeded: row.item),
           rank: UInt8(clamping: rank)
         )

@@ -106,6 +106,7 @@ extension RepairPlan {
     case .keys(let state):
       let keys = try state.read()
       (result.claim, result.buckets) = (state.claim, try keys.buckets().mapValues(Self.pairs))
+      result.buckets[.alarm] = nil
       result.forEachRow = { body in
         for key in keys.keys.sorted(by: { $0.modified < $1.modified }) {
           let value = try keys.pair(of: key).encoded(as: .gogo)

@@ -126,16 +126,13 @@ extension PlanSearch {
   private func metadata(_ membership: Membership) throws(RepairRefusal) -> MemberMetadata {
     let members = membership.members.map(\.id)
     var metadata = parts.wal?.metadata
-    if metadata == nil || metadata?.clusterID == 0 || metadata?.nodeID == 0 {
-      let others = Set(witnesses.map(\.metadata.nodeID))
-      let left = members.filter { !others.contains($0) }
-      let voters = membership.confState.voters
-      let names = (goal.peerURLs + [goal.member].compactMap { $0 }).map(\.name)
-      let named = membership.members.filter { names.contains($0.name) }.map(\.id)
-      if voters.count == 1 || goal.goesOnAlone && named.count == 1 {
-        metadata = MemberMetadata(founder: voters.count == 1 ? voters[0] : named[0])
-      } else if left.count == 1, let cluster = witnesses.first?.metadata.clusterID {
-        metadata = MemberMetadata(nodeID: left[0], clusterID: cluster)
+    if metadata == nil || metadata?.clusterID == 0 || metadata?.nodeID == 0,
+      let id = owner(among: membership)
+    {
+      if let cluster = witnesses.first?.metadata.clusterID {
+        metadata = MemberMetadata(nodeID: id, clusterID: cluster)
+      } else if membership.confState.voters.count == 1 || goal.goesOnAlone {
+        metadata = MemberMetadata(founder: id)
       }
     }
     guard let metadata, metadata.clusterID != 0 else {
@@ -145,6 +142,19 @@ extension PlanSearch {
       throw .removed(member: metadata.nodeID)
     }
     return metadata
+  }
+
+  /// Returns the member whose directory this is, if its log does not tell; nil if nothing does.
+  private func owner(among membership: Membership) -> UInt64? {
+    let others = Set(witnesses.map(\.metadata.nodeID))
+    let left = membership.members.filter { !others.contains($0.id) }
+    let names = ((goal.goesOnAlone ? goal.peerURLs : []) + [goal.member].compactMap { $0 }).map(
+      \.name
+    )
+    let named = membership.members.filter { names.contains($0.name) }
+    // A member that has never started has no name, and no files.
+    let choices = [named, left, left.filter { !$0.name.isEmpty }].map { $0.map(\.id) }
+    return ([membership.confState.voters] + choices).first { $0.count == 1 }?.first
   }
 
   // MARK: - Entries

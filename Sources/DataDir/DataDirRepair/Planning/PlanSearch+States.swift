@@ -55,7 +55,7 @@ extension PlanSearch {
   func consistentPlan() throws -> RepairPlan? {
     guard isAlone, scope == .everything else { return nil }
     var proposals: [(revision: Int64, plan: () throws -> RepairPlan)] = []
-    var views: [(Lineage, any FileSystem)] = [(lineage, fileSystem)]
+    var views: [(Lineage, any FileSystem)] = [(lineage.withoutUnproven, fileSystem)]
     if let older, let report = older.report {
       let view = ChangedView(base: fileSystem, changes: older.changes)
       let own = try Witnesses(report, on: view, progress: progress)
@@ -88,7 +88,9 @@ extension PlanSearch {
 
   /// Returns what some work gives; nil if the files do not lead there.
   private func ifReached<Value>(_ work: () throws -> Value) throws(FileError) -> Value? {
-    do { return try work() } catch let error as FileError { throw error } catch { return nil }
+    do { return try work() } catch let error as FileError {
+      if case .notFound = error { return nil } else { throw error }
+    } catch { return nil }
   }
 
   /// Proposes to give each key the newest value that can be read; nil if nothing can be read.
@@ -108,7 +110,9 @@ extension PlanSearch {
       try SalvagedKeys(databases, runs).keys(buckets: buckets)
     }
     let keys = try state.read()
-    guard !keys.keys.isEmpty || !runs.isEmpty else { return nil }
+    guard try !keys.keys.isEmpty || !runs.isEmpty || !lineage.own.rows().rows.isEmpty else {
+      return nil
+    }
     return try plan(keeping: state, at: keys.revision, .salvageKeys(count: keys.keys.count))
   }
 
@@ -116,8 +120,10 @@ extension PlanSearch {
     -> RepairPlan
   {
     let all = [parts] + peers.map(\.parts)
-    let index = all.flatMap { [$0.wal?.lastKnownIndex, $0.backend?.consistentIndex] }
-      .compactMap { $0 }.filter { $0 < WALReport.indexBound }.max()
+    let marks = all.flatMap { [$0.wal?.lastKnownIndex, $0.backend?.consistentIndex] }
+    let index = (marks + [lineage.own.consistentIndex]).compactMap { $0 }.filter {
+      $0 < WALReport.indexBound
+    }.max()
     let known = (all.compactMap(\.backend?.revision) + [last]).filter { $0 < .max / 2 }
     let revision = (known.max() ?? 0) + MemberCommands.revisionBump
     return try plan(

@@ -64,6 +64,7 @@ struct PlanSearch {
   init(
     _ lineage: Lineage,
     _ goal: RepairGoal,
+    unmended: TargetReport?,
     on fileSystem: any FileSystem,
     _ checks: Checks,
     progress: any ProgressSink
@@ -77,7 +78,7 @@ struct PlanSearch {
     witnesses = sources.compactMap { PeerLog($0, for: parts) }
     logChanges = try WALChanges(parts, on: fileSystem)
     auditor = LossAudit(lineage, isReplayed: goal.scope == .everything)
-    auditor.mayDropMembers = goal.goesOnAlone
+    (auditor.mayDropMembers, auditor.unmended) = (goal.goesOnAlone, unmended)
   }
 
   /// Returns the plan that the goal asks for, or the refusal.
@@ -85,7 +86,7 @@ struct PlanSearch {
   /// - Throws: `FileError` if a file cannot be read.
   mutating func result() throws -> RepairPlan {
     var plan = try best()
-    guard plan.losesData || plan.isRefused, goal.moment == .end else { return plan }
+    guard plan.losesData || plan.isDeadEnd, goal.moment == .end else { return plan }
     let consistent = try consistentPlan()
     if goal.isConsistent { plan = consistent ?? refused(isAlone ? .noStateProven : .notAlone) }
     if let consistent, case .earlier(let revision, _) = consistent.claim {
@@ -226,9 +227,10 @@ struct PlanSearch {
         try droppedKeyCount * 10 > Set(lineage.own.rows().rows.map(\.content.key)).count
       else { return }
     }
-    let other = least.take()
+    // What keeps the last resort from being written is what the operator can do something about.
+    let other = (plan: least.take(), refusal: refusal.take())
     try consider { try $0.salvagePlan() }
-    least = least ?? other
+    (least, refusal) = (least ?? other.plan, refusal ?? other.refusal)
   }
 
   /// Has a proposal audited, unless a plan without a loss is known.
@@ -239,7 +241,7 @@ struct PlanSearch {
       let verdict = try audit(&plan)
       if case .joined(let rows) = plan.database {
         firstMissedWrite = firstMissedWrite ?? verdict.firstMissedWrite
-        if let revision = verdict.provenRevision, revision > proven?.revision ?? 0 {
+        if let revision = verdict.provenRevision, revision > proven?.revision ?? 1 {
           proven = (rows, revision)
         }
         if plan.losses.contains(where: \.leavesGaps) {
@@ -263,8 +265,13 @@ struct PlanSearch {
 }
 
 extension RepairPlan {
-  /// Whether there is no repair.
-  fileprivate var isRefused: Bool { if case .refused = verdict { true } else { false } }
+  /// Whether there is no repair, although the member needs one.
+  fileprivate var isDeadEnd: Bool {
+    switch verdict {
+    case .refused(.undecided), .refused(.unprovenSource), .sound, .repair: false
+    case .refused: true
+    }
+  }
 
   /// Lets a server compact the rows when it starts, so that no watcher reads a history with gaps.
   fileprivate mutating func compact() {

@@ -107,7 +107,13 @@ package struct RepairPlanner<Runner: WorkRunner> {
       mended.addUnreadableSectors(of: fileSystem)
       lineage = try Lineage(try Witnesses(mended, on: files, progress: progress) ?? own, relatives)
     }
-    var plan = try search(lineage, on: files, &finished, goal)
+    var plan = try search(
+      lineage,
+      unmended: mending.changes.isEmpty ? nil : report,
+      on: files,
+      &finished,
+      goal
+    )
     plan.add(mending)
     plan.otherReports = others
     plan.sources = others.map { other in
@@ -122,6 +128,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
 
   private func search(
     _ lineage: Lineage,
+    unmended: TargetReport?,
     on fileSystem: any FileSystem,
     _ finished: inout FinishedReplay?,
     _ goal: RepairGoal
@@ -145,7 +152,14 @@ package struct RepairPlanner<Runner: WorkRunner> {
       return try Replayer(fileSystem, runner: runner, progress: progress)
         .rebuild(layout, path: path, continuing: replay, flags: goal.flags)
     }
-    var search = try PlanSearch(lineage, goal, on: fileSystem, checks, progress: progress)
+    var search = try PlanSearch(
+      lineage,
+      goal,
+      unmended: unmended,
+      on: fileSystem,
+      checks,
+      progress: progress
+    )
     return try search.result()
   }
 

@@ -159,6 +159,7 @@ extension DataLoss {
     case .unreadableRows(let ranges): "what damaged pages held of \(Self.text(ranges))"
     case .rows(let path): "rows that \(shown(path)) has"
     case .keptRows(let doubt): "rows \(doubt.text)"
+    case .bucket(.alarm): "an alarm, which etcd raises again if its cause remains"
     case .bucket(let bucket): "a part of bucket \(bucket.rawValue)"
     case .passwords: "the passwords of users, which the log does not have"
     case .v2Keys: "keys of the v2 API that no usable snapshot has"

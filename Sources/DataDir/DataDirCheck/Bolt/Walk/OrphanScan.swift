@@ -35,6 +35,8 @@ struct OrphanScan: Sendable {
   let database: DatabaseFile
   let boundary: Int64
   let runs: RevisionRuns
+  /// Whether the last row of the tree is older than the compact revision.
+  let endsEarly: Bool
 
   /// Divides ranges of pages into pieces of work.
   static func pieces(_ gaps: [Range<UInt64>]) -> [(pages: Range<UInt64>, end: UInt64)] {
@@ -107,7 +109,9 @@ struct OrphanScan: Sendable {
     do throws(RevisionKeyError) {
       let key = try RevisionKey(parsing: leaf.extracting(element.key))
       let at = key.revision
-      guard at.main > boundary, !runs.contains(main: at.main, sub: at.sub),
+      // A compaction keeps the puts of its own revision.
+      let isKept = at.main > boundary || at.main == boundary && endsEarly && !key.isTombstone
+      guard isKept, !runs.contains(main: at.main, sub: at.sub),
         isRow(leaf.extracting(element.value), key)
       else { return nil }
       return at.main
@@ -135,7 +139,12 @@ extension BoltWalk {
     guard let rows, bound > 2 else { return }
     // This includes pages above the high-water mark, because the file grows before a commit.
     let filePageCount = UInt64(database.byteCount / database.pageByteCount)
-    let scan = OrphanScan(database: database, boundary: rows.boundary, runs: rows.runs)
+    let scan = OrphanScan(
+      database: database,
+      boundary: rows.boundary,
+      runs: rows.runs,
+      endsEarly: rows.lastRevision?.main ?? 0 < rows.boundary
+    )
     let gaps = reached.gaps(in: 2..<max(filePageCount, bound))
     let stored = try database.storedPages(gaps)
     let pieces = OrphanScan.pieces(stored)

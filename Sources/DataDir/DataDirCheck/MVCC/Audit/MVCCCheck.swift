@@ -136,9 +136,7 @@ package struct MVCCCheck {
     if let wal, let lastIndex = wal.lastIndex, let index = backend.consistentIndex {
       let ahead = lastIndex > index ? lastIndex - index : 0
       guard ahead < missing else { return }
-      // A database from a snapshot can have free pages with newer rows of the server that sent it.
-      // They are explained until the member has applied as many entries after the snapshot.
-      if index >= arrival(wal), index - arrival(wal) >= missing {
+      if !backend.mayHaveRowsOfSender(wal) {
         return add(
           .orphanRows,
           place,
@@ -160,16 +158,6 @@ package struct MVCCCheck {
           ? "more rows are outside the tree than in it: the tree may have lost a part" : nil
       )
     )
-  }
-
-  /// Index of the snapshot that the database came from, sent by a leader or restored; 0 without
-  /// one.
-  private func arrival(_ wal: WALReport) -> UInt64 {
-    let indexes = wal.snapshots.map(\.snapshot.index)
-    guard let firstIndex = wal.firstIndex else { return indexes.last ?? 0 }
-    if wal.isRestored { return indexes.first { $0 > 0 } ?? 0 }
-    // After a snapshot from a leader, the entries begin at the next index.
-    return firstIndex > 1 && indexes.contains(firstIndex - 1) ? firstIndex - 1 : 0
   }
 
   /// M10: the revision is not higher than the entries of a complete log allow.
@@ -214,6 +202,28 @@ package struct MVCCCheck {
       expected:
         "at least \(lowest): \(wal.certainPutCount) puts up to \(index) must have changed a key"
     )
+  }
+}
+
+extension BackendFacts {
+  /// Whether the newer rows on free pages may be those of the server that a snapshot came from.
+  ///
+  /// They are explained until the member has applied as many entries after the snapshot.
+  package func mayHaveRowsOfSender(_ wal: WALReport) -> Bool {
+    let (index, arrival) = (consistentIndex ?? 0, wal.arrivalIndex)
+    let missing = UInt64(clamping: (newerOrphans.map(\.last).max() ?? revision) - revision)
+    return index < arrival || index - arrival < missing && arrival > 0
+  }
+}
+
+extension WALReport {
+  /// Index of the snapshot that the database came from, sent by a leader or restored; 0 for none.
+  fileprivate var arrivalIndex: UInt64 {
+    let indexes = snapshots.map(\.snapshot.index)
+    guard let firstIndex else { return indexes.last ?? 0 }
+    if isRestored { return indexes.first { $0 > 0 } ?? 0 }
+    // After a snapshot from a leader, the entries begin at the next index.
+    return firstIndex > 1 && indexes.contains(firstIndex - 1) ? firstIndex - 1 : 0
   }
 }
 

@@ -5,7 +5,7 @@ extension Array {
   ///
   /// - Parameter joinsNeighbors: Whether two ranges become one if no number lies between them.
   /// - Returns: The ranges.
-  func merged<Bound: FixedWidthInteger>(joinsNeighbors: Bool = true) -> Self
+  package func merged<Bound: FixedWidthInteger>(joinsNeighbors: Bool = true) -> Self
   where Element == ClosedRange<Bound> {
     sorted { $0.lowerBound < $1.lowerBound }.reduce(into: []) { all, next in
       guard let last = all.last,
@@ -17,18 +17,20 @@ extension Array {
   }
 
   /// Whether one of some merged ranges has a number.
-  func holds<Bound>(_ number: Bound) -> Bool where Element == ClosedRange<Bound> {
+  package func holds<Bound>(_ number: Bound) -> Bool where Element == ClosedRange<Bound> {
     overlaps(number...number)
   }
 
   /// Whether one of some merged ranges has all of another range.
-  func covers<Bound>(_ other: ClosedRange<Bound>) -> Bool where Element == ClosedRange<Bound> {
+  package func covers<Bound>(_ other: ClosedRange<Bound>) -> Bool
+  where Element == ClosedRange<Bound> {
     let place = partitioningIndex { $0.upperBound >= other.upperBound }
     return place < count && self[place].lowerBound <= other.lowerBound
   }
 
   /// Whether one of some merged ranges overlaps another range.
-  func overlaps<Bound>(_ other: ClosedRange<Bound>) -> Bool where Element == ClosedRange<Bound> {
+  package func overlaps<Bound>(_ other: ClosedRange<Bound>) -> Bool
+  where Element == ClosedRange<Bound> {
     let place = partitioningIndex { $0.upperBound >= other.lowerBound }
     return place < count && self[place].lowerBound <= other.upperBound
   }
@@ -36,12 +38,12 @@ extension Array {
 
 extension ClosedRange where Bound: FixedWidthInteger {
   /// Returns the part that lies in another range; nil if there is none.
-  func clipped(to other: Range<Bound>) -> Self? {
+  package func clipped(to other: Range<Bound>) -> Self? {
     overlaps(other) ? clamped(to: other.lowerBound...other.upperBound - 1) : nil
   }
 
   /// Returns the parts that lie in none of some merged ranges.
-  func subtracting(_ others: [Self]) -> [Self] {
+  package func subtracting(_ others: [Self]) -> [Self] {
     var (parts, first) = ([Self](), lowerBound)
     for other in others[others.partitioningIndex { $0.upperBound >= lowerBound }...] {
       guard other.lowerBound <= upperBound else { break }

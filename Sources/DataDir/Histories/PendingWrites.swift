@@ -1,0 +1,87 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import SchemaFormat
+
+/// The writes that a server applies when it starts on a database, and the rows that they can make.
+///
+/// Each entry makes at most one revision. A row with the content of one entry shows how many of the
+/// earlier entries have made none, and so lowers the last revision.
+package struct PendingWrites {
+  /// The revision of the database.
+  private let revision: Int64
+  /// The highest revision that the writes can lead to.
+  private var lastRevision: Int64
+  /// Numbers of the entries that write, from 1: the last one for each content and for each key.
+  private var puts: [WrittenContent: (number: Int64, isOnly: Bool)] = [:]
+  private var changes: [UInt64: Int64] = [:]
+  private var updates: [UInt64: Int64] = [:]
+  private var deletions: [UInt64: Int64] = [:]
+  /// The last one that deletes a range or the keys of a lease.
+  private var lastWideDeletion: Int64 = 0
+
+  /// Numbers the writes.
+  ///
+  /// - Parameters:
+  ///   - writes: The writes after the last entry that the database has applied, in order.
+  ///   - revision: The revision of the database.
+  ///   - rows: Later rows that any page has.
+  package init(_ writes: [WitnessWrite], after revision: Int64, rows: [WitnessRow]) {
+    var (count, index) = (Int64(0), UInt64?.none)
+    for write in writes {
+      if write.index != index { (count, index) = (count + 1, write.index) }
+      let key = write.content.key
+      switch write.kind {
+      case .put:
+        puts[write.content] = (count, puts[write.content]?.number ?? count == count)
+        changes[key] = count
+      case .update: (updates[key], changes[key]) = (count, count)
+      case .deletion: deletions[key] = count
+      case .range, .revocation: lastWideDeletion = count
+      }
+    }
+    (self.revision, lastRevision) = (revision, min(revision, .max - count) + count)
+    for row in rows where !row.isTombstone && row.sum.main > revision {
+      guard let (number, isOnly) = puts[row.content], isOnly, row.sum.main - revision <= number
+      else { continue }
+      lastRevision = min(lastRevision, row.sum.main &+ (count - number))
+    }
+  }
+
+  /// Returns whether the writes can make a later row.
+  ///
+  /// - Parameters:
+  ///   - row: The row.
+  ///   - isExact: Whether its value must be that of an entry; otherwise it may be damaged.
+  /// - Returns: false if the log ends before its entry, or is not the log that has made it.
+  package func canMake(_ row: WitnessRow, isExact: Bool) -> Bool {
+    guard row.sum.main <= lastRevision else { return false }
+    guard !row.isRefuted else { return true }
+    let key = row.content.key
+    let number =
+      row.isTombstone
+      ? max(deletions[key] ?? 0, lastWideDeletion)
+      : isExact ? max(puts[row.content]?.number ?? 0, updates[key] ?? 0) : changes[key] ?? 0
+    return row.sum.main - revision <= number
+  }
+}
+
+extension Witnesses {
+  /// Returns the later rows on some free pages that the unapplied entries cannot have made.
+  ///
+  /// - Parameter pages: Their numbers.
+  /// - Returns: Each row with the applied entry that writes it, if there is one.
+  /// - Throws: `FileError` if a file cannot be read.
+  /// - Complexity: O(*n*) in the bytes of the log
+  package func unexplainedRows(on pages: [UInt64]) throws -> [(revision: Int64, index: UInt64?)] {
+    guard let revision = report?.parts?.backend?.revision, let index = consistentIndex else {
+      return []
+    }
+    let rows = try rows(on: pages).filter { $0.sum.main > revision }
+    let writes = try log().writes
+    let pending = PendingWrites(writes.filter { $0.index > index }, after: revision, rows: rows)
+    let puts = writes.lazy.filter { $0.index <= index && $0.kind == .put }
+    let applied = Dictionary(puts.map { ($0.content, $0.index) }) { $1 }
+    return rows.filter { !pending.canMake($0, isExact: $0.isIntact) }
+      .map { ($0.sum.main, applied[$0.content]) }
+  }
+}

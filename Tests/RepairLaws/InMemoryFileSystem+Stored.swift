@@ -1,0 +1,22 @@
+internal import Environment
+
+extension InMemoryFileSystem {
+  /// Returns the files below a folder by their paths, without most of the holes at their ends.
+  ///
+  /// A server allocates megabytes ahead, and copying them would take most of the time of a law.
+  func storedFiles(in folder: String) throws(FileError) -> [String: [UInt8]] {
+    var found: [String: [UInt8]] = [:]
+    for entry in try exists(folder) ? list(folder) : [] {
+      let path = folder + "/" + entry.name
+      guard entry.status.kind == .file else {
+        found.merge(try storedFiles(in: path)) { $1 }
+        continue
+      }
+      let file = try open(path)
+      var end = 0
+      while let data = try file.nextData(from: end) { end = data.upperBound }
+      found[path] = try file.bytes(at: 0, byteCount: min(file.byteCount, end + 8192))
+    }
+    return found
+  }
+}
