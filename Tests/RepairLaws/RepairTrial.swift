@@ -161,7 +161,7 @@ struct RepairTrial {
     }
     var losses = plan.losses
     switch plan.verdict {
-    case .refused(.undecided(let loss)) where !goal.isConsistent:
+    case .refused(.undecided(let loss)):
       // The member is sound, and stays as it is.
       losses = [loss]
       try disk.rename("m1", to: "new")

@@ -7,6 +7,8 @@ internal import SchemaFormat
 package struct KnownDamage: Sendable {
   /// Whether it has an error in its pages or rows.
   package private(set) var isDamaged = false
+  /// Whether it was not verified.
+  private(set) var isUnknown = false
   /// Whether its tree is sound, and only free pages show writes beyond the end of the log.
   package private(set) var isOnlyOutrun = false
   /// Whether the last meta page leads to no root, so that only an older one can be followed.
@@ -36,7 +38,7 @@ package struct KnownDamage: Sendable {
   ]
 
   /// Knows of nothing.
-  package init() {}
+  package init() { isUnknown = true }
 
   /// Sorts the findings of a report.
   init(_ report: TargetReport) {

@@ -6,7 +6,7 @@ internal import SchemaFormat
 
 /// The states of a database that can still be found.
 ///
-/// Each meta page leads to one. If none of these has the consistent index, all pages are searched
+/// Each meta page leads to one. If the newer one has no consistent index, all pages are searched
 /// for roots. A root is a leaf with the names of etcd's buckets. Each commit writes a new one, and
 /// the old ones stay in free pages until they are overwritten. The root with the highest consistent
 /// index belongs to the last commit, so none of its pages has been used again.
@@ -31,7 +31,7 @@ package struct RootSearch {
   /// Returns the states, the best one first.
   ///
   /// - Throws: `FileError` if the file cannot be read.
-  /// - Complexity: O(1) if a meta page leads to the consistent index, otherwise O(*n*) in the file
+  /// - Complexity: O(1) if the newer meta page leads to the consistent index, otherwise O(*n*) in the file
   package func trees() throws -> [SalvageTree] {
     let file = try fileSystem.open(path)
     let database = try DatabaseFile(file, name: path)
@@ -42,11 +42,13 @@ package struct RootSearch {
       try browser.follow(meta: page)
       return try SalvageTree(browser, of: database)
     }
-    if !trees.contains(where: { $0.consistentIndex != nil }) {
+    // After lost writes, the other meta page may be many commits old.
+    if trees.first?.consistentIndex == nil {
+      let known = trees.filter { $0.consistentIndex != nil }.map(rank).max { $0 < $1 }
       let sizes = database.isPageSizeKnown ? [database.pageByteCount] : Self.pageByteCounts
       for size in sizes {
         let found = try searchRoots(in: file, pageByteCount: size)
-        trees = found + trees
+        trees = found.filter { tree in known.map { $0 < rank(of: tree) } ?? true } + trees
         if !found.isEmpty { break }
       }
     }

@@ -58,14 +58,14 @@ struct WitnessPages: Sendable {
       case .damage: follows = false
       case .page(let page, let depth):
         progress.advance(byteCount: page.bytes.count)
-        guard damage.isDamaged else { return }
+        guard damage.isDamaged || damage.isUnknown else { return }
         separators.take(page, depth: depth)
         if separators.isMisplaced { (follows, _) = (false, misplaced.insert(page.id.rawValue)) }
         guard page.header.flags == .leaf, !separators.isMisplaced else { return }
         isLeafWhole = isWhole(page)
         if page.id.rawValue < bound, !page.isInline { _ = leaves.insert(page.id.rawValue) }
       case .item(let page, _, let element):
-        guard !element.isBucket, !separators.isMisplaced else { return }
+        guard !separators.isMisplaced else { return }
         guard case (var row, let view)? = read(element, in: page) else {
           follows = follows && damage.hasStrays
           return

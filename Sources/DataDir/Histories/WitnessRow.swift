@@ -28,8 +28,8 @@ package struct WitnessRow: BitwiseCopyable, Sendable {
   package let sum: RowSum
   /// Its key and value.
   package let content: WrittenContent
-  /// Whether its key has a lease.
-  package let isLeased: Bool
+  /// A hash of the lease of its key; 0 without one.
+  package let leaseHash: UInt16
   /// Whether the tree of the database leads to it.
   package internal(set) var isReached = true
   /// Whether the tree of an earlier commit leads to it, and its leaf is whole.
@@ -50,8 +50,16 @@ package struct WitnessRow: BitwiseCopyable, Sendable {
       at.isTombstone
       ? WrittenContent(key: key)
       : WrittenContent(key: key, value: value.extracting(view.value), lease: view.lease)
-    isLeased = view.lease != 0
+    leaseHash = Self.hash(ofLease: view.lease)
   }
+
+  /// Returns the hash of a lease.
+  package static func hash(ofLease id: Int64) -> UInt16 {
+    id == 0 ? 0 : UInt16(UInt64(bitPattern: id) % 65_521) + 1
+  }
+
+  /// Whether its key has a lease.
+  package var isLeased: Bool { leaseHash != 0 }
 
   /// Its revision.
   package var revision: Revision { sum.at.revision }

@@ -175,7 +175,15 @@ extension Witnesses {
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func isSound() throws -> Bool {
-    try !isDamaged && rows().shown == [RowWitnesses.start...RowWitnesses.end]
+    guard try !isDamaged && rows().shown == [RowWitnesses.start...RowWitnesses.end] else {
+      return false
+    }
+    guard damage.isUnknown else { return true }
+    var last = max(compactRevision, 1)
+    return try rows().rows.allSatisfy { row in
+      defer { last = max(last, row.sum.main) }
+      return row.sum.main - 1 <= last
+    }
   }
 
   /// Whether its bytes are proven by the SHA-256 of a backup.

@@ -128,5 +128,6 @@ struct BucketAudit {
 }
 
 extension RepairResult.Claim {
-  fileprivate var isOfEntry: Bool { if case .earlier(_, _?) = self { true } else { false } }
+  /// Whether it is the state after a known entry, which a replay has made.
+  var isOfEntry: Bool { if case .earlier(_, _?) = self { true } else { false } }
 }

@@ -29,7 +29,7 @@ extension LossAudit {
     }
     // The log of another member stands for an end that is missing.
     let isProven = !result.isAlone && indexOfPeers > 0
-    if !isProven, own.isEndMissing(in: result) || endsWithCopy(result) {
+    if !isProven, own.isEndMissing(in: result) || endsWithCopy {
       losses.append(HashedLoss(.mayBeLost, .entriesAfter(known)))
     }
     if result.isAlone { losses += writesOfOthers }
@@ -56,16 +56,15 @@ extension LossAudit {
   }
 
   /// Whether the log has lost its end, and now ends as a copy of the member that may be older.
-  private func endsWithCopy(_ result: RepairResult) -> Bool {
-    guard let unmended, let wal = own.parts?.wal,
-      unmended.parts?.wal?.lastValidIndex ?? 0 < wal.lastValidIndex
+  private var endsWithCopy: Bool {
+    guard let known = lastIndexBeforeMending, let wal = own.parts?.wal, known < wal.lastValidIndex
     else { return false }
     let copies = others.compactMap(\.parts).filter {
       $0.wal?.metadata == wal.metadata && $0.wal?.lastValidIndex ?? 0 >= wal.lastValidIndex
     }
     // Only a later commit shows that a copy was taken after the member's last write.
     let applied = own.parts?.backend?.consistentIndex ?? .max
-    return unmended.isEndMissing(in: result) && !copies.isEmpty
+    return !copies.isEmpty
       && !copies.contains { $0.backend?.consistentIndex ?? 0 > applied && !lineage.own.isDamaged }
   }
 

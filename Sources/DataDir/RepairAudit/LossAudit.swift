@@ -1,5 +1,5 @@
 internal import ByteCoding
-package import DataDirCheck
+internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
@@ -35,8 +35,8 @@ package struct LossAudit: Sendable {
   private let isReplayed: Bool
   /// What the member's log leads to; nil if it does not reach back, or was not applied.
   package var replay: ReplayedLog?
-  /// The report on it before records of other sources were put into its log; nil if none were.
-  package var unmended: TargetReport?
+  /// The last entry of its log before records of other sources were put in; nil if none were.
+  package var lastIndexBeforeMending: UInt64?
   /// Whether the operator has asked for a member without the others.
   package var mayDropMembers = false
 
@@ -67,9 +67,9 @@ package struct LossAudit: Sendable {
       )
       verdict.droppedKeyCount = rows.droppedKeyCount
       verdict.losses = try BucketAudit(result, rows).losses()
-      if rows.usesOwnPages { verdict.losses += unexplainedFindings(isUnchanged: isOwn(result)) }
+      if rows.usesOwnPages { verdict.losses += try unexplainedFindings(isUnchanged: isOwn(result)) }
     } else {
-      verdict.losses = unexplainedFindings(isUnchanged: true)
+      verdict.losses = try unexplainedFindings(isUnchanged: true)
     }
     // Entries that are applied to such a database undo the restore, and so does any other database.
     if !isOwn(result), own.findings.contains(where: { $0.problem == .databaseRestored }) {
@@ -149,17 +149,32 @@ package struct LossAudit: Sendable {
   ///
   /// - Parameter isUnchanged: Whether the result has no other rows.
   /// - Returns: A loss for each.
-  private func unexplainedFindings(isUnchanged: Bool) -> [DataLoss] {
+  /// - Throws: `FileError` if the log cannot be read.
+  private func unexplainedFindings(isUnchanged: Bool) throws -> [DataLoss] {
     var problems: [Problem] = [
       .revisionAboveLog, .surplusRevisions, .writesSkipped, .indexBehindRows, .databaseForeign,
       .backupDigest, .rowsUnlogged,
     ]
     // In other rows, the comparison finds what is still missing.
     if isUnchanged { problems += [.revisionBelowLog, .lastWritesMissing, .tornCopy] }
-    return own.groups.compactMap { $0.causes.first { $0.isOne(of: problems) } }.filter {
+    return try own.groups.compactMap { $0.causes.first { $0.isOne(of: problems) } }.filter {
       $0.severity == .error
     }
-    .map { DataLoss(.doubtful, .database($0.problem)) }
+    .map { finding in
+      let keys = finding.problem == .indexBehindRows ? try keysWrittenAgain() : []
+      return DataLoss(.doubtful, .database(finding.problem), keys: keys)
+    }
+  }
+
+  /// Returns the keys of the entries that a server applies a second time.
+  private func keysWrittenAgain() throws -> Set<[UInt8]> {
+    let later = try lineage.own.log().writes.filter { $0.index > lineage.own.consistentIndex ?? 0 }
+    let hashes = Set(later.map(\.content.key))
+    var keys: Set<[UInt8]> = []
+    try lineage.own.forEachWrittenKey { key in
+      if hashes.contains(WrittenContent(key: key).key) { keys.insert(key.array()) }
+    }
+    return keys
   }
 
   /// Returns the sources that may be of this history, and have writes that a result cannot reach.

@@ -299,7 +299,9 @@ struct ResultComparison {
     losses += timeline.doubtfulRows(deletions)
     firstDoubt = min(firstDoubt, timeline.firstDoubt)
     // Pages of a later compaction lack rows that an earlier state needs.
-    if !isCopy, try lineage.own.rows().lastGap >= min(firstDoubt - 1, bounds.last) {
+    if !isCopy, !result.claim.isOfEntry,
+      try lineage.own.rows().lastGap >= min(firstDoubt - 1, bounds.last)
+    {
       firstDoubt = 0
     }
     firstMissedWrite = [firstMissedWrite, timeline.firstMissedWrite].compactMap { $0 }.min()

@@ -31,10 +31,8 @@ extension Timeline {
     var unknown = (spans: open.flatMap { $0.subtracting(holes) }, keys: Set<UInt64>())
     let blind = (holes + open).merged()
     // Rows that no applied entry writes are of later commits; nothing tells where those ended.
-    if !comparison.isCopy,
-      rows.reversed().prefix(while: { $0.sum.main > tail }).contains(where: isUnlogged)
-    {
-      unknown.spans.append(tail + 1 ... .max)
+    if !comparison.isCopy, let first = firstRevisionOfLaterCommits {
+      unknown.spans.append(first ... .max)
     }
     // Between two ties above the compaction, the count of revisions shows which writes have failed.
     let uncounted = outsideTrees.filter { $0.lowerBound <= compacted || $0.upperBound > tail }
@@ -71,6 +69,15 @@ extension Timeline {
       ),
     ]
     return zip(losses, [lost.spans, unknown.spans]).filter { !$1.isEmpty }.map(\.0)
+  }
+
+  /// The revision from which on the last rows are not those of the applied entries; nil for none.
+  private var firstRevisionOfLaterCommits: Int64? {
+    let tail = ties.last?.main ?? 0
+    let last = rows.indices.reversed().prefix { rows[$0].sum.main > tail }
+    if last.contains(where: { isUnlogged(rows[$0]) }) { return tail + 1 }
+    let free = last.prefix { comparison.support[$0].votes == 0 && comparison.support[$0].hasPlace }
+    return ties.isEmpty ? free.last { !isShown(rows[$0]) }.map { rows[$0].sum.main } : nil
   }
 
   /// Revisions above the compaction that lack a change; each has some, numbered from zero.
@@ -189,6 +196,7 @@ extension Timeline {
       else { continue }
       last[row.content.key] = difference
     }
+    let revoked = Set(deletions.revocations.keys.map(WitnessRow.hash(ofLease:)))
     return last.compactMap { key, difference in
       let (row, kept) = (difference.row, comparison.newest[key].map { rows[$0].revision })
       if difference.isRemoved, kept == nil, row.sum.main <= compacted { return nil }
@@ -196,7 +204,7 @@ extension Timeline {
       else { return nil }
       let put = puts[row.content].map { writes[$0.position] }
       let index = put?.index ?? 0
-      let hasEnded = row.isLeased && put == nil && !deletions.revocations.isEmpty
+      let hasEnded = row.isLeased && put == nil && revoked.contains(row.leaseHash)
       let isDeleted =
         deletions.names(row, after: index)
         || deletions.lastIndex(of: key, lease: put?.lease ?? 0) > index

@@ -144,7 +144,8 @@ struct SalvagedTreeRows {
     used = reached
     var walk = LeafWalk(compactedAt: boundary)
     walk.isAfterDamage =
-      tree.rows == nil || known?.shown.contains { $0.lowerBound == RowWitnesses.start } == false
+      tree.rows == nil
+      || known?.shownByTree.contains { $0.lowerBound == RowWitnesses.start } == false
     walk.misplaced = known?.misplacedPages ?? []
     if let root = tree.rows {
       try browser.walk(root, bucket: EtcdBucket.key.rawValue, seen: &reached) { event in
@@ -155,7 +156,7 @@ struct SalvagedTreeRows {
     }
     inlinePage = walk.inlinePage
     let endsInDamage =
-      first != nil || known?.shown.contains { $0.upperBound == RowWitnesses.end } == false
+      first != nil || known?.shownByTree.contains { $0.upperBound == RowWitnesses.end } == false
       || walk.isAfterDamage || walk.damagedDepth != nil
     misnumbered = walk.misnumbered
     let others = takeInOrder(walk.leaves.filter { $0.last.main < first ?? .max }) + walk.strays

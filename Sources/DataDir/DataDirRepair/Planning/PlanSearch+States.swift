@@ -30,11 +30,8 @@ extension PlanSearch {
   /// Proposes to go on from the keys of an earlier moment.
   ///
   /// - Throws: ``RepairRefusal``; `LogMomentError` or `RangeError` if no file leads to the moment.
-  func plan(at moment: LogMoment, of lineage: Lineage, on files: any FileSystem) throws
-    -> RepairPlan
-  {
+  func plan(keeping state: EarlierState, on files: any FileSystem) throws -> RepairPlan {
     guard isAlone else { throw RepairRefusal.notAlone }
-    let state = EarlierState(at: moment, of: lineage)
     let read: @Sendable () throws -> ExportedKeys = { [progress] in
       try state.read(in: files, progress: progress)
     }
@@ -67,9 +64,8 @@ extension PlanSearch {
           try EarlierState(at: .end, of: lineage).read(in: files, progress: progress)
         })
       else { continue }
-      proposals.append(
-        (end.revision, { try plan(at: .revision(end.revision), of: lineage, on: files) })
-      )
+      let state = EarlierState(at: .revision(end.revision), of: lineage)
+      proposals.append((end.revision, { try plan(keeping: state, on: files) }))
     }
     if let (joined, revision) = proven {
       let state = KeptState(claim: .earlier(revision: revision, index: nil)) {
@@ -87,7 +83,7 @@ extension PlanSearch {
   }
 
   /// Returns what some work gives; nil if the files do not lead there.
-  private func ifReached<Value>(_ work: () throws -> Value) throws(FileError) -> Value? {
+  func ifReached<Value>(_ work: () throws -> Value) throws(FileError) -> Value? {
     do { return try work() } catch let error as FileError {
       if case .notFound = error { return nil } else { throw error }
     } catch { return nil }

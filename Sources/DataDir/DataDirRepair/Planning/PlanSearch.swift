@@ -1,6 +1,7 @@
 internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
+internal import DataDirWriting
 internal import Environment
 internal import EtcdMessages
 internal import Findings
@@ -64,7 +65,7 @@ struct PlanSearch {
   init(
     _ lineage: Lineage,
     _ goal: RepairGoal,
-    unmended: TargetReport?,
+    unmended: UInt64?,
     on fileSystem: any FileSystem,
     _ checks: Checks,
     progress: any ProgressSink
@@ -78,7 +79,7 @@ struct PlanSearch {
     witnesses = sources.compactMap { PeerLog($0, for: parts) }
     logChanges = try WALChanges(parts, on: fileSystem)
     auditor = LossAudit(lineage, isReplayed: goal.scope == .everything)
-    (auditor.mayDropMembers, auditor.unmended) = (goal.goesOnAlone, unmended)
+    (auditor.mayDropMembers, auditor.lastIndexBeforeMending) = (goal.goesOnAlone, unmended)
   }
 
   /// Returns the plan that the goal asks for, or the refusal.
@@ -106,7 +107,14 @@ struct PlanSearch {
     }
     if parts.isUnstarted, !report.isServable { return refused(.unstarted) }
     if goal.moment != .end {
-      try consider { try $0.plan(at: $0.goal.moment, of: $0.lineage, on: $0.fileSystem) }
+      var state = EarlierState(at: goal.moment, of: lineage)
+      try consider { try $0.plan(keeping: state, on: $0.fileSystem) }
+      if least?.losses.contains(where: { $0.subject == .keptRows(.disputed) }) == true {
+        state.distrustOwnDatabase()
+        try consider { search in
+          try search.ifReached { try search.plan(keeping: state, on: search.fileSystem) }
+        }
+      }
       return least ?? refused(refusal ?? lastRefusal)
     }
     var doubts: [DataLoss] = []

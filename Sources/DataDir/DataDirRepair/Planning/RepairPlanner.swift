@@ -109,7 +109,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     }
     var plan = try search(
       lineage,
-      unmended: mending.changes.isEmpty ? nil : report,
+      unmended: mending.changes.isEmpty ? nil : report.parts?.wal?.lastValidIndex,
       on: files,
       &finished,
       goal
@@ -128,7 +128,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
 
   private func search(
     _ lineage: Lineage,
-    unmended: TargetReport?,
+    unmended: UInt64?,
     on fileSystem: any FileSystem,
     _ finished: inout FinishedReplay?,
     _ goal: RepairGoal

@@ -10,7 +10,7 @@ package import Replay
 /// The whole state of a cluster at a moment, to go on from; it comes only from verified files.
 package struct EarlierState: Sendable {
   private let lineage: Lineage
-  private let distrustedPaths: Set<String>
+  private var distrustedPaths: Set<String>
   private let moment: LogMoment
 
   /// Describes a state.
@@ -29,6 +29,11 @@ package struct EarlierState: Sendable {
       return (isWrong || source.damage.isMixed) && !source.damage.isOnlyOutrun
     }
     distrustedPaths = Set(damaged.compactMap { $0.layout.database?.path })
+  }
+
+  /// Leaves out the database of the first source, so that the others give the state.
+  package mutating func distrustOwnDatabase() {
+    distrustedPaths.formUnion([lineage.own.layout.database?.path].compactMap { $0 })
   }
 
   /// Reads the keys.
