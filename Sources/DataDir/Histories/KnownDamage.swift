@@ -53,6 +53,7 @@ package struct KnownDamage: Sendable {
     // place of a root like a database with few rows.
     let hasStrayRoot =
       backend?.nestedBuckets.contains { $0.name == meta } == true
+      || backend?.isRootALeafOfRows == true
       || report.findings.contains { $0.problem == .uncommittedRows && $0.severity == .warning }
     let hasStrayLeaf = errors.contains { $0.isOne(of: [.leaseMalformed, .authMalformed]) }
     isDamaged = !ofRows.isEmpty || hasStrayRoot || hasStrayLeaf

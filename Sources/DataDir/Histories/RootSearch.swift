@@ -1,5 +1,6 @@
 internal import BoltFormat
 internal import ByteCoding
+internal import DataDirCheck
 internal import DataDirReading
 package import Environment
 internal import SchemaFormat
@@ -15,7 +16,7 @@ package struct RootSearch {
   private let path: String
   /// File system of the database.
   private let fileSystem: any FileSystem
-  /// A root with a higher consistent index is the last choice.
+  /// A root with a higher consistent index may be from before a restore.
   private let trustedIndexMax: UInt64
 
   /// Prepares the search in a database.
@@ -89,8 +90,8 @@ package struct RootSearch {
   }
 
   private func rank(of tree: SalvageTree) -> (Int, UInt64) {
-    let index = tree.consistentIndex ?? 0
-    return (index <= trustedIndexMax ? 1 : 0, index)
+    let marks = RootMarks(index: tree.consistentIndex ?? 0, compactRevision: tree.compactRevision)
+    return (marks.index <= trustedIndexMax || marks.isAfterRestore ? 1 : 0, marks.index)
   }
 
   /// Whether a page is a leaf with buckets `key` and `meta`, the latter with its contents.

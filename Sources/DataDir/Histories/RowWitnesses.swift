@@ -54,20 +54,29 @@ package struct RowWitnesses: Sendable {
     }
     if let open { shown.append(open) }
     misplacedPages = found.misplaced
-    if pages.damage.isMixed { doubtStart() }
+    if pages.damage.isMixed { doubtEnds(treeSpanCount) }
     shownByTree = Array(shown.prefix(treeSpanCount))
     if pages.damage.isDamaged { try take(leaves.all, found.branches, loggedPuts) }
     guard !zip(rows, rows.dropFirst()).allSatisfy({ $0.revision < $1.revision }) else { return }
     removeCopies()
   }
 
-  /// Withdraws that no row lies before the tree if many do: its root may be a part of another tree.
-  private mutating func doubtStart() {
-    guard let span = shown.first, span.lowerBound == Self.start else { return }
-    let first = rows.first { $0.isReached }?.revision ?? Self.end
-    let earlier = Set(rows.lazy.filter { $0.revision < first }.map(\.content.key))
-    if earlier.count * 4 > rows.count(where: \.isReached) {
-      shown[0] = min(first, span.upperBound)...span.upperBound
+  /// Withdraws that no row lies before or after the tree if many do.
+  ///
+  /// Its root may be a part of another tree.
+  private mutating func doubtEnds(_ spanCount: Int) {
+    let reached = rows.prefix(while: \.isReached)
+    let (first, last) = (reached.first?.revision ?? Self.end, reached.last?.revision ?? Self.start)
+    func areMany(_ isOutside: (Revision) -> Bool) -> Bool {
+      Set(rows.filter { isOutside($0.revision) }.map(\.content.key)).count * 4 > reached.count
+    }
+    guard spanCount > 0 else { return }
+    if shown[0].lowerBound == Self.start, areMany({ $0 < first }) {
+      shown[0] = min(first, shown[0].upperBound)...shown[0].upperBound
+    }
+    let end = shown[spanCount - 1]
+    if end.upperBound == Self.end, areMany({ $0 > last }) {
+      shown[spanCount - 1] = end.lowerBound...max(last, end.lowerBound)
     }
   }
 

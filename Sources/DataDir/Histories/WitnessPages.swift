@@ -80,7 +80,7 @@ struct WitnessPages: Sendable {
     }
     let isEndShown = follows && isThere && !damage.hidesEnds && !damage.isRootLost
     body(nil, Place(follows: isEndShown), KeyValueView(), RawSpan())
-    guard damage.isDamaged || !isThere else { return Pages() }
+    guard damage.isDamaged || !isThere else { return Pages(misplaced: misplaced) }
     let branches = try forEachUnreachedRow(in: leaves.gaps(in: allPages), body)
     return Pages(misplaced: misplaced, branches: branches)
   }
@@ -92,14 +92,16 @@ struct WitnessPages: Sendable {
     return rows
   }
 
-  /// Returns whether a free page has a compacted row, and the tree only an older one of its key.
+  /// Returns whether the compacted part of the tree has a leaf of another commit.
   ///
-  /// No compaction removes a row and keeps an older one, so the tree has an old leaf.
-  func hasRowAheadOfTree(upTo last: Int64) throws -> Bool {
+  /// Such a leaf may not fit its branch. Or a free page has a row of which the tree has only an older
+  /// version, although no compaction removes a row and keeps an older one.
+  func hasOldLeaf(upTo last: Int64) throws -> Bool {
     var (newest, isAhead) = ([UInt64: Revision](), false)
-    try forEachRow { row, _, _, _ in
+    let pages = try forEachRow { row, _, _, _ in
       if let row, row.isReached { newest[row.content.key] = row.revision }
     }
+    guard pages.misplaced.isEmpty else { return true }
     try forEachUnreachedRow(in: [allPages]) { row, _, _, _ in
       guard let row, row.isIntact, !row.isTombstone, row.sum.main <= last else { return }
       isAhead = isAhead || newest[row.content.key] ?? row.revision < row.revision

@@ -21,10 +21,13 @@ struct BucketAudit {
   func losses() throws -> [DataLoss] {
     let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles]
     // What rests on a source that is not proven, or on no state at all, may be wrong in any bucket.
-    // So may an earlier state from the rows of a damaged database: these buckets have no history.
-    let isOfRows = if case .earlier(_, nil) = result.claim { own.isDamaged } else { false }
+    // So may an earlier state from rows that were joined: these buckets have no history.
+    let isJoined = own.isDamaged || rows.sources.count > 1
+    let isOfRows = if case .earlier(_, nil) = result.claim { isJoined } else { false }
     guard !rows.isUnproven, result.claim != .mixed, !isOfRows else {
-      return try (buckets + [.alarm]).map { try loss(in: $0) ?? DataLoss(.mayBeLost, .bucket($0)) }
+      return try (buckets + [.alarm] + (rows.isUnproven ? [.members] : [])).map {
+        try loss(in: $0) ?? DataLoss(.mayBeLost, .bucket($0))
+      }
         + (isOfRows ? [try lostMembers()].compactMap { $0 } : [])
     }
     return try buckets.compactMap(loss)

@@ -29,7 +29,7 @@ extension LossAudit {
     }
     // The log of another member stands for an end that is missing.
     let isProven = !result.isAlone && indexOfPeers > 0
-    if !isProven, own.isEndMissing(in: result) || endsWithCopy {
+    if !isProven, try own.isEndMissing(in: result) || endsWithCopy || hasCommitBehindTear(result) {
       losses.append(HashedLoss(.mayBeLost, .entriesAfter(known)))
     }
     if result.isAlone { losses += writesOfOthers }
@@ -53,6 +53,14 @@ extension LossAudit {
   /// The last index that another member can send.
   private var indexOfPeers: UInt64 {
     others.compactMap { $0.parts?.wal?.lastValidIndex }.max() ?? 0
+  }
+
+  /// Whether a hard state behind a torn write says that later entries were committed.
+  ///
+  /// It may be a part of that write, or the disk has lost a sector of writes that it had synced.
+  private func hasCommitBehindTear(_ result: RepairResult) throws -> Bool {
+    guard result.isAlone, own.parts?.wal?.hasRecordsBehindTear == true else { return false }
+    return try lineage.own.log().committed.upperBound - 1 > result.lastIndex
   }
 
   /// Whether the log has lost its end, and now ends as a copy of the member that may be older.

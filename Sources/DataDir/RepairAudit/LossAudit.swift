@@ -53,10 +53,14 @@ package struct LossAudit: Sendable {
 
   /// Audits a result.
   ///
+  /// - Parameters:
+  ///   - result: The result.
+  ///   - provesState: Whether the proven revision is needed if there is a loss, which takes longer.
+  /// - Returns: The verdict.
   /// - Throws: `FileError` if a source cannot be read.
   /// - Complexity: O(*n* log *n*) in the rows and writes of all sources; O(1) for the member's own
   ///   sound database with its own log
-  package func verdict(on result: RepairResult) throws -> Verdict {
+  package func verdict(on result: RepairResult, provesState: Bool = false) throws -> Verdict {
     var verdict = Verdict(provenRevision: result.revision)
     var found = try entryLosses(of: result) + unusedSources(beside: result)
     if !hasNothingToCompare(result) {
@@ -68,6 +72,9 @@ package struct LossAudit: Sendable {
       verdict.droppedKeyCount = rows.droppedKeyCount
       verdict.losses = try BucketAudit(result, rows).losses()
       if rows.usesOwnPages { verdict.losses += try unexplainedFindings(isUnchanged: isOwn(result)) }
+      if provesState, found.count + verdict.losses.count > 0, try !rows.isRightAtCompaction() {
+        verdict.provenRevision = nil
+      }
     } else {
       verdict.losses = try unexplainedFindings(isUnchanged: true)
     }

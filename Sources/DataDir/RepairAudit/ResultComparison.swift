@@ -72,6 +72,8 @@ struct ResultComparison {
   private(set) var original: Int?
   /// The lowest revision that is lost or in doubt.
   private var firstDoubt = Int64.max
+  /// The first revision from the compaction on whose entry is known; nil if there is none.
+  private var firstKeptTie: (main: Int64, index: UInt64)?
   /// The first revision at which the result lacks a row or a write that can be read.
   private(set) var firstMissedWrite: Int64?
   /// Number of keys whose newest row the member's own pages have, and the result has not.
@@ -260,6 +262,28 @@ struct ResultComparison {
     sources.append(source)
   }
 
+  /// Returns whether the rows are right at the compaction, too, once the losses are known.
+  ///
+  /// The losses are about the newest row of each key, which hides what is missing before it.
+  ///
+  /// - Throws: `FileError` if a source cannot be read.
+  func isRightAtCompaction() throws -> Bool {
+    guard result.claim == .latest, !isCopy, bounds.compacted > 0, let proven = provenRevision
+    else { return true }
+    var early = result
+    (early.revision, early.rowSums) = (bounds.compacted, nil)
+    if let (main, index) = firstKeptTie {
+      (early.revision, early.consistentIndex) = (min(main, proven), index)
+    }
+    early.lastIndex = early.consistentIndex
+    early.forEachRow = { [result, last = early.revision] body in
+      try result.forEachRow { at, value in if at.revision.main <= last { body(at, value) } }
+    }
+    var rows = try ResultComparison(early, lineage, nil)
+    _ = try rows.losses()
+    return rows.firstDoubt > bounds.compacted
+  }
+
   /// Returns the losses of rows.
   ///
   /// - Throws: `FileError` if a source cannot be read.
@@ -298,6 +322,7 @@ struct ResultComparison {
     }
     losses += timeline.doubtfulRows(deletions)
     firstDoubt = min(firstDoubt, timeline.firstDoubt)
+    firstKeptTie = timeline.ties.first { $0.main >= bounds.compacted }
     // Pages of a later compaction lack rows that an earlier state needs.
     if !isCopy, !result.claim.isOfEntry,
       try lineage.own.rows().lastGap >= min(firstDoubt - 1, bounds.last)

@@ -19,27 +19,12 @@ extension Timeline {
         let doubt = doubt(at: position, after: before ?? 0)
           ?? doubtOfDeletion(at: position, deletions)
       else { continue }
-      // Key, value and revision of a row are proven if only its version is not.
-      if !isOnlyUnnumbered(at: position, doubt, deletions) {
-        firstDoubt = min(firstDoubt, row.sum.main)
-      }
+      firstDoubt = min(firstDoubt, row.sum.main)
       found[doubt, default: []].formUnion(isNewest ? [row.content.key] : [])
     }
     return DataLoss.Doubt.allCases.compactMap { doubt in
       found[doubt].map { HashedLoss(.doubtful, .keptRows(doubt), keys: $0) }
     }
-  }
-
-  /// Whether the logs prove all of a compacted row but the versions of its key before it.
-  private func isOnlyUnnumbered(
-    at position: Int,
-    _ doubt: DataLoss.Doubt,
-    _ deletions: LoggedDeletions
-  ) -> Bool {
-    let main = rows[position].sum.main
-    guard doubt == .inferred, doubtOfDeletion(at: position, deletions) == nil else { return false }
-    return comparison.result.claim != .latest
-      || main <= compacted && logged.holds(main) && main < ties.last?.main ?? 0
   }
 
   /// Returns why the bytes of a row may be wrong; its key had a revision before, or 0.
@@ -70,7 +55,7 @@ extension Timeline {
     guard let write = put.map({ writes[$0.position] }) else { return nil }
     let outcome = write.succeeds(at: revision, hasLease: !comparison.hasEndedLease(at: position))
     // After the last tie, nothing counts the revisions; before it, two wrong guesses can cancel out.
-    let isCounted = row.sum.main <= ties.last?.main ?? 0 && (outcome != false || support.hasPlace)
+    let isCounted = row.sum.main <= ties.last?.main ?? 0 && (outcome != false || support.isSeen)
     return isCounted || outcome == true && !mayRefuse ? nil : .inferred
   }
 

@@ -63,6 +63,22 @@ package struct LeaseReference: Equatable, Sendable {
   }
 }
 
+/// What the root page of a commit says about it.
+package struct RootMarks: Equatable, Sendable {
+  /// The consistent index.
+  package var index: UInt64
+  /// The revision of the last compaction that was begun; 0 for none.
+  package var compactRevision: Int64
+
+  /// Creates the marks.
+  package init(index: UInt64, compactRevision: Int64) {
+    (self.index, self.compactRevision) = (index, compactRevision)
+  }
+
+  /// Whether it has more revisions than entries, which takes a restore.
+  package var isAfterRestore: Bool { compactRevision > 1 && index < compactRevision - 1 }
+}
+
 /// Facts about a database: the contents of the other buckets, and a summary of bucket `key`.
 ///
 /// The cross checks use this and do not read the file.
@@ -79,6 +95,8 @@ package struct BackendFacts: Sendable {
   package var nestedBuckets: [NestedBucket] = []
   /// The first keys of the root bucket that are not buckets.
   package var strayRootKeys: [[UInt8]] = []
+  /// Whether the root bucket has only keys of rows, so that its page is that of another commit.
+  package var isRootALeafOfRows = false
   /// The first pairs of bucket `key` that are not rows.
   package var strayRows: [StrayRow] = []
   /// Size of a page in bytes.
@@ -109,8 +127,8 @@ package struct BackendFacts: Sendable {
   /// What the log shows about the server that wrote the database; nil without a log.
   var author: LoggedAuthor?
 
-  /// Consistent indexes on the root pages of other commits.
-  var freeRootIndexes: [UInt64] = []
+  /// The root pages of other commits.
+  var freeRoots: [RootMarks] = []
   /// Free pages with rows above the last revision.
   ///
   /// They are from a commit that never finished, or from a lost part of the tree; the log shows

@@ -142,10 +142,12 @@ extension BackendFacts {
   /// A database that was restored, or received as a snapshot, has free pages of another log. Those of
   /// an earlier restore hardly lie just above the end of this one.
   package func laterIndex(than wal: WALReport) -> UInt64? {
-    guard let first = wal.firstIndex, !wal.isRestored,
-      first == 1 || !wal.snapshots.contains(where: { $0.snapshot.index == first - 1 })
+    guard let first = wal.firstIndex,
+      first == 1 || wal.isRestored
+        || !wal.snapshots.contains(where: { $0.snapshot.index == first - 1 })
     else { return nil }
-    let last = wal.lastKnownIndex
-    return freeRootIndexes.filter { $0 > last && $0 - last <= 1_000 }.max()
+    let (last, isInterrupted) = (wal.lastKnownIndex, wal.end != .clean || !newerOrphans.isEmpty)
+    let roots = freeRoots.filter { !wal.isRestored || isInterrupted && $0.isAfterRestore }
+    return roots.map(\.index).filter { $0 > last && $0 - last <= 1_000 }.max()
   }
 }

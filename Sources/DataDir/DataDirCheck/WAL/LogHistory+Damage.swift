@@ -61,6 +61,7 @@ extension LogHistory {
     let offset = place.first.offset
     let commit = report.hardState?.commit ?? 0
     let lastIndex = report.lastValidIndex
+    report.hasRecordsBehindTear = place.recordsFollow
     let isWiped = if case .bytesAfterEnd = place.first.kind { true } else { false }
     if commit > lastIndex {
       report.isWhole = false

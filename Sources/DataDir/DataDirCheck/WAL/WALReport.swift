@@ -170,6 +170,8 @@ package struct WALReport: Sendable {
   package var byteCount = 0
   /// How the log ends.
   package var end: WALEnd = .clean
+  /// Whether later sectors of a torn write have records.
+  package var hasRecordsBehindTear = false
   /// The part before the first damage; nil without damage.
   package var soundPart: SoundPart?
   /// What a server reads of each segment, in name order.

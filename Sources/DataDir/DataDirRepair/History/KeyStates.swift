@@ -59,7 +59,7 @@ struct KeyStates {
     guard case .txn(let txn) = request, txn.compare.count == 1,
       case .modRevision(let expected) = txn.compare[0].targetUnion
     else { return false }
-    return expected > pairs[txn.compare[0].key]?.modRevision ?? 0
+    return expected > pairs[txn.compare[0].key]?.modRevision ?? 1
   }
 
   /// All conditions are decided before anything is written, those of nested transactions too.

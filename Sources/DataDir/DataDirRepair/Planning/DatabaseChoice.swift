@@ -122,7 +122,9 @@ extension RepairPlan {
     }
     for case .compact(let revision) in edits { result.compaction.scheduled = revision }
     if log == nil, let first = report.parts?.wal?.firstIndex { result.firstIndex = first }
-    let members = log?.membership.members ?? report.parts?.members ?? []
+    // Entries after the beginning of a new log may change the members.
+    var members = report.parts?.members ?? []
+    if let log, log.dropsMemberChanges || members.isEmpty { members = log.membership.members }
     result.isAlone = report.kind != .dataDir || members.count { !$0.isLearner } <= 1
     return result
   }

@@ -53,9 +53,9 @@ extension PlanSearch {
   func keepingLog(_ database: FileChanges, _ steps: [RepairStep]) throws -> RepairPlan? {
     let copy = report.hasUnreadableSectors ? [RepairStep.copyReadable] : []
     let all = logChanges.steps + steps
-    let hasDatabaseError = report.rootFindings.contains {
-      $0.concernsDatabase && $0.severity == .error
-    }
+    let hasDatabaseError =
+      report.rootFindings.contains { $0.concernsDatabase && $0.severity == .error }
+      || scope == .everything && lineage.own.damage.isMixed
     guard !changesMembers, !(all + copy).isEmpty, !steps.isEmpty || !hasDatabaseError else {
       return nil
     }

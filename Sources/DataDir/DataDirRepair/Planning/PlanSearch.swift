@@ -142,7 +142,11 @@ struct PlanSearch {
       preconditionFailure("the proposal for \(plan.path) is no repair")
     }
     let result = try plan.result(promise)
-    let verdict = try auditor.verdict(on: result)
+    let isJoined = if case .joined = plan.database { true } else { false }
+    let verdict = try auditor.verdict(
+      on: result,
+      provesState: isJoined && result.isAlone && !plan.compacts
+    )
     (plan.audit, plan.losses) = (auditor, verdict.losses)
     if !result.isAlone, let loss = plan.losses.first(where: \.splitsCluster) {
       throw RepairRefusal.wouldDiffer(loss)
@@ -151,7 +155,9 @@ struct PlanSearch {
   }
 
   private var needsNoRepair: Bool {
-    scope == .log ? report.isServable && logChanges.isEmpty : report.needsNoRepair
+    scope == .log
+      ? report.isServable && logChanges.isEmpty
+      : report.needsNoRepair && !lineage.own.damage.isMixed
   }
 
   /// Id of the member if its cluster has removed it; no change of its files makes it start.
@@ -279,6 +285,11 @@ extension RepairPlan {
     case .refused(.undecided), .refused(.unprovenSource), .sound, .repair: false
     case .refused: true
     }
+  }
+
+  /// Whether a server compacts the rows when it starts.
+  fileprivate var compacts: Bool {
+    edits.contains { if case .compact = $0 { true } else { false } }
   }
 
   /// Lets a server compact the rows when it starts, so that no watcher reads a history with gaps.

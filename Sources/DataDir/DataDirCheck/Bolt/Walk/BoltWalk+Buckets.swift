@@ -102,15 +102,21 @@ extension BoltWalk {
       let isTaken = facts.strayRootKeys.contains {
         EtcdBucket.names.map { Array($0.utf8) }.contains($0)
       }
+      facts.isRootALeafOfRows =
+        found.subBuckets.isEmpty && facts.strayRootKeys.allSatisfy(RevisionKey.isOne)
       if isTaken { isWhole = false }
+      let consequence =
+        facts.isRootALeafOfRows
+        ? "a page of rows lies in the place of the root, so etcd takes the database for an empty one"
+        : "etcd runs, but cannot defragment the database"
       collector.add(
         Finding(
           .strayPair,
           at: Place(file: database.name, page: root.root),
           observed: "\(stray) keys that are not buckets",
           expected: "only buckets",
-          severity: isTaken ? .error : .warning,
-          consequence: isTaken ? nil : "etcd runs, but cannot defragment the database"
+          severity: isTaken || facts.isRootALeafOfRows ? .error : .warning,
+          consequence: isTaken ? nil : consequence
         )
       )
     }
@@ -253,5 +259,12 @@ extension BoltWalk {
         item: item
       )
     }
+  }
+}
+
+extension RevisionKey {
+  /// Whether some bytes are the key of a row.
+  fileprivate static func isOne(_ bytes: [UInt8]) -> Bool {
+    (try? RevisionKey(parsing: bytes.rawSpan)) != nil
   }
 }

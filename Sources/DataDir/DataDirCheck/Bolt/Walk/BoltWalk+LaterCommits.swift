@@ -55,7 +55,7 @@ extension BoltWalk {
         let pages = pieces[piece]
         let bytes = try file.bytes(at: Int(pages.lowerBound) * size, byteCount: pages.count * size)
         return stride(from: size, through: bytes.count, by: size).compactMap { end in
-          Self.consistentIndex(onRoot: bytes.rawSpan.extracting(end - size..<end))
+          Self.marks(onRoot: bytes.rawSpan.extracting(end - size..<end))?.index
         }
       }
     } consume: { result in
@@ -69,8 +69,9 @@ extension BoltWalk {
     return indexes
   }
 
-  /// The consistent index on a page of etcd's root bucket; nil for any other page.
-  static func consistentIndex(onRoot page: RawSpan) -> UInt64? {
+  /// The marks on a page of etcd's root bucket; nil for any other page.
+  static func marks(onRoot page: RawSpan) -> RootMarks? {
+    var found: RootMarks?
     do throws(BoltError) {
       for item in 0..<(try LeafPage.count(in: page)) {
         let element = try LeafPage.element(item, in: page)
@@ -80,17 +81,22 @@ extension BoltWalk {
         let bucket = value.extracting(try BucketHeader.inlinePage(in: value))
         for place in 0..<(try LeafPage.count(in: bucket)) {
           let pair = try LeafPage.element(place, in: bucket)
-          guard bucket.extracting(pair.key).isEqual(to: indexName.rawSpan), pair.value.count == 8
-          else { continue }
-          return bucket.bigEndian(at: pair.value.lowerBound)
+          guard pair.value.count >= 8 else { continue }
+          let (name, start) = (bucket.extracting(pair.key), pair.value.lowerBound)
+          if name.isEqual(to: indexName.rawSpan), pair.value.count == 8 {
+            found = RootMarks(index: bucket.bigEndian(at: start), compactRevision: 0)
+          } else if name.isEqual(to: compactionName.rawSpan) {
+            found?.compactRevision = bucket.bigEndian(at: start)
+          }
         }
       }
     } catch {
-      return nil
+      return found
     }
-    return nil
+    return found
   }
 
   private static let metaName = Array(EtcdBucket.meta.rawValue.utf8)
   private static let indexName = Array(MetaKey.consistentIndex.rawValue.utf8)
+  private static let compactionName = Array(MetaKey.scheduledCompactRev.rawValue.utf8)
 }

@@ -50,29 +50,27 @@ struct OrphanScan: Sendable {
     }
   }
 
-  /// Scans the pages of one piece for rows, and for the consistent indexes of root pages.
+  /// Scans the pages of one piece for rows, and for root pages.
   func scan(
     _ pages: Range<UInt64>,
     readingTo end: UInt64
-  ) throws(FileError) -> (found: [OrphanPage], rootIndexes: [UInt64], byteCount: Int) {
+  ) throws(FileError) -> (found: [OrphanPage], roots: [RootMarks], byteCount: Int) {
     let size = database.pageByteCount
     let bytes = try database.file.bytes(
       at: Int(pages.lowerBound) * size,
       byteCount: Int(end - pages.lowerBound) * size
     )
     var found: [OrphanPage] = []
-    var rootIndexes: [UInt64] = []
+    var roots: [RootMarks] = []
     for page in pages {
       let offset = Int(page - pages.lowerBound) * size
       guard offset + size <= bytes.count else { break }
       let rest = bytes.rawSpan.extracting(offset..<bytes.count)
       guard rest.littleEndian(at: 0, as: UInt64.self) == page else { continue }
       if let orphan = rows(on: rest, page: page) { found.append(orphan) }
-      if let index = BoltWalk.consistentIndex(onRoot: rest.extracting(0..<size)) {
-        rootIndexes.append(index)
-      }
+      if let marks = BoltWalk.marks(onRoot: rest.extracting(0..<size)) { roots.append(marks) }
     }
-    return (found, rootIndexes, pages.count * size)
+    return (found, roots, pages.count * size)
   }
 
   /// Rows on a leaf page that the tree does not have; nil if there are none.
@@ -159,7 +157,7 @@ extension BoltWalk {
       switch result {
       case .success(let orphans):
         for orphan in orphans.found { note(orphan, lastRevision: last) }
-        facts.freeRootIndexes += orphans.rootIndexes
+        facts.freeRoots += orphans.roots
         readByteCount += orphans.byteCount
         searchedPageCount += orphans.byteCount / database.pageByteCount
         progress.advance(byteCount: orphans.byteCount)
