@@ -15,7 +15,8 @@ struct LedgerClient {
   private let choices: Choices
   /// Number of requests in all histories, which makes each value unique.
   private var number = 0
-  private var compacted: Int64 = 0
+  /// The revision of the last compaction.
+  private(set) var compacted: Int64 = 0
 
   init(_ group: MemberGroup, _ choices: Choices) { (self.group, self.choices) = (group, choices) }
 

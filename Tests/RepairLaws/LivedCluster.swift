@@ -54,6 +54,8 @@ struct LivedCluster {
   let past: Past
   /// The acknowledged writes.
   var ledger: Ledger { client.ledger }
+  /// The revision of the last compaction; 0 for none.
+  var compactRevision: Int64 { client.compacted }
   /// Whether the log has never had the first writes.
   var isRestored: Bool { past == .restored || past == .forked }
 

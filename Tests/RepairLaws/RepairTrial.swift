@@ -110,10 +110,22 @@ struct RepairTrial {
   /// At the beginning of a log that lacks the first writes, a sound member looks the same if the
   /// write has failed and the row is older. Only the rows of earlier entries rule that out.
   private func hasSucceeded(_ place: Int) -> Bool {
-    let hadAlarm = ledger.writes.contains { $0.items.contains { $0.bucket == .alarm } }
     guard !beginsWithFirstWrite, hadAlarm || ledger.writes[place].isConditional else { return true }
     let earlier = ledger.items(in: .key).map { ledger.lastChange(of: $0, within: ledger.count) }
     return earlier.count { $0 < place && traces.entries.contains(ledger.writes[$0].index) } > 3
+  }
+
+  /// Whether an old leaf hides a write, and the files look as after a compaction.
+  ///
+  /// Only an entry that nothing can have refused shows the difference.
+  private func isHidden(_ write: Ledger.Write, served: Ledger.Value?) -> Bool {
+    let isProven = traces.entries.contains(write.index) && !write.isConditional && !hadAlarm
+    return !isProven
+      && !traces.hiddenRevisions.isDisjoint(with: [write.revision, served?.revision ?? 0])
+  }
+
+  private var hadAlarm: Bool {
+    ledger.writes.contains { $0.items.contains { $0.bucket == .alarm } }
   }
 
   // MARK: Repairs
@@ -237,6 +249,10 @@ struct RepairTrial {
     for item in wrongItems(in: outcome) where wrong.contains(item) {
       let places = [traced, ledger.count].map { ledger.lastChange(of: item, within: $0) }
       let write = ledger.writes[places[0]]
+      guard !isHidden(write, served: outcome.served[item]) else {
+        choices.tally("a write behind an old leaf")
+        continue
+      }
       try choices.hold(
         outcome.losses.contains { loss in
           loss.names(item) || places.contains { $0 > 0 && declares(loss, ledger.writes[$0]) }

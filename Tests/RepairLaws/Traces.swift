@@ -18,6 +18,10 @@ struct Traces {
   private(set) var lastIndex: UInt64 = 0
   /// The greatest revision of a row on any page, in use or not; 0 if there is none.
   private(set) var lastRevision: Int64 = 0
+  /// Revisions in which an old leaf differs from the right one, whose first row it has.
+  ///
+  /// Only those count that leave no hole: compacted ones, and those after all rows.
+  private(set) var hiddenRevisions: Set<Int64> = []
 
   /// Searches the files.
   init(_ cluster: LivedCluster, _ disk: DamagedFiles) throws {
@@ -50,6 +54,18 @@ struct Traces {
     let indexes = Self.consistentIndexes(in: database).filter { !cluster.staleIndexes.contains($0) }
     lastIndex = max(lastIndex, indexes.max() ?? 0)
     lastRevision = Self.revisions(in: database).max() ?? 0
+    let right = cluster.files["m1/member/snap/db"] ?? []
+    for end in stride(from: 4096, through: min(database.count, right.count), by: 4096) {
+      let pages = [database, right].map { Array($0[end - 4096..<end]) }
+      let rows = pages.map(Self.revisions)
+      guard pages[0].prefix(10) == pages[1].prefix(10), rows[0].first == rows[1].first,
+        disk.damages.contains(.losePages)
+      else { continue }
+      let differing = Set(rows[0]).symmetricDifference(rows[1])
+      hiddenRevisions.formUnion(
+        differing.filter { $0 <= cluster.compactRevision || $0 > lastRevision }
+      )
+    }
   }
 
   /// Returns the consistent indexes on all pages of a database.

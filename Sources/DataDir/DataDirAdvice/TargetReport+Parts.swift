@@ -49,13 +49,6 @@ extension TargetReport {
 }
 
 extension WALReport {
-  /// Index of the snapshot that a restore made; nil if the log has no record of one.
-  ///
-  /// `etcdutl snapshot restore` writes term 1, and no elected leader ever has that term.
-  package var restorePoint: UInt64? {
-    snapshots.first { $0.snapshot.index > 0 && $0.snapshot.term <= 1 }?.snapshot.index
-  }
-
   /// Whether nothing came before the first entry: no purged entry, and no restored backup.
   package var beginsWithoutDatabase: Bool { firstIndex ?? 1 == 1 && restorePoint == nil }
 }

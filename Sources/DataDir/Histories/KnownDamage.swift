@@ -80,6 +80,12 @@ package struct KnownDamage: Sendable {
     let isApart = report.findings.contains {
       $0.isOne(of: [.indexBeyondLog, .databaseBehindSnapshot])
     }
+    // A file that was only rolled back has no pages of later commits.
+    if report.findings.contains(where: { $0.problem == .databaseBehindSnapshot }),
+      backend?.hasLaterRoot == true
+    {
+      noteOldLeaf()
+    }
     if isApart, !isDamaged, compacted > 0 { uncheckedCompactRevision = compacted }
     if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
     let wrong: [Problem] = [.rowChain, .rowChanged, .rowUnmade, .indexRebuild]

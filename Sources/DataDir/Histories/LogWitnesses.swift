@@ -131,6 +131,12 @@ package struct LogWitnesses: Sendable {
     }
     let first = min(valid.baseIndex, commit, .max - 1) + 1
     committed = first..<max(first, min(commit, .max - 1) + 1)
+    // A leader never replaces its own entries, so a commit of its term commits those before a gap.
+    for run in runs.reversed() where run.upperBound < committed.lowerBound {
+      guard let later = committedTerm(at: committed.lowerBound), term(at: run.upperBound) == later
+      else { break }
+      committed = run.lowerBound..<committed.upperBound
+    }
   }
 
   private mutating func take(_ entry: EntryView, _ data: RawSpan, into writes: inout [WitnessWrite])
@@ -188,10 +194,11 @@ package struct LogWitnesses: Sendable {
 
   /// Returns the term of an entry that is known to be committed; otherwise nil.
   func committedTerm(at index: UInt64) -> UInt64? {
+    committed.contains(index) ? term(at: index) : nil
+  }
+
+  private func term(at index: UInt64) -> UInt64? {
     let place = entries.partitioningIndex { $0.index >= index }
-    guard committed.contains(index), place < entries.count, entries[place].index == index else {
-      return nil
-    }
-    return entries[place].term
+    return place < entries.count && entries[place].index == index ? entries[place].term : nil
   }
 }

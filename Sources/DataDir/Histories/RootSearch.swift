@@ -1,6 +1,6 @@
 internal import BoltFormat
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 internal import DataDirReading
 package import Environment
 internal import SchemaFormat
@@ -61,6 +61,18 @@ package struct RootSearch {
     return [trees[best]] + trees[..<best] + trees[(best + 1)...]
   }
 
+  /// Returns a state without any bucket, for a file in which no page is a root.
+  ///
+  /// - Throws: `FileError` if the file cannot be read.
+  package func emptyTree(_ marks: RootMarks) throws -> SalvageTree {
+    let database = try DatabaseFile(try fileSystem.open(path), name: path)
+    let size = database.pageByteCount
+    // No root lies in the place of a meta page.
+    var tree = try tree(at: PageID(0), pageCount: database.byteCount / size, pageByteCount: size)
+    tree.assume(marks)
+    return tree
+  }
+
   private func searchRoots(
     in file: any ReadableFile,
     pageByteCount: Int
@@ -77,10 +89,9 @@ package struct RootSearch {
         let start = page * pageByteCount
         let span = bytes.rawSpan.extracting(start..<start + pageByteCount)
         let id = PageID(UInt64(first + page))
-        guard Self.isRoot(span, id),
-          let tree = try tree(at: id, pageCount: pageCount, pageByteCount: pageByteCount),
-          tree.consistentIndex != nil
-        else { continue }
+        guard Self.isRoot(span, id) else { continue }
+        let tree = try tree(at: id, pageCount: pageCount, pageByteCount: pageByteCount)
+        guard tree.consistentIndex != nil else { continue }
         found.append(tree)
         found.sort { rank(of: $0) > rank(of: $1) }
         if found.count > Self.treeCountMax { found.removeLast() }
@@ -121,7 +132,7 @@ package struct RootSearch {
     at root: PageID,
     pageCount: Int,
     pageByteCount: Int
-  ) throws -> SalvageTree? {
+  ) throws -> SalvageTree {
     let meta = Meta(
       pageByteCount: pageByteCount,
       root: root,

@@ -18,10 +18,17 @@ package struct RowWitnesses: Sendable {
   package private(set) var misplacedPages: Set<UInt64> = []
   /// Rows on free pages that a compaction has removed: other pages have their neighbors side by side.
   package private(set) var removed: Set<Revision> = []
+  /// Main revisions that lie inside a whole leaf of a damaged file, so that no old leaf hides them.
+  package private(set) var withinLeaves: [ClosedRange<Int64>] = []
   /// For rows of an earlier tree, a revision up to which their keys were not deleted.
   private var oldTreeRows: [Revision: Int64] = [:]
   /// The highest revision that a compaction has removed from any page of a damaged file; 0 for none.
   package private(set) var lastGap: Int64 = 0
+  /// The highest one that it has removed from the leaves of the tree.
+  package private(set) var lastGapOfTree: Int64 = 0
+
+  /// The highest revision that the leaves or an earlier tree show to be compacted.
+  package var lastCompacted: Int64 { oldTreeRows.values.reduce(lastGap, max) }
 
   /// Before every row.
   package static let start = Revision(main: 0)
@@ -87,12 +94,15 @@ package struct RowWitnesses: Sendable {
     _ loggedPuts: () throws -> Set<WrittenContent>
   ) throws {
     lastGap = leaves.values.map(\.lastGap).max() ?? 0
+    lastGapOfTree =
+      leaves.values.filter { rows[$0.rows.lowerBound].isReached }.map(\.lastGap).max() ?? 0
+    withinLeaves = leaves.values.map { $0.first.main...$0.last.main }.merged(joinsNeighbors: false)
     let puts = branches.isEmpty ? [] : try loggedPuts()
     let logged = rows.lazy.filter { !$0.isTombstone && puts.contains($0.content) }
     let firstLogged = logged.map(\.revision).min() ?? Self.start
     let trees = OldTrees(branches, leaves, firstLogged: firstLogged)
     for (page, compacted) in trees.compacted {
-      for position in leaves[page]?.rows ?? 0..<0 where !rows[position].isReached {
+      for position in leaves[page]?.rows ?? 0..<0 {
         rows[position].isOfOldTree = true
         let revision = rows[position].revision
         oldTreeRows[revision] = max(oldTreeRows[revision] ?? 0, compacted)

@@ -1,5 +1,6 @@
 internal import BoltFormat
 internal import ByteCoding
+internal import DataDirCheck
 package import DataDirReading
 internal import Environment
 internal import EtcdMessages
@@ -43,6 +44,11 @@ package struct SalvageTree: Sendable {
     term = integers[.term]
     let marks = [integers[.finishedCompactRev], integers[.scheduledCompactRev]].compactMap { $0 }
     compactRevision = Int64(clamping: marks.max() ?? 0)
+  }
+
+  /// Takes the marks that a lost root would have had.
+  mutating func assume(_ marks: RootMarks) {
+    (consistentIndex, compactRevision) = (marks.index, marks.compactRevision)
   }
 
   /// Calls a body with each pair of a bucket that a server can read.

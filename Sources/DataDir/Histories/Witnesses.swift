@@ -192,6 +192,23 @@ extension Witnesses {
   /// Index of the last entry that the database has applied; nil if it does not say so.
   package var consistentIndex: UInt64? { integer(.consistentIndex).flatMap { $0 > 0 ? $0 : nil } }
 
+  /// Whether no page of a damaged database is a root, so that only its rows can be read.
+  package var isRootless: Bool { damage.isRootLost && meta.isEmpty }
+
+  /// Returns whether its root was found on a free page, and may be from before a restore.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func isRootSuspect() throws -> Bool {
+    guard damage.isRootLost, let start = report?.parts?.wal?.restorePoint,
+      let index = consistentIndex, index != start,
+      !RootMarks(index: index, compactRevision: compactRevision).isAfterRestore
+    else { return false }
+    let applied = Set(try log().writes.lazy.filter { $0.index <= index }.map(\.content))
+    return try !rows().rows.contains {
+      $0.isReached && !$0.isTombstone && applied.contains($0.content)
+    }
+  }
+
   /// Term of that entry; nil up to 3.4.
   var term: UInt64? { integer(.term) }
 
@@ -207,7 +224,8 @@ extension Witnesses {
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func revision() throws -> Int64 {
-    max(try rows().rows.last { $0.isReached && $0.isIntact }?.sum.main ?? 1, compactRevision)
+    let last = try rows().rows.last { [isRootless] in $0.isIntact && ($0.isReached || isRootless) }
+    return max(last?.sum.main ?? 1, compactRevision)
   }
 
   /// Returns whether the database has an alarm or auth, so that any write may have been refused.

@@ -24,7 +24,8 @@ struct BucketAudit {
     // So may an earlier state from rows that were joined: these buckets have no history.
     let isJoined = own.isDamaged || rows.sources.count > 1
     let isOfRows = if case .earlier(_, nil) = result.claim { isJoined } else { false }
-    guard !rows.isUnproven, result.claim != .mixed, !isOfRows else {
+    let isSuspect = try rows.usesOwnPages && own.isRootSuspect()
+    guard !rows.isUnproven, !isSuspect, result.claim != .mixed, !isOfRows else {
       return try (buckets + [.alarm] + (rows.isUnproven ? [.members] : [])).map {
         try loss(in: $0) ?? DataLoss(.mayBeLost, .bucket($0))
       }

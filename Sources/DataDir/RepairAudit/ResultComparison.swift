@@ -72,7 +72,9 @@ struct ResultComparison {
   private(set) var original: Int?
   /// The lowest revision that is lost or in doubt.
   private var firstDoubt = Int64.max
-  /// The first revision from the compaction on whose entry is known; nil if there is none.
+  /// The revision up to which rows may be compacted; pages can show a later compaction than the root.
+  private var level: Int64 = 0
+  /// The first revision from there on whose entry is known; nil if there is none.
   private var firstKeptTie: (main: Int64, index: UInt64)?
   /// The first revision at which the result lacks a row or a write that can be read.
   private(set) var firstMissedWrite: Int64?
@@ -228,6 +230,11 @@ struct ResultComparison {
     let found = try witnesses.rows()
     let (all, before) = (found.rows, differences.count)
     let last = try min(source.lastRevision, witnesses.revision())
+    // The tree may be older than the marks of the compaction.
+    let finished = min(
+      witnesses.finishedCompactRevision,
+      witnesses.damage.isMixed ? found.lastGapOfTree : .max
+    )
     for row in all.prefix(while: { $0.sum.main <= source.lastRevision }) {
       let position = position(of: row.sum)
       if let position { support[position].hasPlace = true }
@@ -239,7 +246,7 @@ struct ResultComparison {
         continue
       }
       (support[position].isSeen, support[position].overflows) = (true, row.overflows)
-      let alive = found.lastAlive(row, compactedAt: witnesses.finishedCompactRevision)
+      let alive = found.lastAlive(row, compactedAt: finished)
       support[position].lastAlive = max(support[position].lastAlive, min(alive, last))
       if !row.isIntact {
         let doubt: DataLoss.Doubt = row.isTouched ? .damagedPage : .freePage
@@ -268,10 +275,10 @@ struct ResultComparison {
   ///
   /// - Throws: `FileError` if a source cannot be read.
   func isRightAtCompaction() throws -> Bool {
-    guard result.claim == .latest, !isCopy, bounds.compacted > 0, let proven = provenRevision
+    guard result.claim == .latest, !isCopy, level > 0, let proven = provenRevision
     else { return true }
     var early = result
-    (early.revision, early.rowSums) = (bounds.compacted, nil)
+    (early.revision, early.rowSums) = (min(level, proven), nil)
     if let (main, index) = firstKeptTie {
       (early.revision, early.consistentIndex) = (min(main, proven), index)
     }
@@ -281,7 +288,7 @@ struct ResultComparison {
     }
     var rows = try ResultComparison(early, lineage, nil)
     _ = try rows.losses()
-    return rows.firstDoubt > bounds.compacted
+    return rows.firstDoubt > min(level, proven)
   }
 
   /// Returns the losses of rows.
@@ -292,7 +299,7 @@ struct ResultComparison {
     var losses = unprovenPaths.map {
       HashedLoss(.doubtful, .unprovenSource($0), keys: Set(newest.keys))
     }
-    if isUnproven {
+    if try isUnproven || usesOwnPages && lineage.own.isRootSuspect() {
       firstDoubt = 0
       losses.append(HashedLoss(.mayBeLost, .unreadableRows([2 ... .max])))
     }
@@ -322,10 +329,12 @@ struct ResultComparison {
     }
     losses += timeline.doubtfulRows(deletions)
     firstDoubt = min(firstDoubt, timeline.firstDoubt)
-    firstKeptTie = timeline.ties.first { $0.main >= bounds.compacted }
+    let lastGap = try lineage.own.rows().lastGap
+    level = max(bounds.compacted, lastGap > 0 ? lastGap + 1 : 0)
+    firstKeptTie = timeline.ties.first { [level] in $0.main >= level }
     // Pages of a later compaction lack rows that an earlier state needs.
     if !isCopy, !result.claim.isOfEntry,
-      try lineage.own.rows().lastGap >= min(firstDoubt - 1, bounds.last)
+      lastGap >= min(firstDoubt - 1, bounds.last)
     {
       firstDoubt = 0
     }

@@ -38,7 +38,7 @@ extension Timeline {
     // A disk that has lost writes may have an old overflow page under a sound leaf.
     let isRecent =
       comparison.lineage.own.damage.isMixed && row.sum.main > ties.first { $0.index > 0 }?.main ?? 0
-    if support.overflows, put == nil, isRecent, support.doubt == nil, !comparison.isCopy {
+    if support.overflows, !isShown, isRecent, support.doubt == nil, !comparison.isCopy {
       return .damagedPage
     }
     if support.votes > 0 || support.isOnFreePage { return nil }

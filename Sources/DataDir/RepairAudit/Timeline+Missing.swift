@@ -22,6 +22,8 @@ extension Timeline {
     /// The revisions that it can have made.
     var span: ClosedRange<Int64>
     var odds: Odds
+    /// What it puts; nil for any other write.
+    var put: WrittenContent?
   }
 
   /// Returns the revisions without rows, the writes without rows, and the places that nothing shows.
@@ -36,8 +38,13 @@ extension Timeline {
     }
     // Between two ties above the compaction, the count of revisions shows which writes have failed.
     let uncounted = outsideTrees.filter { $0.lowerBound <= compacted || $0.upperBound > tail }
-    let unseen = unseenWrites(deletions) + unseenDeletions(deletions) + unreachedRows(deletions)
-    let oldLeaves = comparison.isCopy ? [] : oldLeaves
+    // A write that no page has, although a leaf has the revisions around it, had no lasting effect.
+    let read = Set(comparison.differences.lazy.map(\.row.content))
+    let unseen =
+      unseenWrites(deletions).filter { write in
+        write.odds == .sure || write.put.map(read.contains) != false
+          || !withinLeaves.covers(write.span)
+      } + unseenDeletions(deletions) + unreachedRows(deletions)
     let hasOldLeaf = unseen.contains { $0.odds == .sure && !uncounted.overlaps($0.span) }
     for write in unseen {
       let isInOldLeaf = oldLeaves.overlaps(write.span) && (hasOldLeaf || write.odds == .likely)
@@ -76,6 +83,11 @@ extension Timeline {
     let tail = ties.last?.main ?? 0
     let last = rows.indices.reversed().prefix { rows[$0].sum.main > tail }
     if last.contains(where: { isUnlogged(rows[$0]) }) { return tail + 1 }
+    if comparison.lineage.own.damage.isMixed {
+      let pending = Set(writes.lazy.filter { $0.index > applied && $0.kind == .put }.map(\.content))
+      let early = last.last { !isShown(rows[$0]) && pending.contains(rows[$0].content) }
+      if let early { return rows[early].sum.main }
+    }
     let free = last.prefix { comparison.support[$0].votes == 0 && comparison.support[$0].hasPlace }
     return ties.isEmpty ? free.last { !isShown(rows[$0]) }.map { rows[$0].sum.main } : nil
   }
@@ -163,7 +175,8 @@ extension Timeline {
       let odds: UnseenWrite.Odds =
         mayBeDeleted || outcome == false
         ? .open : isSure && !mayHaveEnded && write.lease == 0 ? .sure : .likely
-      found.append(UnseenWrite(key: key, span: span, odds: odds))
+      let put = write.kind == .put ? write.content : nil
+      found.append(UnseenWrite(key: key, span: span, odds: odds, put: put))
     }
     return found
   }

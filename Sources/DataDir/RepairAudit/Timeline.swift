@@ -39,6 +39,10 @@ struct Timeline {
   private(set) var outsideTrees: [ClosedRange<Int64>] = []
   /// Compacted revisions of which no page has a row.
   private(set) var unseen: [ClosedRange<Int64>] = []
+  /// Revisions inside a whole leaf of the member's database.
+  private(set) var withinLeaves: [ClosedRange<Int64>] = []
+  /// Compacted revisions in which a leaf may be an old one.
+  private(set) var oldLeaves: [ClosedRange<Int64>] = []
   /// Revisions that neither pages nor logs show.
   private(set) var open: [ClosedRange<Int64>] = []
   /// The lowest revision that is lost or in doubt.
@@ -76,6 +80,8 @@ struct Timeline {
     guard !comparison.isCopy else { return }
     unshown = try findUnshown(\.shown)
     outsideTrees = try findUnshown(\.shownByTree)
+    withinLeaves = try comparison.lineage.own.rows().withinLeaves
+    oldLeaves = try findOldLeaves()
     open = (unshown + oldLeaves).merged().flatMap { $0.subtracting(logged) }
   }
 
@@ -158,17 +164,17 @@ struct Timeline {
     return unshown.merged()
   }
 
-  /// The compacted revisions in which a leaf may be an old one, without any sign of that.
+  /// Finds the compacted revisions in which a leaf may be an old one, without any sign of that.
   ///
   /// Lost writes are recent, so these lie in the time of the log, unless a row shows otherwise.
-  var oldLeaves: [ClosedRange<Int64>] {
+  private func findOldLeaves() throws -> [ClosedRange<Int64>] {
     let own = comparison.lineage.own
     guard own.damage.isMixed else { return [] }
     var first = ties.first { $0.index > 0 }?.main ?? 2
+    // A whole tree can be older than the last compaction, but a leaf not older than the others.
+    let level = min(own.finishedCompactRevision, try own.rows().lastGapOfTree)
     var kept: Set<UInt64> = []
-    for (row, support) in zip(rows, comparison.support).reversed()
-    where row.sum.main <= own.finishedCompactRevision {
-      // The compaction has removed this row, but not from this page.
+    for (row, support) in zip(rows, comparison.support).reversed() where row.sum.main <= level {
       if !kept.insert(row.content.key).inserted, support.votes > 0, row.sum.main < first {
         first = 2
       }
@@ -192,7 +198,9 @@ struct Timeline {
     let next = ties.partitioningIndex { $0.index >= index }
     let first = next > 0 ? ties[next - 1].main + 1 : 2
     let (last, lastIndex) = next < ties.count ? ties[next] : (.max, applied)
-    return (min(first, last)...last, lastIndex)
+    // No entry makes more than one revision.
+    let least = next < ties.count ? last - Int64(clamping: lastIndex - index) : first
+    return (min(max(first, least), last)...last, lastIndex)
   }
 
   /// Whether the rows show that an entry has made no revision: those around it follow each other.

@@ -129,6 +129,8 @@ package struct BackendFacts: Sendable {
 
   /// The root pages of other commits.
   var freeRoots: [RootMarks] = []
+  /// Whether one of them has a higher consistent index.
+  package var hasLaterRoot: Bool { freeRoots.contains { $0.index > consistentIndex ?? .max } }
   /// Free pages with rows above the last revision.
   ///
   /// They are from a commit that never finished, or from a lost part of the tree; the log shows

@@ -125,10 +125,15 @@ extension CrossCheck {
 }
 
 extension WALReport {
-  /// Whether a restore created the log: its snapshot has term 1, which no elected leader has.
-  package var isRestored: Bool {
-    snapshots.contains { $0.snapshot.index > 0 && $0.snapshot.term <= 1 }
+  /// Index of the snapshot that a restore made; nil if the log has no record of one.
+  ///
+  /// `etcdutl snapshot restore` writes term 1, and no elected leader ever has that term.
+  package var restorePoint: UInt64? {
+    snapshots.first { $0.snapshot.index > 0 && $0.snapshot.term <= 1 }?.snapshot.index
   }
+
+  /// Whether a restore created the log.
+  package var isRestored: Bool { restorePoint != nil }
 
   /// Last index that the log covers: its last entry, or a snapshot that was received later.
   package var lastValidIndex: UInt64 {

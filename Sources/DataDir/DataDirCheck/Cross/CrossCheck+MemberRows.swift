@@ -31,7 +31,7 @@ extension CrossCheck {
     }
     // If 3.4 restored the backup, the database gets its members at the first start, in a later
     // commit.
-    guard restorePoint == nil || backend.schemaVersion?.minor != 4 else { return }
+    guard wal?.restorePoint == nil || backend.schemaVersion?.minor != 4 else { return }
     let known = Set(rows.map(\.id))
     for id in expected.members.keys.sorted() where !known.contains(id) {
       add(
@@ -151,7 +151,7 @@ extension CrossCheck {
   /// source, because the entries that add the first members already count as applied.
   private func hasAppliedChange(_ backend: BackendFacts) -> Bool {
     guard let wal else { return false }
-    let start = restorePoint ?? 0
+    let start = wal.restorePoint ?? 0
     return wal.keptEntries.contains { entry in
       guard entry.index > start, entry.index <= backend.consistentIndex ?? 0 else { return false }
       switch entry.payload {
@@ -159,13 +159,6 @@ extension CrossCheck {
       case .empty, .request, .v2: return false
       }
     }
-  }
-
-  /// Index of the snapshot that a restore made, if the log still has it.
-  ///
-  /// It has term 1, which no election has.
-  private var restorePoint: UInt64? {
-    wal?.snapshots.first { $0.snapshot.index > 0 && $0.snapshot.term <= 1 }?.snapshot.index
   }
 
   /// Whether the directory is a restored backup that no server has used yet: its entries have term

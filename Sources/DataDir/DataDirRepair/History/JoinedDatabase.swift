@@ -1,7 +1,7 @@
 internal import BoltFormat
 internal import BoltStore
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 package import Environment
@@ -43,6 +43,7 @@ package struct JoinedDatabase: Sendable {
   ///   - path: The damaged database.
   ///   - damaged: What is known of its damage; nil for nothing.
   ///   - first: The revision from which on its tree may have old leaves; nil for none.
+  ///   - marks: What to assume if no page is a root; nil to refuse then.
   ///   - others: Other databases of the same history, damaged or not.
   ///   - replay: What the beginning of the log leads to; nil if it does not reach back.
   ///   - logs: Entries of that history, each sequence without a gap.
@@ -55,6 +56,7 @@ package struct JoinedDatabase: Sendable {
     _ path: String,
     _ damaged: Witnesses? = nil,
     distrusting first: Int64? = nil,
+    marks: RootMarks? = nil,
     others: [(source: Witnesses, lastRevision: Int64, sharesLog: Bool)] = [],
     replay: DatabaseRebuild? = nil,
     logs: [(log: EntryLog, survey: LogSurvey)] = [],
@@ -62,7 +64,8 @@ package struct JoinedDatabase: Sendable {
     progress: any ProgressSink = SilentProgress()
   ) throws {
     let (damage, known) = (damaged?.damage ?? KnownDamage(), try damaged?.rows())
-    let trees = try RootSearch(path: path, damage, fileSystem: fileSystem).trees()
+    let search = RootSearch(path: path, damage, fileSystem: fileSystem)
+    let trees = try marks.map { [try search.emptyTree($0)] } ?? search.trees()
     guard let best = trees.first, let index = best.consistentIndex else {
       throw RepairRefusal.indexUnreadable
     }
@@ -124,7 +127,8 @@ package struct JoinedDatabase: Sendable {
     let finished = buckets[.meta]?[Array(MetaKey.finishedCompactRev.rawValue.utf8)]
     result.compaction = (
       history.compactRevision,
-      finished.map { Int64(clamping: $0.rawSpan.bigEndian(at: 0, as: UInt64.self)) } ?? 0
+      finished.map { Int64(clamping: $0.rawSpan.bigEndian(at: 0, as: UInt64.self)) }
+        ?? (buckets[.meta] == nil ? history.compactRevision : 0)
     )
     result.buckets = buckets
     result.forEachRow = { body in try history.forEachRow { at, _, value, _ in body(at, value) } }

@@ -121,7 +121,9 @@ extension RepairPlan {
       )
     }
     for case .compact(let revision) in edits { result.compaction.scheduled = revision }
-    if log == nil, let first = report.parts?.wal?.firstIndex { result.firstIndex = first }
+    if log == nil, let first = firstIndex ?? report.parts?.wal?.firstIndex {
+      result.firstIndex = first
+    }
     // Entries after the beginning of a new log may change the members.
     var members = report.parts?.members ?? []
     if let log, log.dropsMemberChanges || members.isEmpty { members = log.membership.members }

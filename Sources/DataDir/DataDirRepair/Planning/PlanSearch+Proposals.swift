@@ -67,7 +67,9 @@ extension PlanSearch {
       return nil
     }
     let edits = scope == .log ? [] : memberEdits(result)
-    return plan(all.isEmpty ? copy : all, RepairPromise(result), changes, edits: edits)
+    var plan = plan(all.isEmpty ? copy : all, RepairPromise(result), changes, edits: edits)
+    plan.firstIndex = result.parts?.wal?.firstIndex
+    return plan
   }
 
   /// Returns the change that gives a database the members of its log; empty if it has them.
@@ -178,8 +180,10 @@ extension PlanSearch {
 
   /// Joins what can be read of a database with all other sources; nil if it has none.
   ///
-  /// The tree is not followed to rows from a revision on, if one is given.
-  func joined(_ primary: Witnesses, distrusting first: Int64? = nil) throws -> JoinedDatabase? {
+  /// The tree is not followed to rows from the revision `first` on. The marks stand for a lost root.
+  func joined(_ primary: Witnesses, distrusting first: Int64? = nil, marks: RootMarks? = nil) throws
+    -> JoinedDatabase?
+  {
     guard let path = primary.layout.database?.path, try fileSystem.exists(path) else { return nil }
     let all =
       [(lineage.own, Int64.max, true)]
@@ -192,6 +196,7 @@ extension PlanSearch {
       path,
       primary,
       distrusting: first,
+      marks: marks,
       others: all.filter { $0.0 !== primary && $0.1 > 0 },
       replay: rebuild,
       logs: logs,

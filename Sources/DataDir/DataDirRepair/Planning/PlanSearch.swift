@@ -88,6 +88,7 @@ struct PlanSearch {
   mutating func result() throws -> RepairPlan {
     var plan = try best()
     guard plan.losesData || plan.isDeadEnd, goal.moment == .end else { return plan }
+    if isAlone, scope == .everything, lineage.own.isRootless { try proveWithoutRoot() }
     let consistent = try consistentPlan()
     if goal.isConsistent { plan = consistent ?? refused(isAlone ? .noStateProven : .notAlone) }
     if let consistent, case .earlier(let revision, _) = consistent.claim {
@@ -247,6 +248,19 @@ struct PlanSearch {
     (least, refusal) = (least ?? other.plan, refusal ?? other.refusal)
   }
 
+  /// Joins the rows of a database without a root; they lack its marks, but may prove a state.
+  private mutating func proveWithoutRoot() throws {
+    guard let index = try lineage.own.log().runs.last?.upperBound else { return }
+    let logged = (parts.wal?.keptEntries ?? []).compactMap(\.payload.compactionRevision)
+    let compacted = try lineage.own.rows().lastCompacted
+    let marks = RootMarks(index: index, compactRevision: logged.reduce(compacted, max))
+    guard let rows = try ifReached({ try joined(lineage.own, marks: marks) }) ?? nil else { return }
+    let verdict = try auditor.verdict(on: rows.result(lastIndex: index), provesState: true)
+    if let revision = verdict.provenRevision, revision > proven?.revision ?? 1 {
+      proven = (rows, revision)
+    }
+  }
+
   /// Has a proposal audited, unless a plan without a loss is known.
   private mutating func consider(_ propose: (PlanSearch) throws -> RepairPlan?) throws {
     guard !isSettled else { return }
@@ -312,5 +326,14 @@ extension DataLoss {
   fileprivate var splitsCluster: Bool {
     guard kind == .lost || kind == .mayBeLost else { return false }
     return subject != .passwords && subject != .v2Keys
+  }
+}
+
+extension EntryPayload {
+  /// The revision that a compaction asks for; nil for any other entry.
+  fileprivate var compactionRevision: Int64? {
+    guard case .request(let request) = self, case .compaction(let compaction) = request.request
+    else { return nil }
+    return compaction.revision
   }
 }

@@ -101,6 +101,8 @@ package struct RepairPlan: Sendable {
   var edits: [DatabaseChange] = []
   /// The new log; nil if the old one stays.
   var log: ContinuedLog?
+  /// The first entry of the old log after the changes; nil if they do not touch it.
+  var firstIndex: UInt64?
 
   /// Segments that the reader has from other sources, as a whole or in part.
   var mendedPaths: Set<String> = []
