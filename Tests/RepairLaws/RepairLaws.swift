@@ -87,6 +87,12 @@ package enum RepairLaws {
         choices.tally("out of reach")
         return try choices.hold(count < trial.firstLoggedCount ?? .max, "the log leads there")
       }
+      // The operator is told if nothing ties the source of the keys to this history.
+      let isUnproven = trial.sources.contains { source in
+        source.kinship != .own
+          && outcome.losses.contains { $0.subject == .unprovenSource(source.path) }
+      }
+      guard !isUnproven else { return choices.tally("an unproven source") }
       let wrong = trial.wrongItems(in: outcome, after: count).map(\.text)
       try choices.hold(wrong.isEmpty, "\(wrong) are not as at revision \(revision)")
       for write in trial.ledger.writes where write.revision > revision {

@@ -98,8 +98,11 @@ struct RepairTrial {
       let copies = sources.filter {
         $0.kinship == .own && ledger.writes[$0.count].state[item]?.revision == value.revision
       }
-      let isTied =
-        copies.count == 1 && !copies[0].path.hasSuffix(".db") && losses.contains { $0.names(item) }
+      // If the row is the last of a backup, the two may have gone on differently there.
+      let votes = copies.map {
+        $0.path.hasSuffix(".db") && ledger.writes[$0.count].revision > value.revision ? 2 : 1
+      }
+      let isTied = votes == [1] && losses.contains { $0.names(item) }
       if !isLogged, copies.isEmpty || isTied { mended[item]?.bytes = written }
     }
     return mended
@@ -119,7 +122,12 @@ struct RepairTrial {
   ///
   /// Only an entry that nothing can have refused shows the difference.
   private func isHidden(_ write: Ledger.Write, served: Ledger.Value?) -> Bool {
+    guard firstLoggedCount == nil, !beginsWithFirstWrite || write.index > traces.wholeIndex else {
+      return false
+    }
     let isProven = traces.entries.contains(write.index) && !write.isConditional && !hadAlarm
+    let isAfterAllRows = files.damages.contains(.losePages) && write.revision > traces.lastRevision
+    if !isProven, isAfterAllRows, traces.entries.contains(write.index) { return true }
     return !isProven
       && !traces.hiddenRevisions.isDisjoint(with: [write.revision, served?.revision ?? 0])
   }
@@ -239,6 +247,10 @@ struct RepairTrial {
     let state = ledger.writes[count ?? ledger.count].state
     return outcome.served
       .differences(from: state, in: outcome.buckets, withRevisions: outcome.losses.isEmpty)
+      .filter { item in
+        let write = ledger.writes[ledger.lastChange(of: item, within: count ?? ledger.count)]
+        return item.bucket != .key || !isHidden(write, served: outcome.served[item])
+      }
   }
 
   /// Each wrong item is named, or its last write is declared or has left no trace.
@@ -249,10 +261,6 @@ struct RepairTrial {
     for item in wrongItems(in: outcome) where wrong.contains(item) {
       let places = [traced, ledger.count].map { ledger.lastChange(of: item, within: $0) }
       let write = ledger.writes[places[0]]
-      guard !isHidden(write, served: outcome.served[item]) else {
-        choices.tally("a write behind an old leaf")
-        continue
-      }
       try choices.hold(
         outcome.losses.contains { loss in
           loss.names(item) || places.contains { $0 > 0 && declares(loss, ledger.writes[$0]) }

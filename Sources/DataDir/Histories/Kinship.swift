@@ -40,6 +40,8 @@ package struct Kinship: Equatable, Sendable {
   package private(set) var witness = Witness.none
   /// The last revision at which both have the same row, before any fork; nil for none.
   package private(set) var sharedRevision: Int64?
+  /// The last revision at which their rows are the same, or differ as by damage; nil after a fork.
+  private(set) var comparedRevision: Int64?
   /// Whether an index means the same entry in both; a restore begins a new log.
   package private(set) var sharesLog = false
 
@@ -56,7 +58,7 @@ package struct Kinship: Equatable, Sendable {
     // Such a database is a fault of its own directory, and says nothing of that of the log.
     let isRefuted = one.damage.contradictsLog || other.damage.contradictsLog
     if !isRefuted || logs.isSilent { rows = try Self.compareRows(one, other) }
-    sharedRevision = rows.revision
+    (sharedRevision, comparedRevision) = (rows.revision, rows.comparedRevision)
     let isForeign = try Self.haveOtherIDs(one, other)
     let isShared = logs.shared != nil && logs.conflict != .unloggedRows || rows.shared != nil
     if let conflict = rows.conflict ?? logs.conflict {
@@ -78,6 +80,7 @@ package struct Kinship: Equatable, Sendable {
     var conflict: Witness?
     /// The last revision that a witness shows both to have.
     var revision: Int64?
+    var comparedRevision: Int64?
 
     var isSilent: Bool { shared == nil && conflict == nil }
   }
@@ -254,7 +257,7 @@ package struct Kinship: Equatable, Sendable {
     let proofs = try [one, other].map { source in
       pairs.isEmpty ? [] : Set(try source.log().writes.lazy.map(\.content))
     }
-    let areSound = try one.isSound() && other.isSound()
+    let (areSound, all) = (try one.isSound() && other.isSound(), try [one.rows(), other.rows()])
     let fork = pairs.indices.first { place in
       let (left, right, before, _) = pairs[place]
       let isNear =
@@ -263,14 +266,25 @@ package struct Kinship: Equatable, Sendable {
       let areProven =
         (one.isSealed || proofs[0].contains(left.content))
         && (other.isSealed || proofs[1].contains(right.content)) && left.content != right.content
+      // A free page may have a row of the server that a backup came from, beside the right one.
+      let areOnly = zip([left, right], all).allSatisfy { row, rows in
+        row.isReached || rows.copies(at: row.revision).count == 1
+      }
       let count = pairs.count - place
       return areProven
-        || !isLikeDamage && (areSound || left.isReached && right.isReached && !isNear)
+        || !isLikeDamage && (areSound || areOnly && !isNear)
         || count >= 3 && count > sameCount - before
     }
     if let fork { shared = pairs[fork].shared }
     let conflict = fork.map { Witness.otherRow(pairs[$0].left.sum.main) }
-    return Outcome(shared: shared.map(Witness.sameRow), conflict: conflict, revision: shared)
+    let near = pairs.last { $0.left.content.key == $0.right.content.key }?.left.sum.main
+    let compared = fork == nil ? shared.map { max($0, near ?? 0) } : nil
+    return Outcome(
+      shared: shared.map(Witness.sameRow),
+      conflict: conflict,
+      revision: shared,
+      comparedRevision: compared
+    )
   }
 }
 

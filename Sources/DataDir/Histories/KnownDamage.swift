@@ -46,7 +46,8 @@ package struct KnownDamage: Sendable {
     let errors = report.findings.filter { $0.severity == .error && !$0.has(.deletable) }
     let ofRows = errors.filter { finding in
       [.bolt, .mvcc].contains(finding.problem.layer) && !finding.has(.rowsBeyondLog)
-        || finding.isOne(of: [.unreadableSectors, .tornCopy, .indexMissing, .rowLost])
+        || finding.isOne(of: [.tornCopy, .indexMissing, .rowLost])
+        || finding.problem == .unreadableSectors && finding.place.file?.hasSuffix(".wal") != true
     }
     let meta = Array(EtcdBucket.meta.rawValue.utf8)
     // An old root page in the place of another looks like stray buckets, and an old leaf in the
@@ -86,6 +87,8 @@ package struct KnownDamage: Sendable {
     {
       noteOldLeaf()
     }
+    let hasLeftover = report.findings.contains { $0.problem == .compactionRest }
+    if hasLeftover, !errors.isEmpty { noteOldLeaf() }
     if isApart, !isDamaged, compacted > 0 { uncheckedCompactRevision = compacted }
     if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
     let wrong: [Problem] = [.rowChain, .rowChanged, .rowUnmade, .indexRebuild]

@@ -82,7 +82,11 @@ package struct Lineage: Sendable {
         return .origin(isProven: kinship.sharedRevision != nil && known == revision...revision)
       }
     }
-    if let shared = kinship.sharedRevision { return .rows(through: shared) }
+    if let shared = kinship.sharedRevision {
+      return .rows(
+        through: kinship.kind == .same ? max(shared, kinship.comparedRevision ?? 0) : shared
+      )
+    }
     return kinship.kind == .untold ? .unproven : .nothing
   }
 

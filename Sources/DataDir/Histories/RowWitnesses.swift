@@ -160,10 +160,15 @@ package struct RowWitnesses: Sendable {
     return max(old, isShown ? shownByTree[place].upperBound.main : from.main)
   }
 
+  /// Returns the different rows at a revision against which nothing speaks.
+  func copies(at revision: Revision) -> [WitnessRow] {
+    rows[rows.partitioningIndex { $0.revision >= revision }...]
+      .prefix { $0.revision == revision }.filter(\.isIntact)
+  }
+
   /// Returns whether a row on a free page may be used: it was not removed, and no copy is better.
   package func admits(_ revision: Revision, crc: UInt32) -> Bool {
-    let copies = rows[rows.partitioningIndex { $0.revision >= revision }...]
-      .prefix { $0.revision == revision }.filter(\.isIntact)
+    let copies = copies(at: revision)
     // A tombstone keeps older rows of its key from coming back.
     return (copies.first?.isTombstone == true || !removed.contains(revision))
       && (copies.isEmpty || copies.contains { $0.sum.crc == crc })

@@ -129,7 +129,8 @@ package struct LossAudit: Sendable {
     let logged = parts.membership(
       at: parts.wal?.soundPart?.lastIndex ?? parts.wal?.lastValidIndex ?? 0
     )
-    let learners = (parts.members + logged.members).filter(\.isLearner)
+    let loaded = parts.initialMembership.members.values.filter { !logged.removed.contains($0.id) }
+    let learners = (parts.members + logged.members + loaded).filter(\.isLearner)
     return learners.isEmpty
       ? [] : [DataLoss(.lost, .bucket(.members), keys: learners.map { Array($0.idText.utf8) })]
   }

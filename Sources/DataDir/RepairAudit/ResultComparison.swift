@@ -155,7 +155,8 @@ struct ResultComparison {
     {
       unprovenPaths.append(lineage.own.layout.database?.path ?? lineage.own.path)
     }
-    if original == nil, !isReplay, let older = try lineage.own.olderState(),
+    let isTouched = support.contains { $0.doubt == .damagedPage || $0.doubt == .contradicted }
+    if original == nil, !isReplay, !isTouched, let older = try lineage.own.olderState(),
       older.consistentIndex == result.consistentIndex, try older.rows().rows.count == sums.count
     {
       let before = (sources, support, differences)

@@ -149,7 +149,7 @@ extension DirectoryParts {
   /// database, in which 3.5 leaves promoted learners as learners; its ConfState is right.
   package func membership(at index: UInt64) -> Membership {
     let start = snap?.loaded?.index ?? 0
-    let soundIndex = wal?.soundPart?.lastIndex ?? wal?.lastValidIndex ?? 0
+    let soundIndex = min(wal?.soundPart?.lastIndex ?? .max, wal?.lastValidIndex ?? 0)
     if start <= index, soundIndex >= index, isMembershipLogged, snap?.loaded?.isConsistent != false
     {
       let state = loggedMembership(upTo: index).state

@@ -147,7 +147,8 @@ extension PlanSearch {
   /// Returns the member whose directory this is, if its log does not tell; nil if nothing does.
   private func owner(among membership: Membership) -> UInt64? {
     let others = Set(witnesses.map(\.metadata.nodeID))
-    let left = membership.members.filter { !others.contains($0.id) }
+    let removed = witnesses.flatMap { $0.parts.membership(at: $0.survey.lastIndex).removed }
+    let left = membership.members.filter { !others.contains($0.id) && !removed.contains($0.id) }
     let names = ((goal.goesOnAlone ? goal.peerURLs : []) + [goal.member].compactMap { $0 }).map(
       \.name
     )

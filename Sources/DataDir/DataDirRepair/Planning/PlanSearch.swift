@@ -206,7 +206,7 @@ struct PlanSearch {
     if report.kind == .dataDir {
       do { rebuild = try checks.rebuild() } catch let error as ReplayError { failure = error }
     }
-    if let rebuild {
+    if let rebuild, rebuild.lastIndex > 0 {
       auditor.replay = ReplayedLog(
         rowSums: rebuild.rowSums,
         index: rebuild.lastIndex,

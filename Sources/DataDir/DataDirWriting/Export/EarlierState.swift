@@ -26,7 +26,7 @@ package struct EarlierState: Sendable {
       let isWrong = causes.contains {
         $0.concernsDatabase || $0.isOne(of: [.backupDigest, .backupSize])
       }
-      return (isWrong || source.damage.isMixed) && !source.damage.isOnlyOutrun
+      return (isWrong || source.isDamaged) && !source.damage.isOnlyOutrun
     }
     distrustedPaths = Set(damaged.compactMap { $0.layout.database?.path })
   }
