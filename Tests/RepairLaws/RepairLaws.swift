@@ -113,7 +113,9 @@ package enum RepairLaws {
       let before = try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
       trial.sources.insert(further, at: choices.int(in: 0...trial.sources.count))
       let after = try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
-      if further.kinship == .twin {
+      // If no row is left, any backup may be the one that the member was restored from.
+      let isDoubted = after?.losses.contains { $0.subject == .unprovenSource(further.path) } == true
+      if further.kinship == .twin, !isDoubted || trial.traces.lastRevision > 0 {
         try choices.hold(before?.served == after?.served, "a foreign source changes the result")
       }
       guard let before else { return }

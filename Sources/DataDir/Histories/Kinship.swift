@@ -108,6 +108,12 @@ package struct Kinship: Equatable, Sendable {
     if isComparable, first != second, (first < second) != (revisions.0 < revisions.1) {
       return false
     }
+    // Only a restore leaves more revisions than entries, and no log tells when it was.
+    if try one.isSound() && other.isSound() && one.log().entries.isEmpty,
+      first < revisions.0 - 1, second >= revisions.1 - 1
+    {
+      return false
+    }
     // Without a row of a restored log, a database may be of the cluster before the restore.
     return try [(one, other), (other, one)].allSatisfy { source, database in
       let (log, index) = (try source.log(), database.consistentIndex ?? 0)

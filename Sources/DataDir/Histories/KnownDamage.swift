@@ -78,9 +78,9 @@ package struct KnownDamage: Sendable {
     contradictsLog = errors.contains {
       $0.has(.rowsBeyondLog) || $0.isOne(of: [.writesSkipped, .databaseForeign])
     }
-    let isApart = report.findings.contains {
-      $0.isOne(of: [.indexBeyondLog, .databaseBehindSnapshot])
-    }
+    let isApart =
+      backend?.consistentIndex ?? 0 > report.parts?.wal?.lastValidIndex ?? .max
+      || report.findings.contains { $0.problem == .databaseBehindSnapshot }
     // A file that was only rolled back has no pages of later commits.
     if report.findings.contains(where: { $0.problem == .databaseBehindSnapshot }),
       backend?.hasLaterRoot == true
@@ -88,7 +88,10 @@ package struct KnownDamage: Sendable {
       noteOldLeaf()
     }
     let hasLeftover = report.findings.contains { $0.problem == .compactionRest }
-    if hasLeftover, !errors.isEmpty { noteOldLeaf() }
+    let startsLate = report.findings.contains {
+      $0.problem == .keyBounds && $0.severity == .warning
+    }
+    if hasLeftover && !errors.isEmpty || startsLate && !isDamaged { noteOldLeaf() }
     if isApart, !isDamaged, compacted > 0 { uncheckedCompactRevision = compacted }
     if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
     let wrong: [Problem] = [.rowChain, .rowChanged, .rowUnmade, .indexRebuild]

@@ -79,7 +79,10 @@ package struct Lineage: Sendable {
       let known = try own.revisionAtRestore()
       let isOpen = try kinship.sharedRevision != nil || !own.rows().rows.contains(where: \.isIntact)
       if known?.contains(revision) ?? isOpen {
-        return .origin(isProven: kinship.sharedRevision != nil && known == revision...revision)
+        // During an alarm the revision stands still, so it may be a later backup.
+        let hadAlarm = try own.log().beginsWithAlarm || !other.pairs(of: .alarm).pairs.isEmpty
+        let isSame = known == revision...revision && !hadAlarm
+        return .origin(isProven: kinship.sharedRevision != nil && isSame)
       }
     }
     if let shared = kinship.sharedRevision {

@@ -72,6 +72,8 @@ package struct LogWitnesses: Sendable {
   package private(set) var committed: Range<UInt64> = 0..<0
   /// Whether an entry is about alarms or switches auth, so that any write may have been refused.
   package private(set) var mayRefuse = false
+  /// Whether the first of these entries clears an alarm.
+  private(set) var beginsWithAlarm = false
   /// Ids of member and cluster.
   private(set) var metadata: MemberMetadata?
   /// Index of the snapshot with which a restore began the log; nil if none did.
@@ -146,6 +148,9 @@ package struct LogWitnesses: Sendable {
     let hash = entry.term > 1 && data.byteCount > 0 ? data.tableHash | 1 : 0
     let found = Entry(index: entry.index, term: entry.term, hash: hash, isUnique: isUnique)
     guard isUnique, let field = LoggedWrite.requestField(of: data) else { return found }
+    if field == 10, !mayRefuse, case .alarm(let alarm) = Self.request(in: data) {
+      beginsWithAlarm = alarm.action == .deactivate
+    }
     if [10, 1000, 1011].contains(field) { mayRefuse = true }
     let condition = field == 6 ? WriteCondition(ofTransactionIn: data) : .always
     LoggedWrite.visit(data) { write in

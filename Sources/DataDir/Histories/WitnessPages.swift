@@ -49,7 +49,7 @@ struct WitnessPages: Sendable {
   @discardableResult
   func forEachRow(_ body: Body) throws -> Pages {
     progress.begin("rows", totalByteCount: file.byteCount)
-    let bound = UInt64(file.byteCount / file.pageByteCount)
+    let bound = allPages.upperBound
     var leaves = PageSet(bound: bound)
     var (follows, isLeafWhole) = (!damage.hidesEnds || damage.isRootLost, true)
     var (separators, misplaced) = (Separators(), Set<UInt64>())
@@ -80,7 +80,7 @@ struct WitnessPages: Sendable {
     }
     let isEndShown = follows && isThere && !damage.hidesEnds && !damage.isRootLost
     body(nil, Place(follows: isEndShown), KeyValueView(), RawSpan())
-    guard damage.isDamaged || !isThere else { return Pages(misplaced: misplaced) }
+    guard damage.isDamaged || !isThere else { return Pages() }
     let branches = try forEachUnreachedRow(in: leaves.gaps(in: allPages), body)
     return Pages(misplaced: misplaced, branches: branches)
   }
@@ -94,22 +94,28 @@ struct WitnessPages: Sendable {
 
   /// Returns whether the compacted part of the tree has a leaf of another commit.
   ///
-  /// Such a leaf may not fit its branch. Or a free page has a row of which the tree has only an older
-  /// version, although no compaction removes a row and keeps an older one.
+  /// No compaction removes a row and keeps an older one of its key. And a tree that lacks very many
+  /// keys before its first row and after its last one is likely to be only a part.
   func hasOldLeaf(upTo last: Int64) throws -> Bool {
-    var (newest, isAhead) = ([UInt64: Revision](), false)
-    let pages = try forEachRow { row, _, _, _ in
-      if let row, row.isReached { newest[row.content.key] = row.revision }
+    var (newest, ends) = ([UInt64: Revision](), ClosedRange<Revision>?.none)
+    try forEachRow { row, _, _, _ in
+      guard let row, row.isReached else { return }
+      newest[row.content.key] = row.revision
+      ends = min(ends?.lowerBound ?? row.revision, row.revision)...row.revision
     }
-    guard pages.misplaced.isEmpty else { return true }
+    var (isAhead, outside) = (false, Set<UInt64>())
     try forEachUnreachedRow(in: [allPages]) { row, _, _, _ in
       guard let row, row.isIntact, !row.isTombstone, row.sum.main <= last else { return }
-      isAhead = isAhead || newest[row.content.key] ?? row.revision < row.revision
+      let known = newest[row.content.key]
+      isAhead = isAhead || known ?? row.revision < row.revision
+      if known == nil, ends?.contains(row.revision) != true { outside.insert(row.content.key) }
     }
-    return isAhead
+    return isAhead || outside.count > newest.count
   }
 
-  private var allPages: Range<UInt64> { 2..<max(2, UInt64(file.byteCount / file.pageByteCount)) }
+  private var allPages: Range<UInt64> {
+    2..<max(2, UInt64((file.byteCount + file.pageByteCount - 1) / file.pageByteCount))
+  }
 
   /// Returns the pairs of a bucket besides `key` that a server can read, and whether these are all.
   func pairs(of bucket: EtcdBucket) throws -> (pairs: [[UInt8]: [UInt8]], isWhole: Bool) {

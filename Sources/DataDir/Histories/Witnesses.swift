@@ -71,7 +71,7 @@ package final class Witnesses: Sendable {
     var browser = try file.activeMeta.map { _ in try BoltBrowser(file: file.file, path: part.path) }
     var damage = damage
     if let last = damage.uncheckedCompactRevision,
-      try WitnessPages(file: file, browser: browser, damage: KnownDamage(), progress: progress)
+      try WitnessPages(file: file, browser: browser, damage: damage, progress: progress)
         .hasOldLeaf(upTo: last)
     {
       damage.noteOldLeaf()

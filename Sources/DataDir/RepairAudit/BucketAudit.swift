@@ -26,10 +26,11 @@ struct BucketAudit {
     let isOfRows = if case .earlier(_, nil) = result.claim { isJoined } else { false }
     let isSuspect = try rows.usesOwnPages && own.isRootSuspect()
     guard !rows.isUnproven, !isSuspect, result.claim != .mixed, !isOfRows else {
-      return try (buckets + [.alarm] + (rows.isUnproven ? [.members] : [])).map {
+      return try (buckets + [.alarm]).map {
         try loss(in: $0) ?? DataLoss(.mayBeLost, .bucket($0))
       }
-        + (isOfRows ? [try lostMembers()].compactMap { $0 } : [])
+        + (rows.isUnproven ? [DataLoss(.mayBeLost, .bucket(.members))] : [])
+        + (isOfRows && !rows.isUnproven ? [try lostMembers()].compactMap { $0 } : [])
     }
     return try buckets.compactMap(loss)
       + [try lostPasswords(), try lostMembers(), try clearedAlarms()].compactMap { $0 }

@@ -35,6 +35,11 @@ extension Timeline {
     let (put, isLogged) = (puts[row.content], logged.holds(row.sum.main))
     let isShown = isShown(row)
     if isUnlogged(row) { return .contradicted }
+    if support.votes == 0, row.sum.main <= comparison.replay?.revision ?? 0,
+      row.sum.main > compacted, !support.isOnFreePage
+    {
+      return .inferred
+    }
     // A disk that has lost writes may have an old overflow page under a sound leaf.
     let isRecent =
       comparison.lineage.own.damage.isMixed && row.sum.main > ties.first { $0.index > 0 }?.main ?? 0

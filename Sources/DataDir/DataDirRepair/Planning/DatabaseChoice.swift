@@ -18,7 +18,7 @@ struct DatabaseChoice {
   var changes = FileChanges()
   /// Description of the changes.
   var steps: [RepairStep] = []
-  /// What is known of its small buckets; nil if the log has their contents.
+  /// What is known of its small buckets; nil if they are made for the new log.
   var facts: BackendFacts?
   /// The report on the file; nil for a database that is written anew.
   var report: TargetReport?
@@ -56,6 +56,7 @@ struct DatabaseChoice {
     (index, term, revision, hashKV) = (
       report.lastIndex, report.term, report.revision, report.hashKV
     )
+    facts = BackendFacts(rebuild.smallBuckets.mapValues(RepairPlan.pairs))
   }
 
   /// Uses the database with which a restore began the log, at the index that it gave it.
@@ -73,13 +74,19 @@ struct DatabaseChoice {
   /// Uses a database that is joined from what can be read.
   init(_ joined: JoinedDatabase) {
     (source, steps) = (.joined(joined), [.join(joined.counts)])
-    var facts = BackendFacts(file: "")
-    for (bucket, pairs) in joined.buckets {
-      facts.buckets[bucket.rawValue] = pairs.map { BucketPair(key: $0, value: $1, page: 0) }
+    facts = BackendFacts(joined.buckets)
+    (index, term, revision, hashKV) = (joined.consistentIndex, joined.term, joined.revision, nil)
+  }
+}
+
+extension BackendFacts {
+  /// Describes the small buckets of a database that is not written yet.
+  fileprivate init(_ all: [EtcdBucket: [[UInt8]: [UInt8]]]) {
+    self.init(file: "")
+    for (bucket, pairs) in all {
+      buckets[bucket.rawValue] = pairs.map { BucketPair(key: $0, value: $1, page: 0) }
         .sorted { $0.key.lexicographicallyPrecedes($1.key) }
     }
-    self.facts = facts
-    (index, term, revision, hashKV) = (joined.consistentIndex, joined.term, joined.revision, nil)
   }
 }
 
@@ -124,10 +131,12 @@ extension RepairPlan {
     if log == nil, let first = firstIndex ?? report.parts?.wal?.firstIndex {
       result.firstIndex = first
     }
-    // Entries after the beginning of a new log may change the members.
-    var members = report.parts?.members ?? []
-    if let log, log.dropsMemberChanges || members.isEmpty { members = log.membership.members }
-    result.isAlone = report.kind != .dataDir || members.count { !$0.isLearner } <= 1
+    // Entries after the beginning of a new log may remove the other members.
+    let known = [log?.membership.members, report.parts?.members].compactMap { $0 }.filter {
+      !$0.isEmpty
+    }
+    result.isAlone =
+      report.kind != .dataDir || known.map { $0.count { !$0.isLearner } }.min() ?? 0 <= 1
     return result
   }
 

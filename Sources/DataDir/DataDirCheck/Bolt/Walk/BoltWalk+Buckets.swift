@@ -265,6 +265,9 @@ extension BoltWalk {
 extension RevisionKey {
   /// Whether some bytes are the key of a row.
   fileprivate static func isOne(_ bytes: [UInt8]) -> Bool {
-    (try? RevisionKey(parsing: bytes.rawSpan)) != nil
+    do throws(RevisionKeyError) { _ = try RevisionKey(parsing: bytes.rawSpan) } catch {
+      return false
+    }
+    return true
   }
 }

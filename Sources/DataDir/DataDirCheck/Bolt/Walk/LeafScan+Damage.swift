@@ -6,6 +6,7 @@ extension LeafScan {
   /// B6: keys ascend, and the first is not below the page's separator.
   mutating func checkOrder(_ key: RawSpan, _ previous: RawSpan, item: Int, _ ref: LeafRef) {
     if item == 0 {
+      if wants.contains(.rows), separators.isAbove(key, ref.lower) { return addLateStart(key, ref) }
       guard !separators.isAtOrAbove(key, ref.lower) else { return }
       return add(
         .keyBounds,
@@ -20,6 +21,23 @@ extension LeafScan {
       item: item,
       observed: keyText(key),
       expected: "above \(keyText(previous))"
+    )
+  }
+
+  /// B6: each commit that writes a leaf gives its branch the first key; bolt's own check allows more.
+  ///
+  /// > Source: formats.md §5; bbolt, `node.spill`.
+  private mutating func addLateStart(_ key: RawSpan, _ ref: LeafRef) {
+    result.findings.add(
+      Finding(
+        .keyBounds,
+        at: Place(file: database, page: page, item: 0, bucket: bucket),
+        observed: "first key \(keyText(key))",
+        expected: "\(separators.text(ref.lower)), the page's separator",
+        severity: .warning,
+        consequence:
+          "the page or its branch is of another commit; etcd serves without the rows before it"
+      )
     )
   }
 

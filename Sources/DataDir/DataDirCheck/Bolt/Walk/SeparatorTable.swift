@@ -20,6 +20,11 @@ struct SeparatorTable: Sendable {
     number == Self.none || key.compare(arena.rawSpan.extracting(range(number))) >= 0
   }
 
+  /// Whether a key is above a separator; false without a bound.
+  func isAbove(_ key: RawSpan, _ number: Int) -> Bool {
+    number != Self.none && key.compare(arena.rawSpan.extracting(range(number))) > 0
+  }
+
   /// Whether a key is below a separator; true without a bound.
   func isBelow(_ key: RawSpan, _ number: Int) -> Bool {
     number == Self.none || key.compare(arena.rawSpan.extracting(range(number))) < 0
