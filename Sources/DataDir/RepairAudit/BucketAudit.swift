@@ -133,6 +133,5 @@ struct BucketAudit {
 }
 
 extension RepairResult.Claim {
-  /// Whether it is the state after a known entry, which a replay has made.
-  var isOfEntry: Bool { if case .earlier(_, _?) = self { true } else { false } }
+  fileprivate var isOfEntry: Bool { if case .earlier(_, _?) = self { true } else { false } }
 }

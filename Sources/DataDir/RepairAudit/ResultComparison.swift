@@ -143,7 +143,11 @@ struct ResultComparison {
     }
     for relative in lineage.relatives where isUnproven(relative) {
       var source = try source(relative)
-      if try givesRows(relative.source) {
+      // Other sources may have its rows, but not its leases, users and alarms.
+      let isOrigin =
+        try relative.use == .origin(isProven: false) && original == nil
+        && result.consistentIndex == lineage.own.log().restoreIndex
+      if try isOrigin || givesRows(relative.source) {
         unprovenPaths.append(relative.source.path)
         source.lastRevision = .max
       }
@@ -156,12 +160,15 @@ struct ResultComparison {
       unprovenPaths.append(lineage.own.layout.database?.path ?? lineage.own.path)
     }
     let isTouched = support.contains { $0.doubt == .damagedPage || $0.doubt == .contradicted }
+    let hasLostWrite = lineage.own.report?.findings.contains { $0.problem == .writeLost } == true
     if original == nil, !isReplay, !isTouched, let older = try lineage.own.olderState(),
       older.consistentIndex == result.consistentIndex, try older.rows().rows.count == sums.count
     {
       let before = (sources, support, differences)
       try compare(AuditedSource(witnesses: older, appliedIndex: older.consistentIndex))
       if original == nil { (sources, support, differences) = before }
+      // The earlier commit may lack the same write.
+      if hasLostWrite { original = nil }
     }
   }
 
@@ -334,7 +341,7 @@ struct ResultComparison {
     level = max(bounds.compacted, lastGap > 0 ? lastGap + 1 : 0)
     firstKeptTie = timeline.ties.first { [level] in $0.main >= level }
     // Pages of a later compaction lack rows that an earlier state needs.
-    if !isCopy, !result.claim.isOfEntry,
+    if !isCopy, result.claim == .latest,
       lastGap >= min(firstDoubt - 1, bounds.last)
     {
       firstDoubt = 0

@@ -115,7 +115,10 @@ extension RowHistory {
       if let last = lives.removeValue(forKey: key) {
         let isLater =
           create == last.create ? version > last.version : create >= last.rows.last?.main ?? 0
-        if isLater || at.isTombstone { rows = last.rows } else { superseded.formUnion(last.rows) }
+        // A compaction removes the rows of a key in order, so it leaves no gap between them.
+        let isNext = create == last.create ? version == last.version + 1 : last.create == 0
+        let isKept = main > before.compactRevision ? isLater : isNext
+        if isKept || at.isTombstone { rows = last.rows } else { superseded.formUnion(last.rows) }
       }
       rows.append(at.revision)
       lives[key] = (rows, create, version)

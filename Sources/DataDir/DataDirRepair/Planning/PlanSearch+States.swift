@@ -51,23 +51,31 @@ extension PlanSearch {
   /// - Throws: `FileError` if a file cannot be read.
   func consistentPlan() throws -> RepairPlan? {
     guard isAlone, scope == .everything else { return nil }
+    // A value of the database may be wrong without a finding.
+    return try consistentPlan(trustsDatabase: true) ?? consistentPlan(trustsDatabase: false)
+  }
+
+  private func consistentPlan(trustsDatabase: Bool) throws -> RepairPlan? {
     var proposals: [(revision: Int64, plan: () throws -> RepairPlan)] = []
     var views: [(Lineage, any FileSystem)] = [(lineage.withoutUnproven, fileSystem)]
-    if let older, let report = older.report {
+    if trustsDatabase, let older, let report = older.report {
       let view = ChangedView(base: fileSystem, changes: older.changes)
       let own = try Witnesses(report, on: view, progress: progress)
       views += try [own].compactMap { $0 }.map { (try Lineage($0, []), view) }
     }
-    for (lineage, files) in views {
-      guard
-        let end = try ifReached({
-          try EarlierState(at: .end, of: lineage).read(in: files, progress: progress)
-        })
-      else { continue }
-      let state = EarlierState(at: .revision(end.revision), of: lineage)
+    for (lineage, files) in views where trustsDatabase || !lineage.own.isDamaged {
+      let last = EarlierState(at: .end, of: lineage, trustsDatabase: trustsDatabase)
+      guard let end = try ifReached({ try last.read(in: files, progress: progress) }) else {
+        continue
+      }
+      let state = EarlierState(
+        at: .revision(end.revision),
+        of: lineage,
+        trustsDatabase: trustsDatabase
+      )
       proposals.append((end.revision, { try plan(keeping: state, on: files) }))
     }
-    if let (joined, revision) = proven {
+    if trustsDatabase, let (joined, revision) = proven {
       let state = KeptState(claim: .earlier(revision: revision, index: nil)) {
         try joined.keys(at: revision)
       }

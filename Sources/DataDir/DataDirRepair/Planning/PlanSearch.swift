@@ -108,10 +108,10 @@ struct PlanSearch {
     }
     if parts.isUnstarted, !report.isServable { return refused(.unstarted) }
     if goal.moment != .end {
-      var state = EarlierState(at: goal.moment, of: lineage)
+      let state = EarlierState(at: goal.moment, of: lineage)
       try consider { try $0.plan(keeping: state, on: $0.fileSystem) }
       if least?.losses.contains(where: { $0.subject == .keptRows(.disputed) }) == true {
-        state.distrustOwnDatabase()
+        let state = EarlierState(at: goal.moment, of: lineage, trustsDatabase: false)
         try consider { search in
           try search.ifReached { try search.plan(keeping: state, on: search.fileSystem) }
         }

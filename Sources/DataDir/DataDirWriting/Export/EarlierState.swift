@@ -10,7 +10,7 @@ package import Replay
 /// The whole state of a cluster at a moment, to go on from; it comes only from verified files.
 package struct EarlierState: Sendable {
   private let lineage: Lineage
-  private var distrustedPaths: Set<String>
+  private let distrustedPaths: Set<String>
   private let moment: LogMoment
 
   /// Describes a state.
@@ -18,10 +18,12 @@ package struct EarlierState: Sendable {
   /// - Parameters:
   ///   - moment: When.
   ///   - lineage: A member or a backup, and further ones; all of them verified.
-  package init(at moment: LogMoment, of lineage: Lineage) {
+  ///   - trustsDatabase: Whether the database of the first counts, if it has no error.
+  package init(at moment: LogMoment, of lineage: Lineage, trustsDatabase: Bool = true) {
     (self.moment, self.lineage) = (moment, lineage)
     let sources = ([lineage.own] + lineage.relatives.map(\.source))
     let damaged = sources.filter { source in
+      if source === lineage.own, !trustsDatabase { return true }
       let causes = source.report?.groups.flatMap(\.causes).filter { $0.severity == .error } ?? []
       let isWrong = causes.contains {
         $0.concernsDatabase || $0.isOne(of: [.backupDigest, .backupSize])
@@ -29,11 +31,6 @@ package struct EarlierState: Sendable {
       return (isWrong || source.isDamaged) && !source.damage.isOnlyOutrun
     }
     distrustedPaths = Set(damaged.compactMap { $0.layout.database?.path })
-  }
-
-  /// Leaves out the database of the first source, so that the others give the state.
-  package mutating func distrustOwnDatabase() {
-    distrustedPaths.formUnion([lineage.own.layout.database?.path].compactMap { $0 })
   }
 
   /// Reads the keys.
