@@ -72,6 +72,7 @@ package struct KnownDamage: Sendable {
     isMixed =
       hidesEnds || isRootLost
       || errors.contains { $0.isOne(of: Self.misplaced + [.writeLost, .rowChain]) }
+    isDamaged = isDamaged || isMixed
     isOnlyOutrun =
       isDamaged && !hasStrayRoot && errors.filter(\.concernsDatabase).allSatisfy(isOutrun)
       && ofRows.allSatisfy(isOutrun) && !hasStrayLeaf

@@ -15,8 +15,11 @@ extension LossAudit {
     var losses = lostV2Keys(in: result)
     guard result.claim == .latest else { return losses }
     let reached = max(result.lastIndex, result.consistentIndex)
+    // The last root may lie on a free page.
+    let root =
+      try result.isAlone && !lineage.own.isRootSuspect() ? lineage.own.consistentIndex ?? 0 : 0
     let marks =
-      own.marks(isAlone: result.isAlone)
+      own.marks(isAlone: result.isAlone) + [root]
       + (result.isAlone ? others.flatMap { $0.marks(isAlone: false) } : [])
     let known = max(marks.filter { $0 < WALReport.indexBound }.max() ?? 0, reached)
     if known > reached {
@@ -29,7 +32,10 @@ extension LossAudit {
     }
     // The log of another member stands for an end that is missing.
     let isProven = !result.isAlone && indexOfPeers > 0
-    if !isProven, try own.isEndMissing(in: result) || endsWithCopy || hasCommitBehindTear(result) {
+    let isPassed = root > own.parts?.wal?.lastKnownIndex ?? .max
+    if !isProven,
+      try isPassed || own.isEndMissing(in: result) || endsWithCopy || hasCommitBehindTear(result)
+    {
       losses.append(HashedLoss(.mayBeLost, .entriesAfter(known)))
     }
     if result.isAlone { losses += writesOfOthers }

@@ -72,6 +72,11 @@ package struct LossAudit: Sendable {
       verdict.droppedKeyCount = rows.droppedKeyCount
       verdict.losses = try BucketAudit(result, rows).losses()
       if rows.usesOwnPages { verdict.losses += try unexplainedFindings(isUnchanged: isOwn(result)) }
+      let isCompacted =
+        result.claim == .latest && result.compaction.scheduled > rows.bounds.compacted
+      if isCompacted, found.isEmpty, verdict.losses.isEmpty {
+        verdict.losses = [DataLoss(.lost, .history(before: result.compaction.scheduled))]
+      }
       if provesState, found.count + verdict.losses.count > 0, try !rows.isRightAtCompaction() {
         verdict.provenRevision = nil
       }

@@ -34,6 +34,9 @@ package struct JoinedDatabase: Sendable {
   private(set) var buckets: [EtcdBucket: [[UInt8]: [UInt8]]] = [:]
   private let progress: any ProgressSink
 
+  /// Whether earlier rows of some key are left out, although they were not compacted.
+  var lacksHistory: Bool { history.lacksHistory }
+
   /// Number of bytes that are written with one commit.
   private static let batchByteCount = 4 << 20
 

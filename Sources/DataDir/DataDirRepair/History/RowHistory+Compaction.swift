@@ -118,7 +118,12 @@ extension RowHistory {
         // A compaction removes the rows of a key in order, so it leaves no gap between them.
         let isNext = create == last.create ? version == last.version + 1 : last.create == 0
         let isKept = main > before.compactRevision ? isLater : isNext
-        if isKept || at.isTombstone { rows = last.rows } else { superseded.formUnion(last.rows) }
+        if isKept || at.isTombstone {
+          rows = last.rows
+        } else {
+          superseded.formUnion(last.rows)
+          lacksHistory = lacksHistory || main > before.compactRevision
+        }
       }
       rows.append(at.revision)
       lives[key] = (rows, create, version)

@@ -63,6 +63,8 @@ struct RowHistory {
   var lastRevision = Int64.max
   /// Rows that are left out, because later rows of their keys do not follow from them.
   var superseded: Set<Revision> = []
+  /// Whether clients could have read some of these.
+  var lacksHistory = false
 
   /// The compact revision.
   var compactRevision: Int64 { tree.tree.compactRevision }

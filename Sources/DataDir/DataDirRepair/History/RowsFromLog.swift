@@ -96,9 +96,17 @@ struct RowsFromLog {
     let isKnown = knowsKeys(at: window.base)
     let isProven = isCounted || !window.isRefusable && isKnown
     var lives = NumberedLives(isKnown: isKnown)
+    let byKey = Dictionary(grouping: made, by: \.change.pair.key)
     for (revision, change) in made {
       var change = change
-      let later = versions[change.pair.key]?.first { $0.revision > revision }?.change
+      let next = versions[change.pair.key]?.first { $0.revision > revision }
+      let own = byKey[change.pair.key] ?? []
+      let between =
+        own.partitioningIndex { $0.revision >= next?.revision ?? revision }
+        - own.partitioningIndex { $0.revision > revision }
+      // The version that the next row would have if it followed at once.
+      var later = next?.change
+      later?.pair.version &-= Int64(max(between, 0))
       let existed = versions[change.pair.key]?.contains { $0.revision.main <= window.base } ?? false
       let isNumbered = lives.number(
         &change,

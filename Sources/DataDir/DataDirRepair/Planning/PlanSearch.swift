@@ -272,7 +272,7 @@ struct PlanSearch {
         if let revision = verdict.provenRevision, revision > proven?.revision ?? 1 {
           proven = (rows, revision)
         }
-        if plan.losses.contains(where: \.leavesGaps) {
+        if rows.lacksHistory || plan.losses.contains(where: \.leavesGaps) {
           plan.compact()
           _ = try audit(&plan)
         }
