@@ -111,11 +111,14 @@ struct RepairTrial {
   /// Whether the files show that a write in the log has made a row.
   ///
   /// At the beginning of a log that lacks the first writes, a sound member looks the same if the
-  /// write has failed and the row is older. Only the rows of earlier entries rule that out.
+  /// write has failed and the row is older. Only the rows of earlier entries rule that out. Before
+  /// lost entries it takes a later row, or one of those may have written the key again.
   private func hasSucceeded(_ place: Int) -> Bool {
+    let live = ledger.items(in: .key).map { ledger.lastChange(of: $0, within: ledger.count) }
+    let isFollowed = live.contains { $0 > place && ledger.writes[$0].index <= traces.wholeIndex }
+    guard files.isLogSpared || isFollowed else { return false }
     guard !beginsWithFirstWrite, hadAlarm || ledger.writes[place].isConditional else { return true }
-    let earlier = ledger.items(in: .key).map { ledger.lastChange(of: $0, within: ledger.count) }
-    return earlier.count { $0 < place && traces.entries.contains(ledger.writes[$0].index) } > 3
+    return live.count { $0 < place && traces.entries.contains(ledger.writes[$0].index) } > 3
   }
 
   /// Whether an old leaf hides a write, and the files look as after a compaction.

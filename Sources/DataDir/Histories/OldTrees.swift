@@ -76,18 +76,25 @@ struct OldTrees {
   }
 
   private mutating func follow(_ order: Branch, _ leaves: [UInt64: Leaf]) {
-    var (pages, lastGap) = ([UInt64](), Int64(0))
-    for (child, next) in zip(order, order.dropFirst().map(\.first) + [RowWitnesses.end]) {
+    let nexts = order.dropFirst().map(\.first) + [RowWitnesses.end]
+    let found = zip(order, nexts).compactMap {
+      child,
+      next -> (page: UInt64, leaf: Leaf, next: Revision)? in
       guard let leaf = leaves[child.page], leaf.first == child.first, leaf.last < next else {
-        continue
+        return nil
       }
-      pages.append(child.page)
-      lastGap = max(lastGap, leaf.lastGap)
-      guard next <= firstLogged else { continue }
+      return (child.page, leaf, next)
+    }
+    var lastGap = found.map(\.leaf.lastGap).max() ?? 0
+    let isCompacted = lastGap > 0
+    for (_, leaf, next) in found where next <= firstLogged {
+      let isGap = next.main - leaf.last.main > 1
+      // Without any sign of a compaction, the leaf before a gap is more likely an old one.
+      guard isCompacted || !isGap else { continue }
       spans.append(leaf.last...next)
-      if next.main - leaf.last.main > 1 { lastGap = max(lastGap, next.main - 1) }
+      if isGap { lastGap = max(lastGap, next.main - 1) }
     }
     // A compaction goes through the rows in order, so it has passed all rows before a gap.
-    for page in pages { compacted[page] = max(compacted[page] ?? 0, lastGap) }
+    for (page, _, _) in found { compacted[page] = max(compacted[page] ?? 0, lastGap) }
   }
 }

@@ -34,7 +34,7 @@ package struct JoinedDatabase: Sendable {
   private(set) var buckets: [EtcdBucket: [[UInt8]: [UInt8]]] = [:]
   private let progress: any ProgressSink
 
-  /// Whether earlier rows of some key are left out, although they were not compacted.
+  /// Whether the rows of some key have a gap that no compaction explains.
   var lacksHistory: Bool { history.lacksHistory }
 
   /// Number of bytes that are written with one commit.

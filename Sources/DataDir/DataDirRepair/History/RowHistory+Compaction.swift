@@ -111,19 +111,20 @@ extension RowHistory {
         (pair.createRevision, pair.version) = (create, version)
         additions[at.revision] = Addition(place: .made(at, pair.encoded(as: .gogo)), origin: origin)
       }
-      var rows: [Revision] = []
-      if let last = lives.removeValue(forKey: key) {
-        let isLater =
-          create == last.create ? version > last.version : create >= last.rows.last?.main ?? 0
-        // A compaction removes the rows of a key in order, so it leaves no gap between them.
-        let isNext = create == last.create ? version == last.version + 1 : last.create == 0
-        let isKept = main > before.compactRevision ? isLater : isNext
-        if isKept || at.isTombstone {
-          rows = last.rows
-        } else {
-          superseded.formUnion(last.rows)
-          lacksHistory = lacksHistory || main > before.compactRevision
-        }
+      let last = lives.removeValue(forKey: key) ?? ([], 0, 0)
+      // A compaction removes the rows of a key in order, so it leaves no gap between them.
+      let isNext =
+        at.isTombstone
+        ? last.create > 0
+        : create == (last.create > 0 ? last.create : main) && version == last.version &+ 1
+      let isLater =
+        create == last.create ? version > last.version : create >= last.rows.last?.main ?? 0
+      let isReadable = main > before.compactRevision
+      lacksHistory = lacksHistory || isReadable && !isNext
+      var rows = last.rows
+      if !isNext, !at.isTombstone, !isReadable || !isLater {
+        superseded.formUnion(rows)
+        rows = []
       }
       rows.append(at.revision)
       lives[key] = (rows, create, version)

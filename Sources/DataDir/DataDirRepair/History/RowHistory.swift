@@ -63,7 +63,7 @@ struct RowHistory {
   var lastRevision = Int64.max
   /// Rows that are left out, because later rows of their keys do not follow from them.
   var superseded: Set<Revision> = []
-  /// Whether clients could have read some of these.
+  /// Whether a row above the compaction does not follow from the one before it.
   var lacksHistory = false
 
   /// The compact revision.
