@@ -35,4 +35,10 @@ struct `repair under damage` {
   @Test func `a consistent repair gives a state that existed`() throws {
     try RepairLaws.consistent().check()
   }
+
+  @Test(arguments: RareCase.all)
+  func `the laws hold in cases that a random run seldom draws`(rare: RareCase) {
+    let failure = rare.law.search(seed: rare.seed, case: rare.number, shrinkRuns: 0)
+    #expect(failure == nil)
+  }
 }

@@ -304,8 +304,11 @@ struct ResultComparison {
   /// - Throws: `FileError` if a source cannot be read.
   mutating func losses() throws -> [HashedLoss] {
     if !isReplay { try readResult() }
+    // The entries that a server is still to apply may come out otherwise on such rows.
+    let later = isUnproven ? try lineage.own.log().writes : []
+    let keys = later.filter { [result] in $0.index > result.consistentIndex }.map(\.content.key)
     var losses = unprovenPaths.map {
-      HashedLoss(.doubtful, .unprovenSource($0), keys: Set(newest.keys))
+      HashedLoss(.doubtful, .unprovenSource($0), keys: Set(newest.keys).union(keys))
     }
     if try isUnproven || usesOwnPages && lineage.own.isRootSuspect() {
       firstDoubt = 0

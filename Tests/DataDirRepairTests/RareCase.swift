@@ -1,0 +1,47 @@
+import PropertyTesting
+import RepairLaws
+import Testing
+
+/// A case of a repair law with a rare combination of life and damage.
+struct RareCase: CustomTestStringConvertible, Sendable {
+  let testDescription: String
+  let law: Law
+  let seed: UInt64
+  let number: Int
+
+  private init(_ text: String, _ law: Law, _ seed: UInt64, _ number: Int) {
+    (testDescription, self.law, self.seed, self.number) = (text, law, seed, number)
+  }
+
+  static let all = [
+    Self("a lost log beside a learner", RepairLaws.withPeers(), 1007, 6),
+    Self("lost snapshots of a purged log", RepairLaws.alone(), 1011, 10),
+    Self("a log that ends as an older copy", RepairLaws.alone(), 1056, 5),
+    Self("nothing left but a backup from before a restore", RepairLaws.alone(), 1111, 6),
+    Self("a fork of two rows", RepairLaws.alone(), 1145, 8),
+    Self("a backup from before a purged restore", RepairLaws.furtherSource(), 1019, 1),
+    Self("an old tree behind a damaged log", RepairLaws.consistent(), 1065, 2),
+    Self("a tree that ends before its compaction", RepairLaws.pages(), 1014, 7),
+    Self("a tombstone that only a newer leaf lacks", RepairLaws.pages(), 1058, 10),
+    Self("an older state that is ahead of the log", RepairLaws.ends(), 1070, 11),
+    Self("neither log nor database", RepairLaws.consistent(), 1130, 9),
+    Self("a wrong row that the log cannot mend", RepairLaws.alone(), 2044, 11),
+    Self("a lost log beside a copy of the member", RepairLaws.alone(), 2079, 5),
+    Self("a twin without anything to compare", RepairLaws.consistent(), 2032, 2),
+    Self("an old root in the place of a leaf", RepairLaws.pages(), 3113, 5),
+    Self("a wrong value before the wanted revision", RepairLaws.moments(), 3017, 4),
+    Self("a root that is older than its rows", RepairLaws.pages(), 3457, 11),
+    Self("a commit behind a torn write", RepairLaws.alone(), 4122, 10),
+    Self("a wrong value whose entry is in a dropped segment", RepairLaws.alone(), 5001, 9),
+    Self("a root from before a restore", RepairLaws.alone(), 5068, 6),
+    Self("a fork that only a free page shows", RepairLaws.consistent(), 6273, 9),
+    Self("a bad sector under both meta pages", RepairLaws.consistent(), 6240, 1),
+    Self("a later backup at the revision of the restore", RepairLaws.alone(), 7099, 4),
+    Self("one leaf in the place of the whole tree", RepairLaws.ends(), 7169, 3),
+    Self("a leaf that begins after its separator", RepairLaws.pages(), 7300, 3),
+    Self("a lost leaf during a compaction", RepairLaws.pages(), 8245, 1),
+    Self("a lost write that the older state has, too", RepairLaws.pages(), 8289, 11),
+    Self("a last root on a free page", RepairLaws.ends(), 9026, 8),
+    Self("the first sector of the log in its middle", RepairLaws.consistent(), 10086, 2),
+  ]
+}
