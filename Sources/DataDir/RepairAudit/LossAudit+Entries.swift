@@ -32,9 +32,8 @@ extension LossAudit {
     }
     // The log of another member stands for an end that is missing.
     let isProven = !result.isAlone && indexOfPeers > 0
-    let isPassed = root > own.parts?.wal?.lastKnownIndex ?? .max
     if !isProven,
-      try isPassed || own.isEndMissing(in: result) || endsWithCopy || hasCommitBehindTear(result)
+      try own.isEndMissing(in: result, root: root) || endsWithCopy || hasCommitBehindTear(result)
     {
       losses.append(HashedLoss(.mayBeLost, .entriesAfter(known)))
     }
@@ -110,7 +109,7 @@ extension TargetReport {
   ///
   /// A log that ends before a mark has lost its end, and nothing tells how long that was. A torn
   /// tail beyond all marks is what a power cut leaves, and no client knows of it.
-  fileprivate func isEndMissing(in result: RepairResult) -> Bool {
+  fileprivate func isEndMissing(in result: RepairResult, root: UInt64) -> Bool {
     guard kind == .dataDir else {
       return parts?.backend?.consistentIndex == nil && result.consistentIndex > 0
     }
@@ -118,7 +117,7 @@ extension TargetReport {
       return true
     }
     let written = max(wal.lastValidIndex, wal.entries.writtenIndex ?? 0)
-    let marks = marks(isAlone: result.isAlone) + [result.consistentIndex]
+    let marks = marks(isAlone: result.isAlone) + [result.consistentIndex, root]
     if marks.contains(where: { $0 > written }) { return true }
     // A server begins the next segment as soon as one is full.
     if result.isAlone, wal.end == .clean, last.validByteCount >= SegmentEncoder.segmentByteCount {

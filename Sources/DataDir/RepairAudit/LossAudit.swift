@@ -84,7 +84,10 @@ package struct LossAudit: Sendable {
       verdict.losses = try unexplainedFindings(isUnchanged: true)
     }
     // Entries that are applied to such a database undo the restore, and so does any other database.
-    if !isOwn(result), own.findings.contains(where: { $0.problem == .databaseRestored }) {
+    let isSame =
+      result.revision == own.parts?.backend?.revision
+      && result.consistentIndex == own.parts?.backend?.consistentIndex
+    if !isSame, own.findings.contains(where: { $0.problem == .databaseRestored }) {
       verdict.losses.append(DataLoss(.changed, .database(.databaseRestored)))
     }
     if result.claim != .latest, !mayDropMembers { verdict.losses += droppedMembers }
