@@ -12,6 +12,10 @@ struct `repair under damage` {
     try RepairLaws.pages().check()
   }
 
+  @Test func `a repair names the leases, users and roles that it loses`() throws {
+    try RepairLaws.buckets().check()
+  }
+
   @Test func `a repair of a log that ends early names every write that it loses`() throws {
     try RepairLaws.ends().check()
   }

@@ -34,7 +34,7 @@ package enum LawCatalog {
         "alone": RepairLaws.alone(), "pages": RepairLaws.pages(), "peers": RepairLaws.withPeers(),
         "survivor": RepairLaws.survivor(), "moments": RepairLaws.moments(),
         "sources": RepairLaws.furtherSource(), "consistent": RepairLaws.consistent(),
-        "ends": RepairLaws.ends(),
+        "ends": RepairLaws.ends(), "buckets": RepairLaws.buckets(),
       ]
     ),
     LawSuite(

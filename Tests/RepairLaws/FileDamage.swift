@@ -1,5 +1,6 @@
 internal import Environment
 internal import PropertyTesting
+internal import SchemaFormat
 internal import SystemIO
 
 /// One thing that happens to the files of a member.
@@ -85,6 +86,16 @@ struct DamagedFiles {
       .losePages, .misdirectPage, .rollBackDatabase:
       apply(damage, toFile: member + "/member/snap/db")
     }
+  }
+
+  /// Spoils a bucket of `m1` in every root page, so that no earlier commit has it either.
+  mutating func spoil(_ bucket: EtcdBucket) {
+    let (path, name) = ("m1/member/snap/db", Array(bucket.rawValue.utf8))
+    // The name is followed by the header of a bucket that lies in the root page, and of its page.
+    for offset in Traces.offsets(of: name + repeatElement(0, count: 24), in: files[path] ?? []) {
+      files[path]?.overwrite(offset + name.count + 24..<offset + name.count + 32)
+    }
+    choices.note("bucket \(bucket.rawValue) is spoiled")
   }
 
   private mutating func apply(_ damage: FileDamage, toFile path: String) {

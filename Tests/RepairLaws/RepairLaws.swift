@@ -34,6 +34,17 @@ package enum RepairLaws {
     }
   }
 
+  /// Returns the law for damage to leases, users or roles, which no row shows.
+  package static func buckets(cases: Int = 6) -> Law {
+    Law("a repair names the leases, users and roles that it loses", cases: cases) { choices in
+      let cluster = try LivedCluster(choices, memberCount: 1, isOld: true)
+      var files = DamagedFiles(cluster, choices)
+      files.spoil(choices.element(of: [.lease, .authUsers, .authRoles]))
+      let trial = try RepairTrial(cluster, files, sources: [], choices)
+      try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
+    }
+  }
+
   /// Returns the law for a log that loses its end without a torn record.
   package static func ends(cases: Int = 10) -> Law {
     Law("a repair of a log that ends early names every write that it loses", cases: cases) {

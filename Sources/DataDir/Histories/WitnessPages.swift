@@ -129,7 +129,8 @@ struct WitnessPages: Sendable {
       let value = page.bytes.rawSpan.array(element.value)
       if bucket.accepts(key.rawSpan, value.rawSpan) { pairs[key] = value } else { isWhole = false }
     }
-    return (pairs, isWhole && (isThere || browser != nil && !damage.isDamaged))
+    let isAbsent = browser != nil && !damage.isDamaged && !damage.isUnknown
+    return (pairs, isWhole && (isThere || isAbsent))
   }
 
   /// Walks a bucket; returns false if it cannot be found.

@@ -57,6 +57,7 @@ extension Timeline {
     guard isShown, isLogged || support.hasPlace, row.sum.main > compacted || support.hasPlace else {
       return .inferred
     }
+    if guessed.holds(row.sum.main), !support.isSeen { return .inferred }
     guard let write = put.map({ writes[$0.position] }) else { return nil }
     let outcome = write.succeeds(at: revision, hasLease: !comparison.hasEndedLease(at: position))
     // After the last tie, nothing counts the revisions; before it, two wrong guesses can cancel out.

@@ -24,6 +24,8 @@ extension Timeline {
     var odds: Odds
     /// What it puts; nil for any other write.
     var put: WrittenContent?
+    /// The revision that it expects of its key; nil for none.
+    var expected: Int64?
   }
 
   /// Returns the revisions without rows, the writes without rows, and the places that nothing shows.
@@ -54,11 +56,17 @@ extension Timeline {
         firstMissedWrite = min(firstMissedWrite ?? .max, write.span.lowerBound)
       } else if blind.overlaps(write.span) {
         unknown.keys.insert(write.key)
+      } else if write.expected.map(blind.holds) == true, unshown.overlaps(write.span) {
+        // It compares with a row that is lost, so another write may have been counted in its place.
+        guessed.append(write.span)
+        unknown.spans.append(write.span)
+        unknown.keys.insert(write.key)
       } else if isInOldLeaf || uncounted.overlaps(write.span) {
         unknown.spans.append(write.span)
         unknown.keys.insert(write.key)
       }
     }
+    guessed = guessed.merged()
     guard !lost.spans.isEmpty || !unknown.spans.isEmpty else { return [] }
     firstDoubt = (lost.spans + unknown.spans).reduce(firstDoubt) { min($0, $1.lowerBound) }
     unknown.keys.formUnion(keysOfLaterComparisons)
@@ -176,7 +184,7 @@ extension Timeline {
         mayBeDeleted || outcome == false
         ? .open : isSure && !mayHaveEnded && write.lease == 0 ? .sure : .likely
       let put = write.kind == .put ? write.content : nil
-      found.append(UnseenWrite(key: key, span: span, odds: odds, put: put))
+      found.append(UnseenWrite(key: key, span: span, odds: odds, put: put, expected: expected))
     }
     return found
   }

@@ -45,6 +45,8 @@ struct Timeline {
   private(set) var oldLeaves: [ClosedRange<Int64>] = []
   /// Revisions that neither pages nor logs show.
   private(set) var open: [ClosedRange<Int64>] = []
+  /// Revisions of which it is not certain which entries have made them.
+  var guessed: [ClosedRange<Int64>] = []
   /// The lowest revision that is lost or in doubt.
   var firstDoubt = Int64.max
   /// The first revision of a write that must have succeeded, and that the result lacks.
