@@ -61,7 +61,10 @@ package struct RowWitnesses: Sendable {
     }
     if let open { shown.append(open) }
     misplacedPages = found.misplaced
-    if pages.damage.isMixed { doubtEnds(treeSpanCount) }
+    if pages.damage.isMixed {
+      let leafCount = leaves.all.values.count { [rows] in rows[$0.rows.lowerBound].isReached }
+      doubtEnds(treeSpanCount, isStray: leafCount == 1 && !found.branches.isEmpty)
+    }
     shownByTree = Array(shown.prefix(treeSpanCount))
     if pages.damage.isDamaged { try take(leaves.all, found.branches, loggedPuts) }
     guard !zip(rows, rows.dropFirst()).allSatisfy({ $0.revision < $1.revision }) else { return }
@@ -70,12 +73,13 @@ package struct RowWitnesses: Sendable {
 
   /// Withdraws that no row lies before or after the tree if many do.
   ///
-  /// Its root may be a part of another tree.
-  private mutating func doubtEnds(_ spanCount: Int) {
+  /// Its root may be a part of another tree, above all if it is a single leaf in a file with branches.
+  private mutating func doubtEnds(_ spanCount: Int, isStray: Bool) {
     let reached = rows.prefix(while: \.isReached)
     let (first, last) = (reached.first?.revision ?? Self.end, reached.last?.revision ?? Self.start)
     func areMany(_ isOutside: (Revision) -> Bool) -> Bool {
-      Set(rows.filter { isOutside($0.revision) }.map(\.content.key)).count * 4 > reached.count
+      isStray
+        || Set(rows.filter { isOutside($0.revision) }.map(\.content.key)).count * 4 > reached.count
     }
     guard spanCount > 0 else { return }
     if shown[0].lowerBound == Self.start, areMany({ $0 < first }) {

@@ -195,18 +195,25 @@ extension Witnesses {
   /// Whether no page of a damaged database is a root, so that only its rows can be read.
   package var isRootless: Bool { damage.isRootLost && meta.isEmpty }
 
-  /// Returns whether its root was found on a free page, and may be from before a restore.
+  /// Returns whether its root may be from before a restore, after lost writes have laid it bare.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func isRootSuspect() throws -> Bool {
-    guard damage.isRootLost, let start = report?.parts?.wal?.restorePoint,
-      let index = consistentIndex, index != start,
+    let start = report?.parts?.wal?.restorePoint
+    guard damage.isMixed, let index = consistentIndex, index != start,
       !RootMarks(index: index, compactRevision: compactRevision).isAfterRestore
     else { return false }
-    let applied = Set(try log().writes.lazy.filter { $0.index <= index }.map(\.content))
-    return try !rows().rows.contains {
-      $0.isReached && !$0.isTombstone && applied.contains($0.content)
+    let puts = try log().writes.lazy.filter { $0.kind == .put }
+    let indexes = Dictionary(puts.map { ($0.content, $0.index) }) { $1 }
+    let made = try rows().rows.compactMap { row in
+      indexes[row.content].map { (row: row, index: $0) }
     }
+    // Only a restore leaves more revisions than entries.
+    guard start != nil || made.contains(where: { $0.row.sum.main - 1 > $0.index }) else {
+      return false
+    }
+    // The tree of a root ends with a row of an entry that it has applied.
+    return made.last { $0.row.isReached }?.index ?? .max > index
   }
 
   /// Term of that entry; nil up to 3.4.

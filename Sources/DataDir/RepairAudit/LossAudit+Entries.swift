@@ -68,17 +68,26 @@ extension LossAudit {
     return try lineage.own.log().committed.upperBound - 1 > result.lastIndex
   }
 
-  /// Whether the log has lost its end, and now ends as a copy of the member that may be older.
+  /// Whether the log has lost its end, and now ends as a copy of the member, which may be older.
   private var endsWithCopy: Bool {
     guard let known = lastIndexBeforeMending, let wal = own.parts?.wal, known < wal.lastValidIndex
     else { return false }
-    let copies = others.compactMap(\.parts).filter {
-      $0.wal?.metadata == wal.metadata && $0.wal?.lastValidIndex ?? 0 >= wal.lastValidIndex
+    return others.compactMap(\.parts?.wal).contains {
+      $0.metadata == wal.metadata && $0.lastValidIndex >= wal.lastValidIndex
     }
-    // Only a later commit shows that a copy was taken after the member's last write.
-    let applied = own.parts?.backend?.consistentIndex ?? .max
-    return !copies.isEmpty
-      && !copies.contains { $0.backend?.consistentIndex ?? 0 > applied && !lineage.own.isDamaged }
+  }
+
+  /// The entries that a server is still to apply, to leases or users that may be wrong.
+  func pendingEntries(of result: RepairResult, after losses: [DataLoss]) throws -> [HashedLoss] {
+    let buckets: [DataLoss.Subject] = [
+      .bucket(.lease), .bucket(.auth), .bucket(.authUsers), .bucket(.authRoles),
+    ]
+    guard result.claim == .latest, result.consistentIndex < result.lastIndex,
+      losses.contains(where: { buckets.contains($0.subject) })
+    else { return [] }
+    let range = result.consistentIndex + 1...result.lastIndex
+    let writes = try lineage.own.log().writes.filter { range.contains($0.index) }
+    return [HashedLoss(.mayBeLost, .entries(range), keys: Set(writes.map(\.content.key)))]
   }
 
   /// A new log has the v2 store of a snapshot, without the requests between the two.

@@ -71,6 +71,7 @@ package struct LossAudit: Sendable {
       )
       verdict.droppedKeyCount = rows.droppedKeyCount
       verdict.losses = try BucketAudit(result, rows).losses()
+      found += try pendingEntries(of: result, after: verdict.losses)
       if rows.usesOwnPages { verdict.losses += try unexplainedFindings(isUnchanged: isOwn(result)) }
       let isCompacted =
         result.claim == .latest && result.compaction.scheduled > rows.bounds.compacted

@@ -338,7 +338,14 @@ struct ResultComparison {
     if result.claim == .latest, !isReplay {
       losses += timeline.missingRows(deletions)
     }
-    losses += timeline.doubtfulRows(deletions)
+    let doubts = timeline.doubtfulRows(deletions)
+    // The comparisons of later entries may come out otherwise on such rows.
+    let compared = losses.isEmpty && !doubts.isEmpty ? timeline.keysOfLaterComparisons : []
+    if result.claim == .latest, !compared.isEmpty, result.consistentIndex < result.lastIndex {
+      let range = result.consistentIndex + 1...result.lastIndex
+      losses.append(HashedLoss(.mayBeLost, .entries(range), keys: Set(compared)))
+    }
+    losses += doubts
     firstDoubt = min(firstDoubt, timeline.firstDoubt)
     let lastGap = try lineage.own.rows().lastGap
     level = max(bounds.compacted, lastGap > 0 ? lastGap + 1 : 0)

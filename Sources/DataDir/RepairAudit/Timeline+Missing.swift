@@ -238,7 +238,7 @@ extension Timeline {
   private func isCertain(_ index: UInt64) -> Bool { !mayRefuse && index >= firstSureIndex }
 
   /// Keys of the entries that a server is still to apply, whose comparisons may come out otherwise.
-  private var keysOfLaterComparisons: [UInt64] {
+  var keysOfLaterComparisons: [UInt64] {
     var seen: Set<UInt64> = []
     return writes.filter { write in
       guard write.index > applied, write.kind != .range, write.kind != .revocation,
