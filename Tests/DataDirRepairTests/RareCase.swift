@@ -45,5 +45,8 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     Self("the first sector of the log in its middle", RepairLaws.consistent(), 10086, 2),
     Self("a comparison with a row that is lost", RepairLaws.pages(), 1_116_510_685, 51),
     Self("a bucket that both meta pages lack", RepairLaws.buckets(), 0xc0c9_d88e_e78e_a119, 9),
+    Self("an old root with a higher index", RepairLaws.alone(), 12036, 6),
+    Self("a removed member whose log does not overlap", RepairLaws.alone(), 12120, 1),
+    Self("a later put with a lease that is lost", RepairLaws.buckets(), 12203, 7),
   ]
 }

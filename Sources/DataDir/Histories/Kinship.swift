@@ -134,7 +134,7 @@ package struct Kinship: Equatable, Sendable {
     guard !log.writes.contains(where: { $0.index <= index && $0.kind == .put }) else {
       return false
     }
-    guard let run = log.runs.first(where: { $0.lowerBound <= index + 1 && index < $0.upperBound })
+    guard let run = log.runs.first(where: { index < $0.upperBound && $0.lowerBound <= index + 1 })
     else { return true }
     let writes = log.writes.filter { $0.index > index && $0.index <= run.upperBound }
     let (puts, revision) = (Set(writes.lazy.map(\.content)), try database.revision())

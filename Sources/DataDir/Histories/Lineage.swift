@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
+internal import EtcdMessages
 internal import SchemaFormat
 
 /// What each of several sources can give to the history of the first one.
@@ -65,7 +66,7 @@ package struct Lineage: Sendable {
     if kinship.kind == .same, try lacksKeys(other) {
       return .someRows(through: kinship.sharesLog ? revision : kinship.sharedRevision ?? 0)
     }
-    if kinship.sharesLog {
+    if kinship.sharesLog, try !mayHaveGoneOn(other, kinship) {
       // Where the own rows cannot be read after the last witness, the two may have forked unseen.
       let shared = kinship.sharedRevision ?? 0
       guard shared < revision, try !isWitnessedToItsEnd(other, kinship) else { return .everything }
@@ -91,6 +92,18 @@ package struct Lineage: Sendable {
       )
     }
     return kinship.kind == .untold ? .unproven : .nothing
+  }
+
+  /// Whether a member that was removed may have written without this one, and no entry would show it.
+  ///
+  /// That is what the others do beside a survivor of `--force-new-cluster`.
+  private func mayHaveGoneOn(_ other: Witnesses, _ kinship: Kinship) throws -> Bool {
+    if case .sameEntry = kinship.witness { return false }
+    guard let parts = own.report?.parts, let id = try other.log().metadata?.nodeID else {
+      return false
+    }
+    return id != parts.wal?.metadata?.nodeID
+      && parts.membership(at: parts.wal?.lastValidIndex ?? 0).removed.contains(id)
   }
 
   /// Whether the own log has the last entry that a database has applied, or ends before it.

@@ -100,9 +100,13 @@ package struct RootSearch {
     return found
   }
 
-  private func rank(of tree: SalvageTree) -> (Int, UInt64) {
+  /// The compact revision only rises, also where a restore sets the index back.
+  private func rank(of tree: SalvageTree) -> (Int, Int64, UInt64) {
     let marks = RootMarks(index: tree.consistentIndex ?? 0, compactRevision: tree.compactRevision)
-    return (marks.index <= trustedIndexMax || marks.isAfterRestore ? 1 : 0, marks.index)
+    return (
+      marks.index <= trustedIndexMax || marks.isAfterRestore ? 1 : 0, marks.compactRevision,
+      marks.index
+    )
   }
 
   /// Whether a page is a leaf with buckets `key` and `meta`, the latter with its contents.

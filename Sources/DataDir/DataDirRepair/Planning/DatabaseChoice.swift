@@ -132,11 +132,9 @@ extension RepairPlan {
       result.firstIndex = first
     }
     // Entries after the beginning of a new log may remove the other members.
-    let known = [log?.membership.members, report.parts?.members].compactMap { $0 }.filter {
-      !$0.isEmpty
-    }
-    result.isAlone =
-      report.kind != .dataDir || known.map { $0.count { !$0.isLearner } }.min() ?? 0 <= 1
+    let known = [log?.membership.members ?? [], report.parts?.members ?? []].filter { !$0.isEmpty }
+    let voterCount = known.map { $0.count { !$0.isLearner } }.min() ?? 0
+    result.isAlone = report.kind != .dataDir || voterCount <= 1
     return result
   }
 

@@ -148,14 +148,16 @@ extension PlanSearch {
   private func owner(among membership: Membership) -> UInt64? {
     let others = Set(witnesses.map(\.metadata.nodeID))
     let removed = witnesses.flatMap { $0.parts.membership(at: $0.survey.lastIndex).removed }
-    let left = membership.members.filter { !others.contains($0.id) && !removed.contains($0.id) }
-    let names = ((goal.goesOnAlone ? goal.peerURLs : []) + [goal.member].compactMap { $0 }).map(
-      \.name
-    )
-    let named = membership.members.filter { names.contains($0.name) }
-    // A member that has never started has no name, and no files.
-    let choices = [named, left, left.filter { !$0.name.isEmpty }].map { $0.map(\.id) }
-    return ([membership.confState.voters] + choices).first { $0.count == 1 }?.first
+    // A learner that has never started has no name, and no files.
+    let left = membership.members.filter { member in
+      !others.contains(member.id) && !removed.contains(member.id)
+        && !(member.isLearner && member.name.isEmpty)
+    }
+    let given = (goal.goesOnAlone ? goal.peerURLs : []) + [goal.member].compactMap { $0 }
+    let named = membership.members.filter { member in given.contains { $0.name == member.name } }
+    // The only voter may be among the others, since a copy of this member looks like another one.
+    let voters = others.isEmpty || left.isEmpty ? membership.confState.voters : []
+    return [named.map(\.id), left.map(\.id), voters].first { $0.count == 1 }?.first
   }
 
   // MARK: - Entries

@@ -124,10 +124,10 @@ extension PlanSearch {
     -> RepairPlan
   {
     let all = [parts] + peers.map(\.parts)
-    let marks = all.flatMap { [$0.wal?.lastKnownIndex, $0.backend?.consistentIndex] }
-    let index = (marks + [lineage.own.consistentIndex]).compactMap { $0 }.filter {
-      $0 < WALReport.indexBound
-    }.max()
+    let marks =
+      all.flatMap { [$0.wal?.lastKnownIndex, $0.backend?.consistentIndex] }
+      + [lineage.own.consistentIndex]
+    let index = marks.compactMap { $0 }.filter { $0 < WALReport.indexBound }.max()
     let known = (all.compactMap(\.backend?.revision) + [last]).filter { $0 < .max / 2 }
     let revision = (known.max() ?? 0) + MemberCommands.revisionBump
     return try plan(
