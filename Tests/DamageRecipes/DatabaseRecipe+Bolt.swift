@@ -220,7 +220,7 @@ extension DatabaseRecipe {
           separator(of: place, in: &editor, byte: 7, add: 1)
         }
       },
-      database("separator-too-low", .keyBounds) {
+      database("separator-too-low", .keyBounds, also: [Expectation("B6", .warning)]) {
         damaged { editor, place in separator(of: place, in: &editor, byte: 7, add: 0xfe) }
       },
     ]

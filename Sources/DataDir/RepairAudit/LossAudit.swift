@@ -139,7 +139,8 @@ package struct LossAudit: Sendable {
       at: parts.wal?.soundPart?.lastIndex ?? parts.wal?.lastValidIndex ?? 0
     )
     let loaded = parts.initialMembership.members.values.filter { !logged.removed.contains($0.id) }
-    let learners = (parts.members + logged.members + loaded).filter(\.isLearner)
+    let known = parts.members.isEmpty ? others.flatMap { $0.parts?.members ?? [] } : parts.members
+    let learners = (known + logged.members + loaded).filter(\.isLearner)
     return learners.isEmpty
       ? [] : [DataLoss(.lost, .bucket(.members), keys: learners.map { Array($0.idText.utf8) })]
   }

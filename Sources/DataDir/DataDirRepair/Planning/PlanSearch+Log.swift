@@ -95,7 +95,8 @@ extension PlanSearch {
   /// Returns the membership if no part has that of the database's last entry.
   private func lastKnownMembership() throws(RepairRefusal) -> Membership {
     var membership = parts.membership(at: .max)
-    membership.members = parts.members
+    // A log without its beginning may name only the learners that joined later.
+    membership.members = parts.members.contains { !$0.isLearner } ? parts.members : []
     if membership.members.count == 1 || goal.goesOnAlone && !membership.members.isEmpty {
       return membership
     }

@@ -63,7 +63,8 @@ extension PlanSearch {
       let own = try Witnesses(report, on: view, progress: progress)
       views += try [own].compactMap { $0 }.map { (try Lineage($0, []), view) }
     }
-    for (lineage, files) in views where trustsDatabase || !lineage.own.isDamaged {
+    let isDistrusted = lineage.own.isDamaged && !lineage.own.damage.isOnlyOutrun
+    for (lineage, files) in views where trustsDatabase || !isDistrusted {
       let last = EarlierState(at: .end, of: lineage, trustsDatabase: trustsDatabase)
       guard let end = try ifReached({ try last.read(in: files, progress: progress) }) else {
         continue
