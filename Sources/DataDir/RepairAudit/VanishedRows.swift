@@ -31,7 +31,8 @@ struct VanishedRows {
   /// Judges each difference, and notes in the comparison which rows of the result are disputed.
   init(_ comparison: inout ResultComparison) throws {
     let bounds = comparison.bounds
-    for row in comparison.differences.lazy.map(\.row) where row.isTombstone {
+    for row in comparison.differences.lazy.map(\.row)
+    where row.isTombstone && row.sum.main <= bounds.last {
       deletions[row.content.key] = max(deletions[row.content.key] ?? row.revision, row.revision)
     }
     for difference in comparison.differences {
