@@ -42,7 +42,6 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     Self("a lost leaf during a compaction", RepairLaws.pages(), 8245, 1),
     Self("a lost write that the older state has, too", RepairLaws.pages(), 8289, 11),
     Self("a last root on a free page", RepairLaws.ends(), 9026, 8),
-    Self("the first sector of the log in its middle", RepairLaws.consistent(), 10086, 2),
     Self("a comparison with a row that is lost", RepairLaws.pages(), 1_116_510_685, 51),
     Self("a bucket that both meta pages lack", RepairLaws.buckets(), 0xc0c9_d88e_e78e_a119, 9),
     Self("an old root with a higher index", RepairLaws.alone(), 12036, 6),

@@ -100,7 +100,9 @@ package struct RowWitnesses: Sendable {
     lastGap = leaves.values.map(\.lastGap).max() ?? 0
     lastGapOfTree =
       leaves.values.filter { rows[$0.rows.lowerBound].isReached }.map(\.lastGap).max() ?? 0
-    withinLeaves = leaves.values.map { $0.first.main...$0.last.main }.merged(joinsNeighbors: false)
+    // The first and the last revision of a leaf may have more rows on its neighbors.
+    withinLeaves = leaves.values.filter { $0.last.main - $0.first.main > 1 }
+      .map { $0.first.main + 1...$0.last.main - 1 }.merged()
     let puts = branches.isEmpty ? [] : try loggedPuts()
     let logged = rows.lazy.filter { !$0.isTombstone && puts.contains($0.content) }
     let firstLogged = logged.map(\.revision).min() ?? Self.start

@@ -239,13 +239,18 @@ extension Timeline {
 
   /// Keys of the entries that a server is still to apply, whose comparisons may come out otherwise.
   var keysOfLaterComparisons: [UInt64] {
-    var seen: Set<UInt64> = []
+    var (seen, mayBeShifted) = (Set<UInt64>(), false)
     return writes.filter { write in
-      guard write.index > applied, write.kind != .range, write.kind != .revocation,
-        seen.insert(write.content.key).inserted || write.expectedRevision == nil
-      else { return false }
+      guard write.index > applied, write.kind != .range, write.kind != .revocation else {
+        return false
+      }
+      let isFirst = seen.insert(write.content.key).inserted
+      // One other outcome shifts all later revisions, with which other transactions compare.
+      if write.expectedRevision != nil, mayBeShifted || !isFirst { return mayBeShifted }
       let row = comparison.newest[write.content.key].map { rows[$0] }
-      return write.succeeds(at: row.map { $0.isTombstone ? 0 : $0.sum.main } ?? 0) != true
+      let isOpen = write.succeeds(at: row.map { $0.isTombstone ? 0 : $0.sum.main } ?? 0) != true
+      mayBeShifted = mayBeShifted || isOpen
+      return isOpen
     }.map(\.content.key)
   }
 }

@@ -149,8 +149,6 @@ package struct ValidEntries: Equatable, Sendable {
     guard end > ignored else { return .none }
     let first = max(indexes.lowerBound, ignored + 1)
     guard first <= end else { return .none }
-    // No committed entry is ever replaced, so these lie in a sector that was written to a wrong place.
-    if isAfterDamage, end <= min(commit, parts.last?.lastIndex ?? 0) { return .none }
     let start = ordinal + Int(first - indexes.lowerBound)
     let piece = Piece(firstIndex: first, ordinals: start..<start + Int(end - first) + 1)
     // Entries up to its index show that the member never used the snapshot.

@@ -35,7 +35,13 @@ package struct JoinedDatabase: Sendable {
   private let progress: any ProgressSink
 
   /// Whether the rows of some key have a gap that no compaction explains.
-  var lacksHistory: Bool { history.lacksHistory }
+  var lacksHistory: Bool { history.firstBreak != nil }
+
+  /// Returns how much of a proven state has versions that follow each other; nil for nothing.
+  func unbrokenRevision(upTo proven: Int64, lastGap: Int64) -> Int64? {
+    guard let first = history.firstBreak, first <= proven else { return proven }
+    return first - 1 > max(history.compactRevision, lastGap) ? first - 1 : nil
+  }
 
   /// Number of bytes that are written with one commit.
   private static let batchByteCount = 4 << 20

@@ -120,7 +120,7 @@ extension RowHistory {
       let isLater =
         create == last.create ? version > last.version : create >= last.rows.last?.main ?? 0
       let isReadable = main > before.compactRevision
-      lacksHistory = lacksHistory || isReadable && !isNext
+      if isReadable, !isNext { firstBreak = firstBreak ?? main }
       var rows = last.rows
       if !isNext, !at.isTombstone, !isReadable || !isLater {
         superseded.formUnion(rows)

@@ -63,8 +63,8 @@ struct RowHistory {
   var lastRevision = Int64.max
   /// Rows that are left out, because later rows of their keys do not follow from them.
   var superseded: Set<Revision> = []
-  /// Whether a row above the compaction does not follow from the one before it.
-  var lacksHistory = false
+  /// The first revision above the compaction whose row does not follow from the one before it.
+  var firstBreak: Int64?
 
   /// The compact revision.
   var compactRevision: Int64 { tree.tree.compactRevision }

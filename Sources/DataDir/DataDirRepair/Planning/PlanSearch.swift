@@ -256,9 +256,16 @@ struct PlanSearch {
     let marks = RootMarks(index: index, compactRevision: logged.reduce(compacted, max))
     guard let rows = try ifReached({ try joined(lineage.own, marks: marks) }) ?? nil else { return }
     let verdict = try auditor.verdict(on: rows.result(lastIndex: index), provesState: true)
-    if let revision = verdict.provenRevision, revision > proven?.revision ?? 1 {
-      proven = (rows, revision)
-    }
+    try note(verdict, on: rows)
+  }
+
+  /// Keeps joined rows if they prove a later state than all before.
+  private mutating func note(_ verdict: LossAudit.Verdict, on rows: JoinedDatabase) throws {
+    guard let last = verdict.provenRevision,
+      let revision = rows.unbrokenRevision(upTo: last, lastGap: try lineage.own.rows().lastGap),
+      revision > proven?.revision ?? 1
+    else { return }
+    proven = (rows, revision)
   }
 
   /// Has a proposal audited, unless a plan without a loss is known.
@@ -269,9 +276,7 @@ struct PlanSearch {
       let verdict = try audit(&plan)
       if case .joined(let rows) = plan.database {
         firstMissedWrite = firstMissedWrite ?? verdict.firstMissedWrite
-        if let revision = verdict.provenRevision, revision > proven?.revision ?? 1 {
-          proven = (rows, revision)
-        }
+        try note(verdict, on: rows)
         if rows.lacksHistory || plan.losses.contains(where: \.leavesGaps) {
           plan.compact()
           _ = try audit(&plan)
