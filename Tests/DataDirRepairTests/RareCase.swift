@@ -47,5 +47,6 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     Self("an old root with a higher index", RepairLaws.alone(), 12036, 6),
     Self("a removed member whose log does not overlap", RepairLaws.alone(), 12120, 1),
     Self("a later put with a lease that is lost", RepairLaws.buckets(), 12203, 7),
+    Self("a new key behind an old leaf", RepairLaws.ends(), 1, 5),
   ]
 }

@@ -17,6 +17,8 @@ package struct KnownDamage: Sendable {
   private(set) var hidesEnds = false
   /// Whether it has pages of other commits, so that a leaf without an error may be an old one.
   package private(set) var isMixed = false
+  /// Whether a well-formed leaf is known to be an old one, which the commit before may have, too.
+  package private(set) var hasOldLeaf = false
   /// Whether its rows as a whole are not what the log beside it makes.
   private(set) var contradictsLog = false
   /// Whether a tool has put pairs among the rows, which hide none of them.
@@ -73,6 +75,7 @@ package struct KnownDamage: Sendable {
       hidesEnds || isRootLost
       || errors.contains { $0.isOne(of: Self.misplaced + [.writeLost, .rowChain]) }
     isDamaged = isDamaged || isMixed
+    hasOldLeaf = errors.contains { $0.problem == .writeLost }
     isOnlyOutrun =
       isDamaged && !hasStrayRoot && errors.filter(\.concernsDatabase).allSatisfy(isOutrun)
       && ofRows.allSatisfy(isOutrun) && !hasStrayLeaf
@@ -103,5 +106,7 @@ package struct KnownDamage: Sendable {
   }
 
   /// Notes that the tree has a well-formed leaf of an earlier commit.
-  mutating func noteOldLeaf() { (isDamaged, isMixed, hidesEnds) = (true, true, true) }
+  mutating func noteOldLeaf() {
+    (isDamaged, isMixed, hidesEnds, hasOldLeaf) = (true, true, true, true)
+  }
 }

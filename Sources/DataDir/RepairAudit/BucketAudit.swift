@@ -22,7 +22,7 @@ struct BucketAudit {
     let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles]
     // What rests on a source that is not proven, or on no state at all, may be wrong in any bucket.
     // So may an earlier state from rows that were joined: these buckets have no history.
-    let isJoined = own.isDamaged || rows.sources.count > 1
+    let isJoined = own.report?.verdict == .errors || own.isDamaged || rows.sources.count > 1
     let isOfRows = if case .earlier(_, nil) = result.claim { isJoined } else { false }
     let isSuspect = try rows.usesOwnPages && own.isRootSuspect()
     guard !rows.isUnproven, !isSuspect, result.claim != .mixed, !isOfRows else {
@@ -74,6 +74,9 @@ struct BucketAudit {
 
   /// The members, if neither the database nor the log has them whole.
   private func lostMembers() throws -> DataLoss? {
+    if result.claim != .latest, own.report?.parts?.wal?.segments.isEmpty == true {
+      return DataLoss(.mayBeLost, .bucket(.members))
+    }
     guard !rows.isCopy, let parts = own.report?.parts, try !own.pairs(of: .members).isWhole,
       try !isConfirmed(.members)
     else { return nil }

@@ -160,15 +160,13 @@ struct ResultComparison {
       unprovenPaths.append(lineage.own.layout.database?.path ?? lineage.own.path)
     }
     let isTouched = support.contains { $0.doubt == .damagedPage || $0.doubt == .contradicted }
-    let hasLostWrite = lineage.own.report?.findings.contains { $0.problem == .writeLost } == true
     if original == nil, !isReplay, !isTouched, let older = try lineage.own.olderState(),
       older.consistentIndex == result.consistentIndex, try older.rows().rows.count == sums.count
     {
       let before = (sources, support, differences)
       try compare(AuditedSource(witnesses: older, appliedIndex: older.consistentIndex))
       if original == nil { (sources, support, differences) = before }
-      // The earlier commit may lack the same write.
-      if hasLostWrite { original = nil }
+      if lineage.own.damage.hasOldLeaf { original = nil }
     }
   }
 
