@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import Histories
@@ -74,7 +75,9 @@ struct BucketAudit {
 
   /// The members, if neither the database nor the log has them whole.
   private func lostMembers() throws -> DataLoss? {
-    if result.claim != .latest, own.report?.parts?.wal?.segments.isEmpty == true {
+    if result.claim != .latest, own.layout.kind == .dataDir,
+      own.report?.parts?.wal?.segments.isEmpty ?? true
+    {
       return DataLoss(.mayBeLost, .bucket(.members))
     }
     guard !rows.isCopy, let parts = own.report?.parts, try !own.pairs(of: .members).isWhole,

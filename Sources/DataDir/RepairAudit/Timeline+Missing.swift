@@ -38,6 +38,10 @@ extension Timeline {
     if !comparison.isCopy, let first = firstRevisionOfLaterCommits {
       unknown.spans.append(first ... .max)
     }
+    // Where one leaf is known to be old, a compaction hides what any other lacks.
+    if !comparison.isCopy, comparison.lineage.own.damage.hasOldLeaf, compacted > 1 {
+      unknown.spans.append(2...compacted)
+    }
     // Between two ties above the compaction, the count of revisions shows which writes have failed.
     let uncounted = outsideTrees.filter { $0.lowerBound <= compacted || $0.upperBound > tail }
     // A write that no page has, although a leaf has the revisions around it, had no lasting effect.
