@@ -225,7 +225,7 @@ extension Timeline {
     return last.compactMap { key, difference in
       let (row, kept) = (difference.row, comparison.newest[key].map { rows[$0].revision })
       if difference.isRemoved, kept == nil, row.sum.main <= compacted { return nil }
-      guard outsideTrees.holds(row.sum.main) || oldLeaves.holds(row.sum.main),
+      guard outsideTrees.holds(row.sum.main),
         kept.map({ $0 < row.revision }) ?? !row.isTombstone
       else { return nil }
       let put = puts[row.content].map { writes[$0.position] }
