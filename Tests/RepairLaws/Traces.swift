@@ -53,7 +53,7 @@ struct Traces {
     let database = disk.readable("m1/member/snap/db")
     let indexes = Self.consistentIndexes(in: database).filter { !cluster.staleIndexes.contains($0) }
     lastIndex = max(lastIndex, indexes.max() ?? 0)
-    // The last row of a page that is cut off may be cut, too.
+    // In a truncated page, the last row may be incomplete.
     let end = max(database.count / 4096 * 4096, database.count - 700)
     lastRevision = Self.revisions(in: Array(database.prefix(end))).max() ?? 0
     let right = cluster.files["m1/member/snap/db"] ?? []

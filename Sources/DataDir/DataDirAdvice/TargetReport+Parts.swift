@@ -75,7 +75,7 @@ extension DirectoryParts {
     }
   }
 
-  /// Whether the file is no longer than a new, empty database, so that it holds no commit.
+  /// Whether the file is at most as large as a new, empty database, and so has no commit.
   private var hasTornFirstPages: Bool {
     guard let backend else { return false }
     return backend.pageCount == 4 && backend.fileByteCount / 4 < backend.pageByteCount

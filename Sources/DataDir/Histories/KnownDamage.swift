@@ -25,7 +25,7 @@ package struct KnownDamage: Sendable {
   private(set) var hasStrays = false
   /// Rows that are wrong in themselves.
   private(set) var revisions: Set<Revision> = []
-  /// Whether there are any.
+  /// Whether `verify` has found any row to be wrong.
   package var hasWrongRows: Bool { !revisions.isEmpty }
   /// The compact revision of a database without damage that no replay has checked; otherwise nil.
   private(set) var uncheckedCompactRevision: Int64?

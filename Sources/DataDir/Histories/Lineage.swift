@@ -80,7 +80,7 @@ package struct Lineage: Sendable {
       let known = try own.revisionAtRestore()
       let isOpen = try kinship.sharedRevision != nil || !own.rows().rows.contains(where: \.isIntact)
       if known?.contains(revision) ?? isOpen {
-        // During an alarm the revision stands still, so it may be a later backup.
+        // An alarm blocks puts, so a later backup can have the same revision.
         let hadAlarm = try own.log().beginsWithAlarm || !other.pairs(of: .alarm).pairs.isEmpty
         let isSame = known == revision...revision && !hadAlarm
         return .origin(isProven: kinship.sharedRevision != nil && isSame)
@@ -94,9 +94,9 @@ package struct Lineage: Sendable {
     return kinship.kind == .untold ? .unproven : .nothing
   }
 
-  /// Whether a member that was removed may have written without this one, and no entry would show it.
+  /// Whether the source is a removed member whose log may have diverged; no shared entry rules it out.
   ///
-  /// That is what the others do beside a survivor of `--force-new-cluster`.
+  /// After `--force-new-cluster` on one member, the other members may keep accepting writes.
   private func mayHaveGoneOn(_ other: Witnesses, _ kinship: Kinship) throws -> Bool {
     if case .sameEntry = kinship.witness { return false }
     guard let parts = own.report?.parts, let id = try other.log().metadata?.nodeID else {

@@ -72,7 +72,7 @@ package struct LogWitnesses: Sendable {
   package private(set) var committed: Range<UInt64> = 0..<0
   /// Whether an entry is about alarms or switches auth, so that any write may have been refused.
   package private(set) var mayRefuse = false
-  /// Whether the first of these entries clears an alarm.
+  /// Whether the first entry about alarms or auth deactivates an alarm.
   private(set) var beginsWithAlarm = false
   /// Ids of member and cluster.
   private(set) var metadata: MemberMetadata?

@@ -30,10 +30,10 @@ struct OldTrees {
   /// The leaves that a tree leads to, each with a revision that a compaction of that tree has passed.
   private(set) var compacted: [UInt64: Int64] = [:]
 
-  /// Where the log begins; a later leaf may lack its last rows, since recent writes get lost.
+  /// First revision that the WAL covers; after it, a lost write may have left a stale leaf.
   private let firstLogged: Revision
 
-  /// Number of trees that are followed, the newest first.
+  /// Maximum number of old trees to walk; the newest are walked first.
   private static let treeCountMax = 8
   /// No tree of etcd is as deep.
   private static let depthMax = 8

@@ -19,7 +19,7 @@ package struct RootSearch {
   /// A root with a higher consistent index may be from before a restore.
   private let trustedIndexMax: UInt64
 
-  /// Prepares the search in a database.
+  /// Creates a search for the root pages of a database file.
   package init(path: String, _ damage: KnownDamage, fileSystem: any FileSystem) {
     (self.path, self.fileSystem, trustedIndexMax) = (path, fileSystem, damage.trustedIndexMax)
   }
@@ -155,7 +155,7 @@ package struct RootSearch {
   }
 }
 
-/// A file with other bytes at its beginning.
+/// A view of a file in which the first bytes are replaced.
 private struct HeadedFile: ReadableFile {
   let head: [UInt8]
   let base: any ReadableFile

@@ -24,7 +24,7 @@ package struct RowWitnesses: Sendable {
   private var oldTreeRows: [Revision: Int64] = [:]
   /// The highest revision that a compaction has removed from any page of a damaged file; 0 for none.
   package private(set) var lastGap: Int64 = 0
-  /// The highest one that it has removed from the leaves of the tree.
+  /// The highest compacted revision that is missing inside a leaf of the current tree.
   package private(set) var lastGapOfTree: Int64 = 0
 
   /// The highest revision that the leaves or an earlier tree show to be compacted.

@@ -15,7 +15,7 @@ struct WitnessPages: Sendable {
     var page: UInt64?
     /// Whether all items of that leaf are rows.
     var isLeafWhole = false
-    /// Whether nothing can be missing between it and the row before.
+    /// Whether it directly follows the previous row, with no damage in between.
     var follows: Bool
   }
 

@@ -195,7 +195,7 @@ extension Witnesses {
   /// Whether no page of a damaged database is a root, so that only its rows can be read.
   package var isRootless: Bool { damage.isRootLost && meta.isEmpty }
 
-  /// Returns whether its root may be from before a restore, after lost writes have laid it bare.
+  /// Returns whether lost writes may have exposed a root page from before a restore.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func isRootSuspect() throws -> Bool {

@@ -38,7 +38,7 @@ extension Timeline {
     if !comparison.isCopy, let first = firstRevisionOfLaterCommits {
       unknown.spans.append(first ... .max)
     }
-    // Where one leaf is known to be old, a compaction hides what any other lacks.
+    // One leaf is stale, so others may be; in the compacted range, missing rows leave no gap.
     if !comparison.isCopy, comparison.lineage.own.damage.hasOldLeaf, compacted > 1 {
       unknown.spans.append(2...compacted)
     }

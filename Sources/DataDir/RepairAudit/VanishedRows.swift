@@ -14,7 +14,7 @@ struct VanishedRows {
   private(set) var firstRevision: Int64?
   /// The last tombstone of each key that the result lacks.
   private var deletions: [UInt64: Revision] = [:]
-  /// Every revision after this one has a row somewhere, up to the compaction.
+  /// The highest revision up to the compact revision for which no source has a row.
   private var lastUnseen: Int64?
   private var knownWrites: Writes?
   private var knownPending: PendingWrites?

@@ -64,7 +64,7 @@ extension RowHistory {
 
   /// Replaces the compacted rows of old leaves by the later rows of their keys on free pages.
   ///
-  /// No compaction removes a row and keeps an older one.
+  /// A compaction never deletes a newer revision of a key while it keeps an older one.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   mutating func replaceOutdated(from source: Witnesses) throws {

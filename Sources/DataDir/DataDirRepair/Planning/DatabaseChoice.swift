@@ -80,7 +80,7 @@ struct DatabaseChoice {
 }
 
 extension BackendFacts {
-  /// Describes the small buckets of a database that is not written yet.
+  /// Creates the facts of a planned database from all its buckets except `key`.
   fileprivate init(_ all: [EtcdBucket: [[UInt8]: [UInt8]]]) {
     self.init(file: "")
     for (bucket, pairs) in all {

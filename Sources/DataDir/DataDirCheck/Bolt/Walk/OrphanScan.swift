@@ -107,7 +107,7 @@ struct OrphanScan: Sendable {
     do throws(RevisionKeyError) {
       let key = try RevisionKey(parsing: leaf.extracting(element.key))
       let at = key.revision
-      // A compaction keeps the puts of its own revision.
+      // A compaction at revision N keeps the puts made at N.
       let isKept = at.main > boundary || at.main == boundary && endsEarly && !key.isTombstone
       guard isKept, !runs.contains(main: at.main, sub: at.sub),
         isRow(leaf.extracting(element.value), key)

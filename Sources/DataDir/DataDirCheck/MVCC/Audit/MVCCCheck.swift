@@ -206,7 +206,7 @@ package struct MVCCCheck {
 }
 
 extension BackendFacts {
-  /// Whether the newer rows on free pages may be those of the server that a snapshot came from.
+  /// Whether newer rows on free pages may have come with a snapshot from another server.
   ///
   /// They are explained until the member has applied as many entries after the snapshot.
   package func mayHaveRowsOfSender(_ wal: WALReport) -> Bool {
