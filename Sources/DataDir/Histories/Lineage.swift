@@ -94,7 +94,7 @@ package struct Lineage: Sendable {
     return kinship.kind == .untold ? .unproven : .nothing
   }
 
-  /// Whether the source is a removed member whose log may have diverged; no shared entry rules it out.
+  /// Whether the source is a removed member whose log may have diverged from this one.
   ///
   /// After `--force-new-cluster` on one member, the other members may keep accepting writes.
   private func mayHaveGoneOn(_ other: Witnesses, _ kinship: Kinship) throws -> Bool {

@@ -63,7 +63,7 @@ package struct LeaseReference: Equatable, Sendable {
   }
 }
 
-/// What the root page of a commit says about it.
+/// The consistent index and the compact revision on the root page of a commit.
 package struct RootMarks: Equatable, Sendable {
   /// The consistent index.
   package var index: UInt64
@@ -75,7 +75,7 @@ package struct RootMarks: Equatable, Sendable {
     (self.index, self.compactRevision) = (index, compactRevision)
   }
 
-  /// Whether it has more revisions than entries, which takes a restore.
+  /// Whether the compact revision is above the index, which is possible only after a restore.
   package var isAfterRestore: Bool { compactRevision > 1 && index < compactRevision - 1 }
 }
 

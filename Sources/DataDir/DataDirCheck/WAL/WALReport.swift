@@ -170,7 +170,7 @@ package struct WALReport: Sendable {
   package var byteCount = 0
   /// How the log ends.
   package var end: WALEnd = .clean
-  /// Whether later sectors of a torn write have records.
+  /// Whether records can be read after the torn write.
   package var hasRecordsBehindTear = false
   /// The part before the first damage; nil without damage.
   package var soundPart: SoundPart?
