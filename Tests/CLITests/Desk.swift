@@ -16,7 +16,10 @@ struct Desk {
   }
 
   func run(_ line: String) throws -> Run {
-    try Tool.shell(#"assay() { "$ASSAY" "$@"; }; cd '\#(scratch.path)' && \#(line)"#)
+    try Tool.shell(
+      #"assay() { "$ASSAY" "$@"; }; export SYSTEMD_UNIT_PATH='\#(scratch.path("units"))'; "#
+        + "cd '\(scratch.path)' && \(line)"
+    )
   }
 
   func names() throws -> [String] {

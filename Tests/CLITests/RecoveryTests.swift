@@ -5,7 +5,7 @@ import ToolDriver
 
 extension Desk {
   /// Returns the printed commands of `assay verify`.
-  fileprivate func steps(_ arguments: String) throws -> [String] {
+  func steps(_ arguments: String) throws -> [String] {
     try run("assay verify \(arguments)").output.split(separator: "\n")
       .filter { $0.firstMatch(of: /^  [a-z]/) != nil }.map { String($0.dropFirst(2)) }
   }
@@ -47,7 +47,7 @@ struct RecoveryTests {
   @Test func `a voter whose log is cut beside other damage is replaced, and not repaired`() throws {
     let cut = "truncate -s 9000 m2/member/wal/*.wal && rm m2/member/snap/db m2/member/snap/*.snap"
     let desk = try Desk("\(three) && \(cut)")
-    #expect(try desk.steps("m2").contains("assay member set-aside m2"))
+    #expect(try desk.steps("m2").contains { $0.hasPrefix("assay member replace m2 ") })
     #expect(try !desk.run("assay verify m2").output.contains("loses nothing"))
   }
 
@@ -107,23 +107,6 @@ struct RecoveryTests {
     #expect(try desk.run("assay repair m1 m2 --alone --in-place").status == 1)
     #expect(try desk.run("assay verify m1").status == 0)
     #expect(try desk.steps("m1").isEmpty)
-  }
-
-  @Test func `a member of systemd is stopped first and started last`() throws {
-    let desk = try Desk(
-      "\(three) && truncate -s 30000 m2/member/wal/*.wal && echo ETCD_DATA_DIR=$PWD/m2 > env"
-    )
-    let steps = try desk.steps("--deployment env")
-    #expect(
-      steps.first == "systemctl stop etcd" && steps.last == "systemctl start etcd",
-      "\(steps)"
-    )
-    let local = steps.filter { !$0.hasPrefix("systemctl") && !$0.hasPrefix("etcdctl") }
-    #expect(try desk.run(local.joined(separator: " && ")).status == 0)
-    #expect(
-      try desk.run("assay member flags env").output.contains("--initial-cluster-state=existing")
-    )
-    #expect(try desk.run("find m2/member -type f; ls m2").output == "member\nmember.old\n")
   }
 
   @Test(arguments: ["k3s", "k3s/server", "k3s/server/db"])

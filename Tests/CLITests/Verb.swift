@@ -21,9 +21,10 @@ struct Verb: Sendable, CustomTestStringConvertible {
   static let nodes: [Verb] = below(Verb(words: [], command: .assay))
   /// Every verb.
   static let all: [Verb] = nodes.filter { $0.command.verbs.isEmpty }
-  /// Verbs that need no server; `ServerTests` runs the examples of the others.
+  /// Verbs that need no server; `ServerTests` and `DrillTests` run the others.
   static let offline = all.filter {
-    $0.command.arguments.first?.name != Argument.endpoints.name && $0.words != ["chaos"]
+    $0.command.arguments.first?.name != Argument.endpoints.name
+      && ![["chaos"], ["member", "replace"]].contains($0.words)
   }
   /// Verbs that read a data directory or a part of one, and need no other argument.
   static let looking: [Verb] = all.filter { verb in

@@ -26,7 +26,7 @@ struct DeploymentTests {
   {
     let (text, pki) = (try kubeadm(), "/etc/kubernetes/pki/etcd")
     let found = try read(text)
-    #expect(found.form == .staticPod && found.dataDirectory == "/var/lib/etcd")
+    #expect(found.dataDirectory == "/var/lib/etcd")
     #expect(
       found.certificateOptions == [
         "--cacert=\(pki)/ca.crt", "--cert=\(pki)/peer.crt", "--key=\(pki)/peer.key",
@@ -56,7 +56,9 @@ struct DeploymentTests {
     let old = try Deployment("f", on: files)
     #expect(old["name"] == "m 1" && old.dataDirectory == "/d" && old["peer-key-file"]?.last == "k")
     let changes = [("name", "a\"$b"), ("initial-cluster", "a=http://a:1,b=http://b:1")]
-    files.set("f", try old.text(setting: changes, on: files))
+    for (path, text) in try old.texts(setting: changes, on: files) {
+      files.set(path, Array(text.utf8))
+    }
     #expect(try Deployment("f", on: files).flags == old.flags.merging(changes) { $1 })
   }
 

@@ -28,18 +28,11 @@ struct DrillTests {
     return (plane, try plane.run(Self.list))
   }
 
-  /// Runs the commands in a text, and repeats one where its comment says so.
+  /// Pastes the commands in a text into a shell.
   private func follow(_ text: String, on plane: ControlPlane) throws {
-    let commands = text.split(separator: "\n").filter { $0.firstMatch(of: /^  [a-z]/) != nil }
-    try #require(!commands.isEmpty, "\(text)")
-    for command in commands {
-      if command.contains(" member add ") || command.contains(" member remove ") {
-        try plane.wait(String(command))
-      } else {
-        // `assay repair` says 1 for repaired.
-        try plane.run(command + (command.contains("assay repair") ? "; test $? = 1" : ""))
-      }
-    }
+    let steps = pastedSteps(of: text)
+    try #require(!steps.isEmpty, "\(text)")
+    try plane.run("{ set -e\n\(steps)\n}")
   }
 
   /// Runs the printed steps for the first member; expects all objects back and writes to work.
@@ -138,7 +131,8 @@ struct DrillTests {
     try plane.scratch.write(Array(ControlPlane.encryption("x").utf8), to: "wrong.yaml")
     try plane.run("kubectl apply -f storage.yaml")
     // The project's own manifests need an API server too.
-    for manifest in ["Tools/shards/job.yaml", "Tools/packaging/verify-backup.yaml"] {
+    let jobs = ["shards/job", "packaging/verify-backup", "packaging/verify-volume"]
+    for manifest in jobs.map({ "Tools/\($0).yaml" }) {
       try plane.run("kubectl apply --validate=strict -f '\(Repository.path(manifest))'")
     }
     try plane.wait("printf -- '---\\n%s' '\(widget)' | kubectl apply -n shop -f -")

@@ -11,6 +11,9 @@ enum SettingsFuzz {
       "a: &a {name: m1, x: [1, 0x2, yes]}\n<<: *a\npeer-transport-security:\n  key-file: >\n    k\n",
       "kind: Pod\nspec:\n  containers:\n  - name: etcd\n    command: [etcd, --name, m1, --a=$(B)]\n"
         + "    env: [{name: B, value: c}]\n",
+      "kind: Pod\nspec:\n  containers:\n  - name: etcd\n    command: [sh, -c, 'A=${B:-c}; if x; then "
+        + "export C=`d`; fi; ETCD_NAME=\"$A\" exec etcd --a $(b) 2>&1']\n",
+      "services:\n  e:\n    image: etcd\n    command: etcd --a '${B-c}'\n    volumes: [./d:/d]\n",
     ].map { Array($0.utf8) }
   }
 
@@ -19,11 +22,9 @@ enum SettingsFuzz {
     mutator.mutate(&bytes)
     do {
       let files = InMemoryFileSystem(["file": bytes])
-      files.set(
-        "new",
-        try Deployment("file", on: files).text(setting: [("name", "a $'b")], on: files)
-      )
-      let name = try Deployment("new", on: files)["name"]
+      let texts = try Deployment("file", on: files).texts(setting: [("name", "a $'b")], on: files)
+      for (path, text) in texts { files.set(path, Array(text.utf8)) }
+      let name = try Deployment("file", on: files)["name"]
       precondition(name == "a $'b", "the name is \(name ?? "missing") after a change of \(bytes)")
       return FuzzOutcome("value")
     } catch {

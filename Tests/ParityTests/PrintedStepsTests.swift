@@ -95,7 +95,7 @@ struct PrintedStepsTests {
     try member.editRecords(try member.lastSegment()) { $0[$0.count / 2] ^= 8 }
     try member.edit(member.database) { $0 = [UInt8](repeating: 7, count: $0.count) }
     let steps = try Operation.steps(for: member.path)
-    #expect(steps.contains { $0.command.contains("member remove") })
+    #expect(steps.contains { $0.command.contains("member replace") })
     let commands = steps.map(\.command).map { command in
       let command = command.replacing("ENDPOINT", with: cluster.members[0].clientURL)
       // The text says to add the flags that the server has otherwise.

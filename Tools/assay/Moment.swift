@@ -23,12 +23,6 @@ extension Option {
     "a backup or another member, to reach further back; repeatable",
     isRepeatable: true
   )
-  /// `--deployment`, the file that starts a member.
-  static let deployment = Option.text(
-    "deployment",
-    "FILE",
-    "etcd's manifest, configuration file or environment file"
-  )
 }
 
 extension ParsedArguments {

@@ -4,6 +4,7 @@ internal import ClusterState
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
+internal import Deployments
 internal import Environment
 internal import Replay
 internal import SchemaFormat
@@ -69,7 +70,7 @@ extension Command {
       """,
     arguments: [path, others],
     options: [outputDirectory, inPlace, .acceptRepairLoss, consistent, alone] + Option.moments
-      + [peerURLs, .logDirectory, .deployment, .writeOut],
+      + [peerURLs, .logDirectory, .deployment, .unit, .writeOut],
     examples: [
       Example("repair demo.etcd", "shows the plan"),
       Example("repair demo.etcd --output repaired.etcd", "carries it out on a copy"),
@@ -115,13 +116,14 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
   if arguments.has(inPlace) { try arguments.refuse([outputDirectory], with: "--in-place") }
   if arguments.has(consistent) { try arguments.refuse(Option.moments, with: "--consistent") }
   let given = arguments.all(path) + arguments.all(others)
-  if given.isEmpty, !arguments.has(.deployment) { throw UsageError("missing argument PATH") }
+  let deployment = try arguments.deployment()
+  if given.isEmpty, deployment == nil { throw UsageError("missing argument PATH") }
   let (moved, moment) = (try movedMembers(arguments), try arguments.moment())
   let assay = Assay(userFiles, progress: output.progress)
   let member = try DeployedPaths(
     given,
     arguments.text(.logDirectory),
-    deployment: arguments.text(.deployment),
+    deployment: deployment,
     assay
   )
   for remark in member.remarks { output.remark(remark) }
@@ -145,7 +147,9 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
   }
   if arguments.has(inPlace) { try remarkOnLink(in: repair.plan.path, output) }
   let command = ShellCommand(["assay", "repair"] + given)
-    .adding(arguments.words(of: [consistent, alone, peerURLs, .deployment] + Option.moments))
+    .adding(
+      arguments.words(of: [consistent, alone, peerURLs, .deployment, .unit] + Option.moments)
+    )
   let target = arguments.text(outputDirectory)
   return try RepairRun(
     repair,

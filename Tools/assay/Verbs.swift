@@ -53,7 +53,7 @@ extension Command {
         assay repair DIR              a copy of it on which etcd starts, and what that loses
         assay explain < etcd.log      what the errors in a log mean, and what to do
 
-      Only `conform` and `bench` call running servers; `chaos` starts its own.
+      Only `member replace`, `conform` and `bench` call running servers; `chaos` starts its own.
       """,
     [
       verify, repair, preflight, diff, wal, snap.orCalled("snapshot"), database, export, bolt, mvcc,

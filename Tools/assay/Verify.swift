@@ -30,7 +30,8 @@ extension Command {
       are printed last.
 
       With --deployment, the printed steps stop and start etcd by its supervisor, and have its
-      certificates. The file also gives PATH and --wal-dir.
+      certificates. The file also gives PATH and --wal-dir. Without PATH and without that option,
+      the member of this host is looked for in the usual places of kubeadm, systemd, k3s and RKE2.
 
       --html also writes the report as one self-contained page, with a map of the database's
       pages, a timeline of the log, the space by prefix, and the members side by side.
@@ -41,7 +42,9 @@ extension Command {
       Exits with 0 if no error was found, 4 if errors were found, 8 if PATH cannot be read.
       """,
     arguments: [.verifiedPaths],
-    options: [.writeOut, .failOn, .listAll, noReplay, html, .redact, .logDirectory, .deployment],
+    options: [
+      .writeOut, .failOn, .listAll, noReplay, html, .redact, .logDirectory, .deployment, .unit,
+    ],
     examples: [
       Example("verify demo.etcd", "whether the member has errors"),
       Example("verify -w json backup.db", "a check of a backup, as JSON for scripts"),
@@ -69,17 +72,15 @@ private let noReplay = Option.flag(
 )
 
 private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  if arguments.all(.verifiedPaths).isEmpty, !arguments.has(.deployment) {
-    throw UsageError("missing argument PATH")
-  }
+  let (paths, deployment) = try arguments.member(at: arguments.all(.verifiedPaths), output)
   // A wrong --html is an error before anything is checked.
   if let path = arguments.text(html), try userFiles.exists(path) {
     throw FileError.alreadyExists(path: path)
   }
   let result = try Assay(userFiles, progress: output.progress).verify(
-    arguments.all(.verifiedPaths),
+    paths,
     walDirectory: arguments.text(.logDirectory),
-    deployment: arguments.text(.deployment),
+    of: deployment,
     replays: !arguments.has(noReplay),
     redacts: output.redaction == .on
   )

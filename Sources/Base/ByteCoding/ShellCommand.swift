@@ -48,6 +48,16 @@ package struct ShellCommand: Equatable, Sendable, ExpressibleByArrayLiteral {
     return command
   }
 
+  /// Returns the command without a word.
+  package func removing(_ word: String) -> ShellCommand {
+    var command = self
+    command.parts.removeAll { $0 == .word(word) }
+    return command
+  }
+
+  /// Whether it is a list with `&&`, whose failure `set -e` may ignore.
+  package var isList: Bool { parts.contains(.syntax(.and)) }
+
   /// The first program; nil for an empty command.
   package var program: String? {
     if case .word(let word) = parts.first { word } else { nil }

@@ -4,7 +4,7 @@ internal import DataDirCheck
 internal import DataDirComparison
 internal import DataDirReading
 internal import DataDirRepair
-internal import Deployments
+package import Deployments
 package import Environment
 internal import Findings
 internal import Histories
@@ -35,8 +35,8 @@ public struct Assay: Sendable {
   /// - Parameters:
   ///   - paths: Data directories, parts of them, databases or backups.
   ///   - walDirectory: Directory of the first path's log, if the server runs with `--wal-dir`.
-  ///   - deployment: Path of the static pod manifest, configuration file or environment file that
-  ///     starts the first path's member. Its data directory is added if no path is one.
+  ///   - deployment: Path of the static pod manifest, unit, Compose file, configuration file or
+  ///     environment file that starts a member. Its data directory is verified first.
   ///   - replays: Whether the rows are compared with a replay of the log, and a repair is planned.
   ///   - redacts: Whether digests take the place of keys and values.
   /// - Returns: What was found. Damage is no error, and neither is a path that cannot be read; both
@@ -51,7 +51,33 @@ public struct Assay: Sendable {
     redacts: Bool = false
   ) throws(AssayError) -> Verification {
     try AssayError.describing {
-      let member = try DeployedPaths(paths, walDirectory, deployment: deployment, self)
+      let read = try deployment.map { try Deployment($0, host: .current, on: fileSystem) }
+      return try verify(
+        paths,
+        walDirectory: walDirectory,
+        of: read,
+        replays: replays,
+        redacts: redacts
+      )
+    }
+  }
+
+  /// Verifies paths together with the member of a deployment that has been read.
+  package func verify(
+    _ paths: [String],
+    walDirectory: String?,
+    of deployment: Deployment?,
+    replays: Bool,
+    redacts: Bool
+  ) throws(AssayError) -> Verification {
+    try AssayError.describing {
+      let member = try DeployedPaths(
+        paths,
+        walDirectory,
+        deployment: deployment,
+        self,
+        takesCopy: false
+      )
       return try verification(member, replays: replays).redacted(redacts ? .on : .off)
     }
   }
@@ -110,10 +136,11 @@ public struct Assay: Sendable {
   private func supervision(of member: DeployedPaths, _ own: TargetReport?) throws -> Supervision {
     guard let deployment = member.deployment, let parts = own?.parts else { return Supervision() }
     let others = parts.members.filter { $0.id != parts.owner?.id && $0.name != deployment["name"] }
+    let peerURLs = others.compactMap(\.peerURLs?.first)
     return try Supervision(
       deployment,
-      root: parts.layout.rootPath,
-      otherPeerURLs: others.compactMap(\.peerURLs?.first),
+      root: member.isOwnFirst ? parts.layout.rootPath : nil,
+      otherPeerURLs: peerURLs.isEmpty ? deployment.otherPeerURLs : peerURLs,
       on: fileSystem
     )
   }
@@ -123,5 +150,12 @@ public struct Assay: Sendable {
     guard fileSystem.isUnpacked(path) else { return nil }
     let purpose = Purpose.recoverOriginal(how: "unpack it; verify the result for further steps")
     return fileSystem.unpackingCommand(for: path).map { [RecoveryStep($0, purpose)] } ?? []
+  }
+}
+
+extension Host {
+  /// The machine on which this process runs.
+  package static var current: Host {
+    Host(name: ThisProcess.hostName, unitPath: ThisProcess.environment("SYSTEMD_UNIT_PATH"))
   }
 }

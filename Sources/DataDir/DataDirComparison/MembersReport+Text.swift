@@ -24,7 +24,7 @@ extension MembersReport {
       return lines + [form.paint(findings.isEmpty ? "no difference" : "they differ", worst)]
     }
     if !plan.steps.isEmpty { lines.append("") }
-    lines += plan.steps.flatMap { $0.lines(form) }
+    lines += plan.steps.lines(form)
     let commands = plan.steps.isEmpty ? "" : " Run the commands above in their order."
     return lines + [form.paint(plan.summary + commands, worst)]
   }

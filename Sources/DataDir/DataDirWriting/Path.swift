@@ -17,7 +17,7 @@ extension String {
 
 extension FileSystem {
   /// Returns a path, or the first one with a number after it at which nothing exists.
-  func freeName(_ path: String) throws(FileError) -> String {
+  package func freeName(_ path: String) throws(FileError) -> String {
     var (name, number) = (path, 1)
     while try exists(name) {
       number += 1

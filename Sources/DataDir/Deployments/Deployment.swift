@@ -1,8 +1,6 @@
-internal import ByteCoding
+package import ByteCoding
 internal import DataDirReading
 package import Environment
-internal import Unpacking
-internal import YAMLReading
 
 /// Why the file that starts a member is not understood.
 package struct DeploymentError: Error, Equatable, Sendable {
@@ -12,123 +10,142 @@ package struct DeploymentError: Error, Equatable, Sendable {
   init(_ path: String, _ reason: String) { message = "\(shown(path)): \(reason)" }
 }
 
-/// How a member is started: its flags, from the file in which its supervisor has them.
-package struct Deployment: Equatable, Sendable {
-  /// The kind of file.
-  package enum Form: Equatable, Sendable {
-    /// The manifest of a static pod, which a kubelet runs.
-    case staticPod
-    /// What etcd reads with `--config-file`.
-    case configuration
-    /// Lines such as `ETCD_NAME=m1`, as systemd reads them.
-    case environment
-  }
+/// What the files of a deployment leave to the machine on which they run.
+package struct Host: Equatable, Sendable {
+  /// The host name; nil if it is not known.
+  let name: String?
+  /// The folders in which systemd looks for units; the first one counts most.
+  let unitFolders: [String]
 
-  /// Path of the file.
+  /// Describes a machine.
+  ///
+  /// - Parameters:
+  ///   - name: Its host name.
+  ///   - unitPath: The value of `SYSTEMD_UNIT_PATH`; the usual folders follow a colon at its end.
+  ///
+  /// > Source: systemd.unit(5), "Unit file load path".
+  package init(name: String? = nil, unitPath: String? = nil) {
+    let usual = ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map {
+      $0 + "/systemd/system"
+    }
+    let own = (unitPath ?? "").split(separator: ":").map(String.init)
+    self.name = name
+    unitFolders = own + (unitPath?.hasSuffix(":") == false ? [] : usual)
+  }
+}
+
+/// How a member is started: the flags that etcd ends up with, and what stops and starts it.
+package struct Deployment: Equatable, Sendable {
+  /// The file as it was named.
   package let path: String
-  /// The kind of file.
-  package let form: Form
+  /// The unit of systemd or the service of Compose, as it was named; nil if none was.
+  package let unit: String?
   /// The flags without their dashes; paths are those of the host, also for a container.
   package let flags: [String: String]
-  /// Whether a script or another file has the flags, so that this file does not decide them.
-  package let isIndirect: Bool
+  /// Flags whose values the files do not show, in order.
+  package let unresolved: [String]
+  /// Why etcd may get other flags than these; nil if the files decide all of them.
+  package let doubt: String?
+  /// What stops and starts the member; nil if that is not known.
+  package let supervisor: Supervisor?
+  let host: Host
+  /// What the supervisor hands to etcd.
+  let start: ServerStart
 
-  /// Reads a manifest, a configuration file or an environment file.
+  /// Reads a manifest, a unit, a Compose file, a configuration file or an environment file.
   ///
+  /// A configuration file or an environment file is read together with the unit that uses it.
+  ///
+  /// - Parameters:
+  ///   - path: The file.
+  ///   - unit: The unit of systemd or the service of Compose; nil to search for it.
+  ///   - host: The machine.
+  ///   - files: Its files.
   /// - Throws: ``DeploymentError``, or `FileError` if a file cannot be read.
-  package init(_ path: String, on files: any FileSystem) throws {
-    self.path = path
-    switch try DeploymentText(path, on: files) {
-    case .environment(let file): (form, flags, isIndirect) = (.environment, file.flags, false)
-    case .configuration(let document):
-      (form, flags, isIndirect) = (.configuration, try Self.flags(document, path), false)
-    case .staticPod(let pod):
-      var own = pod.flags
-      // etcd ignores all other flags then.
-      if let file = own["config-file"].map({ pod.hostPath($0) ?? $0 }) {
-        guard case .configuration(let document) = try DeploymentText(file, on: files) else {
-          throw DeploymentError(file, "no configuration file of etcd")
-        }
-        own = try Self.flags(document, file)
-      }
-      for name in own.keys.sorted() where name.hasSuffix("-dir") || name.hasSuffix("-file") {
-        guard let inner = own[name], !inner.isEmpty else { continue }
-        own[name] = pod.hostPath(inner)
-        guard own[name] == nil, name.hasSuffix("-dir") else { continue }
-        throw DeploymentError(path, "--\(name) \(shown(inner)) is in no volume with a hostPath")
-      }
-      (form, flags) = (.staticPod, own)
-      isIndirect = pod.runsScript || pod.flags["config-file"] != nil
-    }
-    guard !flags.isEmpty else { throw DeploymentError(path, "it has no flag of etcd") }
+  package init(
+    _ path: String,
+    unit: String? = nil,
+    host: Host = Host(),
+    on files: any WritableFileSystem
+  ) throws {
+    try self.init(path, unit: unit, host: host, SettingFiles(disk: files))
   }
 
-  private static func flags(_ document: JSONValue, _ path: String) throws -> [String: String] {
-    let settings = ConfigurationSetting.all(in: document)
-    guard settings.contains(where: { ["name", "data-dir"].contains($0.flag) }) else {
-      throw DeploymentError(path, "neither a pod, nor a configuration with `name` or `data-dir`")
+  init(_ path: String, unit: String?, host: Host, _ files: SettingFiles) throws {
+    (self.path, self.unit, self.host) = (path, unit, host)
+    (start, supervisor) = try StartSearch(host: host, files: files).start(of: path, unit: unit)
+    let all = start.flagsOnHost
+    flags = all.filter { !$0.value.isUnknown }
+    unresolved = all.keys.filter { all[$0]?.isUnknown == true }.sorted()
+    doubt = start.doubts.first
+    guard !all.isEmpty || doubt != nil || supervisor != nil else {
+      throw DeploymentError(path, "it has no flag of etcd")
     }
-    return Dictionary(settings.map { ($0.flag, $0.text) }) { $1 }
   }
 
   /// Returns the value of a flag; nil if it is not set, or empty.
   package subscript(name: String) -> String? { flags[name].flatMap { $0.isEmpty ? nil : $0 } }
 
-  /// The data directory; nil if it is relative to a working directory that the file does not name.
+  /// The data directory; nil if the files do not show where it is on this host.
   package var dataDirectory: String? { self["data-dir"].flatMap { $0.hasPrefix("/") ? $0 : nil } }
 
-  /// Options with which `etcdctl` gets past the TLS of the members.
+  /// The peer URLs that the member advertises; nil if the files do not show them.
+  package var peerURLs: [String]? { list("initial-advertise-peer-urls") }
+
+  /// The client URLs that the member advertises; nil if the files do not show them.
+  package var clientURLs: [String]? { list("advertise-client-urls") }
+
+  private func list(_ name: String) -> [String]? {
+    self[name].map { $0.split(separator: ",").map(String.init) }
+  }
+
+  /// Where the named file is now; a manifest moves when its pod is stopped or started.
+  package var file: String {
+    guard case .kubelet(let live, let stopped, let isLive) = supervisor else { return path }
+    return isLive ? live : stopped
+  }
+
+  /// The product that runs etcd and writes its flags; nil if there is none.
+  package var product: RancherProduct? { dataDirectory.flatMap(RancherProduct.init(owning:)) }
+
+  /// The commands that stop the member, and keep it from starting again.
+  package var stopCommands: [ShellCommand] {
+    supervisor.map { $0.stop + (product?.stopOfPods ?? []) } ?? []
+  }
+
+  /// The files with which a client gets past the TLS of the members, by the options of `etcdctl`.
   ///
   /// A peer's certificate is always good for a client, and a server's often is not.
-  package var certificateOptions: [String] {
+  package var certificates: [(option: String, path: String)] {
     let authority = self["trusted-ca-file"]
     let prefix = authority != nil && authority == self["peer-trusted-ca-file"] ? "peer-" : ""
     guard self["cert-file"] != nil, let authority else { return [] }
     let options = [("cert", prefix + "cert-file"), ("key", prefix + "key-file")]
-    return ["--cacert=" + authority]
-      + options.compactMap { option, flag in
-        self[flag].map { "--\(option)=\($0)" }
-      }
+    return [("cacert", authority)]
+      + options.compactMap { option, flag in self[flag].map { (option, $0) } }
+  }
+
+  /// These files as options.
+  package var certificateOptions: [String] { certificates.map { "--\($0.option)=\($0.path)" } }
+
+  /// The peer URLs of the other members in `--initial-cluster`.
+  package var otherPeerURLs: [String] {
+    (list("initial-cluster") ?? []).map { String($0.drop { $0 != "=" }.dropFirst()) }
+      .filter { peerURLs?.contains($0) != true }
   }
 
   /// Returns the client URL of another member, which is taken to have the same distance between its
   /// ports as this one.
   package func clientURL(besides peerURL: String) -> String? {
-    func parts(_ list: String?) -> (scheme: Substring, host: Substring, port: Int)? {
-      guard let url = list?.split(separator: ",").first, let first = url.firstIndex(of: ":"),
-        let last = url.lastIndex(of: ":"), first < last, let port = UInt16(url[last...].dropFirst())
+    func parts(_ url: String?) -> (scheme: Substring, host: Substring, port: Int)? {
+      guard let url, let first = url.firstIndex(of: ":"), let last = url.lastIndex(of: ":"),
+        first < last, let port = UInt16(url[last...].dropFirst())
       else { return nil }
       return (url[..<first], url[first..<last], Int(port))
     }
-    guard let other = parts(peerURL), let client = parts(self["advertise-client-urls"]),
-      let peer = parts(self["initial-advertise-peer-urls"])
+    guard let other = parts(peerURL), let client = parts(clientURLs?.first),
+      let peer = parts(peerURLs?.first)
     else { return nil }
     return "\(client.scheme)\(other.host):\(other.port + client.port - peer.port)"
-  }
-}
-
-/// The parsed text of a file that starts a member.
-enum DeploymentText {
-  case staticPod(StaticPod)
-  case configuration(JSONValue)
-  case environment(EnvironmentFile)
-
-  init(_ path: String, on files: any FileSystem) throws {
-    let bytes = try files.text(of: path, byteCountMax: YAMLReader.byteCountMax)
-    if let file = try EnvironmentFile(bytes, path: path) {
-      self = .environment(file)
-      return
-    }
-    let documents: [JSONValue]
-    do throws(YAMLError) {
-      documents = try YAMLReader.documents(in: bytes).filter { $0 != .null }
-    } catch {
-      throw DeploymentError(path, error.message)
-    }
-    guard let document = documents.first, document.objectValue != nil, documents.count == 1 else {
-      throw DeploymentError(path, "not one manifest, configuration or environment file")
-    }
-    self =
-      document["kind"] == nil ? .configuration(document) : .staticPod(try StaticPod(document, path))
   }
 }

@@ -53,6 +53,9 @@ package struct Advice: Sendable {
   /// The data that is lost, such as `everything written after the backup`; nil for none.
   package let loss: String?
 
+  /// Whether a command starts etcd after others, which it must not do if one of them has failed.
+  var isBlock: Bool { commands.dropFirst().contains { $0.hasPrefix("etcd ") } }
+
   /// Creates a piece of advice.
   package init(_ text: String, _ commands: [String] = [], loses loss: String? = nil) {
     self.text = text

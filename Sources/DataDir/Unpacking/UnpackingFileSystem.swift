@@ -25,11 +25,25 @@ package final class UnpackingFileSystem: Sendable {
 
   /// Unpacks a file, or reads a pipe to its end; any other path stays as it is.
   ///
-  /// If that fails, every later use of the path throws the reason.
+  /// A path may lead into an archive, as `backups.tar/1.db` does. If unpacking fails, every later
+  /// use of the path throws the reason.
   ///
   /// - Returns: A remark for the user, if other programs cannot take the file as it is.
   package func unpack(_ path: String, progress: any ProgressSink) -> String? {
-    guard !isUnpacked(path) else { return nil }
+    let outer = archive(around: path).flatMap { unpack($0, progress: progress) }
+    return unpackFile(path, progress: progress) ?? outer
+  }
+
+  /// Returns the beginning of a path that is a file; nil if there is none.
+  private func archive(around path: String) -> String? {
+    path.indices.dropFirst().filter { path[$0] == "/" }.map { String(path[..<$0]) }.last { outer in
+      guard case .success(let found) = Result(catching: { try status(outer) }) else { return false }
+      return found.kind == .file
+    }
+  }
+
+  private func unpackFile(_ path: String, progress: any ProgressSink) -> String? {
+    guard mount(of: path)?.rest.isEmpty != true else { return nil }
     var unpacker = Unpacker(progress: progress) { () throws(FileError) in try AnonymousFile() }
     let isPipe = SequentialInput.isPipe(path)
     let tree: Result<ArchiveTree, FileError>
@@ -81,7 +95,7 @@ package final class UnpackingFileSystem: Sendable {
 
   private func regularFile(_ path: String) throws(UnpackError) -> (any ReadableFile)? {
     try UnpackError.wrapping { () throws(FileError) in
-      try disk.status(path).kind == .file ? try disk.open(path) : nil
+      try status(path).kind == .file ? try open(path) : nil
     }
   }
 
@@ -100,6 +114,8 @@ package final class UnpackingFileSystem: Sendable {
   /// Returns the command that removes the outermost form; nil if there is none.
   private func command(for path: String, _ layers: [Unpacker.Layer]) -> ShellCommand? {
     guard !SequentialInput.isPipe(path) else { return nil }
+    // Other programs cannot reach a file in an archive.
+    guard !isUnpacked(path) else { return unpackingCommand(for: path) }
     let remedy: ActualFormat.Remedy
     switch layers.first {
     case nil: return nil
@@ -120,7 +136,7 @@ package final class UnpackingFileSystem: Sendable {
     mounts.withLock { mounts in
       guard !mounts.isEmpty else { return nil }
       let bytes = path.systemBytes
-      let mount = mounts.first { (bytes + [0x2F]).starts(with: $0.path + [0x2F]) }
+      let mount = mounts.last { (bytes + [0x2F]).starts(with: $0.path + [0x2F]) }
       return mount.map { ($0.tree, Array(bytes.dropFirst($0.path.count))) }
     }
   }

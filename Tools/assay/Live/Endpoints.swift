@@ -56,6 +56,14 @@ extension ParsedArguments {
 
   /// Prepares the connections; from now on, Ctrl-C lets the verb clean up.
   func clientRunner() throws -> ClientRunner {
+    let endpoints = all(.endpoints).flatMap {
+      $0.split(separator: ",", omittingEmptySubsequences: false)
+    }
+    return try clientRunner(endpoints.map(String.init), catchesSignals: true)
+  }
+
+  /// Prepares the connections to some servers.
+  func clientRunner(_ endpoints: [String], catchesSignals: Bool) throws -> ClientRunner {
     var options = ClientOptions()
     (options.timeoutMilliseconds, options.requestByteCountMax) = (try timeoutMilliseconds(), .max)
     if let parts = text(.user)?.split(
@@ -72,12 +80,9 @@ extension ParsedArguments {
     (tls.certificateFile, tls.keyFile) = (text(.certificate), text(.key))
     (tls.trustedCAFile, tls.skipsVerification) = (text(.authorities), has(.skipVerification))
     if tls != TLSOptions() { sockets.tls = tls }
-    let endpoints = all(.endpoints).flatMap {
-      $0.split(separator: ",", omittingEmptySubsequences: false)
-    }
     do throws(NetworkError) {
-      let runner = try ClientRunner(endpoints.map(String.init), options, sockets)
-      try runner.catchSignals()
+      let runner = try ClientRunner(endpoints, options, sockets)
+      if catchesSignals { try runner.catchSignals() }
       return runner
     } catch {
       guard case .invalidAddress = error else { throw UnreadableInput("\(error)") }

@@ -3,6 +3,7 @@ internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirComparison
 internal import DataDirReading
+internal import Deployments
 internal import Findings
 internal import SchemaFormat
 
@@ -136,14 +137,29 @@ struct ClusterRecovery {
     }
     let running = comparison.roster.filter { place(of: $0).map(usable.contains) ?? false }
     let control = sites[usable[0]].control(of: running, hasPlaceholder: true)
+    // etcd adds no member while another one is down, so the later ones are removed first.
+    let removals = lost.dropFirst().map { newMember($0, from: usable).removing(control) }
+    let replacements = lost.indices.flatMap { number in
+      var new = newMember(lost[number], from: usable)
+      new.cluster.removeAll(where: lost[(number + 1)...].contains)
+      return new.replacing(control)
+    }
     return RecoveryPlan(
       summary: "\(first) \(names(usable)), which have every committed entry,"
         + " then replace \(names(lost)).",
-      steps: steps + lost.flatMap { newMember($0, from: usable).replacing(control) }
+      steps: steps + removals + replacements
     )
   }
 
   private func planToFill(from best: RecoverySource, _ complete: [Int]) -> RecoveryPlan {
+    if let product = sites[best.place].product, let alone = sites[best.place].goOnAlone {
+      return RecoveryPlan(
+        summary:
+          "\(product.title) fills no member without a quorum. Let \(names([best.place])) go on "
+          + "alone, which \(best.lossClause): \(alone.text). Then let each other server join it: "
+          + "assay member replace DIR.\(best.watchClause)"
+      )
+    }
     let others = complete.filter { $0 != best.place }
     let kept = [best.place] + others
     let lost = voters.filter { !(place(of: $0).map(kept.contains) ?? false) }

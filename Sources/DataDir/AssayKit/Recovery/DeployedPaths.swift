@@ -1,5 +1,6 @@
+internal import DataDirCheck
 internal import DataDirReading
-internal import Deployments
+package import Deployments
 internal import Environment
 package import Replay
 package import SchemaFormat
@@ -13,30 +14,36 @@ package struct DeployedPaths {
   package private(set) var walDirectory: String?
   /// The flags that decide what an entry does.
   package private(set) var flags = ApplyFlags()
-  /// What was left out of a folder of sources, a line for each folder.
+  /// What was left out of a folder of sources, or is not known of the deployment; a line for each.
   package private(set) var remarks: [String] = []
   /// The file; nil if none was named.
   private(set) var deployment: Deployment?
   /// Whether the deployment has named the directory of the log, so that no typing error has.
   package private(set) var isLogOfDeployment = false
+  /// Whether the first path is the directory that the deployment runs, and no copy of it.
+  private(set) var isOwnFirst = false
 
   /// Name and peer URLs of the member; nil if no deployment has them.
   package var record: MemberRecord? {
-    guard let name = deployment?["name"], let urls = deployment?["initial-advertise-peer-urls"]
-    else { return nil }
-    return MemberRecord(id: 0, peerURLs: urls.split(separator: ",").map(String.init), name: name)
+    guard let name = deployment?["name"], let urls = deployment?.peerURLs else { return nil }
+    return MemberRecord(id: 0, peerURLs: urls, name: name)
   }
 
-  /// Reads the manifest, configuration file or environment file, if one is given.
+  /// Puts the member of a deployment before the named paths.
   ///
-  /// After the first path, a folder of backups stands for all of them.
-  ///
-  /// - Throws: `DeploymentError`, ``AssayError`` or `FileError`.
+  /// - Parameters:
+  ///   - named: The paths; after the first, a folder of backups stands for all of them.
+  ///   - walDirectory: The log of the first path, if the operator has named it.
+  ///   - deployment: How the member is started; nil if that is not known.
+  ///   - assay: Reads the files.
+  ///   - takesCopy: Whether a copy of the member stands for it even if its own directory is at hand.
+  /// - Throws: ``AssayError`` or `FileError`.
   package init(
     _ named: [String],
     _ walDirectory: String?,
-    deployment path: String?,
-    _ assay: Assay
+    deployment: Deployment?,
+    _ assay: Assay,
+    takesCopy: Bool = true
   ) throws {
     assay.unpack(named)
     var given = Array(named.prefix(1))
@@ -51,31 +58,62 @@ package struct DeployedPaths {
     }
     (paths, self.walDirectory) = (given, walDirectory)
     assay.unpack(given)
-    guard let path else { return }
-    let files = assay.fileSystem
-    let deployment = try Deployment(path, on: files)
+    guard let deployment else { return }
     self.deployment = deployment
     flags.learnerCountMax = deployment["max-learners"].flatMap { Int($0) }
     flags.electionMilliseconds = deployment["election-timeout"].flatMap { Int64($0) }
-    let own = try deployment.dataDirectory.flatMap {
-      try files.exists($0) ? files.realPath($0) : nil
+    try putOwnFirst(deployment, assay, takesCopy: takesCopy)
+    try findLog(deployment, on: assay.fileSystem)
+  }
+
+  private mutating func putOwnFirst(_ deployment: Deployment, _ assay: Assay, takesCopy: Bool)
+    throws
+  {
+    let files = assay.fileSystem
+    let first = try paths.first { try files.exists($0) && files.status($0).kind == .directory }
+    guard let directory = deployment.dataDirectory else {
+      isOwnFirst = true
+      guard first == nil else { return }
+      throw AssayError(
+        description: "\(shown(deployment.path)): it does not show where the data directory is on "
+          + "this host; name PATH, too"
+      )
     }
-    let place = try given.firstIndex { try files.exists($0) && files.realPath($0) == own }
-    if let place {
+    let own = try files.exists(directory) ? files.realPath(directory) : nil
+    if let place = try paths.firstIndex(where: { try files.exists($0) && files.realPath($0) == own }
+    ) {
       paths.insert(paths.remove(at: place), at: 0)
-    } else if try !given.contains(where: { try files.status($0).kind == .directory }) {
-      guard let directory = deployment.dataDirectory else {
-        throw AssayError(description: "\(shown(path)): it has no absolute data-dir; name PATH, too")
+    } else {
+      if let first, takesCopy || own == nil {
+        // Only a directory that is known to be of another member is no copy of this one.
+        let name = try assay.report(first, walDirectory: nil, replays: false).facts.memberName
+        if name == nil || deployment["name"] ?? name == name { return }
       }
       paths.insert(directory, at: 0)
     }
-    guard walDirectory == nil, let log = deployment["wal-dir"] else { return }
-    // The log of the deployment belongs to its own data directory, and not to a copy.
-    guard log.hasPrefix("/"), place != nil || paths.count > given.count else {
+    isOwnFirst = true
+  }
+
+  private mutating func findLog(_ deployment: Deployment, on files: any FileSystem) throws {
+    let (file, member) = (shown(deployment.path), paths[0] + "/member")
+    let doubt = deployment.product == nil ? deployment.doubt : nil
+    if let doubt { remarks.append("\(file): not all flags of etcd are known, because \(doubt)") }
+    guard walDirectory == nil else { return }
+    guard let log = deployment["wal-dir"] else {
+      guard doubt != nil || deployment.unresolved.contains("wal-dir"), try files.exists(member),
+        try !files.exists(member + "/wal")
+      else { return }
       throw AssayError(
-        description: "\(shown(path)): it has a wal-dir; give --wal-dir for \(shown(paths[0]))"
+        description: "\(shown(member)) has no log, and \(file) does not show whether etcd keeps it "
+          + "elsewhere; give --wal-dir, or name the data directory without --deployment"
       )
     }
-    (self.walDirectory, isLogOfDeployment) = (log, true)
+    // The log of the deployment belongs to its own data directory, and not to a copy.
+    guard log.hasPrefix("/"), isOwnFirst, deployment.dataDirectory != nil else {
+      throw AssayError(
+        description: "\(file): it has a wal-dir; give --wal-dir for \(shown(paths[0]))"
+      )
+    }
+    (walDirectory, isLogOfDeployment) = (log, true)
   }
 }

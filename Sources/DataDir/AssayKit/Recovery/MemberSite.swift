@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
+internal import Deployments
 internal import EtcdMessages
 internal import Findings
 internal import SchemaFormat
@@ -26,6 +27,8 @@ struct MemberSite {
 
   /// Path of the data directory; nil if only a part of one was checked.
   var root: String? { parts.layout.rootPath }
+  /// The product that runs the member; nil for none.
+  var product: RancherProduct? { root.flatMap(RancherProduct.init(owning:)) }
   /// The path that steps name.
   var directory: String { root ?? parts.layout.path }
 
@@ -42,7 +45,10 @@ struct MemberSite {
       case .startFails: addAgain
       case .indexBeyondLog, .memberUnnamed: isError ? restoreCopy : nil
       case .copiedMember:
-        root.map { [RecoveryStep(["etcd", "--data-dir", $0, "--force-new-cluster"], .startCopy)] }
+        root.map { root in
+          let start = product?.reset ?? ["etcd", "--data-dir", root, "--force-new-cluster"]
+          return [RecoveryStep(start, .startCopy)]
+        }
       case .votersNeverStarted: dropAbsentVoters
       case .noSpaceAlarm: makeSpace
       case .unreachable: defragment
@@ -94,8 +100,8 @@ extension MemberSite {
     guard let owner = parts.removedOwner, !members.isEmpty, let root, let goOnAlone else {
       return nil
     }
-    var steps = newMember(owner).adding(controlOfOthers, aside: .setRemovedAside)
-    steps[0].hints = [.ifAlone(goOnAlone)]
+    var steps = newMember(owner).replacing(controlOfOthers, isRemoved: true)
+    steps[0].hints.append(.ifAlone(goOnAlone))
     if report.isDatabaseSound {
       steps[0].hints.append(.orRestore(ShellCommand.restore(root, to: root + ".restored")))
     }
@@ -115,7 +121,7 @@ extension MemberSite {
     control(of: members.filter { $0.id != owner?.id }, hasPlaceholder: true)
   }
 
-  /// Returns `etcdctl` for some members, with `--user` if authentication is on.
+  /// Returns the options for some members, with `--user` if authentication is on.
   ///
   /// Up to 3.5, only the log and the snapshot files have the client URLs, and they may be damaged.
   /// The command then has a placeholder, or else its default endpoint.
@@ -124,10 +130,9 @@ extension MemberSite {
     let isSecure = (members + targets).flatMap(\.clientURLs).contains { $0.hasPrefix("https:") }
     var hints: [RecoveryStep.Hint] = isSecure ? [.addCertificates] : []
     if urls.isEmpty, hasPlaceholder { (urls, hints) = (["ENDPOINT"], [.replaceEndpoint] + hints) }
-    let command = ShellCommand(["etcdctl"])
-      .adding(urls.isEmpty ? [] : ["--endpoints=" + urls.joined(separator: ",")])
-      .adding(parts.backend?.auth(.authEnabled)?.value == [1] ? ["--user=root"] : [])
-    return Control(command: command, hints: hints)
+    let endpoints = urls.isEmpty ? [] : ["--endpoints=" + urls.joined(separator: ",")]
+    let user = parts.backend?.auth(.authEnabled)?.value == [1] ? ["--user=root"] : []
+    return Control(options: endpoints + user, hints: hints)
   }
 
   /// Frees space in a cluster that refuses writes because its quota is exceeded.

@@ -28,25 +28,22 @@ struct NewMember {
     return MemberCommands(member: named(member), cluster: cluster.map(named), directory: directory)
   }
 
-  /// Replaces it in a running cluster; it is removed first, so that the quorum does not grow.
-  func replacing(_ control: Control) -> [RecoveryStep] {
-    let removal = control.command.adding(["member", "remove", member.idText])
-    return [RecoveryStep(removal, .removeMember(name: name), hints: control.hints)]
-      + adding(Control(command: control.command), aside: .setAside(member: name))
+  /// Replaces it in a running cluster, or adds it again to one that has removed it.
+  ///
+  /// These steps need no deployment; ``Supervision`` shortens them if there is one.
+  func replacing(_ control: Control, isRemoved: Bool = false) -> [RecoveryStep] {
+    let command = ShellCommand(["assay", "member", "replace", directory])
+      .adding((old?.logOption ?? []) + control.options)
+      .adding((losses.isEmpty ? [] : ["--accept-loss"]) + ["--no-start", "--yes"])
+    let purpose: Purpose = isRemoved ? .addRemovedMember(name: name) : .replaceMember(name: name)
+    return [RecoveryStep(command, purpose, hints: control.hints, loses: losses).on(directory)]
+      + commands.join(.startNewMember(name: name), isSetAside: true)
   }
 
-  /// Adds it to a running cluster that does not have it.
-  func adding(_ control: Control, aside purpose: Purpose) -> [RecoveryStep] {
-    let urls = "--peer-urls=" + (member.peerURLs ?? []).joined(separator: ",")
-    let addition = RecoveryStep(
-      control.command.adding(
-        ["member", "add", name, urls] + (member.isLearner ? ["--learner"] : [])
-      ),
-      .addMember(name: name),
-      hints: control.hints + [.repeatUntilHealthy]
-    )
-    return setAside(purpose) + [addition]
-      + commands.join(.startNewMember(name: name), isSetAside: old != nil)
+  /// Removes it from a running cluster, in which it keeps another member from being added.
+  func removing(_ control: Control) -> RecoveryStep {
+    let command = control.command.adding(["member", "remove", member.idText])
+    return RecoveryStep(command, .removeMember(name: name), hints: control.hints)
   }
 
   /// Starts it with an empty directory, if only one member is left and there is no quorum.
@@ -75,12 +72,15 @@ struct NewMember {
   }
 }
 
-/// `etcdctl` with the options that reach some members.
+/// The options with which `etcdctl` and `assay` reach some members.
 struct Control {
-  /// The program and its options.
-  var command: ShellCommand
+  /// The options.
+  var options: [String]
   /// What the operator must add to them.
   var hints: [RecoveryStep.Hint] = []
+
+  /// `etcdctl` with them.
+  var command: ShellCommand { ShellCommand(["etcdctl"] + options) }
 }
 
 extension MemberRecord {

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirReading
+internal import DataDirWriting
 internal import Deployments
 internal import Environment
 internal import Findings
@@ -9,65 +10,41 @@ internal import Findings
 /// Steps that change a member begin with stopping it. With a deployment, that is a command, and so
 /// are the change of its flags and its start. Without one, the operator is asked to.
 struct Supervision {
-  /// What starts the member of a deployment.
-  private enum Supervisor {
-    /// It runs the manifest at one path, which lies at the other while the pod is stopped.
-    case kubelet(live: String, stopped: String, isLive: Bool, hasAPIServer: Bool)
-    case systemd
-  }
-
   private var deployment: Deployment?
-  /// The data directory to which the deployment belongs.
+  /// The data directory that the deployment runs; nil if it was not verified.
   private var root: String?
-  private var supervisor: Supervisor?
   /// The peer URLs of the other members.
   private var otherPeerURLs: [String] = []
+  /// The manifest of the API server beside that of etcd; nil if there is none.
+  private var apiServer: String?
+  /// Why no command can give the deployment the flags of a member that joins; nil if one can.
+  private var refusalOfFlags: String?
 
   /// Whether it is known where the server keeps its log.
-  var knowsLog: Bool { deployment != nil }
+  var knowsLog: Bool { deployment?.supervisor != nil || deployment?["wal-dir"] != nil }
 
   /// Knows no deployment.
   init() {}
 
   /// Knows how the member in a data directory runs.
   ///
-  /// - Throws: `FileError` if the folder of the deployment cannot be read.
+  /// - Throws: `FileError` if a file of the deployment cannot be read.
   init(
     _ deployment: Deployment,
     root: String?,
     otherPeerURLs: [String],
     on files: any WritableFileSystem
-  ) throws(FileError) {
+  ) throws {
     (self.deployment, self.root, self.otherPeerURLs) = (deployment, root, otherPeerURLs)
-    guard Self.product(owning: deployment.dataDirectory ?? "") == nil else { return }
-    guard deployment.form == .staticPod else {
-      supervisor = .systemd
-      return
+    if case .kubelet(let live, _, _) = deployment.supervisor {
+      let path = live.parentDirectory + "/kube-apiserver.yaml"
+      if try files.exists(path) { apiServer = path }
     }
-    let name = String(deployment.path.split(separator: "/").last ?? "")
-    var folder = String(deployment.path.dropLast(name.count))
-    folder = try files.realPath(folder.isEmpty ? "." : folder)
-    // A manifest beside the folder `manifests` was moved there to stop its pod.
-    let isLive = try !files.exists(folder + "/manifests")
-    let watched = isLive ? folder : folder + "/manifests"
-    let own = name.hasSuffix(".stopped") ? String(name.dropLast(8)) : name
-    supervisor = .kubelet(
-      live: watched + "/" + own,
-      stopped: isLive ? Self.stoppedPath(of: watched + "/" + own) : folder + "/" + name,
-      isLive: isLive,
-      hasAPIServer: try files.exists(watched + "/kube-apiserver.yaml")
-    )
-  }
-
-  /// Returns where a manifest lies while its pod is stopped; a kubelet reads all in its own folder.
-  private static func stoppedPath(of manifest: String) -> String {
-    let parts = manifest.split(separator: "/")
-    return "/" + (parts.dropLast(2) + parts.suffix(1)).joined(separator: "/") + ".stopped"
-  }
-
-  /// Returns the product that writes the flags of the member in a directory; nil for none.
-  private static func product(owning directory: String) -> String? {
-    [("k3s", "k3s"), ("rke2", "RKE2")].first { directory.hasSuffix("\($0.0)/server/db/etcd") }?.1
+    do {
+      _ = try deployment.texts(setting: deployment.changes(toJoin: "a=http://a:1"), on: files)
+    } catch let error as DeploymentError {
+      refusalOfFlags = deployment.doubt ?? error.message
+    }
   }
 
   /// Returns steps with those that stop and start the members.
@@ -80,67 +57,91 @@ struct Supervision {
     var steps = generic.map { step in
       withEndpoints(step.purpose.changesMember && step.directory == nil ? step.on(usual) : step)
     }
-    let changed = steps.filter(\.purpose.changesMember).compactMap(\.directory)
+    var changed = steps.filter(\.purpose.changesMember).compactMap(\.directory)
       .reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
     // A restore raises the revision, so that clients notice by themselves.
     let goesBack = steps.contains { $0.isRepair && !$0.losses.allSatisfy(\.isOfTornTail) }
     if goesBack, apiServer == nil { steps[steps.count - 1].hints.append(.restartClients) }
+    changed.removeAll { shortenReplacement(of: $0, in: &steps) }
     for directory in changed { addStart(of: directory, to: &steps) }
     let stops = changed.flatMap(stop)
     guard goesBack, let manifest = apiServer else { return stops + steps }
-    let (stopped, name) = (Self.stoppedPath(of: manifest), "the API server")
+    let (stopped, name) = (Supervisor.stoppedPath(of: manifest), "the API server")
     return [RecoveryStep(["mv", manifest, stopped], .stopPod(name: name))] + stops + steps
       + [RecoveryStep(["mv", stopped, manifest], .startPod(name: name))]
   }
 
-  /// The manifest of the API server beside that of etcd; nil if there is none.
-  private var apiServer: String? {
-    guard case .kubelet(let live, _, _, hasAPIServer: true) = supervisor else { return nil }
-    return "/"
-      + (live.split(separator: "/").dropLast() + ["kube-apiserver.yaml"]).joined(separator: "/")
+  /// Returns the deployment if it runs a directory.
+  private func deployment(of directory: String) -> Deployment? {
+    directory == root ? deployment : nil
+  }
+
+  /// Leaves to `assay member replace` all that it can do; returns whether it stops and starts, too.
+  private func shortenReplacement(of directory: String, in steps: inout [RecoveryStep]) -> Bool {
+    let places = steps.indices.filter { steps[$0].directory == directory }
+    guard let first = places.first, steps[first].purpose.replacesMember else { return false }
+    let own = deployment(of: directory)
+    let isOfProduct = own?.product != nil || RancherProduct(owning: directory) != nil
+    guard isOfProduct || own != nil && refusalOfFlags == nil else { return false }
+    let isWhole = !isOfProduct && own?.supervisor != nil
+    // The command takes the certificates from the deployment itself.
+    var command = (own?.certificateOptions ?? []).reduce(steps[first].command) { $0.removing($1) }
+    if isWhole { command = command.removing("--no-start") }
+    steps[first].command = command.removing("--yes")
+      .adding(own.map { ["--deployment", $0.path] + $0.unitOption } ?? []).adding(["--yes"])
+    steps[first].hints.removeAll { $0 == .addCertificates && isOfProduct }
+    if let names = own?.flagsAgainstJoining, !names.isEmpty, !isOfProduct {
+      steps[first].hints.append(.removesFlags(names))
+    }
+    // Without a supervisor, the step that allows the start stays.
+    let keptCount = isWhole || isOfProduct ? 1 : 2
+    for place in places.prefix(keptCount) where steps[place].purpose == .allowJoining {
+      steps[place].purpose = .allowStartWithNewFlags
+    }
+    for place in places.dropFirst(keptCount).reversed() { steps.remove(at: place) }
+    return isWhole
   }
 
   private func stop(_ directory: String) -> [RecoveryStep] {
-    let supervisor = directory == root ? supervisor : nil
+    let own = deployment(of: directory)
+    let product = own?.product ?? RancherProduct(owning: directory)
     let wait = RecoveryStep(
       ["assay", "member", "wait", directory],
-      .waitUntilStopped(product: Self.product(owning: directory), isStopped: supervisor != nil)
+      .waitUntilStopped(product: product?.title, isStopped: own?.supervisor != nil),
+      hints: own != nil && own?.supervisor == nil ? [.nameSupervisor] : []
     )
-    switch supervisor {
-    case .kubelet(let live, let stopped, isLive: true, _):
-      return [RecoveryStep(["mv", live, stopped], .stopPod(name: "etcd")), wait]
-    case .systemd: return [RecoveryStep(["systemctl", "stop", "etcd"], .stopUnit), wait]
-    case .kubelet, nil: return [wait]
-    }
+    let purpose: Purpose = own?.isOfKubelet == true ? .stopPod(name: "etcd") : .stopService
+    return (own?.stopCommands ?? []).map { RecoveryStep($0, purpose) } + [wait]
   }
 
   /// Adds the start of a member after its last change, or makes its supervisor do the start.
   private func addStart(of directory: String, to steps: inout [RecoveryStep]) {
-    guard let last = steps.lastIndex(where: { $0.directory == directory }) else { return }
-    let flags = steps[last].flags.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
-    let isOwn = directory == root
-    guard isOwn, let supervisor, let deployment, flags.isEmpty || !deployment.isIndirect else {
-      let isStarted = steps.contains { $0.hints.contains(where: \.isAboutStart) }
-      let product =
-        Self.product(owning: directory) ?? (isOwn && deployment != nil ? "The pod" : nil)
-      if flags.isEmpty, !isStarted { steps[last].hints.insert(.thenStartAsBefore, at: 0) }
-      if !flags.isEmpty, let product { steps[0].hints.append(.managed(by: product)) }
-      return
+    guard var last = steps.lastIndex(where: { $0.directory == directory }) else { return }
+    let own = deployment(of: directory)
+    if let cluster = steps[last].flags["initial-cluster"] {
+      guard let own else { return }
+      if let refusalOfFlags { return steps[0].hints.append(.flagsByHand(reason: refusalOfFlags)) }
+      steps.remove(at: last)
+      last -= 1
+      // The step before allows the start, and must not do so unless the flags have changed.
+      let change = ShellCommand(["assay", "member", "flags", own.path] + own.unitOption)
+        .adding(own.changes(toJoin: cluster).map { "\($0.name)=\($0.value)" } + ["--in-place"])
+      steps[last].command = [own.supervisor?.reload, steps[last].command].compactMap { $0 }
+        .reduce(change) { $0.followed(by: .and, $1) }
+      steps[last].purpose = .setFlags
     }
-    var (start, file) = (RecoveryStep(["systemctl", "start", "etcd"], .startUnit), deployment.path)
-    if case .kubelet(let live, let stopped, _, _) = supervisor {
-      (start, file) = (RecoveryStep(["mv", stopped, live], .startPod(name: "etcd")), stopped)
+    if let own, let start = own.supervisor?.start {
+      let step = RecoveryStep(start, own.isOfKubelet ? .startPod(name: "etcd") : .startService)
+      steps.insert(step, at: last + 1)
+    } else if !steps.contains(where: { $0.hints.contains(where: \.isAboutStart) }) {
+      steps[last].hints.insert(.thenStartAsBefore, at: 0)
     }
-    guard !flags.isEmpty else { return steps.insert(start, at: last + 1) }
-    steps[last] = start
-    let change = ShellCommand(["assay", "member", "flags", file] + flags + ["--in-place"])
-    // The flags change before the step that allows a start.
-    steps.insert(RecoveryStep(change, .setFlags), at: max(last - 1, 0))
   }
 
-  /// Gives `etcdctl` the certificates of the deployment, and endpoints where no file has them.
+  /// Gives a client the certificates of the deployment, and endpoints where no file has them.
   private func withEndpoints(_ generic: RecoveryStep) -> RecoveryStep {
-    guard let deployment, generic.command.program == "etcdctl" else { return generic }
+    guard let deployment, generic.command.program == "etcdctl" || generic.purpose.replacesMember
+    else { return generic }
     var step = generic
     let urls = otherPeerURLs.compactMap(deployment.clientURL)
     if !urls.isEmpty {
@@ -153,6 +154,11 @@ struct Supervision {
     step.hints.removeAll { $0 == .addCertificates }
     return step
   }
+}
+
+extension Deployment {
+  fileprivate var unitOption: [String] { unit.map { ["--unit", $0] } ?? [] }
+  fileprivate var isOfKubelet: Bool { if case .kubelet = supervisor { true } else { false } }
 }
 
 extension RecoveryStep.Hint {

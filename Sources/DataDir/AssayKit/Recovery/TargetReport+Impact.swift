@@ -13,7 +13,7 @@ extension TargetReport {
     guard impact == nil, let harm else { return }
     impact = Impact(harm)
     let steps = groups.first?.steps ?? []
-    let isReplaced = steps.contains { if case .removeMember = $0.purpose { true } else { false } }
+    let isReplaced = steps.contains { if case .replaceMember = $0.purpose { true } else { false } }
     if isReplaced, steps.allSatisfy(\.losses.isEmpty) { impact?.outlook = .replaced }
   }
 

@@ -20,20 +20,22 @@ extension Verification {
   ///   - supervision: What starts the members.
   ///   - unpacking: Returns the steps that make plain files of a path; nil if it has plain files.
   mutating func complete(_ supervision: Supervision, unpacking: (String) -> [RecoveryStep]?) {
-    func fitted(_ steps: [RecoveryStep], in root: String?) -> [RecoveryStep] {
-      let changed = steps.filter(\.purpose.changesMember).compactMap { $0.directory ?? root }
-      return changed.lazy.compactMap(unpacking).first ?? supervision.steps(steps, in: root)
+    func fitted(_ steps: [RecoveryStep], in root: String?, of path: String? = nil) -> [RecoveryStep]
+    {
+      let used = steps.filter(\.purpose.needsPlainFiles).compactMap { $0.directory ?? root ?? path }
+      return used.lazy.compactMap(unpacking).first ?? supervision.steps(steps, in: root)
     }
     let generic = comparison?.plan?.steps ?? []
     let common = fitted(generic, in: nil)
     comparison?.plan?.steps = common
     for place in reports.indices {
-      let parts = reports[place].parts
+      let (parts, path) = (reports[place].parts, reports[place].path)
       let mayHaveLog = parts?.wal == nil && parts?.layout.kind == .dataDir && !supervision.knowsLog
       reports[place].describe()
       reports[place].revise { finding in
         let takesCommon = finding.steps == generic
-        finding.steps = takesCommon ? common : fitted(finding.steps, in: parts?.layout.rootPath)
+        finding.steps =
+          takesCommon ? common : fitted(finding.steps, in: parts?.layout.rootPath, of: path)
         if mayHaveLog, !takesCommon, !finding.steps.isEmpty {
           finding.steps[0].hints.append(.unlessLogIsElsewhere)
         }

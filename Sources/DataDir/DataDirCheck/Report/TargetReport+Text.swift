@@ -30,7 +30,7 @@ extension TargetReport {
         "it needs other members; only if they are lost for good:",
         after: label("quorum")
       )
-      lines += wayOut.flatMap { $0.lines(form) }
+      lines += wayOut.lines(form)
     }
     let read = "\(grouped(covered.readByteCount)) of \(grouped(covered.byteCount)) bytes"
     lines.append("\(label("read"))\(read); nothing was written")

@@ -47,7 +47,9 @@ extension ActualFormat.Remedy {
     let name = slash.map { String(path[path.index(after: $0)...]) } ?? path
     let folder = slash.map { $0 == path.startIndex ? "/" : String(path[..<$0]) } ?? "."
     let made = try ActualFormat.freeName(for: path, on: fileSystem)
-    let paths = ["FILE": path, "NAME": name, "FOLDER": folder, "ORIGINAL": made, "DIRECTORY": made]
+    // To tar, a name with a colon before its first slash is a file on another host.
+    let file = path.prefix { $0 != "/" }.contains(":") ? "./" + path : path
+    let paths = ["FILE": file, "NAME": name, "FOLDER": folder, "ORIGINAL": made, "DIRECTORY": made]
     return template.split(separator: " ").map(String.init).reduce([]) { command, word in
       ShellCommand.Operator(rawValue: word).map { command.followed(by: $0, []) }
         ?? command.adding([paths[word] ?? word])

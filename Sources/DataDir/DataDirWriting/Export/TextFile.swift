@@ -41,16 +41,23 @@ package struct TextFile {
 extension TextFile {
   /// Replaces the contents of a file atomically, and keeps its owner and permissions.
   ///
+  /// - Parameters:
+  ///   - given: The file.
+  ///   - bytes: Its new contents.
+  ///   - stem: The path to which `.new` and `.old` are added; nil for that of the file.
+  ///   - fileSystem: Where it is.
   /// - Returns: The path of the old file, which stays.
   /// - Throws: `FileError`; the file is then as it was.
   package static func replace(
     _ given: String,
     by bytes: [UInt8],
+    beside stem: String? = nil,
     on fileSystem: any WritableFileSystem
   ) throws -> String {
     let path = try fileSystem.realPath(given)
     let (new, old) = (
-      try fileSystem.freeName(path + ".new"), try fileSystem.freeName(path + ".old")
+      try fileSystem.freeName((stem ?? path) + ".new"),
+      try fileSystem.freeName((stem ?? path) + ".old")
     )
     var file = try TextFile(new, on: fileSystem)
     try file.append(bytes)

@@ -16,18 +16,19 @@ extension Advice {
 
   /// For one member of a cluster that still works, if its files are gone or show no damage.
   static let replaceMember = Advice(
-    "While the other members have a quorum, replace this one: it gets everything from them. First "
-      + "stop whatever restarts etcd, and give that the two flags of the last command. "
-      + "CLUSTER is what `member add` prints as ETCD_INITIAL_CLUSTER; repeat that command for some "
-      + "seconds if it is refused.",
-    [
-      "etcdctl --endpoints ENDPOINT member remove ID",
-      "assay member set-aside DIR",
-      "etcdctl --endpoints ENDPOINT member add NAME --peer-urls=URL",
-      "rmdir DIR/member/snap/db",
-      "etcd --name NAME --data-dir DIR --initial-cluster-state existing --initial-cluster CLUSTER",
-    ]
+    "While the other members have a quorum, replace this one: it gets everything from them. "
+      + "`assay member replace --deployment FILE` does all of it. Without that file, first stop "
+      + "whatever restarts etcd, and give that the two flags of the last command. CLUSTER is what "
+      + "the first command prints as ETCD_INITIAL_CLUSTER.",
+    joinAnew
   )
+
+  /// The commands that give a member a new id and an empty directory.
+  static let joinAnew = [
+    "assay member replace DIR --name NAME --endpoints ENDPOINT --no-start --yes",
+    "rmdir DIR/member/snap/db",
+    "etcd --name NAME --data-dir DIR --initial-cluster-state existing --initial-cluster CLUSTER",
+  ]
 
   /// For a cluster that lost its quorum for good.
   static let goOnAlone = Advice(

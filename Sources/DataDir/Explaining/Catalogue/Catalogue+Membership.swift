@@ -33,16 +33,7 @@ extension Catalogue {
         + "id can never come back; a new member at the same address gets another one.",
       check: "etcdctl --endpoints ENDPOINT member list -w table",
       advice: [
-        Advice(
-          "If it should belong to the cluster, add it as a new member.",
-          [
-            "assay member set-aside DIR",
-            "etcdctl --endpoints ENDPOINT member add NAME --peer-urls=URL",
-            "rmdir DIR/member/snap/db",
-            "etcd --name NAME --data-dir DIR --initial-cluster-state existing"
-              + " --initial-cluster CLUSTER",
-          ]
-        )
+        Advice("If it should belong to the cluster, add it as a new member.", Advice.joinAnew)
       ]
     ),
     Explanation(

@@ -65,8 +65,13 @@ extension Catalogue {
       "A restore writes a new directory, but this directory already exists. Nothing was changed.",
       advice: [
         Advice(
-          "Move the old directory away, and keep it until the restored cluster runs.",
-          ["mv DIR/member DIR/member.damaged"]
+          "Stop etcd, and restore in place; the old files stay beside the new ones. CLUSTER is "
+            + "NAME=URL of all members. Add --wal-dir if etcd runs with it.",
+          [
+            "assay snap restore BACKUP --data-dir DIR --in-place --name NAME"
+              + " --initial-cluster CLUSTER" + Advice.bump
+          ],
+          loses: "everything written after the backup"
         )
       ]
     ),

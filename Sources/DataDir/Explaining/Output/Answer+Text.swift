@@ -82,7 +82,8 @@ extension Answer {
         continue
       }
       lines += form.wrap(advice.text, after: mark, then: indent)
-      lines += advice.commands.flatMap { commandLines($0, indent: indent + "  ") }
+      let commands = advice.commands.flatMap { commandLines($0, indent: indent + "  ") }
+      lines += advice.isBlock ? shellBlock(commands, indent: indent + "  ") : commands
       if let loss = advice.loss {
         lines += form.wrap("Loses \(loss).", after: indent, then: indent)
       } else if !advice.commands.isEmpty {

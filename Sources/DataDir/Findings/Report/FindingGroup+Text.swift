@@ -24,7 +24,7 @@ extension FindingGroup {
     if steps.allSatisfy(known.contains) {
       return lines + form.wrap("repair: the commands above also help here", after: Finding.margin)
     }
-    return lines + steps.flatMap { $0.lines(form) }
+    return lines + steps.lines(form)
   }
 
   /// Text for several findings that differ only in their places.

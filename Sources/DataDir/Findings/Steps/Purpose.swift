@@ -23,12 +23,12 @@ package enum Purpose: Equatable, Sendable {
   case keepBackup, extendBackup
 
   /// Stops a server or an API server, by what is known of its supervisor.
-  case stopPod(name: String), stopUnit, waitUntilStopped(product: String?, isStopped: Bool)
+  case stopPod(name: String), stopService, waitUntilStopped(product: String?, isStopped: Bool)
   /// Starts it again in the same way.
-  case setFlags, startPod(name: String), startUnit
+  case setFlags, allowStartWithNewFlags, startPod(name: String), startService
 
   /// Sets the files of a member aside, and allows a start on the empty directory.
-  case setEmptyAside, setAside(member: String), setRemovedAside, allowFirstStart, allowJoining
+  case setEmptyAside, setAside(member: String), allowFirstStart, allowJoining
   /// Makes a new cluster with one member.
   case restoreBackup(revision: Int64)
   /// Makes a new cluster from a copy, or one member of a new cluster.
@@ -37,7 +37,7 @@ package enum Purpose: Equatable, Sendable {
   case dropAbsentVoters, goOnAlone
 
   /// Changes the members of a running cluster.
-  case removeMember(name: String), addMember(name: String)
+  case removeMember(name: String), replaceMember(name: String), addRemovedMember(name: String)
   /// Starts a server.
   case startNewMember(name: String), startEmptyMember(name: String), startCopy
   /// Frees space in a running cluster.
@@ -48,7 +48,7 @@ extension Purpose {
   /// Whether it only makes sure that a server does not run.
   package var stopsServer: Bool {
     switch self {
-    case .stopPod, .stopUnit, .waitUntilStopped: true
+    case .stopPod, .stopService, .waitUntilStopped: true
     case _: false
     }
   }
@@ -59,8 +59,26 @@ extension Purpose {
   /// Whether it takes all files of a member out of use.
   package var setsAside: Bool {
     switch self {
-    case .setEmptyAside, .setAside, .setRemovedAside, .restoreMember: true
+    case .setEmptyAside, .setAside, .replaceMember, .addRemovedMember, .restoreMember: true
     case _: false
+    }
+  }
+
+  /// Whether it is `assay member replace`.
+  package var replacesMember: Bool {
+    switch self {
+    case .replaceMember, .addRemovedMember: true
+    case _: false
+    }
+  }
+
+  /// Whether it reads or writes next to the verified path, which cannot be in an archive then.
+  package var needsPlainFiles: Bool {
+    switch self {
+    case .giveFiles, .allowOwner, .undoTextMode, .recoverOriginal, .keepBackup, .restoreCopy,
+      .startCopy:
+      true
+    case _: changesMember
     }
   }
 
@@ -69,7 +87,7 @@ extension Purpose {
     switch self {
     case .repair(_, let isInPlace): isInPlace
     case .keepFoundFile, .placeOriginal, .ownOriginal, .keepDatabase, .deleteKey, .defragmentFile,
-      .setEmptyAside, .setAside, .setRemovedAside, .allowFirstStart, .allowJoining,
+      .setEmptyAside, .setAside, .replaceMember, .addRemovedMember, .allowFirstStart, .allowJoining,
       .restoreMember, .dropAbsentVoters:
       true
     case _: false
@@ -100,16 +118,16 @@ extension Purpose {
     case .keepBackup: "keeps the backup as it is"
     case .extendBackup: "extends the copy to its full size; only free pages are missing"
     case .stopPod(let name): "makes the kubelet stop \(name), and not start it again"
-    case .stopUnit: "stops etcd; if its unit has another name, use that, here and below"
+    case .stopService: "stops etcd"
     case .waitUntilStopped(let product, let isStopped):
       isStopped ? "waits until etcd has ended" : Self.stopText(product)
-    case .setFlags: "changes the flags, and keeps the old file"
+    case .setFlags:
+      "changes the flags, keeps the old file, and only then lets etcd start on the empty directory"
+    case .allowStartWithNewFlags: "lets etcd start on the empty directory, with the changed flags"
     case .startPod(let name): "makes the kubelet start \(name)"
-    case .startUnit: "starts etcd"
+    case .startService: "starts etcd"
     case .setEmptyAside: "sets the files aside: they have no data"
     case .setAside(let member): "sets the old files of \(shown(member)) aside"
-    case .setRemovedAside:
-      "sets the old files aside; do this only if the member is to join its cluster again"
     case .allowFirstStart: "lets etcd start on the empty directory, as for the first time"
     case .allowJoining:
       "lets etcd start on the empty directory. With its old --initial-cluster and "
@@ -125,7 +143,12 @@ extension Purpose {
     case .goOnAlone: "shows how this member can go on alone, and what that may lose"
     case .removeMember(let name):
       "removes \(shown(name)) from the cluster; the others must be running"
-    case .addMember(let name): "adds \(shown(name)) as a new member"
+    case .replaceMember(let name):
+      "proves that the running members have a quorum and all data, removes \(shown(name)), sets its "
+        + "files aside and adds it anew. Without --yes, it only shows its plan"
+    case .addRemovedMember(let name):
+      "sets the old files aside, and adds \(shown(name)) as a new member; do this only if it is to "
+        + "join its cluster again"
     case .startNewMember(let name):
       "starts \(shown(name)) with an empty directory, which the leader fills; add its usual flags, "
         + "such as those for certificates"

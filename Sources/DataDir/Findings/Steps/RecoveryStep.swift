@@ -9,8 +9,6 @@ package struct RecoveryStep: Equatable, Sendable {
     case replaceEndpoint
     /// Clients need certificates.
     case addCertificates
-    /// A server refuses `member add` until it has been connected to all others for five seconds.
-    case repeatUntilHealthy
     /// The directories to start after this step.
     case thenStart([String])
     /// What keeps the data instead, if the cluster is gone.
@@ -23,8 +21,12 @@ package struct RecoveryStep: Equatable, Sendable {
     case thenStartAsBefore
     /// The revision may go back.
     case restartClients
-    /// A product writes the flags of the server itself.
-    case managed(by: String)
+    /// Why no command changes the flags in the deployment.
+    case flagsByHand(reason: String)
+    /// The flags that are taken out of the deployment.
+    case removesFlags([String])
+    /// The deployment does not show what stops and starts the member.
+    case nameSupervisor
   }
 
   /// The command, with the paths, names and ids of the directory.
@@ -80,9 +82,12 @@ extension RecoveryStep {
   }
 
   /// Returns the purpose as a comment of the shell, and the command.
-  package func lines(_ form: ReportForm) -> [String] {
+  fileprivate func lines(_ form: ReportForm, isLast: Bool) -> [String] {
     let loss = lossText.map { "; loses \($0)" } ?? ""
-    return form.wrap(purposeText + loss, after: "  # ", then: "  # ") + ["  " + command.text]
+    // A repair that succeeds exits with 1.
+    let exitsWithOne = isRepair || purpose == .dropAbsentVoters
+    let end = isLast ? "" : exitsWithOne ? " || test $? = 1" : command.isList ? " || exit" : ""
+    return form.wrap(purposeText + loss, after: "  # ", then: "  # ") + ["  " + command.text + end]
   }
 
   /// Writes the step: `command`, `purpose`, and `loses` if something is lost.
@@ -101,8 +106,6 @@ extension RecoveryStep.Hint {
     switch self {
     case .replaceEndpoint: "; replace ENDPOINT by the client URL of one of them"
     case .addCertificates: " (add --cacert, --cert and --key)"
-    case .repeatUntilHealthy:
-      "; repeat it while etcd says \"unhealthy cluster\" or \"member not found\""
     case .thenStart(let paths): "; then start \(listed(paths))"
     case .ifAlone(let command): "; if the other members are lost, do this instead: \(command.text)"
     case .orRestore(let command): "; or, for a cluster with new ids: \(command.text)"
@@ -111,13 +114,31 @@ extension RecoveryStep.Hint {
         + "--deployment"
     case .thenStartAsBefore: "; then start etcd as before"
     case .restartClients: "; afterwards restart the clients that keep a cache, such as API servers"
-    case .managed(let product):
-      ". \(product) writes the flags itself: let it add the member instead"
+    case .flagsByHand(let reason):
+      ". Give the flags of the last command to whatever starts etcd; no command does that here: "
+        + reason
+    case .removesFlags(let names):
+      ". It takes \(listed(names.map { "--" + $0 })) out of the flags, for a member that joins"
+    case .nameSupervisor:
+      ". Nothing is found that runs this file; if systemd does, name its unit with --unit"
     }
   }
 }
 
+/// Returns lines for a shell as a block that stops at its first failure, also when it is pasted.
+///
+/// The block is a subshell, so the operator's own shell stays open and keeps its options.
+package func shellBlock(_ lines: [String], indent: String) -> [String] {
+  [indent + "(set -e"] + lines + [indent + ")"]
+}
+
 extension [RecoveryStep] {
+  /// Returns the commands under their purposes; several are one block.
+  package func lines(_ form: ReportForm) -> [String] {
+    let lines = indices.flatMap { self[$0].lines(form, isLast: $0 == count - 1) }
+    return count > 1 ? shellBlock(lines, indent: "  ") : lines
+  }
+
   /// The first step that does more than stop a server.
   package var firstAction: RecoveryStep? { first { !$0.purpose.stopsServer } }
 }

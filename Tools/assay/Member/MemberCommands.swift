@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import ByteCoding
 internal import DataDirReading
 internal import DataDirWriting
@@ -10,9 +11,9 @@ extension Command {
   /// `assay member`: steps of a recovery that a shell does not do safely.
   static let member = Command(
     group: "member",
-    "prepares a member for a recovery",
+    "replaces a member, or prepares it for a recovery",
     discussion: "`assay verify` prints these among its steps.",
-    [memberWait, memberSetAside, memberFlags]
+    [memberReplace, memberWait, memberSetAside, memberFlags]
   )
 
   private static let memberWait = Command(
@@ -49,15 +50,16 @@ extension Command {
     "flags",
     "shows or changes the flags in the file that starts etcd",
     discussion: """
-      FILE is a static pod manifest, etcd's configuration file, or an environment file of
-      systemd. Alone, it lists the flags; the paths of a container are given as on the host.
+      FILE is a static pod manifest, a unit of systemd, a Compose file, etcd's configuration
+      file, or an environment file. Alone, it lists the flags that etcd ends up with; the paths of
+      a container are given as on the host. It exits with 4 if the files do not show all of them.
 
-      With NAME=VALUE, it prints the file with these flags changed; --in-place writes it, and
-      keeps the old one as FILE.old. YAML loses its comments. First move a manifest out of the
-      kubelet's folder, where every file is a pod.
+      With NAME=VALUE, it prints the file that decides these flags, with the change; that may be
+      a file which FILE names. NAME= takes a flag away. --in-place writes the file, and keeps the
+      old one with .old after its name. A change is refused unless it is sure to take effect.
       """,
     arguments: [file, assignments],
-    options: [inPlace],
+    options: [inPlace, .unit],
     examples: [
       Example("member flags etcd.env initial-cluster-state=existing", "for a member that joins")
     ],
@@ -67,27 +69,35 @@ extension Command {
 
 private let directory = Argument("DIR", "data directory of a member")
 private let timeout = Option.number("timeout", "SECONDS", "how long to wait (default: 120)")
-private let file = Argument("FILE", "manifest, configuration file or environment file")
+private let file = Argument("FILE", "manifest, unit, Compose, configuration or environment file")
 private let assignments = Argument("NAME=VALUE", "a flag without its dashes", count: .any)
-private let inPlace = Option.flag("in-place", "change FILE itself")
+private let inPlace = Option.flag("in-place", "write the change")
 
 private func wait(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let layout = try DataDirLayout(arguments.one(directory), on: userFiles)
-  for second in 0...(try arguments.integer(timeout) ?? 120) {
-    if second > 0 { SystemThread.sleep(seconds: 1) }
-    do throws(FileError) {
-      try layout.lockDatabase(on: userFiles)?.unlock()
-      output.line("no server has \(shown(layout.path)) open")
-      return .clean
-    } catch {
-      guard case .locked = error else { throw error }
-      if second == 0 {
-        output.remark("a server has \(shown(layout.path)) open; waiting for its end")
+  guard try layout.waitUntilStopped(seconds: try arguments.integer(timeout) ?? 120, output) else {
+    output.remark("it still runs; stop etcd, and whatever restarts it")
+    return .errorsFound
+  }
+  output.line("no server has \(shown(layout.path)) open")
+  return .clean
+}
+
+extension DataDirLayout {
+  /// Waits until no server has the database open; false if one still has when the time is up.
+  func waitUntilStopped(seconds: Int, _ output: Output) throws(FileError) -> Bool {
+    for second in 0...seconds {
+      if second == 1 { output.remark("a server has \(shown(path)) open; waiting for its end") }
+      if second > 0 { SystemThread.sleep(seconds: 1) }
+      do throws(FileError) {
+        try lockDatabase(on: userFiles)?.unlock()
+        return true
+      } catch {
+        guard case .locked = error else { throw error }
       }
     }
+    return false
   }
-  output.remark("it still runs; stop etcd, and whatever restarts it")
-  return .errorsFound
 }
 
 private func setAside(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
@@ -109,20 +119,37 @@ private func flags(_ arguments: ParsedArguments, _ output: Output) throws -> Exi
     else { throw UsageError("'\(word)' is not of the form NAME=VALUE") }
     return (name: String(word[..<equals]), value: String(word[equals...].dropFirst()))
   }
-  let deployment = try Deployment(arguments.one(file), on: userFiles)
+  let path = arguments.one(file)
+  let deployment = try Deployment(path, unit: arguments.text(.unit), host: .current, on: userFiles)
   guard !changes.isEmpty else {
     if arguments.has(inPlace) { throw UsageError("--in-place needs NAME=VALUE") }
-    for (name, value) in deployment.flags.sorted(by: { $0.key < $1.key }) {
-      output.line(shellWord("--\(name)=\(value)"))
+    return list(deployment, output)
+  }
+  let texts = try deployment.texts(setting: changes, on: userFiles)
+  if texts.isEmpty { output.remark("the flags have these values already") }
+  if arguments.has(inPlace) {
+    try deployment.write(texts, output)
+    if !texts.isEmpty, let reload = deployment.supervisor?.reload {
+      output.line("before etcd starts: \(reload.text)")
     }
     return .clean
   }
-  let text = try deployment.text(setting: changes, on: userFiles)
-  guard arguments.has(inPlace) else {
-    output.write(String(decoding: text, as: UTF8.self))
-    return .clean
+  if texts.isEmpty { output.write(try userFiles.text(of: deployment.file, byteCountMax: .max)) }
+  for (changed, text) in texts {
+    if changed != path { output.remark("this is \(shown(changed)):") }
+    output.write(text)
   }
-  let old = try TextFile.replace(deployment.path, by: text, on: userFiles)
-  output.line("changed \(shown(deployment.path)); the old file is \(shown(old))")
   return .clean
+}
+
+private func list(_ deployment: Deployment, _ output: Output) -> ExitStatus {
+  for (name, value) in deployment.flags.sorted(by: { $0.key < $1.key }) {
+    output.line(shellWord("--\(name)=\(value)"))
+  }
+  let doubt = deployment.product == nil ? deployment.doubt : nil
+  let gaps =
+    deployment.unresolved.map { "the files do not show the value of --\(shown($0)) on this host" }
+    + (doubt.map { ["etcd may get other flags, because \($0)"] } ?? [])
+  for gap in gaps { output.remark(gap) }
+  return gaps.isEmpty ? .clean : .errorsFound
 }

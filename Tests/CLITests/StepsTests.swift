@@ -1,0 +1,150 @@
+import Foundation
+import TestSupport
+import Testing
+import ToolDriver
+
+private let three = "cp -R '\(Repository.path("Fixtures/etcd-3.5-three-members"))'/m? ."
+private let cutLog = "\(three) && truncate -s 30000 m2/member/wal/*.wal"
+
+/// Returns a line that writes the unit `store`, which reads `env`.
+private func unit(for directory: String) -> String {
+  "mkdir units && echo ETCD_DATA_DIR=$PWD/\(directory) > env && printf '%s\\n' [Service] "
+    + "EnvironmentFile=$PWD/env ExecStart=/usr/bin/etcd > units/store.service"
+}
+
+/// The printed steps, as a shell gets them, and how they fit a deployment.
+@Suite
+struct StepsTests {
+  @Test(arguments: ["sh", "bash"], ["stop", "none"])
+  func `a pasted block stops at its first failure, and its shell stays open`(
+    shell: String,
+    failing: String
+  ) throws {
+    let desk = try Desk("\(zeroMetaPages) && \(unit(for: "d"))")
+    let pasted = try desk.run(
+      "{ echo 'systemctl() { echo \"systemctl $*\"; test $1 != \(failing); }'; "
+        + "assay verify --deployment env | grep '^  [a-z#()]'; echo 'echo status $?'; } > pasted; "
+        + "PATH=${ASSAY%/*}:$PATH \(shell) < pasted | grep -e ^systemctl -e ^status; ls d"
+    )
+    let whole = "systemctl start store\nstatus 0\nmember\nmember.before-repair\n"
+    let rest = failing == "stop" ? "status 1\nmember\n" : whole
+    #expect(pasted.output == "systemctl stop store\n" + rest, "\(pasted.errors)")
+  }
+
+  @Test func `with a unit, one command replaces a member`() throws {
+    let steps = try Desk("\(cutLog) && \(unit(for: "m2"))").steps("--unit store")
+    #expect(steps.count == 1 && steps[0].hasSuffix("--unit store --yes"), "\(steps)")
+    #expect(steps[0].hasPrefix("assay member replace ") && !steps[0].contains("--no-start"))
+  }
+
+  @Test func `the name of a unit is not guessed`() throws {
+    let desk = try Desk("\(cutLog) && echo ETCD_DATA_DIR=$PWD/m2 > env")
+    let steps = try desk.steps("--deployment env").map { $0.split(separator: " ").prefix(3) }
+    #expect(steps.map(\.first) == ["assay", "assay", "rmdir"])
+    #expect(try desk.run("assay verify --deployment env").output.contains("--unit"))
+    #expect(try desk.run("assay member replace --deployment env --yes").status == 16)
+  }
+
+  @Test(arguments: ["k3s", "rke2"])
+  func `a server of Rancher is stopped and started by its own unit`(product: String) throws {
+    try requireYAML()
+    let directory = "\(product)/server/db/etcd"
+    let desk = try Desk(
+      "\(cutLog) && mkdir -p units \(product)/server/db && mv m2 \(directory) && "
+        + "echo \"data-dir: $PWD/\(directory)\" > \(directory)/config && "
+        + "printf '%s\\n' [Service] 'ExecStart=/bin/\(product) server' > units/own.service"
+    )
+    let steps = try desk.steps("--deployment \(directory)/config")
+    #expect(steps.first == "systemctl stop own" && steps.last == "systemctl start own", "\(steps)")
+    #expect(steps.contains("rke2-killall.sh") == (product == "rke2"))
+    for steps in [steps, try desk.steps(directory)] {
+      #expect(steps.contains { $0.hasPrefix("assay member replace") })
+      #expect(!steps.contains { $0.hasPrefix("etcd") || $0.hasPrefix("rmdir") })
+    }
+  }
+
+  @Test func `the member of a deployment is verified beside any other directory`() throws {
+    let desk = try Desk("\(cutLog) && printf '%s\\n' ETCD_NAME=m2 ETCD_DATA_DIR=$PWD/m2 > env")
+    #expect(try desk.run("assay verify m1").status == 0)
+    #expect(try desk.run("assay verify --deployment env m1").status == 4)
+    #expect(try desk.run("assay repair --deployment env m1").status == 4)
+    // A copy of the member stands for it, but the directory of another member does not.
+    #expect(try desk.run("mv m2 copy; assay verify --deployment env copy").status == 4)
+    #expect(try desk.run("assay verify --deployment env m1").status == 8)
+  }
+
+  @Test func `a log is not called lost while a flag that was not seen may name it`() throws {
+    let desk = try Desk(
+      "mv d/member/wal w && printf '%s\\n' ETCD_DATA_DIR=$PWD/d 'ETCD_WAL_DIR=$FAST/w' > env"
+    )
+    let run = try desk.run("assay verify --deployment env")
+    #expect(run.status == 8 && run.errors.contains("give --wal-dir"), "\(run)")
+    #expect(try desk.run("assay verify --deployment env --wal-dir w").status == 0)
+  }
+
+  @Test(arguments: [
+    "mkdir b && cp backup.db b/1.db && cp backup.db b/2.db && tar czf a.tgz b",
+    "mkdir b && gzip < backup.db > b/1.db.gz && cp b/1.db.gz b/2.db.gz && tar cf a.tgz b",
+    "mkdir b && cp -R d b/1 && mv d b/2 && tar cf a.tgz b",
+  ])
+  func `a printed path in an archive can be verified`(packing: String) throws {
+    let desk = try Desk("\(packing) && rm -r b")
+    let asked = try desk.run("assay verify a.tgz")
+    let command = try #require(asked.errors.firstMatch(of: /assay verify a\.tgz\/.*/)).output
+    #expect(try desk.run(String(command)).status == 0)
+  }
+
+  @Test func `the printed command unpacks an archive with a colon in its name`() throws {
+    let desk = try Desk("tar cf ./12:30.tar d && rm -r d")
+    let remark = try desk.run("assay verify 12:30.tar").errors
+    let command = try #require(remark.firstMatch(of: /mkdir .*/)).output
+    #expect(try desk.run("\(command) && test -f 12:30/d/member/snap/db").status == 0)
+  }
+
+  @Test func `the old manifest of a running pod is kept outside the folder of the kubelet`() throws
+  {
+    try requireYAML()
+    let desk = try Desk(
+      "mkdir -p k/manifests && cp '\(Repository.path("Fixtures/kubernetes/etcd.yaml"))' k/manifests"
+    )
+    let run = try desk.run(
+      "assay member flags k/manifests/etcd.yaml initial-cluster-state=existing --in-place > out; "
+        + "ls k/manifests; diff k/etcd.yaml.old k/manifests/etcd.yaml | grep '^[<>]'"
+    )
+    #expect(run.output == "etcd.yaml\n>     - --initial-cluster-state=existing\n")
+  }
+
+  /// The oracle is a real shell, with a program in the place of etcd that prints what it gets.
+  @Test(arguments: [
+    "exec etcd --name a --initial-cluster 'a=http://a:1' \\\n  --data-dir=/d",
+    "N=a; export ETCD_DATA_DIR=/d/$N # where\nset -eu; nice -n 1 etcd --name=\"${N}\" --x ${Y:-z}",
+    "A='--name a --data-dir /d'\nif true; then :; fi\nETCD_X=1 exec env ETCD_Y=2 etcd $A 2>&1",
+    "ETCD_LOCAL=1\nset -a\n. $HERE/vars\nset +a\nunset ETCD_GONE && exec etcd",
+  ])
+  func `the flags of a script are those that a shell gives, also after a change`(script: String)
+    throws
+  {
+    let desk = try Desk(
+      "mkdir units bin && printf '%s\\n' ETCD_NAME=a ETCD_DATA_DIR=/d ETCD_GONE=1 > vars"
+    )
+    let server = """
+      #!/bin/sh
+      env | sed -n 's/^ETCD_//p' | awk -F= '{ n = tolower($1); gsub("_", "-", n); sub("[^=]*", ""); print "--" n $0 }'
+      while [ $# -gt 0 ]; do case $1 in *=*) echo "$1" ;; *) echo "$1=$2"; shift ;; esac; shift; done
+
+      """
+    try desk.scratch.write(Array(server.utf8), to: "bin/etcd")
+    try desk.scratch.write(Array("#!/bin/sh\n\(script)\n".utf8), to: "start")
+    _ = try desk.run(
+      "chmod +x bin/etcd; printf '%s\\n' [Service] Environment=HERE=$PWD ExecStart=$PWD/start > units/e.service"
+    )
+    for change in [
+      ":", "assay member flags units/e.service name=b initial-cluster-state=existing --in-place",
+    ] {
+      #expect(try desk.run(change).status == 0)
+      let real = try desk.run("HERE=$PWD PATH=$PWD/bin:$PATH sh start | LC_ALL=C sort").output
+      #expect(try desk.run("assay member flags units/e.service | LC_ALL=C sort").output == real)
+      #expect(real.contains(change == ":" ? "--name=a\n" : "--initial-cluster-state=existing\n"))
+    }
+  }
+}

@@ -1,0 +1,212 @@
+import Deployments
+import Environment
+import Foundation
+import Testing
+import YAMLReading
+
+private let joining = [
+  ("initial-cluster", "a=http://a:1,b=http://b:1"), ("initial-cluster-state", "existing"),
+]
+
+/// The files of a host.
+private struct Machine {
+  let files: InMemoryFileSystem
+
+  init(_ texts: [String: String]) { files = InMemoryFileSystem(texts.mapValues { Array($0.utf8) }) }
+
+  func read(_ path: String, unit: String? = nil) throws -> Deployment {
+    try Deployment(path, unit: unit, host: Host(name: "node.example"), on: files)
+  }
+
+  /// Returns the changed files by their paths.
+  func changing(_ path: String, _ changes: [FlagChange] = joining, unit: String? = nil) throws
+    -> [String: String]
+  {
+    let texts = try read(path, unit: unit).texts(setting: changes, on: files)
+    return Dictionary(uniqueKeysWithValues: texts.map { ($0.path, $0.text) })
+  }
+}
+
+private func pod(_ container: String) -> String {
+  "kind: Pod\nspec:\n  volumes: [{name: v, hostPath: {path: /host}}]\n  containers:\n  - name: etcd\n"
+    + "    volumeMounts: [{name: v, mountPath: /in}]\n" + container
+}
+
+@Suite(
+  .enabled(
+    if: YAMLReader.isAvailable || ProcessInfo.processInfo.environment["ASSAY_ALL_PROGRAMS"] != nil,
+    "needs libyaml"
+  )
+)
+struct ResolverTests {
+  private static let unit = "/lib/systemd/system/store.service"
+  private static let service = """
+    [Unit]
+    Environment=ETCD_IGNORED=1
+    [Service]
+    EnvironmentFile=-/etc/default/%p
+    EnvironmentFile=-/none
+    Environment=ETCD_NAME=%l "ETCD_DATA_DIR=/var/lib/a b" ETCD_SNAPSHOT_COUNT=1
+    #ExecStart=/bin/false
+    ExecStart=/usr/bin/etcd $DAEMON_ARGS \\
+    # between the lines
+      --log-level=${LEVEL}
+
+    """
+
+  @Test func `a unit is found by its environment file, and read with its drop-ins`() throws {
+    let machine = Machine([
+      Self.unit: Self.service,
+      "/etc/default/store": "ETCD_SNAPSHOT_COUNT=2\nDAEMON_ARGS='--wal-dir w'\nexport ETCD_X=1\n",
+      "/lib/systemd/system/store.service.d/a.conf": "[Service]\nEnvironment=ETCD_HIDDEN=1\n",
+      "/etc/systemd/system/store.service.d/a.conf": "[Service]\nEnvironment=LEVEL=warn\n",
+      "/lib/systemd/system/store.service.d/b.conf": "[Service]\nWorkingDirectory=/srv\n",
+      "/etc/systemd/system/etcd-backup.service":
+        "[Service]\nEnvironmentFile=/etc/default/store\nExecStart=/usr/bin/etcdctl snapshot save b\n",
+    ])
+    for path in [Self.unit, "/etc/default/store"] {
+      let found = try machine.read(path)
+      #expect(found.supervisor == .systemd(unit: "store") && found.doubt == nil)
+      #expect(
+        found.flags == [
+          "name": "node", "data-dir": "/var/lib/a b", "snapshot-count": "2", "wal-dir": "/srv/w",
+          "log-level": "warn",
+        ]
+      )
+    }
+  }
+
+  @Test func `a flag is changed in the file that decides it`() throws {
+    let dropIn = "/etc/systemd/system/store.service.d/a.conf"
+    let start = "[Service]\nExecStart=\nExecStart=/bin/etcd --initial-cluster-state "
+    let machine = Machine([
+      Self.unit: Self.service, "/etc/default/store": "# none\n", dropIn: start + "new\n",
+    ])
+    #expect(
+      try machine.changing("/etc/default/store") == [
+        dropIn: start + "existing\n",
+        "/etc/default/store": "# none\nETCD_INITIAL_CLUSTER=a=http://a:1,b=http://b:1\n",
+      ]
+    )
+  }
+
+  @Test func `with a configuration file, etcd ignores all other settings`() throws {
+    let machine = Machine([
+      "/env": "ETCD_CONFIG_FILE=/c.yml\nETCD_WAL_DIR=/w\n",
+      "/c.yml": "# member\nname: 'a' # first\ninitial-cluster-state: new\n",
+    ])
+    #expect(try machine.read("/env").flags == ["name": "a", "initial-cluster-state": "new"])
+    let text =
+      "# member\nname: 'a' # first\ninitial-cluster: 'a=http://a:1,b=http://b:1'\ninitial-cluster-state: existing\n"
+    #expect(try machine.changing("/env") == ["/c.yml": text])
+  }
+
+  @Test func `a file for docker run keeps its quotes as text, and gets none`() throws {
+    let machine = Machine([
+      Self.unit: "[Service]\nExecStart=/usr/bin/docker run --rm --net host --env-file /env "
+        + "-v /host:/in:rw -e ETCD_DATA_DIR=/in/d quay.io/coreos/etcd /usr/local/bin/etcd\n",
+      "/env": "ETCD_NAME=a\nETCD_X=\"b\"\n",
+    ])
+    #expect(try machine.read("/env").flags == ["name": "a", "x": "\"b\"", "data-dir": "/host/d"])
+    #expect(
+      try machine.changing("/env", [joining[1]]) == [
+        "/env": "ETCD_NAME=a\nETCD_INITIAL_CLUSTER_STATE=existing\nETCD_X=\"b\"\n"
+      ]
+    )
+  }
+
+  @Test func `a change goes into the script of a pod, whose comments stay`() throws {
+    let script = "    command: [sh, -ec]\n    args:\n    - | # starts it\n      exec etcd \\\n"
+    let machine = Machine(["/p": pod(script + "        --data-dir /in/d\n")])
+    #expect(try machine.read("/p").dataDirectory == "/host/d")
+    let rest = "        --initial-cluster-state existing \\\n        --data-dir /in/d\n"
+    #expect(try machine.changing("/p", [joining[1]]) == ["/p": pod(script + rest)])
+  }
+
+  @Test(arguments: [
+    "command: [/entrypoint.sh, --name=a]", "command: [sh, -c, 'exec etcd --name a $MORE']",
+    "command: [sh, -c, '. /none; exec etcd --name a']", "image: bitnami/etcd",
+    "command: [sh, -c, 'if x; then exec etcd --name a; fi; exec etcd --name a --b']",
+    "command: [sh, -c, 'eval $(x); exec etcd --name a']", "command: [etcd, --config-file=/none]",
+    "command: [etcd, --name=a]\n    envFrom: [{configMapRef: {name: c}}]",
+    "command: [sh, -c, 'x > /in/c; exec etcd --config-file /in/c']",
+  ])
+  func `no flag is changed where etcd may get others than the files show`(container: String) throws
+  {
+    let machine = Machine(["/p": pod("    \(container)\n"), "/host/c": "name: a\n"])
+    #expect(try machine.read("/p").doubt != nil)
+    #expect(throws: DeploymentError.self) { try machine.changing("/p") }
+  }
+
+  @Test func `a value that is made at the start is unresolved, and not taken for a text`() throws {
+    let found = try Machine([
+      "/p": pod(
+        "    command: [sh, -c, 'test -d /f && export ETCD_WAL_DIR=/in/w; etcd --name $(POD) --data-dir /d']\n"
+          + "    env: [{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]\n"
+      )
+    ]).read("/p")
+    #expect(found.flags.isEmpty && found.unresolved == ["data-dir", "name", "wal-dir"])
+  }
+
+  @Test func `one service of Compose is changed, and no other`() throws {
+    func service(_ name: String) -> String {
+      "  \(name):\n    image: quay.io/coreos/etcd:v3.5\n    volumes: [./\(name):/d]\n    env_file: all.env\n"
+        + "    command: etcd --data-dir ${DIR:-/d}\n    environment:\n      ETCD_NAME: \(name)-${SITE}\n"
+    }
+    let (path, text) = ("/app/compose.yaml", "services:\n" + service("a") + service("b"))
+    let machine = Machine([
+      path: text, "/app/.env": "SITE=x\n", "/app/all.env": "ETCD_INITIAL_CLUSTER_STATE=new\n",
+    ])
+    #expect(
+      #expect(throws: DeploymentError.self) { try machine.read(path) }?.message.hasSuffix("a and b")
+        == true
+    )
+    let found = try machine.read(path, unit: "a")
+    #expect(found.flags == ["name": "a-x", "data-dir": "/app/a", "initial-cluster-state": "new"])
+    #expect(found.supervisor == .compose(file: path, service: "a"))
+    let changed = text.replacing(
+      "a-${SITE}\n",
+      with: "a-${SITE}\n      ETCD_INITIAL_CLUSTER_STATE: existing\n"
+    )
+    #expect(try machine.changing(path, [joining[1]], unit: "a") == [path: changed])
+  }
+
+  @Test func `discovery is taken away, or the change is refused`() throws {
+    let machine = Machine(["/env": "ETCD_NAME=\"a\"\nETCD_DISCOVERY_SRV=\"example\"\n"])
+    #expect(throws: DeploymentError.self) { try machine.changing("/env") }
+    let text = try machine.changing("/env", machine.read("/env").changes(toJoin: "a=http://a:1"))
+    let lines = [
+      "NAME=\"a\"", "INITIAL_CLUSTER=\"a=http://a:1\"", "INITIAL_CLUSTER_STATE=\"existing\"",
+    ]
+    #expect(text == ["/env": lines.map { "ETCD_\($0)\n" }.joined()])
+  }
+
+  @Test func `only the folder of the kubelet is taken for it`() throws {
+    let (text, live) = (pod("    args: [--data-dir=/in]\n"), "/k/manifests/etcd.yaml")
+    let stopped = Machine([
+      "/k/etcd.yaml.stopped": text, "/k/manifests/other.yaml": "", "/root/etcd.yaml": text,
+    ])
+    #expect(
+      try stopped.read(live).supervisor
+        == .kubelet(live: live, stopped: "/k/etcd.yaml.stopped", isLive: false)
+    )
+    #expect(try stopped.read("/root/etcd.yaml").supervisor == nil)
+    let copy = try Machine([live: text, "/k/etcd.yaml": text]).read("/k/etcd.yaml")
+    #expect(copy.supervisor == nil && copy.doubt != nil)
+  }
+
+  @Test func `the members of a host are those in the usual places that have files`() throws {
+    var texts = [
+      "/etc/kubernetes/manifests/etcd.yaml": pod("    args: [--data-dir=/in]\n"),
+      Self.unit: Self.service,
+    ]
+    func found() throws -> [String] {
+      try Deployment.all(of: Host(name: "n"), on: Machine(texts).files).map(\.path)
+    }
+    #expect(try found() == [])
+    texts["/var/lib/a b/member/snap/db"] = ""
+    #expect(try found() == [Self.unit])
+    texts["/host/member/snap/db"] = ""
+    #expect(try found() == ["/etc/kubernetes/manifests/etcd.yaml", Self.unit])
+  }
+}

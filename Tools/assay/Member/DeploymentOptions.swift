@@ -1,0 +1,70 @@
+internal import AssayKit
+internal import ByteCoding
+internal import DataDirReading
+internal import DataDirWriting
+internal import Deployments
+internal import Environment
+internal import Unpacking
+
+extension Option {
+  /// `--deployment`: the file that starts the member.
+  static let deployment = Option.text(
+    "deployment",
+    "FILE",
+    "etcd's manifest, unit, Compose, configuration or environment file"
+  )
+  /// `--unit`: what runs that file.
+  static let unit = Option.text("unit", "NAME", "etcd's unit of systemd, or its service of Compose")
+}
+
+extension ParsedArguments {
+  /// Returns the deployment that the command line names; nil if it names none.
+  func deployment() throws -> Deployment? {
+    var path = text(.deployment)
+    if path == nil, let name = text(.unit) {
+      path = Deployment.file(ofUnit: name, host: .current, on: userFiles)
+      if path == nil { throw UnreadableInput("\(shown(name)): no such unit; give --deployment") }
+    }
+    return try path.map { try Deployment($0, unit: text(.unit), host: .current, on: userFiles) }
+  }
+
+  /// Returns the paths and the deployment that are named, or else the only member of this host.
+  func member(at paths: [String], _ output: Output) throws -> ([String], Deployment?) {
+    let named = try deployment()
+    guard paths.isEmpty, named == nil else { return (paths, named) }
+    let found = try Deployment.all(of: .current, on: userFiles)
+    let options = found.map { deployment in
+      ShellCommand(deployment.unit.map { ["--unit", $0] } ?? ["--deployment", deployment.path]).text
+    }
+    guard found.count <= 1 else {
+      throw UsageError(
+        "this host has several members; name one: \(options.joined(separator: ", or "))"
+      )
+    }
+    if let directory = found.first?.dataDirectory {
+      output.remark("took the member of this host in \(shown(directory)), by \(options[0])")
+      return ([], found[0])
+    }
+    let usual = "/var/lib/etcd"
+    guard try userFiles.exists(usual + "/member") else { throw UsageError("missing argument PATH") }
+    output.remark("took the member of this host in \(usual); nothing is found that starts it")
+    return ([usual], nil)
+  }
+}
+
+extension Deployment {
+  /// Puts new texts in the place of its files, and says where the old ones are.
+  func write(_ texts: [(path: String, text: String)], _ output: Output) throws {
+    for (path, text) in texts {
+      // A kubelet would run the old manifest too, if that stayed in its folder.
+      var stem: String?
+      if case .kubelet(let live, let stopped, isLive: true) = supervisor,
+        try userFiles.realPath(path) == userFiles.realPath(live)
+      {
+        stem = String(stopped.dropLast(".stopped".count))
+      }
+      let old = try TextFile.replace(path, by: Array(text.utf8), beside: stem, on: userFiles)
+      output.line("changed \(shown(path)); the old file is \(shown(old))")
+    }
+  }
+}

@@ -1,0 +1,106 @@
+internal import ByteCoding
+internal import DataDirReading
+internal import DataDirWriting
+internal import Environment
+internal import Unpacking
+
+/// The files of a member that is being replaced.
+struct MemberDirectory {
+  /// What a replacement must still know after the old files are set aside.
+  struct Journal: Equatable {
+    var clusterID: UInt64
+    /// The id that is removed; 0 if the cluster had removed it before.
+    var oldID: UInt64
+    /// The id that was added; 0 until then.
+    var newID: UInt64 = 0
+    var name: String
+    var peerURLs: [String]
+    /// Whether the member was a learner, and stays one.
+    var isLearner: Bool
+    /// Client URLs of the other members.
+    var endpoints: [String]
+  }
+
+  /// The data directory.
+  let root: String
+  /// The directory of `--wal-dir`; nil if the log is in the data directory.
+  let log: String?
+
+  /// The database, or the empty directory in its place that keeps etcd from starting.
+  var database: String { root + "/member/snap/db" }
+  /// The file that has the journal.
+  var journalPath: String { root + "/assay-replace.json" }
+
+  /// Returns where the parts are; nil if the directory has no member.
+  func layout() throws -> DataDirLayout? {
+    guard try userFiles.exists(root + "/member") else { return nil }
+    guard try userFiles.status(root + "/member").kind == .directory else {
+      throw Refusal(reason: "\(shown(root))/member is a file; read it, and do what it says")
+    }
+    return try DataDirLayout(root, walDirectory: log, on: userFiles)
+  }
+
+  /// Returns whether the old files are set aside, and etcd is not yet allowed to start.
+  func isSetAside() throws -> Bool {
+    try layout() != nil && userFiles.exists(database)
+      && userFiles.status(database).kind == .directory
+  }
+
+  /// Sets the old files aside; returns where they are.
+  func setAside() throws -> String {
+    if try layout() == nil {
+      try userFiles.createDirectory(root + "/member")
+      if let owner = try userFiles.details(root) {
+        try userFiles.setOwnership(of: root + "/member", to: owner)
+      }
+    }
+    let layout = try DataDirLayout(root, walDirectory: log, on: userFiles)
+    return try MemberExchange.setAside(layout, on: userFiles).member.oldPath
+  }
+
+  /// Lets etcd start on the empty directory.
+  func allowStart() throws {
+    guard try isSetAside() else { return }
+    try userFiles.remove(database)
+    try userFiles.syncDirectory(database.parentDirectory)
+  }
+
+  /// Returns the journal of an earlier run; nil if there is none.
+  func journal() throws -> Journal? {
+    guard try userFiles.exists(journalPath) else { return nil }
+    let bytes = try userFiles.contents(of: journalPath, byteCountMax: 1 << 20)
+    guard case .success(let json) = Result(catching: { try JSONValue(parsing: bytes.rawSpan) }),
+      let cluster = json["clusterID"]?.uint64Value, let old = json["oldID"]?.uint64Value,
+      let new = json["newID"]?.uint64Value, let name = json["name"]?.stringValue,
+      let peers = json["peerURLs"]?.arrayValue, let endpoints = json["endpoints"]?.arrayValue
+    else { throw UnreadableInput("\(shown(journalPath)): damaged; remove it to begin anew") }
+    return Journal(
+      clusterID: cluster,
+      oldID: old,
+      newID: new,
+      name: name,
+      peerURLs: peers.compactMap(\.stringValue),
+      isLearner: json["isLearner"] == .bool(true),
+      endpoints: endpoints.compactMap(\.stringValue)
+    )
+  }
+
+  /// Replaces the journal atomically and durably.
+  func write(_ journal: Journal) throws {
+    var writer = JSONWriter()
+    writer.beginObject()
+    writer.field("clusterID", journal.clusterID)
+    writer.field("oldID", journal.oldID)
+    writer.field("newID", journal.newID)
+    writer.field("name", journal.name)
+    writer.strings("peerURLs", journal.peerURLs)
+    writer.field("isLearner", journal.isLearner)
+    writer.strings("endpoints", journal.endpoints)
+    writer.endObject()
+    let new = journalPath + ".new"
+    if try userFiles.exists(new) { try userFiles.remove(new) }
+    try userFiles.createFile(new, writer.bytes + [0x0A])
+    try userFiles.rename(new, to: journalPath)
+    try userFiles.syncDirectory(root)
+  }
+}

@@ -1,0 +1,116 @@
+internal import AssayKit
+internal import ByteCoding
+internal import ClientEngine
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+internal import GRPCFormat
+internal import ProtoWire
+internal import SchemaFormat
+internal import SystemIO
+internal import Unpacking
+internal import WALFormat
+
+/// Whose the files of a member are, and what the other members must have before these files go.
+///
+/// Equal ids do not show that a cluster is the member's own: it has them again after it was wiped or
+/// restored. So the newest rows are compared too, which differ in any other history.
+struct MemberHoldings {
+  /// A change of a key.
+  private struct Row {
+    var key: [UInt8]
+    var revision: Int64
+    /// Hash of the value, within this process; nil for a deletion.
+    var value: Int?
+  }
+
+  /// The ids in the log; nil if it is lost.
+  private(set) var ids: MemberMetadata?
+  /// The member as its files describe it.
+  private(set) var owner: MemberRecord?
+  /// The other members that its files know.
+  private(set) var others: [MemberRecord] = []
+  private var commit: UInt64 = 0
+  private var term: UInt64 = 0
+  /// The revision of the database; nil if that is damaged.
+  private var revision: Int64?
+  /// The newest rows, the last one first.
+  private var rows: [Row] = []
+
+  /// Maximum number of rows that are compared.
+  private static let rowCountMax = 200
+  /// Number of newest rows of a damaged database that must all differ, since damage changes rows too.
+  private static let damagedRowCountMin = 3
+
+  /// Reads what can be read of a directory.
+  init(_ directory: MemberDirectory, _ output: Output) throws {
+    guard try directory.layout() != nil, try !directory.isSetAside() else { return }
+    let files = SectorSkippingFileSystem(userFiles)
+    let report = try Verifier(files, runner: ThreadRunner(), progress: output.progress)
+      .verify(directory.root, walDirectory: directory.log)
+    guard let parts = report.parts else { return }
+    (ids, owner) = (parts.wal?.metadata, parts.owner ?? parts.removedOwner)
+    others = parts.members.filter { $0.id != ids?.nodeID }
+    commit = parts.wal?.hardState?.commit ?? 0
+    term = parts.wal?.term(at: commit) ?? 0
+    guard let backend = parts.backend else { return }
+    revision = report.isDatabaseSound ? backend.revision : nil
+    do {
+      try Assay(userFiles, progress: output.progress).forEachRow(at: directory.database) { row in
+        if rows.count == 2 * Self.rowCountMax { rows.removeFirst(Self.rowCountMax) }
+        rows.append(Row(key: row.key, revision: row.revision, value: row.value?.hashValue))
+        return true
+      }
+    } catch {
+      // The rows that could be read are all that the files can lose.
+      revision = nil
+    }
+    rows = rows.suffix(Self.rowCountMax).filter { !$0.key.isEmpty }.reversed()
+  }
+
+  /// Returns what the files have and a member lacks; nil if nothing is found.
+  func excess(over url: String, in cluster: RunningCluster) throws -> String? {
+    let current = try cluster.catchUp(at: url).revision
+    let status = try cluster.call(StatusRequest(), at: url)
+    if commit > status.raftIndex || term > status.raftTerm {
+      return "its log has committed entry \(commit) of term \(term), and the others are at entry "
+        + "\(status.raftIndex) of term \(status.raftTerm)"
+    }
+    if let revision, revision > current {
+      return "its database is at revision \(revision), and the others are at \(current)"
+    }
+    var compared: [(row: Row, isHeld: Bool)] = []
+    for row in rows where revision != nil || compared.count < Self.damagedRowCountMin {
+      let isHeld = row.revision > current ? false : try isHeld(row, at: url, in: cluster)
+      if let isHeld { compared.append((row, isHeld)) }
+    }
+    let lacking = compared.filter { !$0.isHeld }.map(\.row)
+    guard let newest = lacking.first,
+      lacking.count >= (revision == nil ? Self.damagedRowCountMin : 1)
+    else { return nil }
+    return
+      "the others lack \(lacking.count) of its \(compared.count) newest changes of keys, such as "
+      + "that of \(printable(newest.key)) at revision \(newest.revision)"
+  }
+
+  /// Returns whether a member has a row; nil if a compaction hides that.
+  private func isHeld(_ row: Row, at url: String, in cluster: RunningCluster) throws -> Bool? {
+    var request = RangeRequest.with { ($0.key, $0.serializable) = (row.key, true) }
+    request.revision = row.revision
+    let result = try cluster.result(of: request, at: url)
+    if case .failure(let failure) = result, failure.error.code == .outOfRange {
+      request.revision = 0
+      guard let pair = try cluster.call(request, at: url).kvs.first,
+        pair.modRevision <= row.revision
+      else { return nil }
+      return pair.modRevision == row.revision && pair.value.hashValue == row.value
+    }
+    guard case .success(let response) = result else {
+      throw Refusal(reason: "\(shown(url)) does not answer a read", isTemporary: true)
+    }
+    guard let pair = response.kvs.first else { return row.value == nil }
+    return pair.modRevision == row.revision && pair.value.hashValue == row.value
+  }
+}

@@ -1,0 +1,103 @@
+internal import AssayKit
+internal import DataDirReading
+internal import DataDirWriting
+internal import Deployments
+internal import Environment
+internal import Unpacking
+
+extension Command {
+  /// `assay member replace`: gives a member a new id and the data of the others.
+  static let memberReplace = Command(
+    "replace",
+    "replaces a member of a running cluster by an empty one, which the others fill",
+    discussion: """
+      Run it on the host of the member. It first proves that all other voters answer, are a
+      quorum without this member, and have what its files hold. Then it shows its plan, and
+      changes nothing without --yes.
+
+      It stops etcd, removes the member, sets its files aside, adds a learner, changes the flags,
+      starts etcd, waits until the learner has caught up, promotes it, and compares the hashes.
+      If it is interrupted, run the same command again: it goes on where it was.
+
+      The deployment gives DIR, the certificates, the flags and the supervisor. Where it does not
+      show what starts etcd, stop etcd yourself and give --no-start. The member is then added as
+      a voter, and its start is left to you. k3s and RKE2 add their member themselves.
+
+      Exits with 0 when it is done, and with 4 if it has only shown the plan, has refused, or
+      has not come to its end.
+      """,
+    arguments: [directory],
+    options: [
+      .deployment, .unit, yes, noStart, endpoints, memberName, .logDirectory, .acceptRepairLoss,
+      wait,
+    ] + Option.connection,
+    examples: [
+      Example("member replace --deployment etcd.env", "the proof and the plan"),
+      Example("member replace --deployment etcd.env --yes", "carries the plan out"),
+    ],
+    alwaysWritesInPlace: true,
+    run: replace
+  )
+}
+
+private let directory = Argument("DIR", "data directory of the member", count: .optional)
+private let yes = Option.flag("yes", "carry the plan out")
+private let noStart = Option.flag("no-start", "add a voter, and do not start etcd")
+private let endpoints = Option.text("endpoints", "URL,...", "client URLs of the other members")
+private let memberName = Option.text(
+  "name",
+  "NAME",
+  "the member, if neither its files nor FILE tell"
+)
+private let wait = Option.number("wait", "SECONDS", "how long one step may take (default: 600)")
+
+private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
+  var deployment = try arguments.deployment()
+  let given = arguments.all(directory).first?.trimmingSlashes
+  if deployment == nil, let given, RancherProduct(owning: try userFiles.realPath(given)) != nil {
+    deployment = try Deployment(given + "/config", host: .current, on: userFiles)
+  }
+  guard let root = given ?? deployment?.dataDirectory?.trimmingSlashes else {
+    throw UsageError("name DIR, or a --deployment that shows where it is")
+  }
+  guard try userFiles.status(root).kind == .directory else {
+    throw FileError.wrongKind(path: root, wanted: .directory)
+  }
+  if let own = deployment?.dataDirectory, try userFiles.realPath(own) != userFiles.realPath(root) {
+    throw UsageError("the deployment runs \(shown(own)), and not \(shown(root))")
+  }
+  if deployment?.supervisor == nil, !arguments.has(noStart) {
+    throw UsageError("nothing is known that starts etcd; give --deployment, --unit or --no-start")
+  }
+  let log = arguments.text(.logDirectory) ?? deployment?["wal-dir"]
+  let isLogKnown =
+    log == nil
+    ? deployment?.unresolved.contains("wal-dir") != true : try userFiles.exists(log ?? "")
+  guard isLogKnown else { throw UsageError("the log is not found; give --wal-dir") }
+  var connection = arguments
+  for (option, path) in deployment?.certificates ?? [] {
+    guard let known = Option.connection.first(where: { $0.name == option }) else { continue }
+    if !arguments.has(known) { connection.append(path, to: known) }
+  }
+  let request = Replacement.Request(
+    name: arguments.text(memberName),
+    endpoints: arguments.text(endpoints)?.split(separator: ",").map(String.init) ?? [],
+    startsServer: !arguments.has(noStart),
+    acceptsLoss: arguments.has(.acceptRepairLoss),
+    waitSeconds: try arguments.integer(wait, in: 1...86_400) ?? 600
+  )
+  do {
+    let files = MemberDirectory(root: root, log: log)
+    let replacement = try Replacement(files, deployment, request, connection, output)
+    guard try replacement.showPlan() else { return .clean }
+    guard arguments.has(yes) else {
+      output.line("nothing was changed; to carry it out, add --yes")
+      return .errorsFound
+    }
+    try replacement.carryOut()
+    return .clean
+  } catch let refusal as Refusal {
+    output.remark("assay member replace: \(refusal.reason)")
+    return .errorsFound
+  }
+}

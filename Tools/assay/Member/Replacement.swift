@@ -1,0 +1,247 @@
+internal import AssayKit
+internal import ByteCoding
+internal import DataDirReading
+internal import Deployments
+internal import Environment
+internal import EtcdMessages
+internal import SchemaFormat
+internal import Unpacking
+internal import WALFormat
+
+/// The replacement of one member: which member it is, whether it may go, and how far an earlier run came.
+///
+/// A run trusts the journal only for names and ids. What is left to do follows from the member list
+/// and the directory, so a run may be killed between any two steps.
+///
+/// > Source: etcd's operations guide, "Runtime reconfiguration"; etcd's design of the learner.
+final class Replacement {
+  /// What the operator has asked for.
+  struct Request {
+    /// The name of the member; nil to take it from its files or its deployment.
+    var name: String?
+    /// Client URLs of the other members; empty to take them from there too.
+    var endpoints: [String]
+    /// Whether etcd is started too.
+    var startsServer: Bool
+    /// Whether the files may hold what the others lack.
+    var acceptsLoss: Bool
+    /// How long one step may take.
+    var waitSeconds: Int
+  }
+
+  let directory: MemberDirectory
+  let request: Request
+  let cluster: RunningCluster
+  let output: Output
+  /// How etcd is started, as of the last step.
+  var deployment: Deployment?
+  /// The member and its ids.
+  var journal: MemberDirectory.Journal
+  /// Whether an earlier run has added the new member.
+  private(set) var isAdded = false
+  private let holdings: MemberHoldings
+  /// How long the members are given to answer before anything is changed.
+  private let proofSeconds: Int
+
+  /// Reads the files, and finds the member in the running cluster.
+  init(
+    _ directory: MemberDirectory,
+    _ deployment: Deployment?,
+    _ request: Request,
+    _ connection: ParsedArguments,
+    _ output: Output
+  ) throws {
+    (self.directory, self.deployment) = (directory, deployment)
+    (self.request, self.output) = (request, output)
+    let seconds = Int(try connection.timeoutMilliseconds() / 1_000)
+    let holdings = try MemberHoldings(directory, output)
+    let earlier = try directory.journal()
+    let peers = holdings.others.compactMap(\.peerURLs?.first) + (deployment?.otherPeerURLs ?? [])
+    let known =
+      (earlier?.endpoints ?? []) + holdings.others.flatMap(\.clientURLs)
+      + peers.compactMap { deployment?.clientURL(besides: $0) }
+    guard !(request.endpoints + known).isEmpty else {
+      throw UsageError("no client URL of another member is known; give --endpoints")
+    }
+    // The id in a journal outlives a later restore, so it counts only while the files have none.
+    let cluster = RunningCluster(
+      id: holdings.ids?.clusterID ?? earlier?.clusterID,
+      endpoints: request.endpoints.isEmpty ? known : request.endpoints,
+      connection
+    )
+    (self.holdings, self.cluster, proofSeconds) = (holdings, cluster, seconds)
+    let members = try Self.withoutChange {
+      try Refusal.repeating(seconds: seconds, output, cluster.members)
+    }
+    let name = request.name ?? deployment?["name"] ?? holdings.owner?.name ?? earlier?.name
+    let urls = deployment?.peerURLs ?? holdings.owner?.peerURLs ?? earlier?.peerURLs
+    let seat = try Self.seat(in: members, id: holdings.ids?.nodeID, name: name, peerURLs: urls)
+    guard let peerURLs = urls ?? seat?.peerURLs,
+      let name = [name, seat?.name].compactMap({ $0 }).first(where: { !$0.isEmpty })
+    else {
+      throw Refusal(
+        reason: "the files do not tell which member this is; give --name or --deployment"
+      )
+    }
+    journal = MemberDirectory.Journal(
+      clusterID: cluster.id ?? 0,
+      oldID: seat?.id ?? 0,
+      name: name,
+      peerURLs: peerURLs,
+      isLearner: seat?.isLearner ?? earlier?.isLearner ?? holdings.owner?.isLearner ?? false,
+      endpoints: members.filter { $0.id != seat?.id }.flatMap(\.clientURLs)
+    )
+    guard let seat, let earlier, earlier.clusterID == cluster.id else { return }
+    // The answer to the addition can have been lost, and the journal then lacks the new id.
+    let isUnnoted = try seat.id != earlier.oldID && seat.name.isEmpty && directory.isSetAside()
+    isAdded = seat.id == earlier.newID || isUnnoted
+    if isAdded { (journal.oldID, journal.newID) = (earlier.oldID, seat.id) }
+    if isAdded || seat.id == earlier.oldID { journal.isLearner = earlier.isLearner }
+  }
+
+  /// Returns the member that has this id, name or URL; nil if the cluster has none.
+  private static func seat(
+    in members: [ClusterMember],
+    id: UInt64?,
+    name: String?,
+    peerURLs: [String]?
+  )
+    throws -> ClusterMember?
+  {
+    let byURL = members.filter { !Set($0.peerURLs).isDisjoint(with: peerURLs ?? []) }
+    var found = members.filter { $0.id == id || byURL.contains($0) }
+    let named = members.filter { !$0.name.isEmpty && $0.name == name }
+    // Several members can have one name, so a name decides only if nothing else does.
+    if found.isEmpty || named.count == 1 { found += named.filter { !found.contains($0) } }
+    guard found.count <= 1 else {
+      throw Refusal(
+        reason: "the files, the name and the peer URL lead to \(listed(found.map(\.title))); "
+          + "they must all be of one member. Nothing was changed"
+      )
+    }
+    return found.first
+  }
+
+  /// Says of a refusal that it comes before any change.
+  private static func withoutChange<Value>(_ work: () throws -> Value) throws -> Value {
+    do {
+      return try work()
+    } catch let refusal as Refusal {
+      throw Refusal(reason: refusal.reason + ". Nothing was changed")
+    }
+  }
+
+  /// Proves that the member may be replaced, and prints the steps; false if none is left.
+  func showPlan() throws -> Bool {
+    if isAdded, try isFinished() { return false }
+    if let deployment {
+      try deployment.requireServerURL(on: userFiles)
+      let changes = deployment.changes(toJoin: initialCluster(of: []))
+      if deployment.product == nil { _ = try deployment.texts(setting: changes, on: userFiles) }
+    }
+    let name = shown(journal.name)
+    if isAdded {
+      output.line(
+        "an earlier run has added \(name) as \(hexadecimal(journal.newID)); what is left:"
+      )
+    } else {
+      for line in try Self.withoutChange({ try prove(holdings) }) { output.line(line) }
+    }
+    for (place, step) in plan.enumerated() { output.line("\(place + 1). \(step)") }
+    output.flush()
+    return true
+  }
+
+  /// Returns whether an earlier run came to its end, and the member is still sound.
+  ///
+  /// A member that has failed since then is replaced once more.
+  private func isFinished() throws -> Bool {
+    let members = try Refusal.repeating(seconds: proofSeconds, output, cluster.members)
+    guard let new = members.first(where: { $0.id == journal.newID }), !new.name.isEmpty,
+      new.isLearner == journal.isLearner
+    else { return false }
+    if let url = try cluster.find(new, at: ownURLs(new))?.url, try hashesDiffer(at: url) == nil {
+      output.line(
+        "\(shown(journal.name)) has been replaced, and runs; to replace it once more, stop it first"
+      )
+      return true
+    }
+    (isAdded, journal.oldID, journal.newID) = (false, new.id, 0)
+    return false
+  }
+
+  /// Returns the URLs at which this member may answer.
+  func ownURLs(_ member: ClusterMember) -> [String] {
+    (deployment?.clientURLs ?? []) + member.clientURLs
+  }
+
+  /// Returns the voters besides the old and the new member.
+  func otherVoters(_ members: [ClusterMember]) -> [ClusterMember] {
+    members.filter { !$0.isLearner && $0.id != journal.oldID && $0.id != journal.newID }
+  }
+
+  /// Returns `--initial-cluster` for the new member among others.
+  func initialCluster(of members: [ClusterMember]) -> String {
+    let others = members.filter { $0.id != journal.newID }
+    return
+      (others.flatMap { member in member.peerURLs.map { "\(member.nameOrID)=\($0)" } }
+      + journal.peerURLs.map { "\(journal.name)=\($0)" }).joined(separator: ",")
+  }
+
+  /// Throws unless the others can do without the member and its files; returns what was shown.
+  @discardableResult
+  func prove(_ holdings: MemberHoldings) throws -> [String] {
+    try Refusal.repeating(seconds: proofSeconds, output) {
+      let members = try cluster.members()
+      let (others, name) = (otherVoters(members), shown(journal.name))
+      let voterCount = members.count { !$0.isLearner }
+      guard others.count > voterCount / 2 else {
+        throw Refusal(
+          reason: "without \(name), \(others.count) of \(voterCount) voters are no quorum; "
+            + "`assay verify` says what helps instead"
+        )
+      }
+      let urls = try cluster.reach(others)
+      let excess = try holdings.excess(over: urls[0], in: cluster)
+      if let excess, !request.acceptsLoss {
+        throw Refusal(
+          reason: "the files of \(name) have data that the cluster lacks: \(excess). Verify them "
+            + "together with a backup of the others, or give --accept-loss"
+        )
+      }
+      return [
+        "cluster \(hexadecimal(journal.clusterID)) has a quorum without \(name): "
+          + listed(others.map(\.title)),
+        excess.map { "LOSES data of \(name): \($0)" }
+          ?? "nothing is found in the files of \(name) that they lack",
+      ]
+    }
+  }
+
+  /// The steps as the operator reads them.
+  private var plan: [String] {
+    let (name, root) = (shown(journal.name), shown(directory.root))
+    let stop = (deployment?.stopCommands ?? []).map(\.text).joined(separator: " && ")
+    var steps = [stop.isEmpty ? "checks that etcd has ended" : "stops etcd: \(stop)"]
+    if journal.oldID != 0 { steps.append("removes \(name), \(hexadecimal(journal.oldID))") }
+    steps.append("sets the files in \(root) aside")
+    let start = request.startsServer ? deployment?.supervisor?.start.text : nil
+    if let product = deployment?.product {
+      return steps + (start.map { ["starts \(product.title), which adds its member: \($0)"] } ?? [])
+    }
+    steps.append("adds \(name) at \(shown(journal.peerURLs.joined(separator: ",")))")
+    if isAdded { steps = [] }
+    if let deployment {
+      let names = deployment.changes(toJoin: "").map {
+        ($0.name.hasPrefix("initial") ? "--" : "no --") + $0.name
+      }
+      steps.append(
+        "gives \(shown(deployment.path)) the flags of a member that joins: \(listed(names))"
+      )
+    }
+    guard let start else { return steps }
+    return steps + [
+      "starts etcd: \(start)", "waits for the learner, promotes it, and compares the hashes",
+    ]
+  }
+}
