@@ -10,6 +10,7 @@ final class ServedCluster {
   private let ports: [Int]
 
   /// A lock shows whether a member runs, because nothing may collect the status of one that ended.
+  ///
   /// A member inherits no descriptor, or `Process` would wait for its end.
   private static let systemctl = """
     #!/bin/bash

@@ -11,7 +11,7 @@ extension Option {
   static let deployment = Option.text(
     "deployment",
     "FILE",
-    "etcd's manifest, unit, Compose, configuration or environment file"
+    "the file that starts etcd, such as its manifest or unit"
   )
   /// `--unit`: what runs that file.
   static let unit = Option.text("unit", "NAME", "etcd's unit of systemd, or its service of Compose")

@@ -9,7 +9,7 @@ extension Command {
   /// `assay member replace`: gives a member a new id and the data of the others.
   static let memberReplace = Command(
     "replace",
-    "replaces a member of a running cluster by an empty one, which the others fill",
+    "replaces a member of a running cluster",
     discussion: """
       Run it on the host of the member. It first proves that all other voters answer, are a
       quorum without this member, and have what its files hold. Then it shows its plan, and
