@@ -10,6 +10,9 @@ private final class FaultyNode: RaftNode {
     case losesLastEntry = "leaderCompleteness|voteRule|legalSteps|committedAgree|logMatching"
     case readsAlone = "linearizableReads"
     case ignoresTicks = "liveness"
+    case skipsRequests = "stateMachineSafety"
+    case truncatesForNothing = "promisesAreDurable|committedAgree"
+    case snapshotsAhead = "no committed state"
   }
 
   private let node: ReferenceNode
@@ -33,6 +36,13 @@ private final class FaultyNode: RaftNode {
   func ready() throws -> NodeReady {
     var ready = try node.ready()
     if fault == .hidesEntries, !ready.isLeader { ready.entries = [] }
+    if fault == .skipsRequests { ready.committed.removeAll { $0.content == .request(2) } }
+    if fault == .truncatesForNothing, !ready.isLeader, ready.entries.isEmpty {
+      ready.truncatedFrom = max(ready.commit, 1) + 1
+    }
+    if fault == .snapshotsAhead, let last = ready.entries.last {
+      ready.compacted = NodeSnapshot(index: last.index, term: last.term, voters: [])
+    }
     for number in exchange(&reads, with: []) where ready.isLeader {
       ready.reads[number] = ready.commit
     }

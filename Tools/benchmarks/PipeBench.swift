@@ -5,7 +5,7 @@ internal import PropertyTesting
 enum PipeBench {
   /// Replicates proposals between three nodes of a program until `count` messages are delivered.
   static func run(_ count: Int, program command: String) throws {
-    let start = try RaftNodeLaws.session(program: command)()
+    let start = try RaftNodeLaws.session(program: command)().start
     let nodes = try (1...3).map { (id: UInt64) in
       var settings = NodeSettings()
       settings.id = id

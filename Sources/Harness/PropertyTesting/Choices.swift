@@ -23,6 +23,10 @@ public final class Choices: @unchecked Sendable {
   var tallies: [String] = []
   /// Labels of rare states this case reached, each once.
   var reached: [String] = []
+  /// The abstract states that this case visited, each with the number of draws before it.
+  var visits: [(state: UInt64, drawCount: Int)] = []
+  /// The number of events of each kind that this case counted.
+  var counts: [String: Int] = [:]
   /// Notes and drawn values of the case.
   var transcript = Transcript()
   /// Whether notes are kept, because a counterexample will be printed.
@@ -54,6 +58,8 @@ public final class Choices: @unchecked Sendable {
     isDiscarded = false
     tallies.removeAll(keepingCapacity: true)
     reached.removeAll(keepingCapacity: true)
+    visits.removeAll(keepingCapacity: true)
+    if !counts.isEmpty { counts = [:] }
     if isExplaining { transcript = Transcript() }
     isExplaining = explains
   }

@@ -48,6 +48,9 @@ struct Tape {
     isReplay = number == 0
   }
 
+  /// Gives a random case that has not drawn yet its first values.
+  mutating func begin(with first: [UInt64]) { script = first }
+
   /// Starts the replay of a sequence.
   mutating func startReplay(of sequence: [UInt64]) {
     reset()

@@ -14,6 +14,7 @@ package final class PipedProgram: @unchecked Sendable {
 
   private static let secondsMax = 10.0
   private static let lineByteCountMax = 16 << 20
+  private static let errorLineCountMax = 20
 
   private let process: ChildProcess
   /// Our end of its standard input and output.
@@ -23,6 +24,8 @@ package final class PipedProgram: @unchecked Sendable {
   private var received: [UInt8] = []
   /// The first bytes that it has printed as errors since its last answer.
   private var complaints: [UInt8] = []
+  /// The last bytes of its standard error.
+  private var errorTail: [UInt8] = []
   private var piece = [UInt8](repeating: 0, count: 64 << 10)
 
   /// Starts a command of the shell.
@@ -73,6 +76,15 @@ package final class PipedProgram: @unchecked Sendable {
     }
   }
 
+  /// Returns the last lines that it has printed on standard error since the previous call.
+  package func takeErrorLines() -> [String] {
+    // The limit is for a program that prints without end.
+    for _ in 0..<64 { guard readComplaints() else { break } }
+    return exchange(&errorTail, with: []).split(separator: 10).suffix(Self.errorLineCountMax).map {
+      harmless(String(decoding: $0.prefix(300), as: UTF8.self))
+    }
+  }
+
   private func wait(toSend: Bool) throws(Fault) {
     var wanted = [
       pollfd(fd: socket.number, events: Int16(toSend ? POLLIN | POLLOUT : POLLIN), revents: 0),
@@ -86,9 +98,15 @@ package final class PipedProgram: @unchecked Sendable {
     received += piece[..<max(count, 0)]
   }
 
-  private func readComplaints() {
+  /// Reads from standard error without waiting; returns whether there was anything.
+  @discardableResult
+  private func readComplaints() -> Bool {
     let count = unsafe recv(errors.number, &piece, piece.count, Int32(MSG_DONTWAIT))
-    if complaints.count < 4_096 { complaints += piece[..<max(count, 0)] }
+    guard count > 0 else { return false }
+    if complaints.count < 4_096 { complaints += piece[..<count] }
+    errorTail += piece[..<count]
+    if errorTail.count > 64 << 10 { errorTail.removeFirst(errorTail.count - 32 << 10) }
+    return true
   }
 
   private func ended() -> Fault {

@@ -1,3 +1,5 @@
+internal import ByteCoding
+internal import DataDirReading
 internal import Environment
 internal import ImplementationLaws
 internal import PropertyTesting
@@ -16,20 +18,20 @@ extension Command {
       raft; their messages may have any format. A broken law is shrunk and drawn, and the exit
       status is then 4. The manual's page your-implementation.md describes the lines.
 
-      The laws are logs, reads, snapshots, changes, transfers and stability. A first raft needs
-      only `--law logs`.
+      The laws are logs, reads, snapshots, changes, transfers and stability. Each says what its
+      cases have reached. A law whose feature the raft does not have is "not tried", and the exit
+      status is then 8. A first raft needs only `--law logs`.
       """,
     arguments: [program],
     options: checkOptions + [picture],
     examples: [Example("raft check 'assay raft node' --law logs --cases 10", "our own raft")]
   ) { arguments, output in
-    let command = try arguments.command(probedBy: RaftNodeLaws.probe)
-    return try hold(RaftNodeLaws.suite(program: command), arguments, output) { name, found in
+    let session = RaftNodeLaws.session(program: arguments.one(program))
+    try arguments.probe { _ = try session() }
+    let check = try ProgramCheck("raft", RaftNodeLaws.laws(session), arguments, output)
+    return try check.run { name, found in
       guard let path = arguments.text(picture), let part = RaftNodeLaws.Part(rawValue: name),
-        let failure = part.failure(
-          Choices(replaying: found.choices),
-          try RaftNodeLaws.session(program: command)()
-        )
+        let failure = part.failure(Choices(replaying: found.choices), try session())
       else { return }
       try DiskFileSystem().replace(path, failure.chart().page)
     }
@@ -54,14 +56,17 @@ extension Command {
       Starts COMMAND, and drives its index with lines of JSON, which the manual's page
       your-implementation.md describes. A broken law is shrunk, and the exit status is then 4.
 
-      The laws are reads, compaction, watches, hashes and restarts.
+      The laws are reads, compaction, watches, hashes and restarts. Each says what its cases have
+      reached; if they are too few to reach its subject, the exit status is 8.
       """,
     arguments: [program],
     options: checkOptions,
     examples: [Example("keyindex check 'assay keyindex tree' --cases 10", "our own index")]
   ) { arguments, output in
-    let command = try arguments.command(probedBy: RevisionIndexLaws.probe)
-    return try hold(RevisionIndexLaws.suite(program: command), arguments, output)
+    let command = arguments.one(program)
+    try arguments.probe { try RevisionIndexLaws.probe(program: command) }
+    return try ProgramCheck("keyindex", RevisionIndexLaws.laws(program: command), arguments, output)
+      .run()
   }
 }
 
@@ -70,60 +75,158 @@ private let law = Option.text("law", "NAME", "only this law", isRepeatable: true
 private let cases = Option.number("cases", "N", "random cases of each law (default: 2000)")
 private let seed = Option.number("seed", "N", "seed of the cases (default: 1)")
 private let picture = Option.text("html", "FILE", "write a drawing of a broken law for a browser")
-private let checkOptions = [law, cases, seed]
+private let replay = Option.text(
+  "replay",
+  "CASE",
+  "run only the case that a broken law has printed"
+)
+private let checkOptions = [law, cases, seed, replay]
 
 extension ParsedArguments {
-  /// Returns the command; a program that cannot answer at all has broken no law.
-  fileprivate func command(probedBy probe: (String) throws -> Void) throws(UnreadableInput)
-    -> String
-  {
-    do { try probe(one(program)) } catch { throw UnreadableInput("\(one(program)): \(error)") }
-    return one(program)
+  /// Asks the program a first question; one that cannot answer at all has broken no law.
+  fileprivate func probe(_ question: () throws -> Void) throws(UnreadableInput) {
+    do { try question() } catch { throw UnreadableInput("\(one(program)): \(error)") }
   }
 }
 
-/// Runs laws until one is broken.
-private func hold(
-  _ suite: LawSuite,
-  _ arguments: ParsedArguments,
-  _ output: Output,
-  whenBroken: (_ law: String, Counterexample) throws -> Void = { _, _ in }
-) throws -> ExitStatus {
-  let laws = suite.members.map {
-    (name: String($0.name.drop { $0 != " " }.dropFirst()), law: $0.law)
+/// Runs laws for a program until one is broken, and prints the verdicts.
+private struct ProgramCheck {
+  typealias WhenBroken = (_ law: String, Counterexample) throws -> Void
+
+  /// Every law runs this many cases before any law runs more.
+  private static let firstCaseCount = 100
+  private static let shrinkSeconds = 30.0
+
+  private let words: [String]
+  private let laws: [CountedLaw]
+  /// Whether the user has named the laws, and so claims that the program has their features.
+  private let isClaimed: Bool
+  private let caseCount: Int
+  private let firstSeed: UInt64
+  private let replayed: [UInt64]?
+  private let output: Output
+
+  init(_ verb: String, _ all: [CountedLaw], _ arguments: ParsedArguments, _ output: Output) throws {
+    let wanted = arguments.texts(law)
+    for name in wanted where !all.contains(where: { $0.name == name }) {
+      throw UsageError(
+        "no law is called '\(name)'; there are \(all.map(\.name).joined(separator: ", "))"
+      )
+    }
+    (words, self.output) = (["assay", verb, "check", arguments.one(program)], output)
+    (laws, isClaimed) = (all.filter { wanted.isEmpty || wanted.contains($0.name) }, !wanted.isEmpty)
+    caseCount = try arguments.integer(cases, in: 1...1_000_000_000) ?? 2_000
+    firstSeed = arguments.number(seed) ?? 1
+    replayed = try arguments.text(replay).map { text in
+      guard wanted.count == 1 else { throw UsageError("option '--replay' needs one '--law'") }
+      return try text.split(separator: ".", omittingEmptySubsequences: false).map {
+        guard let choice = UInt64($0) else {
+          throw UsageError("option '--replay' takes numbers with dots between them, not '\(text)'")
+        }
+        return choice
+      }
+    }
   }
-  let wanted = arguments.texts(law)
-  for name in wanted where !laws.contains(where: { $0.name == name }) {
-    throw UsageError(
-      "no law is called '\(name)'; there are \(laws.map(\.name).joined(separator: ", "))"
-    )
+
+  func run(whenBroken: WhenBroken = { _, _ in }) throws -> ExitStatus {
+    if let replayed { return try run(replayed, of: laws[0], whenBroken) }
+    var status = ExitStatus.clean
+    var open: [(law: CountedLaw, search: GuidedSearch)] = []
+    for law in laws {
+      if !isClaimed, let reason = law.lack() {
+        status = showUntried(law, ["the program seems to lack this feature: \(reason)"])
+        continue
+      }
+      var search = GuidedSearch(law.law, seed: firstSeed)
+      guard try holds(law, &search, upTo: min(caseCount, Self.firstCaseCount), whenBroken) else {
+        return .errorsFound
+      }
+      if search.caseCount < caseCount, missing(law, search).isEmpty {
+        open.append((law, search))
+      } else if showVerdict(law, search) != .clean {
+        status = .unreadable
+      }
+    }
+    if !open.isEmpty {
+      output.line("no law is broken in its first \(Self.firstCaseCount) cases")
+      output.flush()
+    }
+    for (law, var search) in open {
+      guard try holds(law, &search, upTo: caseCount, whenBroken) else { return .errorsFound }
+      _ = showVerdict(law, search)
+    }
+    return status
   }
-  let caseCount = try arguments.integer(cases, in: 1...1_000_000_000) ?? 2_000
-  let seed = arguments.number(seed) ?? 1
-  for (name, law) in laws where wanted.isEmpty || wanted.contains(name) {
-    output.progress.begin(name, total: caseCount, in: .things("cases"))
-    for number in 0..<caseCount {
+
+  private func run(_ choices: [UInt64], of law: CountedLaw, _ whenBroken: WhenBroken) throws
+    -> ExitStatus
+  {
+    guard let found = law.law.replay(choices) else {
+      output.line("this case does not break the law \(law.name)")
+      return .clean
+    }
+    showBroken(law, found)
+    try whenBroken(law.name, found)
+    return .errorsFound
+  }
+
+  /// Goes on with a search up to a number of cases; prints the counterexample if one fails.
+  private func holds(
+    _ law: CountedLaw,
+    _ search: inout GuidedSearch,
+    upTo caseCount: Int,
+    _ whenBroken: WhenBroken
+  ) throws -> Bool {
+    output.progress.begin(law.name, total: caseCount - search.caseCount, in: .things("cases"))
+    while search.caseCount < caseCount {
       output.progress.advance(by: 1)
       let watch = Stopwatch()
-      guard
-        let found = law.search(
-          seed: seed,
-          case: number,
-          shrinkRuns: 10_000,
-          isOutOfTime: { watch.seconds > 30 }
-        )
-      else { continue }
-      output.line(output.painted("broken", .red) + "  \(name): \(law.statement)")
-      for line in found.notes + ["", found.message] { output.line(line) }
-      if !found.isRepeatable { output.line("the case failed once, and held when it was repeated") }
-      output.line("found in case \(number) of seed \(seed)")
-      try whenBroken(name, found)
-      return .errorsFound
+      let found = search.tryNextCase(shrinkRuns: 10_000) { watch.seconds > Self.shrinkSeconds }
+      guard let found else { continue }
+      showBroken(law, found)
+      output.line("found in case \(search.caseCount - 1) of seed \(firstSeed)")
+      // Zeros follow a sequence anyway.
+      let end = found.choices.lastIndex { $0 != 0 }.map { $0 + 1 } ?? 1
+      let choices = found.choices.prefix(end).map(String.init).joined(separator: ".")
+      let again = words + ["--law", law.name, "--replay", choices]
+      output.line("to run it alone: " + again.map(shellWord).joined(separator: " "))
+      try whenBroken(law.name, found)
+      return false
     }
-    output.line(output.painted("holds", .green) + "   \(name): \(law.statement)")
-    output.flush()
+    return true
   }
-  return .clean
+
+  /// Returns the events that the cases so far should have had, and did not.
+  private func missing(_ law: CountedLaw, _ search: GuidedSearch) -> [String] {
+    law.events.filter { search.counts[$0.noun] ?? 0 == 0 && search.caseCount >= $0.caseCountMin }
+      .map(\.noun)
+  }
+
+  private func showVerdict(_ law: CountedLaw, _ search: GuidedSearch) -> ExitStatus {
+    let counts = law.events.map { countedGrouped(search.counts[$0.noun] ?? 0, $0.noun) }
+    let reached = "\(countedGrouped(search.caseCount, "case")): \(counts.joined(separator: ", "))"
+    let missing = missing(law, search)
+    guard missing.isEmpty else {
+      return showUntried(law, [reached, "no case had any \(missing.joined(separator: " or "))"])
+    }
+    output.line(output.painted("holds", .green) + "   \(law.name): \(law.law.statement)")
+    output.line("        " + reached)
+    output.flush()
+    return .clean
+  }
+
+  private func showUntried(_ law: CountedLaw, _ reasons: [String]) -> ExitStatus {
+    output.line(output.painted("not tried", .yellow) + "  \(law.name): \(law.law.statement)")
+    for reason in reasons { output.line("        " + reason) }
+    output.flush()
+    return .unreadable
+  }
+
+  private func showBroken(_ law: CountedLaw, _ found: Counterexample) {
+    output.line(output.painted("broken", .red) + "  \(law.name): \(law.law.statement)")
+    for line in found.notes + ["", found.message] { output.line(line) }
+    if !found.isRepeatable { output.line("the case failed once, and held when it was repeated") }
+  }
 }
 
 /// Prints the answer to each line of standard input.

@@ -77,6 +77,13 @@ struct JSONLine {
     try field(name, "a list of objects", or: []) { try $0.arrayValue?.map(JSONLine.init) }
   }
 
+  func texts(_ name: String) throws -> [String] {
+    try field(name, "a list of strings", or: []) { field in
+      let texts = field.arrayValue?.compactMap(\.stringValue)
+      return texts?.count == field.arrayValue?.count ? texts : nil
+    }
+  }
+
   func numbers(_ name: String) throws -> [UInt64] {
     try field(name, "a list of whole numbers", or: []) { field in
       let numbers = field.arrayValue?.compactMap(\.uint64Value)

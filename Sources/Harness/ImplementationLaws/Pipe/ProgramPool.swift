@@ -8,7 +8,8 @@ final class ProgramPool: Sendable {
   /// A program for the time of one case.
   final class Pipe {
     private let pool: ProgramPool
-    private var program: PipedProgram?
+    private let program: PipedProgram
+    private var hasFailed = false
     private var unsent: [UInt8] = []
     /// Answers that were received and not read yet.
     private var answers: [Result<[UInt8], PipedProgram.Fault>] = []
@@ -17,9 +18,26 @@ final class ProgramPool: Sendable {
 
     fileprivate init(_ program: PipedProgram, of pool: ProgramPool) {
       (self.program, self.pool) = (program, pool)
+      _ = program.takeErrorLines()
     }
 
-    deinit { if let program { pool.idle.withLock { $0.append(program) } } }
+    deinit { if !hasFailed { pool.idle.withLock { [program] in $0.append(program) } } }
+
+    /// Returns the end of what the program has printed on standard error in this case, with a heading.
+    func errorReport() -> [String] {
+      let lines = program.takeErrorLines()
+      return lines.isEmpty ? [] : ["the end of its standard error:"] + lines.map { "  " + $0 }
+    }
+
+    /// Runs the first questions to a program; an error has the end of its standard error.
+    func probe<Value>(_ questions: () throws -> Value) throws -> Value {
+      do { return try questions() } catch {
+        // The error already quotes the first line.
+        let report = errorReport()
+        guard report.count > 2 else { throw error }
+        throw MalformedLine(description: (["\(error)"] + report).joined(separator: "\n"))
+      }
+    }
 
     /// Notes a line that has no answer; it is sent with the next one that has.
     func tell(_ operation: String, _ fields: (inout JSONWriter) -> Void) {
@@ -49,11 +67,11 @@ final class ProgramPool: Sendable {
     ///
     /// It sends all queued lines in one write, because waking the program is the slow part.
     func answer<Answer>(reading read: (JSONLine) throws -> Answer) throws -> Answer {
-      while questionCount > 0, let running = program {
+      while questionCount > 0, !hasFailed {
         questionCount -= 1
         let lines = exchange(&unsent, with: [])
-        answers.append(Result { () throws(PipedProgram.Fault) in try running.answer(to: lines) })
-        if case .failure = answers.last { program = nil }
+        answers.append(Result { () throws(PipedProgram.Fault) in try program.answer(to: lines) })
+        if case .failure = answers.last { hasFailed = true }
       }
       guard !answers.isEmpty else {
         throw MalformedLine(description: "the program has failed before")
@@ -61,7 +79,7 @@ final class ProgramPool: Sendable {
       do {
         return try JSONLine.read(try answers.removeFirst().get(), read)
       } catch {
-        (program, answers) = (nil, [])
+        (hasFailed, answers) = (true, [])
         throw error
       }
     }

@@ -41,10 +41,39 @@ final class PipedNode: RaftNode {
     try pipe.ask("ready", { $0.field("node", id) }, reading: NodeReady.init)
   }
 
+  /// Asks for the first `ready` of a founder, and returns what the program needs of the laws.
+  func needs() throws -> ProgramNeeds {
+    try pipe.ask("ready") {
+      $0.field("node", id)
+    } reading: { line in
+      // A founder has term 1, so this is no answer of a node.
+      _ = (try NodeReady(line), try line.required("term"))
+      return try ProgramNeeds(names: try line.texts("needs"))
+    }
+  }
+
   /// Queues a `ready` line, and returns a function that waits for its answer.
   fileprivate func askForReady() -> () throws -> NodeReady {
     pipe.ask("ready") { $0.field("node", id) }
     return { [pipe] in try pipe.answer(reading: NodeReady.init) }
+  }
+}
+
+/// What a program asks for in its first answer; a program that asks for nothing gets no new lines.
+struct ProgramNeeds: Sendable {
+  /// Whether a line `case` begins each case.
+  var caseLines = false
+  /// Whether each link must keep the order of its messages, and never repeat one.
+  var orderedLinks = false
+
+  init(names: [String]) throws {
+    for name in names {
+      switch name {
+      case "case": caseLines = true
+      case "orderedLinks": orderedLinks = true
+      default: throw MalformedLine(description: "`needs` may have only `case` and `orderedLinks`")
+      }
+    }
   }
 }
 
@@ -104,6 +133,7 @@ extension JSONWriter {
       json.field("index", entry.index)
       json.field("term", entry.term)
       json.write(entry.content)
+      if !entry.voters.isEmpty { json.write(voters: entry.voters) }
     }
   }
 
@@ -111,9 +141,13 @@ extension JSONWriter {
     object("snapshot") { json in
       json.field("index", snapshot.index)
       json.field("term", snapshot.term)
-      json.key("voters")
-      json.value(.array(snapshot.voters.sorted().map { .number("\($0)") }))
+      json.write(voters: snapshot.voters)
     }
+  }
+
+  private mutating func write(voters: Set<UInt64>) {
+    key("voters")
+    value(.array(voters.sorted().map { .number("\($0)") }))
   }
 
   fileprivate mutating func write(
@@ -170,6 +204,7 @@ extension NodeEntry {
       term: try line.required("term"),
       content: try Content(line)
     )
+    voters = Set(try line.numbers("voters"))
   }
 }
 
@@ -223,10 +258,16 @@ extension NodeReady {
   fileprivate init(_ line: JSONLine) throws {
     self.init()
     (term, vote, commit) = (
-      try line.required("term"), try line.number("vote"), try line.number("commit")
+      try line.number("term"), try line.number("vote"), try line.number("commit")
     )
     isLeader = try line.flag("leader")
-    snapshot = try line.object("snapshot").map(NodeSnapshot.init)
+    // A language without optional values writes zeros for "none".
+    func some(_ name: String) throws -> NodeSnapshot? {
+      try line.object(name).map(NodeSnapshot.init).flatMap { $0.index > 0 ? $0 : nil }
+    }
+    (snapshot, compacted) = (try some("snapshot"), try some("compacted"))
+    let truncation = try line.number("truncate")
+    truncatedFrom = truncation > 0 ? truncation : nil
     entries = try line.objects("entries").map(NodeEntry.init)
     committed = try line.objects("committed").map(NodeEntry.init)
     messages = try line.objects("messages").map {

@@ -3,23 +3,12 @@ internal import Simulation
 
 /// Nodes of any implementation, with the network between them; the caller decides what happens.
 final class NodeGroup {
-  /// A message in transit.
-  struct Letter {
-    var message: NodeMessage
-    var parcel: Trace.Parcel
-    /// Positions of sender and receiver.
-    var from, to: Int
-  }
+  typealias Letter = NodeNetwork.Letter
 
   let settings: NodeSettings
   private(set) var referee: NodeReferee
   private(set) var nodes: [(any RaftNode)?]
-  /// Messages in transit, oldest first.
-  var network: [Letter] = []
-  /// Messages that the network holds back.
-  var delayed: [Letter] = []
-  /// Bits of the nodes on one side of a partition; messages between the sides are lost.
-  private(set) var side: UInt64 = 0
+  var network: NodeNetwork
   /// The node that takes inputs without being asked for its ready; nil for none.
   private(set) var busy: Int?
   private(set) var trace = Trace()
@@ -27,20 +16,24 @@ final class NodeGroup {
   private let start: RaftNodeLaws.Start
   private var inputCounts: [Int]
   private(set) var sentCount = 0
-  private var requestCount: UInt64 = 0
-
-  private static let letterCountMax = 2_000
+  /// Number of the last request or read.
+  private(set) var requestCount: UInt64 = 0
+  private var isDrawn: Bool
+  private var hasStarted = false
 
   init(
     _ settings: NodeSettings,
     nodeCount: Int,
     voterCount: Int,
-    _ start: @escaping RaftNodeLaws.Start
+    _ session: RaftNodeLaws.Session,
+    isDrawn: Bool
   ) {
-    (self.settings, self.start) = (settings, start)
+    (self.settings, start, self.isDrawn) = (settings, session.start, isDrawn)
+    network = NodeNetwork(nodeCount: nodeCount, isOrdered: session.hasOrderedLinks)
     referee = NodeReferee(nodeCount: nodeCount, voterCount: voterCount)
     nodes = Array(repeating: nil, count: nodeCount)
     inputCounts = Array(repeating: 0, count: nodeCount)
+    if !isDrawn { trace.pause() }
   }
 
   /// The running leader with the highest term.
@@ -52,16 +45,26 @@ final class NodeGroup {
   func beginStep() { trace.beginStep() }
 
   /// Leaves what follows out of the picture.
-  func stopDrawing() { trace.pause() }
+  func stopDrawing() {
+    trace.pause()
+    isDrawn = false
+  }
 
   // MARK: Nodes
+
+  /// Starts the nodes that are not running.
+  func startAll() throws {
+    for position in nodes.indices { try restart(position) }
+    hasStarted = true
+  }
 
   func restart(_ position: Int) throws {
     guard nodes[position] == nil else { return }
     var own = settings
     own.id = UInt64(position) + 1
     own.seed += own.id + 8 * UInt64(sentCount)
-    if sentCount > 0 { trace.note(.restarted(own.id)) }
+    if hasStarted { trace.note(.restarted(own.id)) }
+    network.connect(position, after: sentCount)
     nodes[position] = try start(own, referee.records[position].disk)
     try collect(position)
   }
@@ -109,9 +112,9 @@ final class NodeGroup {
 
   private func carryOut(_ ready: NodeReady, of position: Int) throws {
     let id = UInt64(position) + 1
-    let inputCount = exchange(&inputCounts[position], with: 0)
-    defer { draw(position) }
-    try referee.take(ready, of: position, isOfOneInput: inputCount <= 1)
+    inputCounts[position] = 0
+    defer { if isDrawn { draw(position) } }
+    try referee.take(ready, of: position)
     for (_, index) in ready.reads.sorted(by: { $0.key < $1.key }) {
       trace.note(.answered(id, index))
     }
@@ -130,15 +133,20 @@ final class NodeGroup {
         text: message.label
       )
       trace.note(.posted(parcel))
-      network.append(
-        Letter(message: message, parcel: parcel, from: position, to: Int(message.to) - 1)
+      let letter = Letter(
+        message: message,
+        parcel: parcel,
+        number: sentCount,
+        term: ready.term,
+        from: position,
+        to: Int(message.to) - 1
       )
+      if network.transit.count < NodeNetwork.transitCountMax {
+        network.transit.append(letter)
+      } else {
+        lose(letter)
+      }
     }
-    try checkLaw(
-      .boundedMessages,
-      network.count < Self.letterCountMax,
-      "\(network.count) messages are in transit"
-    )
   }
 
   private func draw(_ position: Int) {
@@ -165,25 +173,21 @@ final class NodeGroup {
 
   func campaign(_ position: Int) throws { try give(.campaign, to: position) { .campaigned($0) } }
 
-  /// Proposes a new request, and returns its number.
-  @discardableResult
-  func propose(_ position: Int) throws -> UInt64 {
+  /// Proposes a new request.
+  func propose(_ position: Int) throws {
     requestCount += 1
     try give(.propose(.request(requestCount)), to: position) { .proposed($0, self.requestCount) }
-    return requestCount
   }
 
   func propose(_ change: NodeEntry.Content, at position: Int) throws {
     try give(.propose(change), to: position) { .proposedChange($0, change.text) }
   }
 
-  /// Asks for a new read, and returns its number.
-  @discardableResult
-  func read(_ position: Int) throws -> UInt64 {
+  /// Asks for a new read.
+  func read(_ position: Int) throws {
     requestCount += 1
-    referee.ask(read: requestCount)
-    try give(.read(requestCount), to: position) { .asked($0, self.referee.commit) }
-    return requestCount
+    let floor = referee.ask(read: requestCount)
+    try give(.read(requestCount), to: position) { .asked($0, floor) }
   }
 
   func transfer(by position: Int, to other: Int) throws {
@@ -206,29 +210,60 @@ final class NodeGroup {
   func split(_ bits: UInt64) {
     let ids = nodes.indices.filter { bits >> $0 & 1 == 1 }.map { UInt64($0) + 1 }
     let new = ids.count == nodes.count ? 0 : bits
-    guard new != side else { return }
-    if side != 0 { trace.note(.healed) }
-    side = new
-    if side != 0 { trace.note(.split(ids)) }
+    let others = new == 0 ? 0 : ~new & (1 << nodes.count - 1)
+    guard new != network.side, others != network.side else { return }
+    if network.side != 0 { trace.note(.healed) }
+    network.side = new
+    if new != 0 { trace.note(.split(ids)) }
   }
 
+  /// Delivers a message in transit, unless the partition or the end of its receiver stops it.
   func deliver(_ letter: Letter) throws { try prepareDelivery(of: letter)() }
 
+  /// Delivers the late messages of a link; they have passed any partition before it began.
+  func release(from: Int, to: Int) throws {
+    guard nodes[to] != nil else { return }
+    for arrive in network.release(from: from, to: to).map(prepareArrival) { try arrive() }
+  }
+
   private func prepareDelivery(of letter: Letter) -> () throws -> Void {
-    guard nodes[letter.to] != nil, side >> letter.from & 1 == side >> letter.to & 1 else {
-      return { self.lose(letter) }
+    guard nodes[letter.to] != nil, !network.separates(letter.from, letter.to) else {
+      guard network.delaysAtPartitions else { return { self.lose(letter) } }
+      network.delay(letter)
+      return {}
     }
+    if network.repeats { network.delay(letter) }
+    return prepareArrival(of: letter)
+  }
+
+  private func prepareArrival(of letter: Letter) -> () throws -> Void {
+    guard network.admit(letter) else { return { self.lose(letter) } }
     return prepare(.step(letter.message), for: letter.to) { _ in
       .carried(letter.parcel, isLost: false)
     }
   }
 
-  func lose(_ letter: Letter) { trace.note(.carried(letter.parcel, isLost: true)) }
+  private func lose(_ letter: Letter) { trace.note(.carried(letter.parcel, isLost: true)) }
+
+  /// Takes the messages that get a fate out of transit; returns those that are to stay in it.
+  @discardableResult
+  func withhold(_ fate: () -> NodeStep.Fate?) -> [Letter] {
+    var staying: [Letter] = []
+    for letter in exchange(&network.transit, with: []) {
+      switch fate() {
+      case nil: network.transit.append(letter)
+      case .stay: staying.append(letter)
+      case .lost: lose(letter)
+      case .late: network.delay(letter)
+      }
+    }
+    return staying
+  }
 
   /// Delivers the messages in transit, then their answers, and so on for some rounds.
   func exchangeMessages(rounds: Int) throws {
-    for _ in 0..<rounds {
-      for deliver in exchange(&network, with: []).map(prepareDelivery) { try deliver() }
+    for _ in 0..<rounds where !network.transit.isEmpty {
+      for deliver in exchange(&network.transit, with: []).map(prepareDelivery) { try deliver() }
     }
   }
 

@@ -2,13 +2,20 @@ internal import Simulation
 
 /// Holds nodes to the laws of raft by what they write, apply and answer; it reads no message.
 ///
-/// A membership change may take effect at any time from its append to its application, so the laws
-/// hold for etcd's way and for that of the thesis.
+/// It asks only for what the thesis asks, and allows the safe variants that real libraries use:
 ///
-/// > Source: Ongaro, "Consensus: Bridging Theory and Practice", Figures 3.1 and 3.2, §4.1, §6.4.
+/// - A commit index may go back, at a restart or at any other time.
+/// - A node may have taken any number of steps between two `ready`.
+/// - A lone voter need not write its vote, and a follower may write the known leader as its vote.
+/// - An entry of an earlier term may be committed if all voters have it.
+/// - A membership change may take effect at any time from its append to its application.
+/// - A node may write an entry again, and need not hand entries without a request to be applied.
+///
+/// > Source: Ongaro, "Consensus: Bridging Theory and Practice", Figures 3.1, 3.2 and 5.3, §3.6.2,
+/// > §4.1, §6.4.
 struct NodeReferee {
   /// A term and an index or a node.
-  private struct Place: Hashable {
+  struct Place: Hashable {
     var term: UInt64
     var number: UInt64
   }
@@ -19,26 +26,34 @@ struct NodeReferee {
     /// Index of the last entry that it has applied since its start.
     var applied: UInt64
     var isLeader = false
+    /// Whether it has ever led a term.
+    var hasLed = false
   }
 
   /// The nodes; the one at position *i* has id *i + 1*.
   private(set) var records: [Record]
   /// The committed entries from index 2 on, each with the term in which it was committed.
-  private var commits: [(entry: NodeEntry, term: UInt64)] = []
+  var commits: [(entry: NodeEntry, term: UInt64)] = []
   private let founders: Set<UInt64>
   /// All entries that any node has written, each with the term of the entry before it.
-  private var entries: [Place: (content: NodeEntry.Content, previousTerm: UInt64)] = [:]
+  var entries: [Place: (entry: NodeEntry, previousTerm: UInt64)] = [:]
   private var leaders: [UInt64: UInt64] = [:]
   /// The voters for each candidate, by term and candidate.
   private var ballots: [Place: Set<UInt64>] = [:]
-  /// Terms that a node has left before it wrote anything; it may have voted in each.
+  /// Terms that a node has left without a vote that was seen; it may have voted in each.
   private var passedTerms: [(id: UInt64, terms: Range<UInt64>)] = []
   /// The end of each candidate's log, by term and candidate.
   private var candidacies: [Place: (term: UInt64, index: UInt64)] = [:]
-  /// The commit index when each read was asked for.
+  /// Index of the last request that any node has applied, so that a client may know of it.
+  private var lastServedIndex: UInt64 = 0
+  /// The value of `lastServedIndex` when each read was asked for.
   private var readFloors: [UInt64: UInt64] = [:]
   /// The reads that were confirmed.
   private(set) var answeredReads: Set<UInt64> = []
+  /// Number of entries that nodes have dropped for those of a later leader.
+  var overwrittenCount = 0
+  /// Number of snapshots that nodes have installed.
+  var installedCount = 0
 
   init(nodeCount: Int, voterCount: Int) {
     founders = Set(1...UInt64(voterCount))
@@ -51,22 +66,40 @@ struct NodeReferee {
   /// The highest commit index so far.
   var commit: UInt64 { UInt64(commits.count) + 1 }
 
+  /// Number of terms that had a leader.
+  var electionCount: Int { leaders.count }
+
+  /// Number of committed entries that have changed the voters.
+  var changeCount: Int {
+    var voters = founders
+    return commits.count { commit in
+      guard let changed = commit.entry.changing(voters) else { return false }
+      voters = changed
+      return true
+    }
+  }
+
   /// Whether some node has led a term.
   func hasLeader(in term: UInt64) -> Bool { leaders[term] != nil }
 
   /// Returns the state after a committed entry.
   func snapshot(at index: UInt64) -> NodeSnapshot {
     let entries = commits.prefix(Int(index) - 1).map(\.entry)
-    let voters = entries.reduce(founders) { $1.content.applied(to: $0) }
+    let voters = entries.reduce(founders) { $1.changing($0) ?? $0 }
     return NodeSnapshot(index: index, term: entries.last?.term ?? 1, voters: voters)
   }
 
-  /// Returns the index at which a request was first committed.
-  func index(ofRequest number: UInt64) -> UInt64? {
-    commits.first { $0.entry.content == .request(number) }?.entry.index
+  /// Returns the index of the first committed request whose number is at least the given one.
+  func index(ofRequestFrom first: UInt64) -> UInt64? {
+    commits.first { if case .request(first...) = $0.entry.content { true } else { false } }?
+      .entry.index
   }
 
-  mutating func ask(read number: UInt64) { readFloors[number] = commit }
+  /// Notes a new read, and returns the least index at which it may be served.
+  mutating func ask(read number: UInt64) -> UInt64 {
+    readFloors[number] = lastServedIndex
+    return lastServedIndex
+  }
 
   mutating func crash(_ position: Int) {
     records[position].applied = records[position].disk.snapshot.index
@@ -74,37 +107,45 @@ struct NodeReferee {
   }
 
   mutating func compact(_ position: Int, to snapshot: NodeSnapshot) {
+    guard snapshot.index > records[position].disk.snapshot.index else { return }
     records[position].disk.entries.removeAll { $0.index <= snapshot.index }
     records[position].disk.snapshot = snapshot
   }
 
-  /// Carries out and checks what a node has to do; some laws hold only for a single input.
-  mutating func take(_ ready: NodeReady, of position: Int, isOfOneInput: Bool) throws(BrokenRaftLaw)
-  {
+  /// Carries out and checks what a node has to do.
+  mutating func take(_ ready: NodeReady, of position: Int) throws(BrokenRaftLaw) {
     let (id, before) = (UInt64(position) + 1, records[position])
     var record = before
     try checkState(ready, of: id, after: before.disk)
-    (record.disk.term, record.disk.vote, record.disk.commit) = (
-      ready.term, ready.vote, ready.commit
+    (record.disk.term, record.disk.vote, record.isLeader) = (ready.term, ready.vote, ready.isLeader)
+    record.disk.commit = max(
+      before.disk.commit,
+      ready.commit,
+      ready.snapshot?.index ?? 0,
+      ready.committed.last?.index ?? 0
     )
-    record.isLeader = ready.isLeader
-    if let snapshot = ready.snapshot { try install(snapshot, in: &record, of: id, isOfOneInput) }
-    try append(ready.entries, to: &record, of: id, after: before)
+    record.hasLed = record.hasLed || ready.isLeader
+    let keepsLog = try write(ready, to: &record, of: id, after: before)
     records[position] = record
-    if !isOfOneInput, ready.term > before.disk.term {
-      passedTerms.append((id, before.disk.term..<ready.term))
+    let firstUnseen = before.disk.term + (before.disk.vote == 0 ? 0 : 1)
+    if firstUnseen < ready.term { passedTerms.append((id, firstUnseen..<ready.term)) }
+    try checkVote(of: id, record.disk, keepsLog: keepsLog)
+    if ready.isLeader { try checkLeader(id, record.disk, after: before) }
+    try checkCommits(of: id, record.disk, after: before)
+    for entry in ready.committed { try apply(entry, at: position, after: ready.snapshot) }
+    if let own = ready.compacted {
+      let snapshot = try committedState(own, "node \(id) takes")
+      try skip(to: snapshot.index, at: position)
+      compact(position, to: snapshot)
     }
-    try checkVote(of: id, record.disk, after: before.disk, isOfOneInput)
-    let memberships = memberships(of: record.disk, from: before.applied)
-    if ready.isLeader { try checkLeader(id, record.disk, memberships) }
-    try checkCommits(of: id, record, from: before.disk.commit, memberships, isOfOneInput)
-    try apply(ready.committed, at: position)
     for (number, index) in ready.reads.sorted(by: { $0.key < $1.key }) {
-      let floor = readFloors[number] ?? .max
+      guard let floor = readFloors[number] else {
+        throw BrokenRaftLaw(.linearizableReads, "node \(id) serves read \(number), never asked for")
+      }
       try checkLaw(
         .linearizableReads,
         index >= floor,
-        "node \(id) serves read \(number) at \(index), but \(floor) was committed before it"
+        "node \(id) serves read \(number) at \(index), but \(floor) was applied before it was asked for"
       )
       answeredReads.insert(number)
     }
@@ -117,34 +158,33 @@ struct NodeReferee {
   {
     try checkLaw(
       .legalSteps,
-      ready.term >= disk.term && ready.commit >= disk.commit,
-      "node \(id) goes from term \(disk.term) and commit \(disk.commit) to term \(ready.term) and commit \(ready.commit)"
+      ready.term >= disk.term,
+      "node \(id) goes back from term \(disk.term) to term \(ready.term)"
     )
     try checkLaw(
       .oneVotePerTerm,
-      ready.term > disk.term || disk.vote == 0 || ready.vote == disk.vote,
+      ready.term > disk.term || disk.vote == 0 || ready.vote == disk.vote
+        || ready.vote == leaders[ready.term] || records.count == 1,
       "node \(id) changes its vote in term \(disk.term) from \(disk.vote) to \(ready.vote)"
     )
   }
 
-  private mutating func checkVote(
-    of id: UInt64,
-    _ disk: NodeDisk,
-    after before: NodeDisk,
-    _ isOfOneInput: Bool
-  ) throws(BrokenRaftLaw) {
+  /// Checks a new vote; if the log has changed too, it is not known which log the vote was for.
+  private mutating func checkVote(of id: UInt64, _ disk: NodeDisk, keepsLog: Bool)
+    throws(BrokenRaftLaw)
+  {
     let place = Place(term: disk.term, number: disk.vote)
-    guard disk.vote != 0, ballots[place, default: []].insert(id).inserted else { return }
+    guard disk.vote != 0, ballots[place, default: []].insert(id).inserted, keepsLog else { return }
     if disk.vote == id { return candidacies[place] = disk.last }
-    guard isOfOneInput, let candidate = candidacies[place] else { return }
+    guard let candidate = candidacies[place], leaders[disk.term] != disk.vote else { return }
     try checkLaw(
       .voteRule,
-      candidate >= before.last,
-      "node \(id), whose log ends with \(before.last.index) of term \(before.last.term), votes for \(disk.vote), whose log ends with \(candidate.index) of term \(candidate.term)"
+      candidate >= disk.last,
+      "node \(id), whose log ends with \(disk.last.index) of term \(disk.last.term), votes for \(disk.vote), whose log ends with \(candidate.index) of term \(candidate.term)"
     )
   }
 
-  private mutating func checkLeader(_ id: UInt64, _ disk: NodeDisk, _ memberships: [Set<UInt64>])
+  private mutating func checkLeader(_ id: UInt64, _ disk: NodeDisk, after before: Record)
     throws(BrokenRaftLaw)
   {
     if let other = leaders.updateValue(id, forKey: disk.term) {
@@ -158,7 +198,7 @@ struct NodeReferee {
     let votes = Set(unseen).union(ballots[Place(term: disk.term, number: id)] ?? [])
     try checkLaw(
       .electedByQuorum,
-      memberships.contains { 2 * $0.intersection(votes).count > $0.count },
+      memberships(of: disk, after: before).contains { $0 == [id] || $0.hasQuorum(among: votes) },
       "node \(id) leads term \(disk.term), but only \(votes.sorted()) have written a vote for it"
     )
     for (entry, term) in commits where term < disk.term {
@@ -170,142 +210,54 @@ struct NodeReferee {
     }
   }
 
-  /// Returns the configurations that a node may have used since it applied an index.
-  private func memberships(of disk: NodeDisk, from applied: UInt64) -> [Set<UInt64>] {
-    var all = [disk.snapshot.voters]
-    for entry in disk.entries where entry.content.isChange {
-      let next = entry.content.applied(to: all[all.count - 1])
-      all = entry.index <= applied ? [next] : all + [next]
+  /// Returns the configurations that a node may have used since its previous `ready`.
+  func memberships(of disk: NodeDisk, after before: Record) -> [Set<UInt64>] {
+    [before.disk, disk].flatMap { disk in
+      var all = [disk.snapshot.voters]
+      for entry in disk.entries {
+        guard let next = entry.changing(all[all.count - 1]) else { continue }
+        all = entry.index <= before.applied ? [next] : all + [next]
+      }
+      return all
     }
-    return all
   }
 
-  // MARK: Logs
+  // MARK: State machines
 
-  private func install(
-    _ snapshot: NodeSnapshot,
-    in record: inout Record,
-    of id: UInt64,
-    _ isOfOneInput: Bool
-  ) throws(BrokenRaftLaw) {
-    let text = "node \(id) installs a snapshot of entry \(snapshot.index) of term \(snapshot.term)"
+  private mutating func apply(_ entry: NodeEntry, at position: Int, after snapshot: NodeSnapshot?)
+    throws(BrokenRaftLaw)
+  {
+    // The first entry only founds the group, and a snapshot replaces what was applied before it.
+    guard entry.index > snapshot?.index ?? 1 else { return }
+    let record = records[position]
+    let known = entry.index <= record.disk.commit ? commits[Int(entry.index) - 2].entry : nil
     try checkLaw(
       .stateMachineSafety,
-      snapshot.index >= max(record.applied, 1) && snapshot.index <= commit
-        && snapshot == self.snapshot(at: snapshot.index),
-      text
-        + " with voters \(snapshot.voters.sorted()), which is no committed state after entry \(record.applied)"
+      entry.index > record.applied && entry.term == known?.term && entry.content == known?.content,
+      "node \(position + 1) applies \(entry.text) after entry \(record.applied); committed is \(known?.text ?? "nothing there")"
     )
-    try checkLaw(
-      .snapshotsKeepLog,
-      !isOfOneInput || record.disk.term(at: snapshot.index) != snapshot.term
-        || record.disk.last.index == snapshot.index,
-      text + ", and so drops the entries after it, which it may have confirmed"
-    )
-    (record.disk.snapshot, record.disk.entries, record.applied) = (snapshot, [], snapshot.index)
+    try skip(to: entry.index - 1, at: position)
+    records[position].applied = entry.index
+    if entry.content.isRequest { lastServedIndex = max(lastServedIndex, entry.index) }
   }
 
-  private mutating func append(
-    _ new: [NodeEntry],
-    to record: inout Record,
-    of id: UInt64,
-    after before: Record
-  ) throws(BrokenRaftLaw) {
-    guard let first = new.first else { return }
-    let leadsOn = before.isLeader && record.isLeader && before.disk.term == record.disk.term
-    try checkLaw(
-      .legalSteps,
-      first.index > (leadsOn ? record.disk.last.index : record.disk.snapshot.index),
-      "\(leadsOn ? "leader" : "node") \(id) replaces its entry \(first.index)"
-    )
-    record.disk.entries.removeAll { $0.index >= first.index }
-    for entry in new {
-      let last = record.disk.last
-      try checkLaw(
-        .legalSteps,
-        entry.index == last.index + 1
-          && (last.term...max(last.term, record.disk.term)).contains(entry.term),
-        "node \(id) in term \(record.disk.term) writes \(entry.text) after \(last.index) of term \(last.term)"
-      )
-      let known = entries.updateValue(
-        (entry.content, last.term),
-        forKey: Place(term: entry.term, number: entry.index)
-      )
-      try checkLaw(
-        .logMatching,
-        known.map { $0 == (entry.content, last.term) } ?? true,
-        "node \(id) writes \(entry.text); another log has another one there, or before it"
-      )
-      if known == nil, entry.content.isChange {
-        let open = record.disk.entries.last { $0.content.isChange && $0.index > record.disk.commit }
-        try checkLaw(
-          .oneUncommittedChange,
-          open == nil,
-          "leader \(id) appends \(entry.text) before \(open?.text ?? "") is committed"
-        )
-      }
-      record.disk.entries.append(entry)
-    }
-    for (entry, _) in commits.prefix(Int(clamping: max(before.disk.commit, 1)) - 1)
-    where entry.index >= first.index {
-      try checkLaw(
-        .committedAgree,
-        record.disk.has(entry),
-        "node \(id) drops the committed \(entry.text)"
-      )
-    }
-  }
-
-  private mutating func checkCommits(
-    of id: UInt64,
-    _ record: Record,
-    from known: UInt64,
-    _ memberships: [Set<UInt64>],
-    _ isOfOneInput: Bool
-  ) throws(BrokenRaftLaw) {
-    let disk = record.disk
-    try checkLaw(
-      .legalSteps,
-      disk.commit <= disk.last.index,
-      "node \(id) commits \(disk.commit), but its log ends at \(disk.last.index)"
-    )
-    for entry in disk.entries where entry.index > known && entry.index <= disk.commit {
-      guard entry.index > commit else {
-        let other = commits[Int(entry.index) - 2].entry
-        try checkLaw(
-          .committedAgree,
-          entry == other,
-          "node \(id) commits \(entry.text), but \(other.text) was committed"
-        )
-        continue
-      }
-      let holders = Set(
-        records.indices.filter { records[$0].disk.has(entry) }.map { UInt64($0) + 1 }
-      )
-      try checkLaw(
-        .committedIsDurable,
-        memberships.contains { 2 * $0.intersection(holders).count > $0.count },
-        "node \(id) commits \(entry.text), which only \(holders.sorted()) have written"
-      )
-      try checkLaw(
-        .commitsOwnTerm,
-        !isOfOneInput || disk.term(at: disk.commit) == disk.term,
-        "node \(id) in term \(disk.term) is the first to commit \(entry.text), without an entry of its own term"
-      )
-      commits.append((entry, disk.term))
-    }
-  }
-
-  private mutating func apply(_ committed: [NodeEntry], at position: Int) throws(BrokenRaftLaw) {
-    for entry in committed {
-      let record = records[position]
+  /// Lets a node pass the committed entries up to an index, none of which may be a request.
+  private mutating func skip(to index: UInt64, at position: Int) throws(BrokenRaftLaw) {
+    let applied = max(records[position].applied, 1)
+    guard index > applied else { return }
+    for (entry, _) in commits[Int(applied) - 1..<Int(index) - 1] {
       try checkLaw(
         .stateMachineSafety,
-        entry.index == record.applied + 1 && entry.index <= record.disk.commit
-          && entry == record.disk.entry(at: entry.index),
-        "node \(position + 1) applies \(entry.text) after entry \(record.applied), with commit \(record.disk.commit)"
+        !entry.content.isRequest && records[position].disk.has(entry),
+        "node \(position + 1) goes on to entry \(index + 1), but has not applied \(entry.text)"
       )
-      records[position].applied = entry.index
     }
+    records[position].applied = index
+    records[position].disk.commit = max(records[position].disk.commit, index)
   }
+}
+
+extension Set<UInt64> {
+  /// Whether some nodes include a majority of these voters.
+  func hasQuorum(among nodes: Set<UInt64>) -> Bool { 2 * intersection(nodes).count > count }
 }

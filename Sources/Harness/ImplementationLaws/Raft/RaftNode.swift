@@ -11,7 +11,7 @@ public protocol RaftNode: AnyObject {
 
 /// What happens to a node.
 public enum NodeInput: Hashable, Sendable {
-  /// Its clock advances by a tick; a leader sends heartbeats at each.
+  /// Its clock advances by a tick; a leader should send heartbeats at each.
   case tick
   /// Its election timeout is over.
   case campaign
@@ -29,24 +29,31 @@ public enum NodeInput: Hashable, Sendable {
 
 /// What a node has to do.
 ///
-/// The laws write state, snapshot and entries first, and then do the rest.
+/// It reports what the node has given to its storage, not what it has in memory. The laws write
+/// state, snapshot and entries first, and then do the rest.
 public struct NodeReady: Hashable, Sendable {
   /// The node's term.
   public var term: UInt64 = 0
   /// For whom it has voted in that term; 0 for nobody.
   public var vote: UInt64 = 0
-  /// Its commit index.
+  /// Its commit index; it may be lower than before, as after a restart.
   public var commit: UInt64 = 0
   /// Whether it leads that term.
   public var isLeader = false
   /// A snapshot from the leader, which replaces its log and its state machine.
   public var snapshot: NodeSnapshot?
+  /// The index from which its entries are removed before the new ones are written; nil for none.
+  public var truncatedFrom: UInt64?
   /// New entries; they replace those from the index of the first on.
   public var entries: [NodeEntry] = []
   /// Messages to send.
   public var messages: [NodeMessage] = []
   /// The next entries to apply; after a start, these begin behind the snapshot.
+  ///
+  /// Entries without a request may be left out.
   public var committed: [NodeEntry] = []
+  /// A snapshot that the node has taken by itself; it replaces the entries up to its index.
+  public var compacted: NodeSnapshot?
   /// For each read that is confirmed now, the index that must be applied before it is served.
   public var reads: [UInt64: UInt64] = [:]
 
@@ -74,6 +81,8 @@ public struct NodeEntry: Hashable, Sendable {
   public var term: UInt64
   /// What it asks for.
   public var content: Content
+  /// All voters after it, if it holds a whole configuration; otherwise empty.
+  public var voters: Set<UInt64> = []
 
   /// Creates an entry.
   public init(index: UInt64, term: UInt64, content: Content) {
@@ -139,7 +148,7 @@ public struct NodeDisk: Hashable, Sendable {
   public var term: UInt64 = 0
   /// For whom it has voted in that term; 0 for nobody.
   public var vote: UInt64 = 0
-  /// Its commit index.
+  /// The highest commit index that it has reported; a node may ignore it.
   public var commit: UInt64 = 0
   /// The snapshot that precedes its entries.
   public var snapshot = NodeSnapshot(index: 0, term: 0, voters: [])
@@ -178,21 +187,7 @@ extension NodeDisk {
 }
 
 extension NodeEntry.Content {
-  var isChange: Bool {
-    switch self {
-    case .add, .remove: true
-    case .empty, .request: false
-    }
-  }
-
-  /// Returns the voters after the entry.
-  func applied(to voters: Set<UInt64>) -> Set<UInt64> {
-    switch self {
-    case .add(let id): voters.union([id])
-    case .remove(let id): voters.subtracting([id])
-    case .empty, .request: voters
-    }
-  }
+  var isRequest: Bool { if case .request = self { true } else { false } }
 
   var text: String {
     switch self {
@@ -205,5 +200,17 @@ extension NodeEntry.Content {
 }
 
 extension NodeEntry {
-  var text: String { "entry \(index) of term \(term) (\(content.text))" }
+  /// Returns the voters after the entry; nil if it does not change them.
+  func changing(_ old: Set<UInt64>) -> Set<UInt64>? {
+    guard voters.isEmpty else { return voters == old ? nil : voters }
+    return switch content {
+    case .add(let id): old.contains(id) ? nil : old.union([id])
+    case .remove(let id): old.contains(id) ? old.subtracting([id]) : nil
+    case .empty, .request: nil
+    }
+  }
+
+  var text: String {
+    "entry \(index) of term \(term) (\(voters.isEmpty ? content.text : "voters \(voters.sorted())"))"
+  }
 }

@@ -1,5 +1,6 @@
 public import PropertyTesting
 package import Simulation
+internal import Synchronization
 
 /// The laws of raft for a node of your own.
 ///
@@ -10,6 +11,30 @@ package import Simulation
 public enum RaftNodeLaws {
   /// Starts a node on what its disk holds.
   public typealias Start = (NodeSettings, NodeDisk) throws -> any RaftNode
+
+  /// An implementation for the time of one case.
+  package struct Session {
+    /// Starts its nodes.
+    package var start: Start
+    /// Whether it needs links that keep order and never repeat.
+    var hasOrderedLinks: Bool
+    /// Returns the end of what it has printed as errors.
+    var errorReport: () -> [String] = { [] }
+  }
+
+  /// What the cases count, by its name in a report.
+  enum Event: String {
+    case election
+    case request = "committed request"
+    case overwriting = "overwritten entry"
+    case read = "answered read"
+    case snapshot = "installed snapshot"
+    case change = "voter change"
+    case transfer = "completed transfer"
+    case isolation = "isolated leader"
+
+    var noun: String { rawValue }
+  }
 
   /// A part of raft.
   ///
@@ -29,27 +54,59 @@ public enum RaftNodeLaws {
       }
     }
 
+    /// The event that shows that a raft has this part; nil for the part that every raft has.
+    var feature: Event? {
+      switch self {
+      case .logs: nil
+      case .reads: .read
+      case .snapshots: .snapshot
+      case .changes: .change
+      case .transfers: .transfer
+      case .stability: .isolation
+      }
+    }
+
+    var events: [Event] { [.election, .request, .overwriting] + (feature.map { [$0] } ?? []) }
+
+    var settings: NodeSettings {
+      var settings = NodeSettings()
+      (settings.electionTicks, settings.isStable) = (5, self == .stability)
+      return settings
+    }
+
     /// Returns the law; `session` is called once for each case.
-    package func law(_ session: @escaping @Sendable () throws -> Start) -> Law {
-      Law(statement, cases: 300, reaching: ["a second leader commits"]) { choices in
-        guard let (error, chart) = failure(choices, try session()) else { return }
-        choices.note(chart().lines(rowMax: 60).joined(separator: "\n"))
+    fileprivate func law(_ session: @escaping @Sendable () throws -> Session) -> CountedLaw {
+      // A few cases may overwrite no entry in any raft.
+      let counted = events.map {
+        CountedLaw.Event($0.noun, fromCases: $0 == .overwriting ? 100 : 1)
+      }
+      return CountedLaw(rawValue, statement, counting: counted) {
+        guard case .success(let session) = Result(catching: session) else { return nil }
+        return NodeRecovery.lack(of: self, session)
+      } _: { choices in
+        let session = try session()
+        guard let (error, chart) = failure(choices, session, isDrawn: choices.keepsNotes) else {
+          return
+        }
+        choices.note((chart().lines() + session.errorReport()).joined(separator: "\n"))
         throw error is BrokenRaftLaw ? Falsified("\(error)") : error
       }
     }
 
     /// Runs a case; returns its error and its picture, or nil if the laws hold.
-    package func failure(_ choices: Choices, _ start: @escaping Start) -> (
+    package func failure(_ choices: Choices, _ session: Session, isDrawn: Bool = true) -> (
       error: any Error, chart: () -> Chart
     )? {
-      var run = NodeRun(self, choices, start)
+      var run = NodeRun(self, choices, session, isDrawn: isDrawn)
       do {
         try run.run()
         return nil
       } catch {
         let (trace, count, settings) = (run.group.trace, run.group.nodes.count, run.group.settings)
+        let voterCount = run.group.referee.snapshot(at: 1).voters.count
         let facts = [
-          "nodes: \(count)\(settings.sendsSingleEntries ? ", one entry in a message" : "")"
+          "nodes: \(count)" + (voterCount < count ? ", founders: \(voterCount)" : "")
+            + (settings.sendsSingleEntries ? ", one entry in a message" : "")
         ]
         return (
           error,
@@ -75,32 +132,53 @@ public enum RaftNodeLaws {
   public static func suite(
     _ start: @escaping @Sendable (NodeSettings, NodeDisk) throws -> any RaftNode
   ) -> LawSuite {
-    suite(session: { start })
+    suite(orderedLinks: false, start)
+  }
+
+  /// Returns the same laws, for a raft that may rely on its links as on TCP.
+  ///
+  /// - Parameters:
+  ///   - orderedLinks: Whether each link keeps the order of its messages, and never repeats one.
+  ///   - start: Starts a node on what its disk holds.
+  /// - Returns: The suite `raft node`.
+  public static func suite(
+    orderedLinks: Bool,
+    _ start: @escaping @Sendable (NodeSettings, NodeDisk) throws -> any RaftNode
+  ) -> LawSuite {
+    let laws = Part.allCases.map { $0.law { Session(start: start, hasOrderedLinks: orderedLinks) } }
+    return LawSuite("raft node", "node", laws)
   }
 
   /// Returns the same laws for a program that speaks JSON lines; it is started once for each thread.
   public static func suite(program command: String) -> LawSuite {
-    suite(session: session(program: command))
+    LawSuite("raft node", "node", laws(session(program: command)))
   }
 
-  /// Throws unless a program answers the first `ready` of a node.
-  package static func probe(program command: String) throws {
-    _ = try session(program: command)()(NodeSettings(), NodeDisk(founders: [1, 2, 3])).ready()
+  /// Returns the laws for the sessions of a program.
+  package static func laws(_ session: @escaping @Sendable () throws -> Session) -> [CountedLaw] {
+    Part.allCases.map { $0.law(session) }
   }
 
-  /// Returns what starts the nodes of a case in a program.
-  package static func session(program command: String) -> @Sendable () throws -> Start {
+  /// Returns what begins a case in a program.
+  ///
+  /// Its first call throws unless the program answers the first `ready` of a node.
+  package static func session(program command: String) -> @Sendable () throws -> Session {
     let pool = ProgramPool(command)
+    let known = Mutex<ProgramNeeds?>(nil)
     return {
       let pipe = try pool.lend()
-      return { PipedNode($0, $1, pipe) }
+      let needs =
+        try known.withLock { $0 }
+        ?? pipe.probe {
+          try PipedNode(NodeSettings(), NodeDisk(founders: [1, 2, 3]), pipe).needs()
+        }
+      known.withLock { $0 = needs }
+      if needs.caseLines { pipe.tell("case") { _ in } }
+      return Session(
+        start: { PipedNode($0, $1, pipe) },
+        hasOrderedLinks: needs.orderedLinks,
+        errorReport: pipe.errorReport
+      )
     }
-  }
-
-  private static func suite(session: @escaping @Sendable () throws -> Start) -> LawSuite {
-    LawSuite(
-      "raft node",
-      Part.allCases.map { LawSuite.Member("node \($0.rawValue)", $0.law(session)) }
-    )
   }
 }

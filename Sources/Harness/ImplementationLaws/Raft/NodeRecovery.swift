@@ -1,0 +1,175 @@
+internal import Simulation
+
+/// What a group without faults must do: serve requests, hand over, and keep its leader.
+struct NodeRecovery {
+  /// Election timeouts within which all running voters must have applied a new request.
+  private static let serviceTimeouts = 100
+  /// Election timeouts within which a leader that is cut off must step down.
+  private static let stepDownTimeouts = 10
+  /// Nodes that exchange messages without progress would need minutes to reach the last tick.
+  private static let messageCountMax = 50_000
+
+  private let part: RaftNodeLaws.Part
+  private let group: NodeGroup
+  private let timeout: Int
+  private var transferCount = 0
+  private var isolationCount = 0
+
+  init(_ part: RaftNodeLaws.Part, _ group: NodeGroup) {
+    (self.part, self.group, timeout) = (part, group, group.settings.electionTicks)
+  }
+
+  /// Returns how often an event has happened in the group.
+  func count(of event: RaftNodeLaws.Event) -> Int {
+    switch event {
+    case .election: group.referee.electionCount
+    case .request: group.referee.commits.count { $0.entry.content.isRequest }
+    case .overwriting: group.referee.overwrittenCount
+    case .read: group.referee.answeredReads.count
+    case .snapshot: group.referee.installedCount
+    case .change: group.referee.changeCount
+    case .transfer: transferCount
+    case .isolation: isolationCount
+    }
+  }
+
+  /// Lets time pass until all running voters have applied a new request; returns their leader.
+  ///
+  /// A client asks each new leader, and asks again after each election timeout.
+  @discardableResult
+  func serve() throws -> Int {
+    let (first, sentCount) = (group.requestCount + 1, group.sentCount)
+    var (tick, asked) = (0, nil as (leader: Int, tick: Int)?)
+    while tick < Self.serviceTimeouts * timeout, group.sentCount < sentCount + Self.messageCountMax
+    {
+      if tick == 2 * timeout { group.stopDrawing() }
+      try group.pass()
+      tick += 1
+      guard let leader = group.leader else { continue }
+      if asked.map({ $0.leader != leader || tick >= $0.tick + timeout }) ?? true {
+        asked = (leader, tick)
+        // A new node may ignore a snapshot whose configuration does not include it.
+        if part == .changes { try group.compact(leader) }
+        try group.propose(leader)
+        if part == .reads { try group.read(leader) }
+        try group.exchangeMessages(rounds: 8)
+      }
+      if group.leader == leader, obstacle(toRequestsFrom: first) == nil { return leader }
+    }
+    let messages = group.sentCount - sentCount
+    throw BrokenRaftLaw(
+      .liveness,
+      "after \(tick / timeout) election timeouts and \(messages) messages without faults, "
+        + (obstacle(toRequestsFrom: first) ?? "the leader still changes")
+    )
+  }
+
+  /// Returns what keeps the group from having served one of the latest requests; nil for nothing.
+  private func obstacle(toRequestsFrom first: UInt64) -> String? {
+    let referee = group.referee
+    guard let leader = group.leader else {
+      let running = group.nodes.indices.filter { group.nodes[$0] != nil }.map { $0 + 1 }
+      return "none of the nodes \(running) leads"
+    }
+    guard let index = referee.index(ofRequestFrom: first) else {
+      let last = referee.records[leader].disk.last
+      let behind = group.nodes.indices.filter {
+        group.nodes[$0] != nil && referee.records[$0].disk.last != last
+      }
+      return "leader \(leader + 1) has committed no new request"
+        + (behind.isEmpty ? "" : "; the nodes \(behind.map { $0 + 1 }) are stuck behind its log")
+    }
+    for id in referee.snapshot(at: index).voters.sorted() where id <= group.nodes.count {
+      let record = referee.records[Int(id) - 1]
+      guard group.nodes[Int(id) - 1] != nil, record.applied < index else { continue }
+      return "node \(id) is stuck: it has applied entry \(record.applied) and its log ends at "
+        + "\(record.disk.last.index), but leader \(leader + 1) has committed \(index)"
+    }
+    // A raft that answers no read at all does not have reads, which the counts show.
+    guard let last = referee.answeredReads.max(), last < first else { return nil }
+    return "leader \(leader + 1) has answered no new read"
+  }
+
+  /// Tries the feature of the law that only a healthy group can show.
+  mutating func useFeature(of leader: Int) throws {
+    let voters = group.nodes.indices
+    guard let follower = voters.first(where: { $0 != leader }) else { return }
+    if part == .transfers {
+      // Without the transfer, a healthy group would keep its leader.
+      try group.transfer(by: leader, to: follower)
+      try group.exchangeMessages(rounds: 8)
+      for _ in 0..<2 * timeout where group.leader != follower { try group.pass() }
+      if group.leader == follower { transferCount += 1 }
+      try serve()
+    } else if part == .stability, voters.count > 2 {
+      try checkStability(of: leader, cuttingOff: follower)
+      isolationCount += 1
+    }
+  }
+
+  private func checkStability(of leader: Int, cuttingOff follower: Int) throws {
+    let term = group.referee.records[leader].disk.term
+    for side in [1 << follower, 0] as [UInt64] {
+      group.split(side)
+      try group.pass(ticks: 3 * timeout)
+    }
+    try checkLaw(
+      .stability,
+      group.leader == leader && group.referee.records[leader].disk.term == term,
+      "leader \(leader + 1) of term \(term) is deposed, although only node \(follower + 1) was cut off"
+    )
+    group.split(1 << leader)
+    for _ in 0..<Self.stepDownTimeouts * timeout where group.referee.records[leader].isLeader {
+      try group.pass()
+    }
+    try checkLaw(
+      .stepsDown,
+      !group.referee.records[leader].isLeader,
+      "node \(leader + 1) still leads, \(Self.stepDownTimeouts) election timeouts after it was cut off"
+    )
+  }
+
+  /// Uses the feature of a law once in three healthy nodes; returns how that fails, or nil.
+  ///
+  /// A raft that does nothing unsafe here, but cannot even begin with the feature, does not have it.
+  static func lack(of part: RaftNodeLaws.Part, _ session: RaftNodeLaws.Session) -> String? {
+    let voterCount = part == .changes ? 2 : 3
+    let group = NodeGroup(
+      part.settings,
+      nodeCount: 3,
+      voterCount: voterCount,
+      session,
+      isDrawn: false
+    )
+    var recovery = NodeRecovery(part, group)
+    // The law `logs` shows what is wrong with a group that does not serve at all.
+    guard let feature = part.feature,
+      case .success(let leader) = Result(catching: {
+        for position in 0..<voterCount { try group.restart(position) }
+        return try NodeRecovery(.logs, group).serve()
+      })
+    else { return nil }
+    // A node that joins needs a snapshot first.
+    let firstSign = feature == .change ? .snapshot : feature
+    do {
+      try group.startAll()
+      if part == .changes { try group.propose(.add(3), at: leader) }
+      if part == .snapshots {
+        group.crash((leader + 1) % 3)
+        for _ in 0..<2 { try group.compact(try recovery.serve()) }
+        group.crash(leader)
+        try group.startAll()
+      }
+      try recovery.useFeature(of: try recovery.serve())
+      // A raft without changes may do anything with a node that is no voter.
+      let ignoresChange = feature == .change && recovery.count(of: .change) == 0
+      return ignoresChange ? "it does not add a voter" : nil
+    } catch let error as BrokenRaftLaw {
+      if feature == .change, recovery.count(of: .change) == 0 { return "it does not add a voter" }
+      let isLack = [.liveness, .stability, .stepsDown].contains(error.law)
+      return isLack && recovery.count(of: firstSign) == 0 ? error.evidence : nil
+    } catch {
+      return recovery.count(of: firstSign) == 0 ? "\(error)" : nil
+    }
+  }
+}
