@@ -1,4 +1,5 @@
 internal import ClientTransport
+internal import Environment
 internal import EtcdSimulation
 internal import Networking
 internal import PropertyTesting
@@ -9,6 +10,8 @@ internal import SystemIO
 package final class Chaos {
   /// The programs, the older release first.
   package let servers: [Server]
+  /// Why members get no disks of their own, which power cuts and full disks need; nil if they do.
+  package let diskObstacle: String?
   /// Whether a signal has asked the program to stop.
   package private(set) var isInterrupted = false
 
@@ -32,6 +35,14 @@ package final class Chaos {
     let folder = try ScratchFolder(in: parent, named: "assay-chaos")
     self.folder = folder
     servers = try paths.map { try Server($0, in: folder) }.sorted { $0.release < $1.release }
+    do throws(FileError) {
+      let trial = try ScratchFolder(in: keptFolder ?? folder.path, named: "trial")
+      try LoopDisk(at: trial.path + "/disk", byteCount: LiveMember.diskByteCount).cutPower()
+      withExtendedLifetime(trial) {}
+      diskObstacle = nil
+    } catch {
+      diskObstacle = if case .failed(_, _, let reason) = error { reason } else { error.message }
+    }
     try network.loop.onSignals(EventLoop.stopSignals) { [weak self] _ in self?.isInterrupted = true
     }
   }
@@ -45,7 +56,7 @@ package final class Chaos {
   ///
   /// - Throws: ``ChaosError`` if a server does not start.
   package func run(seed: UInt64) throws -> ChaosRun? {
-    try run(Self.scenario(seed: seed), keptAs: "seed-\(seed)")
+    try run(scenario(seed: seed), keptAs: "seed-\(seed)")
   }
 
   /// Shrinks the scenario of a seed: removes steps as long as the breach still occurs.
@@ -59,7 +70,7 @@ package final class Chaos {
   /// - Returns: The smallest run with a breach of that kind; nil if none came again.
   /// - Throws: ``ChaosError`` if a server does not start.
   package func shrink(_ breach: Breach, seed: UInt64, isOutOfTime: () -> Bool) throws -> ChaosRun? {
-    var (best, scenario): (ChaosRun?, _) = (nil, Self.scenario(seed: seed))
+    var (best, scenario): (ChaosRun?, _) = (nil, self.scenario(seed: seed))
     scenario.steps.sort { $0.time < $1.time }
     var length = (scenario.steps.count + 1) / 2
     while length > 0 {
@@ -80,14 +91,21 @@ package final class Chaos {
     return best
   }
 
-  private static func scenario(seed: UInt64) -> Scenario {
+  private func scenario(seed: UInt64) -> Scenario {
     let choices = Choices(seed: seed, case: 1)
     let focus = choices.weighted([
       (2, .survival), (4, .crashes), (1, .snapshots), (2, .watches), (1, .leaders),
       (1, ClusterFocus.members),
     ])
-    var scenario = Scenario(focus, seconds: seconds, choices)
+    var scenario = Scenario(focus, seconds: Self.seconds, choices)
     scenario.settings.memberCount = min(scenario.settings.memberCount, 3)
+    guard diskObstacle == nil, var last = scenario.steps.max(by: { $0.time < $1.time }) else {
+      return scenario
+    }
+    // The simulator draws these faults so seldom that a minute of real time would not have them.
+    if seed.isMultiple(of: 3) { scenario.steps[0].action = .fault(.fullDisk) }
+    (last.time, last.action) = (last.time + 300, .fault(.blackout))
+    scenario.steps.append(last)
     return scenario
   }
 
@@ -98,10 +116,22 @@ package final class Chaos {
     // The loop's clock stands still while it does not run.
     _ = network.after(milliseconds: 0) { [loop = network.loop] in loop.stop() }
     network.loop.run()
-    let cluster = try LiveCluster(scenario.settings, servers, in: own.path, on: network)
+    let cluster = try LiveCluster(
+      scenario.settings,
+      servers,
+      in: own.path,
+      hasDisks: diskObstacle == nil,
+      on: network
+    )
+    // The disks must be unmounted before their folder is removed.
+    defer {
+      for member in cluster.members { _ = Result { try member.removeDisk(keepingFiles: false) } }
+      withExtendedLifetime(own) {}
+    }
     do {
       let run = try ScenarioRun(scenario, cluster) { [unowned self] in isInterrupted }.run()
       own.isKept = keptFolder != nil && name != nil && !run.breaches.isEmpty
+      for member in cluster.members { try member.removeDisk(keepingFiles: own.isKept) }
       return run
     } catch let error as ChaosError where error == .interrupted {
       return nil

@@ -21,6 +21,8 @@ package struct ChaosRun: Sendable {
   package var eventCount: Int
   /// Whether the search for a linearization came to an end.
   package var isDecided: Bool
+  /// How often each kind of fault has struck.
+  package var faultCounts: [LiveFault: Int]
 }
 
 /// Carries out one scenario with real servers: the faults, the recovery, and the verdict.
@@ -79,7 +81,8 @@ struct ScenarioRun {
       stepCount: scenario.steps.count,
       servedCount: workload.servedCount,
       eventCount: workload.watches.eventCount,
-      isDecided: isDecided
+      isDecided: isDecided,
+      faultCounts: cluster.faultCounts
     )
   }
 

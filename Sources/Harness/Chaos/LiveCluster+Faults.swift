@@ -7,8 +7,27 @@ internal import PropertyTesting
 internal import ProtoWire
 internal import SystemIO
 
-// The simulator's faults, as far as they can strike a process without root: power failures become
-// kills, a damaged disk a replaced member, and a slow disk a short pause.
+/// A kind of fault that can strike real servers, by its name in a report.
+package enum LiveFault: String, CaseIterable, Sendable {
+  /// A process is killed; the operating system still has what was not synced.
+  case kill
+  /// A process is killed, and its disk loses what was not synced.
+  case powerCut = "power cut"
+  /// A disk has no free space for a while.
+  case fullDisk = "full disk"
+  /// A process is asked to stop.
+  case restart
+  /// A process does not run for a while.
+  case pause
+  /// Links between members fail.
+  case partition
+  /// A member is removed, and added again with an empty directory.
+  case replacement
+}
+
+// The simulator's faults, as far as they can strike a real process: a damaged disk becomes a replaced
+// member, and a slow disk a short pause. Members without disks of their own are killed instead of
+// losing power.
 extension LiveCluster {
   /// Returns a member that answers; the leader more often than others.
   func someMember(_ dice: Dice) -> LiveMember? {
@@ -23,8 +42,10 @@ extension LiveCluster {
     guard let member = someMember(dice) else { return }
     let duration = dice.int(in: 200...2_000)
     switch fault {
-    case .kill, .powerFailure, .forcedNewCluster:
-      kill(member, forMilliseconds: duration / 2)
+    case .kill: kill(member, forMilliseconds: duration / 2)
+    case .powerFailure, .forcedNewCluster: cutPower(of: member, forMilliseconds: duration / 2)
+    case .fullDisk where member.disk != nil:
+      fillDisk(of: member, for: duration, dice, under: workload)
     case .fullDisk, .failedSync:
       // The writes are applied but not committed, and nothing is committed after them.
       workload.load(member, dice)
@@ -38,8 +59,18 @@ extension LiveCluster {
     case .interruptedWrite, .interruptedSnapshot:
       workload.load(member, dice)
       if dice.oneIn(3) { after(dice.int(in: 2...10)) { [self] in defragment(member) } }
-      after(dice.int(in: 3...60)) { [self] in kill(member, forMilliseconds: duration / 4) }
-    case .blackout: for member in members { kill(member, forMilliseconds: duration / 2) }
+      after(dice.int(in: 3...60)) { [self, isKill = dice.oneIn(2)] in
+        if isKill { return kill(member, forMilliseconds: duration / 4) }
+        // The machines of a cluster often share their power.
+        for struck in dice.oneIn(3) ? members : [member] {
+          cutPower(of: struck, forMilliseconds: duration / 4)
+        }
+      }
+    case .blackout:
+      workload.load(member, dice)
+      after(dice.int(in: 20...60)) { [self] in
+        for member in members { cutPower(of: member, forMilliseconds: duration / 2) }
+      }
     case .restart, .clock: restart(member)
     case .pause: pause(member, for: duration)
     case .slowDisk: pause(member, for: duration / 8)
@@ -56,10 +87,35 @@ extension LiveCluster {
     }
   }
 
+  /// Fills a member's disk for a while, and asks for writes that need space.
+  private func fillDisk(
+    of member: LiveMember,
+    for duration: Int,
+    _ dice: Dice,
+    under workload: Workload
+  ) {
+    guard !member.hasRunOutOfSpace else { return }
+    member.hasRunOutOfSpace = true
+    faultCounts[.fullDisk, default: 0] += 1
+    trace.add(.fault, .disk(member.position), "is full", at: now)
+    after(0) { [self] in
+      guard member.hasRunOutOfSpace else { return }
+      try member.disk?.fill()
+      workload.load(member, dice)
+      if dice.oneIn(3) { defragment(member) }
+    }
+    after(duration) { [self, start = member.startCount] in
+      guard member.startCount == start else { return }
+      try member.disk?.free()
+      trace.add(.event, .disk(member.position), "has space again", at: now)
+    }
+  }
+
   /// Stops a member in an orderly way; it starts again with the newest program.
   private func restart(_ member: LiveMember) {
     guard let newest = servers.last, !member.isPaused else { return }
     (member.server, member.isStopping, member.isServing) = (newest, true, false)
+    faultCounts[.restart, default: 0] += 1
     trace.add(.fault, .member(member.position), "is asked to stop", at: now)
     member.process?.send(.terminate)
     // A server waits for its open watches.
@@ -74,6 +130,7 @@ extension LiveCluster {
   private func pause(_ member: LiveMember, for duration: Int) {
     guard !member.isPaused else { return }
     member.isPaused = true
+    faultCounts[.pause, default: 0] += 1
     member.process?.send(.stop)
     trace.enter(.paused, .member(member.position), "is paused", at: now)
     after(duration) {
@@ -110,6 +167,7 @@ extension LiveCluster {
   /// Cuts the link between two members; all links of the first if the second is nil.
   private func cut(_ member: LiveMember, from other: LiveMember?, for duration: Int) {
     partitionCount += 1
+    faultCounts[.partition, default: 0] += 1
     isCut = { [own = member.position, other = other?.position] from, to in
       (from == own || to == own) && (other == nil || from == other || to == other)
     }
@@ -130,6 +188,7 @@ extension LiveCluster {
       members.allSatisfy({ !$0.isLeaving && !$0.isJoining })
     else { return }
     member.isLeaving = true
+    faultCounts[.replacement, default: 0] += 1
     stop(member, "loses its disk", forMilliseconds: nil)
     administer(MemberRemoveRequest.with { $0.id = member.id }, unless: "not found") { [self] in
       administer(MemberAddRequest.with { $0.peerURLs = [member.peerURL] }, unless: "already exists")

@@ -27,6 +27,8 @@ final class LiveCluster {
   /// An error that ends the run.
   private(set) var failure: (any Error)?
   private(set) var killCount = 0
+  /// How often each kind of fault has struck.
+  var faultCounts: [LiveFault: Int] = [:]
 
   private let origin: Int64
   private let flags: [String]
@@ -36,6 +38,7 @@ final class LiveCluster {
     _ settings: ScenarioSettings,
     _ servers: [Server],
     in folder: String,
+    hasDisks: Bool,
     on network: SocketNetwork
   ) throws {
     (self.network, self.servers, origin) = (network, servers, network.now)
@@ -48,7 +51,8 @@ final class LiveCluster {
     let number = ThisProcess.randomSeed()
     let host = "127.\(1 + number % 250).\(number >> 8 & 255).\(1 + number >> 16 % 250)"
     members = try (0..<settings.memberCount).map {
-      try LiveMember($0, servers[$0 % servers.count], at: host, in: folder, on: network)
+      let server = servers[$0 % servers.count]
+      return try LiveMember($0, server, at: host, in: folder, hasDisk: hasDisks, on: network)
     }
     flags = [
       "--initial-cluster=" + members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ","),
@@ -134,7 +138,9 @@ final class LiveCluster {
       return failure = ChaosError(message: "\(member.server.path) does not start; \(text)")
     }
     // A new member gives up if it cannot reach the others, and a removed one ends by itself.
-    let isExpected = member.isStopping || member.isJoining || member.isLeaving
+    // etcd also ends if it cannot write.
+    let isExpected =
+      member.isStopping || member.isJoining || member.isLeaving || member.hasRunOutOfSpace
     if !isExpected { report(.keepsRunning, text) }
     stop(member, "has ended", forMilliseconds: isExpected && !member.isLeaving ? 200 : nil)
   }
@@ -142,15 +148,32 @@ final class LiveCluster {
   func kill(_ member: LiveMember, forMilliseconds pause: Int) {
     guard member.isServing, !member.isLeaving else { return }
     killCount += 1
+    faultCounts[.kill, default: 0] += 1
     stop(member, "is killed", forMilliseconds: pause)
   }
 
+  /// Ends a member, and loses what it has not synced; without a disk of its own, it is only killed.
+  func cutPower(of member: LiveMember, forMilliseconds pause: Int) {
+    guard let disk = member.disk else { return kill(member, forMilliseconds: pause) }
+    guard member.isServing, !member.isLeaving else { return }
+    killCount += 1
+    faultCounts[.powerCut, default: 0] += 1
+    // This waits until the other members of a blackout have ended, too.
+    stop(member, "loses power", forMilliseconds: pause) { [weak disk] in try disk?.cutPower() }
+  }
+
   /// Ends a member, verifies its directory, and plans its next start unless the pause is nil.
-  func stop(_ member: LiveMember, _ text: String, forMilliseconds pause: Int?) {
+  func stop(
+    _ member: LiveMember,
+    _ text: String,
+    forMilliseconds pause: Int?,
+    then harm: @escaping () throws -> Void = {}
+  ) {
     member.end()
     trace.add(.fault, .member(member.position), text, at: now)
     trace.enter(.idle, .member(member.position), "is down", at: now)
     after(0) { [self] in
+      try harm()
       if !member.isJoining, !member.isLeaving { try verify([member]) }
       if let pause { after(pause) { [self] in if !member.isLeaving { try start(member) } } }
     }

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import ClientEngine
 internal import ClientTransport
+internal import Environment
 internal import Networking
 internal import SystemIO
 
@@ -8,6 +9,10 @@ internal import SystemIO
 final class LiveMember {
   let position: Int
   let directory: String
+  /// The file system of its own on which the directory lies; nil if it has none.
+  private(set) var disk: LoopDisk?
+  /// Whether its disk has been full since its last start, so that it may end by itself.
+  var hasRunOutOfSpace = false
   /// The program with which it starts.
   var server: Server
   /// Its id; 0 until it has answered.
@@ -28,6 +33,11 @@ final class LiveMember {
   private(set) var client: ClientCore?
   let proxy: TCPRelay
 
+  /// Room for three segments of the log, and for the database with its copies.
+  static let diskByteCount = 512 << 20
+
+  /// The path of its directory if it has no disk; its log lies beside it.
+  private let home: String
   private let host: String
   private let network: SocketNetwork
 
@@ -36,10 +46,13 @@ final class LiveMember {
     _ server: Server,
     at host: String,
     in folder: String,
+    hasDisk: Bool,
     on network: SocketNetwork
   ) throws {
     (self.position, self.server, self.host, self.network) = (position, server, host, network)
-    directory = "\(folder)/m\(position + 1)"
+    home = "\(folder)/m\(position + 1)"
+    disk = hasDisk ? try LoopDisk(at: home, byteCount: Self.diskByteCount) : nil
+    directory = hasDisk ? home + "/data" : home
     let own = ServerAddress(.host(host, port: Self.port(position) + 1))
     proxy = try TCPRelay(network.loop, ServerAddress(.host(host, port: Self.port(position) + 2))) {
       [own]
@@ -57,7 +70,7 @@ final class LiveMember {
 
   /// The line of its output that says why it has ended, or else the last one.
   var lastWords: String {
-    let lines = ScratchFolder.lastLines(of: directory + ".log")
+    let lines = ScratchFolder.lastLines(of: home + ".log")
     let marks = ["panic", #""fatal""#, "Fatal error", "not defined"]
     return lines.first { line in marks.contains { line.contains($0) } } ?? lines.last ?? "no output"
   }
@@ -70,9 +83,10 @@ final class LiveMember {
       "--initial-cluster-state=\(isJoining ? "existing" : "new")",
       "--logger=zap", "--log-level=warn",
     ]
-    process = try ChildProcess([server.path] + own + flags, log: directory + ".log")
+    try disk?.free()
+    process = try ChildProcess([server.path] + own + flags, log: home + ".log")
     startCount += 1
-    (isStopping, isPaused) = (false, false)
+    (isStopping, isPaused, hasRunOutOfSpace) = (false, false, false)
   }
 
   /// Connects anew; a client that has failed would wait long before its next try.
@@ -88,5 +102,13 @@ final class LiveMember {
     process.take()?.kill()
     isServing = false
     client.take()?.close()
+  }
+
+  /// Removes its disk; the directory may be kept in the place of the disk.
+  func removeDisk(keepingFiles: Bool) throws {
+    let (files, copy) = (DiskFileSystem(), home + ".kept")
+    guard disk != nil, keepingFiles, try files.exists(directory) else { return disk = nil }
+    try disk.take()?.copy("data", to: copy)
+    try files.rename(copy, to: home)
   }
 }

@@ -21,6 +21,7 @@ private func chaos(_ line: String) throws -> Run {
       String(decoding: $0, as: UTF8.self).contains("--data-dir=" + scratch.path)
     }
   )
+  #expect(try !String(contentsOfFile: "/proc/mounts", encoding: .utf8).contains(scratch.path))
   return run
 }
 
@@ -30,6 +31,18 @@ struct ChaosTests {
     let run = try chaos(#""$A" chaos --server "$D" --seed 1 --for 0s --shrink 0s"#)
     #expect(run.status == 0 && run.output.hasSuffix("every law held\n"), "\(run)")
     #expect(run.output.firstMatch(of: /1 cluster, seeds from 1: [1-9]\d+ requests served/) != nil)
+  }
+
+  @Test func `without the right to mount, the last line says what was not tried`() throws {
+    let programs = try Scratch()
+    try programs.write(Array("#!/bin/sh\necho must be superuser; exit 32\n".utf8), to: "mount")
+    let run = try chaos(
+      #"chmod +x '\#(programs.path)/mount'; PATH='\#(programs.path)':$PATH "$A" chaos --server "$D" "#
+        + "--seed 1 --for 0s --shrink 0s"
+    )
+    let last = run.output.split(separator: "\n").last ?? ""
+    #expect(run.status == 0 && last.hasPrefix("not tried: "), "\(run)")
+    #expect(last.contains("power cuts, full disks"), "\(run)")
   }
 
   @Test func `an interrupted run leaves no server and no file`() throws {
@@ -59,7 +72,23 @@ struct ChaosTests {
   }
 }
 
+/// Whether this process may mount a loop image.
+private func mayMount() throws -> Bool {
+  let scratch = try Scratch()
+  let script = "truncate -s 8M i && mkfs.ext4 -q i && mkdir m && mount -o loop i m && umount m"
+  return try Tool.shell("cd '\(scratch.path)' && PATH=$PATH:/usr/sbin:/sbin && \(script)").status
+    == 0
+}
+
 extension MixedServerTests {
+  @Test(.enabled(if: try mayMount(), "needs the right to mount loop images"))
+  func `power cuts find the lost writes of an etcd that does not sync`() throws {
+    let real = try #require(realReleases.last) + "/etcd"
+    let line = #""$A" chaos --server '\#(real)' --seed 2 --for 0s --shrink 0s"#
+    let run = try chaos("ETCD_UNSAFE_NO_FSYNC=true " + line)
+    #expect(run.status == 4 && run.output.contains(/faults: .*power cut/), "\(run)")
+  }
+
   @Test func `chaos finds a known bug of etcd 3.5.1, and draws it`() throws {
     let (scratch, real) = (try Scratch(), try #require(realReleases.last) + "/etcd")
     let run = try chaos(

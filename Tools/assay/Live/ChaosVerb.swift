@@ -17,12 +17,16 @@ extension Command {
       compact and watch, while members are killed, paused, cut off, defragmented and replaced. With
       two programs the members are mixed, and a restart upgrades one to the later release.
 
+      If it may mount loop images, as root may, each member gets an ext4 of its own. Members then
+      also lose power, and with it what they have not synced, and their disks fill up. The last line
+      names the kinds of faults that were not tried.
+
       All answers must be linearizable, watches complete, and all members serve again. Each
       directory that a stop leaves is verified, and the members are compared. The first failure of
       each kind is shrunk as far as it repeats, and named if it has the symptom of a known bug.
 
       Exits with 4 if a law is broken. Otherwise it exits with 8 if a server does not start, the run
-      is interrupted, or the answers of some cluster cannot be judged. Needs libnghttp2, and no root.
+      is interrupted, or the answers of some cluster cannot be judged. Needs libnghttp2.
       Servers and files are gone afterwards, also after Ctrl-C.
       """,
     options: [server, duration, seed, shrinking, picture, kept, .writeOut],
@@ -82,17 +86,23 @@ private struct ChaosReport {
   }
 
   let firstSeed: UInt64
+  /// Why there are no power cuts and full disks; nil if there can be.
+  let diskObstacle: String?
+  var faultCounts: [LiveFault: Int] = [:]
   var clusterCount = 0
   var servedCount = 0
   var eventCount = 0
   var undecidedCount = 0
   var failures: [Failure] = []
 
+  private var untried: [LiveFault] { LiveFault.allCases.filter { faultCounts[$0] == nil } }
+
   /// Counts a run, and returns its breaches of new kinds.
   mutating func add(_ run: ChaosRun) -> [Breach] {
     clusterCount += 1
     servedCount += run.servedCount
     eventCount += run.eventCount
+    faultCounts.merge(run.faultCounts, uniquingKeysWith: +)
     if !run.isDecided { undecidedCount += 1 }
     return run.breaches.filter { breach in
       guard let place = failures.firstIndex(where: { $0.breach.kind == breach.kind }) else {
@@ -107,13 +117,25 @@ private struct ChaosReport {
     output.line(
       "\(counted(clusterCount, "cluster")), seeds from \(firstSeed): \(grouped(servedCount)) requests served, \(grouped(eventCount)) events watched"
     )
+    let tried = LiveFault.allCases.compactMap { kind in
+      faultCounts[kind].map { countedGrouped($0, kind.rawValue) }
+    }
+    if !tried.isEmpty { output.line("faults: " + tried.joined(separator: ", ")) }
+    if let diskObstacle {
+      output.line("power cuts and full disks need the right to mount loop images: \(diskObstacle)")
+    }
     if undecidedCount > 0 {
       output.line("in \(undecidedCount), too many requests had no answer to decide linearizability")
     }
     for failure in failures { output.line("in \(failure.count): \(failure.breach.title)") }
+    let names = untried.map { $0.rawValue + "s" }.joined(separator: ", ")
+    var last = untried.isEmpty ? [] : ["not tried: " + names]
     if failures.isEmpty, clusterCount > undecidedCount {
-      output.line(undecidedCount > 0 ? "in the others, every law held" : "every law held")
+      let scope =
+        undecidedCount > 0 ? "in the other clusters, " : untried.isEmpty ? "" : "otherwise "
+      last.append(scope + "every law held")
     }
+    if !last.isEmpty { output.line(last.joined(separator: "; ")) }
   }
 
   func write(to writer: inout JSONWriter) {
@@ -124,6 +146,10 @@ private struct ChaosReport {
     writer.field("undecided", undecidedCount)
     writer.field("requests", servedCount)
     writer.field("events", eventCount)
+    writer.objects("faults", LiveFault.allCases) { json, kind in
+      json.field("kind", kind.rawValue)
+      json.field("count", faultCounts[kind] ?? 0)
+    }
     writer.objects("failures", failures) { json, failure in
       json.field("law", failure.breach.law.rawValue)
       json.field("bug", failure.breach.bug?.name)
@@ -154,7 +180,10 @@ private func runChaos(_ arguments: ParsedArguments, _ output: Output) throws -> 
     try DiskFileSystem().createDirectory(path)
   }
   let (chaos, watch) = (try Chaos(paths, keepingIn: arguments.text(kept)), Stopwatch())
-  var report = ChaosReport(firstSeed: arguments.number(seed) ?? ThisProcess.randomSeed() >> 40)
+  var report = ChaosReport(
+    firstSeed: arguments.number(seed) ?? ThisProcess.randomSeed() >> 40,
+    diskObstacle: chaos.diskObstacle
+  )
   output.progress.begin("chaos", total: 0, in: .things("clusters"))
   repeat {
     let number = report.firstSeed &+ UInt64(report.clusterCount)
