@@ -176,7 +176,7 @@ let package = Package(
     ),
 
     module("DataDir/DataDirReading", formats),
-    module("DataDir/Unpacking", system + ["BoltFormat", "DataDirReading", "Inflating"]),
+    module("DataDir/Unpacking", formats + ["DataDirReading", "Inflating", "SystemIO"]),
     module("DataDir/Findings", formats + ["DataDirReading"]),
     module("DataDir/DataDirCheck", formats + ["DataDirReading", "Findings"]),
     module("DataDir/Histories", formats + ["DataDirReading", "Findings", "DataDirCheck"]),
@@ -235,7 +235,7 @@ let package = Package(
         "ReportDrawing", "Simulation", "SystemIO", "CStartup", "GRPCFormat", "ClientEngine",
         "Networking", "ClientTransport", "Conformance", "LoadGeneration", "AssayKit",
         "DataDirComparison", "Deployments", "Unpacking", "YAMLReading", "ImplementationLaws",
-        "Chaos",
+        "Chaos", "Monitoring",
       ]
     ),
     tool("assayd", ["ServerProgram", "SystemIO"], linking: [staticRuntime]),
@@ -354,7 +354,12 @@ let package = Package(
       "DataDirWriting",
       member + directory + ["DamageRecipes", "DataDirWriting", "Replay", "SystemIO"]
     ),
-    tests("Unpacking", formats + ["DamageRecipes", "FuzzEngine", "Unpacking"]),
+    tests(
+      "Unpacking",
+      member + directory + [
+        "DamageRecipes", "EtcdMember", "FuzzEngine", "MemberDriver", "Replay", "Unpacking",
+      ]
+    ),
     tests("Deployments", base + ["Deployments", "YAMLReading"]),
     tests("Findings", ["DataDirReading", "Findings"]),
     tests("Explaining", ["Findings", "Explaining"]),

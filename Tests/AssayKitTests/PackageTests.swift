@@ -17,7 +17,10 @@ struct AssayKitPackageTests {
       .components(separatedBy: "```swift\n").dropFirst()
       .compactMap { $0.components(separatedBy: "```").first }
     try #require(blocks.count == 2)
-    let manifest = blocks[0].replacing("URL-OF-ASSAY", with: "file://" + scratch.path("assay"))
+    // A tagged version must pass more checks than a folder, such as that for unsafe flags.
+    let tagged = #"url: "file://\#(scratch.path("assay"))", from: "0.1.0""#
+    let manifest = blocks[0].replacing(#"path: "../assay""#, with: tagged)
+    try #require(manifest != blocks[0])
     let files = ["Package.swift": manifest, "Sources/doctor/main.swift": blocks[1]]
     _ = try scratch.write(files.mapValues { Array($0.utf8) }, below: "doctor")
     let script = """

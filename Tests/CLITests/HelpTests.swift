@@ -41,6 +41,19 @@ struct HelpTests {
     }
   }
 
+  @Test func `the help lists every verb under a task, and the test harness last`() throws {
+    let headings = Command.assay.verbs.map(\.heading)
+    #expect(!headings.contains("VERBS") && headings.last?.hasPrefix("TEST HARNESS") == true)
+    #expect(Command.assay.verbs.first { $0.name == "quorum" }?.heading == headings.last)
+  }
+
+  @Test(arguments: [("check", "verify"), ("space", "mvcc space")])
+  func `a word at the top does what the longer command does`(word: String, long: String) throws {
+    let desk = try Desk("true")
+    let run = try desk.run("assay \(word) d")
+    #expect(try run.status == 0 && run == desk.run("assay \(long) d"))
+  }
+
   @Test func `the version is one line`() throws {
     let run = try Tool.assay("--version")
     #expect(run == Run(status: 0, output: "assay \(Version.current)\n", errors: ""))

@@ -32,6 +32,21 @@ struct KubeTests {
     #expect(run.output == "" && run.status == 4)
   }
 
+  @Test func `the diff of two revisions is that of the backups made at them`() throws {
+    let scratch = try Scratch()
+    let old = scratch.path("old.db")
+    try #require(
+      try Tool.assay("export", path, "--revision", "764", "--as", "db", "--output", old).status == 0
+    )
+    let run = try Tool.assay("kube", "diff", old, path)
+    #expect(try run == Tool.assay("kube", "diff", path, "--rev", "764"))
+    #expect(run.status == 4 && run.output.contains("-  replicas: 3\n+  replicas: 5\n"))
+    #expect(run.output.contains("# configmaps shop/late: created"))
+    #expect(try Tool.assay("kube", "diff", path, old).output.contains("shop/late: deleted"))
+    #expect(try Tool.assay("kube", "diff", old, old).status == 0)
+    #expect(try !Tool.assay("verify", old, path).output.hasSuffix("no difference\n"))
+  }
+
   @Test func `what is not there gives one line and exit status 8`() throws {
     let unknown = try Tool.assay("kube", "get", "gadgets", path)
     #expect(unknown.errors == "assay kube get: there is no kind 'gadgets' in this cluster\n")

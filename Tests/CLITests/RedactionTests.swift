@@ -32,7 +32,7 @@ struct RedactionTests {
     "bolt page etcd-3.5 $(seq 0 115)", "bolt page kubernetes/cluster.db $(seq 0 60) --full",
     "snap show storev2/00000136.snap --nodes", "cluster users etcd-3.5", "cluster roles etcd-3.5",
     "kube get deploy,secrets,widgets kubernetes/cluster.db", "kube list kubernetes/cluster.db",
-    "kube history deploy/web kubernetes/cluster.db",
+    "kube history deploy/web kubernetes/cluster.db", "kube diff kubernetes/cluster.db --rev 764",
   ])
   func `no format of a verb has keys or values when it is redacted`(line: String) throws {
     let verb = try #require(Verb.all.first { line.hasPrefix($0.words.joined(separator: " ")) })

@@ -30,7 +30,7 @@ struct Verb: Sendable, CustomTestStringConvertible {
     guard let first = verb.command.arguments.first, first.name == Argument.dataDirectory.name
     else { return false }
     // `diff` needs a second path or --rev.
-    guard verb.words != ["diff"] else { return false }
+    guard verb.words.last != "diff" else { return false }
     return verb.command.arguments.dropFirst().allSatisfy { $0.count == .optional }
   }
 

@@ -39,6 +39,52 @@ struct SelectionTests {
     #expect(try names(word) == expected)
   }
 
+  @Test(arguments: [
+    ("/registry/configmaps/namespaces/default /registry/namespaces/default", "/registry/"),
+    ("/registry/a.io/subnamespaces/default /registry/namespaces/shop", "/registry/"),
+    ("/k/configmaps/namespaces/default /k/namespaces/default", "/k/"),
+    ("/prod/namespaces/shop /prod/secrets/shop/db", "/prod/"),
+    ("/registry/secrets/namespaces/db", "/registry/"),
+  ])
+  func `no object is taken for a namespace when the prefix is guessed`(keys: String, prefix: String)
+  {
+    let catalog = ObjectCatalog(keys.split(separator: " ").map { Array($0.utf8) }) { _ in [] }
+    #expect(catalog.prefix == Array(prefix.utf8))
+  }
+
+  @Test func `every object that the prefix hides is a stray, and no other key is`() throws {
+    let keys = [
+      "/a/namespaces/default", "/a/inner/secrets/shop/db", "/b/namespaces/default", "/b/text",
+    ]
+    func catalog(_ prefix: String?) -> ObjectCatalog {
+      ObjectCatalog(keys.map { Array($0.utf8) }, prefix: prefix.map { Array($0.utf8) }) {
+        Array(($0 == 3 ? "text" : "k8s:enc:aescbc:v1:key:").utf8)
+      }
+    }
+    #expect(try catalog(nil).strayPositions(isOnlyInside: false) == [1, 2])
+    #expect(try catalog("b").strayPositions(isOnlyInside: true) == [])
+    #expect(catalog("b").entries().map(\.position) == [2])
+  }
+
+  @Test func `a kind is found although its definition is encrypted`() throws {
+    let keys = [
+      "/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com",
+      "/registry/example.com/widgets/shop/big",
+    ].map { Array($0.utf8) }
+    let sealed: ObjectCatalog.Reader = { _ in Array("k8s:enc:aescbc:v1:key:".utf8) }
+    let opened = ObjectCatalog(
+      keys,
+      decrypt: { _, _ in Array(Self.definition.utf8) },
+      reading: sealed
+    )
+    #expect(try opened.entries(selectedBy: "wd", in: nil).map(\.position) == [1])
+    let closed = ObjectCatalog(keys, reading: sealed)
+    #expect(try closed.entries(selectedBy: "widgets.example.com", in: nil).map(\.position) == [1])
+    #expect(throws: SelectionError.unreadKind("wd")) {
+      try closed.entries(selectedBy: "wd", in: nil)
+    }
+  }
+
   @Test func `namespaces, names and lists select objects`() throws {
     #expect(try names("deploy", in: "shop") == ["deployments shop db", "deployments shop web"])
     #expect(try names("deploy/db,no/n1") == ["deployments shop db", "minions n1"])

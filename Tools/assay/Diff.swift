@@ -18,12 +18,12 @@ extension Command {
 
       + marks a key that only the second side has, - a key that only the first side has, and ~
       a key whose value, lease or revision differs. Log entries that a database has not
-      applied yet are not compared.
+      applied yet are not compared. For Kubernetes objects, `assay kube diff` shows the YAML.
 
       Exits with 0 if no key differs, 4 if keys differ, 8 if one side cannot be read.
       """,
-    arguments: [sides],
-    options: [revision, prefix, keysOnly, .writeOut, .redact],
+    arguments: [.sides],
+    options: [.comparedRevision, prefix, keysOnly, .writeOut, .redact],
     examples: [
       Example("diff backup.db demo.etcd", "what changed since the backup"),
       Example("diff demo.etcd --rev 6405 --rev 6410", "what changed between two revisions"),
@@ -36,13 +36,21 @@ extension Command {
   )
 }
 
-private let sides = Argument("PATH", "data directory, database or backup", count: .oneOrMore)
-private let revision = Option.number(
-  "rev",
-  "REVISION",
-  "revision to compare; may be given twice",
-  isRepeatable: true
-)
+extension Argument {
+  /// The one or two paths of a comparison.
+  static let sides = Argument("PATH", "data directory, database or backup", count: .oneOrMore)
+}
+
+extension Option {
+  /// `--rev`, the revision of one side of a comparison.
+  static let comparedRevision = Option.number(
+    "rev",
+    "REVISION",
+    "revision to compare; may be given twice",
+    isRepeatable: true
+  )
+}
+
 private let prefix = Option.text(
   "prefix",
   "TEXT",
@@ -58,7 +66,11 @@ private struct Side {
 }
 
 private func compareKeys(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  var (first, second) = try openSides(arguments)
+  let sides = try arguments.comparedSides().map { path, revision in
+    output.freezeIfRunning(path)
+    return Side(path: path, revision: revision, rows: try openRows(of: path))
+  }
+  var (first, second) = (sides[0], sides[1])
   let word = arguments.text(prefix) ?? ""
   let bytes = BackendRow.bytes(hexadecimalText: word) ?? Array(word.utf8)
   let comparison = KeyComparison(
@@ -87,32 +99,27 @@ private func compareKeys(_ arguments: ParsedArguments, _ output: Output) throws 
   return differences.isEmpty && statuses == [.clean, .clean] ? .clean : .errorsFound
 }
 
-/// Opens both sides of the comparison.
-private func openSides(_ arguments: ParsedArguments) throws -> (Side, Side) {
-  let paths = arguments.all(sides)
-  let revisions = try arguments.texts(revision).map { text in
-    guard let number = UInt64(commandLine: text).flatMap(Int64.init(exactly:)) else {
-      throw UsageError("--rev \(text) is too large")
+extension ParsedArguments {
+  /// Returns path and revision of both sides of a comparison; revision 0 is the last one.
+  func comparedSides() throws -> [(path: String, revision: Int64)] {
+    let paths = all(.sides)
+    let revisions = try texts(.comparedRevision).map { text in
+      guard let number = UInt64(commandLine: text).flatMap(Int64.init(exactly:)) else {
+        throw UsageError("--rev \(text) is too large")
+      }
+      return number
     }
-    return number
+    guard paths.count <= 2 else { throw UsageError("extra argument '\(paths[2])'") }
+    guard revisions.count <= 2 else { throw UsageError("--rev may be given only twice") }
+    guard paths.count == 2 || !revisions.isEmpty else {
+      // An error of the path is reported rather than the missing argument.
+      _ = try openRows(of: paths[0])
+      throw UsageError("a second PATH or --rev is missing")
+    }
+    let first = revisions.first ?? 0
+    let second = revisions.count == 2 ? revisions[1] : paths.count == 2 ? first : 0
+    return [(paths[0], first), (paths[paths.count - 1], second)]
   }
-  guard paths.count <= 2 else { throw UsageError("extra argument '\(paths[2])'") }
-  guard revisions.count <= 2 else { throw UsageError("--rev may be given only twice") }
-  guard paths.count == 2 || !revisions.isEmpty else {
-    // An error of the path is reported rather than the missing argument.
-    _ = try openRows(of: paths[0])
-    throw UsageError("a second PATH or --rev is missing")
-  }
-  let firstRevision = revisions.first ?? 0
-  let secondRevision = revisions.count == 2 ? revisions[1] : paths.count == 2 ? firstRevision : 0
-  return (
-    Side(path: paths[0], revision: firstRevision, rows: try openRows(of: paths[0])),
-    Side(
-      path: paths[paths.count - 1],
-      revision: secondRevision,
-      rows: try openRows(of: paths[paths.count - 1])
-    )
-  )
 }
 
 // MARK: Lines
@@ -315,6 +322,9 @@ private struct KeyPair {
     guard before.value != after.value else { return [] }
     var lines: [String] = []
     if let object = KubernetesObject(recognizing: after.value.rawSpan) {
+      guard object.encoding == .json else {
+        return [objectText(object) + "; see `assay kube diff`"]
+      }
       lines.append(objectText(object))
     }
     let excerpt = ValueExcerpt(before.value, after.value)

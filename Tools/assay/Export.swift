@@ -22,7 +22,7 @@ extension Command {
 
       --as json      a line of JSON for each key, with etcdctl's fields; on stdout by default
       --as files     a file for each value, in folders; unusual bytes of a name become %XX
-      --as etcdctl   a shell script that puts the keys into a running cluster
+      --as etcdctl   a shell script that puts the keys into a running cluster, over newer values
       --as db        a backup for `assay snap restore` or `etcdutl snapshot restore`
 
       With --redact, digests stand in the place of all keys and values, and users and roles are
@@ -56,15 +56,24 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
   if target == nil, kind == "files" || kind == "db" {
     throw UsageError("--as \(kind) needs --output")
   }
-  var query = ExportQuery(
-    try arguments.history(of: arguments.one(.dataDirectory), output),
-    arguments.bytes(of: prefix).map { $0.isEmpty ? .all : .prefix($0) } ?? .all,
-    at: moment
-  )
+  let history = try arguments.history(of: arguments.one(.dataDirectory), output)
+  let interval: KeyInterval =
+    arguments.bytes(of: prefix).map { $0.isEmpty ? .all : .prefix($0) } ?? .all
+  var query = ExportQuery(history, interval, at: moment)
   query.needsAllBuckets = kind == "db"
   let keys = try query.run()
   for line in keys.damage { output.remark(line) }
   try write(arguments.has(.redact) ? keys.redacted : keys, as: kind, to: target, output)
+  if kind == "etcdctl", moment != .end {
+    let now = try ExportQuery(history, interval, at: .end).run()
+    let rewritten = Undeletion(from: keys, to: now).rewritten
+    for key in rewritten {
+      output.remark("the script overwrites the newer value of \(output.name(of: key))")
+    }
+    if !rewritten.isEmpty {
+      output.remark("`assay undelete` writes a script that keeps newer values")
+    }
+  }
   return keys.damage.isEmpty ? .clean : .errorsFound
 }
 
@@ -105,7 +114,7 @@ private func writeText(
     return
   }
   var commands = PutCommands()
-  try write(PutCommands.head)
+  try write(commands.head)
   for key in keys.keys { try write(commands.append(try keys.pair(of: key))) }
   try write(commands.finish())
 }

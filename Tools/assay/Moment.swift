@@ -63,11 +63,13 @@ extension ParsedArguments {
   /// Opens a path with further ones and those of `--source`; says which are of no use.
   func history(of path: String, and more: [String] = [], _ output: Output) throws -> ClusterHistory
   {
+    output.freezeIfRunning(path, walDirectory: text(.logDirectory))
+    for other in more + texts(.source) { output.freezeIfRunning(other) }
     let history = try ClusterHistory(
       path,
       walDirectory: text(.logDirectory),
       others: more + texts(.source),
-      in: userFiles,
+      in: frozenFiles,
       progress: output.progress
     )
     output.remark(sources: history.remarks)
@@ -76,6 +78,18 @@ extension ParsedArguments {
 }
 
 extension Output {
+  /// Freezes a member if a server has locked it; says so if that fails.
+  func freezeIfRunning(_ path: String, walDirectory: String? = nil) {
+    let found = Result { try DataDirLayout(path, walDirectory: walDirectory, on: frozenFiles) }
+    // The verb says why a path cannot be read.
+    guard case .success(let layout) = found else { return }
+    do {
+      try frozenFiles.freezeIfLocked(layout, progress: progress)
+    } catch {
+      remark("\(shown(path)) is read while a server may change it: \(message(of: error))")
+    }
+  }
+
   /// Says why some paths are not used, or only in part.
   func remark(sources: [(path: String, reason: String)]) {
     for (path, reason) in sources { remark("\(shown(path)): \(reason)") }

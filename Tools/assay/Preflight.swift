@@ -51,8 +51,12 @@ private func checkRelease(_ arguments: ParsedArguments, _ output: Output) throws
     guard arguments.all(paths).count == 1 else { throw UsageError("--wal-dir takes only one PATH") }
     _ = try userFiles.list(log)
   }
-  let verifier = Verifier(userFiles, runner: ThreadRunner(), progress: output.progress)
-  let reports = try arguments.all(paths).map { try verifier.verify($0, walDirectory: log) }
+  let verifier = Verifier(frozenFiles, runner: ThreadRunner(), progress: output.progress)
+  let reports = try arguments.all(paths).map { path in
+    try frozenFiles.reading(path, walDirectory: log, progress: output.progress) {
+      try verifier.verify(path, walDirectory: log)
+    }
+  }
   guard let target = asked ?? TargetRelease(after: reports) else {
     throw UnreadableInput("\(arguments.one(paths)): the next release is not known; give --to")
   }

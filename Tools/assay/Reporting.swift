@@ -4,6 +4,7 @@ internal import DataDirReading
 internal import Environment
 internal import Findings
 internal import SystemIO
+internal import Unpacking
 
 /// Output of the verbs that check files.
 extension Output {
@@ -17,7 +18,7 @@ extension Output {
     case .simple: for text in result.lines(form) { line(text) }
     case .table: for text in result.lines(form, each: tableLines) { line(text) }
     }
-    return (result.worstSeverity.map { $0 >= arguments.failOn } ?? false) ? .errorsFound : .clean
+    return arguments.fails(result) ? .errorsFound : .clean
   }
 
   /// Returns the width, the colors and the amount of detail for reports.
@@ -79,7 +80,10 @@ extension Command {
       options: [.writeOut, .failOn, .listAll, .redact],
       examples: [example]
     ) { arguments, output in
-      let report = try check(arguments.one(argument), output.progress)
+      let path = arguments.one(argument)
+      let report = try frozenFiles.report(path, progress: output.progress) {
+        try check(path, output.progress)
+      }
       return output.show(try Verification(ofPart: report).redacted(output.redaction), arguments)
     }
   }
@@ -101,4 +105,7 @@ extension Option {
 extension ParsedArguments {
   /// The severity of `--fail-on`.
   var failOn: Severity { text(.failOn).flatMap(Severity.init) ?? .error }
+
+  /// Whether a finding is at least as severe as `--fail-on`.
+  func fails(_ result: Verification) -> Bool { result.worstSeverity.map { $0 >= failOn } ?? false }
 }

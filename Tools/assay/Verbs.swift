@@ -47,21 +47,36 @@ extension Command {
       Works on the files of etcd and needs no running server. Checks never change a file;
       a repair writes a new directory unless told otherwise.
 
-      If etcd does not start, begin with one of these:
-
-        assay verify DIR              what is wrong in a data directory, and what to do
-        assay repair DIR              a copy of it on which etcd starts, and what that loses
-        assay explain < etcd.log      what the errors in a log mean, and what to do
-
-      Only `conform` and `bench` call running servers; `chaos` starts its own.
+      If etcd does not start, begin with `assay verify DIR`: it says what is wrong, and what to
+      do. That includes a lost quorum. `assay VERB -h` has the details of each verb.
       """,
     [
-      verify, repair, preflight, diff, wal, snap.orCalled("snapshot"), database, export, bolt, mvcc,
-      cluster, member, kube, replay, explain,
-      raft,
-      quorum, confchange, keyindex, simulate, recordedHistories, conform, chaos, bench,
-      completion, man,
-    ]
+      under("IF ETCD DOES NOT START", verify.orCalled("check"), repair, explain, member),
+      under(
+        "BACK UP, RESTORE, UNDO",
+        snapBackup.withoutGroup,
+        snapRestore.withoutGroup,
+        undelete,
+        export,
+        diff,
+        kube
+      ),
+      under("MAKE ROOM, UPGRADE", mvccSpace.withoutGroup, database, preflight),
+      under("LOOK INTO THE FILES", cluster, wal, snap.orCalled("snapshot"), mvcc, bolt, replay),
+      under("SHELL AND MAN PAGES", completion, man),
+      under(
+        "TEST HARNESS: FOR DEVELOPERS OF ETCD AND RAFT, OF NO USE IN AN OUTAGE",
+        conform,
+        chaos,
+        bench,
+        simulate,
+        recordedHistories,
+        raft,
+        quorum,
+        confchange,
+        keyindex
+      ),
+    ].flatMap { $0 }
   )
 }
 

@@ -14,9 +14,10 @@ extension Command {
     "checks everything a data directory holds",
     discussion: """
       Checks the log, the snapshots and the database of a member, and whether they agree
-      with each other. PATH is only read. Stop etcd first: files that change while they are
-      read cannot be judged. Then the entries of the log are applied again, in memory, and
-      the rows of the database are compared with the result (C2); --no-replay skips that.
+      with each other. PATH is only read. Then the entries of the log are applied again, in
+      memory, and the rows of the database are compared with the result (C2); --no-replay
+      skips that. A running member is judged as it was at one moment; its database is copied
+      to $TMPDIR or /var/tmp for that, or comes from the server with --endpoints.
 
       PATH is a data directory or the folder around one, its member, wal or snap directory,
       a single segment, snapshot or database file, or a backup by `etcdctl snapshot save`.
@@ -38,16 +39,24 @@ extension Command {
       With --redact, digests stand in the place of keys, and of all texts that may hold a part
       of a key or value. The same key has the same digest in the reports of all members.
 
-      Exits with 0 if no error was found, 4 if errors were found, 8 if PATH cannot be read.
+      For a nightly job: -q, -w prometheus with --output, and limits such as --max-age. With
+      --newest, --max-age or --max-key-drop, a folder of backups stands for its newest file.
+
+      Exits with 0 if no error was found, 4 if errors were found or a limit is exceeded, 8 if
+      PATH cannot be read.
       """,
     arguments: [.verifiedPaths],
-    options: [.writeOut, .failOn, .listAll, noReplay, html, .redact, .logDirectory, .deployment],
+    options: [
+      .reportFormat, .failOn, .listAll, noReplay, html, .redact, .logDirectory, .deployment,
+    ]
+      + Option.nightly,
     examples: [
       Example("verify demo.etcd", "whether the member has errors"),
       Example("verify -w json backup.db", "a check of a backup, as JSON for scripts"),
       Example("verify --fail-on warning demo.etcd", "exits with 4 on warnings, too"),
       Example("verify demo.etcd backup.db", "checks both, and compares them"),
       Example("verify demo.etcd --html report.html", "the report with figures, for a browser"),
+      Example("verify -q --fail-on-alarm --max-quota-use 80 demo.etcd", "silent if all is well"),
     ],
     run: verifyPaths
   )
@@ -72,44 +81,47 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
   if arguments.all(.verifiedPaths).isEmpty, !arguments.has(.deployment) {
     throw UsageError("missing argument PATH")
   }
-  // A wrong --html is an error before anything is checked.
-  if let path = arguments.text(html), try userFiles.exists(path) {
-    throw FileError.alreadyExists(path: path)
+  var nightly = try NightlyRun(arguments, output)
+  let result = try nightly.verify(arguments.all(.verifiedPaths)) { assay, paths in
+    // A wrong --html is an error before anything is checked.
+    if let path = arguments.text(html), try userFiles.exists(path) {
+      throw FileError.alreadyExists(path: path)
+    }
+    return try assay.verify(
+      paths,
+      walDirectory: arguments.text(.logDirectory),
+      deployment: arguments.text(.deployment),
+      replays: !arguments.has(noReplay),
+      redacts: output.redaction == .on
+    )
   }
-  let result = try Assay(userFiles, progress: output.progress).verify(
-    arguments.all(.verifiedPaths),
-    walDirectory: arguments.text(.logDirectory),
-    deployment: arguments.text(.deployment),
-    replays: !arguments.has(noReplay),
-    redacts: output.redaction == .on
-  )
-  for (given, found) in result.located {
+  for (given, found) in result.located where !arguments.has(.quiet) {
     output.remark("assay verify: \(given): checked \(found) in it")
   }
   for remark in result.remarks { output.remark("assay verify: \(remark)") }
   // Paths that could be read are reported even if others could not.
-  var status = ExitStatus.unreadable
-  if !result.reports.isEmpty {
-    status = output.show(result, arguments)
-    if let path = arguments.text(html) {
-      let page = ReportPage(
-        result.reports,
-        comparison: result.comparison,
-        histories: result.histories,
-        failures: result.failures,
-        headline: result.headline
-      )
-      try write(page, to: path, output)
-    }
+  let status = try nightly.show(result)
+  if !result.reports.isEmpty, let path = arguments.text(html) {
+    let page = ReportPage(
+      result.reports,
+      comparison: result.comparison,
+      histories: result.histories,
+      failures: result.failures,
+      headline: result.headline
+    )
+    try write(page, to: path, output)
   }
   for failure in result.failures { output.remark("assay verify: \(failure)") }
-  return result.failures.isEmpty ? status : .unreadable
+  return status
 }
 
 private func write(_ page: ReportPage, to path: String, _ output: Output) throws {
-  let disk = userFiles
-  let bytes = try page.bytes(reading: disk, redaction: output.redaction, progress: output.progress)
-  var file = try TextFile(path, on: disk)
+  let bytes = try page.bytes(
+    reading: frozenFiles,
+    redaction: output.redaction,
+    progress: output.progress
+  )
+  var file = try TextFile(path, on: userFiles)
   try file.append(bytes)
   try file.finish()
   output.remark("wrote \(path)")

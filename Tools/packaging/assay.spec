@@ -20,6 +20,7 @@ cp -a %{staged}/. %{buildroot}
 %defattr(-,root,root)
 /usr/bin/*
 /usr/lib/systemd/system/*
+/usr/share/assay
 /usr/share/doc/assay
 /usr/share/man/man1/*
 /usr/share/bash-completion/completions/*

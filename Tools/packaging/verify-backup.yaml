@@ -1,5 +1,5 @@
-# Verifies a backup each night. Let the job that takes the backups write or link the newest one as
-# /var/backups/etcd/latest.db, on the node that `nodeName` names.
+# Verifies the newest backup each night. The backups are in /var/backups/etcd, on the node that
+# `nodeName` names.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -20,7 +20,7 @@ spec:
             - name: assay
               image: registry.example/assay:0.2.0
               # --redact keeps the names of keys out of the pod's log.
-              command: [assay, verify, --redact, /backups/latest.db]
+              command: [assay, verify, --redact, --max-age, 26h, /backups]
               resources:
                 requests: {memory: 256Mi}
               volumeMounts:

@@ -13,13 +13,15 @@ internal import SchemaFormat
 internal import SystemIO
 package import Unpacking
 
-/// Reads, verifies and repairs the files of a stopped etcd member.
+/// Reads, verifies and repairs the files of a stopped etcd member, and verifies a running one.
 ///
 /// Calls block until they are done, and use all cores. Only a ``PlannedRepair`` writes. A path may
 /// be compressed or an archive; it is then unpacked once, into space without a name.
 public struct Assay: Sendable {
   let fileSystem: UnpackingFileSystem
   let progress: any ProgressSink
+  /// The view in which running members are frozen; nil for a new one in each call.
+  package var frozenFiles: FrozenFileSystem?
 
   /// Works on the disks of this machine.
   public init() { self.init(UnpackingFileSystem(), progress: SilentProgress()) }
@@ -62,8 +64,15 @@ public struct Assay: Sendable {
   }
 
   /// Verifies one path.
-  func report(_ path: String, walDirectory: String?, replays: Bool) throws -> TargetReport {
-    let (files, runner) = (SectorSkippingFileSystem(fileSystem), ThreadRunner())
+  func report(
+    _ path: String,
+    walDirectory: String?,
+    replays: Bool,
+    on view: (any FileSystem)? = nil
+  )
+    throws -> TargetReport
+  {
+    let (files, runner) = (SectorSkippingFileSystem(view ?? fileSystem), ThreadRunner())
     var report = try Verifier(files, runner: runner, keepsRowSums: replays, progress: progress)
       .verify(path, walDirectory: walDirectory)
     if replays { try ReplayAudit(files, runner: runner, progress: progress).run(on: &report) }
@@ -76,12 +85,15 @@ public struct Assay: Sendable {
   private func verification(_ member: DeployedPaths, replays: Bool) throws -> Verification {
     // A wrong directory would look like a lost log.
     if let log = member.walDirectory, !member.isLogOfDeployment { _ = try fileSystem.list(log) }
+    let view = frozenFiles ?? FrozenFileSystem(fileSystem)
     var result = Verification([])
     result.remarks = member.remarks
     for (place, path) in member.paths.enumerated() {
       do {
         let log = place == 0 ? member.walDirectory : nil
-        let report = try report(path, walDirectory: log, replays: replays)
+        let report = try view.report(path, walDirectory: log, progress: progress) {
+          try self.report(path, walDirectory: log, replays: replays, on: view)
+        }
         if report.path != path, report.path + "/" != path {
           result.located.append((path, report.path))
         }
@@ -92,9 +104,9 @@ public struct Assay: Sendable {
         result.failures.append(error.message)
       }
     }
-    let (files, runner) = (SectorSkippingFileSystem(fileSystem), ThreadRunner())
+    let (files, runner) = (SectorSkippingFileSystem(view), ThreadRunner())
     let comparer = MemberComparer(files, runner: runner, progress: progress)
-    let planner = RepairPlanner(fileSystem, runner: runner, progress: progress)
+    let planner = RepairPlanner(view, runner: runner, progress: progress)
     var setting = replays ? Recovery.Setting(planner) : Recovery.Setting()
     setting.goal.flags = member.flags
     setting.isDeployed = member.deployment != nil

@@ -48,8 +48,14 @@ public struct Verification: Sendable {
   /// Why paths could not be read, a line for each.
   public internal(set) var failures: [String] = []
 
+  /// The limits that a path exceeds; nil if none was set.
+  package var exceeded: [ExceededLimit]?
+
   /// Gathers reports that are not compared.
   init(_ reports: [TargetReport]) { self.reports = reports }
+
+  /// Creates the result of a verification that could not begin.
+  package init(failure: String) { (reports, failures) = ([], [failure]) }
 
   /// Whether every path could be read, and no issue is an error.
   public var isSound: Bool { failures.isEmpty && worstSeverity != .error }
@@ -120,6 +126,8 @@ extension Verification {
       writer.key("comparison")
       comparison.write(to: &writer)
     }
+    if !failures.isEmpty { writer.strings("failures", failures) }
+    if let exceeded { writer.objects("exceeded", exceeded) { $1.writeFields(to: &$0) } }
     writer.endObject()
   }
 }

@@ -7,29 +7,14 @@ internal import WALFormat
 
 /// Checks of the files themselves: their owner, locks, changes during the check, and format.
 extension DirectoryCheck {
-  /// Maximum number of times that a directory is read while a server changes it.
-  private static var readingCountMax: Int { 3 }
-
-  /// Reads a directory, and reads it again if a running server changed it and errors were found.
-  ///
-  /// A page or record that is written during the check looks damaged. Real damage is found every
-  /// time, so only errors that all readings found are kept.
+  /// Reads a directory, and reports who owns and uses its files.
   func checkFiles(
     of layout: DataDirLayout,
     _ read: () throws -> TargetReport
   ) throws -> TargetReport {
     let first = try DirectoryState(layout, on: fileSystem)
     var report = try read()
-    var last = try DirectoryState(layout, on: fileSystem)
-    var before = first
-    for _ in 1..<Self.readingCountMax
-    where report.verdict == .errors && last.changeFinding(since: before) != nil {
-      before = last
-      var again = try read()
-      again.keepErrors(of: report)
-      report = again
-      last = try DirectoryState(layout, on: fileSystem)
-    }
+    let last = try DirectoryState(layout, on: fileSystem)
     report.add([last.ownershipFinding, last.changeFinding(since: first)].compactMap { $0 })
     try addLocks(layout, &report)
     if layout.kind == .dataDir { report.add(try fullDisks(layout)) }

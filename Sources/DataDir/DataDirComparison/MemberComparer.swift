@@ -42,7 +42,15 @@ package struct MemberComparer<Runner: WorkRunner> {
     state.compareLogs()
     state.checkStandings()
     state.checkRestores()
-    state.checkQuorum()
+    if reports.contains(where: {
+      $0.parts?.wal != nil && $0.findings.contains { $0.problem == .inUse }
+    }) {
+      state.report.unproven.append(
+        "whether a quorum has every committed entry and vote: running members are read at different times"
+      )
+    } else {
+      state.checkQuorum()
+    }
     try compareRows(&state)
     state.checkRevisions()
     try compareBuckets(&state)

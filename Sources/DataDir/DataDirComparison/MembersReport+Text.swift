@@ -21,7 +21,12 @@ extension MembersReport {
     for text in unproven { lines += form.wrap(text, after: "unproven  ") }
     let worst = findings.map(\.severity).max()
     guard let plan else {
-      return lines + [form.paint(findings.isEmpty ? "no difference" : "they differ", worst)]
+      let isLevel = Set(members.compactMap(\.revision)).count <= 1
+      let agreement =
+        isLevel
+        ? "no difference"
+        : "no conflict, but they end at different revisions; `assay diff` lists the changes"
+      return lines + [form.paint(findings.isEmpty ? agreement : "they differ", worst)]
     }
     if !plan.steps.isEmpty { lines.append("") }
     lines += plan.steps.flatMap { $0.lines(form) }

@@ -6,6 +6,8 @@ internal import Glibc
 package struct AnonymousFile: ScratchSpace {
   private let folder: String
   private let file: DiskFile
+  /// Path of the folder; nil for memory.
+  private let location: String?
 
   /// Creates an empty file in `$TMPDIR`.
   ///
@@ -18,6 +20,7 @@ package struct AnonymousFile: ScratchSpace {
       found = (folder, Self.create(in: folder))
       if case .success = found.opened { break }
     }
+    location = if case .success = found.opened { found.folder } else { nil }
     if case .failure = found.opened, chosen == nil {
       let closesOnExec: UInt32 = 1
       let opened = retryingInterrupts { unsafe memfd_create("assay", closesOnExec) }
@@ -33,6 +36,16 @@ package struct AnonymousFile: ScratchSpace {
     return Descriptor.open(path, O_RDWR | O_CREAT | O_EXCL, mode: 0o600).flatMap { descriptor in
       retryingInterrupts { unsafe unlink(path.systemPath) }.map { _ in descriptor }
     }
+  }
+
+  /// Throws unless the disk has room for some bytes, and for a server that shares it.
+  package func requireRoom(for byteCount: Int) throws(FileError) {
+    let wanted = byteCount + (256 << 20)
+    guard let location, let room = try DiskFileSystem().room(at: location), room < wanted else {
+      return
+    }
+    let reason = "\(wanted >> 20) MiB must be free, but only \(room >> 20) MiB are"
+    throw .failed(path: folder, operation: "write", reason: reason)
   }
 
   package func write(_ bytes: RawSpan, at offset: Int) throws(FileError) {

@@ -82,18 +82,6 @@ struct FileFindingTests {
     #expect(found.first?.steps.first?.command.text.contains("etcdctl snapshot save") == true)
   }
 
-  @Test func `an error that only one reading finds is not damage`() throws {
-    let inner = files()
-    let whole = try #require(inner.files["member/snap/db"])
-    // The first reading finds a page that is being written; the second one finds it complete.
-    let changing = ChangingFileSystem(inner) { (openCount) throws(FileError) in
-      let database = try inner.openForWriting("member/snap/db")
-      try database.write(openCount == 1 ? [9] : [whole[8192]], at: 8192)
-    }
-    let found = try Verifier(changing, runner: SerialRunner()).verify("").findings
-    #expect(found.map(\.problem.id) == ["D3"], "\(found.map(\.observed))")
-  }
-
   @Test func `permanent damage is found in a changing directory, too`() throws {
     let inner = files()
     try inner.openForWriting("member/snap/db").write([9], at: 8192)

@@ -18,7 +18,7 @@ extension Command {
   ) { path, progress in
     try DatabaseFile.check(
       path,
-      on: userFiles,
+      on: frozenFiles,
       runner: ThreadRunner(),
       progress: progress
     )

@@ -44,6 +44,8 @@ struct Command: Sendable {
   var examples: [Example]
   /// The verbs of a group, or the code of a verb.
   var body: Body
+  /// The heading under which the help of its group lists it.
+  var heading = "VERBS"
   /// Whether the verb changes the files that it is given, also without `--in-place`.
   private var alwaysWritesInPlace = false
 
@@ -87,6 +89,24 @@ struct Command: Sendable {
     var command = self
     command.otherNames += names
     return command
+  }
+
+  /// The same verb without the word of its group, for the top of the tree.
+  var withoutGroup: Command {
+    var command = self
+    for place in examples.indices {
+      command.examples[place].line = String(examples[place].line.drop { $0 != " " }.dropFirst())
+    }
+    return command
+  }
+
+  /// Returns verbs that the help lists under one heading.
+  static func under(_ heading: String, _ verbs: Command...) -> [Command] {
+    verbs.map { verb in
+      var verb = verb
+      verb.heading = heading
+      return verb
+    }
   }
 
   /// Whether a command line of this verb changes files that exist.

@@ -17,7 +17,14 @@ struct HelpText {
       lines += command.discussion.split(separator: "\n", omittingEmptySubsequences: false)
         .map(String.init)
     }
-    lines += section("VERBS", command.verbs.map { (verbUsage($0), $0.summary) })
+    var headings: [String] = []
+    for verb in command.verbs where !headings.contains(verb.heading) {
+      headings.append(verb.heading)
+    }
+    for heading in headings {
+      let rows = command.verbs.filter { $0.heading == heading }.map { (verbUsage($0), $0.summary) }
+      lines += section(heading, rows, alignedWith: command.verbs.map(verbUsage))
+    }
     lines += section("ARGUMENTS", command.arguments.map { ($0.usage, $0.summary) })
     lines += section("OPTIONS", options.map { ($0.usage, $0.summary) })
     for (position, example) in command.examples.enumerated() {
@@ -53,10 +60,14 @@ struct HelpText {
 
   /// Returns a heading and two columns; where the first column is too wide, the second one starts
   /// on the next line.
-  private func section(_ heading: String, _ rows: [(String, String)]) -> [String] {
+  private func section(
+    _ heading: String,
+    _ rows: [(String, String)],
+    alignedWith names: [String] = []
+  ) -> [String] {
     guard !rows.isEmpty else { return [] }
     let widthMax = 34
-    let width = rows.map(\.0.count).filter { $0 <= widthMax }.max() ?? widthMax
+    let width = (rows.map(\.0) + names).map(\.count).filter { $0 <= widthMax }.max() ?? widthMax
     return ["", heading]
       + rows.flatMap { name, summary in
         guard name.count <= width else {

@@ -7,6 +7,8 @@ internal import Unpacking
 
 /// The files that verbs read and write; a stored backup on the command line appears unpacked.
 let userFiles = UnpackingFileSystem()
+/// The same files for verbs that only read; a running member stands still once it is frozen.
+let frozenFiles = FrozenFileSystem(userFiles)
 
 /// One run of the tool, from the command line to an exit status.
 struct Launch {
@@ -31,10 +33,8 @@ struct Launch {
     } catch let error as UsageError {
       output.remark("\(path): \(error.message) (see '\(path) -h')")
       return .usage
-    } catch let error as any DescribedError {
-      output.remark("\(path): \(error.message)")
     } catch {
-      output.remark("\(path): \(error)")
+      output.remark("\(path): \(message(of: error))")
     }
     return .unreadable
   }
@@ -115,6 +115,11 @@ struct Launch {
     if let commit = ThisProcess.commit { output.line("commit \(commit)") }
     return .clean
   }
+}
+
+/// Returns the line that users get for an error.
+func message(of error: any Error) -> String {
+  (error as? any DescribedError)?.message ?? "\(error)"
 }
 
 extension Command {

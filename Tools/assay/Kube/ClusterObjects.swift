@@ -13,12 +13,17 @@ internal import YAMLReading
 final class ObjectReader {
   /// Whether a value could not be read, so that something is left out.
   var hasFailed = false
+  /// The prefix of `--etcd-prefix`; nil if it is to be guessed.
+  let prefix: [UInt8]?
+  /// The keys of which stderr has said that they are left out.
+  private var named: Set<[UInt8]> = []
   private let keys: EncryptionKeys?
   private let output: Output
 
   /// Loads the decryption keys from `--encryption-config`, if that option is given.
   init(_ arguments: ParsedArguments, _ output: Output) throws {
     self.output = output
+    prefix = arguments.text(.etcdPrefix).map { Array($0.utf8) }
     keys = try arguments.text(.encryption).map { path in
       do {
         let text = try userFiles.text(of: path, byteCountMax: YAMLReader.byteCountMax)
@@ -64,8 +69,18 @@ final class ObjectReader {
     return nil
   }
 
-  private func fail(_ key: [UInt8], _ reason: String) {
+  /// Says that some objects are left out, because their keys do not fit the prefix.
+  func leaveOut(_ keys: [[UInt8]], prefix: [UInt8]) {
+    guard let first = keys.first else { return }
+    let others = keys.count > 1 ? " with \(countedGrouped(keys.count - 1, "more object"))" : ""
+    let taken = printable(output.redaction.key(prefix), limit: .max)
+    fail(first, "left out\(others), because the prefix is taken to be \(taken); see --etcd-prefix")
+  }
+
+  /// Says why a value is left out, once for each key.
+  func fail(_ key: [UInt8], _ reason: String) {
     hasFailed = true
+    guard named.insert(key).inserted else { return }
     output.remark("\(printable(output.redaction.key(key), limit: .max)): \(reason)")
   }
 }
@@ -93,7 +108,13 @@ struct ClusterObjects {
     let keys = try query.run()
     for line in keys.damage { output.remark(line) }
     (self.keys, self.reader) = (keys, reader)
-    catalog = ObjectCatalog(keys.keys.map(\.bytes)) { try keys.pair(of: keys.keys[$0]).value }
+    catalog = ObjectCatalog(
+      keys.keys.map(\.bytes),
+      prefix: reader.prefix,
+      decrypt: reader.decrypted
+    ) { try keys.pair(of: keys.keys[$0]).value }
+    let strays = try catalog.strayPositions(isOnlyInside: reader.prefix != nil)
+    reader.leaveOut(strays.map { keys.keys[$0].bytes }, prefix: catalog.prefix)
   }
 
   /// Reads a path at the moment that the command line names.

@@ -26,7 +26,9 @@ extension Command {
       suspended, token Secrets get new tokens, and webhooks come last.
       """,
     arguments: [resource, path],
-    options: [.namespace, allNamespaces, selector, format, all, outputPath, .encryption]
+    options: [
+      .namespace, allNamespaces, selector, format, all, outputPath, .encryption, .etcdPrefix,
+    ]
       + Option.moments + [.source, .managedFields, .logDirectory, .redact],
     examples: [
       Example("kube get deployments cluster.db -n shop", "which Deployments a namespace has"),

@@ -31,7 +31,8 @@ extension Command {
       """,
     arguments: [object, .dataDirectory],
     options: [
-      .namespace, limit, context, status, .managedFields, .encryption, .source, .logDirectory,
+      .namespace, limit, .context, .objectStatus, .managedFields, .encryption, .etcdPrefix, .source,
+      .logDirectory,
       .redact, format,
     ],
     examples: [
@@ -43,13 +44,6 @@ extension Command {
 
 private let object = Argument("OBJECT", "kind/name, such as configmap/settings")
 private let limit = Option.number("limit", "COUNT", "show the newest COUNT versions; 0 for all")
-private let status = Option.flag("show-status", "keep the status, and versions that change only it")
-private let context = Option.number(
-  "unified",
-  "COUNT",
-  shorthand: "U",
-  "lines of context around a change (default: 3)"
-)
 private let format = Option.choice(
   "format",
   ["diff", "yaml"],
@@ -61,7 +55,7 @@ private func history(_ arguments: ParsedArguments, _ output: Output) throws -> E
   let word = arguments.one(object)
   let parts = word.split(separator: "/", maxSplits: 1).map(String.init)
   guard parts.count == 2 else { throw UsageError("'\(word)' is not of the form kind/name") }
-  let contextCount = try arguments.integer(context) ?? 3
+  let contextCount = try arguments.integer(.context) ?? 3
   let shownCount = try arguments.integer(limit) ?? 0
   let objects = try ObjectReader(arguments, output)
   let sources = try arguments.history(of: arguments.one(.dataDirectory), output)
@@ -78,9 +72,9 @@ private func history(_ arguments: ParsedArguments, _ output: Output) throws -> E
   var reader = VersionReader(output.redaction, arguments)
   var last: [String]?
   let versions = all.filter { version in
-    let lines = reader.lines(of: version)
+    let lines = reader.lines(of: version.value)
     defer { last = lines }
-    return lines != last || arguments.has(status) || version.isCreation
+    return lines != last || arguments.has(.objectStatus) || version.isCreation
   }
   defer {
     let count = all.count - versions.count
@@ -91,9 +85,9 @@ private func history(_ arguments: ParsedArguments, _ output: Output) throws -> E
     }
   }
   let first = shownCount > 0 ? max(versions.count - shownCount, 0) : 0
-  var before = first > 0 ? reader.lines(of: versions[first - 1]) : []
+  var before = first > 0 ? reader.lines(of: versions[first - 1].value) : []
   for place in first..<versions.count where !output.isClosed {
-    let after = reader.lines(of: versions[place])
+    let after = reader.lines(of: versions[place].value)
     let isWhole = arguments.text(format) == "yaml"
     if place > first { output.line(isWhole ? "---" : "") }
     output.line(output.painted(versions[place].heading(isOldest: place == 0), .yellow))
@@ -146,47 +140,6 @@ private func versions(
   return requests.versions(before: known.first) + known
 }
 
-/// Converts versions to lines of YAML.
-private struct VersionReader {
-  /// Whether a version could not be decoded.
-  private(set) var isDamaged = false
-  private let redaction: Redaction
-  private let hasManagedFields: Bool
-  private let hasStatus: Bool
-
-  init(_ redaction: Redaction, _ arguments: ParsedArguments) {
-    self.redaction = redaction
-    (hasManagedFields, hasStatus) = (arguments.has(.managedFields), arguments.has(status))
-  }
-
-  /// Returns no lines for a deletion, and one comment for a value that cannot be shown.
-  mutating func lines(of version: ObjectVersion) -> [String] {
-    guard let value = version.value else { return [] }
-    let reason: String
-    do throws(ObjectError) {
-      switch try StoredObject(decoding: value.rawSpan) {
-      case .object(let object):
-        let shown = ShownObject(
-          hasStatus ? object : object.setting("status", to: nil),
-          modRevision: nil,
-          hasManagedFields: hasManagedFields
-        )
-        let text = YAMLWriter.document(redaction.object(shown.json)).dropLast()
-        let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-        return lines.map { String(decoding: $0, as: UTF8.self) }
-      case .encrypted(let provider):
-        (reason, isDamaged) = ("encrypted by \(printable(Array(provider.utf8)))", true)
-      case .other: reason = "not a Kubernetes object"
-      }
-    } catch {
-      reason = "damaged: \(error.message)"
-      isDamaged = true
-    }
-    let digest = printable(Redaction.on.value(value))
-    return ["# \(reason); \(counted(value.count, "byte")), digest \(digest)"]
-  }
-}
-
 extension ObjectVersion {
   /// Returns a comment such as `# revision 12: changed (from the log, entry 15)`.
   fileprivate func heading(isOldest: Bool) -> String {
@@ -196,20 +149,5 @@ extension ObjectVersion {
     let text = "# revision \(revision?.description ?? "unknown"): \(action)"
     guard let index else { return text }
     return "\(text) (from \(source == .log ? "the log" : "a request"), entry \(index))"
-  }
-}
-
-extension Output {
-  /// Writes the lines of a diff.
-  fileprivate func show(_ diff: [String]) {
-    if diff.isEmpty { line("# no change in the fields that are shown") }
-    for text in diff {
-      switch text.unicodeScalars.first {
-      case "+": line(painted(text, .green))
-      case "-": line(painted(text, .red))
-      case "@": line(painted(text, .cyan))
-      case _: line(text)
-      }
-    }
   }
 }

@@ -14,7 +14,7 @@ extension Command {
       """,
     arguments: [.dataDirectory],
     options: [.namespace] + Option.moments + [
-      .source, .encryption, .logDirectory, .redact, .writeOut,
+      .source, .encryption, .etcdPrefix, .logDirectory, .redact, .writeOut,
     ],
     examples: [
       Example("kube list cluster.db -n shop", "what a namespace consists of"),

@@ -23,11 +23,11 @@ extension Command {
       makes again is left out and listed.
       """,
     arguments: [object, paths],
-    options: [.namespace, outputPath, .encryption, .logDirectory],
+    options: [.namespace, outputPath, .encryption, .etcdPrefix, .logDirectory],
     examples: [
       Example("kube undelete cm/settings demo.etcd -n ns4", "says which revisions it searched")
     ],
-    run: undelete
+    run: undeleteObject
   )
 }
 
@@ -35,7 +35,7 @@ private let object = Argument("OBJECT", "kind/name, such as namespace/shop")
 private let paths = Argument("PATH", "data directories and backups", count: .oneOrMore)
 private let outputPath = Option.text("output", "NEW", "folder to write; must not exist")
 
-private func undelete(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
+private func undeleteObject(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let word = arguments.one(object)
   let parts = word.split(separator: "/", maxSplits: 1).map(String.init)
   guard parts.count == 2 else { throw UsageError("'\(word)' is not of the form kind/name") }
@@ -52,7 +52,7 @@ private func undelete(_ arguments: ParsedArguments, _ output: Output) throws -> 
       : "a backup has \(word) at revision \(before.keys.revision); later changes are missing"
   )
   if let target = arguments.text(outputPath) {
-    let entries = try before.entries(goingWith: key)
+    let entries = try before.entries(goingWith: key, now: now.keys)
     try AppliedFolder(cluster: before, output: output).write(entries, to: target)
     try remarkOnVolumes(among: entries, before, output)
   } else {
@@ -123,8 +123,11 @@ private struct DeletionSearch {
 extension ClusterObjects {
   /// Returns an object, and those that Kubernetes deletes with it or that its claims are bound to.
   ///
+  /// The owners of an encrypted or damaged object are not known. Such an object is reported if it
+  /// was deleted or changed since.
+  ///
   /// - Complexity: O(*n*) in the objects that may depend on it, for each level of owners
-  func entries(goingWith key: [UInt8]) throws -> [ObjectCatalog.Entry] {
+  func entries(goingWith key: [UInt8], now: ExportedKeys) throws -> [ObjectCatalog.Entry] {
     let all = catalog.entries()
     guard let own = all.first(where: { keys.keys[$0.position].bytes == key }) else {
       throw UnreadableInput("\(printable(key)) does not exist at revision \(keys.revision)")
@@ -137,14 +140,26 @@ extension ClusterObjects {
     }
     var found = Set(all.filter { $0 == own || isInside($0.key) }.map(\.position))
     // Only an object without a namespace owns objects of other namespaces.
-    let links = try all.filter { $0.key.namespace == nil || $0.key.isIn(own.key.namespace) }
-      .compactMap { entry in
-        let value = reader.decrypted(
-          try catalog.value(of: entry),
-          of: keys.keys[entry.position].bytes
+    let current = Dictionary(uniqueKeysWithValues: now.keys.map { ($0.bytes, $0.modified) })
+    var links: [(Int, Links)] = []
+    for entry in all where entry.key.namespace == nil || entry.key.isIn(own.key.namespace) {
+      let stored = keys.keys[entry.position]
+      let value = reader.decrypted(try catalog.value(of: entry), of: stored.bytes)
+      switch Result(catching: { try StoredObject(decoding: value.rawSpan) }) {
+      case .success(.object(let object)):
+        if let own = Links(object) { links.append((entry.position, own)) }
+      case .success(.other): continue
+      case .success(.encrypted), .failure:
+        guard !found.contains(entry.position), current[stored.bytes] != stored.modified else {
+          continue
+        }
+        reader.fail(
+          stored.bytes,
+          "left out, but it may have been deleted with the object; its owners are encrypted or "
+            + "damaged (see --encryption-config)"
         )
-        return Links(value).map { (entry.position, $0) }
       }
+    }
     while true {
       let owners = Set(links.filter { found.contains($0.0) }.map(\.1.uid))
       let more = links.filter { !found.contains($0.0) && !owners.isDisjoint(with: $0.1.owners) }
@@ -159,12 +174,11 @@ private struct Links {
   var uid: String
   var owners: [String]
 
-  /// Reads them; nil for a value that is encrypted or damaged.
-  init?(_ value: [UInt8]) {
-    let stored = Result { () throws(ObjectError) in try StoredObject(decoding: value.rawSpan) }
-    guard case .success(.object(let object)) = stored, let metadata = object["metadata"],
-      let uid = metadata["uid"]?.stringValue
-    else { return nil }
+  /// Reads them; nil for an object without a UID.
+  init?(_ object: JSONValue) {
+    guard let metadata = object["metadata"], let uid = metadata["uid"]?.stringValue else {
+      return nil
+    }
     let all =
       (metadata["ownerReferences"]?.arrayValue ?? []) + [object["spec"]?["claimRef"] ?? .null]
     (self.uid, owners) = (uid, all.compactMap { $0["uid"]?.stringValue })

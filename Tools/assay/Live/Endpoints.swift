@@ -54,8 +54,13 @@ extension ParsedArguments {
     1_000 * Int64(try integer(.timeout, in: 1...3_600) ?? 10)
   }
 
-  /// Prepares the connections; from now on, Ctrl-C lets the verb clean up.
-  func clientRunner() throws -> ClientRunner {
+  /// Prepares the connections.
+  ///
+  /// - Parameter given: The servers of a verb that has nothing to clean up. Without them, the servers
+  ///   are the arguments, and from now on Ctrl-C lets the verb clean up.
+  /// - Returns: What runs the calls.
+  /// - Throws: ``UsageError`` or ``UnreadableInput`` if the options allow no connection.
+  func clientRunner(for given: [String]? = nil) throws -> ClientRunner {
     var options = ClientOptions()
     (options.timeoutMilliseconds, options.requestByteCountMax) = (try timeoutMilliseconds(), .max)
     if let parts = text(.user)?.split(
@@ -72,12 +77,12 @@ extension ParsedArguments {
     (tls.certificateFile, tls.keyFile) = (text(.certificate), text(.key))
     (tls.trustedCAFile, tls.skipsVerification) = (text(.authorities), has(.skipVerification))
     if tls != TLSOptions() { sockets.tls = tls }
-    let endpoints = all(.endpoints).flatMap {
+    let endpoints = (given ?? all(.endpoints)).flatMap {
       $0.split(separator: ",", omittingEmptySubsequences: false)
     }
     do throws(NetworkError) {
       let runner = try ClientRunner(endpoints.map(String.init), options, sockets)
-      try runner.catchSignals()
+      if given == nil { try runner.catchSignals() }
       return runner
     } catch {
       guard case .invalidAddress = error else { throw UnreadableInput("\(error)") }

@@ -33,7 +33,7 @@ func openRows(_ arguments: ParsedArguments) throws -> RowStream {
 /// Opens bucket `key` of the database at a path.
 func openRows(of path: String) throws -> RowStream {
   try RowStream(
-    try BoltBrowser(opening: path, acceptsOtherPrograms: false, in: userFiles)
+    try BoltBrowser(opening: path, acceptsOtherPrograms: false, in: frozenFiles)
   )
 }
 

@@ -15,6 +15,6 @@ extension Command {
     argument: .databasePath,
     example: Example("mvcc check demo.etcd", "the rows of a data directory")
   ) { path, progress in
-    try RowCheck.run(path, on: userFiles, runner: ThreadRunner(), progress: progress)
+    try RowCheck.run(path, on: frozenFiles, runner: ThreadRunner(), progress: progress)
   }
 }

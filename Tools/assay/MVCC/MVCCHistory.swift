@@ -36,6 +36,7 @@ extension Command {
 private let limit = Option.number("limit", "COUNT", "show the newest COUNT revisions; 0 for all")
 
 private func history(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
+  output.freezeIfRunning(arguments.one(.dataDirectory), walDirectory: arguments.text(.logDirectory))
   var rows = try openRows(arguments)
   var log = try openLog(arguments)
   let query = HistoryQuery(
@@ -94,7 +95,7 @@ func loggedChanges(
 
 /// Opens the log that belongs to the database; nil if the path has none.
 func openLog(_ arguments: ParsedArguments) throws -> LogEntries? {
-  let disk = userFiles
+  let disk = frozenFiles
   var path = arguments.text(.logDirectory)
   if path == nil { path = try DataDirLayout(arguments.one(.dataDirectory), on: disk).wal?.path }
   guard let path else { return nil }

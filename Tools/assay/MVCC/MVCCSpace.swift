@@ -12,7 +12,8 @@ extension Command {
       counts the bytes of their rows. LIVE counts the newest row of each existing key.
       SUPERSEDED counts the rows that a compaction at the current revision would remove,
       tombstones included. Later writes reuse free pages; only a defragmentation makes the
-      file smaller.
+      file smaller. The last lines estimate what a defragmentation gives back, without and with
+      a compaction before it.
       """,
     arguments: [.dataDirectory],
     options: [depth, prefix, separator, top, keys, .writeOut, .redact],
@@ -48,6 +49,7 @@ private func space(_ arguments: ParsedArguments, _ output: Output) throws -> Exi
   if let word = arguments.text(separator) { grouping.separator = Array(word.utf8) }
   if let number = try arguments.integer(depth) { grouping.depth = number }
   let shown = try arguments.integer(top) ?? 20
+  output.freezeIfRunning(arguments.one(.dataDirectory))
   var rows = try openRows(arguments)
   var survey = try SpaceSurvey(
     of: &rows,
@@ -65,6 +67,8 @@ private func space(_ arguments: ParsedArguments, _ output: Output) throws -> Exi
       output.line("")
       show(survey.largestKeys, of: survey.total, "KEY", count: shown, output)
     }
+    output.line("")
+    for line in survey.file.forecastLines { output.line(line) }
   case .json: output.json { write(survey, revision: rows.currentRevision, count: shown, to: &$0) }
   }
   return output.unreadable(rows)
@@ -151,6 +155,23 @@ extension FileSpace {
     [
       ("bytes", byteCount), ("rowBytes", rowByteCount), ("freeBytes", freeByteCount),
       ("untouchedBytes", untouchedByteCount), ("overheadBytes", overheadByteCount),
+      ("bytesAfterDefrag", defragmentedByteCount),
+      ("bytesAfterCompactAndDefrag", compactedByteCount),
+    ]
+  }
+
+  /// What the database counts against its quota, and what makes that less.
+  fileprivate var forecastLines: [String] {
+    func line(_ action: String, _ after: Int) -> String {
+      let gain = usedByteCount - after
+      guard gain > 0 else { return "\(action) gives nothing back" }
+      return
+        "\(action) gives back about \(grouped(gain)) bytes (\(percent(gain, of: usedByteCount)))"
+        + ", and leaves \(grouped(after))"
+    }
+    return [
+      "\(grouped(usedByteCount)) bytes count against the quota",
+      line("defrag", defragmentedByteCount), line("compact, then defrag", compactedByteCount),
     ]
   }
 

@@ -9,7 +9,7 @@ extension Command {
   )
 
   /// `assay quorum`: computes commit indexes and election results.
-  static let quorum = Command(group: "quorum", "computes what a quorum decides", [quorumExec])
+  static let quorum = Command(group: "quorum", "tests the vote counting of raft", [quorumExec])
 
   /// `assay confchange`: applies membership changes without a cluster.
   static let confchange = Command(

@@ -15,7 +15,7 @@ extension Command {
     argument: path,
     example: Example("snap check backup.db", "whether a backup can be restored")
   ) { path, progress in
-    try SnapCheck(userFiles, runner: ThreadRunner(), progress: progress).check(path)
+    try SnapCheck(frozenFiles, runner: ThreadRunner(), progress: progress).check(path)
   }
 }
 

@@ -15,7 +15,7 @@ extension Command {
     argument: .walPath,
     example: Example("wal check demo.etcd", "whether the log has errors")
   ) { path, progress in
-    let disk = userFiles
+    let disk = frozenFiles
     let path = try DataDirLayout.located(path, on: disk)
     return try WALCheck.run(path, on: disk, runner: ThreadRunner(), progress: progress)
   }

@@ -1,5 +1,5 @@
 internal import ByteCoding
-internal import DataDirReading
+package import DataDirReading
 package import Environment
 package import EtcdMessages
 internal import ProtoWire
@@ -99,7 +99,7 @@ package struct ClusterRecords: Sendable {
   }
 
   /// The member id in the first segment of the log.
-  private static func ownID(
+  package static func ownID(
     _ layout: DataDirLayout,
     on fileSystem: any FileSystem
   ) throws(FileError) -> UInt64? {

@@ -136,16 +136,6 @@ package struct TargetReport: Sendable {
     for position in findings.indices { change(&findings[position]) }
   }
 
-  /// Drops the errors that an earlier report of the same directory did not have.
-  mutating func keepErrors(of earlier: TargetReport) {
-    findings = findings.filter { finding in
-      finding.severity != .error
-        || earlier.findings.contains {
-          $0.problem == finding.problem && $0.place == finding.place
-        }
-    }
-  }
-
   /// Stores the results for the parts, and the members that they name.
   mutating func take(_ parts: DirectoryParts) {
     self.parts = parts

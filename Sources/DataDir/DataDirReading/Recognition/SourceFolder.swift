@@ -34,7 +34,7 @@ package struct SourceFolder {
   /// Returns what is at a path; nil if it is nothing of etcd's.
   ///
   /// A packed file may be a backup.
-  private static func kind(of path: String, _ kind: FileKind, on fileSystem: any FileSystem)
+  static func kind(of path: String, _ kind: FileKind, on fileSystem: any FileSystem)
     throws(FileError) -> TargetKind?
   {
     guard kind == .file else {

@@ -33,7 +33,17 @@ package struct SegmentReader {
     seed: UInt32?,
     progress: any ProgressSink = SilentProgress()
   ) throws(FileError) {
-    file = try fileSystem.open(path)
+    self.init(try fileSystem.open(path), path: path, seed: seed, progress: progress)
+  }
+
+  /// Reads a segment that is open already.
+  package init(
+    _ file: any ReadableFile,
+    path: String,
+    seed: UInt32?,
+    progress: any ProgressSink = SilentProgress()
+  ) {
+    self.file = file
     self.path = path
     self.progress = progress
     decoder = RecordDecoder(fileByteCount: file.byteCount, seed: seed)

@@ -4,6 +4,8 @@ internal import ByteCoding
 package enum SelectionError: Error, Equatable, Sendable {
   /// No kind has this name.
   case unknownKind(String)
+  /// No kind has this name, unless one whose definition cannot be read has it.
+  case unreadKind(String)
   /// There is no object with this kind and name.
   case notFound(String)
   /// Several namespaces have an object with this kind and name.
@@ -13,6 +15,9 @@ package enum SelectionError: Error, Equatable, Sendable {
   package var message: String {
     switch self {
     case .unknownKind(let word): "there is no kind '\(word)' in this cluster"
+    case .unreadKind(let word):
+      "no kind '\(word)' is known, but some definitions are encrypted or damaged; give "
+        + "--encryption-config, or the plural of the kind"
     case .notFound(let word): "there is no object '\(word)'"
     case .ambiguous(let word): "several namespaces have '\(word)'; choose one with --namespace"
     }
@@ -50,9 +55,7 @@ extension ObjectCatalog {
   /// - Complexity: O(*n*) in the keys
   package func key(kind word: String, name: String, in namespace: String?) throws -> [UInt8] {
     // The definition of a custom resource may be deleted, too. Its full name still gives the path.
-    let names = word.split(separator: ".", maxSplits: 1)
-    let deleted = names.count == 2 ? ResourceKind(path: "\(names[1])/\(names[0])") : nil
-    guard let kind = try kind(called: word) ?? deleted else {
+    guard let kind = try kind(called: word) ?? ResourceKind(fullName: word) else {
       throw SelectionError.unknownKind(word)
     }
     let all = entries(of: [kind]).map(\.key)

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import SchemaFormat
 
 /// The objects of a cluster, found by their keys.
 ///
@@ -15,26 +16,73 @@ package struct ObjectCatalog {
   /// Returns the value of the key at a position.
   package typealias Reader = (_ position: Int) throws -> [UInt8]
 
+  /// Returns a value decrypted, or else as it is.
+  package typealias Decrypter = (_ value: [UInt8], _ key: [UInt8]) -> [UInt8]
+
   private let keys: [[UInt8]]
   private let read: Reader
+  private let decrypt: Decrypter
   /// Prefix of all keys, with the slash at its end.
-  let prefix: [UInt8]
+  package let prefix: [UInt8]
 
   /// Creates a catalog.
   ///
-  /// API servers have a prefix for all their keys, `/registry` unless `--etcd-prefix` changes it.
-  /// It is found by the namespace `default`, which every cluster has.
-  ///
   /// - Parameters:
   ///   - keys: The keys of the database, in order.
+  ///   - prefix: The API server's `--etcd-prefix`; nil to find it by the keys of namespaces.
+  ///   - decrypt: Decrypts the definitions of custom resources.
   ///   - read: Reads a value.
   /// - Complexity: O(*n*)
-  package init(_ keys: [[UInt8]], reading read: @escaping Reader) {
-    self.keys = keys
-    self.read = read
-    let mark = Array("namespaces/default".utf8)
-    let found = keys.first { $0.count > mark.count && $0.suffix(mark.count) == mark[...] }
-    prefix = found.map { Array($0.dropLast(mark.count)) } ?? Array("/registry/".utf8)
+  package init(
+    _ keys: [[UInt8]],
+    prefix: [UInt8]? = nil,
+    decrypt: @escaping Decrypter = { value, _ in value },
+    reading read: @escaping Reader
+  ) {
+    (self.keys, self.read, self.decrypt) = (keys, read, decrypt)
+    // An API server puts a slash before and after its prefix, unless one is there.
+    let slash: [UInt8] = [0x2F]
+    let given = prefix.map { slash + $0.split(separator: 0x2F).map { Array($0) + slash }.joined() }
+    self.prefix = given ?? Self.guessPrefix(keys)
+  }
+
+  /// Returns the shortest prefix before the namespace `default`, or else before any namespace.
+  ///
+  /// A longer one can belong to an object in a namespace that is called `namespaces`.
+  private static func guessPrefix(_ keys: [[UInt8]]) -> [UInt8] {
+    let (mark, usual) = (Array("/namespaces".utf8), Array("/registry/".utf8))
+    let found = keys.compactMap { key -> (prefix: [UInt8], isDefault: Bool)? in
+      guard let slash = key.lastIndex(of: 0x2F), key[..<slash].suffix(mark.count) == mark[...]
+      else {
+        return nil
+      }
+      return (Array(key[...(slash - mark.count)]), key[slash...].elementsEqual("/default".utf8))
+    }
+    let outermost = found.map(\.prefix).min { $0.count < $1.count }
+    let ofDefault = found.filter(\.isDefault).map(\.prefix).min { $0.count < $1.count }
+    if outermost == usual || ofDefault == nil && keys.contains(where: { $0.starts(with: usual) }) {
+      return usual
+    }
+    return ofDefault ?? outermost ?? usual
+  }
+
+  /// Returns the positions of the keys that have an object, but that no entry stands for.
+  ///
+  /// - Parameter isOnlyInside: Whether keys outside the prefix are of no interest.
+  /// - Returns: Positions in ascending order.
+  /// - Throws: What reading a value throws.
+  /// - Complexity: O(*n*) in the keys, and in the values of those without an entry
+  package func strayPositions(isOnlyInside: Bool) throws -> [Int] {
+    try keys.indices.filter { position in
+      let isInside = keys[position].starts(with: prefix)
+      if isInside, ObjectKey(parsing: keys[position], prefixByteCount: prefix.count) != nil {
+        return false
+      }
+      guard isInside || !isOnlyInside else { return false }
+      let value = try read(position)
+      return KubernetesObject(recognizing: value.rawSpan) != nil
+        || value.starts(with: CBORDecoder.magic)
+    }
   }
 
   /// Returns the objects of some kinds, or all, in the order of their keys.
@@ -57,16 +105,31 @@ package struct ObjectCatalog {
 
   /// Returns the kind for a name that users type; nil if there is none.
   ///
-  /// Custom resources are known by their definitions, and all others by their keys.
+  /// Custom resources are known by their definitions, and all others by their keys. A definition
+  /// that cannot be read still has the plural and the group in its key.
+  ///
+  /// - Throws: ``SelectionError`` if only such a definition can know the name, and what reading a
+  ///   value throws.
   package func kind(called word: String) throws -> ResourceKind? {
     if let found = ResourceKind.builtIn.first(where: { $0.isCalled(word) }) { return found }
     let definitions = ResourceKind.builtIn.filter { $0.kind == "CustomResourceDefinition" }
+    var unread: [ResourceKind] = []
     for entry in entries(of: definitions) {
-      let value = try value(of: entry)
-      if let found = ResourceKind(definition: value), found.isCalled(word) { return found }
+      let value = decrypt(try value(of: entry), keys[entry.position])
+      if let found = ResourceKind(definition: value) {
+        if found.isCalled(word) { return found }
+      } else if let named = ResourceKind(fullName: entry.key.name) {
+        unread.append(named)
+      }
     }
+    if let found = unread.first(where: { $0.isCalled(word) }) { return found }
     let paths = entries().lazy.map(\.key.path)
-    return paths.first { $0.split(separator: "/").last == word[...] }.map(ResourceKind.init(path:))
+    if let path = paths.first(where: { $0.split(separator: "/").last == word[...] }) {
+      return ResourceKind(path: path)
+    }
+    // The full name also gives the path of a kind whose definition was deleted.
+    guard unread.isEmpty || word.contains(".") else { throw SelectionError.unreadKind(word) }
+    return nil
   }
 
   /// Returns the kind of an object.

@@ -33,6 +33,13 @@ package struct ResourceKind: Equatable, Sendable {
     self.path = path
   }
 
+  /// Creates a custom kind from a name such as `widgets.example.com`; nil for a name without a group.
+  init?(fullName: String) {
+    let names = fullName.split(separator: ".", maxSplits: 1)
+    guard names.count == 2 else { return nil }
+    self.init(path: "\(names[1])/\(names[0])")
+  }
+
   /// Reads a line of the table: kind, name with group, short names, and the path if it is not the
   /// plural; a mere slash stands for group and plural.
   private init(line: Substring) {

@@ -1,7 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 internal import Environment
-internal import EtcdMessages
+package import EtcdMessages
 internal import ProtoWire
 internal import SchemaFormat
 
@@ -45,6 +45,29 @@ extension ClusterHistory {
     }
     guard let last else { throw LogMomentError.neverDeleted(try reach()) }
     return last.before
+  }
+
+  /// Returns the revisions at which keys of an interval were deleted, each with the number of keys.
+  ///
+  /// The first database shows those since its compaction, and a replay those since its first state.
+  /// So no deletion is missing after the first one that is returned.
+  ///
+  /// - Throws: ``ReplayError`` or `FileError`.
+  /// - Complexity: O(*n* log *n*) in the entries and in the rows
+  package func deletions(in interval: KeyInterval) throws -> [(revision: Int64, keyCount: Int)] {
+    let logged = try ReplayedState.changes(of: interval, through: .max, in: self)
+    var rows = Set(logged.map(\.at).filter(\.isTombstone).map(\.revision))
+    if let database = try directory(layouts[0]).ownDatabase() {
+      var stream = try RowStream(database.browser)
+      try stream.forEach(progress: progress) { row, value in
+        if row.at.isTombstone, interval.contains(value.extracting(row.view.key)) {
+          rows.insert(row.at.revision)
+        }
+        return true
+      }
+    }
+    let counts = Dictionary(rows.map { ($0.main, 1) }, uniquingKeysWith: +)
+    return counts.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
   }
 
   private func lastDeletion(of key: [UInt8], in database: StoredDatabase) throws -> Deletion? {

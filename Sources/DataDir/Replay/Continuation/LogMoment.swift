@@ -28,7 +28,7 @@ package struct HistoryReach: Equatable, Sendable {
   var firstIndex: UInt64?
 
   /// What there is, as a clause.
-  fileprivate var text: String {
+  package var text: String {
     let parts = databases.map { database in
       guard let last = database.revision else { return "\(shown(database.path)) is damaged" }
       return "\(shown(database.path)) has revisions \(max(database.compactRevision, 1)) to \(last)"

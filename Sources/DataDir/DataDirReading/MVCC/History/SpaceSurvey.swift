@@ -55,6 +55,13 @@ package struct FileSpace: Equatable, Sendable {
   package var untouchedByteCount = 0
   /// Bytes of rows.
   package var rowByteCount = 0
+  /// Estimated size of the database after a defragmentation.
+  package var defragmentedByteCount = 0
+  /// Estimated size after a compaction at the current revision, and then a defragmentation.
+  package var compactedByteCount = 0
+
+  /// Size of the database as etcd reports it, and compares it with the quota.
+  package var usedByteCount: Int { byteCount - untouchedByteCount }
 
   /// The remaining bytes: page headers and tables, unused space on pages, branch pages and other
   /// buckets.
@@ -139,12 +146,14 @@ package struct SpaceSurvey: Sendable {
     self.grouping = grouping
     var byteCount = 0
     var survey = self
+    var forecast = SizeForecast(pageByteCount: rows.browser.pageByteCount)
     try rows.forEach(progress: progress) { row, value in
       byteCount += row.byteCount
       survey.take(row, value.extracting(row.view.key))
+      forecast.take(row, value.extracting(row.view.key))
       return true
     }
-    survey.file = try Self.fileSpace(rows, rowByteCount: byteCount)
+    survey.file = try Self.fileSpace(rows, rowByteCount: byteCount, forecast)
     survey.finish(keyCountMax: keyCountMax)
     self = survey
   }
@@ -207,7 +216,9 @@ package struct SpaceSurvey: Sendable {
   /// Finds the free pages.
   ///
   /// The pages of bucket `key` are known already, so only the other buckets are read.
-  private static func fileSpace(_ rows: RowStream, rowByteCount: Int) throws -> FileSpace {
+  private static func fileSpace(_ rows: RowStream, rowByteCount: Int, _ forecast: SizeForecast)
+    throws -> FileSpace
+  {
     let browser = rows.browser
     var seen = rows.reached
     let root = try browser.rootBucket()
@@ -241,6 +252,9 @@ package struct SpaceSurvey: Sendable {
     space.untouchedByteCount = max(browser.fileByteCount - bound, 0)
     space.freeByteCount = (Int(browser.pageBound) - seen.count) * browser.pageByteCount
     space.rowByteCount = rowByteCount
+    let otherPageCount = seen.count - rows.reached.count
+    space.defragmentedByteCount = forecast.byteCount(isCompacted: false, besides: otherPageCount)
+    space.compactedByteCount = forecast.byteCount(isCompacted: true, besides: otherPageCount)
     return space
   }
 }
