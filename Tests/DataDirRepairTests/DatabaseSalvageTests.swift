@@ -24,16 +24,23 @@ struct DatabaseSalvageTests {
     var findings: [Finding]
   }
 
+  private func join(_ files: InMemoryFileSystem) throws -> (JoinedDatabase, Lineage) {
+    let source = try DirectoryCheck(files, runner: SerialRunner()).run(SalvageWorld.path)
+    guard let own = try Witnesses(source, on: files, progress: SilentProgress()) else {
+      throw RepairRefusal.indexUnreadable
+    }
+    let lineage = try Lineage(own, [])
+    return (try JoinedDatabase(own, in: lineage, on: files), lineage)
+  }
+
   private func salvage(_ bytes: [UInt8]) throws -> Result {
     let files = InMemoryFileSystem([SalvageWorld.path: bytes])
-    let salvage = try JoinedDatabase(SalvageWorld.path, on: files)
+    let (salvage, lineage) = try join(files)
     try salvage.write(to: "/new", on: files).sync()
     let report = try Verifier(files, runner: SerialRunner()).verify("/new")
-    let source = try DirectoryCheck(files, runner: SerialRunner()).run(SalvageWorld.path)
-    let own = try #require(try Witnesses(source, on: files, progress: SilentProgress()))
     return Result(
       report: salvage,
-      losses: try LossAudit(try Lineage(own, []))
+      losses: try LossAudit(lineage)
         .verdict(on: salvage.result(lastIndex: salvage.consistentIndex)).losses,
       rows: try files.salvagedRows("/new"),
       findings: report.findings.filter { $0.severity == .error }
@@ -148,7 +155,7 @@ struct DatabaseSalvageTests {
     var image = EtcdImage(StoreHistory.sample())
     image.meta = []
     let files = InMemoryFileSystem([SalvageWorld.path: image.encoded])
-    #expect(throws: (any Error).self) { try JoinedDatabase(SalvageWorld.path, on: files) }
+    #expect(throws: (any Error).self) { try join(files) }
   }
 
   @Test(arguments: 0..<4)
@@ -165,7 +172,7 @@ struct DatabaseSalvageTests {
         bytes[page + offset] = UInt8(truncatingIfNeeded: random.next())
       }
       let files = InMemoryFileSystem([SalvageWorld.path: bytes])
-      guard let salvage = try? JoinedDatabase(SalvageWorld.path, on: files) else { continue }
+      guard let (salvage, _) = try? join(files) else { continue }
       try salvage.write(to: "/new", on: files).sync()
       let report = try DatabaseFile.check("/new", on: files, runner: SerialRunner())
       #expect(report.verdict == .clean)

@@ -17,7 +17,8 @@ from .traces import traces_of
 HURT_COUNT_MIN = 40
 COUNTS = [
     "cuts", "etcd is dead", "etcd serves wrong data", "etcd lacks only writes without a trace",
-    "hurt, and offered a state that existed", "refused, and nothing can be read", "whole results",
+    "hurt, and offered a state that existed", "offered a state with doubtful versions",
+    "refused, and nothing can be read", "whole results",
     "whole results that ask for --accept-loss", "results with a loss", "keys wrong", "keys named",
     "keys wrong and named", "keys wrong in a declared range", "keys wrong without a trace", "cuts that break a rule"]
 
@@ -32,6 +33,11 @@ def is_declared(write: Write, losses: list[Any]) -> bool:
         holds(loss.get("firstIndex"), loss.get("lastIndex"), write.index)
         or any(holds(part["first"], part.get("last"), revision) for part in loss.get("revisions", []))
         for loss in losses)
+
+
+def named_keys(losses: list[Any]) -> frozenset[str]:
+    return frozenset(base64.b64decode(key["key"]).decode("latin-1")
+                     for loss in losses if "bucket" not in loss for key in loss.get("keys", []))
 
 
 class Trial:
@@ -138,8 +144,7 @@ class Trial:
         """Each wrong key and lease is named, or its last write is declared or has left no trace."""
         traced_writes = self.writes[:self.traces.traced_count]
         wanted, traced = state_after(self.writes), state_after(traced_writes)
-        named = {base64.b64decode(key["key"]).decode("latin-1")
-                 for loss in losses if "bucket" not in loss for key in loss.get("keys", [])}
+        named = named_keys([loss for loss in losses if loss.get("doubt") != "version"])
         counts, unnamed = Counter({"keys named": len(named)}), []
 
         def is_in_range(item: str) -> bool:
@@ -179,7 +184,9 @@ class Trial:
         served = self.serve(result, "the consistent result")
         if served is None:
             return False
-        moments = moments_of(served, self.writes, with_leases=False)
+        unnumbered = named_keys([loss for loss in offer["losses"] if loss.get("doubt") == "version"])
+        self.counts["offered a state with doubtful versions"] += bool(unnumbered)
+        moments = moments_of(served, self.writes, with_leases=False, unnumbered=unnumbered)
         if not moments or any(row.lease and str(row.lease) not in served.leases for row in served.keys.values()):
             self.faults.append("never existed: the consistent result" + (" has keys without their lease" * bool(moments)))
             return False
@@ -190,7 +197,7 @@ class Trial:
             self.faults.append(f"too old: {self.place(moments[-1])} is offered, "
                                f"and the log is whole up to {self.place(self.traces.whole_count)}")
         self.judge_losses(served, offer["losses"], "the consistent result")
-        return True
+        return not unnumbered
 
 
 def print_table(columns: dict[str, Counter[str]]) -> None:

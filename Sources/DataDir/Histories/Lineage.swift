@@ -40,6 +40,7 @@ package struct Lineage: Sendable {
   package let own: Witnesses
   /// The others, in their order.
   package private(set) var relatives: [Relative] = []
+  let cache = HistoryCache()
 
   /// Compares the first source with the others.
   ///
@@ -71,7 +72,7 @@ package struct Lineage: Sendable {
       let shared = kinship.sharedRevision ?? 0
       guard shared < revision, try !isWitnessedToItsEnd(other, kinship) else { return .everything }
       let (first, last) = (Revision(main: shared), Revision(main: revision))
-      let isShown = try own.rows().shown.contains {
+      let isShown = try (own.rows().shown + own.rows().spans.map(\.range)).contains {
         $0.upperBound >= last && $0.lowerBound.main <= first.main
       }
       return isShown ? .everything : .rows(through: shared)

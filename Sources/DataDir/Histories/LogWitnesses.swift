@@ -1,7 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 internal import Environment
-package import EtcdMessages
+internal import EtcdMessages
 internal import ProtoWire
 internal import SchemaFormat
 internal import WALFormat
@@ -27,7 +27,7 @@ package struct WitnessWrite: BitwiseCopyable, Sendable {
   /// The key and, of a put, the value.
   package let content: WrittenContent
   /// What the write depends on, besides users and alarms.
-  fileprivate let condition: WriteCondition
+  let condition: WriteCondition
   /// What it does.
   package let kind: Kind
   /// The lease that it gives its key, or that it revokes; 0 for none.
@@ -35,13 +35,12 @@ package struct WitnessWrite: BitwiseCopyable, Sendable {
 
   /// Whether it takes effect, unless a user or an alarm forbids it; nil if that is not known.
   ///
-  /// - Parameters:
-  ///   - revision: The `mod_revision` of its key before it; 0 if there is no such key.
-  ///   - hasLease: Whether its lease is known to have existed.
+  /// - Parameter revision: The `mod_revision` of its key before it; 0 if there is no such key.
   /// - Returns: The outcome.
-  package func succeeds(at revision: Int64, hasLease: Bool = false) -> Bool? {
+  package func succeeds(at revision: Int64) -> Bool? {
     if let expected = condition.modRevision, expected != revision { return false }
-    return condition == .unknown || lease != 0 && !hasLease || kind == .update ? nil : true
+    return condition == .unknown || condition == .branching || lease != 0 || kind == .update
+      ? nil : true
   }
 
   /// The `mod_revision` that it expects of its key; nil for none.
@@ -64,8 +63,10 @@ package struct LogWitnesses: Sendable {
   private(set) var entries: [Entry] = []
   /// Their writes in the same order.
   package private(set) var writes: [WitnessWrite] = []
-  /// The deletions of ranges that depend on no comparison, in the same order.
-  package private(set) var ranges: [(index: UInt64, term: UInt64, keys: KeyInterval)] = []
+  /// The ranges that they delete, in the same order.
+  private(set) var ranges: [(index: UInt64, term: UInt64, keys: KeyInterval)] = []
+  /// The leases that they grant, in the same order.
+  private(set) var grants: [(index: UInt64, term: UInt64, lease: Int64)] = []
   /// Indexes of the entries, in sequences without a gap.
   package private(set) var runs: [ClosedRange<UInt64>] = []
   /// Indexes that are known to be committed; entries before a snapshot of the leader may not be.
@@ -126,11 +127,8 @@ package struct LogWitnesses: Sendable {
         writes += allWrites[firstWrites[ordinals.lowerBound]..<firstWrites[ordinals.upperBound]]
       }
     }
-    ranges = ranges.filter { [entries] range in
-      let place = entries.partitioningIndex { $0.index >= range.index }
-      return place < entries.count
-        && (entries[place].index, entries[place].term) == (range.index, range.term)
-    }
+    ranges = ranges.filter { [self] in term(at: $0.index) == $0.term }
+    grants = grants.filter { [self] in term(at: $0.index) == $0.term }
     let first = min(valid.baseIndex, commit, .max - 1) + 1
     committed = first..<max(first, min(commit, .max - 1) + 1)
     // A leader never replaces its own entries, so a commit of its term commits those before a gap.
@@ -152,7 +150,11 @@ package struct LogWitnesses: Sendable {
       beginsWithAlarm = alarm.action == .deactivate
     }
     if [10, 1000, 1011].contains(field) { mayRefuse = true }
-    let condition = field == 6 ? WriteCondition(ofTransactionIn: data) : .always
+    if field == 8, case .leaseGrant(let grant) = Self.request(in: data) {
+      grants.append((entry.index, entry.term, grant.id))
+    }
+    var hasRange = false
+    var condition = field == 6 ? WriteCondition(ofTransactionIn: data) : .always
     LoggedWrite.visit(data) { write in
       var (key, kind, content, lease) = (
         0..<0, WitnessWrite.Kind.put, WrittenContent?.none, 0 as Int64
@@ -169,14 +171,8 @@ package struct LogWitnesses: Sendable {
       case .deletion(let name): (key, kind) = (name, .deletion)
       case .deletions:
         kind = field == 9 ? .revocation : .range
-        switch field == 6 ? nil : Self.request(in: data) {
-        case .leaseRevoke(let revoke): lease = revoke.id
-        case .deleteRange(let range):
-          ranges.append(
-            (entry.index, entry.term, KeyInterval(key: range.key, rangeEnd: range.rangeEnd))
-          )
-        case _: break
-        }
+        hasRange = field != 9
+        if field == 9, case .leaseRevoke(let revoke) = Self.request(in: data) { lease = revoke.id }
       }
       writes.append(
         WitnessWrite(
@@ -187,6 +183,23 @@ package struct LogWitnesses: Sendable {
           lease: lease
         )
       )
+      // Only the first write has the key that is compared.
+      if condition.modRevision != nil { condition = .unknown }
+    }
+    guard hasRange else { return found }
+    var operations: [RequestOp.Request] =
+      switch Self.request(in: data) {
+      case .deleteRange(let range): [.deleteRange(range)]
+      case .txn(let txn): [.txn(txn)]
+      case _: []
+      }
+    while let operation = operations.popLast() {
+      if case .txn(let txn) = operation {
+        operations += (txn.success + txn.failure).compactMap(\.request)
+      } else if case .deleteRange(let range) = operation, !range.rangeEnd.isEmpty {
+        let keys = KeyInterval(key: range.key, rangeEnd: range.rangeEnd)
+        ranges.append((entry.index, entry.term, keys))
+      }
     }
     return found
   }

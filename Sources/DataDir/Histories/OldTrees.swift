@@ -1,7 +1,7 @@
 internal import ByteCoding
 internal import SchemaFormat
 
-/// What the branch pages of earlier commits prove about the leaves of a damaged database.
+/// What the branch pages of all commits prove about the leaves of a damaged database.
 ///
 /// Each commit writes a new root of bucket `key`, and the old ones stay in free pages. Most of their
 /// leaves are still in place, so they show what a lost branch would have shown:
@@ -10,15 +10,25 @@ internal import SchemaFormat
 ///                  │      │      ✗       │
 ///     leaves     [2 5]  [9 14]         [25 26]    no row lay between 5 and 9, or 14 and 17
 ///
-/// A leaf counts only if it begins with the revision that its branch has for it.
+/// A child counts only if it begins with the revision that its branch has for it. The leaves of one
+/// tree have passed the same compactions, so what one of them shows about these holds for all.
 struct OldTrees {
-  /// A leaf of which all rows can be read.
-  struct Leaf {
-    /// Positions of its rows in the order in which they were read.
-    var rows: Range<Int>
-    var first: Revision
-    var last: Revision
-    /// The highest main revision that is missing between two of its rows; 0 for none.
+  /// Bounds of the revision at which a page was last compacted.
+  struct Compaction: Equatable {
+    /// A row with this revision is missing, so the compaction was at least here.
+    var least: Int64 = 0
+    /// A compaction after this revision would have removed a row that is still there.
+    var most = Int64.max
+  }
+
+  /// A leaf, or all leaves below a branch.
+  struct Part {
+    /// Revision of the first item; nil if that item cannot be read.
+    var first: Revision?
+    /// The same for the last item.
+    var last: Revision?
+    var compaction = Compaction()
+    /// The last revision before the log that is missing between two leaves.
     var lastGap: Int64 = 0
   }
 
@@ -26,75 +36,108 @@ struct OldTrees {
   typealias Branch = [(first: Revision, page: UInt64)]
 
   /// Spans before the first leaf, and from the last row of a leaf to the first row of the next.
-  private(set) var spans: [ClosedRange<Revision>] = []
-  /// The leaves that a tree leads to, each with a revision that a compaction of that tree has passed.
-  private(set) var compacted: [UInt64: Int64] = [:]
-
+  private(set) var spans: Set<RowSpan> = []
+  /// What the branches above a page show about its compaction.
+  private var inherited: [UInt64: Compaction] = [:]
+  private var parts: [UInt64: Part]
+  /// The branches, each after all its children.
+  private var order: [UInt64] = []
+  private let branches: [UInt64: Branch]
   /// First revision that the WAL covers; after it, a lost write may have left a stale leaf.
   private let firstLogged: Revision
 
-  /// Maximum number of old trees to walk; the newest are walked first.
-  private static let treeCountMax = 8
   /// No tree of etcd is as deep.
   private static let depthMax = 8
 
-  /// Follows the newest branches that no other branch leads to.
+  /// Follows all branches.
   ///
-  /// - Complexity: O(*n* log *n*) in the pages
-  init(_ branches: [UInt64: Branch], _ leaves: [UInt64: Leaf], firstLogged: Revision) {
-    self.firstLogged = firstLogged
-    let children = branches.values.joined().filter { branches[$0.page]?.first?.first == $0.first }
-    let inner = Set(children.map(\.page))
-    let ends = branches.compactMap { page, branch in branch.last.map { ($0.first, page) } }
-    let roots = ends.filter { !inner.contains($0.1) }.sorted(by: >).prefix(Self.treeCountMax)
-    let firstEnd = ends.map(\.0).min() ?? RowWitnesses.end
-    let later = Set(branches.values.flatMap { $0.dropFirst().map(\.first) })
-    for (_, root) in roots {
-      var seen: Set<UInt64> = []
-      let order = Self.children(of: root, branches, depth: 0, &seen)
-      // If any branch shows a page on its left, it may be only a part of a tree.
-      if let first = order.first?.first, first < firstEnd, !later.contains(first) {
-        spans.append(RowWitnesses.start...first)
-      }
-      follow(order, leaves)
-    }
-  }
-
-  /// Returns the pages below a branch that are no branches, in order.
-  private static func children(
-    of page: UInt64,
+  /// - Parameters:
+  ///   - branches: The branches by their pages.
+  ///   - leaves: The leaves by their pages.
+  ///   - firstLogged: The first row that an entry of the log has written.
+  ///   - unfinished: A compaction that may have reached only some leaves of a tree; 0 for none.
+  /// - Complexity: O(*n* log *n*) in the pages and their children
+  init(
     _ branches: [UInt64: Branch],
-    depth: Int,
-    _ seen: inout Set<UInt64>
-  ) -> Branch {
-    (branches[page] ?? []).flatMap { child -> Branch in
-      guard depth < depthMax, branches[child.page]?.first?.first == child.first,
-        seen.insert(child.page).inserted
-      else { return [child] }
-      return children(of: child.page, branches, depth: depth + 1, &seen)
+    _ leaves: [UInt64: Part],
+    firstLogged: Revision,
+    unfinished: Int64 = 0
+  ) {
+    (self.branches, parts, self.firstLogged) = (branches, leaves, firstLogged)
+    for page in branches.keys.sorted() { summarize(page, depth: 0) }
+    let firstEnd = branches.values.compactMap(\.last?.first).min() ?? RowWitnesses.end
+    let later = Set(branches.values.flatMap { $0.dropFirst().map(\.first) })
+    for page in order.reversed() {
+      guard let part = parts[page], let first = part.first else { continue }
+      var level = part.compaction
+      // Without any other sign of a compaction, the leaf before a gap is more likely a stale one.
+      if level.least > 0 { level.least = max(level.least, part.lastGap) }
+      level.most = level.most < level.least ? .max : max(level.most, unfinished)
+      level.narrow(to: inherited[page])
+      // If any branch shows a page on its left, it is only a part of a tree.
+      if first < firstEnd, !later.contains(first) {
+        spans.insert(RowSpan(RowWitnesses.start...first, compacted: level.most))
+      }
+      for (child, last, next) in children(of: page) {
+        inherited[child, default: level].narrow(to: level)
+        guard let last, let next else { continue }
+        let gap = RowSpan.lastMissing(between: last, next)
+        guard gap == 0 || last < firstLogged && level.least > 0 && gap <= level.most else {
+          continue
+        }
+        spans.insert(RowSpan(last...next, compacted: level.most))
+      }
     }
   }
 
-  private mutating func follow(_ order: Branch, _ leaves: [UInt64: Leaf]) {
-    let nexts = order.dropFirst().map(\.first) + [RowWitnesses.end]
-    let found = zip(order, nexts).compactMap {
-      child,
-      next -> (page: UInt64, leaf: Leaf, next: Revision)? in
-      guard let leaf = leaves[child.page], leaf.first == child.first, leaf.last < next else {
-        return nil
-      }
-      return (child.page, leaf, next)
+  /// Whether a branch leads to a leaf.
+  func leads(to page: UInt64) -> Bool { inherited[page] != nil }
+
+  /// Returns what a leaf and all its trees show about its compaction.
+  ///
+  /// A leaf that is in several trees counts for each, so `least` may be greater than `most`.
+  func compaction(of page: UInt64) -> Compaction {
+    guard let own = parts[page]?.compaction else { return Compaction() }
+    // A compaction has stopped inside this leaf.
+    guard own.least <= own.most else { return Compaction(least: own.most) }
+    var level = own
+    level.narrow(to: inherited[page])
+    return Compaction(least: min(level.least, own.most), most: max(level.most, own.least))
+  }
+
+  /// Returns the children that fit a branch, each with its last row and the first row after it.
+  private func children(of page: UInt64) -> [(page: UInt64, last: Revision?, next: Revision?)] {
+    let branch = branches[page] ?? []
+    return zip(branch, branch.dropFirst().map(\.first) + [nil]).compactMap { child, next in
+      guard let part = parts[child.page], part.first == child.first else { return nil }
+      if let last = part.last, let next, last >= next { return nil }
+      return (child.page, part.last, next)
     }
-    var lastGap = found.map(\.leaf.lastGap).max() ?? 0
-    let isCompacted = lastGap > 0
-    for (_, leaf, next) in found where next <= firstLogged {
-      let isGap = next.main - leaf.last.main > 1
-      // Without any sign of a compaction, the leaf before a gap is more likely an old one.
-      guard isCompacted || !isGap else { continue }
-      spans.append(leaf.last...next)
-      if isGap { lastGap = max(lastGap, next.main - 1) }
+  }
+
+  private mutating func summarize(_ page: UInt64, depth: Int) {
+    guard parts[page] == nil, let branch = branches[page], depth < Self.depthMax else { return }
+    // A branch that leads back to itself finds a part without rows.
+    parts[page] = Part()
+    for child in branch where branches[child.page]?.first?.first == child.first {
+      summarize(child.page, depth: depth + 1)
     }
-    // A compaction goes through the rows in order, so it has passed all rows before a gap.
-    for (page, _, _) in found { compacted[page] = max(compacted[page] ?? 0, lastGap) }
+    var part = Part(first: branch.first?.first)
+    for (child, last, next) in children(of: page) {
+      part.compaction.narrow(to: parts[child]?.compaction)
+      part.lastGap = max(part.lastGap, parts[child]?.lastGap ?? 0)
+      if next == nil { part.last = last }
+      guard let last, let next, next <= firstLogged else { continue }
+      part.lastGap = max(part.lastGap, RowSpan.lastMissing(between: last, next))
+    }
+    parts[page] = part
+    order.append(page)
+  }
+}
+
+extension OldTrees.Compaction {
+  fileprivate mutating func narrow(to other: Self?) {
+    guard let other else { return }
+    (least, most) = (max(least, other.least), min(most, other.most))
   }
 }

@@ -1,6 +1,6 @@
 internal import BoltFormat
 internal import ByteCoding
-package import DataDirCheck
+internal import DataDirCheck
 internal import DataDirReading
 package import Environment
 internal import SchemaFormat
@@ -59,18 +59,6 @@ package struct RootSearch {
       ?? trees.firstIndex { $0.consistentIndex != nil }
     guard let best else { return [] }
     return [trees[best]] + trees[..<best] + trees[(best + 1)...]
-  }
-
-  /// Returns a state without any bucket, for a file in which no page is a root.
-  ///
-  /// - Throws: `FileError` if the file cannot be read.
-  package func emptyTree(_ marks: RootMarks) throws -> SalvageTree {
-    let database = try DatabaseFile(try fileSystem.open(path), name: path)
-    let size = database.pageByteCount
-    // No root lies in the place of a meta page.
-    var tree = try tree(at: PageID(0), pageCount: database.byteCount / size, pageByteCount: size)
-    tree.assume(marks)
-    return tree
   }
 
   private func searchRoots(

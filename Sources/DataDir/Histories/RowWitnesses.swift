@@ -2,51 +2,68 @@ internal import ByteCoding
 internal import DataDirCheck
 package import SchemaFormat
 
+/// Revisions between two rows, in which only a compaction can have hidden further rows.
+package struct RowSpan: Hashable, Sendable {
+  /// The two rows.
+  var range: ClosedRange<Revision>
+  /// That compaction was at this revision at most; `.max` if nothing shows it.
+  var compacted: Int64
+
+  init(_ range: ClosedRange<Revision>, compacted: Int64) {
+    (self.range, self.compacted) = (range, compacted)
+  }
+
+  /// Returns the last main revision that lacks a row between two neighbors; 0 if there is none.
+  package static func lastMissing(between first: Revision, _ second: Revision) -> Int64 {
+    if second.sub > 0 {
+      return second == Revision(main: first.main, sub: first.sub &+ 1) ? 0 : second.main
+    }
+    return second.main - max(first.main, 1) > 1 ? second.main - 1 : 0
+  }
+}
+
 /// Every row that can be read in a database, and the revisions of which it shows all rows.
 ///
 /// A row is never inserted between two others. So two rows that are neighbors on any page, or in a
-/// sound tree, prove that there was none between them.
+/// sound tree, prove that there was none between them, unless a compaction has removed it.
 package struct RowWitnesses: Sendable {
   /// The rows in revision order; rows with the same revision differ in their bytes.
   package private(set) var rows: [WitnessRow] = []
-  /// Spans in which no row is missing; they may overlap.
+  /// The parts of the current tree that can be read without a break, in order.
   package private(set) var shown: [ClosedRange<Revision>] = []
-
-  /// The first of these spans, which the tree shows: only there is a compacted row known to be gone.
-  package private(set) var shownByTree: [ClosedRange<Revision>] = []
-  /// Pages that the tree leads to, although they belong elsewhere.
-  package private(set) var misplacedPages: Set<UInt64> = []
-  /// Rows on free pages that a compaction has removed: other pages have their neighbors side by side.
-  package private(set) var removed: Set<Revision> = []
-  /// Main revisions that lie inside a whole leaf of a damaged file, so that no old leaf hides them.
-  package private(set) var withinLeaves: [ClosedRange<Int64>] = []
-  /// For rows of an earlier tree, a revision up to which their keys were not deleted.
-  private var oldTreeRows: [Revision: Int64] = [:]
-  /// The highest revision that a compaction has removed from any page of a damaged file; 0 for none.
-  package private(set) var lastGap: Int64 = 0
-  /// The highest compacted revision that is missing inside a leaf of the current tree.
-  package private(set) var lastGapOfTree: Int64 = 0
-
-  /// The highest revision that the leaves or an earlier tree show to be compacted.
-  package var lastCompacted: Int64 { oldTreeRows.values.reduce(lastGap, max) }
+  /// Spans in which all rows are known, from all pages; they may overlap.
+  private(set) var spans: [RowSpan] = []
+  /// Neighbors on the leaves of a damaged file between which a compaction has removed rows.
+  private var leafGaps: Set<RowSpan> = []
+  /// The compactions of the current tree; nil if its leaves may be of different commits.
+  private var compaction: (scheduled: Int64, finished: Int64)?
 
   /// Before every row.
   package static let start = Revision(main: 0)
   /// After every row; a span ends here if the database had no later row.
   package static let end = Revision(main: .max, sub: .max)
+  /// By default, etcd commits after a compaction has gone through this number of rows.
+  private static let compactionBatchRowCount = 1_000
 
   /// Reads a database.
   ///
   /// - Parameters:
   ///   - pages: The database; nil for none.
+  ///   - marks: The last compactions that its root page has.
   ///   - loggedPuts: Returns the contents that the log writes.
   /// - Throws: `FileError` if a file cannot be read.
-  /// - Complexity: O(*n*) in its bytes; keeps 48 bytes for each row
-  init(_ pages: WitnessPages?, loggedPuts: () throws -> Set<WrittenContent>) throws {
+  /// - Complexity: O(*n*) in its bytes; keeps 80 bytes for each row
+  init(
+    _ pages: WitnessPages?,
+    compaction marks: (scheduled: Int64, finished: Int64),
+    loggedPuts: () throws -> Set<WrittenContent>
+  ) throws {
     guard let pages else { return }
-    var open: ClosedRange<Revision>?
-    var (leaves, treeSpanCount) = (LeafList(), 0)
-    let found = try pages.forEachRow { row, place, _, _ in
+    var (open, leaves) = (ClosedRange<Revision>?.none, LeafList())
+    let branches = try pages.forEachRow { row, place, _, _ in
+      if pages.damage.isDamaged { leaves.take(row, at: rows.count, place) }
+      if let row { rows.append(row) }
+      guard row?.isReached != false else { return }
       let revision = row?.revision ?? Self.end
       if let last = place.follows ? open ?? Self.start...Self.start : nil,
         last.upperBound < revision
@@ -56,17 +73,16 @@ package struct RowWitnesses: Sendable {
         if let open { shown.append(open) }
         open = row.map { $0.revision...$0.revision }
       }
-      if pages.damage.isDamaged { leaves.take(row, at: rows.count, place) }
-      if let row { rows.append(row) } else { treeSpanCount = shown.count + (open == nil ? 0 : 1) }
     }
     if let open { shown.append(open) }
-    misplacedPages = found.misplaced
     if pages.damage.isMixed {
       let leafCount = leaves.all.values.count { [rows] in rows[$0.rows.lowerBound].isReached }
-      doubtEnds(treeSpanCount, isStray: leafCount == 1 && !found.branches.isEmpty)
+      doubtEnds(isStray: leafCount == 1 && !branches.isEmpty)
+    } else if !shown.isEmpty {
+      compaction = marks
+      spans = shown.map { RowSpan($0, compacted: marks.scheduled) }
     }
-    shownByTree = Array(shown.prefix(treeSpanCount))
-    if pages.damage.isDamaged { try take(leaves.all, found.branches, loggedPuts) }
+    if pages.damage.isDamaged { try take(leaves.all, branches, marks.scheduled, loggedPuts) }
     guard !zip(rows, rows.dropFirst()).allSatisfy({ $0.revision < $1.revision }) else { return }
     removeCopies()
   }
@@ -74,63 +90,95 @@ package struct RowWitnesses: Sendable {
   /// Withdraws that no row lies before or after the tree if many do.
   ///
   /// Its root may be a part of another tree, above all if it is a single leaf in a file with branches.
-  private mutating func doubtEnds(_ spanCount: Int, isStray: Bool) {
+  private mutating func doubtEnds(isStray: Bool) {
     let reached = rows.prefix(while: \.isReached)
     let (first, last) = (reached.first?.revision ?? Self.end, reached.last?.revision ?? Self.start)
     func areMany(_ isOutside: (Revision) -> Bool) -> Bool {
       isStray
         || Set(rows.filter { isOutside($0.revision) }.map(\.content.key)).count * 4 > reached.count
     }
-    guard spanCount > 0 else { return }
+    guard let end = shown.last else { return }
     if shown[0].lowerBound == Self.start, areMany({ $0 < first }) {
       shown[0] = min(first, shown[0].upperBound)...shown[0].upperBound
     }
-    let end = shown[spanCount - 1]
     if end.upperBound == Self.end, areMany({ $0 > last }) {
-      shown[spanCount - 1] = end.lowerBound...max(last, end.lowerBound)
+      let low = shown[shown.count - 1].lowerBound
+      shown[shown.count - 1] = low...max(last, low)
     }
   }
 
-  /// Adds what the leaves and the trees of earlier commits prove.
+  /// Adds what the leaves and the trees of all commits prove.
   private mutating func take(
-    _ leaves: [UInt64: OldTrees.Leaf],
+    _ leaves: [UInt64: LeafList.Leaf],
     _ branches: [UInt64: OldTrees.Branch],
+    _ scheduled: Int64,
     _ loggedPuts: () throws -> Set<WrittenContent>
   ) throws {
-    lastGap = leaves.values.map(\.lastGap).max() ?? 0
-    lastGapOfTree =
-      leaves.values.filter { rows[$0.rows.lowerBound].isReached }.map(\.lastGap).max() ?? 0
-    // The first and the last revision of a leaf may have more rows on its neighbors.
-    withinLeaves = leaves.values.filter { $0.last.main - $0.first.main > 1 }
-      .map { $0.first.main + 1...$0.last.main - 1 }.merged()
     let puts = branches.isEmpty ? [] : try loggedPuts()
     let logged = rows.lazy.filter { !$0.isTombstone && puts.contains($0.content) }
-    let firstLogged = logged.map(\.revision).min() ?? Self.start
-    let trees = OldTrees(branches, leaves, firstLogged: firstLogged)
-    for (page, compacted) in trees.compacted {
-      for position in leaves[page]?.rows ?? 0..<0 {
-        rows[position].isOfOldTree = true
-        let revision = rows[position].revision
-        oldTreeRows[revision] = max(oldTreeRows[revision] ?? 0, compacted)
-      }
+    let ends = lastCompactionsThatKeep()
+    var parts = leaves.mapValues { leaf in
+      var part = leaf.part
+      part.compaction.most = leaf.rows.reduce(.max) { min($0, ends[$1]) }
+      return part
     }
-    shown += trees.spans
-    var gaps = trees.spans.filter { $0.upperBound <= firstLogged }
-    for leaf in leaves.values where leaf.lastGap > 0 {
-      gaps += leaf.rows.dropFirst().map { rows[$0 - 1].revision...rows[$0].revision }
+    // No page is newer than the root, unless writes were lost. In that case the mark of the root is
+    // used only for its own tree, and only if no row says more.
+    let lastGap = parts.values.map(\.compaction.least).max() ?? 0
+    let reached = leaves.keys.filter { [rows] in rows[leaves[$0]?.rows.first ?? 0].isReached }
+    let isSilent = reached.allSatisfy { parts[$0]?.compaction.most == .max }
+    let isNewest = compaction != nil || lastGap == 0
+    for page in isNewest ? Array(leaves.keys) : isSilent && lastGap <= scheduled ? reached : [] {
+      if parts[page]?.compaction.most ?? 0 > scheduled { parts[page]?.compaction.most = scheduled }
     }
-    findRemoved(in: gaps)
+    let compacted = Set(rows.lazy.filter { $0.sum.main <= scheduled }.map(\.revision))
+    let isLong = max(Int(clamping: scheduled), compacted.count) > Self.compactionBatchRowCount
+    let trees = OldTrees(
+      branches,
+      parts,
+      firstLogged: logged.map(\.revision).min() ?? Self.end,
+      unfinished: isLong ? scheduled : 0
+    )
+    leafGaps = trees.spans
+    spans += trees.spans
+    for (page, leaf) in leaves { take(leaf, trees.compaction(of: page), trees.leads(to: page)) }
+    guard compaction == nil, shown.first?.lowerBound == Self.start, let first = rows.first,
+      first.isReached
+    else { return }
+    let level = trees.compaction(of: UInt64(first.page)).most
+    spans.append(RowSpan(Self.start...first.revision, compacted: level))
   }
 
-  /// Notes the rows that lie between the two ends of any of some spans.
-  private mutating func findRemoved(in gaps: [ClosedRange<Revision>]) {
-    var (rest, end) = (gaps.sorted { $0.lowerBound < $1.lowerBound }[...], Self.start)
-    for revision in rows.lazy.filter({ !$0.isReached }).map(\.revision).sorted() {
-      while let gap = rest.first, gap.lowerBound < revision {
-        (end, rest) = (max(end, gap.upperBound), rest.dropFirst())
-      }
-      if revision < end { removed.insert(revision) }
+  private mutating func take(_ leaf: LeafList.Leaf, _ level: OldTrees.Compaction, _ isOfTree: Bool)
+  {
+    for position in leaf.rows {
+      (rows[position].isOfOldTree, rows[position].lastAlive) = (isOfTree, level.least)
     }
+    for (start, end) in zip(leaf.starts, leaf.starts.dropFirst() + [leaf.rows.upperBound]) {
+      spans.append(RowSpan(rows[start].revision...rows[end - 1].revision, compacted: level.most))
+      leafGaps.formUnion(Self.gaps(in: rows[start..<end].map(\.revision), compacted: level.most))
+    }
+  }
+
+  /// Returns for each row the last revision at which a compaction would keep it.
+  private func lastCompactionsThatKeep() -> [Int64] {
+    var ends = [Int64](repeating: .max, count: rows.count)
+    var later: [UInt64: (revision: Revision, end: Int64)] = [:]
+    for position in rows.indices.sorted(by: { rows[$0].revision > rows[$1].revision }) {
+      let (row, next) = (rows[position], later[rows[position].content.key])
+      if let next {
+        ends[position] = next.revision == row.revision ? next.end : next.revision.main - 1
+      }
+      // Since 3.5.16, a compaction keeps a tombstone at its own revision.
+      if row.isTombstone { ends[position] = row.sum.main }
+      later[row.content.key] = (row.revision, ends[position])
+    }
+    return ends
+  }
+
+  private static func gaps(in neighbors: [Revision], compacted: Int64) -> [RowSpan] {
+    zip(neighbors, neighbors.dropFirst()).filter { RowSpan.lastMissing(between: $0, $1) > 0 }
+      .map { RowSpan($0...$1, compacted: compacted) }
   }
 
   /// Orders the rows, and keeps the best copy of each.
@@ -142,6 +190,7 @@ package struct RowWitnesses: Sendable {
       if kept > 0, rows[kept - 1].revision == row.revision, rows[kept - 1].sum.crc == row.sum.crc {
         if row.isReached { rows[kept - 1].isReached = true }
         if row.isRefuted { rows[kept - 1].isRefuted = true }
+        rows[kept - 1].lastAlive = max(rows[kept - 1].lastAlive, row.lastAlive)
       } else {
         rows[kept] = row
         kept += 1
@@ -150,20 +199,28 @@ package struct RowWitnesses: Sendable {
     rows.removeLast(rows.count - kept)
   }
 
-  /// Returns a revision up to which any deletion of a row's key would have left its tombstone here.
+  /// Returns the pairs of neighbors between which a compaction has removed all rows.
   ///
-  /// - Parameters:
-  ///   - row: One of the rows.
-  ///   - finished: The last compaction that the tree has finished.
-  /// - Returns: At least the revision of the row.
-  package func lastAlive(_ row: WitnessRow, compactedAt finished: Int64) -> Int64 {
-    let old = max(row.sum.main, oldTreeRows[row.revision] ?? 0)
-    guard row.isReached else { return old }
+  /// - Complexity: O(*n*) in the rows
+  func gaps() -> [RowSpan] {
+    guard let compaction else { return Array(leafGaps) }
+    return leafGaps
+      + shown.flatMap { span in
+        let inside = rows[rows.partitioningIndex { $0.revision > span.lowerBound }...]
+          .prefix { $0.revision < span.upperBound }.filter(\.isReached).map(\.revision)
+        let all = [span.lowerBound] + inside + [span.upperBound]
+        return Self.gaps(in: all, compacted: compaction.scheduled)
+      }
+  }
+
+  /// Returns a revision up to which any later change of a row's key would have left its row here.
+  func lastAlive(_ row: WitnessRow) -> Int64 {
+    guard row.isReached, let compaction else { return row.lastAlive }
     // A compaction that has not finished removes the row before any later tombstone.
-    let from = max(row.revision, Revision(main: finished, sub: .max))
-    let place = shownByTree.partitioningIndex { $0.upperBound >= from }
-    let isShown = place < shownByTree.count && shownByTree[place].lowerBound <= from
-    return max(old, isShown ? shownByTree[place].upperBound.main : from.main)
+    let from = max(row.revision, Revision(main: compaction.finished, sub: .max))
+    let place = shown.partitioningIndex { $0.upperBound >= from }
+    let isShown = place < shown.count && shown[place].lowerBound <= from
+    return max(row.lastAlive, isShown ? shown[place].upperBound.main - 1 : 0, compaction.finished)
   }
 
   /// Returns the different rows at a revision against which nothing speaks.
@@ -171,32 +228,40 @@ package struct RowWitnesses: Sendable {
     rows[rows.partitioningIndex { $0.revision >= revision }...]
       .prefix { $0.revision == revision }.filter(\.isIntact)
   }
-
-  /// Returns whether a row on a free page may be used: it was not removed, and no copy is better.
-  package func admits(_ revision: Revision, crc: UInt32) -> Bool {
-    let copies = copies(at: revision)
-    // A tombstone keeps older rows of its key from coming back.
-    return (copies.first?.isTombstone == true || !removed.contains(revision))
-      && (copies.isEmpty || copies.contains { $0.sum.crc == crc })
-  }
 }
 
-/// Collects the leaves of which all rows can be read, in ascending order.
+/// Collects the leaves whose rows are in ascending order.
 private struct LeafList {
-  private(set) var all: [UInt64: OldTrees.Leaf] = [:]
+  /// A leaf with at least one row.
+  struct Leaf {
+    /// Positions of its rows in the order in which they were read.
+    var rows: Range<Int>
+    /// Positions of the first row, and of each row that follows an unreadable item.
+    var starts: [Int] = []
+    var part = OldTrees.Part()
+  }
+
+  private(set) var all: [UInt64: Leaf] = [:]
   private var broken: Set<UInt64> = []
+  private var previous = RowWitnesses.start
 
   mutating func take(_ row: WitnessRow?, at position: Int, _ place: WitnessPages.Place) {
-    guard let row, let page = place.page, !broken.contains(page) else { return }
-    let revision = row.revision
-    var leaf = all[page] ?? .init(rows: position..<position, first: revision, last: .init(main: 0))
-    guard place.isLeafWhole, !row.isTouched, leaf.rows.upperBound == position, leaf.last < revision
-    else {
-      (all[page], _) = (nil, broken.insert(page))
+    guard let row, case let page = place.page ?? 0, !broken.contains(page) else { return }
+    defer { previous = row.revision }
+    var leaf = all.removeValue(forKey: page) ?? Leaf(rows: position..<position)
+    guard leaf.rows.upperBound == position, leaf.rows.isEmpty || previous < row.revision else {
+      broken.insert(page)
       return
     }
-    if !leaf.rows.isEmpty, revision.main - leaf.last.main > 1 { leaf.lastGap = revision.main - 1 }
-    (leaf.rows, leaf.last) = (leaf.rows.lowerBound..<position + 1, revision)
+    if leaf.rows.isEmpty || !place.follows {
+      leaf.starts.append(position)
+    } else {
+      let gap = RowSpan.lastMissing(between: previous, row.revision)
+      leaf.part.compaction.least = max(leaf.part.compaction.least, gap)
+    }
+    if place.isFirst { leaf.part.first = row.revision }
+    if place.isLast { leaf.part.last = row.revision }
+    leaf.rows = leaf.rows.lowerBound..<position + 1
     all[page] = leaf
   }
 }

@@ -13,8 +13,6 @@ package struct SalvageTree: Sendable {
   package let file: DatabaseFile
   /// Reads the pages of this state.
   package let browser: BoltBrowser
-  /// Place of the rows; nil if bucket `key` cannot be found.
-  package let rows: BoltTree?
   /// Raft index of the last entry that it has applied; nil if it cannot be read.
   package private(set) var consistentIndex: UInt64?
   /// Raft term of that entry; nil if it is not stored.
@@ -30,7 +28,6 @@ package struct SalvageTree: Sendable {
   init(_ browser: BoltBrowser, of file: DatabaseFile) throws {
     self.file = file
     self.browser = browser
-    rows = try browser.topLevelBucket(.key)?.tree
     var integers: [MetaKey: UInt64] = [:]
     isMetaWhole =
       try forEachPair(of: .meta) { key, value in
@@ -44,11 +41,6 @@ package struct SalvageTree: Sendable {
     term = integers[.term]
     let marks = [integers[.finishedCompactRev], integers[.scheduledCompactRev]].compactMap { $0 }
     compactRevision = Int64(clamping: marks.max() ?? 0)
-  }
-
-  /// Takes the marks that a lost root would have had.
-  mutating func assume(_ marks: RootMarks) {
-    (consistentIndex, compactRevision) = (marks.index, marks.compactRevision)
   }
 
   /// Calls a body with each pair of a bucket that a server can read.

@@ -13,18 +13,12 @@ struct WitnessPages: Sendable {
   struct Place {
     /// Its leaf; nil if that lies inside another page.
     var page: UInt64?
-    /// Whether all items of that leaf are rows.
-    var isLeafWhole = false
+    /// Whether it is the first item of that leaf.
+    var isFirst = false
+    /// Whether it is the last one.
+    var isLast = false
     /// Whether it directly follows the previous row, with no damage in between.
     var follows: Bool
-  }
-
-  /// What a search has found besides the rows.
-  struct Pages {
-    /// The pages that the tree leads to, although they belong elsewhere.
-    var misplaced: Set<UInt64> = []
-    /// The branches of bucket `key` in a damaged file, also those on free pages.
-    var branches: [UInt64: OldTrees.Branch] = [:]
   }
 
   /// Receives a row, or nil at the end of the tree; its place, its fields and its encoded value.
@@ -44,15 +38,15 @@ struct WitnessPages: Sendable {
 
   /// Calls a body with the rows of the tree, and in a damaged file with those of all other pages.
   ///
-  /// - Returns: What else it has found.
+  /// - Returns: The branches of bucket `key` in a damaged file, also those on free pages.
   /// - Throws: `FileError` if the file cannot be read.
   @discardableResult
-  func forEachRow(_ body: Body) throws -> Pages {
+  func forEachRow(_ body: Body) throws -> [UInt64: OldTrees.Branch] {
     progress.begin("rows", totalByteCount: file.byteCount)
     let bound = allPages.upperBound
     var leaves = PageSet(bound: bound)
-    var (follows, isLeafWhole) = (!damage.hidesEnds || damage.isRootLost, true)
-    var (separators, misplaced) = (Separators(), Set<UInt64>())
+    var follows = !damage.hidesEnds || damage.isRootLost
+    var (separators, leaf) = (Separators(), LeafCheck())
     let isThere = try walk(.key) { event in
       switch event {
       case .damage: follows = false
@@ -60,29 +54,32 @@ struct WitnessPages: Sendable {
         progress.advance(byteCount: page.bytes.count)
         guard damage.isDamaged || damage.isUnknown else { return }
         separators.take(page, depth: depth)
-        if separators.isMisplaced { (follows, _) = (false, misplaced.insert(page.id.rawValue)) }
+        if separators.isMisplaced { follows = false }
         guard page.header.flags == .leaf, !separators.isMisplaced else { return }
-        isLeafWhole = isWhole(page)
+        leaf = LeafCheck(page, pageByteCount: file.pageByteCount)
         if page.id.rawValue < bound, !page.isInline { _ = leaves.insert(page.id.rawValue) }
-      case .item(let page, _, let element):
+      case .item(let page, let item, let element):
         guard !separators.isMisplaced else { return }
-        guard case (var row, let view)? = read(element, in: page) else {
+        guard case (var row, let view)? = read(element, in: page, leaf) else {
           follows = follows && damage.hasStrays
           return
         }
-        row.isTouched = row.isTouched || !isLeafWhole
         row.isRefuted = damage.revisions.contains(row.revision)
         let number = page.isInline ? nil : page.id.rawValue
-        let place = Place(page: number, isLeafWhole: isLeafWhole, follows: follows)
+        let place = Place(
+          page: number,
+          isFirst: item == 0,
+          isLast: item == leaf.lastItem,
+          follows: follows
+        )
         body(row, place, view, page.bytes.rawSpan.extracting(element.value))
         follows = true
       }
     }
     let isEndShown = follows && isThere && !damage.hidesEnds && !damage.isRootLost
     body(nil, Place(follows: isEndShown), KeyValueView(), RawSpan())
-    guard damage.isDamaged || !isThere else { return Pages() }
-    let branches = try forEachUnreachedRow(in: leaves.gaps(in: allPages), body)
-    return Pages(misplaced: misplaced, branches: branches)
+    guard damage.isDamaged || !isThere else { return [:] }
+    return try forEachUnreachedRow(in: leaves.gaps(in: allPages), body)
   }
 
   /// Returns the rows on some pages, as if the tree did not lead to them.
@@ -168,15 +165,15 @@ struct WitnessPages: Sendable {
       let more = min(Int(header.overflow) * size, spareByteCount, Self.leafByteCountMax)
       if more > 0 { bytes = try file.file.bytes(at: Int(number) * size, byteCount: size + more) }
       spareByteCount -= more
-      let found = rows(of: BoltPage(header, bytes, pageByteCount: size))
-      // Rows in the first page stay as they are when a later commit uses its overflow.
-      var place = Place(page: number, isLeafWhole: found.allSatisfy { $0 != nil }, follows: false)
-      let isSpoiled = header.overflow == 0 && !place.isLeafWhole
-      for item in found {
-        defer { place.follows = item != nil }
-        guard case (var row, let view, let value)? = item else { continue }
-        (row.isReached, row.isTouched) = (false, row.isTouched || isSpoiled)
-        body(row, place, view, bytes.rawSpan.extracting(value))
+      let page = BoltPage(header, bytes, pageByteCount: size)
+      let leaf = LeafCheck(page, pageByteCount: size)
+      var place = Place(page: number, follows: false)
+      for (item, element) in LeafCheck.elements(of: page).enumerated() {
+        let found = element.flatMap { read($0, in: page, leaf) }
+        defer { place.follows = found != nil }
+        guard let element, case (var row, let view)? = found else { continue }
+        (row.isReached, place.isFirst, place.isLast) = (false, item == 0, item == leaf.lastItem)
+        body(row, place, view, bytes.rawSpan.extracting(element.value))
       }
     }
     return branches
@@ -198,59 +195,36 @@ struct WitnessPages: Sendable {
     return children
   }
 
-  /// Reads the items of a leaf; nil stands for each that is no row.
-  private func rows(of page: BoltPage) -> [(WitnessRow, KeyValueView, Range<Int>)?] {
-    var found: [(WitnessRow, KeyValueView, Range<Int>)?] = []
-    do throws(BoltError) {
-      for item in 0..<(try LeafPage.count(in: page.bytes.rawSpan)) {
-        let element = try LeafPage.element(item, in: page.bytes.rawSpan)
-        found.append(read(element, in: page).map { ($0, $1, element.value) })
+  /// Returns the encoded values of the rows in one leaf; page 0 stands for an inline bucket.
+  func values(onPage number: UInt32) throws -> [Revision: [UInt8]] {
+    var values: [Revision: [UInt8]] = [:]
+    guard number > 0 else {
+      try forEachRow { row, _, _, value in
+        if let row, row.page == 0 { values[row.revision] = value.array() }
       }
-    } catch {
-      found.append(nil)
+      return values
     }
-    return found
+    try forEachUnreachedRow(in: [UInt64(number)..<UInt64(number) + 1]) { row, _, _, value in
+      if let row { values[row.revision] = value.array() }
+    }
+    return values
   }
 
-  /// Whether all items of a leaf are rows.
-  private func isWhole(_ page: BoltPage) -> Bool {
-    do throws(BoltError) {
-      for item in 0..<(try LeafPage.count(in: page.bytes.rawSpan))
-      where Self.parse(try LeafPage.element(item, in: page.bytes.rawSpan), in: page) == nil {
-        return false
-      }
-      return true
-    } catch {
-      return false
-    }
-  }
-
-  private func read(_ element: LeafElement, in page: BoltPage) -> (WitnessRow, KeyValueView)? {
-    guard let (at, view) = Self.parse(element, in: page) else { return nil }
+  private func read(_ element: LeafElement, in page: BoltPage, _ leaf: LeafCheck)
+    -> (WitnessRow, KeyValueView)?
+  {
+    guard let (at, view) = LeafCheck.parse(element, in: page) else { return nil }
     var row = WitnessRow(at, view, in: page.bytes.rawSpan.extracting(element.value))
     let start = element.value.lowerBound
-    row.overflows = !page.isInline && element.value.upperBound > file.pageByteCount
+    row.page = page.isInline ? 0 : UInt32(clamping: page.id.rawValue)
+    row.overflows =
+      !page.isInline && element.value.upperBound > file.pageByteCount
+      && !(damage.isDamaged && leaf.confirms(element))
     row.isTouched =
-      damage.isDamaged
-      && isOverwritten(start + view.value.lowerBound..<start + view.value.upperBound, in: page)
+      leaf.isSpoiled(element)
+      || damage.isDamaged
+        && isOverwritten(start + view.value.lowerBound..<start + view.value.upperBound, in: page)
     return (row, view)
-  }
-
-  /// Decodes a row; nil if its bytes break the format, or its page belongs elsewhere.
-  private static func parse(_ element: LeafElement, in page: BoltPage) -> (
-    RevisionKey, KeyValueView
-  )? {
-    guard !element.isBucket, page.isInline || page.header.id == page.id else { return nil }
-    do {
-      let at = try RevisionKey(parsing: page.bytes.rawSpan.extracting(element.key))
-      let view = try KeyValueView(decoding: page.bytes.rawSpan.extracting(element.value))
-      // A restore with `--bump-revision` writes a row without a key.
-      let isBare = at.isTombstone || element.value.isEmpty
-      return at.revision.main > 0 && view.modRevision == (isBare ? 0 : at.revision.main)
-        ? (at, view) : nil
-    } catch {
-      return nil
-    }
   }
 
   /// Whether a value has a sector of zeros, or the header of a page that was there before.

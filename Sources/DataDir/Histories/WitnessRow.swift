@@ -19,7 +19,31 @@ package struct WrittenContent: BitwiseCopyable, Hashable, Sendable {
   }
 
   /// Hashes a deletion.
-  package init(key: RawSpan) { (self.key, value) = (key.tableHash, 0) }
+  package init(key: RawSpan) { self.init(keyHash: key.tableHash) }
+
+  /// Describes the deletion of a key that is known by its hash.
+  package init(keyHash: UInt64) { (key, value) = (keyHash, 0) }
+
+  /// The hash of the empty key, which only the row has that `--bump-revision` writes.
+  package static let emptyKey = WrittenContent(key: RawSpan()).key
+}
+
+/// The two fields of a row that count the earlier puts of its key.
+package struct VersionNumbers: BitwiseCopyable, Equatable, Sendable {
+  /// The revision of the put that created the key.
+  package var createRevision: Int64
+  /// The number of puts since then, including that one.
+  package var version: Int64
+
+  /// Creates the numbers; the defaults are those of a key that does not exist.
+  package init(createRevision: Int64 = 0, version: Int64 = 0) {
+    (self.createRevision, self.version) = (createRevision, version)
+  }
+
+  /// Returns the numbers after a further put at a revision.
+  package func afterPut(at revision: Int64) -> Self {
+    Self(createRevision: version > 0 ? createRevision : revision, version: max(version, 0) &+ 1)
+  }
 }
 
 /// A row of a database, without its bytes.
@@ -28,15 +52,21 @@ package struct WitnessRow: BitwiseCopyable, Sendable {
   package let sum: RowSum
   /// Its key and value.
   package let content: WrittenContent
-  /// A hash of the lease of its key; 0 without one.
-  package let leaseHash: UInt16
+  /// The lease of its key; 0 without one.
+  package let lease: Int64
+  /// Its `create_revision` and `version`.
+  package let numbers: VersionNumbers
+  /// A leaf with this row has passed a compaction at this revision, so its key had no change before.
+  var lastAlive: Int64 = 0
+  /// The page with its leaf; 0 if the leaf lies inside another page.
+  var page: UInt32 = 0
   /// Whether the tree of the database leads to it.
   package internal(set) var isReached = true
   /// Whether the tree of an earlier commit leads to it, and its leaf is whole.
   var isOfOldTree = false
   /// Whether its page is damaged, or its value has a sector of zeros.
   package internal(set) var isTouched = false
-  /// Whether it goes on in an overflow page, which has no header that shows whose it is.
+  /// Whether it continues in an overflow page that may belong to another leaf.
   package internal(set) var overflows = false
   /// Whether `verify` has found it wrong.
   package internal(set) var isRefuted = false
@@ -50,16 +80,9 @@ package struct WitnessRow: BitwiseCopyable, Sendable {
       at.isTombstone
       ? WrittenContent(key: key)
       : WrittenContent(key: key, value: value.extracting(view.value), lease: view.lease)
-    leaseHash = Self.hash(ofLease: view.lease)
+    lease = view.lease
+    numbers = VersionNumbers(createRevision: view.createRevision, version: view.version)
   }
-
-  /// Returns the hash of a lease.
-  package static func hash(ofLease id: Int64) -> UInt16 {
-    id == 0 ? 0 : UInt16(UInt64(bitPattern: id) % 65_521) + 1
-  }
-
-  /// Whether its key has a lease.
-  package var isLeased: Bool { leaseHash != 0 }
 
   /// Its revision.
   package var revision: Revision { sum.at.revision }

@@ -103,7 +103,9 @@ package final class Witnesses: Sendable {
   /// - Throws: `FileError` if the database cannot be read.
   package func rows() throws -> RowWitnesses {
     if let rows = known.withLock({ $0.rows }) { return rows }
-    let found = try RowWitnesses(pages) { Set(try log().writes.lazy.map(\.content)) }
+    let found = try RowWitnesses(pages, compaction: (compactRevision, finishedCompactRevision)) {
+      Set(try log().writes.lazy.map(\.content))
+    }
     known.withLock { $0.rows = found }
     return found
   }
@@ -130,21 +132,31 @@ package final class Witnesses: Sendable {
     try pages?.forEachRow { row, _, view, value in if let row { body(row, view, value) } }
   }
 
+  /// Returns the encoded values of all rows in the leaf of one row.
+  func values(beside row: WitnessRow) throws -> [Revision: [UInt8]] {
+    try pages?.values(onPage: row.page) ?? [:]
+  }
+
   /// Reads the log again, and calls a body with each key that a write names.
   ///
   /// - Throws: `FileError` if the log cannot be read.
   package func forEachWrittenKey(_ body: (RawSpan) -> Void) throws(FileError) {
+    try forEachWrite { write, data in
+      switch write {
+      case .put(let key, _, _), .update(let key), .deletion(let key): body(data.extracting(key))
+      case .deletions: break
+      }
+    }
+  }
+
+  /// Reads the log again, and calls a body with each write and the data of its entry.
+  func forEachWrite(_ body: (LoggedWrite, RawSpan) -> Void) throws(FileError) {
     _ = try walk()?.forEach(progress: progress) { _, step, window in
       guard case .record(let record) = step, record.kind == .entry else { return true }
       let bytes = window.extracting(record.data ?? 0..<0)
       do throws(ProtoError) {
         let data = bytes.extracting(try EntryView(decoding: bytes).data ?? 0..<0)
-        LoggedWrite.visit(data) { write in
-          switch write {
-          case .put(let key, _, _), .update(let key), .deletion(let key): body(data.extracting(key))
-          case .deletions: break
-          }
-        }
+        LoggedWrite.visit(data) { body($0, data) }
       } catch {
         return true
       }
@@ -193,7 +205,7 @@ extension Witnesses {
   package var consistentIndex: UInt64? { integer(.consistentIndex).flatMap { $0 > 0 ? $0 : nil } }
 
   /// Whether no page of a damaged database is a root, so that only its rows can be read.
-  package var isRootless: Bool { damage.isRootLost && meta.isEmpty }
+  private var isRootless: Bool { damage.isRootLost && meta.isEmpty }
 
   /// Returns whether lost writes may have exposed a root page from before a restore.
   ///

@@ -1,7 +1,7 @@
 internal import ByteCoding
 internal import ProtoWire
 
-/// What the only write of an entry depends on.
+/// What the writes of an entry depend on.
 ///
 /// Kubernetes writes with a transaction that compares the `mod_revision` of the one key that it
 /// changes. So the rows of that key alone tell whether such a write took effect.
@@ -10,10 +10,12 @@ struct WriteCondition: BitwiseCopyable, Equatable, Sendable {
 
   /// Nothing.
   static let always = WriteCondition(word: -1)
-  /// Anything else, or more than that.
+  /// Other comparisons; the entry makes all its writes or none.
   static let unknown = WriteCondition(word: -2)
+  /// The transaction has writes in several branches, so it may make only some of them.
+  static let branching = WriteCondition(word: -3)
 
-  /// The `mod_revision` that the key must have, 0 if it must not exist; nil for other conditions.
+  /// The `mod_revision` that the first written key must have, 0 if it must not exist; nil for other conditions.
   var modRevision: Int64? { word >= 0 ? word : nil }
 
   private init(word: Int64) { self.word = word }
@@ -22,7 +24,7 @@ struct WriteCondition: BitwiseCopyable, Equatable, Sendable {
   ///
   /// > Source: formats.md §10, `TxnRequest`, `Compare`, `RequestOp`.
   init(ofTransactionIn data: RawSpan) {
-    self = .unknown
+    self = .branching
     do throws(ProtoError) {
       var request = ProtoReader(data)
       while !request.isAtEnd {
@@ -34,32 +36,34 @@ struct WriteCondition: BitwiseCopyable, Equatable, Sendable {
         self = try Self.read(try request.nested(data), data)
       }
     } catch {
-      self = .unknown
+      self = .branching
     }
   }
 
   private static func read(_ txn: ProtoReader, _ data: borrowing RawSpan) throws(ProtoError) -> Self
   {
     var (reader, compared, written) = (txn, [(key: Range<Int>, word: Int64)](), [Range<Int>]())
+    var branches: Set<Int32> = []
     while !reader.isAtEnd {
       let tag = try reader.tag(data)
-      guard tag.wireType == .lengthDelimited else { return .unknown }
+      guard tag.wireType == .lengthDelimited else { return .branching }
       var part = try reader.nested(data)
       if tag.number == 1 {
         compared.append(try comparison(part, data))
         continue
       }
       let operation = try part.tag(data)
-      guard operation.wireType == .lengthDelimited else { return .unknown }
+      guard operation.wireType == .lengthDelimited, operation.number <= 3 else { return .branching }
       // After a failed comparison, Kubernetes reads the key.
-      if tag.number == 3, operation.number == 1 { continue }
-      guard tag.number == 2, operation.number == 2 || operation.number == 3 else { return .unknown }
+      if operation.number == 1 { continue }
       var write = try part.nested(data)
       let first = try write.tag(data)
-      guard first.number == 1, first.wireType == .lengthDelimited else { return .unknown }
+      guard first.number == 1, first.wireType == .lengthDelimited else { return .branching }
       written.append(try write.lengthDelimited(data))
+      branches.insert(tag.number)
     }
-    guard written.count == 1, compared.count <= 1 else { return .unknown }
+    guard branches.count == 1 else { return .branching }
+    guard branches == [2], compared.count <= 1 else { return .unknown }
     guard let (key, word) = compared.first else { return .always }
     return data.extracting(key).isEqual(to: data.extracting(written[0]))
       ? Self(word: word) : .unknown

@@ -23,8 +23,7 @@ struct BucketAudit {
     let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles]
     // What rests on a source that is not proven, or on no state at all, may be wrong in any bucket.
     // So may an earlier state from rows that were joined: these buckets have no history.
-    let isJoined = own.report?.verdict == .errors || own.isDamaged || rows.sources.count > 1
-    let isOfRows = if case .earlier(_, nil) = result.claim { isJoined } else { false }
+    let isOfRows = result.claim != .latest && rows.isJoined
     let isSuspect = try rows.usesOwnPages && own.isRootSuspect()
     guard !rows.isUnproven, !isSuspect, result.claim != .mixed, !isOfRows else {
       return try (buckets + [.alarm]).map {

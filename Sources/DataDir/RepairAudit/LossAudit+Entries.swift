@@ -24,8 +24,7 @@ extension LossAudit {
     let known = max(marks.filter { $0 < WALReport.indexBound }.max() ?? 0, reached)
     if known > reached {
       let range = reached + 1...known
-      let sources = [lineage.own] + lineage.relatives.filter { $0.use == .everything }.map(\.source)
-      let writes = try sources.flatMap { try $0.log().writes }.filter { write in
+      let writes = try lineage.logs.flatMap { try $0.log().writes }.filter { write in
         range.contains(write.index) && write.kind != .range && write.kind != .revocation
       }
       losses.append(HashedLoss(.lost, .entries(range), keys: Set(writes.map(\.content.key))))

@@ -19,10 +19,8 @@ package struct LossAudit: Sendable {
   package struct Verdict: Sendable {
     /// What the result lacks or may have wrong, the worst first.
     package var losses: [DataLoss] = []
-    /// The last revision up to which its rows are complete and right; nil if there is none.
-    package var provenRevision: Int64?
-    /// The first revision at which it lacks a row or a write that can be read; nil for none.
-    package var firstMissedWrite: Int64?
+    /// Whether its keys are proven to be those of the state that it is said to be.
+    package var isProven = true
     /// Number of keys whose newest row can be read, and is not in the result.
     package var droppedKeyCount = 0
   }
@@ -53,23 +51,18 @@ package struct LossAudit: Sendable {
 
   /// Audits a result.
   ///
-  /// - Parameters:
-  ///   - result: The result.
-  ///   - provesState: Whether the proven revision is needed if there is a loss, which takes longer.
+  /// - Parameter result: The result.
   /// - Returns: The verdict.
   /// - Throws: `FileError` if a source cannot be read.
   /// - Complexity: O(*n* log *n*) in the rows and writes of all sources; O(1) for the member's own
   ///   sound database with its own log
-  package func verdict(on result: RepairResult, provesState: Bool = false) throws -> Verdict {
-    var verdict = Verdict(provenRevision: result.revision)
+  package func verdict(on result: RepairResult) throws -> Verdict {
+    var verdict = Verdict()
     var found = try entryLosses(of: result) + unusedSources(beside: result)
     if !hasNothingToCompare(result) {
       var rows = try ResultComparison(result, lineage, replay)
       found += try rows.losses()
-      (verdict.provenRevision, verdict.firstMissedWrite) = (
-        rows.provenRevision, rows.firstMissedWrite
-      )
-      verdict.droppedKeyCount = rows.droppedKeyCount
+      (verdict.isProven, verdict.droppedKeyCount) = (rows.isProven, rows.droppedKeyCount)
       verdict.losses = try BucketAudit(result, rows).losses()
       found += try pendingEntries(of: result, after: verdict.losses)
       if rows.usesOwnPages { verdict.losses += try unexplainedFindings(isUnchanged: isOwn(result)) }
@@ -77,9 +70,6 @@ package struct LossAudit: Sendable {
         result.claim == .latest && result.compaction.scheduled > rows.bounds.compacted
       if isCompacted, found.isEmpty, verdict.losses.isEmpty {
         verdict.losses = [DataLoss(.lost, .history(before: result.compaction.scheduled))]
-      }
-      if provesState, found.count + verdict.losses.count > 0, try !rows.isRightAtCompaction() {
-        verdict.provenRevision = nil
       }
     } else {
       verdict.losses = try unexplainedFindings(isUnchanged: true)
@@ -92,7 +82,7 @@ package struct LossAudit: Sendable {
       verdict.losses.append(DataLoss(.changed, .database(.databaseRestored)))
     }
     if result.claim != .latest, !mayDropMembers { verdict.losses += droppedMembers }
-    if verdict.losses.contains(where: \.isOfAllRows) { verdict.provenRevision = nil }
+    if verdict.losses.contains(where: \.isOfAllRows) { verdict.isProven = false }
     found = found.reduce(into: []) { all, loss in
       if !all.indices.contains(where: { all[$0].absorb(loss) }) { all.append(loss) }
     }
@@ -207,18 +197,13 @@ package struct LossAudit: Sendable {
 
   /// Finds the keys that have some hashes.
   private func keys(_ hashes: Set<UInt64>, in result: RepairResult) throws -> [UInt64: [UInt8]] {
-    var names: [UInt64: [UInt8]] = [:]
-    func take(_ key: RawSpan) {
-      let hash = WrittenContent(key: key).key
-      if hashes.contains(hash), names[hash] == nil, key.byteCount > 0 { names[hash] = key.array() }
-    }
-    for source in [lineage.own] + lineage.relatives.map(\.source) where names.count < hashes.count {
-      try source.forEachRow { _, view, value in take(value.extracting(view.key)) }
-      guard names.count < hashes.count else { break }
-      try source.forEachWrittenKey(take)
-    }
+    var names = try lineage.keys(hashes)
     guard names.count < hashes.count else { return names }
-    try result.forEachRow { _, value in take(value.extracting(ResultComparison.view(value).key)) }
+    try result.forEachRow { _, value in
+      let key = value.extracting(ResultComparison.view(value).key)
+      let hash = WrittenContent(key: key).key
+      if hashes.contains(hash), key.byteCount > 0 { names[hash] = key.array() }
+    }
     return names
   }
 }

@@ -31,7 +31,7 @@ extension ResultComparison {
     var keys = Set(differences.lazy.map(\.row).filter { $0.sum.main > revision }.map(\.content.key))
     let applied = sources.filter { !$0.witnesses.isDamaged }.compactMap(\.appliedIndex).max()
     let kept = Set(rows.lazy.map(\.content))
-    for source in logged {
+    for source in lineage.logs {
       let writes = try source.log().writes
       // Without a sound database, nothing tells the entry of the revision but the rows.
       let last = index ?? applied ?? writes.last { kept.contains($0.content) }?.index ?? 0
@@ -39,6 +39,25 @@ extension ResultComparison {
       keys.formUnion(later.map(\.content.key))
     }
     return keys
+  }
+
+  /// Returns the keys of the entries that a server is still to apply, whose outcome may be another.
+  ///
+  /// Their comparisons may meet a row that is wrong.
+  func keysOfLaterComparisons() throws -> Set<UInt64> {
+    var (seen, mayBeShifted) = (Set<UInt64>(), false)
+    let later = try lineage.logs.flatMap { try $0.log().writes }.filter { write in
+      guard write.index > result.consistentIndex, write.kind != .range, write.kind != .revocation
+      else { return false }
+      let isFirst = seen.insert(write.content.key).inserted
+      // One other outcome shifts all later revisions, with which other transactions compare.
+      if write.expectedRevision != nil, mayBeShifted || !isFirst { return mayBeShifted }
+      let row = newest[write.content.key].map { rows[$0] }
+      let isOpen = write.succeeds(at: row.map { $0.isTombstone ? 0 : $0.sum.main } ?? 0) != true
+      mayBeShifted = mayBeShifted || isOpen
+      return isOpen
+    }
+    return Set(later.map(\.content.key))
   }
 
   /// Returns the keys of an undamaged database that a replay changes although no later entry does.

@@ -7,19 +7,6 @@ internal import Histories
 internal import ProtoWire
 internal import SchemaFormat
 
-/// A source, and how far it is of the history that is repaired.
-struct AuditedSource {
-  let witnesses: Witnesses
-  /// Its rows count up to this revision.
-  var lastRevision = Int64.max
-  /// The last entry of this history that its database has applied; nil if its log is another.
-  var appliedIndex: UInt64?
-  /// Whether it has all keys, so that the absence of a row is a proof.
-  var hasAllKeys = true
-  /// A SHA-256 proves its rows up to this revision to be those of this history.
-  var lastSealedRevision: Int64 = 0
-}
-
 /// Compares the rows of a result with those of every source: none may vanish.
 struct ResultComparison {
   /// What the sources say of a row of the result.
@@ -28,13 +15,9 @@ struct ResultComparison {
     var votes: UInt8 = 0
     /// Whether the replay, or a free page, has the same bytes.
     var (isReplayed, isOnFreePage) = (false, false)
-    /// A revision up to which some tree shows that its key was not deleted without a tombstone.
-    var lastAlive: Int64 = 0
     /// Whether any page has a row at its revision.
     var hasPlace = false
-    /// Whether one has this row, or the same with damage.
-    var isSeen = false
-    /// Whether that row goes on in an overflow page.
+    /// Whether the row continues in an overflow page that may be stale.
     var overflows = false
     /// What speaks against it.
     var doubt: DataLoss.Doubt?
@@ -46,23 +29,19 @@ struct ResultComparison {
     var row: WitnessRow
     /// Position of the result's row at the same revision; nil if there is none.
     var position: Int?
-    /// Whether the source shows that a compaction has removed it.
-    var isRemoved: Bool
   }
 
   let result: RepairResult
   let replay: ReplayedLog?
   let lineage: Lineage
   /// The sources of this history, the member itself first.
-  private(set) var sources: [AuditedSource] = []
+  private(set) var sources: [HistorySource] = []
   /// Checksums of the result's rows, in order.
   private(set) var sums: [RowSum] = []
   /// The rows themselves; empty until they are needed, because a replay is slow.
   private(set) var rows: [WitnessRow] = []
   /// Position of the newest row of each key.
   private(set) var newest: [UInt64: Int] = [:]
-  /// The leases of rows, by position.
-  private(set) var rowLeases: [Int: Int64] = [:]
   /// The leases that the result has.
   private(set) var leases: Set<Int64> = []
   var support: [Support] = []
@@ -70,14 +49,8 @@ struct ResultComparison {
   private(set) var isReplay = false
   /// The source without damage that has exactly these rows after the same entry; nil for none.
   private(set) var original: Int?
-  /// The lowest revision that is lost or in doubt.
-  private var firstDoubt = Int64.max
-  /// The revision up to which rows may be compacted; pages can show a later compaction than the root.
-  private var level: Int64 = 0
-  /// The first revision from there on whose entry is known; nil if there is none.
-  private var firstKeptTie: (main: Int64, index: UInt64)?
-  /// The first revision at which the result lacks a row or a write that can be read.
-  private(set) var firstMissedWrite: Int64?
+  /// Whether no key and no row is lost or in doubt, up to the revision of the result.
+  private(set) var isProven = true
   /// Number of keys whose newest row the member's own pages have, and the result has not.
   private(set) var droppedKeyCount = 0
   private(set) var differences: [Difference] = []
@@ -87,9 +60,11 @@ struct ResultComparison {
   /// The revision of the state, and the one up to which only the last row of each key is kept.
   let bounds: (last: Int64, compacted: Int64)
 
-  /// The last revision up to which the rows are complete and right; nil if there is none.
-  var provenRevision: Int64? {
-    firstDoubt > max(bounds.compacted, 1) ? min(firstDoubt - 1, bounds.last) : nil
+  /// Whether the rows were put together from several places, so that any of them may be missing.
+  var isJoined: Bool {
+    guard case .earlier(_, let index) = result.claim else { return !isCopy }
+    let isSound = lineage.own.report?.verdict != .errors && !lineage.own.isDamaged
+    return index == nil && (!isSound || sources.count > 1)
   }
 
   /// Whether the rows are those of the replay or of a sound database, so that none can be missing.
@@ -97,11 +72,6 @@ struct ResultComparison {
 
   /// Whether it has rows of a source that may be of another history.
   var isUnproven: Bool { !unprovenPaths.isEmpty }
-
-  /// The sources whose logs are of this history, the member itself first.
-  var logged: [Witnesses] {
-    [lineage.own] + lineage.relatives.filter { $0.use == .everything }.map(\.source)
-  }
 
   /// Whether the result rests on the member's own pages.
   var usesOwnPages: Bool { result.claim == .latest && !isReplay && original ?? 0 == 0 }
@@ -131,18 +101,16 @@ struct ResultComparison {
         count == sums.count && count == replay.rowSums.count
         && replay.index == result.consistentIndex
     }
-    var own = AuditedSource(witnesses: lineage.own, appliedIndex: lineage.own.consistentIndex)
-    own.lastSealedRevision = lineage.own.isSealed ? .max : 0
-    try compare(own)
+    try compare(HistorySource(lineage.own))
     // Among several members, the others tell whether a source is of their cluster.
     let isUnproven = { (relative: Lineage.Relative) in
       relative.isUnproven || relative.isAdopted && result.isAlone
     }
     for relative in lineage.relatives where relative.lastRevision > 0 && !isUnproven(relative) {
-      try compare(try source(relative))
+      try compare(try lineage.source(relative))
     }
     for relative in lineage.relatives where isUnproven(relative) {
-      var source = try source(relative)
+      var source = try lineage.source(relative)
       // Other sources may have its rows, but not its leases, users and alarms.
       let isOrigin =
         try relative.use == .origin(isProven: false) && original == nil
@@ -164,25 +132,10 @@ struct ResultComparison {
       older.consistentIndex == result.consistentIndex, try older.rows().rows.count == sums.count
     {
       let before = (sources, support, differences)
-      try compare(AuditedSource(witnesses: older, appliedIndex: older.consistentIndex))
+      try compare(HistorySource(older))
       if original == nil { (sources, support, differences) = before }
       if lineage.own.damage.hasOldLeaf { original = nil }
     }
-  }
-
-  private func source(_ relative: Lineage.Relative) throws -> AuditedSource {
-    var source = AuditedSource(witnesses: relative.source, lastRevision: relative.lastRevision)
-    // After the last row that both have, the two may have gone on differently.
-    if relative.source.isSealed {
-      source.lastSealedRevision = relative.kinship.sharedRevision ?? .max
-    }
-    switch relative.use {
-    case .everything, .unproven: source.appliedIndex = relative.source.consistentIndex
-    case .origin: source.appliedIndex = try lineage.own.log().restoreIndex
-    case .someRows: source.hasAllKeys = false
-    case .rows, .nothing: break
-    }
-    return source
   }
 
   /// Whether the result has rows of a source that no other has.
@@ -195,13 +148,9 @@ struct ResultComparison {
 
   mutating func readResult() throws {
     guard rows.isEmpty else { return }
-    var (rows, rowLeases) = ([WitnessRow](), [Int: Int64]())
-    try result.forEachRow { at, value in
-      let view = Self.view(value)
-      if view.lease != 0 { rowLeases[rows.count] = view.lease }
-      rows.append(WitnessRow(at, view, in: value))
-    }
-    (self.rows, sums, self.rowLeases) = (rows, rows.map(\.sum), rowLeases)
+    var rows: [WitnessRow] = []
+    try result.forEachRow { at, value in rows.append(WitnessRow(at, Self.view(value), in: value)) }
+    (self.rows, sums) = (rows, rows.map(\.sum))
     leases = Set(
       (result.buckets[.lease] ?? [:]).keys.map { Int64(bitPattern: $0.rawSpan.bigEndian(at: 0)) }
     )
@@ -210,7 +159,7 @@ struct ResultComparison {
 
   /// Whether a row has a lease that the result does not have.
   func hasEndedLease(at position: Int) -> Bool {
-    rowLeases[position].map { !leases.contains($0) } ?? false
+    rows[position].lease != 0 && !leases.contains(rows[position].lease)
   }
 
   /// The fields of a row; none if it does not decode, which the check of the result then reports.
@@ -231,29 +180,17 @@ struct ResultComparison {
     sums[position].isOfRow(sum) && sums[position].isEqual(to: sum)
   }
 
-  private mutating func compare(_ source: AuditedSource) throws {
+  private mutating func compare(_ source: HistorySource) throws {
     let witnesses = source.witnesses
-    let found = try witnesses.rows()
-    let (all, before) = (found.rows, differences.count)
-    let last = try min(source.lastRevision, witnesses.revision())
-    // The tree may be older than the marks of the compaction.
-    let finished = min(
-      witnesses.finishedCompactRevision,
-      witnesses.damage.isMixed ? found.lastGapOfTree : .max
-    )
+    let (all, before) = (try witnesses.rows().rows, differences.count)
     for row in all.prefix(while: { $0.sum.main <= source.lastRevision }) {
       let position = position(of: row.sum)
       if let position { support[position].hasPlace = true }
       guard let position, isSame(position, row.sum) else {
-        let isRemoved = !row.isReached && found.removed.contains(row.revision)
-        differences.append(
-          Difference(source: sources.count, row: row, position: position, isRemoved: isRemoved)
-        )
+        differences.append(Difference(source: sources.count, row: row, position: position))
         continue
       }
-      (support[position].isSeen, support[position].overflows) = (true, row.overflows)
-      let alive = found.lastAlive(row, compactedAt: finished)
-      support[position].lastAlive = max(support[position].lastAlive, min(alive, last))
+      support[position].overflows = row.overflows
       if !row.isIntact {
         let doubt: DataLoss.Doubt = row.isTouched ? .damagedPage : .freePage
         support[position].doubt = row.isRefuted ? .contradicted : support[position].doubt ?? doubt
@@ -275,28 +212,6 @@ struct ResultComparison {
     sources.append(source)
   }
 
-  /// Returns whether the rows are right at the compaction, too, once the losses are known.
-  ///
-  /// The losses are about the newest row of each key, which hides what is missing before it.
-  ///
-  /// - Throws: `FileError` if a source cannot be read.
-  func isRightAtCompaction() throws -> Bool {
-    guard result.claim == .latest, !isCopy, level > 0, let proven = provenRevision
-    else { return true }
-    var early = result
-    (early.revision, early.rowSums) = (min(level, proven), nil)
-    if let (main, index) = firstKeptTie {
-      (early.revision, early.consistentIndex) = (min(main, proven), index)
-    }
-    early.lastIndex = early.consistentIndex
-    early.forEachRow = { [result, last = early.revision] body in
-      try result.forEachRow { at, value in if at.revision.main <= last { body(at, value) } }
-    }
-    var rows = try ResultComparison(early, lineage, nil)
-    _ = try rows.losses()
-    return rows.firstDoubt > min(level, proven)
-  }
-
   /// Returns the losses of rows.
   ///
   /// - Throws: `FileError` if a source cannot be read.
@@ -309,7 +224,7 @@ struct ResultComparison {
       HashedLoss(.doubtful, .unprovenSource($0), keys: Set(newest.keys).union(keys))
     }
     if try isUnproven || usesOwnPages && lineage.own.isRootSuspect() {
-      firstDoubt = 0
+      isProven = false
       losses.append(HashedLoss(.mayBeLost, .unreadableRows([2 ... .max])))
     }
     if result.claim == .mixed {
@@ -317,10 +232,8 @@ struct ResultComparison {
       return losses + [open, HashedLoss(.doubtful, .mixedTimes)]
     }
     var vanished = try VanishedRows(&self)
-    (firstDoubt, droppedKeyCount) = (
-      min(firstDoubt, vanished.firstRevision ?? .max), vanished.ownKeyCount
-    )
-    firstMissedWrite = vanished.firstRevision
+    isProven = isProven && vanished.firstRevision ?? .max > bounds.last
+    droppedKeyCount = vanished.ownKeyCount
     if case .earlier(let revision, let index) = result.claim {
       let later = try keysChanged(after: revision, index: index)
       losses.append(
@@ -331,30 +244,12 @@ struct ResultComparison {
     losses += vanished.losses(of: self)
     guard !isReplay || support.contains(where: { $0.doubt == .disputed }) else { return losses }
     try readResult()
-    var timeline = try Timeline(self)
-    let deletions = try LoggedDeletions(timeline)
-    if result.claim == .latest, !isReplay {
-      losses += timeline.missingRows(deletions)
-    }
-    let doubts = timeline.doubtfulRows(deletions)
-    // The comparisons of later entries may come out otherwise on such rows.
-    let compared = losses.isEmpty && !doubts.isEmpty ? timeline.keysOfLaterComparisons : []
-    if result.claim == .latest, !compared.isEmpty, result.consistentIndex < result.lastIndex {
-      let range = result.consistentIndex + 1...result.lastIndex
-      losses.append(HashedLoss(.mayBeLost, .entries(range), keys: Set(compared)))
-    }
-    losses += doubts
-    firstDoubt = min(firstDoubt, timeline.firstDoubt)
-    let lastGap = try lineage.own.rows().lastGap
-    level = max(bounds.compacted, lastGap > 0 ? lastGap + 1 : 0)
-    firstKeptTie = timeline.ties.first { [level] in $0.main >= level }
-    // Pages of a later compaction lack rows that an earlier state needs.
-    if !isCopy, result.claim == .latest,
-      lastGap >= min(firstDoubt - 1, bounds.last)
-    {
-      firstDoubt = 0
-    }
-    firstMissedWrite = [firstMissedWrite, timeline.firstMissedWrite].compactMap { $0 }.min()
-    return losses
+    let unproven = try UnprovenRows(self).losses()
+    isProven = isProven && unproven.allSatisfy { $0.subject == .keptRows(.version) }
+    guard result.claim == .latest, result.consistentIndex < result.lastIndex, !unproven.isEmpty,
+      case let compared = try keysOfLaterComparisons(), !compared.isEmpty
+    else { return losses + unproven }
+    let range = result.consistentIndex + 1...result.lastIndex
+    return losses + unproven + [HashedLoss(.mayBeLost, .entries(range), keys: compared)]
   }
 }

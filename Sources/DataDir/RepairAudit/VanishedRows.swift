@@ -104,7 +104,7 @@ struct VanishedRows {
     if let knownWrites { return knownWrites }
     var found = Writes()
     let result = comparison.result
-    for write in try comparison.logged.map({ try $0.log() }).flatMap(\.writes) {
+    for write in try comparison.lineage.logs.map({ try $0.log() }).flatMap(\.writes) {
       let key = write.content.key
       if write.kind == .put {
         found.puts.insert(write.content)
@@ -140,10 +140,7 @@ struct VanishedRows {
     }
     try comparison.readResult()
     let kept = comparison.rows[position]
-    if kept.content == row.content {
-      comparison.support[position].isSeen = true
-      return sum.isOfRow(row.sum)
-    }
+    if kept.content == row.content { return sum.isOfRow(row.sum) }
     // An old copy counts against a row of the tree only if that may have an old overflow page.
     if !row.isReached, support.votes > 0, !support.overflows { return true }
     let isNear = kept.content.key == row.content.key || kept.content.value == row.content.value
@@ -174,7 +171,7 @@ struct VanishedRows {
     if let knownPending { return knownPending }
     let result = comparison.result
     var (writes, known) = ([WitnessWrite](), [ClosedRange<UInt64>]())
-    for log in try comparison.logged.map({ try $0.log() }) {
+    for log in try comparison.lineage.logs.map({ try $0.log() }) {
       writes += log.writes.filter {
         $0.index > result.consistentIndex && $0.index <= result.lastIndex && !known.holds($0.index)
       }
@@ -214,7 +211,7 @@ struct VanishedRows {
       // An old leaf has rows that were deleted since.
       let writes = try writes(comparison)
       let mayBeDeleted =
-        writes.deleted.contains(key) || writes.hasRange || writes.hasRevocation && row.isLeased
+        writes.deleted.contains(key) || writes.hasRange || writes.hasRevocation && row.lease != 0
       return isCompacted && !comparison.isCopy && !(source.damage.isMixed && mayBeDeleted)
     }
     if isCompacted { return true }

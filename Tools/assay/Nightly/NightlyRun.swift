@@ -38,7 +38,10 @@ struct NightlyRun {
   /// Verifies some paths; an error is one of the failures of the result.
   ///
   /// - Throws: ``UsageError``.
-  mutating func verify(_ given: [String], _ body: (Assay, [String], Deployment?) throws -> Verification) throws
+  mutating func verify(
+    _ given: [String],
+    _ body: (Assay, [String], Deployment?) throws -> Verification
+  ) throws
     -> Verification
   {
     var assay = Assay(userFiles, progress: output.progress)

@@ -178,31 +178,11 @@ extension PlanSearch {
     return DatabaseChoice(result, changes, [.olderState(transaction: UInt64(older.txid))])
   }
 
-  /// Joins what can be read of a database with all other sources; nil if it has none.
-  ///
-  /// The tree is not followed to rows from the revision `first` on. The marks stand for a lost root.
-  func joined(_ primary: Witnesses, distrusting first: Int64? = nil, marks: RootMarks? = nil) throws
-    -> JoinedDatabase?
-  {
-    guard let path = primary.layout.database?.path, try fileSystem.exists(path) else { return nil }
-    let all =
-      [(lineage.own, Int64.max, true)]
-      + lineage.relatives.map { ($0.source, $0.lastRevision, $0.use == .everything) }
-    var logs = try [parts.entries(on: fileSystem)].compactMap { $0 }.flatMap { log, survey in
-      survey.runs.map { (log: log, survey: $0) }
-    }
-    logs += witnesses.map { ($0.log, $0.survey.committed) }
-    return try JoinedDatabase(
-      path,
-      primary,
-      distrusting: first,
-      marks: marks,
-      others: all.filter { $0.0 !== primary && $0.1 > 0 },
-      replay: rebuild,
-      logs: logs,
-      on: fileSystem,
-      progress: progress
-    )
+  /// Proposes to join what can be read of a database with all other sources; nil if it has none.
+  func joinedPlan(_ damaged: Witnesses) throws -> RepairPlan? {
+    guard let path = damaged.layout.database?.path, try fileSystem.exists(path) else { return nil }
+    let joined = try JoinedDatabase(damaged, in: lineage, on: fileSystem, progress: progress)
+    return try plan(with: DatabaseChoice(joined))
   }
 }
 

@@ -45,7 +45,7 @@ extension PlanSearch {
   /// Returns the newest state that the cluster had, and that the files prove complete.
   ///
   /// It is the end of what the log leads to, from its first entry or from a sound database; or the
-  /// revision before the first doubt in the rows that were joined.
+  /// last revision at which the rows and entries of all sources leave no doubt about any key.
   ///
   /// - Returns: The audited plan; nil if no state can be proven.
   /// - Throws: `FileError` if a file cannot be read.
@@ -76,17 +76,12 @@ extension PlanSearch {
       )
       proposals.append((end.revision, { try plan(keeping: state, on: files) }))
     }
-    if trustsDatabase, let (joined, revision) = proven {
-      let state = KeptState(claim: .earlier(revision: revision, index: nil)) {
-        try joined.keys(at: revision)
-      }
-      proposals.append(
-        (revision, { try plan(keeping: state, at: revision, .provenKeys(revision: revision)) })
-      )
+    if trustsDatabase, let revision = try lineage.history().lastProvenRevision() {
+      proposals.append((revision, { try provenPlan(at: revision) }))
     }
     for proposal in proposals.ordered(by: { $0.revision > $1.revision }) {
       guard var plan = try ifReached(proposal.plan) else { continue }
-      if try audit(&plan).provenRevision == proposal.revision { return plan }
+      if try audit(&plan).isProven { return plan }
     }
     return nil
   }
@@ -98,27 +93,50 @@ extension PlanSearch {
     } catch { return nil }
   }
 
+  /// Proposes to go on from a revision at which the sources prove every key.
+  private func provenPlan(at revision: Int64) throws -> RepairPlan {
+    let history = try lineage.history()
+    let rows = try JoinedRows(history, of: lineage, at: history.moment(atRevision: revision))
+    let state = KeptState(claim: .earlier(revision: revision, index: nil)) {
+      [buckets = try smallBuckets()] in
+      try rows.keys(buckets: buckets)
+    }
+    return try plan(keeping: state, at: revision, .provenKeys(revision: revision))
+  }
+
   /// Proposes to give each key the newest value that can be read; nil if nothing can be read.
+  ///
+  /// This is the last resort, for files in which nothing tells how the pages fit the log.
   func salvagePlan() throws -> RepairPlan? {
     guard isAlone else { return nil }
+    let history = try lineage.history().guessed(through: nil)
+    let hasEntries = try lineage.logs.contains { try !$0.log().runs.isEmpty }
+    guard try history.rows.count > 0 || hasEntries || !lineage.own.rows().rows.isEmpty else {
+      return nil
+    }
+    let rows = try JoinedRows(
+      history,
+      of: lineage,
+      at: history.moment(atRevision: history.lastRevision)
+    )
+    let state = KeptState(claim: .mixed) { [buckets = try smallBuckets()] in
+      try rows.keys(buckets: buckets)
+    }
+    let keys = try state.read()
+    return try plan(keeping: state, at: keys.revision, .salvageKeys(count: keys.keys.count))
+  }
+
+  /// Returns each bucket but `key` from the first database that has it whole, or else from the log.
+  private func smallBuckets() throws -> [EtcdBucket: [[UInt8]: [UInt8]]] {
     let databases =
-      [(lineage.own, Int64.max)] + lineage.relatives.map { ($0.source, $0.lastRevision) }
-    let logged = try parts.entries(on: fileSystem) ?? witnesses.first.map { ($0.log, $0.survey) }
-    let runs = logged.map { log, survey in survey.runs.map { (log: log, survey: $0) } } ?? []
+      [lineage.own] + lineage.relatives.filter { $0.lastRevision == .max }.map(\.source)
     var buckets = rebuild?.smallBuckets.mapValues(RepairPlan.pairs) ?? [:]
     for bucket in EtcdBucket.allCases where bucket != .key {
-      let found = try databases.filter { $1 == .max }.map { try $0.0.pairs(of: bucket) }
+      let found = try databases.map { try $0.pairs(of: bucket) }
       let best = found.first { $0.isWhole && !$0.pairs.isEmpty }?.pairs
       buckets[bucket] = best ?? buckets[bucket] ?? found[0].pairs
     }
-    let state = KeptState(claim: .mixed) { [buckets] in
-      try SalvagedKeys(databases, runs).keys(buckets: buckets)
-    }
-    let keys = try state.read()
-    guard try !keys.keys.isEmpty || !runs.isEmpty || !lineage.own.rows().rows.isEmpty else {
-      return nil
-    }
-    return try plan(keeping: state, at: keys.revision, .salvageKeys(count: keys.keys.count))
+    return buckets
   }
 
   private func plan(keeping state: KeptState, at last: Int64, _ step: RepairStep) throws

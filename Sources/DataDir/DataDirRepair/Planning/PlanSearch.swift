@@ -52,14 +52,10 @@ struct PlanSearch {
   /// The first reason why a proposal was not safe.
   private var refusal: RepairRefusal?
   private var auditor: LossAudit
-  /// The first revision of a write that the log has, and that joined rows have lacked.
-  private var firstMissedWrite: Int64?
   /// The database before its last commit, if that is sound and the later one is not.
   private(set) var older: DatabaseChoice?
   /// What the log leads to from its first entry on.
   private(set) var rebuild: DatabaseRebuild?
-  /// Joined rows, and the revision up to which the audit has no doubt about them.
-  private(set) var proven: (rows: JoinedDatabase, revision: Int64)?
 
   /// Prepares a search.
   init(
@@ -88,7 +84,6 @@ struct PlanSearch {
   mutating func result() throws -> RepairPlan {
     var plan = try best()
     guard plan.losesData || plan.isDeadEnd, goal.moment == .end else { return plan }
-    if isAlone, scope == .everything, lineage.own.isRootless { try proveWithoutRoot() }
     let consistent = try consistentPlan()
     if goal.isConsistent { plan = consistent ?? refused(isAlone ? .noStateProven : .notAlone) }
     if let consistent, case .earlier(let revision, _) = consistent.claim {
@@ -143,11 +138,7 @@ struct PlanSearch {
       preconditionFailure("the proposal for \(plan.path) is no repair")
     }
     let result = try plan.result(promise)
-    let isJoined = if case .joined = plan.database { true } else { false }
-    let verdict = try auditor.verdict(
-      on: result,
-      provesState: isJoined && result.isAlone && !plan.compacts
-    )
+    let verdict = try auditor.verdict(on: result)
     (plan.audit, plan.losses) = (auditor, verdict.losses)
     if !result.isAlone, let loss = plan.losses.first(where: \.splitsCluster) {
       throw RepairRefusal.wouldDiffer(loss)
@@ -219,17 +210,7 @@ struct PlanSearch {
     }
     guard !isOwnDatabaseUsable || least != nil else { return }
     for primary in [lineage.own] + peers.filter({ !$0.hasSoundDatabase }).map(\.relative.source) {
-      try consider { search in
-        try search.joined(primary).map { try search.plan(with: DatabaseChoice($0)) }
-      }
-    }
-    // From the first write that the tree lacks, its leaves may be old ones, and the log knows better.
-    if lineage.own.damage.isMixed, let first = firstMissedWrite {
-      try consider { search in
-        try search.joined(search.lineage.own, distrusting: first).map {
-          try search.plan(with: DatabaseChoice($0))
-        }
-      }
+      try consider { try $0.joinedPlan(primary) }
     }
     if refusal == nil { refusal = .noDatabase(failure) }
   }
@@ -248,39 +229,17 @@ struct PlanSearch {
     (least, refusal) = (least ?? other.plan, refusal ?? other.refusal)
   }
 
-  /// Joins the rows of a database without a root; they lack its marks, but may prove a state.
-  private mutating func proveWithoutRoot() throws {
-    guard let index = try lineage.own.log().runs.last?.upperBound else { return }
-    let logged = (parts.wal?.keptEntries ?? []).compactMap(\.payload.compactionRevision)
-    let compacted = try lineage.own.rows().lastCompacted
-    let marks = RootMarks(index: index, compactRevision: logged.reduce(compacted, max))
-    guard let rows = try ifReached({ try joined(lineage.own, marks: marks) }) ?? nil else { return }
-    let verdict = try auditor.verdict(on: rows.result(lastIndex: index), provesState: true)
-    try note(verdict, on: rows)
-  }
-
-  /// Keeps joined rows if they prove a later state than all before.
-  private mutating func note(_ verdict: LossAudit.Verdict, on rows: JoinedDatabase) throws {
-    guard let last = verdict.provenRevision,
-      let revision = rows.unbrokenRevision(upTo: last, lastGap: try lineage.own.rows().lastGap),
-      revision > proven?.revision ?? 1
-    else { return }
-    proven = (rows, revision)
-  }
-
   /// Has a proposal audited, unless a plan without a loss is known.
   private mutating func consider(_ propose: (PlanSearch) throws -> RepairPlan?) throws {
     guard !isSettled else { return }
     do {
       guard var plan = try propose(self) else { return }
       let verdict = try audit(&plan)
-      if case .joined(let rows) = plan.database {
-        firstMissedWrite = firstMissedWrite ?? verdict.firstMissedWrite
-        try note(verdict, on: rows)
-        if rows.lacksHistory || plan.losses.contains(where: \.leavesGaps) {
-          plan.compact()
-          _ = try audit(&plan)
-        }
+      if case .joined(let rows) = plan.database,
+        rows.lacksHistory || plan.losses.contains(where: \.leavesGaps)
+      {
+        plan.compact()
+        _ = try audit(&plan)
       }
       // Old snapshots and segments would go on showing the entries that are lost.
       let leavesMarks = least.map {
@@ -331,14 +290,5 @@ extension DataLoss {
   fileprivate var splitsCluster: Bool {
     guard kind == .lost || kind == .mayBeLost else { return false }
     return subject != .passwords && subject != .v2Keys
-  }
-}
-
-extension EntryPayload {
-  /// The revision that a compaction asks for; nil for any other entry.
-  fileprivate var compactionRevision: Int64? {
-    guard case .request(let request) = self, case .compaction(let compaction) = request.request
-    else { return nil }
-    return compaction.revision
   }
 }

@@ -211,10 +211,4 @@ extension TargetReport {
     firstError == nil
       && (kind != .dataDir || start(despite: []).allSatisfy { $0.severity != .error })
   }
-
-  /// Main revisions of rows that are wrong in themselves.
-  var refutedRevisions: [Int64] {
-    rootFindings.filter { $0.severity == .error && $0.isOne(of: [.rowChain, .indexRebuild]) }
-      .compactMap(\.place.revision?.main)
-  }
 }

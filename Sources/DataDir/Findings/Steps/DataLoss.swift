@@ -61,8 +61,10 @@ package struct DataLoss: Equatable, Sendable {
     case freePage = "free-page"
     /// Only a source from before the last compaction has it, so it may have been deleted since.
     case olderSource = "older-source"
-    /// The log has its value, but does not prove its revisions or its version.
+    /// The log has its value, but does not prove its revision.
     case inferred
+    /// The log has its value and its revision, but no file has its `version` and `create_revision`.
+    case version
     /// Its page is damaged, or its value has a sector of zeros.
     case damagedPage = "damaged-page"
     /// The log, or the other rows of its key, contradict it.
@@ -202,7 +204,10 @@ extension DataLoss.Doubt {
     switch self {
     case .freePage: "that only free pages have"
     case .olderSource: "that only an older database has, and that may have been deleted since"
-    case .inferred: "whose values the log has, but not their versions or revisions"
+    case .inferred:
+      "whose values the log has, without proof that etcd stored them at these revisions"
+    case .version:
+      "whose values and revisions are right, but perhaps not their version and create_revision"
     case .damagedPage: "that damage has touched"
     case .contradicted: "that the log or their other versions contradict"
     case .disputed: "that another source has otherwise"

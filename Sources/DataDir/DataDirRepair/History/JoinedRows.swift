@@ -1,0 +1,250 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirWriting
+internal import Environment
+internal import EtcdMessages
+internal import Histories
+internal import ProtoWire
+internal import SchemaFormat
+
+/// The rows of a new database, chosen from all that is known of a history.
+///
+/// Up to the compact revision there is one row for each key that exists, and above it one for each
+/// change. A row that no page has is made from its entry in the log.
+///
+/// > Source: formats.md §7.4.
+struct JoinedRows: Sendable {
+  /// A row, without its bytes.
+  private struct Row {
+    var at: RevisionKey
+    var content: WrittenContent
+    var numbers = VersionNumbers()
+    /// Position of its copy among the known rows; nil if it is made from the log.
+    var copy: Int?
+    /// Position of the write that it is made from.
+    var write: Int?
+  }
+
+  /// Whether the rows of some key have a gap that no compaction explains.
+  private(set) var lacksHistory = false
+  /// Where the rows come from.
+  private(set) var counts = JoinedRowCounts()
+
+  private let known: KnownRows
+  private let compacted: Int64
+  private var rows: [Row] = []
+  private var puts: [WrittenContent: KeyValue] = [:]
+  private var names: [UInt64: [UInt8]] = [:]
+
+  /// The main revision of the last row; 1 if there is none.
+  var lastRevision: Int64 { rows.last?.at.revision.main ?? 1 }
+
+  /// Chooses the rows.
+  ///
+  /// - Parameters:
+  ///   - history: The history; where it is in doubt, each key gets its last certain version.
+  ///   - lineage: The sources of the history.
+  ///   - end: The moment that the rows lead to.
+  ///   - compacted: The compact revision; nil for the keys of that moment alone.
+  ///   - tree: A database whose rows stay if its compaction has not removed them yet; nil for none.
+  /// - Throws: `FileError` if a file cannot be read.
+  /// - Complexity: O(*n* log *n*) in the rows; keeps the values that only the log has
+  init(
+    _ history: KnownHistory,
+    of lineage: Lineage,
+    at end: KnownHistory.Moment,
+    compacted: Int64? = nil,
+    keeping tree: Witnesses? = nil
+  ) throws {
+    let last = end.revisions.upperBound
+    (known, self.compacted) = (history.rows, compacted ?? last)
+    let start = compacted.map { history.moment(atRevision: min($0, last)) } ?? end
+    var made = try takeKeys(of: history, at: start, keeping: tree)
+    if self.compacted < last {
+      let later = self.compacted + 1...last
+      rows += known.positions(in: later).filter { !history.isReplaced($0) }.map(row(copying:))
+      made += try lostChanges(in: later, history, lineage)
+    }
+    place(made)
+    dropDeletedKeys(of: history, at: end)
+    mendChains(history)
+    puts = try lineage.puts(
+      Set(rows.lazy.filter { $0.copy == nil && !$0.at.isTombstone }.map(\.content))
+    )
+    for row in rows {
+      guard let copy = row.copy else {
+        counts.log += 1
+        continue
+      }
+      if known.source(at: copy) !== tree ?? lineage.own {
+        counts.others += 1
+      } else if known[copy].isReached {
+        counts.own += 1
+      } else {
+        counts.freePages += 1
+      }
+    }
+  }
+
+  private func row(copying position: Int) -> Row {
+    let row = known[position]
+    return Row(at: row.sum.at, content: row.content, numbers: row.numbers, copy: position)
+  }
+
+  /// Takes the row of each key at a moment, and returns those that must be made from the log.
+  private mutating func takeKeys(
+    of history: KnownHistory,
+    at moment: KnownHistory.Moment,
+    keeping tree: Witnesses?
+  ) throws -> [Row] {
+    let old = try tree?.rows().rows.prefix { $0.sum.main <= moment.revisions.upperBound } ?? []
+    let reached = Set(old.lazy.filter(\.isReached).map(\.revision))
+    let waiting = known.positions(in: 0...moment.revisions.upperBound)
+      .filter { reached.contains(known[$0].revision) && !history.isReplaced($0) }
+    let byKey = Dictionary(grouping: waiting) { known[$0].content.key }
+    var lost: [Row] = []
+    for key in history.keys.sorted() {
+      guard let version = history.state(of: key, at: moment).lastCertain else { continue }
+      if case .row(let position) = version.origin, let own = byKey[key], own.last == position {
+        rows += own.map(row(copying:))
+      } else if case .row(let position) = version.origin, version.isLive {
+        rows.append(row(copying: position))
+      } else if case .write(let position) = version.origin, let content = version.content,
+        history.write(at: position).kind == .put
+      {
+        let at = RevisionKey(revision: Revision(main: version.revisions.lowerBound))
+        lost.append(Row(at: at, content: content, write: position))
+      }
+    }
+    return lost.ordered { $0.write ?? 0 < $1.write ?? 0 }
+  }
+
+  /// Returns the rows of some revisions that only the log shows, in the order in which etcd writes.
+  private mutating func lostChanges(
+    in revisions: ClosedRange<Int64>,
+    _ history: KnownHistory,
+    _ lineage: Lineage
+  ) throws -> [Row] {
+    var lost: [Row] = []
+    history.forEachLostChange(in: revisions) { main, position, keys in
+      let write = history.write(at: position)
+      let at = RevisionKey(revision: Revision(main: main), isTombstone: write.kind != .put)
+      lost += keys.map { key in
+        Row(at: at, content: at.isTombstone ? .init(keyHash: key) : write.content, write: position)
+      }
+    }
+    names = try lineage.keys(Set(lost.lazy.filter(\.at.isTombstone).map(\.content.key)))
+    return lost.ordered { left, right in
+      guard left.write == right.write else { return left.write ?? 0 < right.write ?? 0 }
+      return (names[left.content.key] ?? []).lexicographicallyPrecedes(
+        names[right.content.key] ?? []
+      )
+    }
+  }
+
+  /// Gives each row from the log the first sub revision that is free.
+  private mutating func place(_ made: [Row]) {
+    let mains = Set(made.lazy.map(\.at.revision.main))
+    var taken = Set(rows.lazy.map(\.at.revision).filter { mains.contains($0.main) })
+    var next = Revision(main: 0)
+    for var row in made {
+      if next.main != row.at.revision.main { next = row.at.revision }
+      while !taken.insert(next).inserted { next = Revision(main: next.main, sub: next.sub + 1) }
+      row.at = RevisionKey(revision: next, isTombstone: row.at.isTombstone)
+      rows.append(row)
+    }
+    rows.sort { $0.at.revision < $1.at.revision }
+  }
+
+  /// Leaves out the keys that were deleted by a change of which no row can be made.
+  private mutating func dropDeletedKeys(of history: KnownHistory, at end: KnownHistory.Moment) {
+    let isLive = Dictionary(rows.lazy.map { ($0.content.key, !$0.at.isTombstone) }) { $1 }
+    let deleted = Set(
+      isLive.lazy.filter { $1 && history.state(of: $0, at: end).lastCertain?.isLive == false }
+        .map(\.key)
+    )
+    rows.removeAll { deleted.contains($0.content.key) }
+    lacksHistory = !deleted.isEmpty
+  }
+
+  /// Makes the rows of each key fit each other, as those that a compaction has partly removed do.
+  ///
+  /// Where no source proves the numbers of a row, they are a guess. The newest row of a key stays,
+  /// and earlier ones give way.
+  private mutating func mendChains(_ history: KnownHistory) {
+    var lives: [UInt64: (rows: [Int], numbers: VersionNumbers)] = [:]
+    var superseded: Set<Int> = []
+    // A restore with `--bump-revision` writes a row without a key.
+    for place in rows.indices where rows[place].content.key != WrittenContent.emptyKey {
+      let (row, main) = (rows[place], rows[place].at.revision.main)
+      var (earlier, last) = lives.removeValue(forKey: row.content.key) ?? ([], VersionNumbers())
+      var numbers = row.numbers
+      if let write = row.write, !row.at.isTombstone {
+        let expected = history.write(at: write).expectedRevision ?? 0
+        let guess =
+          last.version > 0 || expected == 0 ? last : .init(createRevision: expected, version: 1)
+        numbers = history.numbers(ofWrite: write) ?? guess.afterPut(at: main)
+      }
+      if !row.at.isTombstone, numbers != .init(createRevision: main, version: 1) {
+        let isOlder = (1..<max(main, 1)).contains(numbers.createRevision)
+        numbers.version = isOlder ? max(numbers.version, 2) : 1
+        if !isOlder { numbers.createRevision = main }
+      }
+      let isNext = row.at.isTombstone ? last.version > 0 : numbers == last.afterPut(at: main)
+      let isLater =
+        numbers.createRevision == last.createRevision
+        ? numbers.version > last.version
+        : numbers.createRevision >= earlier.last.map { rows[$0].at.revision.main } ?? 0
+      if main > compacted, !isNext { lacksHistory = true }
+      // A compaction removes the rows of a key in order, so it leaves no gap between them.
+      if !isNext, !row.at.isTombstone, main <= compacted || !isLater {
+        superseded.formUnion(earlier)
+        earlier = []
+      }
+      rows[place].numbers = numbers
+      earlier.append(place)
+      lives[row.content.key] = (earlier, row.at.isTombstone ? VersionNumbers() : numbers)
+    }
+    if !superseded.isEmpty {
+      rows = rows.indices.filter { !superseded.contains($0) }.map { rows[$0] }
+    }
+  }
+
+  /// Calls a body with each row and its encoded value, in revision order.
+  ///
+  /// - Throws: `FileError` if a source cannot be read, or has changed.
+  /// - Complexity: O(*n*) in the bytes of the rows
+  func forEachRow(_ body: (RevisionKey, RawSpan) throws -> Void) throws {
+    var reader = RowReader(known)
+    for row in rows {
+      var pair = KeyValue()
+      if let copy = row.copy {
+        let value = try reader.value(at: copy)
+        guard row.numbers != known[copy].numbers else {
+          try body(row.at, value.rawSpan)
+          continue
+        }
+        pair = try KeyValue(decoding: value.rawSpan)
+      } else if row.at.isTombstone, let name = names[row.content.key] {
+        pair.key = name
+      } else if let put = puts[row.content] {
+        (pair, pair.modRevision) = (put, row.at.revision.main)
+      } else {
+        throw RepairError.logChanged
+      }
+      (pair.createRevision, pair.version) = (row.numbers.createRevision, row.numbers.version)
+      let value = pair.encoded(as: .gogo)
+      try body(row.at, value.rawSpan)
+    }
+  }
+
+  /// Returns the keys of rows that were chosen for one moment, with the other buckets.
+  ///
+  /// - Throws: `FileError` if a source cannot be read.
+  /// - Complexity: O(*n*) in the bytes of the rows; keeps the keys with their values
+  func keys(buckets: [EtcdBucket: [[UInt8]: [UInt8]]]) throws -> ExportedKeys {
+    var pairs: [(Revision, KeyValue)] = []
+    try forEachRow { at, value in pairs.append((at.revision, try KeyValue(decoding: value))) }
+    return ExportedKeys(pairs.filter { !$1.key.isEmpty }, at: compacted, buckets: buckets)
+  }
+}

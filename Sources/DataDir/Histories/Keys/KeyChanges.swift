@@ -1,0 +1,98 @@
+internal import ByteCoding
+internal import EtcdMessages
+
+/// For each key, the rows and the entries that may have changed it.
+struct KeyChanges: Sendable {
+  /// What concerns one key.
+  struct Key: Sendable {
+    /// Positions of its rows, in order.
+    var rows: [Int] = []
+    /// Positions of the writes that name it, with their steps, in order.
+    var writes: [(position: Int, step: Int)] = []
+    /// Its place among the ends of all deleted ranges; nil if it is in none of them.
+    fileprivate var slot: Int?
+  }
+
+  /// The keys by their hashes.
+  private(set) var keys: [UInt64: Key] = [:]
+  /// The steps that revoke each lease, in order.
+  private(set) var revocations: [Int64: [Int]] = [:]
+  /// Whether so many ranges overlap that they were left out.
+  private(set) var lacksRanges = false
+  private var keysOfLeases: [Int64: Set<UInt64>] = [:]
+  /// The ends of the ranges divide the key space into slots, whose keys are in the same ranges.
+  private var slots: [(steps: [Int], keys: [UInt64])] = []
+  private var slotsOfSteps: [Int: [Range<Int>]] = [:]
+
+  /// The greatest sum of the slots of all ranges.
+  private static let slotCountMax = 1 << 22
+
+  /// Sorts rows and writes by key; reads the sources again if the log deletes ranges.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  /// - Complexity: O(*n*) in the rows and writes
+  init(_ rows: KnownRows, _ log: KnownLog, _ match: EntryMatch, in lineage: Lineage) throws {
+    for position in 0..<rows.count {
+      let row = rows[position]
+      keys[row.content.key, default: Key()].rows.append(position)
+      if row.lease != 0 { keysOfLeases[row.lease, default: []].insert(row.content.key) }
+    }
+    for (number, step) in match.steps.enumerated() {
+      for position in step.writes {
+        let write = log.writes[position]
+        switch write.kind {
+        case .range: break
+        case .revocation: revocations[write.lease, default: []].append(number)
+        case .put, .update, .deletion:
+          keys[write.content.key, default: Key()].writes.append((position, number))
+          if write.lease != 0 { keysOfLeases[write.lease, default: []].insert(write.content.key) }
+        }
+      }
+    }
+    if !log.ranges.isEmpty { try takeRanges(log, match, lineage) }
+  }
+
+  private mutating func takeRanges(_ log: KnownLog, _ match: EntryMatch, _ lineage: Lineage) throws
+  {
+    let ends = Set(
+      log.ranges.flatMap { [$0.keys.bounds.first] + [$0.keys.bounds.end].compactMap { $0 } }
+    )
+    .sorted { $0.lexicographicallyPrecedes($1) }
+    func slot(of key: RawSpan) -> Int { ends.partitioningIndex { $0.rawSpan.compare(key) > 0 } }
+    slots = Array(repeating: ([], []), count: ends.count + 1)
+    var room = Self.slotCountMax
+    for (index, range) in log.ranges {
+      let (low, high) = range.bounds
+      let first = slot(of: low.rawSpan)
+      let covered = first..<max(first, high.map { slot(of: $0.rawSpan) } ?? slots.count)
+      room -= covered.count
+      guard room >= 0 else { return lacksRanges = true }
+      let step = match.stepCount(through: index) - 1
+      slotsOfSteps[step, default: []].append(covered)
+      for place in covered { slots[place].steps.append(step) }
+    }
+    var found: [UInt64: Int] = [:]
+    try lineage.forEachKey { key in
+      let place = slot(of: key)
+      if !slots[place].steps.isEmpty { found[WrittenContent(key: key).key] = place }
+      return true
+    }
+    for (key, place) in found.sorted(by: { $0.key < $1.key }) where keys[key] != nil {
+      keys[key]?.slot = place
+      slots[place].keys.append(key)
+    }
+  }
+
+  /// Returns the steps that delete a range with a key in it, in order.
+  func rangeSteps(of key: Key) -> [Int] { key.slot.map { slots[$0].steps } ?? [] }
+
+  /// Returns the keys that were ever in the ranges or had the lease that a write deletes.
+  func keys(deletedBy write: WitnessWrite, of step: Int) -> [UInt64] {
+    switch write.kind {
+    case .put, .update: []
+    case .deletion: [write.content.key]
+    case .revocation: keysOfLeases[write.lease]?.sorted() ?? []
+    case .range: (slotsOfSteps[step] ?? []).joined().flatMap { slots[$0].keys }
+    }
+  }
+}

@@ -1,0 +1,187 @@
+internal import ByteCoding
+internal import DataDirCheck
+
+/// The rules that decide which entries have made which revisions.
+extension KnownHistory {
+  /// Greatest number of steps, revisions or versions that one rule looks at.
+  static let searchCountMax = 64
+
+  /// Each row was made by a step that can write it, and each entry can make only such rows.
+  mutating func placeRows() {
+    let known = match
+    looseRows.removeAll { [rows] in
+      rows[$0].isTouched || rows[$0].sum.main <= known.lower[1]
+        || known.step(making: rows[$0].sum.main) != nil
+    }
+    for position in looseRows {
+      let revision = rows[position].sum.main
+      let steps = known.steps(around: revision)
+      func find(in order: some Collection<Int>) -> Int? {
+        order.enumerated().first { $0 == Self.searchCountMax || canMake($1, position) }?.element
+      }
+      guard let first = find(in: steps), let last = find(in: steps.reversed()), first <= last
+      else { continue }
+      match.narrow(before: first, to: revision - 1)
+      match.narrow(before: last + 1, from: revision)
+      if first == last, !known.steps[first].isGap { match.tie(first, to: revision) }
+    }
+    for (number, step) in known.steps.enumerated() where !step.isGap && step.hasEffect != false {
+      let revisions = known.revisions(of: number)
+      guard revisions.upperBound - revisions.lowerBound < Self.searchCountMax,
+        revisions.count > 1 || step.hasEffect == nil
+      else { continue }
+      let possible = revisions.filter { revision in
+        rows.positions(in: revision...revision).first { !rows[$0].isTouched }
+          .map { canMake(number, $0) } ?? true
+      }
+      if possible.isEmpty { match.decide(number, hasEffect: false) }
+      guard step.hasEffect == true, let first = possible.first, let last = possible.last else {
+        continue
+      }
+      match.narrow(before: number + 1, from: first, to: last)
+    }
+  }
+
+  /// Whether a step can have made a row; damage leaves either the key of a row or its value.
+  private func canMake(_ number: Int, _ position: Int) -> Bool {
+    let (step, row) = (match.steps[number], rows[position])
+    guard !step.isGap, step.hasEffect != false else { return step.isGap }
+    return log.writes[step.writes].contains { write in
+      let hasKey = write.content.key == row.content.key
+      return switch write.kind {
+      case .put where rows.copies[position].isLogged: write.content == row.content
+      case .put: !row.isTombstone && (hasKey || write.content.value == row.content.value)
+      case .update: !row.isTombstone && hasKey
+      case .deletion: row.isTombstone && hasKey
+      case .range, .revocation: row.isTombstone
+      }
+    }
+  }
+
+  /// Decides each entry by the versions that its keys may have had before it.
+  ///
+  /// - Parameter all: Whether to check the entries, too, from which nothing new can follow.
+  mutating func applyEntries(all: Bool) {
+    placeRows()
+    match.propagate()
+    unknown = UnknownChanges(match, rows)
+    for (number, step) in match.steps.enumerated() where !step.isGap && !match.isContradictory {
+      let first = log.writes[step.writes.lowerBound]
+      guard first.condition != .branching else { continue }
+      let expected = first.expectedRevision ?? 0
+      let mayTie =
+        step.hasEffect == true && expected > match.lower[1] && match.step(making: expected) == nil
+      guard all || mayTie || step.hasEffect == nil else { continue }
+      let holds = conditionHolds(number)
+      let changesKeys = holds == false ? false : changesKeys(number)
+      likelyEffects[number] = changesKeys ?? (first.kind != .range && first.kind != .revocation)
+      if changesKeys == false {
+        match.decide(number, hasEffect: false)
+      } else if holds == true, changesKeys == true, log.unrefused.contains(first.index) {
+        match.decide(number, hasEffect: true)
+      } else if step.hasEffect == nil, step.writes.contains(where: { leftNoRow($0, of: number) }) {
+        match.decide(number, hasEffect: false)
+      }
+    }
+  }
+
+  /// Whether the comparison of an entry was true; nil if that is not known.
+  private mutating func conditionHolds(_ step: Int) -> Bool? {
+    let write = log.writes[match.steps[step].writes.lowerBound]
+    guard let expected = write.expectedRevision else {
+      return write.condition == .always ? true : nil
+    }
+    let state = state(of: write.content.key, at: moment(before: step))
+    let fitting = state.versions.filter {
+      expected == 0 ? !$0.isLive : $0.isLive && $0.revisions.contains(expected)
+    }
+    let mayBeHidden =
+      state.isCutShort || state.isOpen && (expected == 0 || unknown.overlaps(expected...expected))
+    if fitting.isEmpty { return mayBeHidden ? nil : false }
+    // After a success, the expected revision tells which put came before.
+    if match.steps[step].hasEffect == true, !mayBeHidden, fitting.count == 1, expected > 0,
+      case .write(let position) = fitting[0].origin
+    {
+      match.tie(match.stepCount(through: log.writes[position].index) - 1, to: expected)
+    }
+    let isExact = expected == 0 || fitting.allSatisfy { $0.revisions == expected...expected }
+    return fitting.count == state.versions.count && isExact && !state.isOpen ? true : nil
+  }
+
+  /// Whether the writes of an entry change some key if they are made; nil if that is not known.
+  private mutating func changesKeys(_ step: Int) -> Bool? {
+    let writes = log.writes[match.steps[step].writes]
+    let leases = writes.filter { $0.kind == .put && $0.lease != 0 }.map { hasLease($0, at: step) }
+    if leases.contains(false) { return false }
+    if leases.contains(nil) || writes.contains(where: { $0.kind == .update }) { return nil }
+    if writes.contains(where: { $0.kind == .put }) { return true }
+    if writes.first?.kind == .deletion, writes.count == 1, writes.first?.expectedRevision == 0 {
+      return false
+    }
+    let before = moment(before: step)
+    var answer: Bool? = false
+    for write in writes {
+      if write.kind != .deletion {
+        guard match.steps[step].hasEffect == nil, keyBudget > 0 else { return nil }
+        if unknown.lastOpenPart(before: before) != nil { answer = nil }
+      }
+      let keys = changes.keys(deletedBy: write, of: step)
+      if write.kind != .deletion { keyBudget -= keys.count }
+      for key in keys {
+        let state = state(of: key, at: before)
+        let count = state.versions.count { isDeleted($0, by: write) }
+        if count == state.versions.count, !state.isOpen { return true }
+        if count > 0 || state.isOpen { answer = nil }
+      }
+    }
+    return answer
+  }
+
+  /// Whether a deletion that concerns a key removes a version of it.
+  func isDeleted(_ version: KeyVersion, by write: WitnessWrite) -> Bool {
+    version.isLive && (write.kind != .revocation || version.lease == write.lease)
+  }
+
+  /// Whether the lease of a put existed; nil if that is not known.
+  private func hasLease(_ put: WitnessWrite, at step: Int) -> Bool? {
+    let grants = log.grants[put.lease] ?? []
+    let grant = grants.last { $0 < put.index }
+    let revocation = changes.revocations[put.lease]?.last { $0 < step }
+    if let index = revocation.map({ match.steps[$0].lastIndex }), index > grant ?? 0 {
+      return log.unrefused.contains(index) && log.runs.covers(index...put.index) ? false : nil
+    }
+    if let grant, log.runs.covers(grant...put.index) { return true }
+    return leaseIndexes[put.lease] ?? 0 >= put.index && grants.last == grant ? true : nil
+  }
+
+  /// Returns the revision by which a put must have been replaced if it took effect.
+  ///
+  /// That is so if the pages around its place do not have its row. Otherwise it returns `.max`.
+  func replacedBy(_ position: Int, of step: Int) -> Int64 {
+    let (key, revisions) = (log.writes[position].content.key, match.revisions(of: step))
+    guard revisions.upperBound - revisions.lowerBound < Self.searchCountMax,
+      !rows.positions(in: revisions).contains(where: {
+        rows[$0].content.key == key || rows[$0].isTouched
+      })
+    else { return .max }
+    return rows.compactions(in: revisions).map(\.1).max() ?? .max
+  }
+
+  /// Whether a put has failed: no page has its row, and nothing can have replaced it in time.
+  private func leftNoRow(_ position: Int, of step: Int) -> Bool {
+    let write = log.writes[position]
+    guard write.kind == .put, let key = changes.keys[write.content.key],
+      case let last = replacedBy(position, of: step), last < .max
+    else { return false }
+    let named = key.writes[key.writes.partitioningIndex { $0.step > step }...].lazy.map(\.step)
+    let wide = [changes.rangeSteps(of: key), changes.revocations[write.lease] ?? []].flatMap {
+      $0[$0.partitioningIndex { $0 > step }...].prefix(Self.searchCountMax)
+    }
+    let isReplaced = (Array(named.prefix(Self.searchCountMax)) + wide).contains {
+      match.steps[$0].hasEffect != false && match.lower[$0] < last
+    }
+    let first = match.lower[step] + 1
+    return !isReplaced && named.count <= Self.searchCountMax
+      && (last < first || !unknown.overlaps(first...last))
+  }
+}

@@ -1,0 +1,61 @@
+internal import ByteCoding
+internal import EtcdMessages
+
+/// The entries of all logs of one history: the member's own, and the committed ones of the others.
+struct KnownLog: Sendable {
+  /// The writes in the order of their entries.
+  private(set) var writes: [WitnessWrite] = []
+  /// Indexes of the entries that any log has.
+  private(set) var runs: [ClosedRange<UInt64>] = []
+  /// The ranges that entries delete.
+  private(set) var ranges: [(index: UInt64, keys: KeyInterval)] = []
+  /// Indexes of the entries that grant each lease, in order.
+  private(set) var grants: [Int64: [UInt64]] = [:]
+  /// Position of the only put with some content; nil if there are several.
+  private(set) var puts: [WrittenContent: Int?] = [:]
+  /// Keys with puts that keep the old value or lease, so that no entry shows their rows.
+  private(set) var updatedKeys: Set<UInt64> = []
+  /// Whether a restore began the log.
+  private(set) var isRestored = false
+  /// Entries that were committed, and that neither an alarm nor auth can have refused.
+  private(set) var unrefused: Range<UInt64> = 0..<0
+
+  /// Joins the logs.
+  ///
+  /// - Parameters:
+  ///   - logs: The sources with a log of this history, the member itself first.
+  ///   - sources: All sources with rows.
+  /// - Throws: `FileError` if a file cannot be read.
+  init(_ logs: [Witnesses], _ sources: [HistorySource]) throws {
+    var mayRefuse = try sources.contains { try $0.witnesses.mayRefuse() }
+    var (first, end) = (0 as UInt64, (sources.compactMap(\.appliedIndex).max() ?? 0) &+ 1)
+    for (place, source) in logs.enumerated() {
+      let (log, known) = (try source.log(), runs)
+      func isNew(_ index: UInt64) -> Bool {
+        place == 0 || log.committed.contains(index) && !known.holds(index)
+      }
+      if place == 0 { (first, isRestored) = (log.committed.lowerBound, log.restoreIndex != nil) }
+      (mayRefuse, end) = (mayRefuse || log.mayRefuse, max(end, log.committed.upperBound))
+      writes += log.writes.filter { isNew($0.index) }
+      ranges += log.ranges.filter { isNew($0.index) }.map { ($0.index, $0.keys) }
+      for grant in log.grants where isNew(grant.index) {
+        grants[grant.lease, default: []].append(grant.index)
+      }
+      runs = (runs + log.runs.compactMap { place == 0 ? $0 : $0.clipped(to: log.committed) })
+        .merged()
+    }
+    if logs.count > 1 {
+      (writes, grants) = (writes.ordered { $0.index < $1.index }, grants.mapValues { $0.sorted() })
+      ranges = ranges.ordered { $0.index < $1.index }
+    }
+    if !mayRefuse { unrefused = first..<max(first, end) }
+    for (position, write) in writes.enumerated() {
+      if write.kind == .update { updatedKeys.insert(write.content.key) }
+      guard write.kind == .put else { continue }
+      puts.updateValue(puts[write.content] == nil ? position : nil, forKey: write.content)
+    }
+  }
+
+  /// Whether some entry writes a key with a value.
+  func hasPut(of content: WrittenContent) -> Bool { puts[content] != nil }
+}

@@ -1,0 +1,100 @@
+internal import BoltFormat
+internal import ByteCoding
+internal import DataDirReading
+internal import EtcdMessages
+internal import ProtoWire
+internal import SchemaFormat
+
+/// Finds out which pages of a leaf are damaged, and which overflow pages really belong to it.
+///
+/// An overflow page has no header. After a lost write it still has older bytes, and in a free leaf
+/// it may have been used again. Two things show that it belongs to the leaf: a row begins in it
+/// where the element table says, or the last row ends in it and only zeros follow.
+///
+/// > Source: bbolt, `db.allocate` and `tx.write`: each page is written from a buffer of zeros.
+struct LeafCheck {
+  /// Position of the last item; nil if bytes follow it, so that the count may be wrong.
+  private(set) var lastItem: Int?
+  private var pageByteCount = Int.max
+  /// Pages, counted from the first one of the leaf, with an item that is no row.
+  private var spoiled: Set<Int> = []
+  /// Pages, counted in the same way, that are known to belong to the leaf.
+  private var confirmed: Set<Int> = [0]
+
+  /// Describes a leaf that was not checked.
+  init() {}
+
+  /// Checks a leaf.
+  ///
+  /// - Complexity: O(*n*) in its items
+  init(_ page: BoltPage, pageByteCount size: Int) {
+    pageByteCount = page.isInline ? .max : size
+    let elements = Self.elements(of: page)
+    for element in elements {
+      guard let element else {
+        spoiled.insert(0)
+        continue
+      }
+      if Self.parse(element, in: page) != nil {
+        confirmed.insert(pages(of: element).lowerBound)
+      } else {
+        // A lost overflow page does no harm to the page on which the item begins.
+        let pages = pages(of: element)
+        spoiled.formUnion(pages.dropFirst(pages.count > 1 ? 1 : 0))
+      }
+    }
+    guard case let last?? = elements.last else { return }
+    let (bytes, end, place) = (page.bytes, last.value.upperBound, pages(of: last).upperBound)
+    if page.isInline || bytes.rawSpan.isZero(end..<max(end, min((place + 1) * size, bytes.count))) {
+      lastItem = elements.count - 1
+      // Values of Kubernetes end with one zero.
+      if !bytes.rawSpan.isZero(max(end - 2, 0)..<end) { confirmed.insert(place) }
+    } else if place > 0 {
+      spoiled.insert(place)
+    }
+  }
+
+  /// Whether an item lies in a page that is known to be damaged.
+  func isSpoiled(_ element: LeafElement) -> Bool {
+    !spoiled.isEmpty && pages(of: element).contains(where: spoiled.contains)
+  }
+
+  /// Whether all pages of an item are known to belong to the leaf.
+  func confirms(_ element: LeafElement) -> Bool {
+    pages(of: element).allSatisfy(confirmed.contains)
+  }
+
+  private func pages(of element: LeafElement) -> ClosedRange<Int> {
+    let first = element.key.lowerBound
+    return first / pageByteCount...max(first, element.value.upperBound - 1) / pageByteCount
+  }
+
+  /// Returns the element table of a leaf; nil stands for each element that points outside of it.
+  static func elements(of page: BoltPage) -> [LeafElement?] {
+    func element(_ item: Int) -> LeafElement? {
+      do throws(BoltError) { return try LeafPage.element(item, in: page.bytes.rawSpan) } catch {
+        return nil
+      }
+    }
+    do throws(BoltError) {
+      return (0..<(try LeafPage.count(in: page.bytes.rawSpan))).map(element)
+    } catch {
+      return [nil]
+    }
+  }
+
+  /// Decodes a row; nil if its bytes break the format, or its page belongs elsewhere.
+  static func parse(_ element: LeafElement, in page: BoltPage) -> (RevisionKey, KeyValueView)? {
+    guard !element.isBucket, page.isInline || page.header.id == page.id else { return nil }
+    do {
+      let at = try RevisionKey(parsing: page.bytes.rawSpan.extracting(element.key))
+      let view = try KeyValueView(decoding: page.bytes.rawSpan.extracting(element.value))
+      // A restore with `--bump-revision` writes a row without a key.
+      let isBare = at.isTombstone || element.value.isEmpty
+      return at.revision.main > 0 && view.modRevision == (isBare ? 0 : at.revision.main)
+        ? (at, view) : nil
+    } catch {
+      return nil
+    }
+  }
+}

@@ -1,0 +1,139 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import Findings
+internal import Histories
+internal import SchemaFormat
+
+/// What the sources do not prove of a result: the state of its keys, and the bytes of its rows.
+///
+/// A key is right if the only version that it can have had is the one in the result. Every other key
+/// is named. Revisions that no source shows are declared, because they may have changed any key.
+struct UnprovenRows {
+  private let comparison: ResultComparison
+  private let history: KnownHistory
+  private var rows: [WitnessRow] { comparison.rows }
+  private var result: RepairResult { comparison.result }
+
+  /// Prepares the check, after the rows of the result have been read.
+  ///
+  /// - Throws: `FileError` if a source cannot be read.
+  init(_ comparison: ResultComparison) throws {
+    (self.comparison, history) = (comparison, try comparison.lineage.history())
+  }
+
+  /// Returns the losses.
+  func losses() -> [HashedLoss] {
+    var doubts = doubtfulRows()
+    var losses = comparison.isJoined ? unprovenKeys(&doubts) : []
+    losses += DataLoss.Doubt.allCases.compactMap { doubt in
+      doubts[doubt].map { HashedLoss(.doubtful, .keptRows(doubt), keys: $0) }
+    }
+    return losses
+  }
+
+  // MARK: Keys
+
+  /// Compares each key with the versions that it can have had.
+  private func unprovenKeys(_ doubts: inout [DataLoss.Doubt: Set<UInt64>]) -> [HashedLoss] {
+    let moment =
+      result.claim == .latest
+      ? history.moment(afterEntry: result.consistentIndex)
+      : history.moment(atRevision: comparison.bounds.last)
+    let holes = holes
+    var lost = (spans: holes, keys: Set<UInt64>())
+    var unknown = (spans: unknownRevisions(at: moment), keys: Set<UInt64>())
+    for key in history.keys where key != WrittenContent.emptyKey {
+      let position = comparison.newest[key].flatMap { rows[$0].isTombstone ? nil : $0 }
+      let state = history.state(of: key, at: moment)
+      let others = state.versions.filter { $0.content != position.map { rows[$0].content } }
+      if let position, others.allSatisfy({ $0.origin == .hiddenDeletion }), !others.isEmpty {
+        let support = comparison.support[position]
+        let doubt: DataLoss.Doubt =
+          support.votes == 0
+          ? support.hasPlace ? .freePage : .inferred
+          : comparison.sources.count > 1 ? .olderSource : .damagedPage
+        doubts[doubt, default: []].insert(key)
+      } else if others.count == state.versions.count, !state.isCutShort {
+        lost.keys.insert(key)
+        lost.spans += others.map(\.revisions).filter { $0.count == 1 && $0.lowerBound > 1 }
+      } else if !others.isEmpty || state.isCutShort {
+        unknown.keys.insert(key)
+        unknown.spans += others.prefix(1).map {
+          max($0.revisions.lowerBound, 2)...max($0.revisions.upperBound, 2)
+        }
+      }
+    }
+    if lost.spans.isEmpty { unknown.keys.formUnion(lost.keys) }
+    if unknown.spans.isEmpty, !unknown.keys.isEmpty { unknown.spans = [2 ... .max] }
+    let open = unknown.spans.map {
+      $0.lowerBound...($0.upperBound < .max / 4 ? $0.upperBound : .max)
+    }
+    let rest = open.merged().flatMap { $0.subtracting(holes) }
+    let older = comparison.newest.values.count {
+      rows[$0].sum.main <= holes.last?.upperBound ?? 0 && !rows[$0].isTombstone
+    }
+    if rest.isEmpty { lost.keys.formUnion(unknown.keys) }
+    let losses = [
+      HashedLoss(.lost, .revisions(lost.spans.merged(), olderKeyCount: older), keys: lost.keys),
+      HashedLoss(.mayBeLost, .unreadableRows(rest), keys: unknown.keys),
+    ]
+    return zip(losses, [lost.spans, rest]).filter { !$1.isEmpty }.map(\.0)
+  }
+
+  /// Returns the revisions whose changes the result may lack without any source showing them.
+  private func unknownRevisions(at moment: KnownHistory.Moment) -> [ClosedRange<Int64>] {
+    guard !history.isContradictory else { return [2 ... .max] }
+    var spans = history.unknownRevisions(before: moment)
+    guard result.claim == .latest else { return spans }
+    // If the revision is not certain, later entries may be applied twice, or get other revisions.
+    if moment.revisions != result.revision...result.revision {
+      spans.append(min(moment.revisions.lowerBound, result.revision) + 1 ... .max)
+    }
+    // One leaf is stale, so others may be; in the compacted range, missing rows leave no gap.
+    if comparison.lineage.own.damage.hasOldLeaf, comparison.bounds.compacted > 1 {
+      spans.append(2...comparison.bounds.compacted)
+    }
+    return spans
+  }
+
+  /// Revisions above the compaction that lack a change; each has some, numbered from zero.
+  private var holes: [ClosedRange<Int64>] {
+    let compacted = max(comparison.bounds.compacted, 1)
+    var (holes, last) = ([ClosedRange<Int64>](), Revision(main: compacted, sub: .max - 1))
+    for row in rows.lazy.map(\.revision) where row.main > compacted {
+      defer { last = row }
+      let end = RowSpan.lastMissing(between: last, row)
+      if end > 0 { holes.append(min(last.main + 1, end)...end) }
+    }
+    return holes.merged()
+  }
+
+  // MARK: Rows
+
+  /// Returns the doubts about rows that clients can read, each with the keys whose newest row it is.
+  private func doubtfulRows() -> [DataLoss.Doubt: Set<UInt64>] {
+    var found: [DataLoss.Doubt: Set<UInt64>] = [:]
+    for (position, row) in rows.enumerated() {
+      let isNewest = comparison.newest[row.content.key] == position
+      guard isNewest || row.sum.main > comparison.bounds.compacted, let doubt = doubt(at: position)
+      else { continue }
+      found[doubt, default: []].formUnion(isNewest ? [row.content.key] : [])
+    }
+    return found
+  }
+
+  /// Returns why the bytes of a row may be wrong.
+  private func doubt(at position: Int) -> DataLoss.Doubt? {
+    let (row, support) = (rows[position], comparison.support[position])
+    if support.doubt == .disputed { return .disputed }
+    guard !support.isReplayed, support.votes < 2, comparison.original ?? 0 == 0,
+      row.content.key != WrittenContent.emptyKey
+    else { return nil }
+    if history.isUnlogged(row) { return .contradicted }
+    guard !comparison.isJoined else { return history.doubt(about: row) }
+    if support.votes > 0 || support.isOnFreePage { return nil }
+    // A replay has made the row, or a database has it with a finding.
+    if history.isWritten(row) { return support.doubt == .contradicted ? .contradicted : nil }
+    return support.doubt ?? .contradicted
+  }
+}
