@@ -3,7 +3,7 @@ import PackageDescription
 
 /// Set by `Tools/release`, whose programs name their commit and have the C libraries linked in.
 let releaseCommit = Context.environment["ASSAY_RELEASE_COMMIT"]
-let libraries = ["z", "yaml", "sodium", "nghttp2", "ssl", "crypto", "crypt"]
+let libraries = ["z", "zstd", "lzma", "yaml", "sodium", "nghttp2", "ssl", "crypto", "crypt"]
 
 /// Set by `Tools/check`.
 ///

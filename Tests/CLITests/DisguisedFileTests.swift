@@ -18,15 +18,14 @@ struct DisguisedFileTests {
 
   /// Commands that create a file from `backup.db`; each needs the program that it begins with.
   private static let makers = [
-    "bzip2 -c backup.db > b.bz2",
-    "xz -c backup.db > b.xz", "zstd -qc backup.db > b.zst", "lz4 -qc backup.db > b.lz4",
-    "base64 backup.db > b.txt", "xxd -p backup.db > b.hex", "tar -cJf 'my b.tar.xz' backup.db",
+    "bzip2 -c backup.db > b.bz2", "lz4 -qc backup.db > b.lz4",
+    "base64 backup.db > b.txt", "xxd -p backup.db > b.hex", "tar -cjf 'my b.tar.bz2' backup.db",
     "perl -pe 's/\\n/\\r\\n/' backup.db > text.db",
   ]
 
   @Test(arguments: makers)
   func `the printed command restores the backup`(maker: String) throws {
-    try requireProgram(maker.hasPrefix("tar -cJ") ? "xz" : String(maker.prefix { $0 != " " }))
+    try requireProgram(maker.hasPrefix("tar -cj") ? "bzip2" : String(maker.prefix { $0 != " " }))
     _ = try scratch.copy(of: Self.backup, as: "backup.db")
     #expect(try shell(maker).status == 0)
     _ = try shell("mkdir d && mv backup.db d/original")

@@ -55,6 +55,48 @@ struct StoredFormTests {
     try expectSame(["verify --no-replay", "wal list"])
   }
 
+  @Test(
+    arguments: ["zstd", "xz"],
+    [
+      "$P -c backup.db", "tar -c backup.db | $P -c",
+      "head -c 5000 backup.db | $P -c; tail -c +5001 backup.db | $P -c",
+    ]
+  )
+  func `a backup in zstd or xz gives the report of the plain file`(program: String, maker: String)
+    throws
+  {
+    try requireProgram(program)
+    #expect(
+      try shell("P='\(program) -1'; cp backup.db plain/x && (\(maker)) > stored/x").status == 0
+    )
+    try expectSame(["verify"])
+    let remark = try shell("mv stored/x x && \"$ASSAY\" snap status x").errors
+    let command = try #require(remark.firstMatch(of: /plain files: (.*)/)).output.1
+    #expect(try shell("\(command) && cmp backup.db \"$(find x.unpacked -type f)\"").status == 0)
+  }
+
+  @Test(
+    arguments: ["zstd", "xz"],
+    [
+      ("head -c 3000 b > c", "truncated: it ends after "),
+      ("cp b c && printf abcd | dd of=c bs=1 seek=9000 conv=notrunc status=none", "damaged: "),
+      ("(cat b; echo more) > c", "damaged: other data follows it"),
+    ]
+  )
+  func `zstd or xz data that is cut or changed is refused`(
+    program: String,
+    damage: (command: String, message: String)
+  ) throws {
+    try requireProgram(program)
+    let run = try shell(
+      "\(program) -1 -c backup.db > b && \(damage.command) && \"$ASSAY\" verify c"
+    )
+    #expect(
+      run.status == 8 && run.errors.contains("c: \(program) data: \(damage.message)"),
+      "\(run)"
+    )
+  }
+
   @Test(arguments: ["cat backup.db", "gzip -c backup.db"])
   func `a backup is read from standard input`(source: String) throws {
     try requireProgram("gzip")

@@ -49,7 +49,7 @@ struct TextInputTests {
   @Test func `what is no text is refused with its cause`() {
     #expect(refusal(Array("a\nb".utf8) + [0xE9])?.contains(#"line 2 has the byte \xe9"#) == true)
     #expect(refusal([0xFF, 0xFE, 0x61, 0, 0x00, 0xD8])?.contains("line 1 has the byte") == true)
-    #expect(refusal([0xFD, 0x37, 0x7A, 0x58, 0x5A, 0])?.contains("not text, but xz data") == true)
+    #expect(refusal([0x04, 0x22, 0x4D, 0x18, 0, 0])?.contains("not text, but lz4 data") == true)
     #expect(refusal(Packed.gzip([0x61]).dropLast())?.contains("gzip data: truncated") == true)
   }
 

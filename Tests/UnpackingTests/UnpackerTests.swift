@@ -1,4 +1,5 @@
 import DamageRecipes
+import DataDirReading
 import FuzzEngine
 import SnapFormat
 import Testing
@@ -80,7 +81,7 @@ struct UnpackerTests {
     let large = Packed.gzip([UInt8](repeating: 1, count: 1000))
     var limits = UnpackLimits()
     limits.byteCountMax = 1000
-    #expect(try Packed.unpack(large, limits).layers == [.gzip])
+    #expect(try Packed.unpack(large, limits).layers == [.compressed(.gzip)])
     limits.byteCountMax = 999
     #expect(refusal(large, limits) == "not read: past the limit of 999 bytes")
 

@@ -2,17 +2,13 @@ internal import DataDirReading
 internal import Inflating
 
 /// Compressed bytes, read piece by piece as what they stand for.
-///
-/// > Source: RFC 1952, section 2.2: a gzip file is a series of members.
 struct CompressedStream {
   /// Returns the next bytes; none at the end.
   typealias Source = () throws(UnpackError) -> [UInt8]
 
-  /// The first bytes of a gzip file.
-  static let gzipMark: [UInt8] = [0x1F, 0x8B, 8]
-
-  private let inflater: Inflater
-  private let wrapper: Inflater.Wrapper
+  /// The format; nil for DEFLATE without a header, as in a zip archive.
+  private let compression: Compression?
+  private let decompressor: any Decompressor
   private let source: Source
   private var input: ArraySlice<UInt8>
   private var output = [UInt8](repeating: 0, count: 256 << 10)
@@ -23,11 +19,18 @@ struct CompressedStream {
   private(set) var byteCount = 0
 
   /// Prepares to read; `head` is what was taken from the source already.
-  init(_ wrapper: Inflater.Wrapper, head: [UInt8] = [], _ source: @escaping Source)
+  init(_ compression: Compression?, head: [UInt8] = [], _ source: @escaping Source)
     throws(UnpackError)
   {
-    inflater = try UnpackError.translate { () throws(InflateError) in try Inflater(wrapper) }
-    self.wrapper = wrapper
+    decompressor = try UnpackError.translate { () throws(InflateError) -> any Decompressor in
+      switch compression {
+      case nil: try Inflater(.none)
+      case .gzip: try Inflater(.gzip)
+      case .zstd: try ZstdDecoder()
+      case .xz: try XZDecoder()
+      }
+    }
+    self.compression = compression
     self.source = source
     input = head[...]
     packedByteCount = head.count
@@ -37,12 +40,12 @@ struct CompressedStream {
   mutating func next() throws(UnpackError) -> [UInt8] {
     while true {
       if hasEnded {
-        guard wrapper == .gzip, try findNextMember() else { return [] }
-        inflater.reset()
+        guard let compression, try findNextStream(of: compression) else { return [] }
+        try UnpackError.translate(decompressor.reset)
       }
       let count: Int
       (count, hasEnded) = try UnpackError.translate { () throws(InflateError) in
-        try inflater.unpack(&input, into: &output)
+        try decompressor.unpack(&input, into: &output)
       }
       byteCount += count
       if count > 0 { return count == output.count ? output : Array(output[..<count]) }
@@ -54,10 +57,10 @@ struct CompressedStream {
   }
 
   /// Skips the zeros with which tapes and some programs fill a block.
-  private mutating func findNextMember() throws(UnpackError) -> Bool {
+  private mutating func findNextStream(of compression: Compression) throws(UnpackError) -> Bool {
     repeat {
       input = input.drop { $0 == 0 }
-      if input.first == Self.gzipMark[0] { return true }
+      if let first = input.first, compression.mayBegin(with: first) { return true }
       guard input.isEmpty else {
         throw .damaged("other data follows it, from byte \(grouped(packedByteCount - input.count))")
       }

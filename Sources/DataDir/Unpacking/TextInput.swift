@@ -6,7 +6,7 @@ internal import SystemIO
 
 /// The one reader of users' text: logs, histories, scripts and results.
 ///
-/// The text may come from a file or a pipe, may be compressed by gzip, and may have any form that
+/// The text may come from a file or a pipe, may be compressed, and may have any form that
 /// `TextDecoder` knows. What is returned has line feeds, and no byte-order mark.
 package struct TextInput {
   /// Greatest length of a line, in bytes.
@@ -21,6 +21,7 @@ package struct TextInput {
 
   private let path: String
   private let source: () throws(FileError) -> [UInt8]
+  private var compression: Compression?
   private var compressed: CompressedStream?
   private var decoder = TextDecoder()
   private var (hasBegun, hasEnded) = (false, false)
@@ -54,7 +55,11 @@ package struct TextInput {
       return decoder.decode(bytes, isLast: hasEnded)
     } catch {
       if case .file(let error) = error { throw error }
-      throw .failed(path: path, operation: "gzip data", reason: error.message)
+      throw .failed(
+        path: path,
+        operation: "\(compression?.rawValue ?? "its") data",
+        reason: error.message
+      )
     }
   }
 
@@ -122,8 +127,10 @@ package struct TextInput {
     while (1..<6).contains(head.count), head.last != 0x0A, !isTerminal,
       case let more = try nextBytes(), !more.isEmpty
     { head += more }
-    if head.starts(with: CompressedStream.gzipMark) {
-      compressed = try CompressedStream(.gzip, head: head) { [source] () throws(UnpackError) in
+    compression = Compression(head: head)
+    if let compression {
+      compressed = try CompressedStream(compression, head: head) {
+        [source] () throws(UnpackError) in
         try UnpackError.wrapping(source)
       }
       head = try nextBytes()

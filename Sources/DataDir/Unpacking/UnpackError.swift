@@ -45,7 +45,7 @@ extension ReadableFile {
 }
 
 extension UnpackError {
-  /// Calls zlib, and throws its error as one of these.
+  /// Calls a library that decompresses, and throws its error as one of these.
   static func translate<Value>(_ body: () throws(InflateError) -> Value) throws(UnpackError)
     -> Value
   {

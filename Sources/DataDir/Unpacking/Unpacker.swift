@@ -1,5 +1,5 @@
 internal import ByteCoding
-internal import DataDirReading
+package import DataDirReading
 package import Environment
 internal import Inflating
 
@@ -7,8 +7,8 @@ internal import Inflating
 package struct Unpacker {
   /// One form around the data.
   package enum Layer: Equatable, Sendable {
-    /// Compressed by gzip.
-    case gzip
+    /// Compressed.
+    case compressed(Compression)
     /// In a tar archive.
     case tar
     /// In a zip archive.
@@ -43,7 +43,7 @@ package struct Unpacker {
 
   /// Removes all forms from a file; a plain file is returned as it is.
   ///
-  /// - Complexity: O(*n*) in the size of the result for gzip and zip; tar is not copied.
+  /// - Complexity: O(*n*) in the size of the result for compressed data; tar is not copied.
   package mutating func unpack(_ file: any ReadableFile) throws(UnpackError) -> ArchiveTree {
     packedByteCount = file.byteCount
     var tree = ArchiveTree(.init(.file, file))
@@ -77,10 +77,10 @@ package struct Unpacker {
       try enter(.zip)
       return try unzip(file)
     }
-    if head.starts(with: CompressedStream.gzipMark) {
-      try enter(.gzip)
+    if let compression = Compression(head: head) {
+      try enter(.compressed(compression))
       progress.begin("unpack", totalByteCount: file.byteCount)
-      var stream = try CompressedStream(.gzip, pieces(of: file))
+      var stream = try CompressedStream(compression, pieces(of: file))
       var copy = try Copy(in: makeScratch)
       while case let piece = try stream.next(), !piece.isEmpty { try append(piece, to: &copy) }
       return ArchiveTree(.init(.file, try copy.finish()))
@@ -126,7 +126,7 @@ package struct Unpacker {
   {
     try limits.check(byteCount: member.byteCount, packedByteCount: packedByteCount)
     let source = pieces(of: FileWindow(file, member.data))
-    var stream = member.isCompressed ? try CompressedStream(.none, source) : nil
+    var stream = member.isCompressed ? try CompressedStream(nil, source) : nil
     let start = copy.byteCount
     var checksum: UInt32 = 0
     while true {

@@ -102,7 +102,7 @@ package final class UnpackingFileSystem: Sendable {
   private static func name(of layers: [Unpacker.Layer]) -> String {
     let names = layers.reversed().map { layer in
       switch layer {
-      case .gzip: "gzip data"
+      case .compressed(let compression): "\(compression) data"
       case .tar: "a tar archive"
       case .zip: "a zip archive"
       case .text: "a backup with text around it, proven by its SHA-256"
@@ -119,7 +119,8 @@ package final class UnpackingFileSystem: Sendable {
     let remedy: ActualFormat.Remedy
     switch layers.first {
     case nil: return nil
-    case .gzip: remedy = layers.dropFirst().first == .tar ? .untar : .gunzip
+    case .compressed(let compression):
+      remedy = layers.dropFirst().first == .tar ? .untar : .decompress(with: compression.rawValue)
     case .tar: remedy = .untar
     case .zip: remedy = .unzip
     case .text(let range): remedy = .cut(range)

@@ -1,17 +1,9 @@
 internal import CLibraries
 
-/// Why compressed data cannot be unpacked.
-package enum InflateError: Error, Equatable, Sendable {
-  /// zlib cannot be used.
-  case unsupported(String)
-  /// The data breaks its format, or a checksum is wrong.
-  case damaged(String)
-}
-
 /// Unpacks DEFLATE data with zlib, which is opened when the first one is made.
 ///
 /// > Source: zlib.h, `inflateInit2` and `inflate`.
-@safe package final class Inflater {
+@safe package final class Inflater: Decompressor {
   /// What stands around the compressed data, as zlib's `windowBits`.
   package enum Wrapper: Int32 {
     /// Nothing, as in a zip archive.
@@ -47,16 +39,8 @@ package enum InflateError: Error, Equatable, Sendable {
     unsafe stream.deallocate()
   }
 
-  /// Prepares for another stream.
   package func reset() { _ = unsafe inflateReset(stream) }
 
-  /// Unpacks until the input is used up, the output is full, or the stream ends.
-  ///
-  /// - Parameters:
-  ///   - input: Compressed bytes; those that were used are removed.
-  ///   - output: Receives bytes from its beginning on; its size does not change.
-  /// - Returns: The number of bytes in `output`, and whether the stream has ended.
-  /// - Throws: ``InflateError/damaged(_:)`` with the words of zlib.
   package func unpack(
     _ input: inout ArraySlice<UInt8>,
     into output: inout [UInt8]

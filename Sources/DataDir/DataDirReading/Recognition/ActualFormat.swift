@@ -22,8 +22,11 @@ package struct ActualFormat: Equatable, Sendable {
     package static let untar = unpack("mkdir DIRECTORY && tar -xf FILE -C DIRECTORY")
     /// Unpacks a zip archive.
     package static let unzip = unpack("unzip FILE -d DIRECTORY")
-    /// Unpacks gzip data.
-    package static let gunzip = unpack("gzip -dc < FILE > ORIGINAL")
+
+    /// Unpacks a single stream with a program such as `gzip`.
+    package static func decompress(with program: String) -> Remedy {
+      unpack("\(program) -dc < FILE > ORIGINAL")
+    }
 
     /// Copies a range of the file.
     package static func cut(_ range: Range<Int>) -> Remedy {
@@ -88,22 +91,18 @@ package struct ActualFormat: Equatable, Sendable {
     if head.starts(with: [0x37, 0x7A, 0xBC, 0xAF, 0x27, 0x1C]) {
       return ActualFormat("a 7z archive", "unpack it with 7z")
     }
-    for (mark, format, program) in filters where head.starts(with: mark) {
+    for (mark, format) in filters where head.starts(with: mark) {
       let isTar = name.contains(".tar.") || name.hasSuffix(".t\(format.prefix(2))")
-      let remedy: Remedy = isTar ? .untar : .unpack("\(program) -dc < FILE > ORIGINAL")
+      let remedy: Remedy = isTar ? .untar : .decompress(with: format)
       return ActualFormat("\(format) data", remedy: remedy)
     }
     return nil
   }
 
-  /// First bytes of formats that hold a single stream, with the program that unpacks each.
-  private static let filters: [(mark: [UInt8], format: String, program: String)] = [
-    ([0x1F, 0x8B, 8], "gzip", "gzip"),
-    (Array("BZh".utf8), "bzip2", "bzip2"),
-    ([0xFD, 0x37, 0x7A, 0x58, 0x5A, 0], "xz", "xz"),
-    ([0x28, 0xB5, 0x2F, 0xFD], "zstd", "zstd"),
-    ([0x04, 0x22, 0x4D, 0x18], "lz4", "lz4"),
-  ]
+  /// First bytes of formats that hold a single stream; each has the name of its program.
+  private static let filters: [(mark: [UInt8], name: String)] =
+    Compression.allCases.map { ($0.marks[0], $0.rawValue) }
+    + [(Array("BZh".utf8), "bzip2"), ([0x04, 0x22, 0x4D, 0x18], "lz4")]
 
   /// Whether bytes begin with the header of a tar archive.
   package static func isTar(_ head: [UInt8]) -> Bool {

@@ -111,7 +111,9 @@ struct TargetSearch {
           + " assay verify \(shellWord(newest))"
       )
     }
-    if let packed, [.gunzip, .unzip].contains(packed.actual.remedy) {
+    let readable = Compression.allCases.map { ActualFormat.Remedy.decompress(with: $0.rawValue) }
+    if let packed, let remedy = packed.actual.remedy, remedy == .unzip || readable.contains(remedy)
+    {
       throw NotEtcd(
         message: "\(packed.path): \(packed.actual.description); name it:"
           + " assay verify \(shellWord(packed.path))"

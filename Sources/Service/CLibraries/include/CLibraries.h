@@ -11,4 +11,6 @@
 #include "nghttp2.h"
 #include "openssl.h"
 #include "signing.h"
+#include "xz_decoder.h"
 #include "yaml_parser.h"
+#include "zstd_decoder.h"
