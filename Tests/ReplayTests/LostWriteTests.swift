@@ -92,6 +92,21 @@ struct LostWriteTests {
     #expect(found.first?.place.bucket == bucket && found.first?.place.key?.description == key)
   }
 
+  @Test func `a write between two alarms is lost, and one under an alarm is refused`() throws {
+    let member = try Self.member("3.5.1", hasAuth: false)
+    let first = member.index + 1
+    for request: Request in [.noSpace(true), .put("refused", "1"), .noSpace(false)] {
+      try member.apply(request)
+    }
+    try member.apply(.put("lost", "1"), applying: .range("a"))
+    for request: Request in [.noSpace(true), .put("refused", "2"), .noSpace(false)] {
+      try member.apply(request)
+    }
+    try member.putSome()
+    let found = try lostWrites(try member.files(), from: first)
+    #expect(found.map(\.place.key?.description) == ["lost"])
+  }
+
   /// The member's own engine decides what is refused; the check knows only log and database.
   @Test(arguments: ["3.4.23", "3.5.1", "3.6.0"], UInt64(0)..<12)
   func `no write of a healthy member counts as lost, wherever its log begins`(

@@ -73,10 +73,12 @@ private struct RandomLog {
     let snapshots = snapshotIndexes
     let start = snapshots.last ?? 0
     var entries: [(index: UInt64, term: UInt64)] = []
-    var isDamaged = false
+    var (isDamaged, commit) = (false, UInt64(0))
     for (record, snapshot) in zip(records, snapshots) {
       if case .damage = record { isDamaged = true }
+      if case .commit(let index) = record { commit = max(commit, index) }
       guard case .entry(let index, let term) = record, index > snapshot else { continue }
+      if isDamaged, index <= commit, entries.contains(where: { $0 == (index, term) }) { continue }
       if let first = entries.first, let last = entries.last {
         guard index >= first.index else { continue }
         let follows =
@@ -139,6 +141,17 @@ struct ValidEntriesTests {
       #expect(entries.termRuns.map(\.term) == [term])
       #expect(entries.pieces.map(\.ordinals) == [term == 3 ? 6..<8 : 0..<6])
     }
+  }
+
+  @Test func `behind damage, a copy of committed entries replaces nothing`() {
+    var entries = ValidEntries()
+    entries.take(1...6, term: 2, ordinal: 0)
+    entries.take(commit: 5)
+    entries.takeDamage()
+    for index in UInt64(2)...3 { entries.take(index...index, term: 2, ordinal: Int(index) + 4) }
+    entries.takeDamage()
+    entries.take(9...10, term: 2, ordinal: 8)
+    #expect(entries.runs.map(\.indexes) == [1...6, 9...10])
   }
 
   @Test(arguments: 0..<2_000)

@@ -13,7 +13,7 @@ package import WALFormat
 ///
 /// No server reads beyond damage, but this does where nothing can be missing: two entries of one
 /// term with consecutive indexes are neighbors in every log that has both. Anything else is treated
-/// as if it came after a gap.
+/// as if it came after a gap, except a second copy of a committed entry, which is ignored.
 ///
 /// > Source: formats.md §2.6, §2.11, §2.12; `WAL.ReadAll` and `ValidSnapshotEntries` in
 /// > etcd@c34dc7e; raft thesis §3.5, Log Matching.
@@ -147,7 +147,11 @@ package struct ValidEntries: Equatable, Sendable {
     // Nothing can follow the greatest number, so no log gets that far.
     let end = min(indexes.upperBound, .max - 1)
     guard end > ignored else { return .none }
-    let first = max(indexes.lowerBound, ignored + 1)
+    var first = max(indexes.lowerBound, ignored + 1)
+    // Behind damage, a second copy of a committed entry comes from a misdirected write.
+    while isAfterDamage, first <= min(commit, end), parts.last?.term(at: first) == term {
+      first += 1
+    }
     guard first <= end else { return .none }
     let start = ordinal + Int(first - indexes.lowerBound)
     let piece = Piece(firstIndex: first, ordinals: start..<start + Int(end - first) + 1)

@@ -61,14 +61,14 @@ struct LostWrites {
   private var claims: [Subject: Claim] = [:]
   /// The last index at which authentication may have been on.
   private var authEnd: UInt64
-  /// The last index at which an alarm may have been active.
-  private var alarmEnd: UInt64
+  private var alarms: AlarmPeriods
 
   /// Begins without entries.
   init(_ stored: StoredDatabase) {
     self.stored = stored
     authEnd = stored.value(AuthKey.authEnabled.rawValue, in: .auth) ?? [0] == [0] ? 0 : .max
-    alarmEnd = stored.buckets[.alarm, default: []].isEmpty ? 0 : .max
+    let keys = stored.buckets[.alarm, default: []].map(\.key)
+    alarms = AlarmPeriods(stored: keys.map { AlarmMember(ifValid: $0) })
   }
 
   /// Adds the next normal entry of the log, also one after the consistent index.
@@ -91,9 +91,7 @@ struct LostWrites {
       let request = InternalRaftRequest(ifValid: data.array())
     else { return }
     if case .authDisable = request.request { authEnd = max(authEnd, index) }
-    if case .alarm(let alarm) = request.request, alarm.action == .deactivate {
-      alarmEnd = max(alarmEnd, index)
-    }
+    if case .alarm(let alarm) = request.request { alarms.take(alarm, at: index) }
     guard let (subject, isMade, isCertain) = Self.effect(of: request) else { return }
     let isOpposed = isApplied && isCertain && has(subject) != isMade
     claims[subject] = isOpposed ? Claim(index: index, request: request, isThere: !isMade) : nil
@@ -118,7 +116,7 @@ struct LostWrites {
 
   /// Whether neither an alarm nor authentication can have refused a request about keys.
   func admits(_ request: InternalRaftRequest, at index: UInt64) -> Bool {
-    guard index > alarmEnd else { return false }
+    guard !alarms.contains(index) else { return false }
     if index > authEnd { return true }
     // A token is stale if it is older than the auth revision, which only rises.
     guard let header = request.header, header.username == AuthKey.rootName,
