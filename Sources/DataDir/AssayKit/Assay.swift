@@ -89,23 +89,22 @@ public struct Assay: Sendable {
     for path in paths { _ = fileSystem.unpack(path, progress: progress) }
   }
 
-  /// Verifies one path.
-  func report(
+  /// Verifies one path, and returns its replay too if a repair can go on with that.
+  func check(
     _ path: String,
     walDirectory: String?,
     replays: Bool,
     on view: (any FileSystem)? = nil
-  )
-    throws -> TargetReport
-  {
+  ) throws -> (report: TargetReport, replay: FinishedReplay?) {
     let (files, runner) = (SectorSkippingFileSystem(view ?? fileSystem), ThreadRunner())
     var report = try Verifier(files, runner: runner, keepsRowSums: replays, progress: progress)
       .verify(path, walDirectory: walDirectory)
-    if replays { try ReplayAudit(files, runner: runner, progress: progress).run(on: &report) }
+    let audit = ReplayAudit(files, runner: runner, progress: progress)
+    let replay = replays ? try audit.run(on: &report) : nil
     // They are only for the replay, and large.
     report.parts?.rowSums = []
     report.addUnreadableSectors(of: files)
-    return report
+    return (report, report.verdict == .errors ? replay : nil)
   }
 
   private func verification(_ member: DeployedPaths, replays: Bool) throws -> Verification {
@@ -114,11 +113,17 @@ public struct Assay: Sendable {
     let view = frozenFiles ?? FrozenFileSystem(fileSystem)
     var result = Verification([])
     result.remarks = member.remarks
+    var (replay, checkCount) = (FinishedReplay?.none, 0)
     for (place, path) in member.paths.enumerated() {
       do {
         let log = place == 0 ? member.walDirectory : nil
         let report = try view.report(path, walDirectory: log, progress: progress) {
-          try self.report(path, walDirectory: log, replays: replays, on: view)
+          // A replay is large, and it fits only the moment at which it was made.
+          replay = nil
+          let found = try check(path, walDirectory: log, replays: replays, on: view)
+          checkCount += 1
+          if checkCount == 1, member.paths.count == 1 { replay = found.replay }
+          return found.report
         }
         if report.path != path, report.path + "/" != path {
           result.located.append((path, report.path))
@@ -133,7 +138,7 @@ public struct Assay: Sendable {
     let (files, runner) = (SectorSkippingFileSystem(view), ThreadRunner())
     let comparer = MemberComparer(files, runner: runner, progress: progress)
     let planner = RepairPlanner(view, runner: runner, progress: progress)
-    var setting = replays ? Recovery.Setting(planner) : Recovery.Setting()
+    var setting = replays ? Recovery.Setting(planner, replay: replay.take()) : Recovery.Setting()
     setting.goal.flags = member.flags
     setting.isDeployed = member.deployment != nil
     (setting.isPacked, setting.progress) = (fileSystem.isUnpacked, progress)

@@ -162,7 +162,8 @@ extension Assay {
   ) throws -> (keys: ExportedKeys, remarks: [(path: String, reason: String)]) {
     let files = SectorSkippingFileSystem(fileSystem)
     let sources = try ([path] + others).enumerated().map { place, path in
-      let report = try report(path, walDirectory: place == 0 ? walDirectory : nil, replays: true)
+      let report = try check(path, walDirectory: place == 0 ? walDirectory : nil, replays: true)
+        .report
       guard let source = try Witnesses(report, on: files, progress: progress) else {
         throw AssayError(description: "\(shown(path)): it has no database and no whole log")
       }

@@ -97,18 +97,25 @@ package struct LossAudit: Sendable {
 
   /// Returns the keys that the member's own database has lost or has wrong, and a result has.
   ///
+  /// - Parameters:
+  ///   - result: The result.
+  ///   - renewed: Its keys whose newest row that database lacks; nil to read its rows for them.
+  /// - Returns: The keys, in order.
   /// - Throws: `FileError` if a source cannot be read.
   /// - Complexity: O(*n* log *n*) in the rows; memory grows with them
-  package func mendedKeys(of result: RepairResult) throws -> [[UInt8]] {
+  package func mendedKeys(
+    of result: RepairResult,
+    among renewed: [(key: [UInt8], revision: Int64)]?
+  ) throws -> [[UInt8]] {
     guard !isOwn(result), var last = own.parts?.backend?.revision else { return [] }
     let old = try lineage.own.rows()
-    let sound = Dictionary(old.rows.lazy.filter(\.isReached).map { ($0.revision, $0.sum.crc) }) {
-      $1
-    }
+    let reached = old.rows.lazy.filter(\.isReached)
     // If the last leaf is lost, the database does not show where its rows ended.
-    if !sound.isEmpty, !old.shown.contains(where: { $0.upperBound == RowWitnesses.end }) {
+    if !reached.isEmpty, !old.shown.contains(where: { $0.upperBound == RowWitnesses.end }) {
       last = .max
     }
+    if let renewed { return renewed.filter { $0.revision <= last }.map(\.key) }
+    let sound = Dictionary(reached.map { ($0.revision, $0.sum.crc) }) { $1 }
     var keys: Set<[UInt8]> = []
     try result.forEachRow { at, value in
       let view = ResultComparison.view(value)

@@ -46,12 +46,13 @@ struct UnprovenRows {
       let position = comparison.newest[key].flatMap { rows[$0].isTombstone ? nil : $0 }
       let state = history.state(of: key, at: moment)
       let others = state.versions.filter { $0.content != position.map { rows[$0].content } }
-      if let position, others.allSatisfy({ $0.origin == .hiddenDeletion }), !others.isEmpty {
-        let support = comparison.support[position]
+      // If only a deletion is in question, the origin of the row says best why.
+      if let position, others.allSatisfy({ $0.origin == .hiddenDeletion }), !others.isEmpty,
+        case let support = comparison.support[position],
+        support.votes == 0 || comparison.sources.count > 1
+      {
         let doubt: DataLoss.Doubt =
-          support.votes == 0
-          ? support.hasPlace ? .freePage : .inferred
-          : comparison.sources.count > 1 ? .olderSource : .damagedPage
+          support.votes > 0 ? .olderSource : support.hasPlace ? .freePage : .inferred
         doubts[doubt, default: []].insert(key)
       } else if others.count == state.versions.count, !state.isCutShort {
         lost.keys.insert(key)

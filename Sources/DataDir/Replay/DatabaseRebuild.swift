@@ -23,12 +23,20 @@ package struct DatabaseRebuild: Sendable {
   ///
   /// In 3.4 each member hashes the passwords itself, so the hashes come from the old database.
   package let smallBuckets: [EtcdBucket: [StoredRow]]
+  /// The keys whose newest row the old database lacks or has otherwise; nil if that is not known.
+  package let renewedKeys: [(key: [UInt8], revision: Int64)]?
   /// Which rows it will have in bucket `key`.
   private let remainingRows: RemainingRows
 
   /// Rebuilds the database to which a replay has led.
   init(_ replay: FinishedReplay) throws {
     var context = replay.context
+    renewedKeys = context.verified.flatMap { parts in
+      guard context.showsContents, parts.rowSums.count == parts.backend?.rowCount else {
+        return nil
+      }
+      return replay.run?.keys(withoutRowIn: parts.rowSums)
+    }
     context.verified = nil
     self.context = context
     assumptions = replay.assumptions

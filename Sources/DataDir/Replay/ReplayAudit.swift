@@ -18,7 +18,7 @@ package struct ReplayAudit {
   /// - Parameters:
   ///   - files: File system of the directories.
   ///   - runner: Runs the reading of the database.
-  ///   - showsContents: Whether the findings have the contents of rows that differ, which takes
+  ///   - showsContents: Whether the findings have the contents of rows that differ, which may take
   ///     another replay.
   ///   - progress: Receives the number of bytes read.
   package init(

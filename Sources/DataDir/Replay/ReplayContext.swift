@@ -44,7 +44,7 @@ struct ReplayContext {
   /// The flags to assume.
   var flags = ApplyFlags()
 
-  /// Whether differences are reported with the contents of the rows, which takes another replay.
+  /// Whether differences are reported with the contents of the rows, which may take another replay.
   var showsContents = true
 
   /// Whether entries after the database's consistent index are left out.

@@ -6,7 +6,9 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
+internal import KeyIndexing
 internal import LeaseCore
+internal import MVCCStore
 internal import SchemaFormat
 
 /// One replay under one set of assumptions.
@@ -67,6 +69,9 @@ final class ReplayRun {
     }
     if compares, let stored = context.stored, context.base == .nothing {
       proof = DatabaseProof(stored, machine.rules) { try context.rowSums(of: stored) }
+      rows.suspects = context.verified.map {
+        SuspectRows(stored: $0.rowSums, compacted: stored.scheduledCompactRevision)
+      }
     }
   }
 
@@ -163,13 +168,41 @@ final class ReplayRun {
     of wanted: Set<RevisionKey>,
     upTo last: UInt64
   ) throws -> [RevisionKey: ReplayedRows.Original] {
-    rows.wanted = wanted
+    (rows.wanted, rows.suspects) = (wanted, nil)
     try applyEntries(after: baseIndex, through: last) { entry, data, _ in
       _ = try machine.apply(entry, data, isAnswered: false)
       if rows.hasGrown { try machine.finishCompactions() }
-      return true
+      return rows.originals.count < wanted.count
     }
     return rows.originals
+  }
+
+  /// The contents of the first rows that the database lacks or has otherwise, as far as they were kept.
+  var suspectRows: [RevisionKey: ReplayedRows.Original] { rows.originals }
+
+  /// Returns the keys whose newest row is not among some rows, each with the revision of that row.
+  ///
+  /// - Complexity: O(*n* log *n*) in the keys
+  func keys(withoutRowIn stored: [RowSum]) -> [(key: [UInt8], revision: Int64)] {
+    var next = 0
+    var isStored = [Bool](repeating: false, count: rows.records.count)
+    for sum in stored {
+      if next == isStored.count || !rows.records[next].sum.isOfRow(sum) {
+        next = rows.position(of: sum)
+      }
+      guard next < isStored.count, rows.records[next].sum.isOfRow(sum) else { continue }
+      isStored[next] = rows.records[next].sum.isEqual(to: sum)
+      next += 1
+    }
+    let lacking = Set(
+      isStored.indices.lazy.filter { !isStored[$0] }.map { self.rows.records[$0].sum.at.revision }
+    )
+    var found: [(key: [UInt8], revision: Int64)] = []
+    machine.store.index.visit(.all, at: machine.revision) { key, state in
+      if lacking.contains(state.modified) { found.append((key.array(), state.modified.main)) }
+      return true
+    }
+    return found
   }
 
   /// Index of the last entry that the initial state contains.

@@ -52,7 +52,7 @@ package struct Replayer {
   /// - Parameters:
   ///   - verified: The parts of the directory.
   ///   - path: Path of the directory, for errors.
-  ///   - showsContents: Whether the report has the contents of rows that differ, which takes
+  ///   - showsContents: Whether the report has the contents of rows that differ, which may take
   ///     another replay.
   /// - Returns: The comparison, and the replay if it can proceed from there.
   /// - Throws: ``ReplayError`` or `FileError`.
@@ -110,9 +110,7 @@ package struct Replayer {
       return (report, nil)
     }
     var report = replay.report
-    // The contents take another replay; two at the same time would need too much memory.
-    if showsContents { try replay.giveUpRun() }
-    report.differences = try context.differences(of: report, replay.assumptions)
+    report.differences = try context.differences(of: &replay)
     if let database = stored.database, report.rows.different > 0, !report.endsBeforeDatabase,
       report.drift > 0 || report.rows.proven == 0, survey.reachesBack, verified != nil
     {

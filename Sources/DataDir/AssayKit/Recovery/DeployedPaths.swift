@@ -86,7 +86,7 @@ package struct DeployedPaths {
     } else {
       if let first, takesCopy || own == nil {
         // Only a directory that is known to be of another member is no copy of this one.
-        let name = try assay.report(first, walDirectory: nil, replays: false).facts.memberName
+        let name = try assay.check(first, walDirectory: nil, replays: false).report.facts.memberName
         if name == nil || deployment["name"] ?? name == name { return }
       }
       paths.insert(directory, at: 0)

@@ -6,6 +6,7 @@ internal import DataDirReading
 package import DataDirRepair
 package import Environment
 internal import Findings
+package import Replay
 internal import SchemaFormat
 
 /// What to do about all paths that were named: the one place that gives steps.
@@ -31,9 +32,15 @@ package struct Recovery {
     /// Knows no planner.
     package init() {}
 
-    /// Knows a planner.
-    package init(_ planner: RepairPlanner<some WorkRunner>) {
-      plan = { try planner.plan($0, others: $1, goal: $2) }
+    /// Knows a planner, and perhaps the replay from the check of the only path.
+    package init(_ planner: RepairPlanner<some WorkRunner>, replay: FinishedReplay? = nil) {
+      var replay = replay
+      plan = { report, others, goal in
+        var goal = goal
+        // Only `repair` shows the second result.
+        goal.offersConsistent = false
+        return try planner.plan(report, continuing: &replay, others: others, goal: goal)
+      }
     }
   }
 

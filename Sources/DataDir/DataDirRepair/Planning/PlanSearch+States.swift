@@ -57,7 +57,7 @@ extension PlanSearch {
 
   private func consistentPlan(trustsDatabase: Bool) throws -> RepairPlan? {
     var proposals: [(revision: Int64, plan: () throws -> RepairPlan)] = []
-    var views: [(Lineage, any FileSystem)] = [(lineage.withoutUnproven, fileSystem)]
+    var views: [(Lineage, any FileSystem)] = [(try lineage.withoutUnproven(), fileSystem)]
     if trustsDatabase, let older, let report = older.report {
       let view = ChangedView(base: fileSystem, changes: older.changes)
       let own = try Witnesses(report, on: view, progress: progress)

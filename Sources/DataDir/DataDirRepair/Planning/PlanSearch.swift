@@ -83,6 +83,7 @@ struct PlanSearch {
   /// - Throws: `FileError` if a file cannot be read.
   mutating func result() throws -> RepairPlan {
     var plan = try best()
+    guard goal.isConsistent || goal.offersConsistent else { return plan }
     guard plan.losesData || plan.isDeadEnd, goal.moment == .end else { return plan }
     let consistent = try consistentPlan()
     if goal.isConsistent { plan = consistent ?? refused(isAlone ? .noStateProven : .notAlone) }
@@ -263,11 +264,6 @@ extension RepairPlan {
     case .refused(.undecided), .refused(.unprovenSource), .sound, .repair: false
     case .refused: true
     }
-  }
-
-  /// Whether a server compacts the rows when it starts.
-  fileprivate var compacts: Bool {
-    edits.contains { if case .compact = $0 { true } else { false } }
   }
 
   /// Lets a server compact the rows when it starts, so that no watcher reads a history with gaps.

@@ -139,7 +139,11 @@ package struct RepairPlan: Sendable {
   /// - Throws: `FileError` or `ReplayError`.
   package func mendedKeys(progress: any ProgressSink) throws -> [[UInt8]] {
     guard case .repair(_, let promise) = verdict else { return [] }
-    return try audit?.mendedKeys(of: try result(promise)) ?? []
+    let renewed =
+      if case .rebuilt(let rebuild) = database { rebuild.renewedKeys } else {
+        Optional<[(key: [UInt8], revision: Int64)]>.none
+      }
+    return try audit?.mendedKeys(of: try result(promise), among: renewed) ?? []
   }
 
   /// Whether the disk could not read a part of a source, so that its files must not stay in use.

@@ -62,26 +62,23 @@ package struct RepairPlanner<Runner: WorkRunner> {
       found.addUnreadableSectors(of: fileSystem)
       return found
     }
-    return try plan(report, &replay, reports, goal)
+    return try plan(report, continuing: &replay, others: reports, goal: goal)
   }
 
   /// Plans the repair of a directory that was verified, with the reports on further sources.
   ///
+  /// - Parameters:
+  ///   - report: The report on the directory.
+  ///   - finished: The replay that was part of that check; the plan uses it up. Nil if there is none.
+  ///   - others: The reports on the further sources.
+  ///   - goal: What the repair is to reach.
+  /// - Returns: The plan, or why there is none.
   /// - Throws: `FileError` if a file cannot be read.
   package func plan(
     _ report: TargetReport,
+    continuing finished: inout FinishedReplay?,
     others: [TargetReport],
-    goal: RepairGoal = RepairGoal()
-  ) throws -> RepairPlan {
-    var replay: FinishedReplay?
-    return try plan(report, &replay, others, goal)
-  }
-
-  private func plan(
-    _ report: TargetReport,
-    _ finished: inout FinishedReplay?,
-    _ others: [TargetReport],
-    _ goal: RepairGoal
+    goal: RepairGoal
   ) throws -> RepairPlan {
     let kinds: [TargetKind] =
       goal.scope == .log ? [.dataDir] : [.dataDir, .database, .backup, .snapDir]
@@ -217,6 +214,8 @@ package struct RepairGoal: Sendable {
   package var moment = LogMoment.end
   /// Whether only a state that the cluster really had will do, if something must be lost.
   package var isConsistent = false
+  /// Whether such a state is looked for as a second result, which takes longer than the plan.
+  package var offersConsistent = true
   /// Name and peer URLs of the member by its deployment, in case that no file has them.
   package var member: MemberRecord?
   /// The flags of the server, as far as they are known.

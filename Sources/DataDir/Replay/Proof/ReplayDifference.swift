@@ -163,19 +163,22 @@ extension ReplayReport {
 extension ReplayContext {
   /// Returns the differences of a replay, with the contents of both sides.
   ///
-  /// The replay keeps only checksums, so the log is applied once more to get these rows.
-  func differences(
-    of report: ReplayReport,
-    _ assumptions: Assumptions
-  ) throws -> [ReplayDifference] {
+  /// The replay keeps only checksums, and the first rows that differ. For any other row, the log
+  /// is applied once more.
+  func differences(of replay: inout FinishedReplay) throws -> [ReplayDifference] {
+    let report = replay.report
     let others = report.buckets.compactMap(\.first)
     guard let stored, let last = report.provenIndex, !report.mismatches.isEmpty else {
       return others
     }
     guard showsContents else { return report.mismatches.map { ReplayDifference($0) } + others }
     let wanted = Set(report.mismatches.lazy.filter { $0.kind != .extra }.map(\.at))
-    let originals =
-      wanted.isEmpty ? [:] : try ReplayRun(self, assumptions).originals(of: wanted, upTo: last)
+    var originals = replay.run?.suspectRows ?? [:]
+    if !wanted.isSubset(of: originals.keys) {
+      // Two replays at the same time would need too much memory.
+      try replay.giveUpRun()
+      originals = try ReplayRun(self, replay.assumptions).originals(of: wanted, upTo: last)
+    }
     return try report.mismatches.map { mismatch in
       let original = originals[mismatch.at]
       var difference = ReplayDifference(

@@ -39,7 +39,9 @@ final class ReplayedRows: RowStorage {
   var entry: (index: UInt64, place: EntryPlace) = (0, .none)
   /// Rows whose encoded bytes are kept.
   var wanted: Set<RevisionKey> = []
-  /// The encoded bytes of the wanted rows that were written.
+  /// Tells which further rows are kept, because they are likely to be reported.
+  var suspects: SuspectRows?
+  /// The encoded bytes of the wanted and the suspect rows that were written.
   private(set) var originals: [RevisionKey: Original] = [:]
   /// Rows that are copied for a new database; nil if none is written.
   private var selection: RemainingRows?
@@ -131,7 +133,7 @@ final class ReplayedRows: RowStorage {
         bytes.append(tail)
       }
     }
-    if !wanted.isEmpty, wanted.contains(row) {
+    if !wanted.isEmpty && wanted.contains(row) || suspects?.take(sum) == true {
       originals[row] = Original(
         value: head.array() + value.array() + tail.array(),
         index: entry.index,
