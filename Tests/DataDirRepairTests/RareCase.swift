@@ -48,5 +48,9 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     Self("a removed member whose log does not overlap", RepairLaws.alone(), 12120, 1),
     Self("a later put with a lease that is lost", RepairLaws.buckets(), 12203, 7),
     Self("a new key behind an old leaf", RepairLaws.ends(), 1, 5),
+    Self("an old tree after an alarm has ended", RepairLaws.alone(), 14036, 5),
+    Self("a root from before a restore, and an alarm", RepairLaws.consistent(), 8130, 11),
+    Self("a copy of the first sector in the log", RepairLaws.consistent(), 10086, 2),
+    Self("a fork that a compaction hides", RepairLaws.consistent(), 0x8839_62b9_8932_8d01, 3),
   ]
 }

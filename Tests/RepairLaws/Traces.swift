@@ -34,7 +34,8 @@ struct Traces {
       guard cluster.files[path] != nil || disk.files[path] != nil else { continue }
       let (bytes, found) = (sound[path] ?? [], disk.readable(path))
       for (range, kind, data) in Self.records(in: bytes) {
-        let isThere = range.upperBound <= found.count && found[range] == bytes[range]
+        // No server reads a record whose padding is cut off.
+        let isThere = (range.upperBound + 7) / 8 * 8 <= found.count && found[range] == bytes[range]
         isWhole = isWhole && isThere
         let index = try Self.index(in: data, kind)
         if kind == .entry, cluster.files[path] != nil { firstIndex = min(firstIndex, index) }

@@ -71,9 +71,11 @@ package struct KnownDamage: Sendable {
     let ends: [Problem] = [.orphanRows, .revisionBelowLog, .lastWritesMissing, .tornCopy]
     hidesEnds = hasStrayRoot || ofRows.contains { $0.isOne(of: ends) && !isOutrun($0) }
     isRootLost = isDamaged && backend?.consistentIndex == nil
+    // The rows after a lost page do not fit those before it either; that is no sign of an old leaf.
+    let causes = report.groups.flatMap(\.causes).filter { $0.severity == .error }
     isMixed =
-      hidesEnds || isRootLost
-      || errors.contains { $0.isOne(of: Self.misplaced + [.writeLost, .rowChain]) }
+      hidesEnds || isRootLost || causes.contains { $0.problem == .rowChain }
+      || errors.contains { $0.isOne(of: Self.misplaced + [.writeLost]) }
     isDamaged = isDamaged || isMixed
     hasOldLeaf = errors.contains { $0.problem == .writeLost }
     isOnlyOutrun =
@@ -99,7 +101,6 @@ package struct KnownDamage: Sendable {
     if isApart, !isDamaged, compacted > 0 { uncheckedCompactRevision = compacted }
     if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
     let wrong: [Problem] = [.rowChain, .rowChanged, .rowUnmade, .indexRebuild]
-    let causes = report.groups.flatMap(\.causes).filter { $0.severity == .error }
     revisions = Set(
       causes.filter { $0.isOne(of: wrong) }.compactMap(\.place.revision?.key?.revision)
     )

@@ -40,7 +40,7 @@ package struct Lineage: Sendable {
   package let own: Witnesses
   /// The others, in their order.
   package private(set) var relatives: [Relative] = []
-  let cache = HistoryCache()
+  private(set) var cache = HistoryCache()
 
   /// Compares the first source with the others.
   ///
@@ -55,10 +55,21 @@ package struct Lineage: Sendable {
     try followChains()
   }
 
-  /// The same without the sources of which no witness shows that they are of this history.
-  package var withoutUnproven: Lineage {
+  /// Returns the same without the sources whose last state is not proven to be of this history.
+  ///
+  /// If a compaction has removed the last rows of an older source, the two may have forked there.
+  /// Beside a sound database, such a source has no better state to offer.
+  ///
+  /// - Throws: `FileError` if a database cannot be read.
+  package func withoutUnproven() throws -> Lineage {
     var copy = self
-    copy.relatives.removeAll { $0.use == .unproven }
+    copy.cache = HistoryCache()
+    try copy.relatives.removeAll { relative in
+      if relative.use == .unproven { return true }
+      guard let shared = relative.kinship.sharedRevision, try own.isSound() else { return false }
+      return try shared < min(relative.source.revision(), own.compactRevision)
+        && !isWitnessedToItsEnd(relative.source, relative.kinship)
+    }
     return copy
   }
 

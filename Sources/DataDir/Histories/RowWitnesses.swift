@@ -35,6 +35,8 @@ package struct RowWitnesses: Sendable {
   private(set) var spans: [RowSpan] = []
   /// Neighbors on the leaves of a damaged file between which a compaction has removed rows.
   private var leafGaps: Set<RowSpan> = []
+  /// For each transaction with several rows in a damaged file, the last sub revision on any page.
+  private var lastSubs: [Int64: Int64] = [:]
   /// The compactions of the current tree; nil if its leaves may be of different commits.
   private var compaction: (scheduled: Int64, finished: Int64)?
 
@@ -114,6 +116,9 @@ package struct RowWitnesses: Sendable {
     _ scheduled: Int64,
     _ loggedPuts: () throws -> Set<WrittenContent>
   ) throws {
+    for revision in rows.lazy.map(\.revision) where revision.sub > 0 {
+      lastSubs[revision.main] = max(lastSubs[revision.main] ?? 0, revision.sub)
+    }
     let puts = branches.isEmpty ? [] : try loggedPuts()
     let logged = rows.lazy.filter { !$0.isTombstone && puts.contains($0.content) }
     let ends = lastCompactionsThatKeep()
@@ -156,7 +161,7 @@ package struct RowWitnesses: Sendable {
     }
     for (start, end) in zip(leaf.starts, leaf.starts.dropFirst() + [leaf.rows.upperBound]) {
       spans.append(RowSpan(rows[start].revision...rows[end - 1].revision, compacted: level.most))
-      leafGaps.formUnion(Self.gaps(in: rows[start..<end].map(\.revision), compacted: level.most))
+      leafGaps.formUnion(gaps(in: rows[start..<end].map(\.revision), compacted: level.most))
     }
   }
 
@@ -176,9 +181,12 @@ package struct RowWitnesses: Sendable {
     return ends
   }
 
-  private static func gaps(in neighbors: [Revision], compacted: Int64) -> [RowSpan] {
-    zip(neighbors, neighbors.dropFirst()).filter { RowSpan.lastMissing(between: $0, $1) > 0 }
-      .map { RowSpan($0...$1, compacted: compacted) }
+  /// Returns the neighbors between which a revision is missing, or a row that another page has.
+  private func gaps(in neighbors: [Revision], compacted: Int64) -> [RowSpan] {
+    zip(neighbors, neighbors.dropFirst()).filter {
+      RowSpan.lastMissing(between: $0, $1) > 0
+        || $0.main < $1.main && $0.sub < lastSubs[$0.main] ?? 0
+    }.map { RowSpan($0...$1, compacted: compacted) }
   }
 
   /// Orders the rows, and keeps the best copy of each.
@@ -209,7 +217,7 @@ package struct RowWitnesses: Sendable {
         let inside = rows[rows.partitioningIndex { $0.revision > span.lowerBound }...]
           .prefix { $0.revision < span.upperBound }.filter(\.isReached).map(\.revision)
         let all = [span.lowerBound] + inside + [span.upperBound]
-        return Self.gaps(in: all, compacted: compaction.scheduled)
+        return gaps(in: all, compacted: compaction.scheduled)
       }
   }
 

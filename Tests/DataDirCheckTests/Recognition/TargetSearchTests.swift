@@ -50,10 +50,10 @@ struct TargetSearchTests {
   }
 
   @Test func `a folder with a packed backup says how to unpack it`() throws {
-    let archive = [0x28, 0xB5, 0x2F, 0xFD] + [UInt8](repeating: 9, count: 9000)
+    let archive = [0x04, 0x22, 0x4D, 0x18] + [UInt8](repeating: 9, count: 9000)
     #expect(
-      try found(["d/x.db.zst": archive])
-        == "d/x.db.zst: zstd data; unpack it: zstd -dc < d/x.db.zst > d/x.db"
+      try found(["d/x.db.lz4": archive])
+        == "d/x.db.lz4: lz4 data; unpack it: lz4 -dc < d/x.db.lz4 > d/x.db"
     )
   }
 

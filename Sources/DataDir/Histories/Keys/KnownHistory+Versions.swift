@@ -102,8 +102,10 @@ extension KnownHistory {
       let isDeletion = write.kind == .deletion
       let isSure = isMade(write, by: step)
       if !isSure {
+        // A put that is replaced by now still matters if it has let a lease delete the key.
+        let mayBeRevoked = write.lease != 0 && changes.revocations[write.lease]?.last ?? 0 > step
         guard match.steps[step].hasEffect != false, match.upper[step + 1] > alive,
-          isDeletion || replacedBy(position, of: step) > moment.revisions.lowerBound
+          isDeletion || mayBeRevoked || replacedBy(position, of: step) > moment.revisions.lowerBound
         else { continue }
       }
       let version = KeyVersion(

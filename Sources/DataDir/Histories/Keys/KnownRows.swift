@@ -27,8 +27,9 @@ package struct KnownRows: Sendable {
   private let all: [[WitnessRow]]
   /// The rows in revision order.
   private(set) var copies: [Copy] = []
-  /// For all revisions in order, the last compaction that can have hidden a row; `.max` if no page
-  /// shows them. Two neighbors may share one revision.
+  /// All revisions in order, each with the last compaction that can have hidden a row.
+  ///
+  /// That is `.max` if no page shows these revisions. Two neighbors may share one revision.
   private(set) var compactions: [(revisions: ClosedRange<Int64>, last: Int64)] = []
   /// Revisions that plainly lack a row: each has some, numbered from zero.
   private(set) var missing: [ClosedRange<Int64>] = []

@@ -20,8 +20,13 @@ extension BoltWalk {
   /// - Complexity: O(*n*) in the size of the file
   package func checkLaterCommits(_ runner: some WorkRunner) throws(FileError) -> Finding? {
     guard !isWhole else { return nil }
-    let indexes = try rootIndexes(runner)
     let own = facts.consistentIndex
+    // A restore lets the indexes begin again, and free pages keep the roots of the old cluster.
+    let marks = own.map {
+      RootMarks(index: $0, compactRevision: facts.scheduledCompactRevision ?? 0)
+    }
+    let roots = try rootMarks(runner).filter { $0.isAfterRestore || marks?.isAfterRestore != true }
+    let indexes = Set(roots.map(\.index))
     let later = indexes.filter { $0 > own ?? .max }
     // If the root page now has rows, it was freed and used again, which takes two commits.
     let isRootReused = own == nil && facts.bucketNames.isEmpty && hasStrayPairs && indexes.count > 1
@@ -38,8 +43,8 @@ extension BoltWalk {
     return finding
   }
 
-  /// Returns the consistent indexes on all pages of the file that look like etcd's root page.
-  private func rootIndexes(_ runner: some WorkRunner) throws(FileError) -> Set<UInt64> {
+  /// Returns the marks on all pages of the file that look like etcd's root page.
+  private func rootMarks(_ runner: some WorkRunner) throws(FileError) -> [RootMarks] {
     let (file, size) = (database.file, database.pageByteCount)
     let pageCount = UInt64(database.byteCount / size)
     var pieces: [Range<UInt64>] = []
@@ -48,25 +53,25 @@ extension BoltWalk {
         pieces.append(start..<min(start + 256, run.upperBound))
       }
     }
-    var indexes: Set<UInt64> = []
+    var marks: [RootMarks] = []
     var failure: FileError?
     runner.inOrder(pieces.count) { [pieces] piece in
-      Result { () throws(FileError) -> [UInt64] in
+      Result { () throws(FileError) -> [RootMarks] in
         let pages = pieces[piece]
         let bytes = try file.bytes(at: Int(pages.lowerBound) * size, byteCount: pages.count * size)
         return stride(from: size, through: bytes.count, by: size).compactMap { end in
-          Self.marks(onRoot: bytes.rawSpan.extracting(end - size..<end))?.index
+          Self.marks(onRoot: bytes.rawSpan.extracting(end - size..<end))
         }
       }
     } consume: { result in
       switch result {
-      case .success(let found): indexes.formUnion(found)
+      case .success(let found): marks += found
       case .failure(let error): failure = error
       }
       return failure == nil
     }
     if let failure { throw failure }
-    return indexes
+    return marks
   }
 
   /// The marks on a page of etcd's root bucket; nil for any other page.

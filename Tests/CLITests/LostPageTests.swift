@@ -1,0 +1,71 @@
+import Foundation
+import TestSupport
+import Testing
+import ToolDriver
+
+/// Repairs of files that real servers have written, and whose log does not begin with entry 1.
+@Suite
+struct `what repair makes of lost pages` {
+  /// Returns the keys of a directory, each with its `mod_revision`.
+  private func keys(of arguments: String, _ desk: Desk) throws -> [String: Int] {
+    let run = try desk.run("assay export \(arguments)")
+    try #require(run.status == 0, "\(run.errors)")
+    let pairs = try run.output.split(separator: "\n").map { line in
+      let pair = try JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any]
+      return (try #require(pair?["text"] as? String), try #require(pair?["mod_revision"] as? Int))
+    }
+    return Dictionary(uniqueKeysWithValues: pairs)
+  }
+
+  /// Writes the consistent result of a directory as `state`, and returns its revision.
+  private func writeConsistentState(of path: String, _ desk: Desk) throws -> Int {
+    let run = try desk.run("assay repair \(path) --consistent --accept-loss --output state -w json")
+    let plan = try JSONSerialization.jsonObject(with: Data(run.output.utf8)) as? [String: Any]
+    return try #require((plan?["consistent"] as? [String: Any])?["revision"] as? Int, "\(run)")
+  }
+
+  /// Page 6 has revisions 6379 to 6405; the free pages are from before the restore.
+  @Test func `a lost leaf changes only what it held, and no free page brings a key back`() throws {
+    let restored = Repository.path("Fixtures/etcd-3.5-restored")
+    let desk = try Desk(
+      "cp -R '\(restored)' r && dd if=/dev/zero of=r/member/snap/db bs=4096 seek=6 count=1 conv=notrunc"
+    )
+    #expect(try !desk.run("assay verify r").output.contains("D6"))
+    #expect(try writeConsistentState(of: "r", desk) == 6378)
+    let before = try keys(of: "backup.db --revision 6378", desk)
+    #expect(try keys(of: "state", desk) == before)
+
+    #expect(try desk.run("assay repair r --accept-loss --output most").status == 1)
+    let last = try keys(of: "backup.db", desk)
+    let others = try keys(of: "most", desk).filter { last[$0] != $1 && before[$0] != $1 }
+    #expect(others.isEmpty)
+  }
+
+  /// A lease has deleted a key, and a compaction has removed the put that gave it this lease.
+  @Test func `after a real power cut, each wrong key is named or lies in a lost range`() throws {
+    let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/power-cut.tar.gz"))'")
+    let run = try desk.run("assay repair cut --accept-loss --output most -w json")
+    let plan = try JSONSerialization.jsonObject(with: Data(run.output.utf8)) as? [String: Any]
+    let losses = try #require(plan?["losses"] as? [[String: Any]])
+    let named = losses.flatMap { $0["keys"] as? [[String: Any]] ?? [] }.map {
+      $0["text"] as? String
+    }
+    let ranges = losses.flatMap { $0["revisions"] as? [[String: Int]] ?? [] }
+    var told: [String: (revision: Int, exists: Bool)] = [:]
+    for line in try desk.run("cat ledger.tsv").output.split(separator: "\n") {
+      let fields = line.split(separator: "\t")
+      let revision = try #require(Int(fields[0]))
+      // No page and no entry shows the writes after this revision.
+      if revision <= 812 { told[String(fields[1])] = (revision, fields[2] == "put") }
+    }
+    let served = try keys(of: "most", desk)
+    let wrong = told.filter { served[$0] != ($1.exists ? $1.revision : nil) }
+    let unnamed = wrong.filter { key, last in
+      !named.contains(key)
+        && !ranges.contains {
+          $0["first"] ?? 0 <= last.revision && last.revision <= $0["last"] ?? .max
+        }
+    }
+    #expect(unnamed.isEmpty && served.count > 200)
+  }
+}
