@@ -3,7 +3,7 @@ internal import TestSupport
 
 /// A known bug, as a file in `Tests/MutantsTests/Mutants` describes it.
 ///
-/// `Tools/mutants` reads the same files and switches the bugs on; `Tests/README.md` describes them.
+/// `Tools/mutants` reads the same files and switches the bugs on; `Tests/mutants.md` describes them.
 struct Mutant {
   /// A change of a source file, in whole lines.
   struct Edit {

@@ -28,7 +28,7 @@ extension Backend {
   /// - Precondition: No critical section is open.
   /// - Complexity: O(*n*) in the rows; no other writes are possible meanwhile.
   ///
-  /// > Source: `server/storage/backend/backend.go`, `defrag`, in etcd; features.md W17 on its
+  /// > Source: `server/storage/backend/backend.go`, `defrag`, in etcd; features.md BE-16 on its
   /// > failures.
   package func defragment() throws(BackendError) {
     try requireRunning()

@@ -9,7 +9,7 @@ package import SchemaFormat
 /// > Source: `server/storage/backend/read_tx.go`, `baseReadTx`, in etcd.
 ///
 /// > Deviation: Upstream returns buffered rows after those of the database and applies the limit to
-/// > the buffer first (features.md W15), so it allows ranges only on bucket `key`.
+/// > the buffer first (features.md BE-9), so it allows ranges only on bucket `key`.
 package protocol BufferedReader: AnyObject {
   /// Returns a copy of a key's value.
   func value(for key: [UInt8], in bucket: EtcdBucket) throws(BackendError) -> [UInt8]?

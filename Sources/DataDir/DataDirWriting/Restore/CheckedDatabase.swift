@@ -58,15 +58,16 @@ package struct CheckedDatabase: Sendable {
     guard let part = layout.database else { throw DatabaseRefusal.noDatabase(path: path) }
     self.path = part.path
     lock = try Self.locked(part.path, on: fileSystem)
-    var report = try Verifier(
-      fileSystem,
-      runner: runner,
-      keepsRowSums: dropsLog,
-      progress: progress
-    )
-    .verify(path, walDirectory: walDirectory)
-    if dropsLog { try ReplayAudit(fileSystem, runner: runner, progress: progress).run(on: &report) }
-    report.parts?.rowSums = []
+    let report =
+      dropsLog
+      ? try ReplayAudit(fileSystem, runner: runner, progress: progress).verify(
+        path,
+        walDirectory: walDirectory
+      ).report
+      : try Verifier(fileSystem, runner: runner, progress: progress).verify(
+        path,
+        walDirectory: walDirectory
+      )
     self.report = report
     let accepted = acceptsLoss ? Self.missingRows : []
     acceptedProblems = accepted
