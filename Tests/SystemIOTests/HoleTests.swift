@@ -47,6 +47,17 @@ struct HoleTests {
     #expect(found[0] == found[1] || found[0] == [0..<100_000])
   }
 
+  @Test func `the kernel copies a range to its own place, and says if it has not`() throws {
+    let bytes = (0..<20_000).map { UInt8(truncatingIfNeeded: $0 * 7 + 1) }
+    try disk.createFile(scratch("f"), bytes)
+    try disk.createFile(scratch("g"), [])
+    let (source, target) = (try disk.open(scratch("f")), try disk.openForWriting(scratch("g")))
+    #expect(source.copy(5_000..<15_000, to: target))
+    let copied = try disk.open(scratch("g")).bytes(at: 0, byteCount: 20_000)
+    #expect(copied == [UInt8](repeating: 0, count: 5_000) + bytes[5_000..<15_000])
+    #expect(!source.copy(15_000..<25_000, to: target), "the file ends before")
+  }
+
   @Test func `an empty file and the end of a file have no data`() throws {
     try disk.createFile(scratch("f"), [])
     #expect(try disk.open(scratch("f")).nextData(from: 0) == nil)

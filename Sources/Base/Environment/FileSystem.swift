@@ -162,6 +162,11 @@ package protocol ReadableFile: Sendable {
   ///   ``read(at:into:from:byteCount:)``.
   /// - Throws: ``FileError`` if the operating system reports an error.
   func map(byteCount: Int) throws(FileError) -> (any FileMapping)?
+  /// Lets the kernel copy a range to the same place in another file, or share its blocks.
+  ///
+  /// - Returns: Whether all of it was copied. If not, the caller reads and writes it, and so meets
+  ///   any error itself.
+  func copy(_ range: Range<Int>, to target: any WritableFile) -> Bool
 }
 
 extension ReadableFile {
@@ -170,6 +175,8 @@ extension ReadableFile {
   }
 
   package func map(byteCount: Int) throws(FileError) -> (any FileMapping)? { nil }
+
+  package func copy(_ range: Range<Int>, to target: any WritableFile) -> Bool { false }
 
   /// Reads a range of bytes, up to the end of the file.
   ///

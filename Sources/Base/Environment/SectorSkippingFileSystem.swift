@@ -58,6 +58,11 @@ private struct SectorSkippingFile: ReadableFile {
     try base.nextData(from: offset)
   }
 
+  func copy(_ range: Range<Int>, to target: any WritableFile) -> Bool {
+    // A copy that shares its blocks would have the bad sectors, too.
+    owner.badSectors.withLock { $0[path] == nil } && base.copy(range, to: target)
+  }
+
   func read(
     at offset: Int,
     into buffer: inout [UInt8],

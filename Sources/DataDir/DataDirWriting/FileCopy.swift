@@ -38,7 +38,7 @@ package struct FileCopy {
   /// Copies the first bytes of a file to a new file, which the caller makes durable.
   ///
   /// Pieces of zeros are not written. The copy is sparse there, so preallocated space costs
-  /// nothing.
+  /// nothing. The kernel copies the other pieces where it can.
   ///
   /// - Returns: The new file, to sync it.
   /// - Throws: `FileError` if a file cannot be read or written.
@@ -54,14 +54,22 @@ package struct FileCopy {
     progress.begin("copy", totalByteCount: end)
     var offset = 0
     while offset < end {
-      let piece = try input.bytes(at: offset, byteCount: min(Self.pieceByteCount, end - offset))
-      guard !piece.isEmpty else {
-        throw .failed(path: source, operation: "read", reason: "the file shrank while it was read")
+      let range = offset..<min(offset + Self.pieceByteCount, end)
+      let head = try input.bytes(at: offset, byteCount: min(512, range.count))
+      if head.rawSpan.isZero(0..<head.count) || !input.copy(range, to: output) {
+        let piece = try input.bytes(at: offset, byteCount: range.count)
+        guard piece.count == range.count else {
+          throw .failed(
+            path: source,
+            operation: "read",
+            reason: "the file shrank while it was read"
+          )
+        }
+        if !piece.rawSpan.isZero(0..<piece.count) { try output.write(piece, at: offset) }
       }
-      if !piece.rawSpan.isZero(0..<piece.count) { try output.write(piece, at: offset) }
-      offset += piece.count
+      offset = range.upperBound
       if offset % Self.writebackByteCount == 0 { output.startWriteback() }
-      progress.advance(byteCount: piece.count)
+      progress.advance(byteCount: range.count)
     }
     try output.truncate(to: end)
     output.startWriteback()

@@ -86,6 +86,25 @@ struct DiskFile: ReadableFile, WritableFile {
     return .success(())
   }
 
+  func copy(_ range: Range<Int>, to target: any WritableFile) -> Bool {
+    guard let target = target as? DiskFile else { return false }
+    var (from, to) = (range.lowerBound, range.lowerBound)
+    while case let rest = range.upperBound - from, rest > 0 {
+      let outcome = retryingInterrupts {
+        unsafe copy_file_range(
+          descriptor.number,
+          &from,
+          target.descriptor.number,
+          &to,
+          UInt(rest),
+          0
+        )
+      }
+      guard case .success(let count) = outcome, count > 0 else { return false }
+    }
+    return true
+  }
+
   func truncate(to byteCount: Int) throws(FileError) {
     precondition(byteCount >= 0, "truncate to \(byteCount) bytes")
     _ = try retryingInterrupts { ftruncate(descriptor.number, off_t(byteCount)) }

@@ -44,6 +44,10 @@ int accept4(int descriptor, void *address, uint32_t *address_length, int flags);
 /// to. A `byte_count` of 0 means up to the end of the file.
 int sync_file_range(int file, long offset, long byte_count, unsigned int flags);
 
+/// Copies bytes inside the kernel, and advances both offsets; btrfs and XFS share the blocks.
+long copy_file_range(int source, long *source_offset, int target, long *target_offset,
+                     unsigned long byte_count, unsigned int flags);
+
 /// Returns a value that the kernel has passed to the program at its start; 0 if there is none.
 unsigned long getauxval(unsigned long type);
 
