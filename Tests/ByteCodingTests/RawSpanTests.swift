@@ -23,6 +23,24 @@ struct RawSpanTests {
     #expect(slice.rawSpan.array() == Array(slice))
   }
 
+  @Test(arguments: [0, 255] as [UInt8])
+  func `any change of one bit or of the length changes the hash for tables`(byte: UInt8) {
+    var (hashes, count) = (Set<UInt64>(), 0)
+    for length in 0..<200 {
+      var bytes = [UInt8](repeating: byte, count: length)
+      hashes.insert(bytes.rawSpan.tableHash)
+      for bit in 0..<length * 8 {
+        bytes[bit / 8] ^= 1 << UInt8(bit % 8)
+        hashes.insert(bytes.rawSpan.tableHash)
+        bytes[bit / 8] = byte
+      }
+      count += 1 + length * 8
+      let shifted = [7] + bytes + [7]
+      #expect(shifted.rawSpan.extracting(1..<length + 1).tableHash == bytes.rawSpan.tableHash)
+    }
+    #expect(hashes.count == count)
+  }
+
   @Test func `spans are ordered as their bytes are, a prefix first`() {
     var random = SeededGenerator(seed: 21)
     for _ in 0..<3_000 {

@@ -1,3 +1,5 @@
+internal import CChecksum
+
 extension RawSpan {
   /// A hash of the bytes for hash tables, with a random seed in each process.
   ///
@@ -7,7 +9,22 @@ extension RawSpan {
   /// - Complexity: O(*n*)
   package var tableHash: UInt64 {
     var hasher = Hasher()
-    unsafe withUnsafeBytes { unsafe hasher.combine(bytes: $0) }
+    unsafe withUnsafeBytes { buffer in
+      guard let start = buffer.baseAddress, buffer.count >= Self.foldedByteCountMin else {
+        return unsafe hasher.combine(bytes: buffer)
+      }
+      let folded = unsafe checksum_fold(Self.secret, start, buffer.count)
+      hasher.combine(folded.first)
+      hasher.combine(folded.second)
+      hasher.combine(buffer.count)
+    }
     return UInt64(truncatingIfNeeded: hasher.finalize())
   }
+
+  /// Below this size, `Hasher` alone is as fast.
+  private static let foldedByteCountMin = 96
+  private static let secret = checksum_pair(
+    first: UInt64(truncatingIfNeeded: 1.hashValue),
+    second: UInt64(truncatingIfNeeded: 2.hashValue)
+  )
 }

@@ -2,7 +2,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-// Checksums with processor instructions that Swift does not offer. Each of these functions has a
+// Checksums with processor instructions that Swift does not offer. CRC-32C and SHA-256 each have a
 // portable version for processors without the instructions. The tests compare both versions.
 
 #if defined(__clang__)
@@ -23,6 +23,14 @@ void checksum_sha256_blocks(uint32_t *state, const uint8_t *blocks, size_t block
 
 /// Does the same without special instructions.
 void checksum_sha256_blocks_portable(uint32_t *state, const uint8_t *blocks, size_t block_count);
+
+/// Two words.
+typedef struct {
+  uint64_t first, second;
+} checksum_pair;
+
+/// Folds 32 bytes or more into two words, which depend on a random secret.
+checksum_pair checksum_fold(checksum_pair secret, const uint8_t *bytes, size_t byte_count);
 
 #if defined(__clang__)
 #pragma clang assume_nonnull end
