@@ -45,7 +45,7 @@ struct PeerURLTests {
     }
     #expect(refusal.reason.contains("nobody"))
     for member in MemberImage.members {
-      #expect(refusal.advice(for: "").contains(member.name))
+      #expect(refusal.advice(for: plan).contains(member.name))
     }
   }
 

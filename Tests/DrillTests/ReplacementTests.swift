@@ -133,6 +133,35 @@ struct ReplacementTests {
     try expectReplaced(cluster, before: before)
   }
 
+  @Test func `a WAL that one run was not told of is set aside by the next`() throws {
+    let cluster = try ServedCluster()
+    let before = try cluster.members()
+    try cluster.run("systemctl stop m3; mv m3/member/wal w3; echo ETCD_WAL_DIR=$PWD/w3 >> m3.env")
+    let line =
+      "assay member replace m3 --name m3 --endpoints \(cluster.clientURL(1)) --no-start "
+      + "--timeout 60 --yes"
+    #expect(try cluster.run(line).contains("has no WAL"))
+    try cluster.run("\(line) --wal-dir w3; ls w3.old/*.wal; \(Self.replace) --timeout 60 --yes")
+    try expectReplaced(cluster, before: before)
+  }
+
+  @Test func `a member whose WAL breaks before it joined is not called removed`() throws {
+    let cluster = try ServedCluster()
+    try cluster.damage()
+    try cluster.run("\(Self.replace) --timeout 60 --yes")
+    let before = try cluster.members()
+    try cluster.run(
+      "systemctl stop m3; : > m3/member/snap/db; "
+        + "dd if=/dev/urandom of=$(ls m3/member/wal/*.wal) bs=1 seek=1500 count=8 conv=notrunc"
+    )
+    let said = try cluster.attempt("assay repair m3").output
+    #expect(said.contains("joined the cluster") && !said.contains("any more"), "\(said)")
+    let command = try #require(said.firstMatch(of: /assay member replace .* --no-start/)).output
+    try cluster.run("\(command) --endpoints \(cluster.clientURL(1)) --timeout 60 --yes")
+    try cluster.run("\(Self.replace) --timeout 60 --yes")
+    try expectReplaced(cluster, before: before)
+  }
+
   @Test func `a server of k3s is removed only if it would join the others again`() throws {
     let cluster = try ServedCluster()
     let (before, directory) = (try cluster.members(), "var/lib/rancher/k3s/server/db/etcd")

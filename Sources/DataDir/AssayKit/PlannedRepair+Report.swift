@@ -1,4 +1,5 @@
 package import ByteCoding
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
@@ -13,9 +14,13 @@ extension PlannedRepair {
     switch plan.verdict {
     case .sound:
       let path = shown(plan.path)
-      return plan.report.kind == .dataDir
-        ? ["nothing to repair: etcd starts on \(path) and serves everything"]
-        : ["nothing to repair: \(path) has no error"]
+      guard plan.report.kind == .dataDir, let parts = plan.report.parts else {
+        return ["nothing to repair: \(path) has no error"]
+      }
+      let line = "nothing to repair: etcd starts on \(path) and serves everything"
+      guard parts.members.count(where: { !$0.isLearner }) > 1 else { return [line] }
+      let alone = ShellCommand(["assay", "repair", plan.path, "--alone"] + parts.layout.logOption)
+      return [line, "it needs a quorum; if the other members are lost for good: \(alone.text)"]
     case .refused(let refusal):
       return ["not repaired: \(refusal.reason)", "instead: \(advice(refusal))"] + secondResult
     case .repair(let steps, let promise):
@@ -77,7 +82,7 @@ extension PlannedRepair {
     writer.endObject()
   }
 
-  private func advice(_ refusal: RepairRefusal) -> String { refusal.advice(for: plan.path) }
+  private func advice(_ refusal: RepairRefusal) -> String { refusal.advice(for: plan) }
 }
 
 extension RepairPromise {
@@ -101,7 +106,9 @@ extension DataLoss {
       "      " + (isOfKeys ? ObjectKey.title(of: key) ?? printable(key) : name(of: key))
     }
     let rest = keys.count - names.count
-    return ["LOSES \(clause); \(countedGrouped(keys.count, isOfKeys ? "key" : "item")):"]
+    // Only keys that some file shows can be named.
+    let least = if case .revisions = subject { "at least " } else { "" }
+    return ["LOSES \(clause); \(least)\(countedGrouped(keys.count, isOfKeys ? "key" : "item")):"]
       + names
       + (rest > 0 ? ["      and \(grouped(rest)) more, which -w json lists"] : [])
   }

@@ -34,9 +34,11 @@ package struct MemberCommands: Sendable {
   /// - Parameters:
   ///   - purpose: What the start is for.
   ///   - isSetAside: Whether its old files were set aside, so that the start must be allowed first.
+  ///   - log: Its `--wal-dir` with the path; empty if it has none.
   /// - Returns: The steps.
-  package func join(_ purpose: Purpose, isSetAside: Bool) -> [RecoveryStep] {
-    let options = ["--initial-cluster-state", "existing", "--initial-cluster", initialCluster]
+  package func join(_ purpose: Purpose, isSetAside: Bool, log: [String]) -> [RecoveryStep] {
+    let options =
+      log + ["--initial-cluster-state", "existing", "--initial-cluster", initialCluster]
     var step = RecoveryStep(start(options: options, clientURLs: member.clientURLs), purpose)
     step.flags = ["initial-cluster-state": "existing", "initial-cluster": initialCluster]
     return (isSetAside ? [.allowStart(in: directory, .allowJoining)] : []) + [step.on(directory)]

@@ -47,7 +47,7 @@ struct MemberDirectory {
   }
 
   /// Sets the old files aside; returns where they are.
-  func setAside() throws -> String {
+  func setAside() throws -> [String] {
     if try layout() == nil {
       try userFiles.createDirectory(root + "/member")
       if let owner = try userFiles.details(root) {
@@ -55,7 +55,8 @@ struct MemberDirectory {
       }
     }
     let layout = try DataDirLayout(root, walDirectory: log, on: userFiles)
-    return try MemberExchange.setAside(layout, on: userFiles).member.oldPath
+    let old = try MemberExchange.setAside(layout, on: userFiles)
+    return [old.member, old.log].compactMap { $0?.oldPath }
   }
 
   /// Lets etcd start on the empty directory.

@@ -28,6 +28,8 @@ struct MemberHoldings {
 
   /// The ids in the log; nil if it is lost.
   private(set) var ids: MemberMetadata?
+  /// Whether the directory has files of a member, and no log.
+  private(set) var lacksLog = false
   /// The member as its files describe it.
   private(set) var owner: MemberRecord?
   /// The other members that its files know.
@@ -46,12 +48,23 @@ struct MemberHoldings {
 
   /// Reads what can be read of a directory.
   init(_ directory: MemberDirectory, _ output: Output) throws {
-    guard try directory.layout() != nil, try !directory.isSetAside() else { return }
+    guard try directory.layout() != nil else { return }
     let files = SectorSkippingFileSystem(userFiles)
-    let report = try Verifier(files, runner: ThreadRunner(), progress: output.progress)
-      .verify(directory.root, walDirectory: directory.log)
+    let verifier = Verifier(files, runner: ThreadRunner(), progress: output.progress)
+    let report: TargetReport
+    if try !directory.isSetAside() {
+      report = try verifier.verify(directory.root, walDirectory: directory.log)
+    } else if let log = directory.log,
+      try !WALDirectory(fileSystem: files, path: log).segments.isEmpty
+    {
+      // The run that set the files aside was not told of this log.
+      report = try verifier.verify(log)
+    } else {
+      return
+    }
     guard let parts = report.parts else { return }
     (ids, owner) = (parts.wal?.metadata, parts.owner ?? parts.removedOwner)
+    lacksLog = parts.wal == nil
     others = parts.members.filter { $0.id != ids?.nodeID }
     commit = parts.wal?.hardState?.commit ?? 0
     term = parts.wal?.term(at: commit) ?? 0

@@ -67,7 +67,9 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
     throw UsageError("the deployment runs \(shown(own)), and not \(shown(root))")
   }
   if deployment?.supervisor == nil, !arguments.has(noStart) {
-    throw UsageError("nothing is known that starts etcd; give --deployment, --unit or --no-start")
+    throw UsageError(
+      "nothing is known that starts etcd; give --deployment or --unit, or stop and start it yourself and give --no-start"
+    )
   }
   let log = arguments.text(.logDirectory) ?? deployment?["wal-dir"]
   let isLogKnown =

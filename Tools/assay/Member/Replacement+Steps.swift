@@ -19,10 +19,11 @@ extension Replacement {
         try stop()
         try removeOld()
         if let product = deployment?.product { return try leave(to: product) }
-        if try !directory.isSetAside() {
-          tell("set the old files aside: \(shown(try directory.setAside()))")
-        }
+        if try !directory.isSetAside() { try setAside() }
         try addNew()
+      } else if hasOldLog {
+        try stop()
+        try setAside()
       }
       try directory.write(journal)
       try changeFlags()
@@ -77,6 +78,10 @@ extension Replacement {
       )
     }
     tell("etcd is stopped")
+  }
+
+  private func setAside() throws {
+    tell("set the old files aside: \(listed(try directory.setAside().map(shown)))")
   }
 
   private func removeOld() throws {

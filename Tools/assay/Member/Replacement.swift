@@ -80,7 +80,9 @@ final class Replacement {
       let name = [name, seat?.name].compactMap({ $0 }).first(where: { !$0.isEmpty })
     else {
       throw Refusal(
-        reason: "the files do not tell which member this is; give --name or --deployment"
+        reason: "the files do not tell which member this is; give "
+          + (holdings.lacksLog ? "--wal-dir if etcd runs with it, or else " : "")
+          + "--name or --deployment"
       )
     }
     journal = MemberDirectory.Journal(
@@ -140,7 +142,14 @@ final class Replacement {
       if deployment.product == nil { _ = try deployment.texts(setting: changes, on: userFiles) }
     }
     let name = shown(journal.name)
+    if holdings.lacksLog, directory.log == nil, deployment == nil {
+      output.line(
+        "\(shown(directory.root)) has no WAL; if etcd runs with --wal-dir, give that, or the old WAL "
+          + "stays and etcd does not start"
+      )
+    }
     if isAdded {
+      if hasOldLog { _ = try Self.withoutChange { try prove(holdings) } }
       output.line(
         "an earlier run has added \(name) as \(hexadecimal(journal.newID)); what is left:"
       )
@@ -169,6 +178,9 @@ final class Replacement {
     (isAdded, journal.oldID, journal.newID) = (false, new.id, 0)
     return false
   }
+
+  /// Whether an earlier run has left the log of the removed member, because it did not know where.
+  var hasOldLog: Bool { isAdded && holdings.ids?.nodeID == journal.oldID }
 
   /// Returns the URLs at which this member may answer.
   func ownURLs(_ member: ClusterMember) -> [String] {
@@ -213,7 +225,7 @@ final class Replacement {
         "cluster \(hexadecimal(journal.clusterID)) has a quorum without \(name): "
           + listed(others.map(\.title)),
         excess.map { "LOSES data of \(name): \($0)" }
-          ?? "nothing is found in the files of \(name) that they lack",
+          ?? "they have all data that is found in the files of \(name)",
       ]
     }
   }
@@ -230,7 +242,7 @@ final class Replacement {
       return steps + (start.map { ["starts \(product.title), which adds its member: \($0)"] } ?? [])
     }
     steps.append("adds \(name) at \(shown(journal.peerURLs.joined(separator: ",")))")
-    if isAdded { steps = [] }
+    if isAdded { steps = hasOldLog ? ["sets the old WAL aside, with the files in \(root)"] : [] }
     if let deployment {
       let names = deployment.changes(toJoin: "").map {
         ($0.name.hasPrefix("initial") ? "--" : "no --") + $0.name

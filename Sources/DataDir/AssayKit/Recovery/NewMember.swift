@@ -37,7 +37,7 @@ struct NewMember {
       .adding((losses.isEmpty ? [] : ["--accept-loss"]) + ["--no-start", "--yes"])
     let purpose: Purpose = isRemoved ? .addRemovedMember(name: name) : .replaceMember(name: name)
     return [RecoveryStep(command, purpose, hints: control.hints, loses: losses).on(directory)]
-      + commands.join(.startNewMember(name: name), isSetAside: true)
+      + commands.join(.startNewMember(name: name), isSetAside: true, log: old?.logOption ?? [])
   }
 
   /// Removes it from a running cluster, in which it keeps another member from being added.
@@ -53,7 +53,11 @@ struct NewMember {
   ///
   /// > Source: `server/etcdserver/server.go`, `NewServer`, no log and an existing cluster.
   var filling: [RecoveryStep] {
-    var start = commands.join(.startEmptyMember(name: name), isSetAside: old != nil)
+    var start = commands.join(
+      .startEmptyMember(name: name),
+      isSetAside: old != nil,
+      log: old?.logOption ?? []
+    )
     if old == nil { start[0].losses = losses }
     return setAside(.setAside(member: name)) + start
   }

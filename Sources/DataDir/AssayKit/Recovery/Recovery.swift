@@ -250,7 +250,7 @@ extension TargetReport {
   /// Tells the findings that ask for a recovery why the planner has refused one, if it has.
   fileprivate mutating func explainRefusal(of plan: RepairPlan) {
     guard case .refused(let refusal) = plan.verdict else { return }
-    let text = "not possible, because \(refusal.reason); \(refusal.advice(for: plan.path))"
+    let text = "not possible, because \(refusal.reason); \(refusal.advice(for: plan))"
     revise { if $0.asksForRecovery { $0.refusal = text } }
   }
 

@@ -140,7 +140,9 @@ extension PlanSearch {
       throw RepairRefusal.ownerUnknown
     }
     guard members.contains(metadata.nodeID) || leavesOthers else {
-      throw .removed(member: metadata.nodeID)
+      // A member that joins gets the entries from before it was added, too.
+      let isRemoved = membership.removed.contains(metadata.nodeID) || parts.wal?.isWhole != false
+      throw isRemoved ? .removed(member: metadata.nodeID) : .joinedLater(member: metadata.nodeID)
     }
     return metadata
   }

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirAdvice
+internal import DataDirCheck
 internal import DataDirReading
 package import Findings
 package import Replay
@@ -38,6 +39,8 @@ package enum RepairRefusal: Error, Sendable {
   case ownerUnknown
   /// The cluster has removed the member.
   case removed(member: UInt64)
+  /// The member's files are sound only up to an entry before the one that added it.
+  case joinedLater(member: UInt64)
   /// New peer URLs are for a member that the cluster does not have; it has the known ones.
   case noSuchMember(String, known: [String])
   /// Two members would have the same peer URL.
@@ -78,6 +81,8 @@ package enum RepairRefusal: Error, Sendable {
     case .membersUnknown: "nothing names the members"
     case .ownerUnknown: "no log names the member and its cluster"
     case .removed(let member): "the cluster has no member \(hexadecimal(member)) any more"
+    case .joinedLater(let member):
+      "what can be used of its files ends before member \(hexadecimal(member)) joined the cluster"
     case .noSuchMember(let name, _): "the cluster has no member \(shown(name))"
     case .urlTaken(let url, let members): "members \(listed(members)) would both have \(shown(url))"
     case .membersChange(let index):
@@ -87,13 +92,15 @@ package enum RepairRefusal: Error, Sendable {
     }
   }
 
-  /// Returns what to do instead, for the directory at a path.
-  package func advice(for path: String) -> String {
-    let repair: ShellCommand = ["assay", "repair", path]
+  /// Returns what to do instead of a plan.
+  package func advice(for plan: RepairPlan) -> String {
+    let (path, log) = (plan.path, plan.report.parts?.layout.logOption ?? [])
+    let repair = ShellCommand(["assay", "repair", path] + log)
     let alone = repair.adding(["--alone"]).text
+    let replace = ShellCommand(["assay", "member", "replace", path] + log + ["--no-start"]).text
     let others =
       "name the directories of the other members, too: \(repair.adding(["OTHER", "OTHER"]).text); "
-      + "or remove this member from the cluster, and add it again with an empty directory"
+      + "or, while they have a quorum, replace this member: \(replace)"
     switch self {
     case .notWhole:
       return "name the directory that holds `member`, with --wal-dir if its log is elsewhere"
@@ -112,9 +119,10 @@ package enum RepairRefusal: Error, Sendable {
       return "name a third member or a backup, too; `assay diff` lists the keys that differ"
     case .wouldDiffer, .wouldForget, .voteUnknown, .indexUnproven, .termUnknown:
       return "\(others). If the others are lost, let it go on alone: \(alone)"
+    case .joinedLater: return others
     case .removed: return "if no other member is left, let it go on alone: \(alone)"
     case .unstarted:
-      let aside = ShellCommand(["assay", "verify", path]).text
+      let aside = ShellCommand(["assay", "verify", path] + log).text
       return "start it as for the first time, on an empty directory; \(aside) has the steps"
     case .notAlone:
       return "give --alone, too, and add the others anew; or write all members with "

@@ -93,7 +93,8 @@ extension Advice {
   /// For a cluster without a leader.
   static let findQuorum = Advice(
     "See which members answer, and start the others: more than half of all must run and reach each "
-      + "other.",
+      + "other. If too many are lost for good, stop a member: `assay verify DIR` says how it goes "
+      + "on alone.",
     ["etcdctl --endpoints ENDPOINT endpoint status --cluster -w table"]
   )
 

@@ -38,16 +38,17 @@ extension Catalogue {
     ),
     Explanation(
       "log-repaired",
-      .notice,
+      .warning,
       [
         KnownMessage("repaired WAL"),
         KnownMessage("repaired WAL … max entry size limit exceeded", since: "3.5"),
       ],
-      "The log ended in a write that never finished, as a crash or power cut leaves it. etcd cut "
-        + "it off and kept the whole old file beside it as `*.broken`. Nothing acknowledged is "
-        + "lost, unless the disk lost writes that it had reported as synced.",
-      findings: ["W1"],
-      advice: [.nothing],
+      "The log ended in the middle of a write. etcd cut it off and kept the whole old file beside "
+        + "it as `*.broken`. After a crash or a power cut that loses nothing acknowledged. But if "
+        + "the disk lost synced writes, or a copy was cut short, the log now ends before the "
+        + "database: etcd looks healthy, and drops the next writes.",
+      findings: ["W1", "C1"],
+      advice: [.recover],
       threads: ["etcd#5230"]
     ),
     Explanation(

@@ -157,7 +157,8 @@ extension DataLoss {
       "the changes of \(Self.text(ranges))"
         + (count == 0
           ? ""
-          : ", which may have overwritten or deleted any of \(countedGrouped(count, "older key"))")
+          : ": keys that they created are missing, and they may have overwritten or deleted any of "
+            + countedGrouped(count, "older key"))
     case .unreadableRows(let ranges): "what damaged pages held of \(Self.text(ranges))"
     case .rows(let path): "rows that \(shown(path)) has"
     case .keptRows(let doubt): "rows \(doubt.text)"
