@@ -13,7 +13,7 @@ spec:
       securityContext: {runAsUser: 1001, runAsGroup: 1001}
       containers:
         - name: assay
-          image: registry.example/assay:0.2.0
+          image: registry.example/assay:0.3.0
           command: [assay, verify, /bitnami/etcd/data]
           volumeMounts:
             - {name: data, mountPath: /bitnami/etcd}
