@@ -29,9 +29,8 @@ func recovered(
 {
   let (disk, runner) = (InMemoryFileSystem(files), SerialRunner())
   let reports = try paths.map { path in
-    var report = try Verifier(disk, runner: runner).verify(path)
-    if replays { try ReplayAudit(disk, runner: runner).run(on: &report) }
-    return report
+    replays
+      ? try ReplayAudit(disk).verify(path).report : try Verifier(disk, runner: runner).verify(path)
   }
   let comparison = try MemberComparer(disk, runner: runner).compare(reports)
   let setting = plans ? Recovery.Setting(RepairPlanner(disk, runner: runner)) : Recovery.Setting()

@@ -112,11 +112,10 @@ struct RepairTests {
       Issue.record("\(plan.verdict)")
       return
     }
-    // The check of a damaged database ends with its last entry, and the plan goes on from there.
-    let planned = isMissing ? 1 : 2
-    #expect(replays.count == planned)
+    // The check applies entries while it reads the log, and the plan goes on from there.
+    #expect(replays.count == 1)
     try Repair(plan, on: disk, runner: SerialRunner(), progress: replays).write(to: "repaired")
-    #expect(replays.count == planned + 1)
+    #expect(replays.count == 2)
   }
 
   @Test(arguments: Damage.allCases)

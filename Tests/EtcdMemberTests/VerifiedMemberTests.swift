@@ -19,8 +19,7 @@ struct VerifiedMemberTests {
 
   private func errors(after lone: LoneMember) throws -> [String] {
     try lone.member.stop()
-    var report = try Verifier(files, runner: SerialRunner(), keepsRowSums: true).verify("")
-    try ReplayAudit(files).run(on: &report)
+    let report = try ReplayAudit(files).verify("").report
     return report.findings.filter { $0.severity == .error }.map(\.problem.id)
   }
 

@@ -75,11 +75,7 @@ struct ExtremeNumberTests {
     for (path, bytes) in MemberImage().files() { files["sound/" + path] = bytes }
     for (path, bytes) in image.files() { files["odd/" + path] = bytes }
     let fileSystem = InMemoryFileSystem(files)
-    let reports = try ["sound", "odd"].map { path in
-      var report = try Verifier(fileSystem, runner: SerialRunner(), keepsRowSums: true).verify(path)
-      try ReplayAudit(fileSystem).run(on: &report)
-      return report
-    }
+    let reports = try ["sound", "odd"].map { try ReplayAudit(fileSystem).verify($0).report }
     for order in [reports, reports.reversed()] {
       let comparison = try MemberComparer(fileSystem, runner: SerialRunner()).compare(order)
       #expect(comparison?.members.count == 2)

@@ -18,9 +18,7 @@ extension TargetReport {
 
 /// Verifies files in memory, including the replay.
 func verified(_ files: InMemoryFileSystem) throws -> TargetReport {
-  var report = try Verifier(files, runner: SerialRunner()).verify("/")
-  try ReplayAudit(files).run(on: &report)
-  return report
+  try ReplayAudit(files).verify("/").report
 }
 
 @Suite
@@ -43,6 +41,23 @@ struct ReplayAuditTests {
     #expect(finding.problem.title == "row differs from the log" && finding.severity == .error)
     #expect(finding.place.revision == .at(row.at) && finding.place.index != nil)
     #expect(finding.place.key != nil && finding.observed != finding.expected)
+  }
+
+  /// The replay begins before the check has seen the whole log, with batches of 256 KiB.
+  @Test(arguments: [10, 100_000], [false, true])
+  func `entries that a later leader replaced prove no row and accuse none`(
+    valueByteCount: Int,
+    isApplied: Bool
+  ) throws {
+    let member = try ScriptedMember("3.5.9")
+    try member.putSome()
+    let lost = ScriptedMember.Request.put("lost", String(repeating: "v", count: valueByteCount))
+    member.abandon(Array(repeating: lost, count: 6))
+    for _ in 0..<6 { try member.apply(.put("kept", "v"), applying: isApplied ? lost : nil) }
+    try member.putSome()
+    let report = try verified(try member.files())
+    #expect(report.replayed.isEmpty == !isApplied, "\(report.lines)")
+    #expect(report.summaries.contains { $0.text == "all 12 rows match the log" } == !isApplied)
   }
 
   @Test func `rows of entries after the consistent index are found`() throws {

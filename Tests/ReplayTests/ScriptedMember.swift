@@ -30,6 +30,7 @@ final class ScriptedMember {
   private(set) var machine: StateMachine
   /// Index of the last entry.
   private(set) var index: UInt64 = 0
+  private var term: UInt64 = 2
 
   /// Founds a cluster.
   init(_ release: String, flags: (inout ApplyOptions) -> Void = { _ in }) throws {
@@ -110,11 +111,21 @@ final class ScriptedMember {
 
   private func append(_ type: EntryType, logged: [UInt8], applied: [UInt8]) throws -> Bool {
     index += 1
-    var entry = Entry(type: type, term: 2, index: index, data: logged)
+    var entry = Entry(type: type, term: term, index: index, data: logged)
     segment.append(.entry, data: entry.encoded(as: .gogo))
     entry.data = applied
     let outcome = try machine.apply(EntryView(entry), applied.rawSpan).outcome
     return if case .refused = outcome { false } else { true }
+  }
+
+  /// Logs requests that are never committed; the leader of the next term replaces them.
+  func abandon(_ requests: [Request]) {
+    for (offset, request) in zip(UInt64(1)..., requests) {
+      let data = InternalRaftRequest(request, header: .with { $0.id = offset }).encoded(as: .gogo)
+      let entry = Entry(type: .normal, term: term, index: index + offset, data: data)
+      segment.append(.entry, data: entry.encoded(as: .gogo))
+    }
+    term += 1
   }
 
   /// Overwrites or deletes a row directly in the database, without a log entry.
@@ -132,7 +143,7 @@ final class ScriptedMember {
     var segment = segment
     segment.append(
       .state,
-      data: HardState(term: 2, vote: Self.id, commit: index).encoded(as: .gogo)
+      data: HardState(term: term, vote: Self.id, commit: index).encoded(as: .gogo)
     )
     return InMemoryFileSystem([
       "member/wal/\(SegmentName(sequence: 0, firstIndex: 0).fileName)":

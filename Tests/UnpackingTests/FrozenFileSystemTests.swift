@@ -16,9 +16,7 @@ import Unpacking
 @Suite
 struct FrozenFileSystemTests {
   private func verify(_ files: any FileSystem) throws -> TargetReport {
-    var report = try Verifier(files, runner: SerialRunner(), keepsRowSums: true).verify("data")
-    try ReplayAudit(files, runner: SerialRunner(), progress: SilentProgress()).run(on: &report)
-    return report
+    try ReplayAudit(files).verify("data").report
   }
 
   private func verifyFrozen(_ files: any FileSystem) throws -> TargetReport {

@@ -97,14 +97,21 @@ public struct Assay: Sendable {
     on view: (any FileSystem)? = nil
   ) throws -> (report: TargetReport, replay: FinishedReplay?) {
     let (files, runner) = (SectorSkippingFileSystem(view ?? fileSystem), ThreadRunner())
-    var report = try Verifier(files, runner: runner, keepsRowSums: replays, progress: progress)
-      .verify(path, walDirectory: walDirectory)
-    let audit = ReplayAudit(files, runner: runner, progress: progress)
-    let replay = replays ? try audit.run(on: &report) : nil
-    // They are only for the replay, and large.
-    report.parts?.rowSums = []
+    var (report, replay) =
+      replays
+      ? try ReplayAudit(files, runner: runner, progress: progress).verify(
+        path,
+        walDirectory: walDirectory
+      )
+      : (
+        try Verifier(files, runner: runner, progress: progress).verify(
+          path,
+          walDirectory: walDirectory
+        ), nil
+      )
     report.addUnreadableSectors(of: files)
-    return (report, report.verdict == .errors ? replay : nil)
+    if report.verdict != .errors { replay = nil }
+    return (report, replay)
   }
 
   private func verification(_ member: DeployedPaths, replays: Bool) throws -> Verification {

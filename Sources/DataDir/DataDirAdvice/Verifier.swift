@@ -10,15 +10,9 @@ package struct Verifier<Runner: WorkRunner> {
   package init(
     _ fileSystem: any FileSystem,
     runner: Runner,
-    keepsRowSums: Bool = false,
     progress: any ProgressSink = SilentProgress()
   ) {
-    check = DirectoryCheck(
-      fileSystem,
-      runner: runner,
-      keepsRowSums: keepsRowSums,
-      progress: progress
-    )
+    check = DirectoryCheck(fileSystem, runner: runner, progress: progress)
   }
 
   /// Verifies the data at a path.
@@ -26,11 +20,16 @@ package struct Verifier<Runner: WorkRunner> {
   /// - Parameters:
   ///   - path: A data directory, a part of one, a database or a backup.
   ///   - walDirectory: Directory of the log if the server runs with `--wal-dir`.
+  ///   - follower: Gets the rows and entries while they are read; nil for none.
   /// - Returns: Facts, forecasts, findings, and what could not be proven.
   /// - Throws: `FileError` if a file cannot be read, or `NotEtcd`. Damage is in the report.
   /// - Complexity: O(*n*) in the bytes of all files
-  package func verify(_ path: String, walDirectory: String? = nil) throws -> TargetReport {
-    var report = try check.run(path, walDirectory: walDirectory)
+  package func verify(
+    _ path: String,
+    walDirectory: String? = nil,
+    follower: (any CheckFollower)? = nil
+  ) throws -> TargetReport {
+    var report = try check.run(path, walDirectory: walDirectory, follower: follower)
     report.forecastStart()
     let isReplayable = report.isReplayable
     report.revise { if $0.problem == .missingBucket { $0.isInLog = isReplayable } }

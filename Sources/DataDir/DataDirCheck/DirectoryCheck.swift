@@ -13,22 +13,18 @@ package struct DirectoryCheck<Runner: WorkRunner> {
   let fileSystem: any FileSystem
   let runner: Runner
   let progress: any ProgressSink
-  private let keepsRowSums: Bool
 
   /// Prepares a check.
   ///
   /// - Parameters:
   ///   - fileSystem: Where the directories are.
   ///   - runner: Runs the reading of pages and segments, on as many threads as it has.
-  ///   - keepsRowSums: Whether to fill ``DirectoryParts/rowSums``, which the replay needs.
   ///   - progress: Receives the number of bytes read.
   package init(
     _ fileSystem: any FileSystem,
     runner: Runner,
-    keepsRowSums: Bool = false,
     progress: any ProgressSink = SilentProgress()
   ) {
-    self.keepsRowSums = keepsRowSums
     self.fileSystem = fileSystem
     self.runner = runner
     self.progress = progress
@@ -39,25 +35,36 @@ package struct DirectoryCheck<Runner: WorkRunner> {
   /// - Parameters:
   ///   - path: A data directory, a part of one, a database or a backup.
   ///   - walDirectory: Directory of the log if the server runs with `--wal-dir`.
+  ///   - follower: Gets the rows and entries while they are read; nil for none.
   /// - Returns: Facts, findings, and what could not be proven.
   /// - Throws: `FileError` if a file cannot be read, or ``NotEtcd``. Damage is in the report.
   /// - Complexity: O(*n*) in the bytes of all files
-  package func run(_ path: String, walDirectory: String? = nil) throws -> TargetReport {
+  package func run(
+    _ path: String,
+    walDirectory: String? = nil,
+    follower: (any CheckFollower)? = nil
+  ) throws -> TargetReport {
     let layout = try DataDirLayout(path, walDirectory: walDirectory, on: fileSystem)
-    return try checkFiles(of: layout) { () throws in try read(layout) }
+    return try checkFiles(of: layout) { () throws in try read(layout, follower) }
   }
 
   /// Reads every part once.
-  private func read(_ layout: DataDirLayout) throws -> TargetReport {
+  private func read(_ layout: DataDirLayout, _ follower: (any CheckFollower)?) throws
+    -> TargetReport
+  {
     if layout.kind == .segment || layout.kind == .snapshot { return try readLoneFile(layout) }
     var report = TargetReport(path: layout.path, kind: layout.kind)
     var absent = AbsentParts()
     var parts = DirectoryParts(layout: layout)
-    var walk = try checkDatabase(layout, &report, &absent, &parts.database)
+    let kept = follower?.rowFacts(for: layout) ?? .none
+    var walk = try checkDatabase(layout, keeping: kept, &report, &absent, &parts.database)
     let index = walk?.facts.consistentIndex
+    parts.rowSums = walk?.rowSums ?? []
+    let isFollowed = walk != nil && follower?.begin(parts, contents: walk?.takeContents()) == true
     let wal = try checkLog(
       layout,
       consistentIndex: index,
+      follower: isFollowed ? follower : nil,
       &report,
       &absent
     )
@@ -68,7 +75,6 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     walk?.facts.author?.read(snap?.loaded)
     report.join(walk, log, snap)
     parts.database = walk.map { .read($0.facts) } ?? parts.database
-    parts.rowSums = walk?.rowSums ?? []
     parts.wal = wal
     parts.snap = snap
     if absent.log != nil { parts.isLogLinkBroken = try isListed(layout.wal?.path) }
@@ -79,6 +85,7 @@ package struct DirectoryCheck<Runner: WorkRunner> {
 
   private func checkDatabase(
     _ layout: DataDirLayout,
+    keeping kept: RowFacts,
     _ report: inout TargetReport,
     _ absent: inout AbsentParts,
     _ state: inout DirectoryParts.Database
@@ -108,7 +115,7 @@ package struct DirectoryCheck<Runner: WorkRunner> {
       report.covered.readByteCount += database.byteCount - audit.databaseByteCount
     }
     var options = WalkOptions.all
-    options.keepsRowSums = keepsRowSums
+    options.rowFacts = kept
     guard var walk = BoltWalk(database, options: options) else {
       state = database.openingFailure.map { .unreadable($0) } ?? .empty
       report.add(database.metaFindings())
@@ -127,6 +134,7 @@ package struct DirectoryCheck<Runner: WorkRunner> {
   private func checkLog(
     _ layout: DataDirLayout,
     consistentIndex: UInt64?,
+    follower: (any CheckFollower)?,
     _ report: inout TargetReport,
     _ absent: inout AbsentParts
   ) throws(FileError) -> WALReport? {
@@ -143,7 +151,7 @@ package struct DirectoryCheck<Runner: WorkRunner> {
       absent.log = part.name
       return nil
     }
-    let wal = try scan.run(runner: runner, progress: progress)
+    let wal = try scan.run(runner: runner, follower: follower, progress: progress)
     report.add(wal.findings)
     if layout.kind == .walDir { report.add([wal.segmentFinding()].compactMap { $0 }) }
     report.covered.byteCount += wal.byteCount

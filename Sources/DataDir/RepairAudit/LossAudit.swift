@@ -114,7 +114,10 @@ package struct LossAudit: Sendable {
     if !reached.isEmpty, !old.shown.contains(where: { $0.upperBound == RowWitnesses.end }) {
       last = .max
     }
-    if let renewed { return renewed.filter { $0.revision <= last }.map(\.key) }
+    if let renewed {
+      return renewed.filter { $0.revision <= last }.map(\.key)
+        .sorted { $0.lexicographicallyPrecedes($1) }
+    }
     let sound = Dictionary(reached.map { ($0.revision, $0.sum.crc) }) { $1 }
     var keys: Set<[UInt8]> = []
     try result.forEachRow { at, value in

@@ -2,7 +2,7 @@ package import DataDirCheck
 internal import DataDirReading
 package import Environment
 internal import EtcdMessages
-internal import Histories
+package import Histories
 package import SchemaFormat
 internal import SnapFormat
 
@@ -41,6 +41,8 @@ package struct RepairResult {
   package var forEachRow: Rows = { _ in }
   /// Checksums of these rows, if they are known without reading the rows.
   package var rowSums: [RowSum]?
+  /// Describes these rows, if a plan can do that without reading all of them.
+  package var witnessRows: (() throws -> [WitnessRow])?
   /// The pairs of the other buckets.
   package var buckets: [EtcdBucket: [[UInt8]: [UInt8]]] = [:]
   /// Number of keys of the v2 API in the snapshot that a server loads; nil if that is not known.

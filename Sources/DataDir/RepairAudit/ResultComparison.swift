@@ -148,8 +148,10 @@ struct ResultComparison {
 
   mutating func readResult() throws {
     guard rows.isEmpty else { return }
-    var rows: [WitnessRow] = []
-    try result.forEachRow { at, value in rows.append(WitnessRow(at, Self.view(value), in: value)) }
+    var rows = try result.witnessRows?() ?? []
+    if result.witnessRows == nil {
+      try result.forEachRow { rows.append(WitnessRow($0, Self.view($1), in: $1)) }
+    }
     (self.rows, sums) = (rows, rows.map(\.sum))
     leases = Set(
       (result.buckets[.lease] ?? [:]).keys.map { Int64(bitPattern: $0.rawSpan.bigEndian(at: 0)) }

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
 package import Environment
@@ -6,8 +7,9 @@ internal import Findings
 internal import Histories
 internal import SchemaFormat
 
-/// The replay as part of `verify`: checks that the rows match the entries of the log.
-package struct ReplayAudit {
+/// All checks of a directory, and whether its rows match the entries of its log.
+package struct ReplayAudit<Runner: WorkRunner> {
+  private let verifier: Verifier<Runner>
   private let replayer: Replayer
   private let showsContents: Bool
   private let files: any FileSystem
@@ -17,29 +19,43 @@ package struct ReplayAudit {
   ///
   /// - Parameters:
   ///   - files: File system of the directories.
-  ///   - runner: Runs the reading of the database.
+  ///   - runner: Runs the reading, on as many threads as it has.
   ///   - showsContents: Whether the findings have the contents of rows that differ, which may take
   ///     another replay.
   ///   - progress: Receives the number of bytes read.
   package init(
     _ files: any FileSystem,
-    runner: any WorkRunner = SerialRunner(),
+    runner: Runner = SerialRunner(),
     showsContents: Bool = true,
     progress: any ProgressSink = SilentProgress()
   ) {
     (self.showsContents, self.files, self.progress) = (showsContents, files, progress)
+    verifier = Verifier(files, runner: runner, progress: progress)
     replayer = Replayer(files, runner: runner, progress: progress)
   }
 
-  /// Compares the rows of a verified directory with its log, as far as the log reaches.
+  /// Verifies a directory, and compares its rows with its log, as far as the log reaches.
   ///
-  /// - Parameter report: Receives the findings, and what remains unproven.
-  /// - Returns: The replay, with which a repair can continue; nil if the log cannot give the whole
-  ///   database.
-  /// - Throws: `FileError` if a file cannot be read.
+  /// - Parameters:
+  ///   - path: A data directory, a part of one, a database or a backup.
+  ///   - walDirectory: Directory of the log if the server runs with `--wal-dir`.
+  /// - Returns: The report, and the replay with which a repair can continue; nil if the log cannot
+  ///   give the whole database.
+  /// - Throws: `FileError` if a file cannot be read, or `NotEtcd`.
   /// - Complexity: O(*n* log *n*) in the entries and in the rows
-  @discardableResult
-  package func run(on report: inout TargetReport) throws -> FinishedReplay? {
+  package func verify(
+    _ path: String,
+    walDirectory: String? = nil
+  ) throws -> (report: TargetReport, replay: FinishedReplay?) {
+    let early = EarlyReplay(replayer)
+    var report = try verifier.verify(path, walDirectory: walDirectory, follower: early)
+    let replay = try run(on: &report, early)
+    // They are only for the replay, and large.
+    report.parts?.rowSums = []
+    return (report, replay)
+  }
+
+  private func run(on report: inout TargetReport, _ early: EarlyReplay) throws -> FinishedReplay? {
     guard let parts = report.parts, parts.backend != nil, parts.wal?.segments.isEmpty == false
     else { return nil }
     report.addReplayed(try findingsOfFreePages(report))
@@ -49,7 +65,8 @@ package struct ReplayAudit {
       (replay, finished) = try replayer.replay(
         parts,
         path: report.path,
-        showsContents: showsContents
+        showsContents: showsContents,
+        early
       )
     } catch let error as ReplayError {
       report.unproven.removeAll { $0 == TargetReport.unreplayed }

@@ -55,9 +55,16 @@ struct ReplayContext {
 
   /// Applies the log with other outcomes of the entries in doubt, until the rows match.
   ///
+  /// - Parameter early: What was done while the check read the log; nil for nothing.
   /// - Returns: The replay with the fewest differences; their contents are not in its report.
-  func replayFollowingDatabase() throws -> FinishedReplay {
-    var best = try replay(knownAssumptions ?? Assumptions())
+  /// - Throws: ``ReplayError`` or `FileError`.
+  func replayFollowingDatabase(_ early: EarlyReplay? = nil) throws -> FinishedReplay {
+    var best =
+      if let (run, cursor) = early?.takeRun(for: survey) {
+        FinishedReplay(self, Assumptions(), try run.run(in: self, from: cursor), run)
+      } else {
+        try replay(knownAssumptions ?? Assumptions())
+      }
     guard knownAssumptions == nil else { return best }
     var search = OutcomeSearch(
       entryCount: best.run?.entryCount ?? 0,

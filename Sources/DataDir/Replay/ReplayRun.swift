@@ -15,7 +15,7 @@ internal import SchemaFormat
 ///
 /// A compaction that the database has begun and not finished waits until the rows were compared.
 final class ReplayRun {
-  private let context: ReplayContext
+  private var context: ReplayContext
   private let arbiter: DatabaseArbiter
   private let machine: StateMachine
   private let rows: ReplayedRows
@@ -62,6 +62,7 @@ final class ReplayRun {
     } catch {
       throw ReplayError.failed(path: context.path, index: firstIndex &- 1, error)
     }
+    report.rules = "etcd \(machine.rules.version.majorMinor)"
     if let stored = context.stored {
       rows.keepsTombstones = { [unowned machine] tombstones in
         machine.mayDropTombstones ? stored.keeps(tombstones) : true
@@ -77,12 +78,28 @@ final class ReplayRun {
 
   /// Applies the entries and returns the report.
   func run() throws -> ReplayReport {
+    try begin()
+    return try run(in: context, from: EntryLog.Cursor())
+  }
+
+  /// Compares a database that has applied no entry.
+  func begin() throws { try proof?.reach(machine, rows, 0) }
+
+  /// Applies the entries after those that it was given since ``begin()``, and returns the report.
+  ///
+  /// - Parameters:
+  ///   - final: The context, now with the survey of the whole log.
+  ///   - cursor: How far it has come.
+  /// - Returns: The report.
+  /// - Throws: ``ReplayError`` or `FileError`.
+  func run(in final: ReplayContext, from cursor: EntryLog.Cursor) throws -> ReplayReport {
+    (context, segmentStart) = (final, cursor.start)
     report.commit = context.survey.commit
     report.base = context.base.text
-    report.rules = "etcd \(machine.rules.version.majorMinor)"
-    try proof?.reach(machine, rows, 0)
-    try applyEntries(after: baseIndex, through: context.lastIndex) { entry, data, place in
-      try self.apply(entry, data, at: place)
+    if cursor.isBehind(context.survey) {
+      try applyEntries(after: max(baseIndex, cursor.lastIndex), through: context.lastIndex) {
+        try self.apply($0, $1, at: $2)
+      }
     }
     try finish()
     return report
@@ -240,7 +257,8 @@ final class ReplayRun {
   deinit { _ = Result { try machine.close() } }
 
   /// Applies an entry; returns false if the replay ends with it.
-  private func apply(_ entry: EntryView, _ data: RawSpan, at place: EntryPlace) throws -> Bool {
+  func apply(_ entry: EntryView, _ data: RawSpan, at place: EntryPlace) throws -> Bool {
+    rows.entry = (entry.index, place)
     let revision = machine.revision
     entryCount &+= 1
     byteCount &+= data.byteCount

@@ -54,15 +54,17 @@ package struct Replayer {
   ///   - path: Path of the directory, for errors.
   ///   - showsContents: Whether the report has the contents of rows that differ, which may take
   ///     another replay.
+  ///   - early: What was done while the check read the log.
   /// - Returns: The comparison, and the replay if it can proceed from there.
   /// - Throws: ``ReplayError`` or `FileError`.
   func replay(
     _ verified: DirectoryParts,
     path: String,
-    showsContents: Bool
+    showsContents: Bool,
+    _ early: EarlyReplay
   ) throws -> (report: ReplayReport, replay: FinishedReplay?) {
     do {
-      return try replay(verified.layout, path: path, verified, showsContents: showsContents)
+      return try replay(verified.layout, path: path, verified, showsContents: showsContents, early)
     } catch is UnexpectedEntries {
       var parts = verified
       parts.wal = nil
@@ -74,7 +76,8 @@ package struct Replayer {
     _ layout: DataDirLayout,
     path: String,
     _ verified: DirectoryParts? = nil,
-    showsContents: Bool = true
+    showsContents: Bool = true,
+    _ early: EarlyReplay? = nil
   ) throws -> (report: ReplayReport, replay: FinishedReplay?) {
     let directory = try logDirectory(layout, path: path)
     guard EntryPlace.canHold(directory) else { throw ReplayError.logTooLarge(path: directory.path) }
@@ -99,9 +102,9 @@ package struct Replayer {
     )
     context.showsContents = showsContents
     if case .database = base, let database = stored.database {
-      return (try context.replayLater(than: database), nil)
+      return (try context.replayLater(than: database, early), nil)
     }
-    var replay = try context.replayFollowingDatabase()
+    var replay = try context.replayFollowingDatabase(early)
     if let untraced = replay.report.untraced, let database = stored.database {
       // No difference from this replay is a proof, but a row that no entry writes still is.
       try replay.giveUpRun()
@@ -118,6 +121,31 @@ package struct Replayer {
     }
     if let fault = stored.fault { report.faults.append(fault) }
     return (report, replay)
+  }
+
+  /// Returns the context that the first records of a log lead one to expect.
+  ///
+  /// - Returns: The context; nil without a log or a database.
+  /// - Throws: ``ReplayError`` or `FileError`.
+  func earlyContext(_ layout: DataDirLayout) throws -> ReplayContext? {
+    let directory = try logDirectory(layout, path: layout.path)
+    let log = EntryLog(directory, in: files)
+    guard EntryPlace.canHold(directory), let survey = try log.opening(),
+      let stored = try storedDatabase(layout).database
+    else { return nil }
+    return ReplayContext(
+      path: layout.path,
+      log: log,
+      survey: survey,
+      stored: stored,
+      base: .nothing,
+      snapshot: nil,
+      verified: nil,
+      lastIndex: .max,
+      files: files,
+      runner: runner,
+      progress: progress
+    )
   }
 
   /// Prepares to make the database of a directory anew from its log.

@@ -25,7 +25,7 @@ package struct DirectoryParts: Sendable {
   package var layout: DataDirLayout
   /// The database.
   package var database: Database = .absent
-  /// Checksums of the database's rows in revision order, if the verifier was told to keep them.
+  /// Checksums of the database's rows in revision order, if a follower of the check wants them.
   package var rowSums: [RowSum] = []
   /// The log; nil if its directory is missing, and without segments if the directory is empty.
   @Indirect package var wal: WALReport? = nil

@@ -51,11 +51,15 @@ struct SegmentScanner {
     )
   }
 
-  /// Reads the segment.
-  mutating func read(_ reader: inout SegmentReader) throws(FileError) {
+  /// Reads the segment, and shows each step to an observer, too.
+  mutating func read(
+    _ reader: inout SegmentReader,
+    _ observe: (DecoderStep, RawSpan) -> Void
+  ) throws(FileError) {
     scan.summary.byteCount = reader.fileByteCount
     try reader.forEach { step, window in
       take(step, window)
+      observe(step, window)
       return true
     }
     scan.finalCRC = reader.crc

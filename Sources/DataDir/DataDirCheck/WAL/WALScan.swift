@@ -1,6 +1,7 @@
 package import DataDirReading
 package import Environment
 internal import Findings
+internal import WALFormat
 
 /// Checks a write-ahead log: every record of every segment, and their order.
 ///
@@ -50,10 +51,13 @@ package struct WALScan: Sendable {
 
   /// Reads the log and returns its contents and findings.
   ///
+  /// With a follower, one thread reads the segments while the follower works on this one.
+  ///
   /// - Throws: ``FileError`` if a segment cannot be read.
   /// - Complexity: O(bytes of all segments)
   package func run(
     runner: some WorkRunner = SerialRunner(),
+    follower: (any CheckFollower)? = nil,
     progress: any ProgressSink = SilentProgress()
   ) throws(FileError) -> WALReport {
     var history = LogHistory(
@@ -66,17 +70,22 @@ package struct WALScan: Sendable {
     history.collector.add(contentsOf: try directory.siblingFindings(fileSystem))
     progress.begin("wal", totalByteCount: directory.segments.reduce(0) { $0 + $1.byteCount })
     var failure: FileError?
-    runner.inOrder(directory.segments.count) { position in
-      scan(position, progress)
-    } consume: { result in
-      switch result {
-      case .success(let segment):
-        history.join(segment)
-        return true
-      case .failure(let error):
-        failure = error
-        return false
+    func consume(_ piece: Piece) -> Bool {
+      switch piece {
+      case .entries(let batch): follower?.take(batch)
+      case .segment(.success(let segment)): history.join(segment)
+      case .segment(.failure(let error)): failure = error
       }
+      return failure == nil
+    }
+    if follower == nil {
+      runner.inOrder(
+        directory.segments.count,
+        { Piece.segment(scan($0, progress) { _, _ in }) },
+        consume: consume
+      )
+    } else {
+      runner.pipe({ scanInOrder(progress, $0) }, consume: consume)
     }
     if let failure { throw failure }
     history.report.foreignNames = directory.others
@@ -84,9 +93,26 @@ package struct WALScan: Sendable {
     return history.report
   }
 
+  /// What a reading thread hands on.
+  private enum Piece: Sendable {
+    case entries(EntryBatch)
+    case segment(Result<ScannedSegment, FileError>)
+  }
+
+  private func scanInOrder(_ progress: any ProgressSink, _ send: (Piece) -> Bool) {
+    var batcher = EntryBatcher()
+    for position in directory.segments.indices {
+      let segment = scan(position, progress) { step, window in
+        if let batch = batcher.take(step, window) { _ = send(.entries(batch)) }
+      }
+      guard send(.segment(segment)) else { return }
+    }
+  }
+
   private func scan(
     _ position: Int,
-    _ progress: any ProgressSink
+    _ progress: any ProgressSink,
+    _ observe: (DecoderStep, RawSpan) -> Void
   ) -> Result<ScannedSegment, FileError> {
     let segment = directory.segments[position]
     do throws(FileError) {
@@ -102,7 +128,7 @@ package struct WALScan: Sendable {
         file: displayPrefix + segment.fileName,
         consistentIndex: consistentIndex
       )
-      try scanner.read(&reader)
+      try scanner.read(&reader, observe)
       if let offset = scanner.firstDamage {
         let file = try fileSystem.open(segment.path)
         var rest = FaultReader(file, from: offset, crc: scanner.scan.soundCRC)

@@ -16,6 +16,8 @@ package struct SegmentReader {
   private var decoder: RecordDecoder
   /// The last range of stored bytes; between such ranges are holes of a sparse file.
   private var data = 0..<0
+  /// Size of the window in bytes; less for a reader that wants only the first records.
+  package var windowByteCount = Self.windowByteCount
   /// Bytes read or skipped as a hole so far, each counted once.
   package private(set) var byteCount = 0
 
@@ -62,7 +64,7 @@ package struct SegmentReader {
   ) throws(FileError) {
     var window = [UInt8](
       repeating: 0,
-      count: min(Self.windowByteCount, max(decoder.fileByteCount, 8))
+      count: min(windowByteCount, max(decoder.fileByteCount, 8))
     )
     var filled = 0
     var start = 0
@@ -72,7 +74,7 @@ package struct SegmentReader {
       case .needs(let range):
         if try passHole(at: range.lowerBound) { continue }
         if range.count > window.count {
-          window = [UInt8](repeating: 0, count: range.count + Self.windowByteCount)
+          window = [UInt8](repeating: 0, count: range.count + windowByteCount)
         }
         start = range.lowerBound
         filled = try fill(&window, from: start, atLeast: range.count)

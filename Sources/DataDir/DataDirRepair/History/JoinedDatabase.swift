@@ -93,9 +93,12 @@ package struct JoinedDatabase: Sendable {
         ?? (buckets[.meta] == nil ? root.compactRevision : 0)
     )
     result.buckets = buckets
-    result.forEachRow = { try rows.forEachRow($0) }
+    (result.forEachRow, result.witnessRows) = ({ try rows.forEachRow($0) }, rows.witnessRows)
     return result
   }
+
+  /// Returns the keys whose newest row the member's own database lacks or has otherwise.
+  func renewedKeys() throws -> [(key: [UInt8], revision: Int64)] { try rows.renewedKeys() }
 
   /// Takes each bucket from the first tree in which it is whole, or else the first that has it.
   private mutating func readBuckets(from trees: [SalvageTree]) throws {

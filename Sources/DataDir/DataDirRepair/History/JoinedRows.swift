@@ -215,27 +215,55 @@ struct JoinedRows: Sendable {
   /// - Throws: `FileError` if a source cannot be read, or has changed.
   /// - Complexity: O(*n*) in the bytes of the rows
   func forEachRow(_ body: (RevisionKey, RawSpan) throws -> Void) throws {
-    var reader = RowReader(known)
+    var reader = KnownRowReader(known)
     for row in rows {
-      var pair = KeyValue()
-      if let copy = row.copy {
-        let value = try reader.value(at: copy)
-        guard row.numbers != known[copy].numbers else {
-          try body(row.at, value.rawSpan)
-          continue
-        }
-        pair = try KeyValue(decoding: value.rawSpan)
-      } else if row.at.isTombstone, let name = names[row.content.key] {
-        pair.key = name
-      } else if let put = puts[row.content] {
-        (pair, pair.modRevision) = (put, row.at.revision.main)
-      } else {
-        throw RepairError.logChanged
-      }
-      (pair.createRevision, pair.version) = (row.numbers.createRevision, row.numbers.version)
-      let value = pair.encoded(as: .gogo)
+      let value = try value(of: row, &reader)
       try body(row.at, value.rawSpan)
     }
+  }
+
+  /// Describes the rows, and reads only those that are no plain copies.
+  ///
+  /// - Throws: `FileError` if a source cannot be read, or has changed.
+  func witnessRows() throws -> [WitnessRow] {
+    var reader = KnownRowReader(known)
+    return try rows.map { row in
+      if let copy = row.copy, row.numbers == known[copy].numbers { return known[copy] }
+      let value = try value(of: row, &reader)
+      return WitnessRow(row.at, try KeyValueView(decoding: value.rawSpan), in: value.rawSpan)
+    }
+  }
+
+  /// Returns the keys whose newest row is not that of the member's own tree.
+  ///
+  /// - Throws: `FileError` if a source cannot be read, or has changed.
+  func renewedKeys() throws -> [(key: [UInt8], revision: Int64)] {
+    var (renewed, reader) = ([UInt64: Row](), KnownRowReader(known))
+    for row in rows {
+      let isOwn = row.copy.map { known.isOfOwnTree($0) && row.numbers == known[$0].numbers }
+      renewed[row.content.key] = isOwn == true || row.at.isTombstone ? nil : row
+    }
+    return try renewed.values.ordered { $0.at.revision < $1.at.revision }.map { row in
+      let value = try value(of: row, &reader)
+      return (try KeyValue(decoding: value.rawSpan).key, row.at.revision.main)
+    }
+  }
+
+  private func value(of row: Row, _ reader: inout KnownRowReader) throws -> [UInt8] {
+    var pair = KeyValue()
+    if let copy = row.copy {
+      let value = try reader.value(at: copy)
+      guard row.numbers != known[copy].numbers else { return value }
+      pair = try KeyValue(decoding: value.rawSpan)
+    } else if row.at.isTombstone, let name = names[row.content.key] {
+      pair.key = name
+    } else if let put = puts[row.content] {
+      (pair, pair.modRevision) = (put, row.at.revision.main)
+    } else {
+      throw RepairError.logChanged
+    }
+    (pair.createRevision, pair.version) = (row.numbers.createRevision, row.numbers.version)
+    return pair.encoded(as: .gogo)
   }
 
   /// Returns the keys of rows that were chosen for one moment, with the other buckets.

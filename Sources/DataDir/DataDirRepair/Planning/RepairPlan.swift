@@ -139,9 +139,11 @@ package struct RepairPlan: Sendable {
   /// - Throws: `FileError` or `ReplayError`.
   package func mendedKeys(progress: any ProgressSink) throws -> [[UInt8]] {
     guard case .repair(_, let promise) = verdict else { return [] }
-    let renewed =
-      if case .rebuilt(let rebuild) = database { rebuild.renewedKeys } else {
-        Optional<[(key: [UInt8], revision: Int64)]>.none
+    let renewed: [(key: [UInt8], revision: Int64)]? =
+      switch database {
+      case .rebuilt(let rebuild): rebuild.renewedKeys
+      case .joined(let joined): try joined.renewedKeys()
+      case .file, .keys: nil
       }
     return try audit?.mendedKeys(of: try result(promise), among: renewed) ?? []
   }

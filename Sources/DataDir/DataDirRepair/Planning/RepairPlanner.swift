@@ -244,18 +244,11 @@ extension FileSystem {
     _ runner: some WorkRunner,
     _ progress: any ProgressSink
   ) throws -> (report: TargetReport, replay: FinishedReplay?) {
-    var report = try Verifier(
-      self,
-      runner: runner,
-      keepsRowSums: scope == .everything,
-      progress: progress
-    )
-    .verify(path, walDirectory: walDirectory)
-    guard scope == .everything else { return (report, nil) }
-    let audit = ReplayAudit(self, runner: runner, showsContents: false, progress: progress)
-    let replay = try audit.run(on: &report)
-    // They are only for the audit, and large.
-    report.parts?.rowSums = []
-    return (report, replay)
+    guard scope == .everything else {
+      let verifier = Verifier(self, runner: runner, progress: progress)
+      return (try verifier.verify(path, walDirectory: walDirectory), nil)
+    }
+    return try ReplayAudit(self, runner: runner, showsContents: false, progress: progress)
+      .verify(path, walDirectory: walDirectory)
   }
 }

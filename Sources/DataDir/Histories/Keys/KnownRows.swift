@@ -146,7 +146,8 @@ package struct KnownRows: Sendable {
   /// Gives each part of the history the lowest compaction of all spans that cover it.
   private mutating func findCompactions(_ spans: [RowSpan]) {
     let ends = spans.flatMap { [$0.range.lowerBound, $0.range.upperBound] }
-    let points = Set(ends + [RowWitnesses.start, RowWitnesses.end]).sorted()
+    var points = [RowWitnesses.start]
+    for end in ends.sorted() + [RowWitnesses.end] where end != points.last { points.append(end) }
     var lowest = [Int64](repeating: .max, count: points.count - 1)
     for span in Set(spans) {
       let first = points.partitioningIndex { $0 >= span.range.lowerBound }
@@ -187,6 +188,11 @@ package struct KnownRows: Sendable {
     .map { ($0.revisions.clamped(to: revisions), $0.last) }
   }
 
+  /// Whether the tree of the member's own database has a row.
+  package func isOfOwnTree(_ position: Int) -> Bool {
+    copies[position].source == 0 && self[position].isReached
+  }
+
   /// Returns the source that a row is read from.
   package func source(at position: Int) -> Witnesses {
     sources[Int(copies[position].source)].witnesses
@@ -194,7 +200,7 @@ package struct KnownRows: Sendable {
 }
 
 /// Reads the bytes of known rows; most lie in the same leaf as the one before.
-package struct RowReader {
+package struct KnownRowReader {
   private let rows: KnownRows
   /// For each source, the leaf that was read last.
   private var leaves: [(page: UInt32, values: [Revision: [UInt8]])?]

@@ -9,8 +9,8 @@ internal import WALFormat
 /// The valid entries of a log, in order.
 ///
 /// Segments are read one after the other, as servers read them, and the checksum chain continues
-/// from one to the next. Memory use does not depend on the size of the log. The log is read twice,
-/// because only later records show which entries count.
+/// from one to the next. Memory use does not depend on the size of the log. Only later records
+/// show which entries count, so a survey comes first.
 package struct EntryLog: Sendable {
   private let files: any FileSystem
   private let directory: WALDirectory
@@ -41,19 +41,27 @@ package struct EntryLog: Sendable {
   /// - Returns: The survey; nil if the log is damaged.
   /// - Throws: `FileError` if the first segment cannot be read.
   func survey(of wal: WALReport) throws(FileError) -> LogSurvey? {
-    guard wal.isWhole, wal.end == .clean, let segment = directory.segments.first else { return nil }
-    var reader = try SegmentReader(fileSystem: files, path: segment.path, seed: 0)
-    var surveyor = LogSurveyor(of: directory)
-    // The records of term 1 show whether the directory was restored.
-    try reader.forEach { step, window in
-      surveyor.take(step, in: segment, window)
-      return surveyor.survey.lastTerm < 2 && !surveyor.survey.isRestored
-    }
-    var survey = surveyor.survey
+    guard wal.isWhole, wal.end == .clean, var survey = try opening() else { return nil }
     survey.entries = wal.entries
     survey.commit = wal.hardState?.commit ?? 0
     survey.snapshots = wal.snapshots.map(\.snapshot)
     return survey
+  }
+
+  /// Surveys the records of term 1, which show whether the directory was restored.
+  ///
+  /// - Returns: The survey up to the first later entry; nil without a segment.
+  /// - Throws: `FileError` if the first segment cannot be read.
+  func opening() throws(FileError) -> LogSurvey? {
+    guard let segment = directory.segments.first else { return nil }
+    var reader = try SegmentReader(fileSystem: files, path: segment.path, seed: 0)
+    reader.windowByteCount = 8 << 10
+    var surveyor = LogSurveyor(of: directory)
+    try reader.forEach { step, window in
+      surveyor.take(step, in: segment, window)
+      return surveyor.survey.lastTerm < 2 && !surveyor.survey.isRestored
+    }
+    return surveyor.survey
   }
 
   /// Calls a closure with each valid entry, in order.
@@ -83,6 +91,19 @@ package struct EntryLog: Sendable {
     var ordinal = 0
     /// The checksum with which it begins.
     var seed: UInt32? = 0
+  }
+
+  /// How far the entries were taken while the check read them.
+  struct Cursor {
+    /// The segment of the last one.
+    var start = SegmentStart()
+    /// Its index; 0 for none.
+    var lastIndex: UInt64 = 0
+    /// Whether later ones are needed.
+    var wantsMore = true
+
+    /// Returns whether a log has later entries that are needed.
+    func isBehind(_ survey: LogSurvey) -> Bool { wantsMore && lastIndex < survey.lastIndex }
   }
 
   /// Calls a closure with each valid entry from a segment on.
@@ -168,6 +189,17 @@ package struct EntryLog: Sendable {
   /// Returns a place as text.
   func text(_ place: EntryPlace) -> String {
     "\(directory.segments[place.segment].fileName) offset \(place.offset)"
+  }
+}
+
+extension EntryLog.SegmentStart {
+  /// The beginning of the segment that has a batch; the check has followed the chain up to there.
+  init(of batch: EntryBatch) {
+    self.init(
+      position: batch.segment,
+      ordinal: batch.firstOrdinal,
+      seed: batch.segment == 0 ? 0 : nil
+    )
   }
 }
 

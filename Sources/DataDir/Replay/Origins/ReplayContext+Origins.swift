@@ -12,23 +12,13 @@ extension ReplayContext {
   ///
   /// Also applies the entries after the database's last one, unless the replay ends with the
   /// database.
-  func replayLater(than stored: StoredDatabase) throws -> ReplayReport {
+  func replayLater(than stored: StoredDatabase, _ early: EarlyReplay? = nil) throws -> ReplayReport
+  {
     var report = ReplayReport(path: path, firstIndex: stored.consistentIndex &+ 1)
     if !endsWithDatabase { report = try ReplayRun(self, Assumptions(), compares: false).run() }
     let last = stored.consistentIndex
-    var origins = try RowOrigins(of: stored.file, runner, progress: progress)
-    var lost = LostWrites(stored)
-    let isAsSurveyed = try log.forEach(of: survey, progress: progress) { entry, data, place in
-      guard entry.type == .normal else { return true }
-      lost.take(
-        data,
-        index: entry.index,
-        at: place,
-        isWrite: entry.index <= last && origins.take(data)
-      )
-      return true
-    }
-    if !isAsSurveyed { throw UnexpectedEntries() }
+    let search = try search(in: stored, early)
+    let (origins, lost) = (search.origins, search.lost)
     report.faults += stored.damage
     if !origins.isWhole { report.faults.append(stored.unreadableRows) }
     let isReached = survey.indexes?.contains(last) ?? false
@@ -57,10 +47,27 @@ extension ReplayContext {
       report.isRestoreUnused = survey.isRestored && verdict.proven == 0
     }
     let tail = origins.unmadeTail(isFounding: survey.reachesBack, admitsAll: admitsAll)
-    if isReached, let later = try lastEntry(making: tail, after: last, &origins) {
+    if isReached, let later = try lastEntry(making: tail, after: last, &search.origins) {
       (report.staleIndex, report.provenIndex) = (last, later)
     }
     return report
+  }
+
+  /// Matches the entries with the rows, as far as that was not done during the check.
+  private func search(in stored: StoredDatabase, _ early: EarlyReplay?) throws -> OriginSearch {
+    let (search, cursor) =
+      try early?.takeSearch(for: survey) ?? (
+        OriginSearch(RowOrigins(of: stored.file, runner, progress: progress), of: stored),
+        EntryLog.Cursor()
+      )
+    guard cursor.isBehind(survey) else { return search }
+    var start = cursor.start
+    let isAsSurveyed = try log.forEach(of: survey, from: &start, progress: progress) {
+      if $0.index > cursor.lastIndex { search.take($0, $1, at: $2) }
+      return true
+    }
+    if !isAsSurveyed { throw UnexpectedEntries() }
+    return search
   }
 
   /// Counts the puts of a database that no entry of a log from entry 1 on has made.

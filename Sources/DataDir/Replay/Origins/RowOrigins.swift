@@ -24,41 +24,22 @@ internal import SchemaFormat
 struct RowOrigins {
   /// A row of the database, and the write with the same content.
   struct Row: BitwiseCopyable {
-    /// Main revision.
-    var main: Int64
-    /// Sub revision shifted left by one; the lowest bit is set for a tombstone.
-    private var subAndMark: Int64
-    /// Hash of the key.
-    var key: UInt64
-    /// Hash of key, value and lease.
-    var content: UInt64
+    private let stored: RowContent
     /// Number of the write, from 1; 0 for none, ``ambiguous`` for several.
     var write: UInt32 = 0
     /// Position of the first row with the same content, from 1; 0 if there is no other.
     var twin: UInt32 = 0
 
-    init(_ at: RevisionKey, key: UInt64, content: UInt64) {
-      self.key = key
-      main = at.revision.main
-      subAndMark = at.revision.sub &<< 1 | (at.isTombstone ? 1 : 0)
-      self.content = content
-    }
+    init(_ stored: RowContent) { self.stored = stored }
 
-    /// Creates the row for an encoded value.
-    init(_ at: RevisionKey, _ view: KeyValueView, in value: RawSpan) {
-      let key = value.extracting(view.key).tableHash
-      let crc = CRC32C.checksum(value.extracting(view.value))
-      let put = RowOrigins.content(key, crc, view.value.count, lease: view.lease)
-      self.init(at, key: key, content: at.isTombstone ? RowOrigins.deletion(of: key) : put)
-    }
-
+    /// Main revision.
+    var main: Int64 { stored.main }
     /// Key of the row.
-    var at: RevisionKey {
-      RevisionKey(
-        revision: Revision(main: main, sub: subAndMark &>> 1),
-        isTombstone: subAndMark & 1 == 1
-      )
-    }
+    var at: RevisionKey { stored.at }
+    /// Hash of the user key.
+    var key: UInt64 { stored.key }
+    /// Hash of key, value and lease.
+    var content: UInt64 { stored.hash }
   }
 
   /// Stands for the number of the write if several writes have the same content.
@@ -98,21 +79,20 @@ struct RowOrigins {
   ) throws(FileError) {
     var reader = RowReader(database, hasValueChecksums: true)
     progress.begin("rows", totalByteCount: database.byteCount)
-    let rows: [Row] = try reader.reduce(into: [], runner, progress: progress) { rows, row, _ in
-      let content =
-        row.at.isTombstone
-        ? Self.deletion(of: row.keyHash)
-        : Self.content(row.keyHash, row.valueCRC, row.valueByteCount, lease: row.lease)
-      rows.append(Row(row.at, key: row.keyHash, content: content))
+    let rows: [RowContent] = try reader.reduce(into: [], runner, progress: progress) {
+      rows,
+      row,
+      _ in
+      rows.append(RowContent(row))
     }
-    self.init(consume rows, isWhole: reader.isWhole)
+    self.init(rows, isWhole: reader.isWhole)
   }
 
   /// Begins with rows in revision order.
-  init(_ all: consuming [Row], isWhole: Bool) {
+  init(_ all: [RowContent], isWhole: Bool) {
     self.isWhole = isWhole
     // Rows are numbered with 32 bits. A database with more rows is not compared.
-    if all.count < Int(UInt32.max) { rows = consume all }
+    if all.count < Int(UInt32.max) { rows = all.map(Row.init) }
     var slotCount = 1 << 10
     while slotCount < rows.count * 3 / 2 { slotCount *= 2 }
     slots = [UInt32](repeating: 0, count: slotCount)
@@ -137,20 +117,6 @@ struct RowOrigins {
     return slot
   }
 
-  private static func content(
-    _ keyHash: UInt64,
-    _ valueCRC: UInt32,
-    _ valueByteCount: Int,
-    lease: Int64
-  ) -> UInt64 {
-    var hash = keyHash &+ UInt64(valueCRC) &* 0x9e37_79b9_7f4a_7c15
-    hash = (hash ^ hash &>> 29) &* 0xbf58_476d_1ce4_e5b9
-    hash = (hash &+ UInt64(bitPattern: Int64(valueByteCount))) ^ UInt64(bitPattern: lease)
-    return (hash ^ hash &>> 32) &* 0x94d0_49bb_1331_11eb
-  }
-
-  private static func deletion(of keyHash: UInt64) -> UInt64 { ~keyHash }
-
   /// Adds the next entry of the log.
   ///
   /// - Returns: Whether the entry may have created a revision.
@@ -164,11 +130,11 @@ struct RowOrigins {
       case .put(let key, let value, let lease):
         hasNoLease = lease == 0
         let (hash, value) = (data.extracting(key).tableHash, data.extracting(value))
-        let content = Self.content(hash, CRC32C.checksum(value), value.byteCount, lease: lease)
+        let content = RowContent.put(hash, CRC32C.checksum(value), value.byteCount, lease: lease)
         if !note(content, number) { attempts.append((hash, number, false)) }
       case .deletion(let key):
         let hash = data.extracting(key).tableHash
-        _ = note(Self.deletion(of: hash), number)
+        _ = note(RowContent.deletion(of: hash), number)
         attempts.append((hash, number, true))
       case .update(let key): updatedKeys.insert(data.extracting(key).tableHash)
       case .deletions: lastWideDeletion = number

@@ -79,9 +79,9 @@ struct DiskCheck {
   }
 
   private func report(on disk: InMemoryFileSystem, replays: Bool = true) throws -> TargetReport {
-    var report = try Verifier(disk, runner: SerialRunner(), keepsRowSums: replays).verify("")
-    if replays { try ReplayAudit(disk).run(on: &report) }
-    return report
+    replays
+      ? try ReplayAudit(disk).verify("").report
+      : try Verifier(disk, runner: SerialRunner()).verify("")
   }
 
   private static func text(_ finding: Finding) -> String {

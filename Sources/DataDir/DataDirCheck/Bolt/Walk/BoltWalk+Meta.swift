@@ -185,7 +185,7 @@ extension BoltWalk {
     }
     var options = options
     options.searchesOrphans = false
-    options.keepsRowSums = false
+    options.rowFacts = .none
     // Rows must decode in a whole tree. How they follow each other does not matter for that.
     options.comparesRows = false
     var walk = BoltWalk(database, meta: other, options: options)

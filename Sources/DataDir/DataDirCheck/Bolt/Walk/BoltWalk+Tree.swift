@@ -25,6 +25,7 @@ struct BucketWalk {
   var summary: BucketSummary
   var audit: RowAudit?
   var rowSums: [RowSum] = []
+  var rowContents: [RowContent]?
   var isLevel = true
   var copiedByteCount = 0
   var lastKey: [UInt8] = []
@@ -39,7 +40,9 @@ extension BoltWalk {
   ) throws(FileError) -> BucketWalk {
     let found = try bucket.root == 0 ? walkInline(bucket) : walkTree(bucket, runner, progress)
     if bucket.depth >= 0 { buckets.append(found.summary) }
-    if let audit = found.audit { (rows, rowSums) = (audit, found.rowSums) }
+    if let audit = found.audit {
+      (rows, rowSums, rowContents) = (audit, found.rowSums, found.rowContents)
+    }
     if bucket.depth == 0, bucket.path == Self.rowBucket { noteRevision(found.lastKey) }
     if bucket.depth == 0, options.copiesPairs, bucket.path != Self.rowBucket {
       facts.buckets[bucket.path] = found.pairs.ordered {
@@ -55,13 +58,18 @@ extension BoltWalk {
     guard bucket.depth == 0 else { return bucket.depth < 0 && options.copiesPairs ? .pairs : [] }
     if bucket.path == Self.rowBucket {
       guard options.auditsRows else { return [] }
-      return options.keepsRowSums ? [.rows, .rowChecksums] : .rows
+      switch options.rowFacts {
+      case .none: return .rows
+      case .sums: return [.rows, .rowChecksums]
+      case .contents: return [.rows, .valueChecksums]
+      }
     }
     return options.copiesPairs ? .pairs : []
   }
 
   private func begin(_ bucket: PendingBucket) -> BucketWalk {
     var found = BucketWalk(summary: BucketSummary(path: bucket.path, depth: bucket.depth))
+    if wants(bucket).contains(.valueChecksums) { found.rowContents = [] }
     if wants(bucket).contains(.rows), options.comparesRows {
       found.audit = RowAudit(
         file: database.name,
@@ -170,9 +178,11 @@ extension BoltWalk {
     var batch = leaves.batch
     batch.segments = leaves.segments
     found.audit?.add(batch)
-    guard options.keepsRowSums else { return }
-    for segment in batch.segments {
+    if !leaves.findings.isEmpty { found.rowContents = nil }
+    for segment in batch.segments where options.rowFacts != .none {
       for row in batch.rows[segment.rows] {
+        found.rowContents?.append(RowContent(row))
+        guard options.rowFacts == .sums else { continue }
         found.rowSums.append(RowSum(row.at, crc: row.crc, byteCount: row.byteCount))
       }
     }

@@ -34,6 +34,8 @@ package struct BoltWalk {
   package internal(set) var rows: RowAudit?
   /// Checksums of all rows in revision order, if requested.
   package internal(set) var rowSums: [RowSum] = []
+  /// Contents of all rows in revision order, if requested and if their leaves have no finding.
+  var rowContents: [RowContent]?
   /// CRC-32C over names, keys and values of all top-level buckets, as `snapshot status` prints it.
   package internal(set) var statusHash: UInt32 = 0
   /// Number of pairs in all top-level buckets, which `snapshot status` of 3.5 prints as keys.
@@ -161,6 +163,12 @@ extension BoltWalk {
   /// The high-water mark: number of pages in the database.
   package var highWaterMark: UInt64 { meta.highWaterMark.rawValue }
 
+  /// Gives the contents of the rows away; nil unless the database is whole.
+  mutating func takeContents() -> [RowContent]? {
+    let contents = rowContents.take()
+    return isWhole ? contents : nil
+  }
+
   /// The number of pages and buckets in one line of text.
   package var summaryLine: String {
     "\(grouped(highWaterMark)) pages of \(database.pageByteCount) bytes,"
@@ -174,8 +182,8 @@ package struct WalkOptions: Sendable {
   package var auditsRows = false
   /// Whether decoded rows are checked against those before them; needs `auditsRows`.
   var comparesRows = true
-  /// Whether a checksum of each row is kept; needs `auditsRows`.
-  package var keepsRowSums = false
+  /// What is kept of each row; needs `auditsRows`.
+  var rowFacts = RowFacts.none
   /// Rows above this main revision are left out, as if they had not been written yet.
   package var revisionMax = Int64.max
   /// HashKV is computed as if the database was compacted at this revision, if its own compaction is

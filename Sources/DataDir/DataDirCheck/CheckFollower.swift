@@ -1,0 +1,23 @@
+package import DataDirReading
+
+/// Works on the rows and entries that a check reads, so that it need not read the files again.
+package protocol CheckFollower: AnyObject {
+  /// Returns what the check is to keep of each row; called before anything is read.
+  func rowFacts(for layout: DataDirLayout) -> RowFacts
+
+  /// Receives the parts with the database; returns whether it wants the entries of the log.
+  func begin(_ parts: DirectoryParts, contents: consuming [RowContent]?) -> Bool
+
+  /// Receives the next entries; later records may still show that they do not count.
+  func take(_ batch: EntryBatch)
+}
+
+/// What a walk keeps of each row.
+package enum RowFacts: Sendable {
+  /// Nothing.
+  case none
+  /// A ``RowSum``, to compare it with the row of a replay.
+  case sums
+  /// A ``RowContent``, to find the entry that wrote it.
+  case contents
+}
