@@ -162,6 +162,32 @@ struct ReplacementTests {
     try expectReplaced(cluster, before: before)
   }
 
+  @Test func `a founder whose WAL ends before the others joined is not repaired as a lone member`()
+    throws
+  {
+    let cluster = try ServedCluster()
+    try cluster.run(
+      "sleep 1; for m in m1 m2 m3; do systemctl stop $m; done; rm -r m1 m2 m3; "
+        + "sed -i 's/,m2=.*//' m1.env; sed -i 's/,m3=.*//' m2.env; "
+        + "echo ETCD_INITIAL_CLUSTER_STATE=existing >> m2.env; systemctl start m1"
+    )
+    try cluster.put(1...3, value: "before")
+    try cluster.wait("\(cluster.control(1)) member add m2 --peer-urls \(cluster.peerURL(2))")
+    try cluster.run("systemctl start m2")
+    try cluster.put(4...6)
+    try cluster.run(
+      "sleep 1; systemctl stop m1; log=$(ls m1/member/wal/*.wal); "
+        + "truncate -s $(grep -abo /k/3 $log | head -n 1 | cut -d: -f1) $log; "
+        + "dd if=/dev/zero of=m1/member/snap/db bs=4096 count=2 conv=notrunc"
+    )
+    let refused = try cluster.attempt("assay repair m1 --in-place --accept-loss")
+    #expect(refused.status == 4 && refused.output.contains("other members joined"), "\(refused)")
+    try cluster.run(
+      "systemctl stop m2; assay repair m1 --alone --in-place --accept-loss; systemctl start m1"
+    )
+    #expect(try cluster.keyCount(1) == 6 && cluster.members().count == 1)
+  }
+
   @Test func `a server of k3s is removed only if it would join the others again`() throws {
     let cluster = try ServedCluster()
     let (before, directory) = (try cluster.members(), "var/lib/rancher/k3s/server/db/etcd")

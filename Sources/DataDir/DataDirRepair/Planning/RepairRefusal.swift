@@ -41,6 +41,8 @@ package enum RepairRefusal: Error, Sendable {
   case removed(member: UInt64)
   /// The member's files are sound only up to an entry before the one that added it.
   case joinedLater(member: UInt64)
+  /// The log ends before other voters joined, whom the pages of the database name.
+  case othersJoined
   /// New peer URLs are for a member that the cluster does not have; it has the known ones.
   case noSuchMember(String, known: [String])
   /// Two members would have the same peer URL.
@@ -83,6 +85,7 @@ package enum RepairRefusal: Error, Sendable {
     case .removed(let member): "the cluster has no member \(hexadecimal(member)) any more"
     case .joinedLater(let member):
       "what can be used of its files ends before member \(hexadecimal(member)) joined the cluster"
+    case .othersJoined: "other members joined the cluster after the entries that the log still has"
     case .noSuchMember(let name, _): "the cluster has no member \(shown(name))"
     case .urlTaken(let url, let members): "members \(listed(members)) would both have \(shown(url))"
     case .membersChange(let index):
@@ -117,7 +120,7 @@ package enum RepairRefusal: Error, Sendable {
         + "the history of this member, let it go on alone: \(alone)"
     case .undecided:
       return "name a third member or a backup, too; `assay diff` lists the keys that differ"
-    case .wouldDiffer, .wouldForget, .voteUnknown, .indexUnproven, .termUnknown:
+    case .wouldDiffer, .wouldForget, .voteUnknown, .indexUnproven, .termUnknown, .othersJoined:
       return "\(others). If the others are lost, let it go on alone: \(alone)"
     case .joinedLater: return others
     case .removed: return "if no other member is left, let it go on alone: \(alone)"
