@@ -412,6 +412,12 @@ let package = Package(
       ]
     ),
     tests("AssayKit", ["ToolDriver"]),
+    tests(
+      "Replacement",
+      running + [
+        "assay", "ClientDriver", "ClientEngine", "Deployments", "MemberDriver", "PropertyTesting",
+      ]
+    ),
     tests("Drill", ["assay", "ToolDriver"]),
     tests("Life", client + ["assay", "PropertyTesting", "ToolDriver"]),
     tests("Mutants", ["LawCatalog"], exclude: ["Mutants"]),

@@ -61,11 +61,12 @@ package final class SimulatedNetwork: ClientNetwork {
   /// Founds a cluster.
   package init(
     members count: Int = 3,
+    in directory: String = "",
     seed: UInt64 = 1,
     _ change: (inout MemberOptions) -> Void = { _ in }
   ) throws {
     dice = Dice(seed: seed)
-    group = try MemberGroup(count) {
+    group = try MemberGroup(count, in: directory) {
       ($0.clientURLs, $0.hasher) = ([$0.name], PlainHasher())
       // Small files, because clients that are never closed keep the members in memory.
       ($0.segmentByteCount, $0.backend.storage.growthByteCount) = (1 << 18, 1 << 16)

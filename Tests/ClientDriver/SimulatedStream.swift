@@ -13,7 +13,7 @@ internal import ProtoWire
 internal import SchemaFormat
 internal import WatchCore
 
-/// One call from a client to a member, for the methods that the client's own recipes use.
+/// One call from a client to a member, for the methods that recipes and replacements use.
 final class SimulatedStream: RPCStream {
   let method: String
   let unsentByteCount = 0
@@ -62,9 +62,10 @@ final class SimulatedStream: RPCStream {
     guard let member else { return }
     let credentials = Credentials(token: head.token)
     if method != "Watch" {
-      // A server forwards renewals to the leader.
+      // A server forwards renewals and promotions to the leader.
       let leader = network.group.members.firstIndex { $0?.id == member.leader }
-      guard let target = method == "LeaseKeepAlive" ? leader : channel.member else {
+      let isForwarded = ["LeaseKeepAlive", "MemberPromote"].contains(method)
+      guard let target = isForwarded ? leader : channel.member else {
         return end(.noLeader)
       }
       call = network.group.send(target, try request(bytes), credentials)
@@ -106,7 +107,13 @@ final class SimulatedStream: RPCStream {
     case "LeaseGrant": return .request(.leaseGrant(try .init(response: bytes)))
     case "LeaseRevoke": return .request(.leaseRevoke(try .init(response: bytes)))
     case "LeaseKeepAlive": return .keepAlive(LeaseID(try LeaseKeepAliveRequest(response: bytes).id))
-    case "MemberList": return .members(linearizable: true)
+    case "MemberList":
+      return .members(linearizable: try MemberListRequest(response: bytes).linearizable)
+    case "MemberAdd": return .addMember(try .init(response: bytes))
+    case "MemberRemove": return .removeMember(try MemberRemoveRequest(response: bytes).id)
+    case "MemberPromote": return .promoteMember(try MemberPromoteRequest(response: bytes).id)
+    case "Status": return .status
+    case "HashKV": return .hashKV(revision: try HashKVRequest(response: bytes).revision)
     case "Authenticate":
       var login = try InternalAuthenticateRequest(response: bytes)
       login.simpleToken = "token"
@@ -115,9 +122,20 @@ final class SimulatedStream: RPCStream {
     }
   }
 
+  private func listed(_ record: MemberRecord) -> ClusterMember {
+    .with {
+      ($0.id, $0.name, $0.isLearner) = (record.id, record.name, record.isLearner)
+      ($0.peerURLs, $0.clientURLs) = (record.peerURLs ?? [], record.clientURLs)
+    }
+  }
+
   private func response(_ answer: ClientAnswer) -> any ProtoMessage {
     switch answer.body {
-    case .applied(.range(let response)): response
+    case .applied(.range(let response)):
+      RangeResponse.with {
+        $0 = response
+        $0.header = answer.header
+      }
     case .applied(.put(let response)): response
     case .applied(.deleteRange(let response)): response
     case .applied(.txn(let response)): response
@@ -125,9 +143,16 @@ final class SimulatedStream: RPCStream {
       LeaseGrantResponse.with { ($0.id, $0.ttl) = (lease.id, lease.ttl) }
     case .applied(.auth(.authenticate(let response))): response
     case .renewed(let ttl): LeaseKeepAliveResponse.with { $0.ttl = ttl }
-    case .members(let members, _):
-      MemberListResponse.with {
-        $0.members = members.map { record in .with { $0.clientURLs = record.clientURLs } }
+    case .members(_, let added?): MemberAddResponse.with { $0.member = listed(added) }
+    case .members(let members, _): MemberListResponse.with { $0.members = members.map(listed) }
+    case .status(let status):
+      StatusResponse.with {
+        ($0.header, $0.raftTerm, $0.raftIndex) = (answer.header, status.term, status.committedIndex)
+      }
+    case .hashKV(let response):
+      HashKVResponse.with {
+        $0 = response
+        $0.header = answer.header
       }
     default: LeaseRevokeResponse()
     }

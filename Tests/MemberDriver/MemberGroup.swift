@@ -42,9 +42,16 @@ package final class MemberGroup {
   package private(set) var now = Instant(milliseconds: 1_700_000_000_000)
   private var answers: [CallID: Result<ClientAnswer, ClientError>] = [:]
   private var lastCall: UInt64 = 0
+  /// The data directory on each disk.
+  private let directory: String
 
   /// Founds a cluster, and waits until it has a leader.
-  package init(_ count: Int, _ change: (inout MemberOptions) -> Void = { _ in }) throws {
+  package init(
+    _ count: Int,
+    in directory: String = "",
+    _ change: (inout MemberOptions) -> Void = { _ in }
+  ) throws {
+    self.directory = directory
     let urls = (1...count).map { "m\($0)=http://m\($0):2380" }
     let cluster = try InitialCluster(parsing: urls.joined(separator: ","))
     for number in 1...count {
@@ -62,7 +69,12 @@ package final class MemberGroup {
   /// Starts a further member on an empty disk.
   package func add(_ options: MemberOptions) throws {
     self.options.append(options)
-    disks.append(InMemoryFileSystem())
+    let disk = InMemoryFileSystem()
+    if !directory.isEmpty {
+      try disk.createDirectory(directory)
+      try disk.syncDirectory("/")
+    }
+    disks.append(disk)
     members.append(nil)
     try start(members.count - 1)
   }
@@ -70,7 +82,7 @@ package final class MemberGroup {
   /// Starts a member that is stopped, perhaps with other settings.
   package func start(_ position: Int, _ change: (inout MemberOptions) -> Void = { _ in }) throws {
     change(&options[position])
-    members[position] = try Member(in: disks[position], "", options[position], now: now)
+    members[position] = try Member(in: disks[position], directory, options[position], now: now)
     connect()
     settle()
   }

@@ -54,17 +54,17 @@ extension ParsedArguments {
 
 extension Deployment {
   /// Puts new texts in the place of its files, and says where the old ones are.
-  func write(_ texts: [(path: String, text: String)], _ output: Output) throws {
+  func write(_ texts: [(path: String, text: String)], on host: any MemberHost) throws {
     for (path, text) in texts {
       // A kubelet would run the old manifest too, if that stayed in its folder.
       var stem: String?
       if case .kubelet(let live, let stopped, isLive: true) = supervisor,
-        try userFiles.realPath(path) == userFiles.realPath(live)
+        try host.files.realPath(path) == host.files.realPath(live)
       {
         stem = String(stopped.dropLast(".stopped".count))
       }
-      let old = try TextFile.replace(path, by: Array(text.utf8), beside: stem, on: userFiles)
-      output.line("changed \(shown(path)); the old file is \(shown(old))")
+      let old = try TextFile.replace(path, by: Array(text.utf8), beside: stem, on: host.files)
+      host.tell("changed \(shown(path)); the old file is \(shown(old))")
     }
   }
 }

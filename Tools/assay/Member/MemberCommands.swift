@@ -4,7 +4,6 @@ internal import DataDirReading
 internal import DataDirWriting
 internal import Deployments
 internal import Environment
-internal import SystemIO
 internal import Unpacking
 
 extension Command {
@@ -75,7 +74,8 @@ private let inPlace = Option.flag("in-place", "write the change")
 
 private func wait(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let layout = try DataDirLayout(arguments.one(directory), on: userFiles)
-  guard try layout.waitUntilStopped(seconds: try arguments.integer(timeout) ?? 120, output) else {
+  let seconds = try arguments.integer(timeout) ?? 120
+  guard try layout.waitUntilStopped(seconds: seconds, on: ThisHost(arguments, output)) else {
     output.remark("it still runs; stop etcd, and whatever restarts it")
     return .errorsFound
   }
@@ -85,12 +85,12 @@ private func wait(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
 
 extension DataDirLayout {
   /// Waits until no server has the database open; false if one still has when the time is up.
-  func waitUntilStopped(seconds: Int, _ output: Output) throws(FileError) -> Bool {
+  func waitUntilStopped(seconds: Int, on host: any MemberHost) throws -> Bool {
     for second in 0...seconds {
-      if second == 1 { output.remark("a server has \(shown(path)) open; waiting for its end") }
-      if second > 0 { SystemThread.sleep(seconds: 1) }
+      if second == 1 { host.remark("a server has \(shown(path)) open; waiting for its end") }
+      if second > 0 { try host.sleep(milliseconds: 1_000) }
       do throws(FileError) {
-        try lockDatabase(on: userFiles)?.unlock()
+        try lockDatabase(on: host.files)?.unlock()
         return true
       } catch {
         guard case .locked = error else { throw error }
@@ -128,7 +128,7 @@ private func flags(_ arguments: ParsedArguments, _ output: Output) throws -> Exi
   let texts = try deployment.texts(setting: changes, on: userFiles)
   if texts.isEmpty { output.remark("the flags have these values already") }
   if arguments.has(inPlace) {
-    try deployment.write(texts, output)
+    try deployment.write(texts, on: ThisHost(arguments, output))
     if !texts.isEmpty, let reload = deployment.supervisor?.reload {
       output.line("before etcd starts: \(reload.text)")
     }

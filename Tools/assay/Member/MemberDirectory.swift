@@ -2,7 +2,6 @@ internal import ByteCoding
 internal import DataDirReading
 internal import DataDirWriting
 internal import Environment
-internal import Unpacking
 
 /// The files of a member that is being replaced.
 struct MemberDirectory {
@@ -25,6 +24,8 @@ struct MemberDirectory {
   let root: String
   /// The directory of `--wal-dir`; nil if the log is in the data directory.
   let log: String?
+  /// Where they are.
+  let files: any WritableFileSystem
 
   /// The database, or the empty directory in its place that keeps etcd from starting.
   var database: String { root + "/member/snap/db" }
@@ -33,43 +34,43 @@ struct MemberDirectory {
 
   /// Returns where the parts are; nil if the directory has no member.
   func layout() throws -> DataDirLayout? {
-    guard try userFiles.exists(root + "/member") else { return nil }
-    guard try userFiles.status(root + "/member").kind == .directory else {
+    guard try files.exists(root + "/member") else { return nil }
+    guard try files.status(root + "/member").kind == .directory else {
       throw Refusal(reason: "\(shown(root))/member is a file; read it, and do what it says")
     }
-    return try DataDirLayout(root, walDirectory: log, on: userFiles)
+    return try DataDirLayout(root, walDirectory: log, on: files)
   }
 
   /// Returns whether the old files are set aside, and etcd is not yet allowed to start.
   func isSetAside() throws -> Bool {
-    try layout() != nil && userFiles.exists(database)
-      && userFiles.status(database).kind == .directory
+    try layout() != nil && files.exists(database)
+      && files.status(database).kind == .directory
   }
 
   /// Sets the old files aside; returns where they are.
   func setAside() throws -> [String] {
     if try layout() == nil {
-      try userFiles.createDirectory(root + "/member")
-      if let owner = try userFiles.details(root) {
-        try userFiles.setOwnership(of: root + "/member", to: owner)
+      try files.createDirectory(root + "/member")
+      if let owner = try files.details(root) {
+        try files.setOwnership(of: root + "/member", to: owner)
       }
     }
-    let layout = try DataDirLayout(root, walDirectory: log, on: userFiles)
-    let old = try MemberExchange.setAside(layout, on: userFiles)
+    let layout = try DataDirLayout(root, walDirectory: log, on: files)
+    let old = try MemberExchange.setAside(layout, on: files)
     return [old.member, old.log].compactMap { $0?.oldPath }
   }
 
   /// Lets etcd start on the empty directory.
   func allowStart() throws {
     guard try isSetAside() else { return }
-    try userFiles.remove(database)
-    try userFiles.syncDirectory(database.parentDirectory)
+    try files.remove(database)
+    try files.syncDirectory(database.parentDirectory)
   }
 
   /// Returns the journal of an earlier run; nil if there is none.
   func journal() throws -> Journal? {
-    guard try userFiles.exists(journalPath) else { return nil }
-    let bytes = try userFiles.contents(of: journalPath, byteCountMax: 1 << 20)
+    guard try files.exists(journalPath) else { return nil }
+    let bytes = try files.contents(of: journalPath, byteCountMax: 1 << 20)
     guard case .success(let json) = Result(catching: { try JSONValue(parsing: bytes.rawSpan) }),
       let cluster = json["clusterID"]?.uint64Value, let old = json["oldID"]?.uint64Value,
       let new = json["newID"]?.uint64Value, let name = json["name"]?.stringValue,
@@ -99,9 +100,9 @@ struct MemberDirectory {
     writer.strings("endpoints", journal.endpoints)
     writer.endObject()
     let new = journalPath + ".new"
-    if try userFiles.exists(new) { try userFiles.remove(new) }
-    try userFiles.createFile(new, writer.bytes + [0x0A])
-    try userFiles.rename(new, to: journalPath)
-    try userFiles.syncDirectory(root)
+    if try files.exists(new) { try files.remove(new) }
+    try files.createFile(new, writer.bytes + [0x0A])
+    try files.rename(new, to: journalPath)
+    try files.syncDirectory(root)
   }
 }

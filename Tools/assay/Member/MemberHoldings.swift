@@ -1,4 +1,3 @@
-internal import AssayKit
 internal import ByteCoding
 internal import ClientEngine
 internal import DataDirAdvice
@@ -10,7 +9,6 @@ internal import GRPCFormat
 internal import ProtoWire
 internal import SchemaFormat
 internal import SystemIO
-internal import Unpacking
 internal import WALFormat
 
 /// Whose the files of a member are, and what the other members must have before these files go.
@@ -47,10 +45,10 @@ struct MemberHoldings {
   private static let damagedRowCountMin = 3
 
   /// Reads what can be read of a directory.
-  init(_ directory: MemberDirectory, _ output: Output) throws {
+  init(_ directory: MemberDirectory, progress: any ProgressSink) throws {
     guard try directory.layout() != nil else { return }
-    let files = SectorSkippingFileSystem(userFiles)
-    let verifier = Verifier(files, runner: ThreadRunner(), progress: output.progress)
+    let files = SectorSkippingFileSystem(directory.files)
+    let verifier = Verifier(files, runner: ThreadRunner(), progress: progress)
     let report: TargetReport
     if try !directory.isSetAside() {
       report = try verifier.verify(directory.root, walDirectory: directory.log)
@@ -71,11 +69,19 @@ struct MemberHoldings {
     guard let backend = parts.backend else { return }
     revision = report.isDatabaseSound ? backend.revision : nil
     do {
-      try Assay(userFiles, progress: output.progress).forEachRow(at: directory.database) { row in
+      let browser = try BoltBrowser(
+        opening: directory.database,
+        acceptsOtherPrograms: false,
+        in: directory.files
+      )
+      var stream = try RowStream(browser)
+      try stream.forEach(progress: progress) { row, bytes in
         if rows.count == 2 * Self.rowCountMax { rows.removeFirst(Self.rowCountMax) }
-        rows.append(Row(key: row.key, revision: row.revision, value: row.value?.hashValue))
+        let value = row.at.isTombstone ? nil : bytes.array(row.view.value).hashValue
+        rows.append(Row(key: bytes.array(row.view.key), revision: row.main, value: value))
         return true
       }
+      if !stream.damage.isEmpty { revision = nil }
     } catch {
       // The rows that could be read are all that the files can lose.
       revision = nil
@@ -112,7 +118,7 @@ struct MemberHoldings {
   private func isHeld(_ row: Row, at url: String, in cluster: RunningCluster) throws -> Bool? {
     var request = RangeRequest.with { ($0.key, $0.serializable) = (row.key, true) }
     request.revision = row.revision
-    let result = try cluster.result(of: request, at: url)
+    let result = try cluster.host.result(of: request, at: url, CallOptions())
     if case .failure(let failure) = result, failure.error.code == .outOfRange {
       request.revision = 0
       guard let pair = try cluster.call(request, at: url).kvs.first,

@@ -86,11 +86,12 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
     endpoints: arguments.text(endpoints)?.split(separator: ",").map(String.init) ?? [],
     startsServer: !arguments.has(noStart),
     acceptsLoss: arguments.has(.acceptRepairLoss),
+    proofSeconds: Int(try arguments.timeoutMilliseconds() / 1_000),
     waitSeconds: try arguments.integer(wait, in: 1...86_400) ?? 600
   )
   do {
-    let files = MemberDirectory(root: root, log: log)
-    let replacement = try Replacement(files, deployment, request, connection, output)
+    let files = MemberDirectory(root: root, log: log, files: userFiles)
+    let replacement = try Replacement(files, deployment, request, on: ThisHost(connection, output))
     guard try replacement.showPlan() else { return .clean }
     guard arguments.has(yes) else {
       output.line("nothing was changed; to carry it out, add --yes")

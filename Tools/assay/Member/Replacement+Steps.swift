@@ -1,4 +1,3 @@
-internal import AssayKit
 internal import ByteCoding
 internal import ClientEngine
 internal import DataDirReading
@@ -7,8 +6,6 @@ internal import Deployments
 internal import Environment
 internal import EtcdMessages
 internal import ProtoWire
-internal import SystemIO
-internal import Unpacking
 
 // Each step first looks whether it is done already, and prints a line when it is.
 extension Replacement {
@@ -35,53 +32,31 @@ extension Replacement {
     }
   }
 
-  private func tell(_ line: String) {
-    output.line(line)
-    output.flush()
-  }
-
   private func repeating<Value>(_ step: () throws -> Value) throws -> Value {
-    try Refusal.repeating(seconds: request.waitSeconds, output, step)
+    try Refusal.repeating(seconds: request.waitSeconds, on: host, step)
   }
 
   /// Runs a command of the supervisor, and reads the deployment again, whose manifest may have moved.
   private func run(_ command: ShellCommand) throws {
-    try run(command, keepingOutputIn: directory.root)
+    try host.run(command, in: directory.root, seconds: request.waitSeconds)
     deployment = try deployment.map {
-      try Deployment($0.path, unit: $0.unit, host: .current, on: userFiles)
-    }
-  }
-
-  private func run(_ command: ShellCommand, keepingOutputIn folder: String) throws {
-    let log = folder + "/assay-replace.log"
-    if try userFiles.exists(log) { try userFiles.remove(log) }
-    let (process, watch) = (
-      try ChildProcess(["/bin/sh", "-c", command.text], log: log), Stopwatch()
-    )
-    while process.ending == nil, watch.seconds < Double(request.waitSeconds) {
-      SystemThread.sleep(milliseconds: 20)
-    }
-    let said = try userFiles.open(log).bytes(at: 0, byteCount: 2_000)
-    try userFiles.remove(log)
-    guard process.ending == .status(0) else {
-      let end = process.ending.map { "ends with \($0)" } ?? "does not end"
-      throw Refusal(reason: "`\(command.text)` \(end): \(printable(said, limit: 2_000))")
+      try Deployment($0.path, unit: $0.unit, host: host.machine, on: host.files)
     }
   }
 
   private func stop() throws {
     for command in deployment?.stopCommands ?? [] { try run(command) }
     let seconds = deployment?.supervisor == nil ? 0 : request.waitSeconds
-    guard try directory.layout()?.waitUntilStopped(seconds: seconds, output) != false else {
+    guard try directory.layout()?.waitUntilStopped(seconds: seconds, on: host) != false else {
       throw Refusal(
         reason: "a server has \(shown(directory.root)) open; stop etcd, and whatever restarts it"
       )
     }
-    tell("etcd is stopped")
+    host.tell("etcd is stopped")
   }
 
   private func setAside() throws {
-    tell("set the old files aside: \(listed(try directory.setAside().map(shown)))")
+    host.tell("set the old files aside: \(listed(try directory.setAside().map(shown)))")
   }
 
   private func removeOld() throws {
@@ -92,28 +67,28 @@ extension Replacement {
       )
     }
     // The member may have taken writes since the first proof, and been a part of its quorum.
-    try prove(try MemberHoldings(directory, output))
+    try prove(try MemberHoldings(directory, progress: host.progress))
     try directory.write(journal)
     guard let old else { return }
     try repeating {
       guard try cluster.members().contains(where: { $0.id == old.id }) else { return }
       try cluster.call(MemberRemoveRequest.with { $0.id = old.id }, at: cluster.endpoints[0])
     }
-    tell("removed \(old.title), \(hexadecimal(old.id))")
+    host.tell("removed \(old.title), \(hexadecimal(old.id))")
   }
 
   /// Moves the whole directory away; the product then joins with a new name, and promotes its learner.
   private func leave(to product: RancherProduct) throws {
-    let root = try userFiles.realPath(directory.root)
-    let old = try userFiles.freeName(root + ".old")
-    try userFiles.rename(root, to: old)
-    try userFiles.syncDirectory(root.parentDirectory)
-    tell("set the old files aside: \(shown(old))")
+    let root = try host.files.realPath(directory.root)
+    let old = try host.files.freeName(root + ".old")
+    try host.files.rename(root, to: old)
+    try host.files.syncDirectory(root.parentDirectory)
+    host.tell("set the old files aside: \(shown(old))")
     guard request.startsServer, let start = deployment?.supervisor?.start else {
-      return tell("start \(product.title), which adds its member itself")
+      return host.tell("start \(product.title), which adds its member itself")
     }
-    try run(start, keepingOutputIn: old)
-    tell("started \(product.title), which adds its member itself")
+    try host.run(start, in: old, seconds: request.waitSeconds)
+    host.tell("started \(product.title), which adds its member itself")
   }
 
   private func addNew() throws {
@@ -138,7 +113,7 @@ extension Replacement {
       return added
     }
     journal.newID = new.id
-    tell(
+    host.tell(
       "added \(shown(journal.name)) as a \(new.isLearner ? "learner" : "voter"), \(hexadecimal(new.id))"
     )
   }
@@ -160,35 +135,36 @@ extension Replacement {
       return members
     }
     guard let changes = deployment?.changes(toJoin: initialCluster(of: members)) else { return }
-    if try deployment?.texts(setting: changes, on: userFiles).isEmpty == false, isAdded {
+    if try deployment?.texts(setting: changes, on: host.files).isEmpty == false, isAdded {
       try stop()
     }
     guard let deployment else { return }
-    try deployment.write(try deployment.texts(setting: changes, on: userFiles), output)
-    output.flush()
+    try deployment.write(try deployment.texts(setting: changes, on: host.files), on: host)
     if let reload = deployment.supervisor?.reload { try run(reload) }
   }
 
   private func leaveStart() throws {
     if deployment == nil {
       let cluster = initialCluster(of: try repeating(currentMembers).all)
-      tell("give etcd these flags; with its old ones it may start a new, empty cluster:")
-      tell("ETCD_INITIAL_CLUSTER=\"\(shown(cluster))\"\nETCD_INITIAL_CLUSTER_STATE=\"existing\"")
+      host.tell("give etcd these flags; with its old ones it may start a new, empty cluster:")
+      host.tell(
+        "ETCD_INITIAL_CLUSTER=\"\(shown(cluster))\"\nETCD_INITIAL_CLUSTER_STATE=\"existing\""
+      )
     }
     let allow: ShellCommand = ["rmdir", directory.database]
     if try directory.isSetAside() {
-      tell("etcd does not start here until you allow it: \(allow.text)")
+      host.tell("etcd does not start here until you allow it: \(allow.text)")
     }
-    tell("then start etcd" + (deployment?.supervisor.map { ": " + $0.start.text } ?? ""))
+    host.tell("then start etcd" + (deployment?.supervisor.map { ": " + $0.start.text } ?? ""))
   }
 
   private func start() throws {
     try directory.allowStart()
-    tell("allowed etcd to start on the empty directory")
+    host.tell("allowed etcd to start on the empty directory")
     guard let supervisor = deployment?.supervisor else { return }
     if case .kubelet(_, _, isLive: true) = supervisor { return }
     try run(supervisor.start)
-    tell("started etcd")
+    host.tell("started etcd")
   }
 
   private func promote() throws {
@@ -208,10 +184,12 @@ extension Replacement {
       }
       return url
     }
-    tell(journal.isLearner ? "\(name) runs, and stays a learner" : "\(name) runs, and is a voter")
+    host.tell(
+      journal.isLearner ? "\(name) runs, and stays a learner" : "\(name) runs, and is a voter"
+    )
     if let difference = try hashesDiffer(at: url) { throw Refusal(reason: difference) }
     for alarm in try cluster.status(at: url)?.errors ?? [] {
-      output.remark("etcd still reports: \(shown(alarm)); `etcdctl alarm disarm` ends an alarm")
+      host.remark("etcd still reports: \(shown(alarm)); `etcdctl alarm disarm` ends an alarm")
     }
   }
 
@@ -239,7 +217,7 @@ extension Replacement {
       return "at revision \(revision), the hash of the keys differs from that of "
         + "\(listed(differing.map(\.title))); verify backups of all members together"
     }
-    tell(
+    host.tell(
       count == 0
         ? "the hashes are not compared, because no other member runs the same release"
         : "at revision \(revision), its keys have the same hash as on \(counted(count, "other member"))"

@@ -1,11 +1,9 @@
-internal import AssayKit
 internal import ByteCoding
 internal import DataDirReading
 internal import Deployments
 internal import Environment
 internal import EtcdMessages
 internal import SchemaFormat
-internal import Unpacking
 internal import WALFormat
 
 /// The replacement of one member: which member it is, whether it may go, and how far an earlier run came.
@@ -25,6 +23,8 @@ final class Replacement {
     var startsServer: Bool
     /// Whether the files may hold what the others lack.
     var acceptsLoss: Bool
+    /// How long the members are given to answer before anything is changed.
+    var proofSeconds: Int
     /// How long one step may take.
     var waitSeconds: Int
   }
@@ -32,7 +32,7 @@ final class Replacement {
   let directory: MemberDirectory
   let request: Request
   let cluster: RunningCluster
-  let output: Output
+  let host: any MemberHost
   /// How etcd is started, as of the last step.
   var deployment: Deployment?
   /// The member and its ids.
@@ -40,21 +40,17 @@ final class Replacement {
   /// Whether an earlier run has added the new member.
   private(set) var isAdded = false
   private let holdings: MemberHoldings
-  /// How long the members are given to answer before anything is changed.
-  private let proofSeconds: Int
 
   /// Reads the files, and finds the member in the running cluster.
   init(
     _ directory: MemberDirectory,
     _ deployment: Deployment?,
     _ request: Request,
-    _ connection: ParsedArguments,
-    _ output: Output
+    on host: any MemberHost
   ) throws {
     (self.directory, self.deployment) = (directory, deployment)
-    (self.request, self.output) = (request, output)
-    let seconds = Int(try connection.timeoutMilliseconds() / 1_000)
-    let holdings = try MemberHoldings(directory, output)
+    (self.request, self.host) = (request, host)
+    let holdings = try MemberHoldings(directory, progress: host.progress)
     let earlier = try directory.journal()
     let peers = holdings.others.compactMap(\.peerURLs?.first) + (deployment?.otherPeerURLs ?? [])
     let known =
@@ -67,11 +63,11 @@ final class Replacement {
     let cluster = RunningCluster(
       id: holdings.ids?.clusterID ?? earlier?.clusterID,
       endpoints: request.endpoints.isEmpty ? known : request.endpoints,
-      connection
+      from: host
     )
-    (self.holdings, self.cluster, proofSeconds) = (holdings, cluster, seconds)
+    (self.holdings, self.cluster) = (holdings, cluster)
     let members = try Self.withoutChange {
-      try Refusal.repeating(seconds: seconds, output, cluster.members)
+      try Refusal.repeating(seconds: request.proofSeconds, on: host, cluster.members)
     }
     let name = request.name ?? deployment?["name"] ?? holdings.owner?.name ?? earlier?.name
     let urls = deployment?.peerURLs ?? holdings.owner?.peerURLs ?? earlier?.peerURLs
@@ -137,27 +133,26 @@ final class Replacement {
   func showPlan() throws -> Bool {
     if isAdded, try isFinished() { return false }
     if let deployment {
-      try deployment.requireServerURL(on: userFiles)
+      try deployment.requireServerURL(on: host.files)
       let changes = deployment.changes(toJoin: initialCluster(of: []))
-      if deployment.product == nil { _ = try deployment.texts(setting: changes, on: userFiles) }
+      if deployment.product == nil { _ = try deployment.texts(setting: changes, on: host.files) }
     }
     let name = shown(journal.name)
     if holdings.lacksLog, directory.log == nil, deployment == nil {
-      output.line(
+      host.tell(
         "\(shown(directory.root)) has no WAL; if etcd runs with --wal-dir, give that, or the old WAL "
           + "stays and etcd does not start"
       )
     }
     if isAdded {
       if hasOldLog { _ = try Self.withoutChange { try prove(holdings) } }
-      output.line(
+      host.tell(
         "an earlier run has added \(name) as \(hexadecimal(journal.newID)); what is left:"
       )
     } else {
-      for line in try Self.withoutChange({ try prove(holdings) }) { output.line(line) }
+      for line in try Self.withoutChange({ try prove(holdings) }) { host.tell(line) }
     }
-    for (place, step) in plan.enumerated() { output.line("\(place + 1). \(step)") }
-    output.flush()
+    for (place, step) in plan.enumerated() { host.tell("\(place + 1). \(step)") }
     return true
   }
 
@@ -165,12 +160,12 @@ final class Replacement {
   ///
   /// A member that has failed since then is replaced once more.
   private func isFinished() throws -> Bool {
-    let members = try Refusal.repeating(seconds: proofSeconds, output, cluster.members)
+    let members = try Refusal.repeating(seconds: request.proofSeconds, on: host, cluster.members)
     guard let new = members.first(where: { $0.id == journal.newID }), !new.name.isEmpty,
       new.isLearner == journal.isLearner
     else { return false }
     if let url = try cluster.find(new, at: ownURLs(new))?.url, try hashesDiffer(at: url) == nil {
-      output.line(
+      host.tell(
         "\(shown(journal.name)) has been replaced, and runs; to replace it once more, stop it first"
       )
       return true
@@ -203,7 +198,7 @@ final class Replacement {
   /// Throws unless the others can do without the member and its files; returns what was shown.
   @discardableResult
   func prove(_ holdings: MemberHoldings) throws -> [String] {
-    try Refusal.repeating(seconds: proofSeconds, output) {
+    try Refusal.repeating(seconds: request.proofSeconds, on: host) {
       let members = try cluster.members()
       let (others, name) = (otherVoters(members), shown(journal.name))
       let voterCount = members.count { !$0.isLearner }

@@ -1,11 +1,9 @@
 internal import ByteCoding
 internal import ClientEngine
-internal import ClientTransport
 internal import DataDirReading
 internal import EtcdMessages
 internal import GRPCFormat
 internal import ProtoWire
-internal import SystemIO
 
 /// Why a replacement does not go on.
 struct Refusal: Error {
@@ -17,20 +15,22 @@ struct Refusal: Error {
   /// Repeats a step while it is refused for the moment, and tells the operator what it waits for.
   static func repeating<Value>(
     seconds: Int,
-    _ output: Output,
+    on host: any MemberHost,
     _ step: () throws -> Value
   ) throws -> Value {
-    let watch = Stopwatch()
+    let start = host.seconds
     var nextRemark = 2.0
     while true {
       do {
         return try step()
-      } catch let refusal as Refusal where refusal.isTemporary && watch.seconds < Double(seconds) {
-        if watch.seconds >= nextRemark {
-          output.remark("waiting (\(Int(watch.seconds)) s): \(refusal.reason)")
-          nextRemark = watch.seconds + 10
+      } catch let refusal as Refusal where refusal.isTemporary {
+        let waited = host.seconds - start
+        guard waited < Double(seconds) else { throw refusal }
+        if waited >= nextRemark {
+          host.remark("waiting (\(Int(waited)) s): \(refusal.reason)")
+          nextRemark = waited + 10
         }
-        SystemThread.sleep(milliseconds: 250)
+        try host.sleep(milliseconds: 250)
       }
     }
   }
@@ -42,32 +42,17 @@ final class RunningCluster {
   private(set) var endpoints: [String]
   /// The id of the cluster; nil until the member's files or a first answer have shown it.
   private(set) var id: UInt64?
-  private let arguments: ParsedArguments
-  private var clients: [String: (runner: ClientRunner, client: ClientCore)] = [:]
+  let host: any MemberHost
   /// The member that has last answered at each URL.
   private var answered: [String: UInt64] = [:]
 
   /// How long a server that may be down is given to answer.
   private static let probe = CallOptions(.milliseconds(2_000))
 
-  /// Knows where to ask; the options of the connection are those of a command line.
-  init(id: UInt64?, endpoints: [String], _ arguments: ParsedArguments) {
-    (self.id, self.arguments) = (id, arguments)
+  /// Knows where to ask.
+  init(id: UInt64?, endpoints: [String], from host: any MemberHost) {
+    (self.id, self.host) = (id, host)
     self.endpoints = endpoints.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
-  }
-
-  /// Makes a call at one URL, and returns etcd's answer or its error.
-  func result<Request: RPCRequest>(
-    of request: Request,
-    at url: String,
-    _ options: CallOptions = CallOptions()
-  ) throws -> Result<Request.Response, CallFailure> {
-    let runner = try clients[url]?.runner ?? arguments.clientRunner([url], catchesSignals: false)
-    let client = clients[url]?.client ?? runner.connect(count: 1)[0]
-    clients[url] = (runner, client)
-    // The clock of the runner stands still between calls.
-    runner.wait(milliseconds: 0)
-    return runner.call(request, with: client, options)
   }
 
   /// Makes a call at one URL.
@@ -79,7 +64,7 @@ final class RunningCluster {
     at url: String,
     _ options: CallOptions = CallOptions()
   ) throws -> Request.Response {
-    switch try result(of: request, at: url, options) {
+    switch try host.result(of: request, at: url, options) {
     case .success(let response): return response
     case .failure(let failure):
       let codes: [StatusCode] = [.permissionDenied, .unauthenticated, .invalidArgument]
