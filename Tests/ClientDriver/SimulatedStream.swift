@@ -62,7 +62,7 @@ final class SimulatedStream: RPCStream {
     guard let member else { return }
     let credentials = Credentials(token: head.token)
     if method != "Watch" {
-      // A server forwards renewals and promotions to the leader.
+      // A follower forwards lease renewals and learner promotions to the leader.
       let leader = network.group.members.firstIndex { $0?.id == member.leader }
       let isForwarded = ["LeaseKeepAlive", "MemberPromote"].contains(method)
       guard let target = isForwarded ? leader : channel.member else {

@@ -112,7 +112,7 @@ struct RepairTests {
       Issue.record("\(plan.verdict)")
       return
     }
-    // The check applies entries while it reads the log, and the plan goes on from there.
+    // The replay during the WAL scan is not counted; the planner resumes it.
     #expect(replays.count == 1)
     try Repair(plan, on: disk, runner: SerialRunner(), progress: replays).write(to: "repaired")
     #expect(replays.count == 2)

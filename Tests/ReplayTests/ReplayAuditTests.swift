@@ -43,7 +43,7 @@ struct ReplayAuditTests {
     #expect(finding.place.key != nil && finding.observed != finding.expected)
   }
 
-  /// The replay begins before the check has seen the whole log, with batches of 256 KiB.
+  /// The large values fill a batch of 256 KiB, so the replay gets entries before they are replaced.
   @Test(arguments: [10, 100_000], [false, true])
   func `entries that a later leader replaced prove no row and accuse none`(
     valueByteCount: Int,

@@ -59,7 +59,7 @@ private struct SectorSkippingFile: ReadableFile {
   }
 
   func copy(_ range: Range<Int>, to target: any WritableFile) -> Bool {
-    // A copy that shares its blocks would have the bad sectors, too.
+    // A reflink would share the bad sectors with the source.
     owner.badSectors.withLock { $0[path] == nil } && base.copy(range, to: target)
   }
 

@@ -73,7 +73,7 @@ final class EarlyReplay: CheckFollower {
     }
   }
 
-  /// Hands over the replay, if it is the beginning of one with the final survey.
+  /// Returns the replay if all entries that it has applied are valid in the final survey.
   func takeRun(for survey: LogSurvey) -> (ReplayRun, EntryLog.Cursor)? {
     guard case .run(let run) = takeWork(for: survey), survey.reachesBack else { return nil }
     return (run, cursor)

@@ -123,7 +123,7 @@ package struct Replayer {
     return (report, replay)
   }
 
-  /// Returns the context that the first records of a log lead one to expect.
+  /// Returns a provisional context, based on the first records of the WAL.
   ///
   /// - Returns: The context; nil without a log or a database.
   /// - Throws: ``ReplayError`` or `FileError`.

@@ -24,7 +24,7 @@ struct MemberDirectory {
   let root: String
   /// The directory of `--wal-dir`; nil if the log is in the data directory.
   let log: String?
-  /// Where they are.
+  /// The file system with both directories.
   let files: any WritableFileSystem
 
   /// The database, or the empty directory in its place that keeps etcd from starting.

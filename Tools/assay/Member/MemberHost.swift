@@ -9,15 +9,15 @@ internal import GRPCFormat
 internal import SystemIO
 internal import Unpacking
 
-/// All that the steps for a member touch: files, time, other members, programs and the operator.
+/// The I/O of the `member` commands: file system, clock, RPCs, child processes and output.
 protocol MemberHost: AnyObject {
-  /// The files of the machine.
+  /// The file system of the host.
   var files: any WritableFileSystem { get }
-  /// Its name, and where its units are.
+  /// The host name, and the folders of systemd units.
   var machine: Host { get }
   /// Receives the number of bytes read.
   var progress: any ProgressSink { get }
-  /// A clock that never goes back.
+  /// A monotonic clock, in seconds.
   var seconds: Double { get }
 
   /// Lets time pass.
@@ -25,7 +25,7 @@ protocol MemberHost: AnyObject {
   /// Makes a call at one URL, and returns etcd's answer or its error.
   func result<Request: RPCRequest>(of request: Request, at url: String, _ options: CallOptions)
     throws -> Result<Request.Response, CallFailure>
-  /// Runs a command, whose output lies in a folder meanwhile.
+  /// Runs a shell command; its output goes to a temporary file in `folder`.
   ///
   /// - Throws: ``Refusal`` if it fails, or does not end in time.
   func run(_ command: ShellCommand, in folder: String, seconds: Int) throws
@@ -42,7 +42,7 @@ final class ThisHost: MemberHost {
   private let watch = Stopwatch()
   private var clients: [String: (runner: ClientRunner, client: ClientCore)] = [:]
 
-  /// Takes the options of connections from a command line.
+  /// Creates the host; `arguments` gives the TLS, user and timeout options for RPCs.
   init(_ arguments: ParsedArguments, _ output: Output) {
     (self.arguments, self.output) = (arguments, output)
   }

@@ -49,7 +49,7 @@ final class RunningCluster {
   /// How long a server that may be down is given to answer.
   private static let probe = CallOptions(.milliseconds(2_000))
 
-  /// Knows where to ask.
+  /// Creates a client for these endpoints.
   init(id: UInt64?, endpoints: [String], from host: any MemberHost) {
     (self.id, self.host) = (id, host)
     self.endpoints = endpoints.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }

@@ -14,17 +14,17 @@ package struct EntryBatch: Sendable {
     package let data: Range<Int>
     /// Byte offset of its frame in the segment.
     package let offset: Int
-    /// Number of entry records before it in the log.
+    /// Number of entry records before this entry in the WAL.
     package let ordinal: Int
   }
 
   /// Position of the segment in the log.
   package let segment: Int
-  /// Number of entry records in the segments before it.
+  /// Number of entry records in all earlier segments.
   package let firstOrdinal: Int
   /// The entries.
   package fileprivate(set) var items: [Item] = []
-  /// Their data, one after the other.
+  /// The data of all entries, concatenated.
   package fileprivate(set) var bytes: [UInt8] = []
 }
 

@@ -93,7 +93,7 @@ package struct WALScan: Sendable {
     return history.report
   }
 
-  /// What a reading thread hands on.
+  /// A message from the reader thread to the consumer.
   private enum Piece: Sendable {
     case entries(EntryBatch)
     case segment(Result<ScannedSegment, FileError>)

@@ -222,7 +222,7 @@ struct JoinedRows: Sendable {
     }
   }
 
-  /// Describes the rows, and reads only those that are no plain copies.
+  /// Returns the hashes of all rows; only rows that are not copied unchanged are read.
   ///
   /// - Throws: `FileError` if a source cannot be read, or has changed.
   func witnessRows() throws -> [WitnessRow] {

@@ -87,7 +87,7 @@ package struct EntryLog: Sendable {
   struct SegmentStart {
     /// Position of the segment in the log.
     var position = 0
-    /// Number of entry records in the segments before it.
+    /// Number of entry records in all earlier segments.
     var ordinal = 0
     /// The checksum with which it begins.
     var seed: UInt32? = 0

@@ -53,7 +53,7 @@ extension ReplayContext {
     return report
   }
 
-  /// Matches the entries with the rows, as far as that was not done during the check.
+  /// Matches the remaining entries with the rows; the WAL scan may have matched the first ones.
   private func search(in stored: StoredDatabase, _ early: EarlyReplay?) throws -> OriginSearch {
     let (search, cursor) =
       try early?.takeSearch(for: survey) ?? (

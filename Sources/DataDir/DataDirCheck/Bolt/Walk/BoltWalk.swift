@@ -163,7 +163,7 @@ extension BoltWalk {
   /// The high-water mark: number of pages in the database.
   package var highWaterMark: UInt64 { meta.highWaterMark.rawValue }
 
-  /// Gives the contents of the rows away; nil unless the database is whole.
+  /// Moves the row hashes out of the walk; nil if the database is damaged.
   mutating func takeContents() -> [RowContent]? {
     let contents = rowContents.take()
     return isWhole ? contents : nil

@@ -1,6 +1,6 @@
 package import SchemaFormat
 
-/// The key of a row, and hashes of what the request that wrote it has said.
+/// The revision of a row, and hashes of its key, value and lease.
 package struct RowContent: BitwiseCopyable, Sendable {
   /// Main revision.
   package let main: Int64
@@ -18,7 +18,7 @@ package struct RowContent: BitwiseCopyable, Sendable {
     (self.key, hash) = (key, at.isTombstone ? Self.deletion(of: key) : put)
   }
 
-  /// Describes a row that was scanned with the checksum of its value.
+  /// Creates the hashes of a scanned row; the scan must have computed `valueCRC`.
   package init(_ row: ScannedRow) {
     let put = Self.put(row.keyHash, row.valueCRC, row.valueByteCount, lease: row.lease)
     self.init(row.at, key: row.keyHash, put: put)
