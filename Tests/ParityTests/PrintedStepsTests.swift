@@ -91,11 +91,13 @@ struct PrintedStepsTests {
     Thread.sleep(forTimeInterval: 1)
     cluster.kill(1)
     let member = DamagedMember(path: cluster.folder + "/m2")
-    // With one of the two, the member could be repaired.
-    try member.editRecords(try member.lastSegment()) { $0[$0.count / 2] ^= 8 }
+    // With the database or with all entries, the member could be repaired.
+    try member.editRecords(try member.lastSegment()) { bytes in
+      if let key = bytes.firstRange(of: Array("key10".utf8)) { bytes[key.lowerBound] ^= 8 }
+    }
     try member.edit(member.database) { $0 = [UInt8](repeating: 7, count: $0.count) }
     let steps = try Operation.steps(for: member.path)
-    #expect(steps.contains { $0.command.contains("member replace") })
+    try #require(steps.contains { $0.command.contains("member replace") })
     let commands = steps.map(\.command).map { command in
       let command = command.replacing("ENDPOINT", with: cluster.members[0].clientURL)
       // The text says to add the flags that the server has otherwise.

@@ -20,6 +20,10 @@ struct `bolt engine` {
     throws
   { try BoltLaws.merge().check() }
 
+  @Test func `only the first leaf of a branch is merged with its right neighbor`() {
+    #expect(BoltLaws.merge().search(seed: 0xb7c7_3838_595f_02dc, case: 226, shrinkRuns: 0) == nil)
+  }
+
   @Test func `compaction into a new file keeps all keys, values, buckets and sequences`() throws {
     try BoltLaws.compaction().check()
   }

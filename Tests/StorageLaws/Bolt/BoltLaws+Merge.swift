@@ -127,9 +127,8 @@ struct MergeRule {
       leaves.remove(at: position)
       return (leaves, "emptied")
     }
-    var first = 0
-    for count in parents where first + count <= position { first += count }
-    if position == first {
+    let firstChildren = parents.reduce(into: [0]) { $0.append($0[$0.count - 1] + $1) }
+    if firstChildren.contains(position) {
       let merged = split.pages(of: rest + leaves[position + 1])
       leaves.replaceSubrange(position...(position + 1), with: merged)
       return (leaves, "with the right")
