@@ -52,5 +52,11 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     Self("a root from before a restore, and an alarm", RepairLaws.consistent(), 8130, 11),
     Self("a copy of the first sector in the log", RepairLaws.consistent(), 10086, 2),
     Self("a fork that a compaction hides", RepairLaws.consistent(), 0x8839_62b9_8932_8d01, 3),
+    Self(
+      "a copy that mends the log, and disputes a row",
+      RepairLaws.alone(),
+      0xdadf_91c4_b5db_90c2,
+      9
+    ),
   ]
 }

@@ -116,15 +116,25 @@ struct PlanSearch {
       }
       return least ?? refused(refusal ?? lastRefusal)
     }
-    var doubts: [DataLoss] = []
+    var (doubts, mended) = ([DataLoss](), RepairPlan?.none)
     if !changesMembers, needsNoRepair {
       var plan = RepairPlan(report, on: fileSystem, .sound)
       plan.audit = auditor
       let result = try plan.result(RepairPromise(report))
+      let losses = try auditor.verdict(on: result).losses
       // The leader sends a member the entries that it lacks.
-      doubts = try auditor.verdict(on: result).losses.filter { result.isAlone || !$0.isOfEntries }
+      doubts = losses.filter { result.isAlone || !$0.isOfEntries }
       if doubts.isEmpty { return plan }
-      if case .unusedSource(let path) = doubts[0].subject { return refused(.unprovenSource(path)) }
+      // A sound member can stay as it is; one whose log had to be mended needs a result.
+      if auditor.lastIndexBeforeMending != nil,
+        result.isAlone || !losses.contains(where: \.splitsCluster)
+      {
+        plan.losses = losses
+        mended = plan
+      }
+      if case .unusedSource(let path) = doubts[0].subject {
+        return mended ?? refused(.unprovenSource(path))
+      }
     }
     try searchFiles()
     if scope == .everything, needsNewDatabase { try searchNewDatabases() }
@@ -132,7 +142,7 @@ struct PlanSearch {
     if let least, doubts.isEmpty || least.losses.isEmpty || doubts.contains(where: \.isOfEntries) {
       return least
     }
-    return refused(doubts.first.map(RepairRefusal.undecided) ?? refusal ?? lastRefusal)
+    return mended ?? refused(doubts.first.map(RepairRefusal.undecided) ?? refusal ?? lastRefusal)
   }
 
   /// Gives a plan the losses that the audit finds in what it is going to write.

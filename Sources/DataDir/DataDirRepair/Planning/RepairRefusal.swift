@@ -69,6 +69,8 @@ package enum RepairRefusal: Error, Sendable {
       "\(shown(path)) has later writes, and nothing proves whether it is of this history"
     case .historiesDiffer:
       "the files of this member are sound, but the members do not have the same committed writes"
+    case .undecided(let loss) where loss.keys.isEmpty:
+      "the sources differ in old revisions of keys, and nothing proves which is right"
     case .undecided(let loss):
       "the sources differ in \(counted(loss.keys.count, "key")), and nothing proves which is right"
     case .wouldDiffer(let loss) where loss.isOfEntries:
