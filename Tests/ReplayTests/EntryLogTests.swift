@@ -53,7 +53,7 @@ struct EntryLogTests {
   @Test func `a log with an impossible size is not replayed`() throws {
     let name = "member/wal/\(SegmentName(sequence: 0, firstIndex: 0).fileName)"
     let files = InMemoryFileSystem([name: [1]])
-    try files.openForWriting(name).truncate(to: 1 << 49)
+    try files.openForWriting(name).truncate(to: 1 << 48 + 1)
     let error = #expect(throws: ReplayError.self) { try Replayer(files).replay("/") }
     guard case .logTooLarge = error else { throw error ?? ReplayError.noLog(path: name) }
   }

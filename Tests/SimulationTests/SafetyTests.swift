@@ -7,12 +7,12 @@ import Testing
 
 @Suite
 struct `raft safety and liveness` {
-  @Test func `a group keeps the laws of raft step by step, and recovers`() throws {
-    try RaftLaws.survival().check()
+  @Test func `a group keeps the laws of raft step by step, and recovers`() {
+    RaftLaws.survival().expectSample(of: "steps")
   }
 
-  @Test func `a group keeps the laws of raft in strides, and recovers`() throws {
-    try RaftLaws.survival(by: .strides, 0...60).check()
+  @Test func `a group keeps the laws of raft in strides, and recovers`() {
+    RaftLaws.survival(by: .strides, 0...60).expectSample(of: "strides")
   }
 
   @Test func `a leader that a quorum hears leads on, whatever one member does`() throws {
@@ -27,8 +27,8 @@ struct `raft safety and liveness` {
     try RaftLaws.joining().check()
   }
 
-  @Test func `a follower stores and applies what any succession of leaders sends`() throws {
-    try ReplicationLaws.follower().check()
+  @Test func `a follower stores and applies what any succession of leaders sends`() {
+    ReplicationLaws.follower().expectSample(of: "follower")
   }
 
   @Test func `a leader repairs any log of a follower`() throws {
@@ -66,7 +66,10 @@ struct `raft safety and liveness` {
 
   @Test(arguments: RaftLaws.Scene.allCases)
   func `a group keeps the laws of raft in every scene`(scene: RaftLaws.Scene) throws {
-    try RaftLaws.scene(scene).check(function: "\(#function) \(scene.rawValue)")
+    let law = RaftLaws.scene(scene)
+    let members = LawCatalog.suites.flatMap(\.members)
+    let name = try #require(members.first { $0.law.statement == law.statement }).name
+    law.expectSample(of: String(name.dropFirst("raft ".count)))
   }
 
   /// Such long runs once found members that ignored their leader for good.
@@ -91,5 +94,16 @@ struct `raft safety and liveness` {
       return
     }
     #expect(shrunk.message.contains("linearizableReads"))
+  }
+}
+
+extension Law {
+  /// Tries a quarter of the cases of a law of raft that is slow without optimization.
+  ///
+  /// `Tools/check laws` tries all of them in a release build, and requires the states to reach.
+  fileprivate func expectSample(of name: String) {
+    let seed = UInt64.random(in: 0 ... .max)
+    let report = run(RunSettings(seed: seed, cases: max(cases / 4, 1)))
+    #expect(report.isPassed, "laws 'raft \(name)' --seed \(seed)")
   }
 }
