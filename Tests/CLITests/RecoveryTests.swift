@@ -70,7 +70,7 @@ struct RecoveryTests {
   @Test func `the keys of two histories are listed, unless they are redacted`() throws {
     let desk = try Desk(
       "\(three) && assay snap restore m3 --revision 136 --data-dir old --name m3 "
-        + "--initial-cluster m3=$(assay verify m3 | awk '/this member$/ { print $3 }')"
+        + "--initial-cluster m3=$(assay verify -v m3 | awk '/this member$/ { print $3 }')"
     )
     for form in ["simple", "json"] {
       let verify = "assay verify m1 m2 old -w \(form)"

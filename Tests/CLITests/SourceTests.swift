@@ -62,7 +62,7 @@ struct SourceTests {
     release: String
   ) throws {
     let run = try Desk("true").run(
-      "assay verify --fail-on warning '\(Repository.path("Fixtures/etcd-\(release).tar.gz"))'"
+      "assay verify -v --fail-on warning '\(Repository.path("Fixtures/etcd-\(release).tar.gz"))'"
     )
     #expect(run.status == 0 && run.output.contains(", etcd \(release)\n"), "\(run.output)")
   }
@@ -75,7 +75,26 @@ struct SourceTests {
         + "0x0000000000001bc6\\ncommit\\n' | assay bolt exec d/member/snap/db"
         + " && dd if=metas of=d/member/snap/db conv=notrunc"
     )
-    let run = try desk.run("assay verify d --fail-on warning")
+    let run = try desk.run("assay verify -v d --fail-on warning")
     #expect(run.status == 4 && run.output.contains("a free page with consistent index 7110"))
+  }
+
+  /// The database is at revision 6415, and the log has four more entries.
+  @Test(arguments: [(6419, false), (6420, true)], 100..<104)
+  func `a row on an overflow page alone is a loss if the log cannot have made it`(
+    row: (revision: Int, isBeyond: Bool),
+    offset: Int
+  ) throws {
+    let main = [0, 0, 0, 0, 0, 0, row.revision >> 8, row.revision & 255]
+    let varint = [row.revision & 127 | 128, row.revision >> 7]
+    let key = main + [0x5f, 0, 0, 0, 0, 0, 0, 0, 0]
+    let bytes = key + [0x0a, 1, 0x6b, 0x10, 2, 0x18] + varint
+    let escaped = bytes.map { "\\" + String($0, radix: 8) }.joined()
+    let desk = try Desk(
+      "(head -c \(offset) /dev/zero | tr '\\0' v; printf '\(escaped)') >> d/member/snap/db"
+        + " && truncate -s %4096 d/member/snap/db"
+    )
+    #expect(try desk.run("assay verify d --fail-on warning").status == (row.isBeyond ? 4 : 0))
+    #expect(try desk.run("assay repair d").output.contains("LOSES") == row.isBeyond)
   }
 }

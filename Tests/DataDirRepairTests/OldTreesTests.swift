@@ -17,8 +17,8 @@ struct OldTreesTests {
     OldTrees(
       branches.mapValues { $0.map { (Revision(main: $0), $1) } },
       leaves.mapValues {
-        .init(first: Revision(main: $0), last: Revision(main: $1), compaction: $2)
-      },
+        OldTrees.Part(first: Revision(main: $0), last: Revision(main: $1), compaction: $2)
+      }.map { ($0, $1) },
       firstLogged: Revision(main: firstLogged),
       unfinished: unfinished
     )

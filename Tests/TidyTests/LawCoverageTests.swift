@@ -7,11 +7,13 @@ import Testing
 struct LawCoverageTests {
   /// The files of each type by the beginning of their paths, with the calls that no law makes itself.
   private static let types: KeyValuePairs<String, Set<String>> = [
-    "Cores/LeaseCore/Lessor": [], "Cores/KeyIndexing/TreeIndex/": [], "Engines/SnapStore/": [],
+    "Cores/LeaseCore/Lessor": [], "Engines/SnapStore/": [],
+    // Reserving memory changes no contents.
+    "Cores/KeyIndexing/TreeIndex/": ["reserveCapacity"],
     // The members of the simulated clusters make these calls. So they do with `handle` and `take`,
     // which this search by name finds in the laws for other types.
     "Cores/WatchCore/WatchableStore": ["unpreparedEventCount", "markReady", "refuse"],
-    "Engines/MVCCStore/Store/KVStore": ["planHashKV"],
+    "Engines/MVCCStore/Store/KVStore": ["planHashKV", "reserveCapacity"],
     // `open` calls `repair`, and `read` changes nothing.
     "Engines/WALStore/WAL": ["repair", "read"],
   ]

@@ -45,6 +45,7 @@ extension Command {
       damaged log has held, and give rows or a whole database; a backup that reaches into the log
       loses nothing. Each counts only as far as its rows and entries show that it is of the history
       of PATH. A second copy of PATH, or a segment from lost+found, fills the gaps of its log.
+      A file of `assay digest` shows which values have changed, and which writes are lost.
 
       Where something must be lost, the plan shows two results. The first keeps the most data, and
       may mix times. --consistent writes the second: the newest state that the cluster really

@@ -11,8 +11,10 @@ extension Output {
   /// Writes reports in the format of `-w`.
   ///
   /// - Returns: ``ExitStatus/errorsFound`` if a finding is at least as severe as `--fail-on`.
-  func show(_ result: Verification, _ arguments: ParsedArguments) -> ExitStatus {
-    let form = form(listsAll: arguments.has(.listAll))
+  func show(_ result: Verification, _ arguments: ParsedArguments, isBrief: Bool = false)
+    -> ExitStatus
+  {
+    let form = form(listsAll: arguments.has(.listAll), isBrief: isBrief)
     switch arguments.writeOut {
     case .json: json(result.write)
     case .simple: for text in result.lines(form) { line(text) }
@@ -22,8 +24,10 @@ extension Output {
   }
 
   /// Returns the width, the colors and the amount of detail for reports.
-  func form(listsAll: Bool = false) -> ReportForm {
-    ReportForm(columnCount: columnCount, listsAll: listsAll, paint: paint)
+  func form(listsAll: Bool = false, isBrief: Bool = false) -> ReportForm {
+    var form = ReportForm(columnCount: columnCount, listsAll: listsAll, paint: paint)
+    form.isBrief = isBrief && !listsAll
+    return form
   }
 
   private func tableLines(_ report: TargetReport, _ form: ReportForm) -> [String] {
@@ -98,6 +102,12 @@ extension Option {
   )
   /// `--redact`, for output that is shared; it sets ``Output/redaction``.
   static let redact = Option.flag("redact", "write digests instead of keys and values")
+  /// `-v`, for the whole report.
+  static let verbose = Option.flag(
+    "verbose",
+    shorthand: "v",
+    "also show the parts, the evidence, and what is unproven"
+  )
   /// `--all`, which also lists findings that follow from others.
   static let listAll = Option.flag("all", "also list findings that follow from others")
 }

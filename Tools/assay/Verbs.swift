@@ -56,6 +56,7 @@ extension Command {
         "BACK UP, RESTORE, UNDO",
         snapBackup.withoutGroup,
         snapRestore.withoutGroup,
+        digest,
         undelete,
         export,
         diff,

@@ -22,13 +22,15 @@ extension Command {
       PATH is a data directory or the folder around one, its member, wal or snap directory,
       a single segment, snapshot or database file, or a backup by `etcdctl snapshot save`.
       Findings have a stable id, such as W8, and in JSON a name, such as wal.torn-tail;
-      `assay explain` takes either. What could not be proven is listed as unproven.
+      `assay explain` takes either. -v adds the evidence, and lists what is unproven.
 
       Two or more paths are also compared as members of one cluster: whether they belong
       together, whether their logs and rows are the same, and which one would lose the least.
       A tree shows which file is of which history, and where histories fork. After the first
       path, a folder of backups stands for all of them. The commands that bring the cluster back
       are printed last.
+
+      A file of `assay digest` among the paths proves the values that are older than the WAL.
 
       With --deployment, the printed steps stop and start etcd by its supervisor, and have its
       certificates. The file also gives PATH and --wal-dir. Without PATH and without that option,
@@ -48,11 +50,13 @@ extension Command {
       """,
     arguments: [.verifiedPaths],
     options: [
-      .reportFormat, .failOn, .listAll, noReplay, html, .redact, .logDirectory, .deployment, .unit,
+      .verbose, .reportFormat, .failOn, .listAll, noReplay, html, .redact, .logDirectory,
+      .deployment, .unit,
     ]
       + Option.nightly,
     examples: [
       Example("verify demo.etcd", "whether the member has errors"),
+      Example("verify -v demo.etcd", "the same with all details"),
       Example("verify -w json backup.db", "a check of a backup, as JSON for scripts"),
       Example("verify --fail-on warning demo.etcd", "exits with 4 on warnings, too"),
       Example("verify demo.etcd backup.db", "checks both, and compares them"),

@@ -23,6 +23,7 @@ extension Array {
   /// The first position whose element fulfills a condition that holds for all later ones, too.
   ///
   /// - Complexity: O(log *n*)
+  @inlinable
   package func partitioningIndex(where isAfter: (Element) -> Bool) -> Int {
     var (low, high) = (0, count)
     while low < high {

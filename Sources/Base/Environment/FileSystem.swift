@@ -186,11 +186,27 @@ extension ReadableFile {
   /// - Returns: The bytes; fewer than `wanted` only at the end of the file.
   /// - Throws: ``FileError`` if the operating system reports an error.
   package func bytes(at offset: Int, byteCount wanted: Int) throws(FileError) -> [UInt8] {
-    guard offset >= 0, offset < byteCount, wanted > 0 else { return [] }
-    var buffer = [UInt8](repeating: 0, count: min(wanted, byteCount - offset))
-    let found = try read(at: offset, into: &buffer, from: 0, byteCount: buffer.count)
-    buffer.removeLast(buffer.count - found)
+    var buffer: [UInt8] = []
+    try extend(&buffer, from: offset, to: wanted)
     return buffer
+  }
+
+  /// Reads the bytes that follow some that were read, up to the end of the file.
+  ///
+  /// - Parameters:
+  ///   - buffer: The bytes that were read.
+  ///   - offset: Byte offset of the first of them.
+  ///   - wanted: Number of bytes that the buffer is to have at least.
+  /// - Throws: ``FileError`` if the operating system reports an error.
+  package func extend(_ buffer: inout [UInt8], from offset: Int, to wanted: Int) throws(FileError) {
+    guard offset >= 0, offset < byteCount, case let known = buffer.count,
+      case let total = min(wanted, byteCount - offset), total > known
+    else { return }
+    var whole = [UInt8](repeating: 0, count: total)
+    whole.replaceSubrange(0..<known, with: buffer)
+    let found = try read(at: offset + known, into: &whole, from: known, byteCount: total - known)
+    whole.removeLast(total - known - found)
+    buffer = whole
   }
 }
 

@@ -31,6 +31,30 @@ package protocol WorkRunner: Sendable {
   )
 }
 
+extension WorkRunner {
+  /// Runs two pieces of work at the same time.
+  ///
+  /// - Returns: What the first gives.
+  /// - Throws: The error of the first, or else of the second.
+  package func together<Value: Sendable>(
+    _ first: @escaping @Sendable () throws -> Value,
+    and second: @escaping @Sendable () throws -> Void
+  ) throws -> Value {
+    var results: [Result<Value?, any Error>] = []
+    inOrder(2) { place in
+      Result { () throws -> Value? in
+        if place == 0 { return try first() }
+        try second()
+        return nil
+      }
+    } consume: { result in
+      results.append(result)
+      return if case .success = result { true } else { false }
+    }
+    return try results.compactMap { try $0.get() }[0]
+  }
+}
+
 /// Runs all tasks on the calling thread.
 package struct SerialRunner: WorkRunner {
   /// Creates the runner.

@@ -35,7 +35,7 @@ public struct Assay: Sendable {
   /// Does what `assay verify` does: checks each path, and compares two or more as members.
   ///
   /// - Parameters:
-  ///   - paths: Data directories, parts of them, databases or backups.
+  ///   - paths: Data directories, parts of them, databases, backups or digests.
   ///   - walDirectory: Directory of the first path's log, if the server runs with `--wal-dir`.
   ///   - deployment: Path of the static pod manifest, unit, Compose file, configuration file or
   ///     environment file that starts a member. Its data directory is verified first.
@@ -121,16 +121,30 @@ public struct Assay: Sendable {
     var result = Verification([])
     result.remarks = member.remarks
     var (replay, checkCount) = (FinishedReplay?.none, 0)
-    for (place, path) in member.paths.enumerated() {
+    var paths = member.paths
+    let digests = try Digest.take(from: &paths, on: fileSystem)
+    if paths.isEmpty, let first = digests.first {
+      let reason = "a digest proves other files; name a data directory or a backup, too"
+      throw AssayError(description: "\(shown(first.path)): \(reason)")
+    }
+    let (files, runner) = (SectorSkippingFileSystem(view), ThreadRunner())
+    for (place, path) in paths.enumerated() {
       do {
         let log = place == 0 ? member.walDirectory : nil
-        let report = try view.report(path, walDirectory: log, progress: progress) {
+        var report = try view.report(path, walDirectory: log, progress: progress) {
           // A replay is large, and it fits only the moment at which it was made.
           replay = nil
           let found = try check(path, walDirectory: log, replays: replays, on: view)
           checkCount += 1
-          if checkCount == 1, member.paths.count == 1 { replay = found.replay }
+          if checkCount == 1, paths.count == 1 { replay = found.replay }
           return found.report
+        }
+        if !digests.isEmpty {
+          report = try view.reading(path, walDirectory: log, progress: progress) { [report] in
+            var proven = report
+            try proven.prove(by: digests, on: files, runner: runner, progress: progress)
+            return proven
+          }
         }
         if report.path != path, report.path + "/" != path {
           result.located.append((path, report.path))
@@ -142,7 +156,7 @@ public struct Assay: Sendable {
         result.failures.append(error.message)
       }
     }
-    let (files, runner) = (SectorSkippingFileSystem(view), ThreadRunner())
+    result.refuseUnfit(digests.map(\.path))
     let comparer = MemberComparer(files, runner: runner, progress: progress)
     let planner = RepairPlanner(view, runner: runner, progress: progress)
     var setting = replays ? Recovery.Setting(planner, replay: replay.take()) : Recovery.Setting()

@@ -66,7 +66,7 @@ public struct Verification: Sendable {
       + (comparison?.findings ?? []).map { Issue($0, path: nil) }
   }
 
-  /// The report as `assay verify` prints it.
+  /// The report as `assay verify -v` prints it.
   public var text: String { lines(ReportForm()).map { $0 + "\n" }.joined() }
 
   /// The report as `assay verify -w json` prints it, with all facts and forecasts.
@@ -81,6 +81,18 @@ extension Verification {
   /// The severity of the worst finding; nil without findings.
   package var worstSeverity: Severity? {
     (reports.flatMap(\.findings) + (comparison?.findings ?? [])).map(\.severity).max()
+  }
+
+  /// Adds a failure for each digest that fits no path, unless an error says more.
+  mutating func refuseUnfit(_ digests: [String]) {
+    for path in digests where !reports.isEmpty && worstSeverity != .error {
+      let uses = reports.flatMap(\.digests).filter { $0.path == path }
+      guard uses.allSatisfy({ $0.doubt != nil }) else { continue }
+      let reason = uses.first?.doubt ?? "no path has a database to compare it with"
+      failures.append(
+        "\(shown(path)): \(reason); if you expect that, delete it and write a new one"
+      )
+    }
   }
 
   /// Returns the text form.

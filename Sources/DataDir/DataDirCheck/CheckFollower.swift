@@ -21,3 +21,15 @@ package enum RowFacts: Sendable {
   /// A ``RowContent``, to find the entry that wrote it.
   case contents
 }
+
+/// Lets a check keep the checksum of each row in its parts, and follows nothing else.
+package final class RowSumKeeper: CheckFollower {
+  /// Creates the follower.
+  package init() {}
+
+  package func rowFacts(for layout: DataDirLayout) -> RowFacts { .sums }
+
+  package func begin(_ parts: DirectoryParts, contents: consuming [RowContent]?) -> Bool { false }
+
+  package func take(_ batch: EntryBatch) {}
+}

@@ -48,7 +48,7 @@ package struct KnownDamage: Sendable {
     let errors = report.findings.filter { $0.severity == .error && !$0.has(.deletable) }
     let ofRows = errors.filter { finding in
       [.bolt, .mvcc].contains(finding.problem.layer) && !finding.has(.rowsBeyondLog)
-        || finding.isOne(of: [.tornCopy, .indexMissing, .rowLost])
+        || finding.isOne(of: [.tornCopy, .indexMissing, .rowLost, .rowChangedSinceDigest])
         || finding.problem == .unreadableSectors && finding.place.file?.hasSuffix(".wal") != true
     }
     let meta = Array(EtcdBucket.meta.rawValue.utf8)
@@ -100,7 +100,9 @@ package struct KnownDamage: Sendable {
     if hasLeftover && !errors.isEmpty || startsLate && !isDamaged { noteOldLeaf() }
     if isApart, !isDamaged, compacted > 0 { uncheckedCompactRevision = compacted }
     if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
-    let wrong: [Problem] = [.rowChain, .rowChanged, .rowUnmade, .indexRebuild]
+    let wrong: [Problem] = [
+      .rowChain, .rowChanged, .rowUnmade, .indexRebuild, .rowChangedSinceDigest,
+    ]
     revisions = Set(
       causes.filter { $0.isOne(of: wrong) }.compactMap(\.place.revision?.key?.revision)
     )

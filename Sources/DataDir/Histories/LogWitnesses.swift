@@ -119,10 +119,13 @@ package struct LogWitnesses: Sendable {
       return true
     }
     firstWrites.append(allWrites.count)
-    for run in valid.runs {
-      guard let indexes = run.indexes else { continue }
-      runs.append(indexes)
-      for ordinals in run.pieces.map(\.ordinals) {
+    runs = valid.runs.compactMap(\.indexes)
+    let pieces = valid.runs.filter { $0.indexes != nil }.flatMap(\.pieces).map(\.ordinals)
+    if pieces.joined().elementsEqual(all.indices) {
+      // Without a replaced entry, no copy is needed.
+      (entries, writes) = (all, allWrites)
+    } else {
+      for ordinals in pieces {
         entries += all[ordinals]
         writes += allWrites[firstWrites[ordinals.lowerBound]..<firstWrites[ordinals.upperBound]]
       }

@@ -36,7 +36,7 @@ struct OldTrees {
   typealias Branch = [(first: Revision, page: UInt64)]
 
   /// Spans before the first leaf, and from the last row of a leaf to the first row of the next.
-  private(set) var spans: Set<RowSpan> = []
+  private(set) var spans: [RowSpan] = []
   /// What the branches above a page show about its compaction.
   private var inherited: [UInt64: Compaction] = [:]
   private var parts: [UInt64: Part]
@@ -59,11 +59,14 @@ struct OldTrees {
   /// - Complexity: O(*n* log *n*) in the pages and their children
   init(
     _ branches: [UInt64: Branch],
-    _ leaves: [UInt64: Part],
+    _ leaves: some Sequence<(UInt64, Part)>,
     firstLogged: Revision,
     unfinished: Int64 = 0
   ) {
-    (self.branches, parts, self.firstLogged) = (branches, leaves, firstLogged)
+    (self.branches, self.firstLogged) = (branches, firstLogged)
+    parts = Dictionary(minimumCapacity: leaves.underestimatedCount + branches.count)
+    for (page, part) in leaves { parts[page] = part }
+    inherited.reserveCapacity(parts.count + branches.count)
     for page in branches.keys.sorted() { summarize(page, depth: 0) }
     let firstEnd = branches.values.compactMap(\.last?.first).min() ?? RowWitnesses.end
     let later = Set(branches.values.flatMap { $0.dropFirst().map(\.first) })
@@ -76,7 +79,7 @@ struct OldTrees {
       level.narrow(to: inherited[page])
       // If any branch shows a page on its left, it is only a part of a tree.
       if first < firstEnd, !later.contains(first) {
-        spans.insert(RowSpan(RowWitnesses.start...first, compacted: level.most))
+        spans.append(RowSpan(RowWitnesses.start...first, compacted: level.most))
       }
       for (child, last, next) in children(of: page) {
         inherited[child, default: level].narrow(to: level)
@@ -85,7 +88,7 @@ struct OldTrees {
         guard gap == 0 || last < firstLogged && level.least > 0 && gap <= level.most else {
           continue
         }
-        spans.insert(RowSpan(last...next, compacted: level.most))
+        spans.append(RowSpan(last...next, compacted: level.most))
       }
     }
   }

@@ -34,7 +34,7 @@ package struct RowWitnesses: Sendable {
   /// Spans in which all rows are known, from all pages; they may overlap.
   private(set) var spans: [RowSpan] = []
   /// Neighbors on the leaves of a damaged file between which a compaction has removed rows.
-  private var leafGaps: Set<RowSpan> = []
+  private var leafGaps: [RowSpan] = []
   /// For each transaction with several rows in a damaged file, the last sub revision on any page.
   private var lastSubs: [Int64: Int64] = [:]
   /// The compactions of the current tree; nil if its leaves may be of different commits.
@@ -52,15 +52,19 @@ package struct RowWitnesses: Sendable {
   /// - Parameters:
   ///   - pages: The database; nil for none.
   ///   - marks: The last compactions that its root page has.
+  ///   - count: Number of rows in its tree; 0 if that is not known.
   ///   - loggedPuts: Returns the contents that the log writes.
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in its bytes; keeps 80 bytes for each row
   init(
     _ pages: WitnessPages?,
     compaction marks: (scheduled: Int64, finished: Int64),
+    count: Int,
     loggedPuts: () throws -> Set<WrittenContent>
   ) throws {
     guard let pages else { return }
+    // An array that grows needs its old memory, too, for a moment.
+    rows.reserveCapacity(pages.damage.isDamaged ? count + count / 4 : count)
     var (open, leaves) = (ClosedRange<Revision>?.none, LeafList())
     let branches = try pages.forEachRow { row, place, _, _ in
       if pages.damage.isDamaged { leaves.take(row, at: rows.count, place) }
@@ -77,8 +81,9 @@ package struct RowWitnesses: Sendable {
       }
     }
     if let open { shown.append(open) }
+    leaves.finish()
     if pages.damage.isMixed {
-      let leafCount = leaves.all.values.count { [rows] in rows[$0.rows.lowerBound].isReached }
+      let leafCount = leaves.all.count { [rows] in rows[$0.rows.lowerBound].isReached }
       doubtEnds(isStray: leafCount == 1 && !branches.isEmpty)
     } else if !shown.isEmpty {
       compaction = marks
@@ -111,7 +116,7 @@ package struct RowWitnesses: Sendable {
 
   /// Adds what the leaves and the trees of all commits prove.
   private mutating func take(
-    _ leaves: [UInt64: LeafList.Leaf],
+    _ leaves: [LeafList.Leaf],
     _ branches: [UInt64: OldTrees.Branch],
     _ scheduled: Int64,
     _ loggedPuts: () throws -> Set<WrittenContent>
@@ -122,31 +127,32 @@ package struct RowWitnesses: Sendable {
     let puts = branches.isEmpty ? [] : try loggedPuts()
     let logged = rows.lazy.filter { !$0.isTombstone && puts.contains($0.content) }
     let ends = lastCompactionsThatKeep()
-    var parts = leaves.mapValues { leaf in
+    var parts = leaves.map { leaf in
       var part = leaf.part
       part.compaction.most = leaf.rows.reduce(.max) { min($0, ends[$1]) }
       return part
     }
     // No page is newer than the root, unless writes were lost. In that case the mark of the root is
     // used only for its own tree, and only if no row says more.
-    let lastGap = parts.values.map(\.compaction.least).max() ?? 0
-    let reached = leaves.keys.filter { [rows] in rows[leaves[$0]?.rows.first ?? 0].isReached }
-    let isSilent = reached.allSatisfy { parts[$0]?.compaction.most == .max }
+    let lastGap = parts.lazy.map(\.compaction.least).max() ?? 0
+    let reached = leaves.indices.filter { [rows] in rows[leaves[$0].rows.lowerBound].isReached }
+    let isSilent = reached.allSatisfy { parts[$0].compaction.most == .max }
     let isNewest = compaction != nil || lastGap == 0
-    for page in isNewest ? Array(leaves.keys) : isSilent && lastGap <= scheduled ? reached : [] {
-      if parts[page]?.compaction.most ?? 0 > scheduled { parts[page]?.compaction.most = scheduled }
+    for place in isNewest ? Array(leaves.indices) : isSilent && lastGap <= scheduled ? reached : []
+    {
+      parts[place].compaction.most = min(parts[place].compaction.most, scheduled)
     }
     let compacted = Set(rows.lazy.filter { $0.sum.main <= scheduled }.map(\.revision))
     let isLong = max(Int(clamping: scheduled), compacted.count) > Self.compactionBatchRowCount
     let trees = OldTrees(
       branches,
-      parts,
+      zip(leaves.lazy.map(\.page), parts),
       firstLogged: logged.map(\.revision).min() ?? Self.end,
       unfinished: isLong ? scheduled : 0
     )
     leafGaps = trees.spans
     spans += trees.spans
-    for (page, leaf) in leaves { take(leaf, trees.compaction(of: page), trees.leads(to: page)) }
+    for leaf in leaves { take(leaf, trees.compaction(of: leaf.page), trees.leads(to: leaf.page)) }
     guard compaction == nil, shown.first?.lowerBound == Self.start, let first = rows.first,
       first.isReached
     else { return }
@@ -159,24 +165,27 @@ package struct RowWitnesses: Sendable {
     for position in leaf.rows {
       (rows[position].isOfOldTree, rows[position].lastAlive) = (isOfTree, level.least)
     }
-    for (start, end) in zip(leaf.starts, leaf.starts.dropFirst() + [leaf.rows.upperBound]) {
+    var start = leaf.rows.lowerBound
+    for place in 0...leaf.breaks.count {
+      let end = place < leaf.breaks.count ? leaf.breaks[place] : leaf.rows.upperBound
       spans.append(RowSpan(rows[start].revision...rows[end - 1].revision, compacted: level.most))
-      leafGaps.formUnion(gaps(in: rows[start..<end].map(\.revision), compacted: level.most))
+      leafGaps += gaps(in: rows[start..<end].map(\.revision), compacted: level.most)
+      start = end
     }
   }
 
   /// Returns for each row the last revision at which a compaction would keep it.
   private func lastCompactionsThatKeep() -> [Int64] {
     var ends = [Int64](repeating: .max, count: rows.count)
-    var later: [UInt64: (revision: Revision, end: Int64)] = [:]
+    // For each key, the position of its next row.
+    var later: [UInt64: Int] = [:]
     for position in rows.indices.sorted(by: { rows[$0].revision > rows[$1].revision }) {
-      let (row, next) = (rows[position], later[rows[position].content.key])
-      if let next {
-        ends[position] = next.revision == row.revision ? next.end : next.revision.main - 1
+      let row = rows[position]
+      if let next = later.updateValue(position, forKey: row.content.key) {
+        ends[position] = rows[next].revision == row.revision ? ends[next] : rows[next].sum.main - 1
       }
       // Since 3.5.16, a compaction keeps a tombstone at its own revision.
       if row.isTombstone { ends[position] = row.sum.main }
-      later[row.content.key] = (row.revision, ends[position])
     }
     return ends
   }
@@ -194,7 +203,8 @@ package struct RowWitnesses: Sendable {
     func rank(_ row: WitnessRow) -> Int { (row.isIntact ? 0 : 2) + (row.isReached ? 0 : 1) }
     rows.sort { ($0.revision, $0.sum.crc, rank($0)) < ($1.revision, $1.sum.crc, rank($1)) }
     var kept = 0
-    for row in rows {
+    for position in rows.indices {
+      let row = rows[position]
       if kept > 0, rows[kept - 1].revision == row.revision, rows[kept - 1].sum.crc == row.sum.crc {
         if row.isReached { rows[kept - 1].isReached = true }
         if row.isRefuted { rows[kept - 1].isRefuted = true }
@@ -211,7 +221,7 @@ package struct RowWitnesses: Sendable {
   ///
   /// - Complexity: O(*n*) in the rows
   func gaps() -> [RowSpan] {
-    guard let compaction else { return Array(leafGaps) }
+    guard let compaction else { return leafGaps }
     return leafGaps
       + shown.flatMap { span in
         let inside = rows[rows.partitioningIndex { $0.revision > span.lowerBound }...]
@@ -235,41 +245,5 @@ package struct RowWitnesses: Sendable {
   func copies(at revision: Revision) -> [WitnessRow] {
     rows[rows.partitioningIndex { $0.revision >= revision }...]
       .prefix { $0.revision == revision }.filter(\.isIntact)
-  }
-}
-
-/// Collects the leaves whose rows are in ascending order.
-private struct LeafList {
-  /// A leaf with at least one row.
-  struct Leaf {
-    /// Positions of its rows in the order in which they were read.
-    var rows: Range<Int>
-    /// Positions of the first row, and of each row that follows an unreadable item.
-    var starts: [Int] = []
-    var part = OldTrees.Part()
-  }
-
-  private(set) var all: [UInt64: Leaf] = [:]
-  private var broken: Set<UInt64> = []
-  private var previous = RowWitnesses.start
-
-  mutating func take(_ row: WitnessRow?, at position: Int, _ place: WitnessPages.Place) {
-    guard let row, case let page = place.page ?? 0, !broken.contains(page) else { return }
-    defer { previous = row.revision }
-    var leaf = all.removeValue(forKey: page) ?? Leaf(rows: position..<position)
-    guard leaf.rows.upperBound == position, leaf.rows.isEmpty || previous < row.revision else {
-      broken.insert(page)
-      return
-    }
-    if leaf.rows.isEmpty || !place.follows {
-      leaf.starts.append(position)
-    } else {
-      let gap = RowSpan.lastMissing(between: previous, row.revision)
-      leaf.part.compaction.least = max(leaf.part.compaction.least, gap)
-    }
-    if place.isFirst { leaf.part.first = row.revision }
-    if place.isLast { leaf.part.last = row.revision }
-    leaf.rows = leaf.rows.lowerBound..<position + 1
-    all[page] = leaf
   }
 }

@@ -30,8 +30,11 @@ struct WitnessPages: Sendable {
   let browser: BoltBrowser?
   /// What `verify` has found.
   let damage: KnownDamage
+  let runner: any WorkRunner
   let progress: any ProgressSink
 
+  /// Bytes of the pages that one thread hands to the other at a time.
+  private static let batchByteCount = 128 << 10
   private static let sectorByteCount = 512
   /// Largest leaf that is read in free pages; a row of etcd has 1.5 MB unless a flag allows more.
   private static let leafByteCountMax = 64 << 20
@@ -47,7 +50,7 @@ struct WitnessPages: Sendable {
     var leaves = PageSet(bound: bound)
     var follows = !damage.hidesEnds || damage.isRootLost
     var (separators, leaf) = (Separators(), LeafCheck())
-    let isThere = try walk(.key) { event in
+    let isThere = try walkAhead(.key) { event in
       switch event {
       case .damage: follows = false
       case .page(let page, let depth):
@@ -130,6 +133,29 @@ struct WitnessPages: Sendable {
     return (pairs, isWhole && (isThere || isAbsent))
   }
 
+  /// Walks a bucket whose pages another thread reads; returns false if it cannot be found.
+  private func walkAhead(_ bucket: EtcdBucket, _ body: (BoltEvent) -> Void) throws -> Bool {
+    var end = Result<Bool, any Error>.success(false)
+    runner.pipe { (send: (([BoltEvent], Result<Bool, any Error>?)) -> Bool) in
+      var (events, byteCount) = ([BoltEvent](), 0)
+      let end = Result {
+        try walk(bucket) { event in
+          events.append(event)
+          if case .page(let page, _) = event { byteCount += page.bytes.count }
+          guard byteCount >= Self.batchByteCount || events.count >= 4_096 else { return }
+          _ = send((events, nil))
+          (events, byteCount) = ([], 0)
+        }
+      }
+      _ = send((events, end))
+    } consume: { events, last in
+      for event in events { body(event) }
+      end = last ?? end
+      return true
+    }
+    return try end.get()
+  }
+
   /// Walks a bucket; returns false if it cannot be found.
   private func walk(_ bucket: EtcdBucket, _ body: (BoltEvent) -> Void) throws -> Bool {
     guard let browser else { return false }
@@ -158,13 +184,16 @@ struct WitnessPages: Sendable {
     // With damaged sizes, each page could claim the rest of the file.
     var spareByteCount = 4 * file.byteCount
     for number in try file.storedPages(runs).joined() {
-      var bytes = try file.file.bytes(at: Int(number) * size, byteCount: size)
+      // Most are overflow pages, of which the first bytes tell enough.
+      var bytes = try file.file.bytes(at: Int(number) * size, byteCount: PageHeader.byteCount)
       guard let header = Self.header(bytes.rawSpan), header.id.rawValue == number else { continue }
-      if header.flags == .branch { branches[number] = Self.branch(bytes.rawSpan) }
-      guard header.flags == .leaf else { continue }
-      let more = min(Int(header.overflow) * size, spareByteCount, Self.leafByteCountMax)
-      if more > 0 { bytes = try file.file.bytes(at: Int(number) * size, byteCount: size + more) }
+      let isLeaf = header.flags == .leaf
+      let more =
+        isLeaf ? min(Int(header.overflow) * size, spareByteCount, Self.leafByteCountMax) : 0
+      try file.file.extend(&bytes, from: Int(number) * size, to: size + more)
       spareByteCount -= more
+      if header.flags == .branch { branches[number] = Self.branch(bytes.rawSpan) }
+      guard isLeaf else { continue }
       let page = BoltPage(header, bytes, pageByteCount: size)
       let leaf = LeafCheck(page, pageByteCount: size)
       var place = Place(page: number, follows: false)

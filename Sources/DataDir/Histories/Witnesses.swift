@@ -23,9 +23,12 @@ package final class Witnesses: Sendable {
   /// What `verify` has found wrong with the database.
   package let damage: KnownDamage
   private let fileSystem: any FileSystem
+  /// Reads and works on them, possibly in parallel.
+  package let runner: any WorkRunner
   private let progress: any ProgressSink
   private let pages: WitnessPages?
-  private let known = Mutex<(rows: RowWitnesses?, log: LogWitnesses?)>((nil, nil))
+  private let knownRows = Mutex<RowWitnesses?>(nil)
+  private let knownLog = Mutex<LogWitnesses?>(nil)
   private let meta: [[UInt8]: [UInt8]]
 
   /// Opens a path that was verified; nil for a single segment or snapshot.
@@ -34,10 +37,11 @@ package final class Witnesses: Sendable {
   package convenience init?(
     _ report: TargetReport,
     on fileSystem: any FileSystem,
+    runner: any WorkRunner = SerialRunner(),
     progress: any ProgressSink
   ) throws {
     guard let layout = report.parts?.layout else { return nil }
-    try self.init(layout, report, KnownDamage(report), fileSystem, progress, isOlder: false)
+    try self.init(layout, report, KnownDamage(report), fileSystem, runner, progress, isOlder: false)
   }
 
   /// Opens a path that was not verified.
@@ -46,9 +50,10 @@ package final class Witnesses: Sendable {
   package convenience init(
     _ layout: DataDirLayout,
     on fileSystem: any FileSystem,
+    runner: any WorkRunner = SerialRunner(),
     progress: any ProgressSink
   ) throws {
-    try self.init(layout, nil, KnownDamage(), fileSystem, progress, isOlder: false)
+    try self.init(layout, nil, KnownDamage(), fileSystem, runner, progress, isOlder: false)
   }
 
   private init(
@@ -56,11 +61,12 @@ package final class Witnesses: Sendable {
     _ report: TargetReport?,
     _ damage: KnownDamage,
     _ fileSystem: any FileSystem,
+    _ runner: any WorkRunner,
     _ progress: any ProgressSink,
     isOlder: Bool
   ) throws {
     (path, self.layout, self.report) = (report?.path ?? layout.path, layout, report)
-    (self.fileSystem, self.progress) = (fileSystem, progress)
+    (self.fileSystem, self.runner, self.progress) = (fileSystem, runner, progress)
     guard let part = layout.database, try fileSystem.exists(part.path),
       try fileSystem.status(part.path).kind == .file
     else {
@@ -71,8 +77,14 @@ package final class Witnesses: Sendable {
     var browser = try file.activeMeta.map { _ in try BoltBrowser(file: file.file, path: part.path) }
     var damage = damage
     if let last = damage.uncheckedCompactRevision,
-      try WitnessPages(file: file, browser: browser, damage: damage, progress: progress)
-        .hasOldLeaf(upTo: last)
+      try WitnessPages(
+        file: file,
+        browser: browser,
+        damage: damage,
+        runner: runner,
+        progress: progress
+      )
+      .hasOldLeaf(upTo: last)
     {
       damage.noteOldLeaf()
     }
@@ -83,7 +95,13 @@ package final class Witnesses: Sendable {
       (file, browser) = (tree.file, tree.browser)
     }
     if isOlder, let active = file.activeMeta { try browser?.follow(meta: 1 - active) }
-    let pages = WitnessPages(file: file, browser: browser, damage: damage, progress: progress)
+    let pages = WitnessPages(
+      file: file,
+      browser: browser,
+      damage: damage,
+      runner: runner,
+      progress: progress
+    )
     (self.pages, meta) = (pages, try pages.pairs(of: .meta).pairs)
   }
 
@@ -95,18 +113,24 @@ package final class Witnesses: Sendable {
     guard pages != nil, let part = layout.database else { return nil }
     let file = try DatabaseFile(try fileSystem.open(part.path), name: part.name)
     guard file.metas.allSatisfy({ $0?.isValid == true }) else { return nil }
-    return try Witnesses(layout, nil, KnownDamage(), fileSystem, progress, isOlder: true)
+    return try Witnesses(layout, nil, KnownDamage(), fileSystem, runner, progress, isOlder: true)
   }
 
   /// Returns the rows.
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func rows() throws -> RowWitnesses {
-    if let rows = known.withLock({ $0.rows }) { return rows }
-    let found = try RowWitnesses(pages, compaction: (compactRevision, finishedCompactRevision)) {
-      Set(try log().writes.lazy.map(\.content))
+    if let rows = knownRows.withLock({ $0 }) { return rows }
+    let marks = (compactRevision, finishedCompactRevision)
+    let found = try runner.together { [self] in
+      try RowWitnesses(pages, compaction: marks, count: report?.parts?.backend?.rowCount ?? 0) {
+        Set(try log().writes.lazy.map(\.content))
+      }
+    } and: { [self] in
+      // The rows of a damaged database are always compared with the entries.
+      if pages != nil, damage.isDamaged || damage.hasWrongRows { _ = try log(SilentProgress()) }
     }
-    known.withLock { $0.rows = found }
+    knownRows.withLock { $0 = found }
     return found
   }
 
@@ -118,11 +142,15 @@ package final class Witnesses: Sendable {
   /// Returns the entries.
   ///
   /// - Throws: `FileError` if the log cannot be read.
-  package func log() throws(FileError) -> LogWitnesses {
-    if let log = known.withLock({ $0.log }) { return log }
-    let found = try LogWitnesses(try walk(), progress: progress)
-    known.withLock { $0.log = found }
-    return found
+  package func log() throws(FileError) -> LogWitnesses { try log(progress) }
+
+  private func log(_ progress: any ProgressSink) throws(FileError) -> LogWitnesses {
+    try knownLog.withLock { known throws(FileError) in
+      if let known { return known }
+      let found = try LogWitnesses(try walk(), progress: progress)
+      known = found
+      return found
+    }
   }
 
   /// Reads the database again, and calls a body with each row, its fields and its encoded value.

@@ -146,6 +146,7 @@ extension TargetReport {
   /// - Returns: The indexes, in no order.
   fileprivate func marks(isAlone: Bool) -> [UInt64] {
     var marks = [parts?.backend?.consistentIndex ?? 0]
+    marks += findings.filter { $0.problem == .behindDigest }.compactMap(\.place.index)
     if let wal = parts?.wal {
       marks.append(isAlone ? wal.lastKnownIndex : wal.hardState?.commit ?? 0)
       if isAlone { marks += wal.segments.map { max($0.firstIndexInName, 1) - 1 } }

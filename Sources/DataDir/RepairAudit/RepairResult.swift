@@ -41,7 +41,7 @@ package struct RepairResult {
   package var forEachRow: Rows = { _ in }
   /// Checksums of these rows, if they are known without reading the rows.
   package var rowSums: [RowSum]?
-  /// Describes these rows, if a plan can do that without reading all of them.
+  /// Describes these rows, if that is quicker than to read them with ``forEachRow``.
   package var witnessRows: (() throws -> [WitnessRow])?
   /// The pairs of the other buckets.
   package var buckets: [EtcdBucket: [[UInt8]: [UInt8]]] = [:]
@@ -59,7 +59,8 @@ package struct RepairResult {
   /// Reads the result from files that were verified.
   ///
   /// - Throws: `FileError` if they cannot be read.
-  package init(_ report: TargetReport, on fileSystem: any FileSystem) throws {
+  package init(_ report: TargetReport, on fileSystem: any FileSystem, runner: any WorkRunner) throws
+  {
     let (parts, index) = (report.parts, report.parts?.backend?.consistentIndex ?? 0)
     self.init(
       consistentIndex: index,
@@ -72,20 +73,30 @@ package struct RepairResult {
     let loaded = parts?.snap?.candidates.first { $0.metadata?.index == parts?.snap?.loaded?.index }
     v2KeyCount = loaded?.store?.customLeafCount
     guard let path = parts?.layout.database?.path, hasDatabase else { return }
-    try read(databaseAt: path, on: fileSystem)
+    try read(databaseAt: path, on: fileSystem, runner: runner)
+    if parts?.rowSums.count == parts?.backend?.rowCount { rowSums = parts?.rowSums }
   }
 
   /// Takes rows, buckets and compaction from a database without damage.
   ///
   /// - Throws: `FileError` if it cannot be read.
-  package mutating func read(databaseAt path: String, on fileSystem: any FileSystem) throws {
+  package mutating func read(
+    databaseAt path: String,
+    on fileSystem: any FileSystem,
+    runner: any WorkRunner = SerialRunner()
+  ) throws {
     let layout = try DataDirLayout(path, on: fileSystem)
-    let file = try Witnesses(layout, on: fileSystem, progress: SilentProgress())
+    let file = try Witnesses(layout, on: fileSystem, runner: runner, progress: SilentProgress())
     compaction = (file.compactRevision, file.finishedCompactRevision)
     for bucket in EtcdBucket.allCases where bucket != .key {
       buckets[bucket] = try file.pairs(of: bucket).pairs
     }
     forEachRow = { body in try file.forEachRow { row, _, value in body(row.sum.at, value) } }
+    witnessRows = {
+      var rows: [WitnessRow] = []
+      try file.forEachRow { row, _, _ in rows.append(row) }
+      return rows
+    }
   }
 }
 

@@ -19,8 +19,10 @@ struct VanishedRows {
   private var knownWrites: Writes?
   private var knownPending: PendingWrites?
 
-  /// What the logs ask for.
+  /// What the logs ask for, as far as it concerns the keys and values that differ.
   private struct Writes {
+    /// Whether those of the result are among these.
+    var hasResult = false
     /// The contents of all puts, and the hashes of their keys and values.
     var (puts, parts) = (Set<WrittenContent>(), Set<UInt64>())
     /// Keys whose last applied write is a deletion.
@@ -101,21 +103,27 @@ struct VanishedRows {
   }
 
   private mutating func writes(_ comparison: ResultComparison) throws -> Writes {
-    if let knownWrites { return knownWrites }
     var found = Writes()
-    let result = comparison.result
-    for write in try comparison.lineage.logs.map({ try $0.log() }).flatMap(\.writes) {
-      let key = write.content.key
+    found.hasResult = !comparison.rows.isEmpty
+    if let knownWrites, knownWrites.hasResult == found.hasResult { return knownWrites }
+    var asked: Set<UInt64> = []
+    for difference in comparison.differences {
+      asked.formUnion([difference.row.content.key, difference.row.content.value])
+      guard found.hasResult, let position = difference.position else { continue }
+      asked.insert(comparison.rows[position].content.key)
+    }
+    for write in try comparison.lineage.logs.map({ try $0.log().writes }).joined() {
+      let (key, isApplied) = (write.content.key, write.index <= comparison.result.consistentIndex)
+      found.hasRange = found.hasRange || isApplied && write.kind == .range
+      found.hasRevocation = found.hasRevocation || isApplied && write.kind == .revocation
+      guard asked.contains(key) || asked.contains(write.content.value) else { continue }
       if write.kind == .put {
         found.puts.insert(write.content)
         found.parts.formUnion([key, write.content.value])
       }
-      if write.index <= result.consistentIndex {
-        if write.kind == .deletion { found.deleted.insert(key) }
-        if write.kind == .put, write.succeeds(at: -1) == true { found.deleted.remove(key) }
-        found.hasRange = found.hasRange || write.kind == .range
-        found.hasRevocation = found.hasRevocation || write.kind == .revocation
-      }
+      guard isApplied else { continue }
+      if write.kind == .deletion { found.deleted.insert(key) }
+      if write.kind == .put, write.succeeds(at: -1) == true { found.deleted.remove(key) }
     }
     knownWrites = found
     return found
@@ -131,7 +139,7 @@ struct VanishedRows {
     let (support, sum) = (comparison.support[position], comparison.sums[position])
     // Nothing but its place proves a tombstone, and damage proves nothing for the row it has hit.
     if source.isDamaged && (row.isTombstone || !row.isIntact) || support.votes >= 2 { return true }
-    let writes = try writes(comparison)
+    var writes = try writes(comparison)
     // Damage keeps the size of a row, and leaves its key or its value.
     if support.isReplayed, sum.byteCount == row.sum.byteCount, !writes.puts.contains(row.content),
       !writes.parts.isDisjoint(with: [row.content.key, row.content.value])
@@ -143,6 +151,7 @@ struct VanishedRows {
     if kept.content == row.content { return sum.isOfRow(row.sum) }
     // An old copy counts against a row of the tree only if that may have an old overflow page.
     if !row.isReached, support.votes > 0, !support.overflows { return true }
+    writes = try self.writes(comparison)
     let isNear = kept.content.key == row.content.key || kept.content.value == row.content.value
     return (isNear || source.isDamaged) && writes.puts.contains(kept.content)
       && !writes.puts.contains(row.content)

@@ -68,6 +68,10 @@ final class ReplayRun {
         machine.mayDropTombstones ? stored.keeps(tombstones) : true
       }
     }
+    if let backend = context.verified?.backend {
+      rows.reserveCapacity(backend.rowCount + backend.rowCount / 4)
+      machine.store.reserveCapacity(keyCount: backend.keyCount)
+    }
     if compares, let stored = context.stored, context.base == .nothing {
       proof = DatabaseProof(stored, machine.rules) { try context.rowSums(of: stored) }
       rows.suspects = context.verified.map {

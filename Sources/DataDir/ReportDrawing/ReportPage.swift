@@ -136,10 +136,10 @@ package struct ReportPage {
 
   private static func markup(_ steps: [RecoveryStep]) -> Markup {
     var html: Markup = ""
-    for step in steps {
-      html.add("<pre>\(step.command.text)</pre><p class='note'>\(step.purposeText)")
+    for (place, step) in steps.enumerated() {
+      html.add("<p class='note'>\(steps.label(of: place))\(step.purposeText)")
       if let loss = step.lossText { html.add("; <strong>loses \(loss)</strong>") }
-      html.add("</p>\n")
+      html.add("</p><pre>\(step.command.text)</pre>\n")
     }
     return html
   }

@@ -135,7 +135,9 @@ struct NightlyRun {
       if status == .clean { return status }
     }
     if status == .clean, arguments.has(.quiet) { return status }
-    if arguments.writeOut == .json || !result.reports.isEmpty { _ = output.show(result, arguments) }
+    if arguments.writeOut == .json || !result.reports.isEmpty {
+      _ = output.show(result, arguments, isBrief: !arguments.has(.verbose))
+    }
     for limit in exceeded where arguments.writeOut != .json {
       output.line(output.painted("limit exceeded: \(shown(limit.path)): \(limit.text)", .red))
     }

@@ -80,7 +80,8 @@ package struct Recovery {
       return nil
     }
     let (root, isInPlace) = (layout.rootPath ?? plan.path, !setting.isPacked(plan.path))
-    let command = ShellCommand(["assay", "repair", root] + options + layout.logOption)
+    let digests = plan.report.digests.filter(\.isError).map(\.path)
+    let command = ShellCommand(["assay", "repair", root] + digests + options + layout.logOption)
       .adding(isInPlace ? ["--in-place"] : ["--output", "repaired.etcd"])
       .adding(plan.losesData ? ["--accept-loss"] : [])
     // The action of a deletion names its key, which a redacted report must not have.

@@ -129,6 +129,8 @@ package struct BackendFacts: Sendable {
 
   /// The root pages of other commits.
   var freeRoots: [RootMarks] = []
+  /// The highest revision of a row on a free overflow page; 0 for none.
+  var looseRevision: Int64 = 0
   /// Whether one of them has a higher consistent index.
   package var hasLaterRoot: Bool { freeRoots.contains { $0.index > consistentIndex ?? .max } }
   /// Free pages with rows above the last revision.

@@ -31,7 +31,9 @@ extension CrossCheck {
     add(
       .commitBeyondLog,
       at: Place(file: backend.file, index: later),
-      observed: "a free page with consistent index \(later)",
+      observed: backend.freeRoots.contains { $0.index == later }
+        ? "a free page with consistent index \(later)"
+        : "a free page with revision \(backend.looseRevision), of entry \(later) or a later one",
       expected: "at most \(wal.lastKnownIndex), the last index of the log"
     )
   }
@@ -153,6 +155,21 @@ extension BackendFacts {
     else { return nil }
     let (last, isInterrupted) = (wal.lastKnownIndex, wal.end != .clean || !newerOrphans.isEmpty)
     let roots = freeRoots.filter { !wal.isRestored || isInterrupted && $0.isAfterRestore }
-    return roots.map(\.index).filter { $0 > last && $0 - last <= 1_000 }.max()
+    let loose = !wal.isRestored || isInterrupted ? looseIndex(after: wal.restorePoint ?? 0) : nil
+    return (roots.map(\.index) + [loose].compactMap { $0 })
+      .filter { $0 > last && $0 - last <= 1_000 }.max()
+  }
+
+  /// Returns the first entry that can have made the newest row on a free page, if no leaf has it.
+  ///
+  /// Each entry makes one revision at most. Rows that came with a backup are hardly further ahead
+  /// than the member has come since its restore.
+  private func looseIndex(after start: UInt64) -> UInt64? {
+    let known = max(revision, newerOrphans.map(\.last).max() ?? 0)
+    guard isWhole, looseRevision > known, let index = consistentIndex,
+      case let distance = UInt64(looseRevision - revision), index >= start,
+      start == 0 || index - start >= distance
+    else { return nil }
+    return index &+ distance
   }
 }

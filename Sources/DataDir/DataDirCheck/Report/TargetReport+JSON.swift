@@ -23,6 +23,7 @@ extension TargetReport {
     }
     writer.endArray()
     writer.strings("unproven", unproven)
+    if !digests.isEmpty { writer.objects("digests", digests) { $1.writeFields(to: &$0) } }
     if !start.isEmpty {
       writer.key("start")
       writer.beginArray()

@@ -9,6 +9,7 @@ internal import SchemaFormat
 extension TargetReport {
   /// The lines of the report, without line ends.
   package func lines(_ form: ReportForm) -> [String] {
+    if form.isBrief { return briefLines(form) }
     let worst = findings.map(\.severity).max()
     var lines = (impact.map { [form.paint($0.text, worst), ""] } ?? []) + identityLines(form)
     for layer in Layer.allCases {
@@ -16,6 +17,7 @@ extension TargetReport {
       if texts.isEmpty { continue }
       lines += form.wrap(texts.joined(separator: "; "), after: label(layer.rawValue))
     }
+    lines += digests.flatMap { form.wrap($0.text, after: label("digest")) }
     let groups = groups
     if !groups.isEmpty { lines.append("") }
     var known: [RecoveryStep] = []
@@ -25,17 +27,18 @@ extension TargetReport {
     }
     if !groups.isEmpty { lines.append("") }
     for text in unproven { lines += form.wrap(text, after: "unproven  ") }
-    if !wayOut.isEmpty {
-      lines += form.wrap(
-        "it needs other members; only if they are lost for good:",
-        after: label("quorum")
-      )
-      lines += wayOut.lines(form)
-    }
+    lines += wayOutLines(form)
     let read = "\(grouped(covered.readByteCount)) of \(grouped(covered.byteCount)) bytes"
     lines.append("\(label("read"))\(read); nothing was written")
     lines.append(lastLine(form))
     return lines
+  }
+
+  /// The steps for a lost quorum; empty if there are none.
+  func wayOutLines(_ form: ReportForm) -> [String] {
+    guard !wayOut.isEmpty else { return [] }
+    let text = "it needs other members; only if they are lost for good:"
+    return form.wrap(text, after: label("quorum")) + wayOut.lines(form)
   }
 
   /// Lines about the member, the cluster, and how a server would start.
@@ -111,4 +114,4 @@ extension TargetReport {
 }
 
 /// Escapes text from a file, so that it cannot control the terminal.
-private func shortened(_ text: String) -> String { printable(Array(text.utf8), limit: 128) }
+func shortened(_ text: String) -> String { printable(Array(text.utf8), limit: 128) }

@@ -109,6 +109,9 @@ package struct TargetReport: Sendable {
   /// How each release of etcd would start here; empty if this was not predicted.
   package var start: [StartForecast] = []
 
+  /// The digests that its rows were compared with.
+  package var digests: [DigestUse] = []
+
   /// The effect of the most severe finding on users; nil if no action is needed.
   package var impact: Impact?
   /// Steps to take after a loss of quorum; empty unless the member is healthy and has peers.

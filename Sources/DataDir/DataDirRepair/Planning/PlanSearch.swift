@@ -139,6 +139,10 @@ struct PlanSearch {
     try searchFiles()
     if scope == .everything, needsNewDatabase { try searchNewDatabases() }
     if scope == .everything, doubts.isEmpty, !isSettled { try searchKeys() }
+    // Such a repair would only write the wrong values again.
+    if isOnlyChangedSinceDigest, !isSettled, !changesMembers, sources.isEmpty {
+      return refused(.noRightValue)
+    }
     if let least, doubts.isEmpty || least.losses.isEmpty || doubts.contains(where: \.isOfEntries) {
       return least
     }
@@ -187,6 +191,12 @@ struct PlanSearch {
       }
     }.filter { (member: MemberRecord) in !member.isLearner }
     return voters.count > 1 && voters.contains { $0.id == id }
+  }
+
+  /// Whether a server starts on the files, and only a digest shows that rows are wrong.
+  private var isOnlyChangedSinceDigest: Bool {
+    let errors = report.findings.filter { $0.severity == .error || $0.isRepairable }
+    return !errors.isEmpty && errors.allSatisfy { $0.problem == .rowChangedSinceDigest }
   }
 
   private var isSettled: Bool { least?.losses.isEmpty == true }
@@ -289,7 +299,8 @@ extension RepairPlan {
   /// Whether there is no repair, although the member needs one.
   fileprivate var isDeadEnd: Bool {
     switch verdict {
-    case .refused(.undecided), .refused(.unprovenSource), .sound, .repair: false
+    case .refused(.undecided), .refused(.unprovenSource), .refused(.noRightValue), .sound, .repair:
+      false
     case .refused: true
     }
   }

@@ -38,7 +38,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
   /// - Parameters:
   ///   - path: The data directory, or a single database or backup.
   ///   - walDirectory: Directory of the log, if the server runs with `--wal-dir`.
-  ///   - others: Directories of other members of the cluster, and backups.
+  ///   - others: Directories of other members of the cluster, backups and digests.
   ///   - goal: What the repair is to reach.
   /// - Returns: The plan, or why there is none.
   /// - Throws: `FileError` or `NotEtcd` if a directory cannot be read; `LogMomentError` or
@@ -49,6 +49,8 @@ package struct RepairPlanner<Runner: WorkRunner> {
     others: [String] = [],
     goal: RepairGoal = RepairGoal()
   ) throws -> RepairPlan {
+    var others = others
+    let digests = try Digest.take(from: &others, on: fileSystem)
     var (report, replay) = try fileSystem.verify(
       path,
       walDirectory: walDirectory,
@@ -57,9 +59,11 @@ package struct RepairPlanner<Runner: WorkRunner> {
       progress
     )
     report.addUnreadableSectors(of: fileSystem)
+    try report.prove(by: digests, on: fileSystem, runner: runner, progress: progress)
     let reports = try others.map { other in
       var found = try fileSystem.verify(other, goal.scope, runner, progress).report
       found.addUnreadableSectors(of: fileSystem)
+      try found.prove(by: digests, on: fileSystem, runner: runner, progress: progress)
       return found
     }
     return try plan(report, continuing: &replay, others: reports, goal: goal)
@@ -83,10 +87,12 @@ package struct RepairPlanner<Runner: WorkRunner> {
     let kinds: [TargetKind] =
       goal.scope == .log ? [.dataDir] : [.dataDir, .database, .backup, .snapDir]
     guard kinds.contains(report.kind),
-      let own = try Witnesses(report, on: fileSystem, progress: progress)
+      let own = try Witnesses(report, on: fileSystem, runner: runner, progress: progress)
     else { return RepairPlan(report, on: fileSystem, .refused(.notWhole)) }
-    let relatives = try others.compactMap { try Witnesses($0, on: fileSystem, progress: progress) }
-      .filter { $0.layout != own.layout }
+    let relatives = try others.compactMap {
+      try Witnesses($0, on: fileSystem, runner: runner, progress: progress)
+    }
+    .filter { $0.layout != own.layout }
     var lineage = try Lineage(own, relatives)
     let loose = others.filter { $0.kind == .segment }.map(\.path)
     let mending = try LogMending(lineage, loose: loose, on: fileSystem)
@@ -102,7 +108,13 @@ package struct RepairPlanner<Runner: WorkRunner> {
         progress
       )
       mended.addUnreadableSectors(of: fileSystem)
-      lineage = try Lineage(try Witnesses(mended, on: files, progress: progress) ?? own, relatives)
+      var paths = report.digests.map(\.path)
+      let digests = try Digest.take(from: &paths, on: fileSystem)
+      try mended.prove(by: digests, on: files, runner: runner, progress: progress)
+      lineage = try Lineage(
+        try Witnesses(mended, on: files, runner: runner, progress: progress) ?? own,
+        relatives
+      )
     }
     var plan = try search(
       lineage,
@@ -119,6 +131,9 @@ package struct RepairPlanner<Runner: WorkRunner> {
       let reason =
         other.parts == nil ? "it is no part that the member's log lacks" : "it is what is repaired"
       return relative.map(plan.use) ?? SourceUse(path: other.path, isUsed: false, reason: reason)
+    }
+    plan.sources += report.digests.map { digest in
+      SourceUse(path: digest.path, isUsed: digest.rowCount > 0, reason: digest.doubt)
     }
     return plan
   }

@@ -23,6 +23,8 @@ package enum RepairRefusal: Error, Sendable {
   case historiesDiffer
   /// Two sources differ, and nothing proves which is right.
   case undecided(DataLoss)
+  /// Only a digest shows the damage, and no file has the right values.
+  case noRightValue
   /// A member of several would lack something that the others have, or rely on.
   case wouldDiffer(DataLoss)
   /// A member of several would forget entries that it may have acknowledged.
@@ -73,6 +75,7 @@ package enum RepairRefusal: Error, Sendable {
       "the sources differ in old revisions of keys, and nothing proves which is right"
     case .undecided(let loss):
       "the sources differ in \(counted(loss.keys.count, "key")), and nothing proves which is right"
+    case .noRightValue: "a digest has only checksums, and no file of the member has the right value"
     case .wouldDiffer(let loss) where loss.isOfEntries:
       "this member would forget entries on which the others may rely"
     case .wouldDiffer: "without some rows this member would answer other than the others"
@@ -112,6 +115,10 @@ package enum RepairRefusal: Error, Sendable {
     case .databaseFirst: return "repair all of it: \(repair.text)"
     case .noDatabase, .indexUnreadable:
       return "name a backup or another member, too: \(repair.adding(["OTHER"]).text)"
+    case .noRightValue:
+      let digests = plan.report.digests.map(\.path)
+      return "name a backup or another member, too: \(repair.adding(digests + ["OTHER"]).text); "
+        + "or put the key again with etcdctl, and delete the digest"
     case .noStateProven:
       return "name a backup, too; or keep the most data, without --consistent: \(repair.text)"
     case .unprovenSource(let other):

@@ -118,7 +118,7 @@ extension RepairStep {
         + "from its pages" + parts.joined()
     case .delete(let key, let bucket): return "deletes \(key) from bucket \(bucket)"
     case .replaceMembers(let count):
-      return "writes the \(count) members of the log into the database"
+      return "writes the \(count == 1 ? "member" : "\(count) members") of the log into the database"
     case .movePeers(let names):
       return "replaces the peer URLs of \(names.map(shown).joined(separator: ", ")), in the "
         + "database and for the new log"

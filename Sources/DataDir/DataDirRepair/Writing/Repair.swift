@@ -116,38 +116,11 @@ package struct Repair<Runner: WorkRunner>: Sendable {
   ) throws -> (any WritableFile)? {
     if try !fileSystem.exists(member + "/snap") { try fileSystem.createDirectory(member + "/snap") }
     if let log { try fileSystem.remove(log) }
-    return try together {
+    return try runner.together {
       try writeDatabase(to: member + "/snap/db", isShared: shared == .withDatabase)
     } and: {
       try writeLog(to: member, at: log ?? member + "/wal", isShared: shared != .none)
     }
-  }
-
-  /// Runs two pieces of work at the same time.
-  ///
-  /// - Returns: What the first gives.
-  /// - Throws: The error of the first, or else of the second.
-  private func together<Value: Sendable>(
-    _ first: @escaping @Sendable () throws -> Value?,
-    and second: @escaping @Sendable () throws -> Void
-  ) throws -> Value? {
-    var value: Value?
-    var failure: (any Error)?
-    runner.inOrder(2) { place in
-      Result { () throws -> Value? in
-        if place == 0 { return try first() }
-        try second()
-        return nil
-      }
-    } consume: { result in
-      switch result {
-      case .success(let found): value = found ?? value
-      case .failure(let error): failure = failure ?? error
-      }
-      return failure == nil
-    }
-    if let failure { throw failure }
-    return value
   }
 
   /// Writes the database, which is not durable yet; returns nil if there is nothing to sync.
@@ -271,16 +244,16 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     _ promise: RepairPromise,
     syncing database: (any WritableFile)?
   ) throws -> [DataLoss] {
-    try together {
+    try runner.together {
       try audit(try verify(path, promise))
     } and: {
       try database?.sync()
-    } ?? []
+    }
   }
 
   /// Compares the written files with the sources; throws if they lose what nobody has accepted.
   private func audit(_ written: TargetReport) throws -> [DataLoss] {
-    var result = try RepairResult(written, on: fileSystem)
+    var result = try RepairResult(written, on: fileSystem, runner: runner)
     result.claim = plan.claim
     let losses = try plan.audit?.verdict(on: result).losses ?? []
     if let loss = losses.first, !plan.losesData {
@@ -296,7 +269,10 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     let result =
       promise.hashKV == nil
       ? try fileSystem.verify(path, .everything, runner, progress).report
-      : try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
+      : try Verifier(fileSystem, runner: runner, progress: progress).verify(
+        path,
+        follower: RowSumKeeper()
+      )
     guard result.isServable else {
       let start = result.start(despite: []).first { $0.severity == .error }?.text
       let reason = result.firstError?.problem.title ?? start ?? "no server starts on it"

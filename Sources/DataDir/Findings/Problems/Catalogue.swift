@@ -30,6 +30,8 @@ extension Problem {
     .cycle,
     .nesting,
     .indexBeyondLog,
+    .rowChangedSinceDigest,
+    .behindDigest,
     .commitBeyondLog,
     .indexTerm,
     .indexMalformed,

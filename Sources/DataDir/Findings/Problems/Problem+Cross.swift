@@ -15,6 +15,28 @@ extension Problem {
     traits: [.decidesStart, .logEndsEarly, .harmlessAsWarning, .spoilsLog],
     redacts: .key
   )
+  /// C10: a row has other bytes than when a digest was written.
+  package static let rowChangedSinceDigest = Problem(
+    "digest.row-differs",
+    "C10",
+    "a value has changed since the digest was written",
+    .error,
+    .cross,
+    consequence: "etcd serves it as it is now; another member or a backup has the right value",
+    traits: .spoilsDatabase,
+    redacts: .details
+  )
+  /// C10: a digest of this member has applied entries that its files no longer reach.
+  package static let behindDigest = Problem(
+    "digest.writes-missing",
+    "C10",
+    "the member has lost writes that it had when the digest was written",
+    .error,
+    .cross,
+    consequence: "its files have gone back in time, and etcd serves the old state",
+    traits: [.logEndsEarly, .spoilsLog],
+    redacts: .key
+  )
   /// C1: a root page that no meta page leads to has a consistent index beyond the log.
   package static let commitBeyondLog = Problem(
     "cross.free-page-ahead-of-log",

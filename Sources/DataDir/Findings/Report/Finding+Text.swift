@@ -19,6 +19,7 @@ extension Finding {
 
   /// What was observed and expected, and what etcd does.
   func detailLines(_ form: ReportForm) -> [String] {
+    if form.isBrief { return severity > .notice ? form.wrap(consequence, after: Self.margin) : [] }
     let both = "observed \(observed), expected \(expected)"
     let texts =
       Self.margin.count + both.count <= form.columnCount

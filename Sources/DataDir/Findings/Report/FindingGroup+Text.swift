@@ -14,8 +14,9 @@ extension FindingGroup {
     var lines =
       form.listsAll || causes.count == 1
       ? causes.flatMap { $0.lines(form) } : alikeLines(form)
-    if !consequences.isEmpty { lines += consequenceLines(form) }
+    if !consequences.isEmpty, !form.isBrief { lines += consequenceLines(form) }
     guard !steps.isEmpty else {
+      if form.isBrief, first.severity == .notice, first.refusal == nil { return lines }
       return lines + form.wrap("repair: \(first.repairText)", after: Finding.margin)
     }
     if steps == form.laterSteps {

@@ -10,6 +10,8 @@ package struct ReportForm {
   package var columnCount: Int
   /// Whether every finding is listed, including those that follow from another one.
   package var listsAll: Bool
+  /// Whether the report has only what is wrong and what to do, without the evidence.
+  package var isBrief = false
   /// Colors text.
   package var paint: Paint
 

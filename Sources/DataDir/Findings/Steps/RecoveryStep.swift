@@ -82,12 +82,13 @@ extension RecoveryStep {
   }
 
   /// Returns the purpose as a comment of the shell, and the command.
-  fileprivate func lines(_ form: ReportForm, isLast: Bool) -> [String] {
+  fileprivate func lines(_ form: ReportForm, label: String, isLast: Bool) -> [String] {
     let loss = lossText.map { "; loses \($0)" } ?? ""
     // A repair that succeeds exits with 1.
     let exitsWithOne = isRepair || purpose == .dropAbsentVoters
     let end = isLast ? "" : exitsWithOne ? " || test $? = 1" : command.isList ? " || exit" : ""
-    return form.wrap(purposeText + loss, after: "  # ", then: "  # ") + ["  " + command.text + end]
+    return form.wrap(label + purposeText + loss, after: "  # ", then: "  # ")
+      + ["  " + command.text + end]
   }
 
   /// Writes the step: `command`, `purpose`, and `loses` if something is lost.
@@ -133,10 +134,21 @@ package func shellBlock(_ lines: [String], indent: String) -> [String] {
 }
 
 extension [RecoveryStep] {
-  /// Returns the commands under their purposes; several are one block.
+  /// Returns the commands under their purposes; several are numbered, and are one block.
   package func lines(_ form: ReportForm) -> [String] {
-    let lines = indices.flatMap { self[$0].lines(form, isLast: $0 == count - 1) }
+    let lines = indices.flatMap {
+      self[$0].lines(form, label: label(of: $0), isLast: $0 == count - 1)
+    }
     return count > 1 ? shellBlock(lines, indent: "  ") : lines
+  }
+
+  /// Returns the number of one of several steps, and its host if they concern several directories.
+  package func label(of place: Int) -> String {
+    let number = count > 1 ? "\(place + 1). " : ""
+    guard let directory = self[place].directory,
+      contains(where: { $0.directory ?? directory != directory })
+    else { return number }
+    return number + "on the host of \(shown(directory)): "
   }
 
   /// The first step that does more than stop a server.

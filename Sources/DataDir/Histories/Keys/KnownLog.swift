@@ -49,10 +49,13 @@ struct KnownLog: Sendable {
       ranges = ranges.ordered { $0.index < $1.index }
     }
     if !mayRefuse { unrefused = first..<max(first, end) }
+    puts.reserveCapacity(writes.count)
     for (position, write) in writes.enumerated() {
       if write.kind == .update { updatedKeys.insert(write.content.key) }
       guard write.kind == .put else { continue }
-      puts.updateValue(puts[write.content] == nil ? position : nil, forKey: write.content)
+      if puts.updateValue(position, forKey: write.content) != nil {
+        puts.updateValue(nil, forKey: write.content)
+      }
     }
   }
 

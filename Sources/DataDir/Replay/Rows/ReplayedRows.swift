@@ -79,6 +79,9 @@ final class ReplayedRows: RowStorage {
     self.base = base
   }
 
+  /// Reserves memory for some rows; an array that grows needs its old memory, too, for a moment.
+  func reserveCapacity(_ count: Int) { records.reserveCapacity(count) }
+
   func restore(_ body: (RevisionKey, RawSpan) throws(KVError) -> Void) throws(KVError) {
     guard let base else { return }
     var failure: KVError?
@@ -218,8 +221,7 @@ extension ReplayedRows {
   /// Selects the rows to copy.
   func select(_ rows: RemainingRows) {
     selection = rows
-    // An array that grows needs its old memory, too, for a moment.
-    records.reserveCapacity(rows.count)
+    reserveCapacity(rows.count)
   }
 
   /// Removes and returns the copies of the selected rows.

@@ -108,6 +108,9 @@ package final class KVStore {
   /// The compact revision, below which reads are rejected; -1 if there was no compaction.
   package var compactRevision: Int64 { marks.compactRevision }
 
+  /// Reserves memory in the index for a number of keys.
+  package func reserveCapacity(keyCount: Int) { index.reserveCapacity(keyCount: keyCount) }
+
   // MARK: - Errors
 
   /// Stops the store after an error that may leave index and rows inconsistent.

@@ -54,23 +54,28 @@ struct OrphanScan: Sendable {
   func scan(
     _ pages: Range<UInt64>,
     readingTo end: UInt64
-  ) throws(FileError) -> (found: [OrphanPage], roots: [RootMarks], byteCount: Int) {
+  ) throws(FileError) -> (
+    found: [OrphanPage], roots: [RootMarks], looseRevision: Int64, byteCount: Int
+  ) {
     let size = database.pageByteCount
     let bytes = try database.file.bytes(
       at: Int(pages.lowerBound) * size,
       byteCount: Int(end - pages.lowerBound) * size
     )
     var found: [OrphanPage] = []
-    var roots: [RootMarks] = []
+    var (roots, loose) = ([RootMarks](), Int64(0))
     for page in pages {
       let offset = Int(page - pages.lowerBound) * size
       guard offset + size <= bytes.count else { break }
       let rest = bytes.rawSpan.extracting(offset..<bytes.count)
-      guard rest.littleEndian(at: 0, as: UInt64.self) == page else { continue }
+      guard rest.littleEndian(at: 0, as: UInt64.self) == page else {
+        loose = max(loose, LooseRows.lastRevision(on: rest.extracting(0..<size)))
+        continue
+      }
       if let orphan = rows(on: rest, page: page) { found.append(orphan) }
       if let marks = BoltWalk.marks(onRoot: rest.extracting(0..<size)) { roots.append(marks) }
     }
-    return (found, roots, pages.count * size)
+    return (found, roots, loose, pages.count * size)
   }
 
   /// Rows on a leaf page that the tree does not have; nil if there are none.
@@ -158,6 +163,7 @@ extension BoltWalk {
       case .success(let orphans):
         for orphan in orphans.found { note(orphan, lastRevision: last) }
         facts.freeRoots += orphans.roots
+        facts.looseRevision = max(facts.looseRevision, orphans.looseRevision)
         readByteCount += orphans.byteCount
         searchedPageCount += orphans.byteCount / database.pageByteCount
         progress.advance(byteCount: orphans.byteCount)

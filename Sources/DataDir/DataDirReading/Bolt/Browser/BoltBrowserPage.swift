@@ -55,11 +55,14 @@ extension BoltBrowser {
         BoltDamage(page: id, field: "id", observed: "\(header.id)", expected: "\(id)")
       )
     }
-    let said = try runPageCount(of: header, at: id, start: start, damage: &damage)
+    let said = try runPageCount(of: header, at: id, first: (start, bytes), damage: &damage)
     let pageCount = min(said, pageCountMax)
-    if pageCount > 1 { bytes = try file.bytes(at: start, byteCount: pageCount * pageByteCount) }
+    if pageCount > 1 { try file.extend(&bytes, from: start, to: pageCount * pageByteCount) }
     return BoltPage(id: id, header: header, bytes: bytes, pageCount: pageCount)
   }
+
+  /// The offset and the bytes of a page without its overflow.
+  private typealias FirstPage = (start: Int, bytes: [UInt8])
 
   /// Number of pages by the header's overflow, but not more than the file has and the items need.
   ///
@@ -68,7 +71,7 @@ extension BoltBrowser {
   private func runPageCount(
     of header: PageHeader,
     at id: PageID,
-    start: Int,
+    first: FirstPage,
     damage: inout [BoltDamage]
   ) throws(FileError) -> Int {
     guard header.overflow > 0 else { return 1 }
@@ -84,7 +87,7 @@ extension BoltBrowser {
         )
       )
     }
-    let needed = min(room, try neededPageCount(header, at: start, room: room))
+    let needed = min(room, try neededPageCount(header, first, room: room))
     if needed < said, said <= room {
       damage.append(
         BoltDamage(
@@ -101,16 +104,16 @@ extension BoltBrowser {
   /// Number of pages that the items of a page need.
   private func neededPageCount(
     _ header: PageHeader,
-    at start: Int,
+    _ first: FirstPage,
     room: Int
   ) throws(FileError) -> Int {
     guard header.flags == .freelist else {
-      let end = min(try reach(of: header, at: start), room * pageByteCount)
+      let end = min(try reach(of: header, first), room * pageByteCount)
       return (end + pageByteCount - 1) / pageByteCount
     }
     var idCount = Int(header.count)
     if header.count == FreelistPage.longCount {
-      let word = try file.bytes(at: start + PageHeader.byteCount, byteCount: 8)
+      let word = try file.bytes(at: first.start + PageHeader.byteCount, byteCount: 8)
       let number = word.count == 8 ? word.rawSpan.littleEndian(at: 0, as: UInt64.self) : 0
       idCount = Int(clamping: min(number, UInt64(fileByteCount)))
     }
@@ -121,15 +124,16 @@ extension BoltBrowser {
   }
 
   /// End of the items of a page by its element table; that of the header on other pages.
-  private func reach(of header: PageHeader, at start: Int) throws(FileError) -> Int {
+  private func reach(of header: PageHeader, _ first: FirstPage) throws(FileError) -> Int {
     if header.flags == .buckets { return (Int(header.overflow) + 1) * pageByteCount }
     guard header.flags == .leaf || header.flags == .branch else { return PageHeader.byteCount }
     let tableEnd = PageHeader.byteCount + Int(header.count) * ElementTable.elementByteCount
-    let table = try file.bytes(at: start, byteCount: tableEnd)
+    var table = first.bytes
+    try file.extend(&table, from: first.start, to: tableEnd)
     var end = tableEnd
     for entry in stride(
       from: PageHeader.byteCount,
-      through: table.count - ElementTable.elementByteCount,
+      through: min(table.count, tableEnd) - ElementTable.elementByteCount,
       by: ElementTable.elementByteCount
     ) {
       // Three 32-bit fields and an offset inside the table: no sum can overflow.

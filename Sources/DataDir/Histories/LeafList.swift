@@ -1,0 +1,49 @@
+internal import SchemaFormat
+
+/// Collects the leaves whose rows are in ascending order.
+struct LeafList {
+  /// A leaf with at least one row.
+  struct Leaf {
+    /// Its page; 0 if it lies inside another one.
+    let page: UInt64
+    /// Positions of its rows in the order in which they were read.
+    var rows: Range<Int>
+    /// Positions of the rows that follow an unreadable item.
+    var breaks: [Int] = []
+    var part = OldTrees.Part()
+  }
+
+  /// The leaves in the order in which they were read.
+  private(set) var all: [Leaf] = []
+  private var seen: Set<UInt64> = []
+  /// Pages that were read twice, or whose rows are out of order.
+  private var broken: Set<UInt64> = []
+  private var previous = RowWitnesses.start
+
+  /// Takes the next row.
+  mutating func take(_ row: WitnessRow?, at position: Int, _ place: WitnessPages.Place) {
+    guard let row, case let page = place.page ?? 0 else { return }
+    defer { previous = row.revision }
+    if all.last?.page != page {
+      if !seen.insert(page).inserted { broken.insert(page) }
+      all.append(Leaf(page: page, rows: position..<position))
+    } else if previous >= row.revision {
+      broken.insert(page)
+    } else if place.follows {
+      let gap = RowSpan.lastMissing(between: previous, row.revision)
+      all[all.count - 1].part.compaction.least = max(all[all.count - 1].part.compaction.least, gap)
+    } else {
+      all[all.count - 1].breaks.append(position)
+    }
+    let last = all.count - 1
+    if place.isFirst { all[last].part.first = row.revision }
+    if place.isLast { all[last].part.last = row.revision }
+    all[last].rows = all[last].rows.lowerBound..<position + 1
+  }
+
+  /// Drops the leaves that prove nothing, after the last row.
+  mutating func finish() {
+    if !broken.isEmpty { all.removeAll { [broken] in broken.contains($0.page) } }
+    seen = []
+  }
+}

@@ -1,0 +1,88 @@
+import Foundation
+import TestSupport
+import Testing
+import ToolDriver
+
+/// `assay digest`, on a member whose values are all older than its log.
+@Suite
+struct DigestTests {
+  private let desk: Desk
+  /// Changes one byte in the value of a Secret, in every page that has it.
+  private let changeValue = #"""
+    for at in $(grep -abo 'secrets/ns3/obj-10\b' r/member/snap/db | cut -d: -f1); do
+      printf X | dd of=r/member/snap/db bs=1 seek=$((at + 60)) conv=notrunc status=none; done
+    """#
+
+  init() throws {
+    desk = try Desk(
+      "cp -a '\(Repository.path("Fixtures/etcd-3.5-restored"))' r && assay digest r x"
+    )
+  }
+
+  @Test func `a changed value is an error only with the digest, which then stays`() throws {
+    #expect(try desk.run("cp x before; \(changeValue); assay verify r").status == 0)
+    for command in ["verify r x", "digest r x"] {
+      let run = try desk.run("assay \(command)")
+      #expect(run.status == 4 && run.output.contains("key /registry/secrets/ns3/obj-10:"), "\(run)")
+    }
+    #expect(try desk.run("cmp x before").status == 0)
+  }
+
+  @Test func `with a second copy, a repair brings the value back without a loss`() throws {
+    let run = try desk.run("cp -a r copy; \(changeValue); assay repair r x copy --in-place")
+    #expect(run.status == 1, "\(run)")
+    let values = try ["r", "backup.db"].map { try desk.run("assay mvcc get \($0) --prefix /") }
+    #expect(values[0].output == values[1].output && values[0].output.contains("ns3/obj-10\n"))
+  }
+
+  @Test func `without the right value, no repair is offered that would keep the wrong one`() throws
+  {
+    let run = try desk.run("\(changeValue); assay repair r x --accept-loss --output new")
+    #expect(run.status == 4 && run.output.contains("assay repair r x OTHER"), "\(run)")
+    #expect(try !desk.names().contains("new"))
+  }
+
+  @Test func `a digest has no key, and 20 bytes for each row`() throws {
+    let bytes = try Data(contentsOf: URL(fileURLWithPath: desk.scratch.path("x")))
+    #expect(bytes.count == 56 + 811 * 20 + 32)
+    #expect(bytes.firstRange(of: Data("registry".utf8)) == nil)
+    #expect(try desk.run("assay digest r - | cmp - x").status == 0)
+  }
+
+  @Test func `a digest of format version 1 is still read`() throws {
+    let stored = Repository.path("Fixtures/released/etcd-3.5-restored.digest")
+    #expect(try desk.run("assay verify r '\(stored)'").output.contains("proves 811 versions"))
+    #expect(try desk.run("\(changeValue); assay verify r '\(stored)'").status == 4)
+  }
+
+  @Test func `a digest proves an earlier and a later state of its history`() throws {
+    #expect(try desk.run("assay digest d later && assay verify backup.db later").status == 0)
+    #expect(try desk.run("assay verify d x").output.contains("x proves 811 versions"))
+  }
+
+  @Test func `a digest of another history accuses no row, and is not passed over`() throws {
+    let other = Repository.path("Fixtures/etcd-3.4")
+    let run = try desk.run("assay verify '\(other)' x")
+    #expect(run.status == 8 && run.errors.contains("x: it has other rows"), "\(run)")
+    #expect(!run.output.contains("C10"))
+  }
+
+  @Test(arguments: [
+    ("head -c 30 x > y", "is truncated"), ("head -c 999 x > y", "its size is not"),
+    ("(cat x; echo) > y", "its size is not"),
+    ("cp x y; printf 2 | dd of=y bs=1 seek=12 conv=notrunc status=none", "format version 50"),
+    ("cp x y; printf ab | dd of=y bs=1 seek=900 conv=notrunc status=none", "SHA-256 does not"),
+  ])
+  func `a damaged digest is refused with its cause`(damage: String, cause: String) throws {
+    for command in ["verify r y", "repair r y", "digest r y"] {
+      let run = try desk.run("\(damage); assay \(command)")
+      #expect(run.status == 8 && run.errors.contains(cause), "\(run)")
+    }
+  }
+
+  @Test func `no other file is replaced, and nothing is written into the member`() throws {
+    #expect(try desk.run("cp backup.db y; assay digest r y").status == 8)
+    #expect(try desk.run("assay digest r r/member/y").status == 8)
+    #expect(try desk.run("cmp backup.db y && test ! -e r/member/y").status == 0)
+  }
+}
