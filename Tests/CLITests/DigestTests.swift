@@ -28,9 +28,11 @@ struct DigestTests {
     #expect(try desk.run("cmp x before").status == 0)
   }
 
-  @Test func `with a second copy, a repair brings the value back without a loss`() throws {
-    let run = try desk.run("cp -a r copy; \(changeValue); assay repair r x copy --in-place")
-    #expect(run.status == 1, "\(run)")
+  @Test func `with a second copy, the printed repair brings the value back`() throws {
+    let report = try desk.run("cp -a r copy; \(changeValue); assay verify r x copy").output
+    let command = try #require(report.firstMatch(of: /\n  (assay repair .*)/), "\(report)").output.1
+    #expect(!command.contains("--accept-loss") && !report.contains("error   copy"), "\(report)")
+    #expect(try desk.run(String(command)).status == 1)
     let values = try ["r", "backup.db"].map { try desk.run("assay mvcc get \($0) --prefix /") }
     #expect(values[0].output == values[1].output && values[0].output.contains("ns3/obj-10\n"))
   }

@@ -34,7 +34,9 @@ struct ComparedMember: Sendable {
     facts = report.facts
     let errors = report.findings.filter { $0.severity == .error }
     damagedLayers = Set(errors.map(\.problem.layer))
-    hasWrongRows = errors.contains { $0.has(.foundByReplay) && $0.problem != .rowsUnlogged }
+    hasWrongRows = errors.contains {
+      $0.has(.foundByReplay) && $0.problem != .rowsUnlogged || $0.problem == .rowChangedSinceDigest
+    }
     // The patch release is not known, so one that cannot continue is enough.
     startFault = report.relevantStart.lazy.compactMap(\.outcome.fault).first
   }
