@@ -141,6 +141,7 @@ let package = Package(
     ),
     module("Service/SystemIO", base + ["CSystemCalls"]),
     module("Service/Monitoring", system),
+    module("Service/RemoteFiles", system),
     .target(
       name: "CLibraries",
       path: "Sources/Service/CLibraries",
@@ -176,7 +177,10 @@ let package = Package(
     ),
 
     module("DataDir/DataDirReading", formats),
-    module("DataDir/Unpacking", formats + ["DataDirReading", "Inflating", "SystemIO"]),
+    module(
+      "DataDir/Unpacking",
+      formats + ["DataDirReading", "Inflating", "RemoteFiles", "SystemIO"]
+    ),
     module("DataDir/Findings", formats + ["DataDirReading"]),
     module("DataDir/DataDirCheck", formats + ["DataDirReading", "Findings"]),
     module("DataDir/Histories", formats + ["DataDirReading", "Findings", "DataDirCheck"]),
@@ -200,7 +204,7 @@ let package = Package(
       "DataDir/AssayKit",
       member + directory + [
         "DataDirComparison", "DataDirRepair", "DataDirWriting", "Deployments", "KubernetesObjects",
-        "RepairAudit", "Replay", "SystemIO", "Unpacking",
+        "RemoteFiles", "RepairAudit", "Replay", "SystemIO", "Unpacking",
       ]
     ),
 
@@ -235,7 +239,7 @@ let package = Package(
         "ReportDrawing", "Simulation", "SystemIO", "CStartup", "GRPCFormat", "ClientEngine",
         "Networking", "ClientTransport", "Conformance", "LoadGeneration", "AssayKit",
         "DataDirComparison", "Deployments", "Unpacking", "YAMLReading", "ImplementationLaws",
-        "Chaos", "Monitoring",
+        "Chaos", "Monitoring", "RemoteFiles",
       ]
     ),
     tool("assayd", ["ServerProgram", "SystemIO"], linking: [staticRuntime]),

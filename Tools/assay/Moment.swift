@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import ByteCoding
 internal import DataDirReading
 internal import Replay
@@ -27,7 +28,10 @@ extension Option {
 
 extension ParsedArguments {
   /// Returns the moment that the command line names.
-  func moment() throws(UsageError) -> LogMoment {
+  func moment() throws(UsageError) -> LogMoment { LogMoment(try point()) }
+
+  /// Returns the same as the library takes it; nil for the end.
+  func point() throws(UsageError) -> RepairOptions.Point? {
     let given = Option.moments.filter(has).map { "--\($0.name)" }
     guard given.count <= 1 else {
       throw UsageError("\(given.joined(separator: " and ")) cannot be used together")
@@ -37,7 +41,7 @@ extension ParsedArguments {
       return .revision(Int64(revision))
     }
     if let index = number(.atIndex) { return .index(index) }
-    return bytes(of: .beforeDelete).map { .beforeDeletion(of: $0) } ?? .end
+    return bytes(of: .beforeDelete).map { .beforeDeletion(of: $0) }
   }
 
   /// Returns a key that is given as text, or as `0x` and hexadecimal digits.

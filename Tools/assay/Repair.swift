@@ -4,11 +4,8 @@ internal import ClusterState
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
-internal import Deployments
 internal import Environment
-internal import Replay
-internal import SchemaFormat
-internal import SystemIO
+internal import RemoteFiles
 internal import Unpacking
 
 extension Command {
@@ -46,6 +43,7 @@ extension Command {
       loses nothing. Each counts only as far as its rows and entries show that it is of the history
       of PATH. A second copy of PATH, or a segment from lost+found, fills the gaps of its log.
       A file of `assay digest` shows which values have changed, and which writes are lost.
+      Of a sound member at ssh://[USER@]HOST/PATH, only the rows that are needed are fetched.
 
       Where something must be lost, the plan shows two results. The first keeps the most data, and
       may mix times. --consistent writes the second: the newest state that the cluster really
@@ -71,7 +69,7 @@ extension Command {
       """,
     arguments: [path, others],
     options: [outputDirectory, inPlace, .acceptRepairLoss, consistent, alone] + Option.moments
-      + [peerURLs, .logDirectory, .deployment, .unit, .writeOut],
+      + [peerURLs, .logDirectory, .deployment, .unit, .writeOut] + Option.hosts,
     examples: [
       Example("repair demo.etcd", "shows the plan"),
       Example("repair demo.etcd --output repaired.etcd", "carries it out on a copy"),
@@ -117,39 +115,38 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
   if arguments.has(inPlace) { try arguments.refuse([outputDirectory], with: "--in-place") }
   if arguments.has(consistent) { try arguments.refuse(Option.moments, with: "--consistent") }
   let given = arguments.all(path) + arguments.all(others)
-  let deployment = try arguments.deployment()
-  if given.isEmpty, deployment == nil { throw UsageError("missing argument PATH") }
-  let (moved, moment) = (try movedMembers(arguments), try arguments.moment())
-  let assay = Assay(userFiles, progress: output.progress)
-  let member = try DeployedPaths(
-    given,
-    arguments.text(.logDirectory),
-    deployment: deployment,
-    assay
-  )
-  for remark in member.remarks { output.remark(remark) }
-  let repair = try assay.planRepair(
-    of: member.paths[0],
-    using: Array(member.paths.dropFirst()),
-    walDirectory: member.walDirectory,
-    mayLackLog: member.isLogOfDeployment,
-    goal: RepairGoal { goal in
-      (goal.peerURLs, goal.moment, goal.flags) = (moved, moment, member.flags)
-      (goal.goesOnAlone, goal.isConsistent) = (arguments.has(alone), arguments.has(consistent))
-      goal.member = member.record
-    }
-  )
-  let isFile = repair.plan.report.kind != .dataDir
-  if isFile {
-    try arguments.refuse([peerURLs, alone, consistent] + Option.moments, with: "a single database")
+  var options = RepairOptions()
+  (options.deployment, options.unit) = (arguments.text(.deployment), arguments.text(.unit))
+  if given.isEmpty, options.deployment ?? options.unit == nil {
+    throw UsageError("missing argument PATH")
   }
+  (options.walDirectory, options.point) = (arguments.text(.logDirectory), try arguments.point())
+  (options.goesOnAlone, options.isConsistent) = (arguments.has(alone), arguments.has(consistent))
+  options.peerURLs = try movedMembers(arguments)
+  if arguments.has(inPlace), let place = given.first.flatMap(RemotePath.init),
+    options.deployment ?? options.unit == nil
+  {
+    throw UsageError("another host is only read; run this on \(shown(place.host)), or use --output")
+  }
+  let repair: PlannedRepair
+  do throws(AssayError) {
+    repair = try Assay(userFiles, progress: output.progress).planRepair(given, options: options)
+  } catch {
+    let ofMembers = error == .needsDirectory ? [peerURLs, alone, consistent] + Option.moments : []
+    try arguments.refuse(ofMembers, with: "a single database")
+    throw error
+  }
+  for remark in repair.remarks { output.remark(remark) }
+  let isFile = repair.plan.report.kind != .dataDir
   if isFile, arguments.has(inPlace) {
     throw UsageError("--in-place repairs only a data directory; use --output FILE")
   }
   if arguments.has(inPlace) { try remarkOnLink(in: repair.plan.path, output) }
   let command = ShellCommand(["assay", "repair"] + given)
     .adding(
-      arguments.words(of: [consistent, alone, peerURLs, .deployment, .unit] + Option.moments)
+      arguments.words(
+        of: [consistent, alone, peerURLs, .deployment, .unit] + Option.moments + Option.hosts
+      )
     )
   let target = arguments.text(outputDirectory)
   return try RepairRun(
@@ -170,11 +167,12 @@ private func remarkOnLink(in directory: String, _ output: Output) throws {
   output.remark("member is a link, which stays; any repair is made in \(shown(real))")
 }
 
-/// Returns the members of `--peer-urls` with their new URLs.
-private func movedMembers(_ arguments: ParsedArguments) throws(UsageError) -> [MemberRecord] {
-  guard let list = arguments.text(peerURLs) else { return [] }
+/// Returns the text of `--peer-urls`, which must be understood.
+private func movedMembers(_ arguments: ParsedArguments) throws(UsageError) -> String? {
+  guard let list = arguments.text(peerURLs) else { return nil }
   do throws(InitialClusterError) {
-    return try InitialCluster(parsing: list).members.sorted { $0.name < $1.name }
+    _ = try InitialCluster(parsing: list)
+    return list
   } catch {
     throw UsageError("--peer-urls: \(error.message)")
   }

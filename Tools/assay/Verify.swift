@@ -30,7 +30,9 @@ extension Command {
       path, a folder of backups stands for all of them. The commands that bring the cluster back
       are printed last.
 
-      A file of `assay digest` among the paths proves the values that are older than the WAL.
+      A path ssh://[USER@]HOST/PATH is verified by assay on that host, and only checksums travel.
+      A file of `assay digest` stands for its member; beside that member, it proves the values
+      that are older than the WAL.
 
       With --deployment, the printed steps stop and start etcd by its supervisor, and have its
       certificates. The file also gives PATH and --wal-dir. Without PATH and without that option,
@@ -53,7 +55,7 @@ extension Command {
       .verbose, .reportFormat, .failOn, .listAll, noReplay, html, .redact, .logDirectory,
       .deployment, .unit,
     ]
-      + Option.nightly,
+      + Option.hosts + Option.nightly,
     examples: [
       Example("verify demo.etcd", "whether the member has errors"),
       Example("verify -v demo.etcd", "the same with all details"),

@@ -91,3 +91,8 @@ private func isPrintable(_ scalar: Unicode.Scalar) -> Bool {
 func counted(_ byteCount: Int, more: Bool) -> String {
   "\(byteCount)\(more ? " more" : "") byte\(byteCount == 1 ? "" : "s")"
 }
+
+/// Returns a text from another program as one line that cannot control a terminal.
+package func harmlessLine(_ text: some StringProtocol) -> String {
+  harmless(String(decoding: text.utf8.map { $0 == 0x0A ? 0x20 : $0 }, as: UTF8.self))
+}

@@ -43,10 +43,23 @@ package struct ShellCommand: Equatable, Sendable, ExpressibleByArrayLiteral {
 
   /// Returns the command with a word in the place of a placeholder.
   package func replacing(_ placeholder: String, with word: String) -> ShellCommand {
+    mappingWords { $0 == placeholder ? word : $0 }
+  }
+
+  /// Returns the command with each word changed.
+  package func mappingWords(_ change: (String) -> String) -> ShellCommand {
     var command = self
-    command.parts = parts.map { $0 == .word(placeholder) ? .word(word) : $0 }
+    command.parts = parts.map { if case .word(let word) = $0 { .word(change(word)) } else { $0 } }
     return command
   }
+
+  /// The words of all its programs.
+  package var allWords: [String] {
+    parts.compactMap { if case .word(let word) = $0 { word } else { nil } }
+  }
+
+  /// The program and its arguments; nil if the line has an operator.
+  package var words: [String]? { allWords.count == parts.count ? allWords : nil }
 
   /// Returns the command without a word.
   package func removing(_ word: String) -> ShellCommand {

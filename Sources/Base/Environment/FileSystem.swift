@@ -12,6 +12,8 @@ package enum FileError: Error, Equatable, Sendable {
   case alreadyExists(path: String)
   /// Another process holds a conflicting lock on the file.
   case locked(path: String)
+  /// The connection to a host has ended, or the caller has canceled; the file may be sound.
+  case interrupted(path: String, reason: String)
   /// Any other error; `reason` is the text of the operating system or of the caller.
   case failed(path: String, operation: String, reason: String)
 
@@ -25,6 +27,7 @@ package enum FileError: Error, Equatable, Sendable {
     case .wrongKind(let path, .other): "\(path): not a regular file"
     case .alreadyExists(let path): "\(path): already exists"
     case .locked(let path): "\(path): locked by another process"
+    case .interrupted(let path, let reason): "\(path): \(reason)"
     case .failed(let path, let operation, let reason): "\(path): \(operation): \(reason)"
     }
   }

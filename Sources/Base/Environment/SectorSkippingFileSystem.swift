@@ -102,6 +102,7 @@ private struct SectorSkippingFile: ReadableFile {
       _ = try base.read(at: part.lowerBound, into: &buffer, from: start, byteCount: part.count)
       return true
     } catch {
+      if case .interrupted = error { throw error }
       let count = owner.badSectors.withLock { all in
         all[path, default: []].insert(sector)
         return all[path]?.count ?? 0

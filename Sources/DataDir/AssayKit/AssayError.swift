@@ -13,6 +13,15 @@ public struct AssayError: Error, Equatable, CustomStringConvertible {
   /// The place and the cause, in one line.
   public let description: String
 
+  /// Whether the caller has canceled, by ``Assay/Options/isCanceled``.
+  public var isCanceled: Bool { self == .canceled }
+
+  static let canceled = AssayError(description: "canceled")
+  /// Options of a repair were given that only a member can take.
+  package static let needsDirectory = AssayError(
+    description: "a single database has no members and no earlier states; name a data directory"
+  )
+
   init(description: String) { self.description = description }
 
   /// Runs work, and turns what it throws into this error.

@@ -137,7 +137,9 @@ extension DataLoss {
     case .passwords: writer.field("bucket", EtcdBucket.authUsers.rawValue)
     case .database(let problem): writer.field("finding", problem.name)
     case .unprovenSource(let path), .unusedSource(let path): writer.field("source", path)
-    case .v2Keys, .writesOfOthers, .mixedTimes, .tornWrites, .unloggedRows, .history, .backup: break
+    case .v2Keys, .writesOfOthers, .mixedTimes, .tornWrites, .unloggedRows, .history, .backup,
+      .told:
+      break
     }
     writer.field("keyCount", keys.count)
     writer.objects("keys", keys) { writer, key in

@@ -1,14 +1,11 @@
 internal import ByteCoding
 internal import DataDirCheck
-internal import DataDirComparison
 internal import DataDirReading
 package import DataDirRepair
 package import DataDirWriting
 internal import Environment
 package import Findings
-internal import Histories
-package import Replay
-internal import SchemaFormat
+internal import RemoteFiles
 internal import SystemIO
 internal import Unpacking
 
@@ -26,7 +23,9 @@ public struct PlannedRepair: Sendable {
 
   /// The plan.
   package let plan: RepairPlan
-  let fileSystem: any WritableFileSystem
+  /// What was left out of folders of sources, or is not known of the deployment; a line for each.
+  public internal(set) var remarks: [String] = []
+  let fileSystem: UnpackingFileSystem
   let progress: any ProgressSink
 
   /// What the plan has come to.
@@ -40,6 +39,16 @@ public struct PlannedRepair: Sendable {
 
   /// Whether the result lacks something, or may have it wrong.
   public var losesData: Bool { plan.losesData }
+
+  /// What the result lacks or may have wrong, the worst first.
+  public var losses: [Loss] { plan.losses.map(Loss.init) }
+
+  /// The newest state that the cluster really had, if something must be lost and the files prove one.
+  ///
+  /// To write it, plan again with ``RepairOptions/isConsistent``.
+  public var consistentState: (revision: Int64, losses: [Loss])? {
+    plan.consistent.map { ($0.revision, $0.losses.map(Loss.init)) }
+  }
 
   /// The keys that are lost or in doubt, as far as any source names them, in order.
   public var affectedKeys: [[UInt8]] { plan.affectedKeys }
@@ -69,7 +78,7 @@ public struct PlannedRepair: Sendable {
   /// Does the same, and returns the losses that the audit has found in the written files.
   package func writeCopy(to target: String, acceptsLoss: Bool) throws(AssayError) -> [DataLoss] {
     let repair = try repair(acceptsLoss: acceptsLoss)
-    return try AssayError.describing { try repair.write(to: target) }
+    return try writing { try repair.write(to: target) }
   }
 
   /// Exchanges `member` for a repaired one, and keeps the old one as `member.before-repair`.
@@ -88,10 +97,19 @@ public struct PlannedRepair: Sendable {
     guard let layout = plan.report.parts?.layout, layout.kind == .dataDir else {
       throw AssayError(description: "\(plan.path): only a data directory is repaired in place")
     }
-    return try AssayError.describing {
+    if RemotePath(plan.path) != nil {
+      throw AssayError(description: "\(plan.path): another host is only read; repair it there")
+    }
+    return try writing {
       let snap = layout.snap.map { $0.path + "/.." } ?? plan.path
       let room = try fileSystem.room(at: fileSystem.exists(snap) ? snap : plan.path)
       return try repair.replaceMember(room: room ?? .max)
+    }
+  }
+
+  private func writing<Value>(_ work: () throws -> Value) throws(AssayError) -> Value {
+    do { return try AssayError.describing(work) } catch {
+      throw fileSystem.isCanceled?() == true ? .canceled : error
     }
   }
 
@@ -105,72 +123,5 @@ public struct PlannedRepair: Sendable {
       )
     }
     return Repair(plan, on: fileSystem, runner: ThreadRunner(), progress: progress)
-  }
-}
-
-extension Assay {
-  /// Does what `assay repair` does before it writes: finds the result that loses least.
-  ///
-  /// - Parameters:
-  ///   - path: A data directory, a database or a backup.
-  ///   - others: Directories of other members, and backups; all that is sound in them is used.
-  ///   - walDirectory: Directory of the log, if the server runs with `--wal-dir`.
-  /// - Returns: The plan.
-  /// - Throws: ``AssayError`` if a path cannot be read.
-  public func planRepair(
-    of path: String,
-    using others: [String] = [],
-    walDirectory: String? = nil
-  ) throws(AssayError) -> PlannedRepair {
-    try planRepair(of: path, using: others, walDirectory: walDirectory, goal: RepairGoal())
-  }
-
-  /// Does the same with another goal.
-  package func planRepair(
-    of path: String,
-    using others: [String],
-    walDirectory: String?,
-    mayLackLog: Bool = false,
-    goal: RepairGoal
-  ) throws(AssayError) -> PlannedRepair {
-    try AssayError.describing {
-      unpack([path] + others)
-      // A wrong directory would look like a lost log.
-      if let walDirectory, !mayLackLog { _ = try fileSystem.list(walDirectory) }
-      var plan = try RepairPlanner(fileSystem, runner: ThreadRunner(), progress: progress)
-        .plan(path, walDirectory: walDirectory, others: others, goal: goal)
-      // Sound files are of no use if the other members are going to overwrite them.
-      if case .sound = plan.verdict, !goal.goesOnAlone, goal.scope == .everything {
-        let comparer = MemberComparer(fileSystem, runner: ThreadRunner(), progress: progress)
-        let members = plan.otherReports.filter {
-          $0.kind == .dataDir && $0.facts.memberID != plan.report.facts.memberID
-        }
-        if try comparer.compare([plan.report] + members)?.isUndecided == true {
-          plan.verdict = .refused(.historiesDiffer)
-        }
-      }
-      return PlannedRepair(plan: plan, fileSystem: fileSystem, progress: progress)
-    }
-  }
-
-  /// Verifies some paths, and reads the state of their cluster at a moment from the sound parts.
-  package func state(
-    at moment: LogMoment,
-    of path: String,
-    using others: [String],
-    walDirectory: String?
-  ) throws -> (keys: ExportedKeys, remarks: [(path: String, reason: String)]) {
-    let files = SectorSkippingFileSystem(fileSystem)
-    let sources = try ([path] + others).enumerated().map { place, path in
-      let report = try check(path, walDirectory: place == 0 ? walDirectory : nil, replays: true)
-        .report
-      guard let source = try Witnesses(report, on: files, progress: progress) else {
-        throw AssayError(description: "\(shown(path)): it has no database and no whole log")
-      }
-      return source
-    }
-    let lineage = try Lineage(sources[0], Array(sources.dropFirst()))
-    let keys = try EarlierState(at: moment, of: lineage).read(in: files, progress: progress)
-    return (keys, ClusterHistory(lineage, in: files, progress: progress).remarks)
   }
 }

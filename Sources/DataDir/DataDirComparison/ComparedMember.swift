@@ -4,6 +4,7 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
+internal import Histories
 internal import SchemaFormat
 internal import SnapFormat
 
@@ -25,9 +26,13 @@ struct ComparedMember: Sendable {
   /// Facts of its own report.
   var facts: Facts
 
-  /// Creates the member from the report of a directory; nil if nothing could be read there.
-  init?(_ report: TargetReport) {
-    guard let parts = report.parts else { return nil }
+  /// Its rows and entries.
+  let witnesses: Witnesses
+
+  /// Creates the member from a source; nil if that was not verified.
+  init?(_ source: Witnesses) {
+    guard let report = source.report, let parts = report.parts else { return nil }
+    witnesses = source
     path = report.path
     self.parts = parts
     hasUnloggedRows = report.hasUnloggedRows
@@ -41,8 +46,6 @@ struct ComparedMember: Sendable {
     startFault = report.relevantStart.lazy.compactMap(\.outcome.fault).first
   }
 
-  /// Path of the database to open.
-  var databasePath: String { parts.layout.database?.path ?? path }
   /// The log; nil if there is none or it has no segment.
   var log: WALReport? { parts.wal.flatMap { $0.segments.isEmpty ? nil : $0 } }
   /// The database; nil if it could not be read.

@@ -1,48 +1,42 @@
 internal import ByteCoding
 internal import DataDirAdvice
-package import DataDirCheck
+internal import DataDirCheck
 internal import DataDirReading
 package import Environment
 internal import EtcdMessages
 internal import Findings
+package import Histories
 internal import SchemaFormat
 
 /// Compares the directories of several members after each was verified.
 ///
 /// Only members of one cluster can be compared, so the cluster ids come first. Then it compares
-/// logs, rows and other buckets, and ranks the directories for a recovery. Logs and databases are
-/// read a second time, in bounded memory.
-package struct MemberComparer<Runner: WorkRunner> {
+/// logs, rows and other buckets, and ranks the directories for a recovery. It works on the
+/// hashes of rows and entries, and reads files only to describe a difference.
+package struct MemberComparer {
   let fileSystem: any FileSystem
-  let runner: Runner
   let progress: any ProgressSink
 
   /// Creates a comparer.
-  package init(
-    _ fileSystem: any FileSystem,
-    runner: Runner,
-    progress: any ProgressSink = SilentProgress()
-  ) {
-    self.fileSystem = fileSystem
-    self.runner = runner
-    self.progress = progress
+  package init(_ fileSystem: any FileSystem, progress: any ProgressSink = SilentProgress()) {
+    (self.fileSystem, self.progress) = (fileSystem, progress)
   }
 
   /// Compares the directories and databases at several paths.
   ///
-  /// - Parameter reports: The report of `verify` for each path.
+  /// - Parameter sources: The paths, each with the report of `verify`.
   /// - Returns: The comparison; nil if fewer than two paths have a database or a log.
   /// - Throws: `FileError` if a file can no longer be read.
   /// - Complexity: O(*n*) in the bytes of all logs and databases
-  package func compare(_ reports: [TargetReport]) throws -> MembersReport? {
-    let members = reports.compactMap(ComparedMember.init)
+  package func compare(_ sources: [Witnesses]) throws -> MembersReport? {
+    let members = sources.compactMap(ComparedMember.init)
     guard members.count > 1 else { return nil }
     var state = Comparison(members)
-    try readLogs(&state)
+    try state.readLogs()
     state.compareLogs()
     state.checkStandings()
     state.checkRestores()
-    if reports.contains(where: {
+    if sources.compactMap(\.report).contains(where: {
       $0.parts?.wal != nil && $0.findings.contains { $0.problem == .inUse }
     }) {
       state.report.unproven.append(
@@ -54,7 +48,7 @@ package struct MemberComparer<Runner: WorkRunner> {
     try compareRows(&state)
     state.checkRevisions()
     try compareBuckets(&state)
-    try compareHistories(&state)
+    try state.compareHistories()
     state.checkLogsAlone()
     state.rankSources()
     try addTimes(&state)
@@ -70,7 +64,7 @@ extension MemberComparer {
     let whole = state.grouping.places.filter { state.faults[$0] == nil }
     guard sources.contains(where: { $0.isUsable && $0.lostEntryCount > 0 }),
       let newest = whole.max(by: { state.members[$0].lastEntry < state.members[$1].lastEntry }),
-      let part = state.members[newest].parts.layout.wal
+      let part = state.members[newest].parts.layout.wal, !state.members[newest].witnesses.isFar
     else { return }
     let last = state.members[newest].lastEntry.index
     let clock = try LeaseClock(
@@ -94,8 +88,8 @@ struct Comparison {
   let members: [ComparedMember]
   /// The standing of each directory in the cluster.
   var grouping: ClusterGrouping
-  /// Digests of the cluster's logs, by position.
-  var digests: [Int: EntryDigests] = [:]
+  /// The cluster's logs, by position.
+  var logs: [Int: ComparedLog] = [:]
   /// Why a directory must not be used although its own report may be clean, by position.
   var faults: [Int: String] = [:]
   /// Index of the first entry that was never committed, by position.

@@ -1,3 +1,4 @@
+package import ByteCoding
 package import Environment
 internal import SnapFormat
 internal import WALFormat
@@ -243,3 +244,34 @@ package enum TargetKind: String, Sendable {
   /// One segment of a log.
   case segment = "wal"
 }
+
+extension DataDirLayout: JSONRecord {
+  package static var blank: Self { Self("", .dataDir) }
+
+  package mutating func visit(_ fields: inout JSONFields) {
+    fields(path: "path", &path)
+    fields("kind", &kind)
+    fields("wal", &wal)
+    fields("snap", &snap)
+    fields("database", &database)
+  }
+
+  /// Changes the path of the whole and of each part.
+  package mutating func movePaths(_ change: (String) -> String) {
+    func moved(_ part: Part) -> Part { Part(path: change(part.path), name: part.name) }
+    (path, wal, snap, database) = (
+      change(path), wal.map(moved), snap.map(moved), database.map(moved)
+    )
+  }
+}
+
+extension DataDirLayout.Part: JSONRecord {
+  package static var blank: Self { Self(path: "", name: "") }
+
+  package mutating func visit(_ fields: inout JSONFields) {
+    fields(path: "path", &path)
+    fields("name", &name)
+  }
+}
+
+extension TargetKind: JSONField {}

@@ -101,17 +101,8 @@ extension StartForecast {
   package func write(to writer: inout JSONWriter) {
     writer.beginObject()
     writer.field("release", release)
-    let (word, detail): (String, String?) =
-      switch outcome {
-      case .servesAll: ("serves-all", nil)
-      case .lacks(let lack): ("lacks", lack.text)
-      case .refusesWrites(let alarm): ("refuses-writes", alarm.text)
-      case .startsNewCluster: ("new-cluster", nil)
-      case .refuses(let message): ("refuses", message)
-      case .panics(let message): ("panics", message)
-      }
-    writer.field("outcome", word)
-    writer.field("detail", detail)
+    writer.field("outcome", outcome.words.name)
+    writer.field("detail", outcome.words.detail)
     writer.strings("assumes", assumptions.map(\.text))
     writer.endObject()
   }

@@ -21,6 +21,18 @@ package enum StartOutcome: Equatable, Sendable {
   /// The end of a server that meets a message which it cannot decode.
   package static let undecodable = panics("unmarshal should never fail")
 
+  /// Its name and its details in JSON.
+  var words: (name: String, detail: String?) {
+    switch self {
+    case .servesAll: ("serves-all", nil)
+    case .lacks(let lack): ("lacks", lack.text)
+    case .refusesWrites(let alarm): ("refuses-writes", alarm.text)
+    case .startsNewCluster: ("new-cluster", nil)
+    case .refuses(let message): ("refuses", message)
+    case .panics(let message): ("panics", message)
+    }
+  }
+
   /// Whether the server answers requests at all.
   package var isServing: Bool {
     switch self {
@@ -68,10 +80,13 @@ package enum Lack: Equatable, Sendable {
   case appliesAgain(after: UInt64)
   /// The server runs on data with a problem.
   case damagedData(Problem)
+  /// One of the others, in the words of a digest.
+  case told(String, isServing: Bool)
 
   /// Whether the server answers requests at all.
   package var isServing: Bool {
     switch self {
+    case .told(_, let isServing): isServing
     case .voter, .hangsOverLease, .stalls: false
     case .apiV3, .entries, .dropsWrites, .log, .endOfLog, .restoredRows, .wrongRevision,
       .appliesAgain, .damagedData:
@@ -95,6 +110,7 @@ package enum Lack: Equatable, Sendable {
       "drops the next \(count == 1 ? "write" : "\(grouped(count)) writes"): \(gap(applied, last))"
     case .stalls(let seconds, let applied, let last):
       "answers no request for \(seconds.map(duration) ?? "years"): \(gap(applied, last))"
+    case .told(let text, _): text
     case .log: "lacks the old log, and forms a new cluster"
     case .endOfLog(let index): "lacks what its log held after entry \(index)"
     case .restoredRows:
@@ -133,10 +149,13 @@ package enum StartAssumption: Equatable, Sendable {
   case runningPeers(count: Int, of: Int)
   /// The torn tail of the log had no acknowledged write.
   case harmlessTear(after: UInt64)
+  /// One of the others, in the words of a digest.
+  case told(String)
 
   /// The condition as it follows "with".
   package var text: String {
     switch self {
+    case .told(let text): text
     case .forcedNewCluster: "--force-new-cluster"
     case .newClusterState: "--initial-cluster-state new"
     case .maxLearners(let count): "--max-learners \(count)"

@@ -1,7 +1,6 @@
 package import ByteCoding
-package import DataDirCheck
+internal import DataDirCheck
 internal import DataDirReading
-package import Environment
 internal import SchemaFormat
 
 /// Which source lies on which branch of which history, and where the branches fork.
@@ -34,18 +33,11 @@ package struct HistoryTree: Sendable {
   /// For each source, its kinship with each earlier one.
   private var kinships: [[Kinship]] = []
 
-  /// Compares each pair of verified paths; nil if fewer than two have a database or a log.
+  /// Compares each pair of sources; nil if there are fewer than two.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  /// - Complexity: O(*n*) in the rows and entries, for each pair of paths
-  package init?(
-    _ reports: [TargetReport],
-    on fileSystem: any FileSystem,
-    progress: any ProgressSink
-  )
-    throws
-  {
-    let sources = try reports.compactMap { try Witnesses($0, on: fileSystem, progress: progress) }
+  /// - Complexity: O(*n*) in the rows and entries, for each pair of sources
+  package init?(_ sources: [Witnesses]) throws {
     guard sources.count > 1 else { return nil }
     let lineage = try Lineage(sources[0], Array(sources.dropFirst()))
     for (place, source) in sources.enumerated() {

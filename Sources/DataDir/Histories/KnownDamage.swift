@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import Findings
@@ -19,6 +20,10 @@ package struct KnownDamage: Sendable {
   package private(set) var isMixed = false
   /// Whether a well-formed leaf is known to be an old one, which the commit before may have, too.
   package private(set) var hasOldLeaf = false
+  /// Whether the log has lost writes that the database has, so that the database may have lost some.
+  ///
+  /// The rest of the segment shows that the log was not cut short by a copy.
+  package private(set) var mayBeUnwritten = false
   /// Whether its rows as a whole are not what the log beside it makes.
   private(set) var contradictsLog = false
   /// Whether a tool has put pairs among the rows, which hide none of them.
@@ -87,6 +92,10 @@ package struct KnownDamage: Sendable {
     let isApart =
       backend?.consistentIndex ?? 0 > report.parts?.wal?.lastValidIndex ?? .max
       || report.findings.contains { $0.problem == .databaseBehindSnapshot }
+    if let wal = report.parts?.wal, let last = wal.segments.last {
+      mayBeUnwritten =
+        backend?.consistentIndex ?? 0 > wal.lastValidIndex && last.validByteCount < last.byteCount
+    }
     // A file that was only rolled back has no pages of later commits.
     if report.findings.contains(where: { $0.problem == .databaseBehindSnapshot }),
       backend?.hasLaterRoot == true
@@ -106,6 +115,18 @@ package struct KnownDamage: Sendable {
     revisions = Set(
       causes.filter { $0.isOne(of: wrong) }.compactMap(\.place.revision?.key?.revision)
     )
+  }
+
+  /// Writes what a report does not show.
+  func pack(into packer: inout Packer) {
+    packer.flags(isDamaged, isOnlyOutrun, isRootLost, hidesEnds, isMixed, hasOldLeaf, hasStrays)
+  }
+
+  /// Reads that back.
+  mutating func unpack(from bytes: inout PackedBytes) throws(PackedBytes.Fault) {
+    let flags = try bytes.flags()
+    (isDamaged, isOnlyOutrun, isRootLost, hidesEnds) = (flags[0], flags[1], flags[2], flags[3])
+    (isMixed, hasOldLeaf, hasStrays) = (flags[4], flags[5], flags[6])
   }
 
   /// Notes that the tree has a well-formed leaf of an earlier commit.

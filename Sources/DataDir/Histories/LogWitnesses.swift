@@ -50,37 +50,44 @@ package struct WitnessWrite: BitwiseCopyable, Sendable {
 /// The entries of a log whose checksum is right, also behind damage, without their bytes.
 package struct LogWitnesses: Sendable {
   /// An entry.
-  struct Entry: BitwiseCopyable, Sendable {
-    var index: UInt64
-    var term: UInt64
-    /// Hash of its data; 0 without data, and for the entries with which each founder begins.
-    var hash: UInt64
+  package struct Entry: BitwiseCopyable, Sendable {
+    /// Raft index.
+    package var index: UInt64
+    /// Raft term.
+    package var term: UInt64
+    /// Hash of its data, of 48 bits; 0 without data, and for the entries with which each founder begins.
+    package var hash: UInt64
     /// Whether it has a request, whose id no other entry of any cluster has.
     var isUnique: Bool
+    /// Whether it is a put that only an alarm or a missing permission can refuse.
+    package var isCertainPut = false
   }
 
   /// The entries in the order of their indexes.
-  private(set) var entries: [Entry] = []
+  package internal(set) var entries: [Entry] = []
   /// Their writes in the same order.
-  package private(set) var writes: [WitnessWrite] = []
+  package internal(set) var writes: [WitnessWrite] = []
   /// The ranges that they delete, in the same order.
-  private(set) var ranges: [(index: UInt64, term: UInt64, keys: KeyInterval)] = []
+  var ranges: [(index: UInt64, term: UInt64, keys: KeyInterval)] = []
   /// The leases that they grant, in the same order.
-  private(set) var grants: [(index: UInt64, term: UInt64, lease: Int64)] = []
+  package internal(set) var grants: [(index: UInt64, term: UInt64, lease: Int64)] = []
   /// Indexes of the entries, in sequences without a gap.
-  package private(set) var runs: [ClosedRange<UInt64>] = []
+  package internal(set) var runs: [ClosedRange<UInt64>] = []
   /// Indexes that are known to be committed; entries before a snapshot of the leader may not be.
-  package private(set) var committed: Range<UInt64> = 0..<0
+  package internal(set) var committed: Range<UInt64> = 0..<0
   /// Whether an entry is about alarms or switches auth, so that any write may have been refused.
-  package private(set) var mayRefuse = false
+  package internal(set) var mayRefuse = false
   /// Whether the first entry about alarms or auth deactivates an alarm.
-  private(set) var beginsWithAlarm = false
+  var beginsWithAlarm = false
   /// Ids of member and cluster.
-  private(set) var metadata: MemberMetadata?
+  var metadata: MemberMetadata?
   /// Index of the snapshot with which a restore began the log; nil if none did.
   ///
   /// A restore writes term 1, in which no member ever campaigns (formats.md §4.4).
-  package private(set) var restoreIndex: UInt64?
+  package internal(set) var restoreIndex: UInt64?
+
+  /// Creates a log without entries.
+  init() {}
 
   /// Reads a log.
   ///
@@ -146,8 +153,8 @@ package struct LogWitnesses: Sendable {
     -> Entry
   {
     let isUnique = entry.type == .normal && data.byteCount > 0
-    let hash = entry.term > 1 && data.byteCount > 0 ? data.tableHash | 1 : 0
-    let found = Entry(index: entry.index, term: entry.term, hash: hash, isUnique: isUnique)
+    let hash = entry.term > 1 && data.byteCount > 0 ? data.xxh64 >> 16 | 1 : 0
+    var found = Entry(index: entry.index, term: entry.term, hash: hash, isUnique: isUnique)
     guard isUnique, let field = LoggedWrite.requestField(of: data) else { return found }
     if field == 10, !mayRefuse, case .alarm(let alarm) = Self.request(in: data) {
       beginsWithAlarm = alarm.action == .deactivate
@@ -189,6 +196,7 @@ package struct LogWitnesses: Sendable {
       // Only the first write has the key that is compared.
       if condition.modRevision != nil { condition = .unknown }
     }
+    found.isCertainPut = field == 4 && UnconditionalPut(decoding: data) != nil
     guard hasRange else { return found }
     var operations: [RequestOp.Request] =
       switch Self.request(in: data) {

@@ -94,6 +94,17 @@ package struct RowWitnesses: Sendable {
     removeCopies()
   }
 
+  /// Takes the rows of a digest, which has nothing of what old leaves prove.
+  init(
+    _ rows: [WitnessRow],
+    shown: [ClosedRange<Revision>],
+    compaction marks: (scheduled: Int64, finished: Int64)?
+  ) {
+    (self.rows, self.shown) = (rows, shown)
+    guard let marks, !shown.isEmpty else { return }
+    (compaction, spans) = (marks, shown.map { RowSpan($0, compacted: marks.scheduled) })
+  }
+
   /// Withdraws that no row lies before or after the tree if many do.
   ///
   /// Its root may be a part of another tree, above all if it is a single leaf in a file with branches.

@@ -55,7 +55,7 @@ struct WitnessPages: Sendable {
       case .damage: follows = false
       case .page(let page, let depth):
         progress.advance(byteCount: page.bytes.count)
-        guard damage.isDamaged || damage.isUnknown else { return }
+        guard damage.isDamaged || damage.isUnknown || damage.mayBeUnwritten else { return }
         separators.take(page, depth: depth)
         if separators.isMisplaced { follows = false }
         guard page.header.flags == .leaf, !separators.isMisplaced else { return }
@@ -248,7 +248,7 @@ struct WitnessPages: Sendable {
     row.page = page.isInline ? 0 : UInt32(clamping: page.id.rawValue)
     row.overflows =
       !page.isInline && element.value.upperBound > file.pageByteCount
-      && !(damage.isDamaged && leaf.confirms(element))
+      && !((damage.isDamaged || damage.mayBeUnwritten) && leaf.confirms(element))
     row.isTouched =
       leaf.isSpoiled(element)
       || damage.isDamaged

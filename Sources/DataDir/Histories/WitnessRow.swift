@@ -5,24 +5,25 @@ package import SchemaFormat
 
 /// Hashes of what a put writes, or of the key that a deletion names.
 ///
-/// A row and the entry that made it have the same content.
+/// A row and the entry that made it have the same content. Digests store these hashes, so they
+/// never change (digest.md).
 package struct WrittenContent: BitwiseCopyable, Hashable, Sendable {
   /// Hash of the key.
   package let key: UInt64
-  /// Hash of value and lease; 0 for a deletion.
+  /// Hash of value and lease, of 48 bits; 0 for a deletion.
   package let value: UInt64
 
   /// Hashes a put.
   package init(key: RawSpan, value: RawSpan, lease: Int64) {
-    self.key = key.tableHash
-    self.value = (value.tableHash ^ UInt64(bitPattern: lease) &* 0x9e37_79b9_7f4a_7c15) | 1
+    let mixed = value.xxh64 &+ UInt64(bitPattern: lease) &* 0x9e37_79b9_7f4a_7c15
+    self.init(keyHash: key.sha256Prefix, valueHash: mixed >> 16 | 1)
   }
 
   /// Hashes a deletion.
-  package init(key: RawSpan) { self.init(keyHash: key.tableHash) }
+  package init(key: RawSpan) { self.init(keyHash: key.sha256Prefix) }
 
-  /// Describes the deletion of a key that is known by its hash.
-  package init(keyHash: UInt64) { (key, value) = (keyHash, 0) }
+  /// Describes a put that is known by its hashes, or without a value a deletion.
+  package init(keyHash: UInt64, valueHash: UInt64 = 0) { (key, value) = (keyHash, valueHash) }
 
   /// The hash of the empty key, which only the row has that `--bump-revision` writes.
   package static let emptyKey = WrittenContent(key: RawSpan()).key
@@ -82,6 +83,11 @@ package struct WitnessRow: BitwiseCopyable, Sendable {
       : WrittenContent(key: key, value: value.extracting(view.value), lease: view.lease)
     lease = view.lease
     numbers = VersionNumbers(createRevision: view.createRevision, version: view.version)
+  }
+
+  /// Describes a row of a digest.
+  init(_ sum: RowSum, _ content: WrittenContent, lease: Int64, _ numbers: VersionNumbers) {
+    (self.sum, self.content, self.lease, self.numbers) = (sum, content, lease, numbers)
   }
 
   /// Its revision.

@@ -12,7 +12,8 @@ internal import WALFormat
 
 /// The rows and entries at one path, which show what history it is of.
 ///
-/// Database and log are each read once, when they are first asked for.
+/// Database and log are each read once, when they are first asked for. Those on another host are
+/// known from their digest.
 package final class Witnesses: Sendable {
   /// The path, as it was given.
   package let path: String
@@ -29,7 +30,8 @@ package final class Witnesses: Sendable {
   private let pages: WitnessPages?
   private let knownRows = Mutex<RowWitnesses?>(nil)
   private let knownLog = Mutex<LogWitnesses?>(nil)
-  private let meta: [[UInt8]: [UInt8]]
+  /// The pairs of bucket `meta`.
+  let meta: [[UInt8]: [UInt8]]
 
   /// Opens a path that was verified; nil for a single segment or snapshot.
   ///
@@ -41,8 +43,52 @@ package final class Witnesses: Sendable {
     progress: any ProgressSink
   ) throws {
     guard let layout = report.parts?.layout else { return nil }
-    try self.init(layout, report, KnownDamage(report), fileSystem, runner, progress, isOlder: false)
+    if let digest = try DigestWitnesses(of: report) {
+      try self.init(layout, report, digest, fileSystem, progress)
+    } else {
+      let damage = KnownDamage(report)
+      try self.init(layout, report, damage, fileSystem, runner, progress, isOlder: false)
+    }
   }
+
+  private init(
+    _ layout: DataDirLayout,
+    _ report: TargetReport,
+    _ digest: DigestWitnesses,
+    _ fileSystem: any FileSystem,
+    _ progress: any ProgressSink
+  ) throws {
+    (path, self.layout, self.report, damage) = (report.path, layout, report, digest.damage)
+    (self.fileSystem, runner, self.progress) = (fileSystem, SerialRunner(), progress)
+    meta = Self.pairs(of: .meta, in: report)
+    if report.origin?.isConnected == true, report.parts?.backend != nil, let part = layout.database
+    {
+      let file = try DatabaseFile(try fileSystem.open(part.path), name: part.name)
+      pages = WitnessPages(
+        file: file,
+        browser: try BoltBrowser(file: file.file, path: part.path),
+        damage: damage,
+        runner: runner,
+        progress: progress
+      )
+    } else {
+      pages = nil
+    }
+    let marks = damage.isMixed ? nil : (compactRevision, finishedCompactRevision)
+    knownRows.withLock {
+      $0 = RowWitnesses(digest.rows.rows, shown: digest.rows.shown, compaction: marks)
+    }
+    knownLog.withLock { $0 = digest.log }
+  }
+
+  private static func pairs(of bucket: EtcdBucket, in report: TargetReport) -> [[UInt8]: [UInt8]] {
+    let pairs = report.parts?.backend?.pairs(bucket) ?? []
+    let valid = pairs.filter { bucket.accepts($0.key.rawSpan, $0.value.rawSpan) }
+    return Dictionary(valid.map { ($0.key, $0.value) }) { $1 }
+  }
+
+  /// Whether its files are on another host, so that to read all of them is slow or impossible.
+  package var isFar: Bool { report?.origin != nil }
 
   /// Opens a path that was not verified.
   ///
@@ -160,6 +206,27 @@ package final class Witnesses: Sendable {
     try pages?.forEachRow { row, _, view, value in if let row { body(row, view, value) } }
   }
 
+  /// Calls a body with each row, without keeping them unless they are known already.
+  func forEachWitness(_ body: (WitnessRow) -> Void) throws {
+    guard isFar else { return try forEachRow { row, _, _ in body(row) } }
+    for row in try rows().rows { body(row) }
+  }
+
+  /// Returns the key and the value of a row; nil if only a digest is at hand.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func pair(of row: WitnessRow) throws -> KeyValue? {
+    guard let value = try values(beside: row)[row.revision] else { return nil }
+    do throws(ProtoError) { return try KeyValue(decoding: value.rawSpan) } catch { return nil }
+  }
+
+  /// Returns the key of a row; from a digest, the first digits of its SHA-256 after a `#`.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func name(of row: WitnessRow) throws -> [UInt8] {
+    try pair(of: row)?.key ?? Array(("#" + hexadecimal(row.content.key, digits: 16)).utf8)
+  }
+
   /// Returns the encoded values of all rows in the leaf of one row.
   func values(beside row: WitnessRow) throws -> [Revision: [UInt8]] {
     try pages?.values(onPage: row.page) ?? [:]
@@ -168,8 +235,10 @@ package final class Witnesses: Sendable {
   /// Reads the log again, and calls a body with each key that a write names.
   ///
   /// - Throws: `FileError` if the log cannot be read.
-  package func forEachWrittenKey(_ body: (RawSpan) -> Void) throws(FileError) {
-    try forEachWrite { write, data in
+  package func forEachWrittenKey(from index: UInt64 = 0, _ body: (RawSpan) -> Void)
+    throws(FileError)
+  {
+    try forEachWrite(from: index) { write, data in
       switch write {
       case .put(let key, _, _), .update(let key), .deletion(let key): body(data.extracting(key))
       case .deletions: break
@@ -178,8 +247,10 @@ package final class Witnesses: Sendable {
   }
 
   /// Reads the log again, and calls a body with each write and the data of its entry.
-  func forEachWrite(_ body: (LoggedWrite, RawSpan) -> Void) throws(FileError) {
-    _ = try walk()?.forEach(progress: progress) { _, step, window in
+  ///
+  /// Segments before the one with an index are left out.
+  func forEachWrite(from index: UInt64, _ body: (LoggedWrite, RawSpan) -> Void) throws(FileError) {
+    _ = try walk(from: index)?.forEach(progress: progress) { _, step, window in
       guard case .record(let record) = step, record.kind == .entry else { return true }
       let bytes = window.extracting(record.data ?? 0..<0)
       do throws(ProtoError) {
@@ -192,105 +263,19 @@ package final class Witnesses: Sendable {
     }
   }
 
-  private func walk() throws(FileError) -> WALWalk? {
+  private func walk(from index: UInt64 = 0) throws(FileError) -> WALWalk? {
     guard let path = layout.wal?.path, layout.kind != .segment, try fileSystem.exists(path) else {
       return nil
     }
-    return WALWalk(fileSystem, try WALDirectory(fileSystem: fileSystem, path: path))
+    let log = try WALDirectory(fileSystem: fileSystem, path: path)
+    return WALWalk(fileSystem, index == 0 ? log : log.beginning(at: index))
   }
 
   /// Returns the pairs of a bucket besides `key` that a server can read, and whether these are all.
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func pairs(of bucket: EtcdBucket) throws -> (pairs: [[UInt8]: [UInt8]], isWhole: Bool) {
-    try pages?.pairs(of: bucket) ?? ([:], false)
-  }
-}
-
-extension Witnesses {
-  /// Whether `verify` has found an error in its pages or rows.
-  package var isDamaged: Bool { damage.isDamaged }
-
-  /// Returns whether its tree is whole and has no error, also if it was not verified.
-  ///
-  /// - Throws: `FileError` if the database cannot be read.
-  package func isSound() throws -> Bool {
-    guard try !isDamaged && rows().shown == [RowWitnesses.start...RowWitnesses.end] else {
-      return false
-    }
-    guard damage.isUnknown else { return true }
-    var last = max(compactRevision, 1)
-    return try rows().rows.allSatisfy { row in
-      defer { last = max(last, row.sum.main) }
-      return row.sum.main - 1 <= last
-    }
-  }
-
-  /// Whether its bytes are proven by the SHA-256 of a backup.
-  package var isSealed: Bool { layout.kind == .backup && report?.verdict != .errors }
-
-  /// Index of the last entry that the database has applied; nil if it does not say so.
-  package var consistentIndex: UInt64? { integer(.consistentIndex).flatMap { $0 > 0 ? $0 : nil } }
-
-  /// Whether no page of a damaged database is a root, so that only its rows can be read.
-  private var isRootless: Bool { damage.isRootLost && meta.isEmpty }
-
-  /// Returns whether lost writes may have exposed a root page from before a restore.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func isRootSuspect() throws -> Bool {
-    let start = report?.parts?.wal?.restorePoint
-    guard damage.isMixed, let index = consistentIndex, index != start,
-      !RootMarks(index: index, compactRevision: compactRevision).isAfterRestore
-    else { return false }
-    let puts = try log().writes.lazy.filter { $0.kind == .put }
-    let indexes = Dictionary(puts.map { ($0.content, $0.index) }) { $1 }
-    let made = try rows().rows.compactMap { row in
-      indexes[row.content].map { (row: row, index: $0) }
-    }
-    // Only a restore leaves more revisions than entries.
-    guard start != nil || made.contains(where: { $0.row.sum.main - 1 > $0.index }) else {
-      return false
-    }
-    // The tree of a root ends with a row of an entry that it has applied.
-    return made.last { $0.row.isReached }?.index ?? .max > index
-  }
-
-  /// Term of that entry; nil up to 3.4.
-  var term: UInt64? { integer(.term) }
-
-  /// The revision of the last compaction that was begun; 0 for none.
-  package var compactRevision: Int64 {
-    max(Int64(clamping: integer(.scheduledCompactRev) ?? 0), finishedCompactRevision)
-  }
-
-  /// The revision of the last compaction that was finished; 0 for none.
-  package var finishedCompactRevision: Int64 { Int64(clamping: integer(.finishedCompactRev) ?? 0) }
-
-  /// Returns the current revision of the database; 1 without one.
-  ///
-  /// - Throws: `FileError` if the database cannot be read.
-  package func revision() throws -> Int64 {
-    let last = try rows().rows.last { [isRootless] in $0.isIntact && ($0.isReached || isRootless) }
-    return max(last?.sum.main ?? 1, compactRevision)
-  }
-
-  /// Returns whether the database has an alarm or auth, so that any write may have been refused.
-  ///
-  /// - Throws: `FileError` if the database cannot be read.
-  package func mayRefuse() throws -> Bool {
-    try !pairs(of: .alarm).pairs.isEmpty
-      || pairs(of: .auth).pairs[Array(AuthKey.authEnabled.rawValue.utf8)] == [1]
-  }
-
-  /// Returns the ids of the members that database and log name, as text.
-  func memberIDs() throws -> Set<[UInt8]> {
-    let owner = try log().metadata.map { hexadecimal($0.nodeID) }
-    let logged = (report?.parts?.members ?? []).map(\.idText) + [owner].compactMap { $0 }
-    return Set(try pairs(of: .members).pairs.keys).union(logged.map { Array($0.utf8) })
-  }
-
-  private func integer(_ key: MetaKey) -> UInt64? {
-    meta[Array(key.rawValue.utf8)].map { $0.rawSpan.bigEndian(at: 0) }
+    if pages == nil, isFar, let report { return (Self.pairs(of: bucket, in: report), false) }
+    return try pages?.pairs(of: bucket) ?? ([:], false)
   }
 }

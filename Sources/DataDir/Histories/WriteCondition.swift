@@ -6,7 +6,8 @@ internal import ProtoWire
 /// Kubernetes writes with a transaction that compares the `mod_revision` of the one key that it
 /// changes. So the rows of that key alone tell whether such a write took effect.
 struct WriteCondition: BitwiseCopyable, Equatable, Sendable {
-  private var word: Int64
+  /// The expected `mod_revision`, or one of the negative numbers below.
+  private(set) var word: Int64
 
   /// Nothing.
   static let always = WriteCondition(word: -1)
@@ -18,7 +19,7 @@ struct WriteCondition: BitwiseCopyable, Equatable, Sendable {
   /// The `mod_revision` that the first written key must have, 0 if it must not exist; nil for other conditions.
   var modRevision: Int64? { word >= 0 ? word : nil }
 
-  private init(word: Int64) { self.word = word }
+  init(word: Int64) { self.word = word }
 
   /// Reads the condition of the transaction in the data of an entry.
   ///

@@ -159,7 +159,7 @@ package struct LossAudit: Sendable {
     let wal = own.parts?.wal
     let keepsLog = wal?.firstIndex ?? result.firstIndex == result.firstIndex
     return isOwn(result) && lineage.relatives.isEmpty && !lineage.own.isDamaged
-      && !lineage.own.damage.hasWrongRows
+      && !lineage.own.damage.hasWrongRows && !lineage.own.damage.mayBeUnwritten
       && (keepsLog || isReplayed && wal?.soundPart == nil)
   }
 

@@ -132,6 +132,11 @@ struct UnprovenRows {
     else { return nil }
     if history.isUnlogged(row) { return .contradicted }
     guard !comparison.isJoined else { return history.doubt(about: row) }
+    if support.overflows, comparison.lineage.own.damage.mayBeUnwritten,
+      history.doubt(about: row) != nil
+    {
+      return .unwritten
+    }
     if support.votes > 0 || support.isOnFreePage { return nil }
     // A replay has made the row, or a database has it with a finding.
     if history.isWritten(row) { return support.doubt == .contradicted ? .contradicted : nil }

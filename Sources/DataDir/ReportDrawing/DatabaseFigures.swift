@@ -17,7 +17,9 @@ struct DatabaseFigures {
 
   /// Returns the figures, or the reason why the database is too damaged for them.
   func markup(in files: any FileSystem) throws -> Markup {
-    guard let part = report.parts?.layout.database, try files.exists(part.path) else { return "" }
+    guard report.origin == nil, let part = report.parts?.layout.database,
+      try files.exists(part.path)
+    else { return "" }
     var html: Markup = ""
     var map: PageMap?
     var rows: RowStream?

@@ -71,7 +71,7 @@ package struct ReportPage {
       html.add("<section id='path-\(place)'><h2>\(report.path)</h2>\n")
       for group in report.groups { html.add(markup(group)) }
       html.add(Self.facts(report))
-      if let log = report.parts?.wal, !log.segments.isEmpty {
+      if report.origin == nil, let log = report.parts?.wal, !log.segments.isEmpty {
         html.add("<h3>Write-ahead log</h3>\(LogChart(report, log).markup)")
       }
       let figures = DatabaseFigures(report: report, redaction: redaction, progress: progress)

@@ -1,13 +1,15 @@
 package import ByteCoding
 internal import DataDirReading
 package import Environment
+package import RemoteFiles
 internal import Synchronization
 internal import SystemIO
 
 /// The files of this machine, where a stored backup appears as what it holds.
 ///
 /// After ``unpack(_:progress:)``, the path of `backup.db.gz` is the backup, and that of
-/// `member.tar.gz` is a folder with `member` in it. These are read-only.
+/// `member.tar.gz` is a folder with `member` in it. These are read-only, and so is a path on
+/// another host, which unpacks its files itself.
 package final class UnpackingFileSystem: Sendable {
   /// What appears at a path, or why nothing does.
   private struct Mount {
@@ -20,8 +22,19 @@ package final class UnpackingFileSystem: Sendable {
   private let disk = DiskFileSystem()
   private let mounts = Mutex<[Mount]>([])
 
+  /// The files on other hosts.
+  package let remote: RemoteFileSystem
+  /// Whether reads are to fail from now on; nil if they never are.
+  package let isCanceled: (@Sendable () -> Bool)?
+
   /// Creates the file system, with nothing unpacked.
-  package init() {}
+  ///
+  /// - Parameters:
+  ///   - version: The version that `assay` must have on other hosts.
+  ///   - isCanceled: Is asked before each read.
+  package init(version: String, isCanceled: (@Sendable () -> Bool)? = nil) {
+    (remote, self.isCanceled) = (RemoteFileSystem(version: version), isCanceled)
+  }
 
   /// Unpacks a file, or reads a pipe to its end; any other path stays as it is.
   ///
@@ -30,6 +43,7 @@ package final class UnpackingFileSystem: Sendable {
   ///
   /// - Returns: A remark for the user, if other programs cannot take the file as it is.
   package func unpack(_ path: String, progress: any ProgressSink) -> String? {
+    guard RemotePath(path) == nil else { return nil }
     let outer = archive(around: path).flatMap { unpack($0, progress: progress) }
     return unpackFile(path, progress: progress) ?? outer
   }
@@ -150,11 +164,17 @@ package final class UnpackingFileSystem: Sendable {
     return (entry, tree)
   }
 
-  /// Returns the disk, unless one of the paths is unpacked.
+  /// Returns the files of the host of a path.
+  private func host(of path: String) -> any FileSystem { RemotePath(path) == nil ? disk : remote }
+
+  /// Returns the disk, unless one of the paths is unpacked or on another host.
   private func writable(_ paths: String...) throws(FileError) -> DiskFileSystem {
     for path in paths where isUnpacked(path) {
       let reason = "an archive or a pipe is only read; write to another path with --output"
       throw .failed(path: path, operation: "write", reason: reason)
+    }
+    for path in paths where RemotePath(path) != nil {
+      throw .failed(path: path, operation: "write", reason: "another host is only read")
     }
     return disk
   }
@@ -162,18 +182,23 @@ package final class UnpackingFileSystem: Sendable {
 
 extension UnpackingFileSystem: WritableFileSystem {
   package func status(_ path: String) throws(FileError) -> FileStatus {
-    guard let (entry, _) = try entry(path) else { return try disk.status(path) }
+    guard let (entry, _) = try entry(path) else { return try host(of: path).status(path) }
     return entry.status
   }
 
   package func list(_ path: String) throws(FileError) -> [DirectoryEntry] {
-    guard let (entry, tree) = try entry(path) else { return try disk.list(path) }
+    guard let (entry, tree) = try entry(path) else { return try host(of: path).list(path) }
     guard entry.kind == .directory else { throw .wrongKind(path: path, wanted: .directory) }
     return tree.list(entry)
   }
 
   package func open(_ path: String) throws(FileError) -> any ReadableFile {
-    guard let (entry, _) = try entry(path) else { return try disk.open(path) }
+    let file = try plainFile(path)
+    return isCanceled.map { CancelableFile(base: file, path: path, isCanceled: $0) } ?? file
+  }
+
+  private func plainFile(_ path: String) throws(FileError) -> any ReadableFile {
+    guard let (entry, _) = try entry(path) else { return try host(of: path).open(path) }
     guard let file = entry.file else {
       throw .wrongKind(path: path, wanted: entry.kind == .directory ? .file : .other)
     }
@@ -181,20 +206,20 @@ extension UnpackingFileSystem: WritableFileSystem {
   }
 
   package func details(_ path: String) throws(FileError) -> FileDetails? {
-    guard let (entry, _) = try entry(path) else { return try disk.details(path) }
+    guard let (entry, _) = try entry(path) else { return try host(of: path).details(path) }
     return entry.details
   }
 
   package func lockHolders(of path: String) throws(FileError) -> [LockHolder] {
-    isUnpacked(path) ? [] : try disk.lockHolders(of: path)
+    isUnpacked(path) ? [] : try host(of: path).lockHolders(of: path)
   }
 
   package func room(at path: String) throws(FileError) -> Int? {
-    isUnpacked(path) ? nil : try disk.room(at: path)
+    isUnpacked(path) ? nil : try host(of: path).room(at: path)
   }
 
   package func realPath(_ path: String) throws(FileError) -> String {
-    isUnpacked(path) ? path : try disk.realPath(path)
+    isUnpacked(path) || RemotePath(path) != nil ? path : try disk.realPath(path)
   }
 
   package func createLink(_ path: String, to target: String) throws(FileError) {
@@ -202,7 +227,11 @@ extension UnpackingFileSystem: WritableFileSystem {
   }
 
   package func lock(_ path: String, _ mode: LockMode) throws(FileError) -> any FileLock {
-    try entry(path) == nil ? try disk.lock(path, mode) : NeedlessLock()
+    guard RemotePath(path) == nil else {
+      // The other host shows a running member as it was at one moment.
+      return NeedlessLock()
+    }
+    return try entry(path) == nil ? try disk.lock(path, mode) : NeedlessLock()
   }
 
   package func createDirectory(_ path: String) throws(FileError) {
@@ -240,7 +269,7 @@ extension UnpackingFileSystem: WritableFileSystem {
   package func remove(_ path: String) throws(FileError) { try writable(path).remove(path) }
 }
 
-/// The lock on an unpacked file, which no other process can reach.
+/// The lock on a file that no other process can change.
 private final class NeedlessLock: FileLock {
   func unlock() {}
 }

@@ -11,11 +11,11 @@ static void complain(const char *text) {
   if (write(STDERR_FILENO, text, strlen(text)) < 0) _exit(127);
 }
 
-int start_child(char *const *words, const int *streams, int is_bound) {
+int start_child(char *const *words, const int *streams, int is_bound, int has_group) {
   pid_t child = fork();
-  if (child > 0) setpgid(child, child);
+  if (child > 0 && has_group) setpgid(child, child);
   if (child != 0) return child;
-  setpgid(0, 0);
+  if (has_group) setpgid(0, 0);
   if (is_bound) prctl(PR_SET_PDEATHSIG, SIGKILL);
   sigset_t none;
   sigemptyset(&none);

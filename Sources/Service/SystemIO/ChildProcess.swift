@@ -26,6 +26,8 @@ package final class ChildProcess {
   }
 
   private let id: pid_t
+  /// Whether it has a process group of its own.
+  private let hasGroup: Bool
   private var known: Ending?
 
   /// Starts a program that appends its output to a file, and does not outlive the calling thread.
@@ -38,11 +40,14 @@ package final class ChildProcess {
     try self.init(words, streams: [none, log, log], isBound: true)
   }
 
-  init(_ words: [String], streams: [Descriptor], isBound: Bool) throws(FileError) {
+  init(_ words: [String], streams: [Descriptor], isBound: Bool, hasGroup: Bool = true)
+    throws(FileError)
+  {
+    self.hasGroup = hasGroup
     let texts = unsafe words.map { unsafe strdup($0.systemPath) } + [nil]
     defer { for place in words.indices { unsafe free(texts[place]) } }
     let started = retryingInterrupts {
-      unsafe start_child(texts, streams.map(\.number), isBound ? 1 : 0)
+      unsafe start_child(texts, streams.map(\.number), isBound ? 1 : 0, hasGroup ? 1 : 0)
     }
     withExtendedLifetime(streams) {}
     id = try started.orThrow(words.first ?? "", "start")
@@ -58,7 +63,7 @@ package final class ChildProcess {
     let numbers: [Signal: Int32] = [
       .kill: SIGKILL, .terminate: SIGTERM, .stop: SIGSTOP, .resume: SIGCONT,
     ]
-    if known == nil { Glibc.kill(-id, numbers[signal] ?? 0) }
+    if known == nil { Glibc.kill(hasGroup ? -id : id, numbers[signal] ?? 0) }
   }
 
   /// Kills it, and waits for its end.

@@ -30,17 +30,7 @@ package final class PipedProgram: @unchecked Sendable {
 
   /// Starts a command of the shell.
   package init(_ command: String) throws(FileError) {
-    // Unlike a pipe, a socket can be written without the risk of SIGPIPE.
-    func pair() throws(FileError) -> (Descriptor, Descriptor) {
-      var ends: [Int32] = [0, 0]
-      let kind = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
-      _ = try retryingInterrupts { unsafe socketpair(AF_UNIX, kind, 0, &ends) }.orThrow(
-        command,
-        "start"
-      )
-      return (Descriptor(ends[0]), Descriptor(ends[1]))
-    }
-    let (lines, remarks) = (try pair(), try pair())
+    let (lines, remarks) = (try Descriptor.pair(for: command), try Descriptor.pair(for: command))
     (socket, errors) = (lines.0, remarks.0)
     process = try ChildProcess(
       ["/bin/sh", "-c", command],

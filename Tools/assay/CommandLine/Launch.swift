@@ -2,11 +2,12 @@ internal import AssayKit
 internal import DataDirReading
 internal import DataDirWriting
 internal import Environment
+internal import RemoteFiles
 internal import SystemIO
 internal import Unpacking
 
 /// The files that verbs read and write; a stored backup on the command line appears unpacked.
-let userFiles = UnpackingFileSystem()
+let userFiles = UnpackingFileSystem(version: Version.current)
 /// The same files for verbs that only read; a running member stands still once it is frozen.
 let frozenFiles = FrozenFileSystem(userFiles)
 
@@ -49,6 +50,7 @@ struct Launch {
         if arguments.has(.redact) { output.redaction = .on }
         if arguments.has(.help) { return showHelp() }
         announceTraps(isWritingInPlace: command.writesInPlace(arguments))
+        userFiles.remote.shell = try arguments.remoteShell()
         unpackSources(arguments)
         let outputs = command.options.filter { ["output", "html"].contains($0.name) }
         try command.keepOutsideSources(outputs.flatMap(arguments.texts), arguments)

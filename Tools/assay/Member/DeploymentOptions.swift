@@ -20,12 +20,10 @@ extension Option {
 extension ParsedArguments {
   /// Returns the deployment that the command line names; nil if it names none.
   func deployment() throws -> Deployment? {
-    var path = text(.deployment)
-    if path == nil, let name = text(.unit) {
-      path = Deployment.file(ofUnit: name, host: .current, on: userFiles)
-      if path == nil { throw UnreadableInput("\(shown(name)): no such unit; give --deployment") }
-    }
-    return try path.map { try Deployment($0, unit: text(.unit), host: .current, on: userFiles) }
+    try Assay(userFiles, progress: SilentProgress()).deployment(
+      at: text(.deployment),
+      unit: text(.unit)
+    )
   }
 
   /// Returns the paths and the deployment that are named, or else the only member of this host.

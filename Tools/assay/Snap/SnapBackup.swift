@@ -28,7 +28,7 @@ extension Command {
       moment, without their history.
       """,
     arguments: [.dataDirectory, backupFile],
-    options: [.logDirectory, acceptLoss] + Option.moments + [.source],
+    options: [.logDirectory, acceptLoss, digestFile] + Option.moments + [.source],
     examples: [Example("snap backup demo.etcd new.db", "a backup without a running etcd")],
     run: backUp
   )
@@ -36,8 +36,29 @@ extension Command {
 
 private let backupFile = Argument("FILE", "the backup to write; must not exist", count: .optional)
 private let acceptLoss = Option.flag("accept-loss", "write the backup even if writes are missing")
+private let digestFile = Option.text("digest", "FILE", "also write the digest of the backup")
 
 private func backUp(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
+  guard let digest = arguments.text(digestFile) else { return try writeBackup(arguments, output) }
+  guard let backup = arguments.all(backupFile).first else {
+    throw UsageError("--digest needs FILE")
+  }
+  try Command.snapBackup.keepOutsideSources([digest], arguments)
+  let status = try writeBackup(arguments, output)
+  guard status == .clean else { return status }
+  let result = try Assay(userFiles, progress: output.progress).writeDigest(of: backup, to: digest)
+  guard !result.isSound else {
+    output.line("wrote \(shown(digest))")
+    return .clean
+  }
+  if result.failures.isEmpty { _ = output.show(result, arguments, isBrief: true) }
+  for text in result.failures + ["no digest was written"] {
+    output.remark("assay snap backup: \(text)")
+  }
+  return result.failures.isEmpty ? .errorsFound : .unreadable
+}
+
+private func writeBackup(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let disk = userFiles
   let target = arguments.one(backupFile)
   try Command.snapBackup.keepOutsideSources(arguments.all(backupFile), arguments)

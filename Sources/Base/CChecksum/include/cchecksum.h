@@ -24,6 +24,12 @@ void checksum_sha256_blocks(uint32_t *state, const uint8_t *blocks, size_t block
 /// Does the same without special instructions.
 void checksum_sha256_blocks_portable(uint32_t *state, const uint8_t *blocks, size_t block_count);
 
+/// Returns the first eight bytes of the SHA-256 of some bytes, as a big-endian number.
+uint64_t checksum_sha256_prefix(const uint8_t *bytes, size_t byte_count);
+
+/// Returns the XXH64 of some bytes, with seed 0.
+uint64_t checksum_xxh64(const uint8_t *bytes, size_t byte_count);
+
 /// Two words.
 typedef struct {
   uint64_t first, second;

@@ -51,9 +51,9 @@ struct ClusterRecovery {
     let commands = comparison.histories.compactMap { history -> String? in
       let own = history.paths.compactMap { path in sites.first { $0.report.path == path } }
       guard let first = own.first(where: { $0.root != nil }) else {
-        return own.first.map { ShellCommand.restore($0.report.path, to: "NEW").text }
+        return own.first.map { ShellCommand.restore($0.source, to: "NEW").text }
       }
-      let others = members.map(\.path).filter { $0 != first.report.path }
+      let others = sites.filter { $0.report.path != first.report.path }.map(\.source)
       return ShellCommand(["assay", "repair", first.directory] + others + ["--alone"])
         .adding(first.parts.layout.logOption).text
     }

@@ -2,6 +2,7 @@ internal import DataDirCheck
 internal import DataDirReading
 package import Deployments
 internal import Environment
+internal import RemoteFiles
 package import Replay
 package import SchemaFormat
 internal import Unpacking
@@ -48,7 +49,13 @@ package struct DeployedPaths {
     assay.unpack(named)
     var given = Array(named.prefix(1))
     for path in named.dropFirst() {
-      let folder = try SourceFolder(path, on: assay.fileSystem)
+      var folder: SourceFolder?
+      do throws(FileError) {
+        folder = try SourceFolder(path, on: assay.fileSystem)
+      } catch {
+        // A host that is down does not keep the others from being verified.
+        if RemotePath(path) == nil { throw error }
+      }
       given += folder?.paths ?? [path]
       guard let names = folder?.otherNames, !names.isEmpty else { continue }
       let more = names.count > 8 ? ["\(names.count - 8) more"] : []
@@ -70,7 +77,8 @@ package struct DeployedPaths {
     throws
   {
     let files = assay.fileSystem
-    let first = try paths.first { try files.exists($0) && files.status($0).kind == .directory }
+    let near = paths.filter { RemotePath($0) == nil }
+    let first = try near.first { try files.exists($0) && files.status($0).kind == .directory }
     guard let directory = deployment.dataDirectory else {
       isOwnFirst = true
       guard first == nil else { return }
@@ -80,7 +88,9 @@ package struct DeployedPaths {
       )
     }
     let own = try files.exists(directory) ? files.realPath(directory) : nil
-    if let place = try paths.firstIndex(where: { try files.exists($0) && files.realPath($0) == own }
+    if let place = try paths.firstIndex(where: {
+      try near.contains($0) && files.exists($0) && files.realPath($0) == own
+    }
     ) {
       paths.insert(paths.remove(at: place), at: 0)
     } else {

@@ -32,6 +32,9 @@ struct MemberSite {
   /// The path that steps name.
   var directory: String { root ?? parts.layout.path }
 
+  /// The path from which a command reads it; a digest has no rows to give.
+  var source: String { report.origin == nil ? report.path : parts.layout.path }
+
   /// Returns the steps for a finding that need no planner; empty if there are none.
   func steps(for finding: Finding) -> [RecoveryStep] {
     let isError = finding.severity == .error

@@ -68,29 +68,66 @@ package struct Recovery {
     }
   }
 
-  /// Plans the repair of a path with some others; nil without a planner.
-  private func plan(_ place: Int, with others: [Int]) throws -> RepairPlan? {
-    let goal = place == 0 ? setting.goal : RepairGoal()
-    return try setting.plan?(reports[place], others.map { reports[$0] }, goal)
+  /// What a repair would do.
+  private struct Offer {
+    var prospect: RepairProspect
+    /// The plan; nil if another host has made it.
+    var plan: RepairPlan?
+    var losesData: Bool { !prospect.losses.isEmpty }
   }
 
-  /// Returns the command that carries out a plan; nil if it is no repair.
-  private func step(for plan: RepairPlan, options: [String] = []) -> RecoveryStep? {
-    guard case .repair(let steps, _) = plan.verdict, let layout = plan.report.parts?.layout else {
-      return nil
-    }
-    let (root, isInPlace) = (layout.rootPath ?? plan.path, !setting.isPacked(plan.path))
-    let digests = plan.report.digests.filter(\.isError).map(\.path)
+  /// Plans the repair of a path with some others; nil without a planner.
+  ///
+  /// For a path on another host there is only the plan that this host has made, without any others.
+  private func offer(_ place: Int, with others: [Int], goal: RepairGoal? = nil) throws -> Offer? {
+    let report = reports[place]
+    guard let planner = setting.plan else { return nil }
+    guard report.origin == nil else { return report.prospect.map { Offer(prospect: $0) } }
+    let usual = place == 0 ? setting.goal : RepairGoal()
+    let plan = try planner(report, others.map { reports[$0] }, goal ?? usual)
+    return Offer(prospect: plan.prospect, plan: plan)
+  }
+
+  /// Returns the command that carries out an offer; nil if it is no repair.
+  private func step(for offer: Offer, of report: TargetReport, options: [String] = [])
+    -> RecoveryStep?
+  {
+    guard !offer.prospect.actions.isEmpty, let layout = report.parts?.layout else { return nil }
+    let (root, isInPlace) = (layout.rootPath ?? report.path, !setting.isPacked(report.path))
+    let digests = report.digests.filter { $0.isError && report.origin == nil }.map(\.path)
     let command = ShellCommand(["assay", "repair", root] + digests + options + layout.logOption)
       .adding(isInPlace ? ["--in-place"] : ["--output", "repaired.etcd"])
-      .adding(plan.losesData ? ["--accept-loss"] : [])
-    // The action of a deletion names its key, which a redacted report must not have.
-    let actions = steps.map { step in
-      if case .delete = step { "takes out what no server writes" } else { step.action }
+      .adding(offer.losesData ? ["--accept-loss"] : [])
+    let text = offer.prospect.actions.reduce(into: [String]()) {
+      if !$0.contains($1) { $0.append($1) }
     }
-    let text = actions.reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
     let purpose = Purpose.repair(text.joined(separator: "; "), isInPlace: isInPlace)
-    return RecoveryStep(command, purpose, loses: plan.losses).on(root)
+    return RecoveryStep(command, purpose, loses: offer.prospect.losses).on(root)
+  }
+
+  /// Sets the first line of a report from the repair that it offers.
+  private mutating func describe(_ place: Int, by offer: Offer) throws {
+    var prospect = offer.prospect
+    if let plan = offer.plan { prospect.keys = try plan.concernedKeys(progress: setting.progress) }
+    reports[place].describe(prospect)
+  }
+}
+
+extension RepairPlan {
+  fileprivate var prospect: RepairProspect {
+    var found = RepairProspect()
+    found.losses = losses
+    switch verdict {
+    case .sound: break
+    case .refused(let refusal): found.refusal = "\(refusal.reason); \(refusal.advice(for: self))"
+    case .repair(let steps, let promise):
+      // The action of a deletion names its key, which a redacted report must not have.
+      found.actions = steps.map { step in
+        if case .delete = step { "takes out what no server writes" } else { step.action }
+      }
+      found.lastIndex = promise.lastIndex
+    }
+    return found
   }
 }
 
@@ -108,18 +145,24 @@ extension Recovery {
       let place = compared[number]
       // A database in another format can be made anew like any other.
       guard reports[place].firstThings.allSatisfy({ $0.has(.spoilsDatabase) }) else { continue }
-      let others = compared.indices.filter { $0 != number && found.members[$0].isOfCluster }
-      guard let plan = try plan(place, with: others.map { compared[$0] }) else { continue }
-      reports[place].explainRefusal(of: plan)
-      guard case .repair(_, let promise) = plan.verdict else { continue }
+      let others = compared.indices.filter { other in
+        other != number && found.members[other].isOfCluster && reports[place].origin == nil
+          && reports[compared[other]].givesRows
+      }
+      guard let offer = try offer(place, with: others.map { compared[$0] }) else { continue }
+      reports[place].explainRefusal(of: offer.prospect)
+      guard !offer.prospect.actions.isEmpty else { continue }
       // A member of several can be replaced, which loses nothing. If it comes back instead, the
       // others rely on the committed entries that it had.
-      let owed = min(found.members[number].lastIndex, found.committedIndex)
-      guard found.voterCount <= 1 || !plan.losesData && promise.lastIndex >= owed else { continue }
-      let paths = others.map { found.members[$0].path }.filter { !plan.unusedPaths.contains($0) }
-      repairs[number] = step(for: plan, options: paths)
-      if !plan.losesData { found.noteRepair(of: number, upTo: promise.lastIndex) }
-      try reports[place].describe(plan, progress: setting.progress)
+      let (last, owed) = (
+        offer.prospect.lastIndex, min(found.members[number].lastIndex, found.committedIndex)
+      )
+      guard found.voterCount <= 1 || !offer.losesData && last >= owed else { continue }
+      let unused = offer.plan?.unusedPaths ?? []
+      let paths = others.map { found.members[$0].path }.filter { !unused.contains($0) }
+      repairs[number] = step(for: offer, of: reports[place], options: paths)
+      if !offer.losesData { found.noteRepair(of: number, upTo: last) }
+      try describe(place, by: offer)
     }
     let plan = ClusterRecovery(
       comparison: found,
@@ -186,26 +229,27 @@ extension Recovery {
         + "neither a repair nor a new member keeps them, but a restore of all does"
       return reports[place].revise { if $0.asksForRecovery { $0.refusal = text } }
     }
-    guard let plan = try plan(place, with: []) else {
+    guard let offer = try offer(place, with: []) else {
       let command = ShellCommand(["assay", "repair", root]).adding(site.parts.layout.logOption)
       return reports[place].offer([RecoveryStep(command, .planRepair)])
     }
+    reports[place].prospect = offer.prospect
     var isDamaged = asking.contains { $0.severity == .error }
     // A power cut leaves a torn tail, but so does a copy that was cut short. Beside other damage
     // that is likely, and a voter must not come back without entries that it has acknowledged.
     let torn = site.lossOfTornTail
-    if case .repair(let steps, _) = plan.verdict, torn != nil, steps.count > 1 { isDamaged = true }
-    let mayLose = plan.losesData || isDamaged && torn != nil
-    guard var step = step(for: plan), !mayLose || replacement == nil else {
-      reports[place].explainRefusal(of: plan)
+    if torn != nil, offer.prospect.actions.count > 1 { isDamaged = true }
+    let mayLose = offer.losesData || isDamaged && torn != nil
+    guard var step = step(for: offer, of: report), !mayLose || replacement == nil else {
+      reports[place].explainRefusal(of: offer.prospect)
       // Among members that were compared, only the plan for their cluster replaces one.
       if isDamaged, let replacement, comparison?.plan == nil { reports[place].offer(replacement) }
       return
     }
-    if !plan.losesData, let torn { step.losses = [torn] }
+    if !offer.losesData, let torn { step.losses = [torn] }
     reports[place].offer([step])
-    try reports[place].describe(plan, progress: setting.progress)
-    if !plan.losesData, torn != nil {
+    try describe(place, by: offer)
+    if !offer.losesData, torn != nil {
       reports[place].impact?.outlook = isDamaged ? .mayLose : .mendedAfterPowerCut
     }
   }
@@ -213,14 +257,16 @@ extension Recovery {
   /// Adds the steps that turn a healthy voter into a single-member cluster after quorum loss.
   private mutating func addWayOut(to place: Int, _ site: MemberSite) throws {
     let report = reports[place]
-    guard comparison == nil, let plan = setting.plan, site.parts.owner != nil,
+    guard comparison == nil, setting.plan != nil, site.parts.owner != nil,
       site.parts.members.count(where: { !$0.isLearner }) > 1, report.verdict != .errors,
       report.findings.allSatisfy(\.steps.isEmpty), let command = site.goOnAlone
     else { return }
     reports[place].wayOut = [RecoveryStep(command, .goOnAlone)]
-    guard setting.isDeployed else { return }
-    let alone = try plan(report, [], RepairGoal { $0.goesOnAlone = true })
-    if let step = step(for: alone, options: ["--alone"]) { reports[place].wayOut = [step] }
+    guard setting.isDeployed, report.origin == nil,
+      let alone = try offer(place, with: [], goal: RepairGoal { $0.goesOnAlone = true }),
+      let step = step(for: alone, of: report, options: ["--alone"])
+    else { return }
+    reports[place].wayOut = [step]
   }
 }
 
@@ -243,15 +289,18 @@ extension TargetReport {
     }
   }
 
+  /// Whether a repair of another path can take rows from it, without fetching all of its files.
+  fileprivate var givesRows: Bool { origin.map { $0.isConnected && verdict != .errors } ?? true }
+
   /// Gives steps to the findings that ask for a recovery.
   fileprivate mutating func offer(_ steps: [RecoveryStep]) {
     revise { if $0.asksForRecovery { $0.steps = steps } }
   }
 
   /// Tells the findings that ask for a recovery why the planner has refused one, if it has.
-  fileprivate mutating func explainRefusal(of plan: RepairPlan) {
-    guard case .refused(let refusal) = plan.verdict else { return }
-    let text = "not possible, because \(refusal.reason); \(refusal.advice(for: plan))"
+  fileprivate mutating func explainRefusal(of prospect: RepairProspect) {
+    guard let refusal = prospect.refusal else { return }
+    let text = "not possible\(origin == nil ? "" : " on its host alone"), because \(refusal)"
     revise { if $0.asksForRecovery { $0.refusal = text } }
   }
 

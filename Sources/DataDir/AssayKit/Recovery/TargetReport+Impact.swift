@@ -18,19 +18,12 @@ extension TargetReport {
   }
 
   /// Sets the impact from a planned repair.
-  ///
-  /// - Throws: `FileError` if a source cannot be read.
-  mutating func describe(_ plan: RepairPlan, progress: any ProgressSink) throws {
+  mutating func describe(_ repair: RepairProspect) {
     var found = Impact(harm ?? .rows)
-    let isCertain = plan.losses.contains { $0.kind == .lost || $0.kind == .changed }
-    found.outlook = !plan.losesData ? .mended : isCertain ? .loses : .mayLose
-    var keys = plan.losesData ? plan.affectedKeys : try plan.mendedKeys(progress: progress)
-    let objects = keys.filter { ObjectKey.title(of: $0) != nil }
-    if !objects.isEmpty { (keys, found.areObjects) = (objects, true) }
-    found.keyCount = keys.count
-    found.example = keys.max { ObjectKey.weight(of: $0) < ObjectKey.weight(of: $1) }
-      .map { ObjectKey.title(of: $0) ?? printable($0) }
-    impact = found
+    let isCertain = repair.losses.contains { $0.kind == .lost || $0.kind == .changed }
+    found.outlook = repair.losses.isEmpty ? .mended : isCertain ? .loses : .mayLose
+    (found.keyCount, found.areObjects, found.example) = repair.keys
+    (impact, prospect) = (found, repair)
   }
 
   /// What has happened; nil if nothing needs to be done.
@@ -67,5 +60,20 @@ extension TargetReport {
     }
     let isOfRows = worst.problem.layer == .mvcc || worst.has(.foundByReplay)
     return isOfRows ? .rows : .other(worst.problem)
+  }
+}
+
+extension RepairPlan {
+  /// Counts the keys that it loses, or else those that it mends, and names the one that matters most.
+  ///
+  /// - Throws: `FileError` if a source cannot be read.
+  func concernedKeys(progress: any ProgressSink) throws -> (
+    count: Int, areObjects: Bool, example: String?
+  ) {
+    let all = losesData ? affectedKeys : try mendedKeys(progress: progress)
+    let objects = all.filter { ObjectKey.title(of: $0) != nil }
+    let keys = objects.isEmpty ? all : objects
+    let first = keys.max { ObjectKey.weight(of: $0) < ObjectKey.weight(of: $1) }
+    return (keys.count, !objects.isEmpty, first.map { ObjectKey.title(of: $0) ?? printable($0) })
   }
 }

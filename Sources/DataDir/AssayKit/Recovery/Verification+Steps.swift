@@ -18,12 +18,18 @@ extension Verification {
   ///
   /// - Parameters:
   ///   - supervision: What starts the members.
+  ///   - hosts: How other hosts are reached.
   ///   - unpacking: Returns the steps that make plain files of a path; nil if it has plain files.
-  mutating func complete(_ supervision: Supervision, unpacking: (String) -> [RecoveryStep]?) {
+  mutating func complete(
+    _ supervision: Supervision,
+    hosts: OtherHosts = OtherHosts(),
+    unpacking: (String) -> [RecoveryStep]?
+  ) {
     func fitted(_ steps: [RecoveryStep], in root: String?, of path: String? = nil) -> [RecoveryStep]
     {
       let used = steps.filter(\.purpose.needsPlainFiles).compactMap { $0.directory ?? root ?? path }
-      return used.lazy.compactMap(unpacking).first ?? supervision.steps(steps, in: root)
+      return used.lazy.compactMap(unpacking).first
+        ?? supervision.steps(steps, in: root).map(hosts.fitted)
     }
     let generic = comparison?.plan?.steps ?? []
     let common = fitted(generic, in: nil)

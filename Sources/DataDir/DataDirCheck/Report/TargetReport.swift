@@ -88,6 +88,19 @@ package struct Coverage: Sendable {
   package init() {}
 }
 
+/// What a report has in the place of files, if it was made on another host.
+package struct ReportOrigin: Sendable {
+  /// Whether single pages can be fetched from that host.
+  package let isConnected: Bool
+  /// The hashes of its rows and entries, as the digest has them.
+  package let witnesses: [UInt8]
+
+  /// Describes a digest.
+  package init(isConnected: Bool, witnesses: [UInt8]) {
+    (self.isConnected, self.witnesses) = (isConnected, witnesses)
+  }
+}
+
 /// What was found at one path.
 package struct TargetReport: Sendable {
   /// The path as it was given.
@@ -116,6 +129,10 @@ package struct TargetReport: Sendable {
   package var impact: Impact?
   /// Steps to take after a loss of quorum; empty unless the member is healthy and has peers.
   package var wayOut: [RecoveryStep] = []
+  /// What a repair without further sources would do; nil if none was planned.
+  package var prospect: RepairProspect?
+  /// The digest that it comes from; nil if the files were read here.
+  package var origin: ReportOrigin?
 
   /// Creates an empty report.
   package init(path: String, kind: TargetKind) {

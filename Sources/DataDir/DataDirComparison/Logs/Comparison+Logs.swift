@@ -5,33 +5,17 @@ internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 internal import Findings
-
-extension MemberComparer {
-  /// Reads the entries that the logs of one cluster have in common.
-  func readLogs(_ state: inout Comparison) throws(FileError) {
-    let places = state.grouping.places
-    guard places.count > 1 else { return }
-    // Two logs have nothing in common before the second lowest first entry.
-    let firstIndexes = places.compactMap { state.members[$0].log?.firstIndex }.sorted()
-    let common = firstIndexes.count > 1 ? firstIndexes[1] : firstIndexes.first ?? 0
-    let applied = state.members.map(\.appliedIndex).filter { $0 > 0 }.min() ?? 0
-    for place in places {
-      let parts = state.members[place].parts
-      guard let part = parts.layout.wal, let log = parts.wal else { continue }
-      state.digests[place] = try EntryDigests(
-        of: log,
-        try WALDirectory(fileSystem: fileSystem, path: part.path),
-        from: applied < common ? applied + 1 : common,
-        changesAfter: applied,
-        in: fileSystem,
-        runner: runner,
-        progress: progress
-      )
-    }
-  }
-}
+internal import Histories
 
 extension Comparison {
+  /// Reads the logs of the cluster, if there are several.
+  mutating func readLogs() throws(FileError) {
+    for place in grouping.places where grouping.places.count > 1 {
+      guard let wal = members[place].log else { continue }
+      logs[place] = ComparedLog(try members[place].witnesses.log(), wal)
+    }
+  }
+
   /// Groups the logs that agree, finds copies of a member, and writes the summary.
   ///
   /// A group of logs that agree is a history. The directories are described from that of the first
@@ -59,7 +43,7 @@ extension Comparison {
   }
 
   private func agreement(_ one: Int, _ other: Int) -> LogAgreement {
-    guard let own = digests[one], let others = digests[other] else { return .apart }
+    guard let own = logs[one], let others = logs[other] else { return .apart }
     return LogAgreement(members[one], own, members[other], others)
   }
 

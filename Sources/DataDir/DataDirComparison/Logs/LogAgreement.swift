@@ -25,21 +25,21 @@ extension LogAgreement {
   /// - Complexity: O(*n*) in the entries that both hold
   init(
     _ one: ComparedMember,
-    _ ownDigests: EntryDigests,
+    _ own: ComparedLog,
     _ other: ComparedMember,
-    _ otherDigests: EntryDigests
+    _ theirs: ComparedLog
   ) {
-    guard let left = ownDigests.indexes, let right = otherDigests.indexes, left.overlaps(right)
+    guard let left = own.indexes, let right = theirs.indexes, left.overlaps(right)
     else {
       self = .apart
       return
     }
     let common = left.clamped(to: right)
-    guard let index = common.first(where: { ownDigests[$0] != otherDigests[$0] }) else {
+    guard let index = common.first(where: { !own.agrees(with: theirs, at: $0) }) else {
       self = .same(common)
       return
     }
-    let agreesAgain = (index...common.upperBound).contains { ownDigests[$0] == otherDigests[$0] }
+    let agreesAgain = (index...common.upperBound).contains { own.agrees(with: theirs, at: $0) }
     let terms = (one.log?.term(at: index), other.log?.term(at: index))
     guard !agreesAgain, let ownTerm = terms.0, let otherTerm = terms.1, ownTerm != otherTerm else {
       self = .conflict(at: index)

@@ -43,11 +43,9 @@ struct BucketComparison: Sendable {
   /// - Parameters:
   ///   - start: The lower consistent index.
   ///   - log: A log that has every entry after it.
-  ///   - digests: Digests of that log.
-  init(after start: UInt64, _ log: WALReport, _ digests: EntryDigests) {
-    var changed = Set(
-      digests.leaseChanges.filter { $0.index > start }.map { Subject.lease($0.lease) }
-    )
+  ///   - entries: The entries of that log.
+  init(after start: UInt64, _ log: WALReport, _ entries: ComparedLog) {
+    var changed = Set(entries.leases(changedAfter: start).map(Subject.lease))
     for entry in log.keptEntries where entry.index > start {
       if let subject = Self.subject(of: entry.payload.kind) { changed.insert(subject) }
     }

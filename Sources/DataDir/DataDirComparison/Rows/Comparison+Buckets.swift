@@ -1,6 +1,9 @@
 internal import ByteCoding
+internal import DataDirCheck
 internal import Environment
 internal import Findings
+internal import Histories
+internal import SchemaFormat
 
 extension MemberComparer {
   /// Compares leases, users, roles, members, alarms and versions of the cluster's databases.
@@ -10,6 +13,10 @@ extension MemberComparer {
         && state.members[place].appliedIndex > 0
     }
     guard places.count > 1 else { return }
+    for member in places.map({ state.members[$0] }) where member.witnesses.isFar {
+      guard member.database?.isComplete(EtcdBucket.authRoles.rawValue) == false else { continue }
+      state.report.addUnproven("the roles of \(member.path): they name keys, so no digest has them")
+    }
     var found: [Int: [(other: Int, difference: BucketComparison.Difference)]] = [:]
     for (position, one) in places.enumerated() {
       for other in places[..<position] {
@@ -39,11 +46,11 @@ extension Comparison {
     guard let left = members[one].database, let right = members[other].database else { return [] }
     let start = min(members[one].appliedIndex, members[other].appliedIndex)
     guard let witness = witness(between: one, other), let log = members[witness].log,
-      let digests = digests[witness]
+      let entries = logs[witness]
     else {
       return nil
     }
-    return BucketComparison(after: start, log, digests).differences(left, right)
+    return BucketComparison(after: start, log, entries).differences(left, right)
   }
 
   /// Reports each difference for the directory that differs from most others.

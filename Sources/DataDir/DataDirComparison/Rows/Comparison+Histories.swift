@@ -1,35 +1,34 @@
 internal import ByteCoding
 internal import DataDirCheck
-internal import DataDirReading
-internal import Environment
-internal import EtcdMessages
+internal import Histories
+internal import SchemaFormat
 
-extension MemberComparer {
+extension Comparison {
   /// Finds the keys that only one directory, or only one history, has.
   ///
   /// A member that was restored or founded apart from the others is a history of its own as soon as
   /// it has such a key.
-  func compareHistories(_ state: inout Comparison) throws {
-    let trusted = state.grouping.places.filter { state.faults[$0] == nil }
-    for place in state.members.indices where !trusted.contains(place) {
-      guard state.seat(of: place) != nil else { continue }
-      let keys = try ownKeys(of: [place], besides: [trusted], state)
-      state.ownKeys[place] = keys
+  mutating func compareHistories() throws {
+    let trusted = grouping.places.filter { faults[$0] == nil }
+    for place in members.indices where !trusted.contains(place) {
+      guard seat(of: place) != nil else { continue }
+      let keys = try self.keys(onlyIn: [place], besides: [trusted])
+      self.ownKeys[place] = keys
       let isApart =
-        !state.grouping.places.contains(place)
-        || state.members[place].lastEntry.term <= 1 && state.members[place].hasSoundDatabase
-      if isApart, keys?.isEmpty != true { state.addRival(place) }
+        !grouping.places.contains(place)
+        || members[place].lastEntry.term <= 1 && members[place].hasSoundDatabase
+      if isApart, keys?.isEmpty != true { addRival(place) }
     }
-    let groups = state.rivalGroups
-    guard groups.count > 1, !state.grouping.places.isEmpty else { return }
+    let groups = rivalGroups
+    guard groups.count > 1, !grouping.places.isEmpty else { return }
     for group in groups {
-      let members = group.map { state.members[$0] }
-      state.report.histories.append(
+      let members = group.map { self.members[$0] }
+      report.histories.append(
         MembersReport.History(
           paths: members.map(\.path),
           lastIndex: members.map { max($0.lastEntry.index, $0.appliedIndex) }.max() ?? 0,
-          revision: state.newestDatabase(of: group)?.database?.revision,
-          ownKeys: try ownKeys(of: group, besides: groups.filter { $0 != group }, state)
+          revision: newestDatabase(of: group)?.database?.revision,
+          ownKeys: try keys(onlyIn: group, besides: groups.filter { $0 != group })
         )
       )
     }
@@ -38,32 +37,21 @@ extension MemberComparer {
   /// The keys of some directories that none of the other groups has in the same state, in order.
   ///
   /// - Returns: The keys; nil if a group has no database that can be read.
-  private func ownKeys(of group: [Int], besides others: [[Int]], _ state: Comparison) throws
+  private func keys(onlyIn group: [Int], besides others: [[Int]]) throws
     -> [[UInt8]]?
   {
-    var keys: Set<[UInt8]>?
+    guard let own = newestDatabase(of: group)?.witnesses, !others.isEmpty else { return nil }
+    var rows = try own.liveRows(at: .max)
     for other in others {
-      guard var own = try rows(of: state.newestDatabase(of: group)),
-        var theirs = try rows(of: state.newestDatabase(of: other))
-      else { return nil }
-      let differences = try KeyComparison(.all).run(&own, &theirs, progress: progress)
-      let found = differences.filter { $0.before != nil }.map(\.key)
-      keys = keys?.intersection(found) ?? Set(found)
+      guard let theirs = try newestDatabase(of: other)?.witnesses.liveRows(at: .max) else {
+        return nil
+      }
+      rows = rows.filter { theirs[$0]?.isSame(as: $1) != true }
     }
-    return keys?.sorted { $0.lexicographicallyPrecedes($1) }
+    return try rows.values.ordered { $0.revision < $1.revision }.map(own.name)
+      .sorted { $0.lexicographicallyPrecedes($1) }
   }
 
-  private func rows(of member: ComparedMember?) throws -> RowStream? {
-    guard let path = member?.databasePath else { return nil }
-    do {
-      return try RowStream(try BoltBrowser(file: try fileSystem.open(path), path: path))
-    } catch is BoltBrowserError {
-      return nil
-    }
-  }
-}
-
-extension Comparison {
   /// Notes that a directory holds another history than the rest of the cluster.
   mutating func addRival(_ place: Int) {
     if rivals.isEmpty { rivals = [members.indices.filter(hasComparableRows)] }

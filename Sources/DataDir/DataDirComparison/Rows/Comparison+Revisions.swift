@@ -57,13 +57,12 @@ extension Comparison {
   /// log has the entries in between.
   private func expectedRevisions(of place: Int, from other: Int) -> String? {
     guard let own = members[place].database, let base = members[other].database,
-      let witness = witness(between: place, other), let digests = digests[witness],
+      let witness = witness(between: place, other), let entries = logs[witness],
       let log = members[witness].log, !log.hasOverwrites
     else { return nil }
     let indexes = [members[place].appliedIndex, members[other].appliedIndex].sorted()
-    let changes = digests.revisionChanges.filter { $0.index > indexes[0] && $0.index <= indexes[1] }
-    let most = Int64(changes.count)
-    let fewest = mayRefusePuts(log, own, base) ? 0 : Int64(changes.count { $0.isCertain })
+    let (certain, most) = entries.revisionCount(after: indexes[0], through: indexes[1])
+    let fewest = mayRefusePuts(log, own, base) ? 0 : certain
     let isLater = members[place].appliedIndex >= members[other].appliedIndex
     let (lowest, highest) = isLater ? (fewest, most) : (-most, -fewest)
     // Revisions are never negative, so their difference does not overflow; a sum may.
@@ -94,7 +93,8 @@ extension Comparison {
     return grouping.places.first { place in
       guard faults[place] == nil, let log = members[place].log, log.isWhole else { return false }
       // Index before the first entry.
-      let base = log.firstIndex.map { $0 - 1 } ?? members[place].lastEntry.index
+      let first = logs[place]?.indexes?.lowerBound
+      let base = first.map { $0 - 1 } ?? members[place].lastEntry.index
       return base <= start && members[place].lastEntry.index >= end
     }
   }

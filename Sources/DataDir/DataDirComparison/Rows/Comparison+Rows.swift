@@ -4,6 +4,7 @@ internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 internal import Findings
+internal import Histories
 internal import SchemaFormat
 
 extension MemberComparer {
@@ -17,106 +18,89 @@ extension MemberComparer {
         state.report.addUnproven("the rows of \(member.path): its database is damaged")
         continue
       }
-      do {
-        let browser = try BoltBrowser(
-          file: try fileSystem.open(member.databasePath),
-          path: member.databasePath
-        )
-        let rows = try RowStream(browser)
-        sides.append(
-          RowSide(
-            position: place,
-            rows: rows,
-            revision: database.revision,
-            compactRevision: rows.compactRevision
-          )
-        )
-      } catch let error as BoltBrowserError {
-        state.report.addUnproven("the rows of \(member.path): \(error.message)")
-      }
+      sides.append(RowSide(position: place, source: member.witnesses, revision: database.revision))
     }
     guard sides.count > 1 else { return }
-    var comparison = try RowComparison(sides, progress: progress)
-    let differences = try comparison.differences()
-    state.noteRevision(comparison, isSame: differences.isEmpty)
-    for difference in differences {
-      try judge(difference, &comparison, &state)
-    }
+    let differences = try sides.differences()
+    state.noteRevision(sides, isSame: differences.isEmpty)
+    for difference in differences { try judge(difference, sides, &state) }
   }
 
   /// Decides which side of a difference is wrong, and reports it.
-  private func judge(
-    _ difference: RowDifference,
-    _ comparison: inout RowComparison,
-    _ state: inout Comparison
-  ) throws {
-    let places = [difference.sides.first, difference.sides.second]
-    let holdings = try comparison.holdings(at: difference.revision)
-    var evidence: [RowEvidence] = []
-    let witness = try state.witness(for: places).map { place in
-      RowWitness(
-        log: try WALDirectory(
-          fileSystem: fileSystem,
-          path: state.members[place].parts.layout.wal?.path ?? ""
-        ),
-        fileSystem: fileSystem,
-        progress: progress
-      )
+  private func judge(_ difference: RowDifference, _ sides: [RowSide], _ state: inout Comparison)
+    throws
+  {
+    let (places, revision) = (
+      [difference.sides.first, difference.sides.second], difference.row.revision
+    )
+    let both = places.compactMap { place in sides.first { $0.position == place } }
+    let holdings = try both.map { try $0.holding(at: revision) }
+    let witness = state.witness(for: places).map { state.members[$0] }
+    var evidence: [RowMakers.Evidence] = []
+    // That an entry has made a row does not show whether a compaction had to remove it.
+    if let witness, !holdings.contains(.compacted) {
+      let makers = try RowMakers(log: witness.witnesses, both[0].source, both[1].source)
+      evidence = holdings.map { $0.row.map(makers.evidence) ?? .unknown }
     }
-    for place in places {
-      guard let witness, let side = comparison.sides.firstIndex(where: { $0.position == place })
-      else { continue }
-      var rows = comparison.sides[side].rows
-      evidence.append(
-        try witness.testify(on: &rows, at: difference.revision.main, key: difference.key)
-      )
-    }
-    let verdict = RowVerdict(
+    var verdict = RowVerdict(
       difference,
       evidence: evidence,
-      holdings: zip(comparison.sides.map(\.position), holdings).map { ($0, $1) },
+      holdings: try sides.map { ($0.position, try $0.holding(at: revision)) },
       isSound: places.map { state.members[$0].hasSoundDatabase }
     )
-    let request = try verdict.maker.flatMap { try witness?.request(at: $0.index) }
-    let agreesAgain = try comparison.endsAlike(places, after: difference.revision)
-    state.take(verdict, of: difference, agreesAgain: agreesAgain, request: request)
+    if let index = verdict.index, let witness {
+      (verdict.term, verdict.request) = (
+        witness.log?.term(at: index), try request(at: index, of: witness)
+      )
+    }
+    let named = verdict.holdings.first {
+      $1.row?.content.key == difference.row.content.key && $1.pair != nil
+    }
+    let holder = holdings[0].row?.isSame(as: difference.row) == true ? both[0] : both[1]
+    let key = try named?.holding.pair?.key ?? holder.source.name(of: difference.row)
+    // Copies of one history have the same row again at their last common revision.
+    let last = Revision(main: min(both[0].revision, both[1].revision))
+    let ends = try both.map { try $0.holding(at: last) }
+    let agreesAgain = last.main > revision.main && ends[0] == ends[1] && ends[0].row != nil
+    state.take(verdict, at: revision, key: key, agreesAgain: agreesAgain)
+  }
+
+  /// Describes the request of an entry; nil if the log is on another host.
+  private func request(at index: UInt64, of member: ComparedMember) throws(FileError) -> String? {
+    guard !member.witnesses.isFar, let path = member.parts.layout.wal?.path else { return nil }
+    var request: String?
+    var entries = LogEntries(try WALDirectory(fileSystem: fileSystem, path: path), in: fileSystem)
+    try entries.forEach(progress: progress) { entry, payload in
+      if entry.index == index { request = payload.describe() }
+      return entry.index > index
+    }
+    return request
   }
 }
 
-extension RowComparison {
-  /// Whether two databases have the same row at their last common revision, after a difference.
-  fileprivate mutating func endsAlike(_ places: [Int], after revision: Revision) throws(FileError)
-    -> Bool
-  {
-    let both = sides.indices.filter { places.contains(sides[$0].position) }
-    guard let last = both.map({ sides[$0].revision }).min(), last > revision.main else {
-      return false
-    }
-    let rows = try holdings(at: Revision(main: last))
-    return rows[both[0]] == rows[both[1]] && ![.nothing, .compacted].contains(rows[both[0]])
-  }
-
+extension [RowSide] {
   /// One difference for each database that differs from the reference, which is the one that equals
   /// the most others.
   ///
   /// - Throws: `FileError` if a database cannot be read.
-  mutating func differences() throws(FileError) -> [RowDifference] {
+  fileprivate func differences() throws -> [RowDifference] {
     var found: [[RowDifference?]] = []
-    for first in sides.indices {
-      var row: [RowDifference?] = []
-      for second in sides.indices {
-        row.append(second < first ? found[second][first] : nil)
-        if second > first { row[second] = try difference(first, second) }
-      }
-      found.append(row)
+    for first in indices {
+      found.append(
+        try indices.map { second in
+          second < first
+            ? found[second][first]
+            : second == first ? nil : try self[first].difference(from: self[second])
+        }
+      )
     }
     let counts = found.map { row in row.count { $0 != nil } }
-    guard let fewest = counts.min(), fewest < counts.max() ?? 0 || fewest > 0,
-      let reference = counts.firstIndex(of: fewest)
-    else { return [] }
-    return sides.indices.compactMap { side in
+    guard let fewest = counts.min(), let reference = counts.firstIndex(of: fewest) else {
+      return []
+    }
+    return indices.compactMap { side in
       guard var difference = found[reference][side] else { return nil }
-      difference.sides = (sides[reference].position, sides[side].position)
+      difference.sides = (self[reference].position, self[side].position)
       return difference
     }
   }
@@ -142,13 +126,16 @@ struct RowVerdict {
   private(set) var wrong: Int
   /// The proof.
   private(set) var proof = Proof.none
-  /// The entry that wrote the revision; nil if the log does not show it.
-  private(set) var maker: RevisionMaker?
+  /// Index of the entry that wrote the revision; nil if the log does not show it.
+  private(set) var index: UInt64?
+  /// Term and request of that entry.
+  var term: UInt64?
+  var request: String?
 
   /// Decides by the log, or else by the majority of the databases.
   init(
     _ difference: RowDifference,
-    evidence: [RowEvidence],
+    evidence: [RowMakers.Evidence],
     holdings: [(place: Int, holding: RowHolding)],
     isSound: [Bool]
   ) {
@@ -158,10 +145,10 @@ struct RowVerdict {
       switch (evidence[0], evidence[1]) {
       case (.made(let entry), .refuted), (.made(let entry), .unknown):
         // The rows of this side fit the log, and those of the other do not.
-        maker = entry
+        index = entry
         proof = .log
       case (.refuted, .made(let entry)), (.unknown, .made(let entry)):
-        maker = entry
+        index = entry
         proof = .log
         swap(&right, &wrong)
       case (.unknown, .refuted): proof = .log
@@ -219,11 +206,11 @@ extension Comparison {
     }
   }
 
-  fileprivate mutating func noteRevision(_ comparison: RowComparison, isSame: Bool) {
-    let revision = comparison.commonRevision
+  fileprivate mutating func noteRevision(_ sides: [RowSide], isSame: Bool) {
+    let revision = sides.map(\.revision).min()
     report.commonRevision = revision
     guard isSame else { return }
-    let last = comparison.sides.first { $0.revision == revision }
+    let last = sides.first { $0.revision == revision }
     report.commonHash = last.flatMap { members[$0.position].facts.hashKV }
   }
 
@@ -233,12 +220,12 @@ extension Comparison {
   /// the difference.
   fileprivate mutating func take(
     _ verdict: RowVerdict,
-    of difference: RowDifference,
-    agreesAgain: Bool,
-    request: String?
+    at place: Revision,
+    key: [UInt8],
+    agreesAgain: Bool
   ) {
     let (right, wrong) = (verdict.right, verdict.wrong)
-    let revision = difference.revision.description
+    let revision = place.description
     faults[wrong] = "its rows are wrong from revision \(revision) on"
     let isRefuted = verdict.proof == .log || !members[wrong].hasSoundDatabase
     if !isRefuted, verdict.proof == .none || !agreesAgain { addRival(wrong) }
@@ -247,7 +234,7 @@ extension Comparison {
     switch verdict.proof {
     case .log:
       proof =
-        verdict.maker.map { "entry \($0.index) of term \($0.term) wrote it" }
+        verdict.index.map { "entry \($0) of term \(verdict.term ?? 0) wrote it" }
         ?? "the entries of the log do not produce the rows of \(members[wrong].path)"
     case .majority: proof = "most databases have it"
     case .none: proof = nil
@@ -255,19 +242,19 @@ extension Comparison {
     add(
       .rowsDiffer,
       wrong,
-      index: verdict.maker?.index,
-      revision: Place.Row(difference.revision),
-      key: .text(difference.key, limit: 120),
+      index: verdict.index,
+      revision: Place.Row(place),
+      key: .text(key, limit: 120),
       observed: words.own,
       expected: "\(words.other), as in \(members[right].path)"
         + (proof.map { ": \($0)" } ?? "; it is not known which of the two is right")
     )
     let divergence = MembersReport.Divergence(
       revision: revision,
-      key: printable(difference.key, limit: 1024),
-      index: verdict.maker?.index,
-      term: verdict.maker?.term,
-      request: request,
+      key: printable(key, limit: 1024),
+      index: verdict.index,
+      term: verdict.term,
+      request: verdict.request,
       holdings: verdict.holdings.map { place, holding in
         let pair = RowHolding.words(holding, verdict.holding(place == right ? wrong : right))
         return MembersReport.Divergence.Holding(path: members[place].path, text: pair.own)
@@ -275,9 +262,9 @@ extension Comparison {
       wrongPaths: verdict.proof == .none ? [] : [members[wrong].path],
       proof: proof
     )
-    if report.firstDivergence == nil || isFirst(difference.revision) {
+    if report.firstDivergence == nil || isFirst(place) {
       report.firstDivergence = divergence
-      firstRevision = difference.revision
+      firstRevision = place
     }
   }
 
@@ -287,7 +274,9 @@ extension Comparison {
 extension RowHolding {
   /// Describes two holdings, with excerpts of the values around the first difference.
   static func words(_ own: RowHolding, _ other: RowHolding) -> (own: String, other: String) {
-    guard case .put(let left) = own, case .put(let right) = other else {
+    guard let left = own.pair, let right = other.pair, own.row?.isTombstone == false,
+      other.row?.isTombstone == false
+    else {
       return (own.text, other.text)
     }
     let excerpt = ValueExcerpt(left.value, right.value, limit: 32)
@@ -296,8 +285,13 @@ extension RowHolding {
 
   private var text: String {
     switch self {
-    case .put(let value): value.text(printable(value.value, limit: 32))
-    case .deletion(let key): "deletion of \(printable(key, limit: 120))"
+    case .row(let row, let pair?):
+      row.isTombstone
+        ? "deletion of \(printable(pair.key, limit: 120))"
+        : pair.text(printable(pair.value, limit: 32))
+    case .row(let row, nil):
+      "\(row.isTombstone ? "deletion" : "put") of #\(hexadecimal(row.content.key, digits: 16)), "
+        + "checksum \(hexadecimal(UInt64(row.sum.crc), digits: 8))"
     case .nothing: "no row"
     case .compacted: "no row; a compaction may have removed it"
     case .notReached: "nothing yet"

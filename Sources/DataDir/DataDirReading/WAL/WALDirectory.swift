@@ -89,3 +89,12 @@ package struct WALDirectory: Sendable {
     return directory.hasSuffix("/") ? directory + name : directory + "/" + name
   }
 }
+
+extension WALDirectory {
+  /// Returns the log without the segments that a server skips when it starts from an entry.
+  package func beginning(at index: UInt64) -> WALDirectory {
+    var rest = self
+    rest.segments.removeFirst(segments.lastIndex { $0.name.firstIndex <= index } ?? 0)
+    return rest
+  }
+}

@@ -150,7 +150,7 @@ extension PlanSearch {
   /// Returns the member whose directory this is, if its log does not tell; nil if nothing does.
   private func owner(among membership: Membership) -> UInt64? {
     let others = Set(witnesses.map(\.metadata.nodeID))
-    let removed = witnesses.flatMap { $0.parts.membership(at: $0.survey.lastIndex).removed }
+    let removed = witnesses.flatMap { $0.parts.membership(at: $0.lastEntry.index).removed }
     // A learner that has never started has no name, and no files.
     let left = membership.members.filter { member in
       !others.contains(member.id) && !removed.contains(member.id)
@@ -172,35 +172,38 @@ extension PlanSearch {
     _ membership: Membership
   ) throws -> EntrySource {
     let own = try ownEntries(after: start)
-    let newestFirst = witnesses.sorted { $0.lastEntry > $1.lastEntry }
-      .map { ($0, $0.survey.after(snapshot: start)) }
-      .filter { $0.1.baseIndex <= start }
+    guard leavesOthers || own.missing != nil else { return own }
+    let newestFirst = try witnesses.sorted { $0.lastEntry > $1.lastEntry }.compactMap { witness in
+      try witness.parts.entries(from: start, on: fileSystem).map { log, survey in
+        (witness, log, survey.after(snapshot: start))
+      }
+    }.filter { $0.2.baseIndex <= start }
     // A single-member cluster has no leader to catch up from, so copy the missing entries now.
-    if leavesOthers, let (witness, survey) = newestFirst.first, survey.lastIndex > start,
+    if leavesOthers, let (witness, log, survey) = newestFirst.first, survey.lastIndex > start,
       witness.lastEntry > (own.lastTerm, own.lastIndex)
     {
       let owner = RepairStep.Entries.newestLog(of: witnesses.count)
-      return EntrySource(entries: (witness.log, survey), lastIndex: survey.lastIndex, owner: owner)
+      return EntrySource(entries: (log, survey), lastIndex: survey.lastIndex, owner: owner)
     }
     guard own.missing != nil else { return own }
     if let last = own.entries?.survey.lastWritten, last.index > start,
       parts.wal?.end.isCorrupt == false
     {
-      for (witness, survey) in newestFirst
+      for (witness, log, survey) in newestFirst
       where witness.parts.wal?.term(at: last.index) == last.term {
         return EntrySource(
-          entries: (witness.log, survey),
+          entries: (log, survey),
           lastIndex: last.index,
           owner: .matchingLog(last.index)
         )
       }
     }
     guard hasQuorum(without: metadata.nodeID, of: membership),
-      let (witness, survey) = newestFirst.first,
+      let (witness, log, survey) = newestFirst.first,
       witnesses.allSatisfy({ $0.lastEntry <= witness.lastEntry })
     else { return own }
     return EntrySource(
-      entries: (witness.log, survey),
+      entries: (log, survey),
       lastIndex: max(survey.lastIndex, start),
       owner: .newestLog(of: witnesses.count)
     )

@@ -105,8 +105,9 @@ extension PlanSearch {
   }
 
   /// Returns the undamaged databases of the sources with the same log, the newest first.
-  func databasesOfPeers() throws -> [DatabaseChoice] {
-    try peers.filter(\.hasSoundDatabase).compactMap { source in
+  func databasesOfPeers(areFar: Bool) throws -> [DatabaseChoice] {
+    try peers.filter { $0.hasSoundDatabase && $0.relative.source.isFar == areFar }.compactMap {
+      source in
       guard let index = source.parts.backend?.consistentIndex else { return nil }
       let step = RepairStep.copyDatabase(from: source.report.path, index: index)
       return DatabaseChoice(source.report, try substitution(by: source.report), [step])

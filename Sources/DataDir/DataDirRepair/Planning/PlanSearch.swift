@@ -72,7 +72,7 @@ struct PlanSearch {
     }
     (self.report, self.parts, self.lineage, self.goal) = (report, parts, lineage, goal)
     (self.fileSystem, self.checks, self.progress) = (fileSystem, checks, progress)
-    sources = try lineage.relatives.compactMap { try Source($0, on: fileSystem) }
+    sources = lineage.relatives.compactMap(Source.init)
     witnesses = sources.compactMap { PeerLog($0, for: parts) }
     logChanges = try WALChanges(parts, on: fileSystem)
     auditor = LossAudit(lineage, isReplayed: goal.scope == .everything)
@@ -138,6 +138,8 @@ struct PlanSearch {
     }
     try searchFiles()
     if scope == .everything, needsNewDatabase { try searchNewDatabases() }
+    // Of another host, single rows are fetched rather than the whole database.
+    if scope == .everything, !isSettled { try search(databasesOfPeers(areFar: true)) }
     if scope == .everything, doubts.isEmpty, !isSettled { try searchKeys() }
     // Such a repair would only write the wrong values again.
     if isOnlyChangedSinceDigest, !isSettled, !changesMembers, sources.isEmpty {
@@ -221,8 +223,12 @@ struct PlanSearch {
     var databases = isOwnDatabaseUsable ? [DatabaseChoice(report)].compactMap { $0 } : []
     if !isSettled, scope == .everything {
       older = try olderState()
-      databases += [older].compactMap { $0 } + (try databasesOfPeers())
+      databases += [older].compactMap { $0 } + (try databasesOfPeers(areFar: false))
     }
+    try search(databases)
+  }
+
+  private mutating func search(_ databases: [DatabaseChoice]) throws {
     for database in databases where !database.steps.isEmpty {
       try consider { try $0.keepingLog(database.changes, database.steps) }
     }

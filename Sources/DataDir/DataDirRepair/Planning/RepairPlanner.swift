@@ -40,6 +40,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
   ///   - walDirectory: Directory of the log, if the server runs with `--wal-dir`.
   ///   - others: Directories of other members of the cluster, backups and digests.
   ///   - goal: What the repair is to reach.
+  ///   - known: Returns the report on one of the others if its host has made one; otherwise nil.
   /// - Returns: The plan, or why there is none.
   /// - Throws: `FileError` or `NotEtcd` if a directory cannot be read; `LogMomentError` or
   ///   `RangeError` if no file leads to the moment of the goal.
@@ -47,7 +48,8 @@ package struct RepairPlanner<Runner: WorkRunner> {
     _ path: String,
     walDirectory: String? = nil,
     others: [String] = [],
-    goal: RepairGoal = RepairGoal()
+    goal: RepairGoal = RepairGoal(),
+    known: (String) throws -> TargetReport? = { _ in nil }
   ) throws -> RepairPlan {
     var others = others
     let digests = try Digest.take(from: &others, on: fileSystem)
@@ -61,7 +63,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     report.addUnreadableSectors(of: fileSystem)
     try report.prove(by: digests, on: fileSystem, runner: runner, progress: progress)
     let reports = try others.map { other in
-      var found = try fileSystem.verify(other, goal.scope, runner, progress).report
+      var found = try known(other) ?? fileSystem.verify(other, goal.scope, runner, progress).report
       found.addUnreadableSectors(of: fileSystem)
       try found.prove(by: digests, on: fileSystem, runner: runner, progress: progress)
       return found

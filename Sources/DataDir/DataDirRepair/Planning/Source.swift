@@ -16,16 +16,11 @@ struct Source {
   let parts: DirectoryParts
   /// What it can give to the history that is repaired.
   let relative: Lineage.Relative
-  /// Its log, and which of its entries count; nil if it has none of this history.
-  let entries: (log: EntryLog, survey: LogSurvey)?
 
-  /// Opens a source.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  init?(_ relative: Lineage.Relative, on fileSystem: any FileSystem) throws {
+  /// Describes a source; nil if it was not verified.
+  init?(_ relative: Lineage.Relative) {
     guard let report = relative.source.report, let parts = report.parts else { return nil }
     (self.report, self.parts, self.relative) = (report, parts, relative)
-    entries = relative.use == .everything ? try parts.entries(on: fileSystem) : nil
   }
 
   /// Path of its database; nil if it has none.
@@ -46,10 +41,8 @@ struct Source {
 struct PeerLog {
   /// Its parts.
   let parts: DirectoryParts
-  /// Its log.
-  let log: EntryLog
-  /// The entries of that log.
-  let survey: LogSurvey
+  /// The report on its log.
+  let wal: WALReport
   /// Ids of member and cluster.
   let metadata: MemberMetadata
 
@@ -58,25 +51,31 @@ struct PeerLog {
     let isLogWrong = source.report.findings.contains { finding in
       finding.severity == .error && (finding.problem.layer == .wal || finding.has(.logEndsEarly))
     }
-    guard !isLogWrong, let entries = source.entries, let metadata = source.parts.wal?.metadata,
+    guard !isLogWrong, source.relative.use == .everything, let wal = source.parts.wal,
+      let metadata = wal.metadata,
       metadata.nodeID != own.wal?.metadata?.nodeID
     else { return nil }
-    (parts, log, survey, self.metadata) = (source.parts, entries.log, entries.survey, metadata)
+    (parts, self.wal, self.metadata) = (source.parts, wal, metadata)
   }
 
   /// Term and index of the last entry; the greater one is more up to date.
   ///
   /// > Source: Raft, section 5.4.1.
-  var lastEntry: (term: UInt64, index: UInt64) { (survey.lastTerm, survey.lastIndex) }
+  var lastEntry: (term: UInt64, index: UInt64) {
+    let index = wal.entries.lastIndex
+    let snapshot = wal.snapshots.last { $0.snapshot.index == index }?.snapshot
+    return (wal.term(at: index) ?? snapshot?.term ?? 0, index)
+  }
 }
 
 extension DirectoryParts {
-  /// Reads the log once; nil if there is none.
-  func entries(on fileSystem: any FileSystem) throws(FileError) -> (
+  /// Reads the log once, from the segment with an index on if one is given; nil if there is none.
+  func entries(from index: UInt64? = nil, on fileSystem: any FileSystem) throws(FileError) -> (
     log: EntryLog, survey: LogSurvey
   )? {
     guard wal?.segments.isEmpty == false, let path = layout.wal?.path else { return nil }
-    let log = EntryLog(try WALDirectory(fileSystem: fileSystem, path: path), in: fileSystem)
+    let directory = try WALDirectory(fileSystem: fileSystem, path: path)
+    let log = EntryLog(index.map(directory.beginning) ?? directory, in: fileSystem)
     return (log, try log.survey())
   }
 }

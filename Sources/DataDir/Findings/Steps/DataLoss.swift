@@ -53,6 +53,8 @@ package struct DataLoss: Equatable, Sendable {
     case history(before: Int64)
     /// A backup whose digest does not match, or that has none.
     case backup(hasDigest: Bool)
+    /// One of the others, in the words of a digest.
+    case told(String)
   }
 
   /// Why a row that is kept may be wrong.
@@ -71,6 +73,8 @@ package struct DataLoss: Equatable, Sendable {
     case contradicted
     /// Another source has another row, and nothing proves which is right.
     case disputed
+    /// It goes on in an overflow page that nothing proves, and the disk has lost other late writes.
+    case unwritten
   }
 
   /// How sure the loss is.
@@ -92,7 +96,7 @@ package struct DataLoss: Equatable, Sendable {
     switch subject {
     case .entries, .entriesAfter, .writesOfOthers, .v2Keys, .unusedSource, .tornWrites: true
     case .revisions, .unreadableRows, .rows, .keptRows, .bucket, .passwords, .database,
-      .unprovenSource, .mixedTimes, .unloggedRows, .history, .backup:
+      .unprovenSource, .mixedTimes, .unloggedRows, .history, .backup, .told:
       false
     }
   }
@@ -113,7 +117,7 @@ package struct DataLoss: Equatable, Sendable {
       ranges.reduce(0) { $0 + Double($1.upperBound - $1.lowerBound) + 1 }
     case .database, .mixedTimes: .infinity
     case .entriesAfter, .writesOfOthers, .unreadableRows, .rows, .keptRows, .bucket, .passwords,
-      .v2Keys, .unprovenSource, .unusedSource, .tornWrites, .unloggedRows, .history, .backup:
+      .v2Keys, .unprovenSource, .unusedSource, .tornWrites, .unloggedRows, .history, .backup, .told:
       Double(max(keys.count, 1))
     }
   }
@@ -146,6 +150,9 @@ extension DataLoss {
     return how + text
   }
 
+  /// The number of its keys in parentheses; empty if it names none.
+  var keyNote: String { isOfKeys && !keys.isEmpty ? " (\(counted(keys.count, "key")))" : "" }
+
   /// What the loss is about.
   package var text: String {
     switch subject {
@@ -164,6 +171,7 @@ extension DataLoss {
     case .keptRows(let doubt): "rows \(doubt.text)"
     case .bucket(.alarm): "an alarm, which etcd raises again if its cause remains"
     case .bucket(let bucket): "a part of bucket \(bucket.rawValue)"
+    case .told(let text): text
     case .passwords: "the passwords of users, which the log does not have"
     case .v2Keys: "keys of the v2 API that no usable snapshot has"
     case .database(let problem): "all rows: \(problem.title) (\(problem.id))"
@@ -211,6 +219,7 @@ extension DataLoss.Doubt {
       "whose values and revisions are right, but perhaps not their version and create_revision"
     case .damagedPage: "that damage has touched"
     case .contradicted: "that the log or their other versions contradict"
+    case .unwritten: "that a disk which has lost the end of the log may have written only in part"
     case .disputed: "that another source has otherwise"
     }
   }

@@ -56,6 +56,16 @@ extension Purpose {
   /// Whether only the command can tell what is lost, so that the step forecasts nothing.
   var tellsLossItself: Bool { [.planRepair, .verifyAll, .goOnAlone, .leaveDisk].contains(self) }
 
+  /// Whether a check of the files gives it, because no recovery can tell it from the report.
+  var isOfFiles: Bool {
+    switch self {
+    case .giveFiles, .allowOwner, .leaveDisk, .checkLiveCopy, .saveLiveCopy, .undoTextMode,
+      .recoverOriginal:
+      true
+    case _: false
+    }
+  }
+
   /// Whether it takes all files of a member out of use.
   package var setsAside: Bool {
     switch self {

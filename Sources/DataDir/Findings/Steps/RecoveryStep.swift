@@ -74,10 +74,7 @@ extension RecoveryStep {
 
   /// The losses as the object of "loses"; nil if there are none.
   package var lossText: String? {
-    let texts = losses.map { loss in
-      let hasKeys = loss.isOfKeys && !loss.keys.isEmpty
-      return loss.clause + (hasKeys ? " (\(counted(loss.keys.count, "key")))" : "")
-    }
+    let texts = losses.map { $0.clause + $0.keyNote }
     return texts.isEmpty ? nil : texts.joined(separator: ", and ")
   }
 

@@ -54,7 +54,7 @@ package struct KnownHistory: Sendable {
     match = EntryMatch(log, marks: sources.compactMap(\.appliedIndex))
     changes = try KeyChanges(rows, log, match, in: lineage)
     likelyEffects = match.steps.map { !$0.isGap }
-    tieRows()
+    match.tie((0..<rows.count).lazy.map { [rows] in rows[$0] }, to: log)
     try takeMarks()
     looseRows = Array(0..<rows.count)
     attempt { $0.repeatUntilStable { $0.placeRows() } }
@@ -84,21 +84,6 @@ package struct KnownHistory: Sendable {
       match.propagate()
       if match.changeCount == count { return }
     }
-  }
-
-  /// Ties each row whose content only one entry writes, and no other row has.
-  private mutating func tieRows() {
-    var found: [Int: Int64] = [:]
-    for position in 0..<rows.count where rows.copies[position].isLogged {
-      guard case let write?? = log.puts[rows[position].content] else { continue }
-      found[write] = found[write] == nil ? rows[position].sum.main : 0
-    }
-    match.tie(
-      all: found.sorted { $0.key < $1.key }.map {
-        (match.stepCount(through: log.writes[$0].index) - 1, $1)
-      }
-    )
-    match.propagate()
   }
 
   /// Takes the revisions that the databases have at their consistent indexes.

@@ -62,8 +62,10 @@ package struct KnownRows: Sendable {
         var copy = Copy(source: Int32(number), position: Int32(position))
         copy.isLogged = !row.isTombstone && isLogged(row.content)
         // Lost writes are recent, and may have left a stale overflow page under a sound leaf.
+        let damage = source.witnesses.damage
         let mayBeStale =
-          source.witnesses.damage.isMixed && row.overflows && row.sum.main > firstLogged ?? 0
+          (damage.isMixed || damage.mayBeUnwritten) && row.overflows
+          && row.sum.main > firstLogged ?? 0
         copy.isSound = copy.isLogged ? !row.isRefuted : row.isIntact && !mayBeStale
         copy.lastAlive = source.hasAllKeys ? min(found[number].lastAlive(row), end) : 0
         list.append(copy)

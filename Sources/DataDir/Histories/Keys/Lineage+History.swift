@@ -77,9 +77,26 @@ extension Lineage {
   /// After the body has returned false, no further file is read.
   func forEachKey(_ body: (RawSpan) -> Bool) throws {
     var goesOn = true
-    for source in [own] + relatives.map(\.source) where goesOn {
-      try source.forEachRow { _, view, value in goesOn = body(value.extracting(view.key)) }
-      if goesOn { try source.forEachWrittenKey { goesOn = body($0) } }
+    let sources = [own] + relatives.map(\.source)
+    // Of another host, only the pages and segments with further keys are read.
+    var seen: Set<UInt64>? = sources.contains(where: \.isFar) ? [] : nil
+    func take(_ key: RawSpan) {
+      seen?.insert(WrittenContent(key: key).key)
+      goesOn = body(key)
+    }
+    for source in sources where goesOn && !source.isFar {
+      try source.forEachRow { _, view, value in take(value.extracting(view.key)) }
+      if goesOn { try source.forEachWrittenKey(take) }
+    }
+    for source in sources where source.isFar {
+      for row in try source.rows().rows where goesOn && seen?.contains(row.content.key) == false {
+        if let key = try source.pair(of: row)?.key { take(key.rawSpan) }
+      }
+      let first = try source.log().writes.first { write in
+        write.kind != .range && write.kind != .revocation
+          && seen?.contains(write.content.key) == false
+      }
+      if goesOn, let first { try source.forEachWrittenKey(from: first.index, take) }
     }
   }
 
@@ -103,7 +120,11 @@ extension Lineage {
   package func puts(_ contents: Set<WrittenContent>) throws -> [WrittenContent: KeyValue] {
     var found: [WrittenContent: KeyValue] = [:]
     for source in logs where found.count < contents.count {
-      try source.forEachWrite { write, data in
+      let first = try source.log().writes.first {
+        contents.contains($0.content) && found[$0.content] == nil
+      }
+      guard let first else { continue }
+      try source.forEachWrite(from: first.index) { write, data in
         guard case .put(let key, let value, let lease) = write else { return }
         let content = WrittenContent(
           key: data.extracting(key),

@@ -51,11 +51,12 @@ long copy_file_range(int source, long *source_offset, int target, long *target_o
 /// Returns a value that the kernel has passed to the program at its start; 0 if there is none.
 unsigned long getauxval(unsigned long type);
 
-/// Starts a program in a process group of its own, with default signals, and returns its id or -1.
+/// Starts a program with default signals, and returns its id or -1.
 ///
 /// `streams` become its standard input, output and error. With `is_bound`, the kernel kills it when
 /// the calling thread ends. If it cannot be executed, it says so and ends with status 127.
-int start_child(char *const *words, const int *streams, int is_bound);
+/// With `has_group`, it gets a process group of its own, and then cannot read the terminal.
+int start_child(char *const *words, const int *streams, int is_bound, int has_group);
 
 /// Sets what is printed if the calling thread traps or crashes; an empty text for nothing.
 void print_at_trap(const char *text);

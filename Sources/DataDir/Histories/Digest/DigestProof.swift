@@ -14,7 +14,7 @@ private struct DigestProof {
   /// A row that the digest has with other bytes.
   private struct Difference {
     let row: WitnessRow
-    let key: [UInt8]
+    let key: Place.Key
     let earlier: RowSum
     /// Number of rows before it that agree.
     let sameCount: Int
@@ -31,18 +31,21 @@ private struct DigestProof {
   /// Reads the database again.
   init(_ digest: Digest, _ source: Witnesses, _ report: TargetReport) throws {
     (self.digest, self.report) = (digest, report)
-    try source.forEachRow { row, view, value in
+    var found: [(row: WitnessRow, earlier: RowSum, sameCount: Int)] = []
+    try source.forEachWitness { row in
       let place = digest.rows.partitioningIndex { $0.at.revision >= row.revision }
       guard row.isReached, row.isIntact, place < digest.rows.count,
         case let earlier = digest.rows[place], earlier.at.revision == row.revision
       else { return }
       if earlier.isEqual(to: row.sum) {
         sameCount += 1
-      } else if differences.count <= Self.differenceCountMax {
-        differences.append(
-          Difference(row: row, key: value.array(view.key), earlier: earlier, sameCount: sameCount)
-        )
+      } else if found.count <= Self.differenceCountMax {
+        found.append((row, earlier, sameCount))
       }
+    }
+    differences = try found.map { row, earlier, sameCount in
+      let key = Place.Key.text(try source.name(of: row))
+      return Difference(row: row, key: key, earlier: earlier, sameCount: sameCount)
     }
   }
 
@@ -74,6 +77,7 @@ private struct DigestProof {
 
   /// Why the digest is not of this history, as a clause; nil if nothing speaks against that.
   private var doubt: String? {
+    if digest.report?.verdict == .errors { return "it is of files with errors" }
     if let fork {
       let revision = differences[fork].row.sum.main
       return "it has other rows from revision \(revision) on, as after a restore"
@@ -101,7 +105,7 @@ private struct DigestProof {
           file: file,
           bucket: EtcdBucket.key.rawValue,
           revision: .at(found.row.sum.at),
-          key: .text(found.key)
+          key: found.key
         ),
         observed: "checksum \(hexadecimal(UInt64(found.row.sum.crc), digits: 8))",
         expected: "\(hexadecimal(UInt64(found.earlier.crc), digits: 8)), as in \(name)"

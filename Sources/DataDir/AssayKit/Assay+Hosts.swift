@@ -1,0 +1,150 @@
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirReading
+package import Environment
+internal import Findings
+internal import Histories
+internal import RemoteFiles
+internal import SystemIO
+internal import Unpacking
+
+/// A path on another host is verified there, and only its digest travels.
+extension Assay {
+  private static func order(_ walDirectory: String?, replays: Bool) -> [UInt8] {
+    var packer = Packer()
+    packer.flags(replays)
+    packer.text(walDirectory.map { RemotePath($0)?.path ?? $0 } ?? "")
+    return packer.bytes
+  }
+
+  /// Lets the host of a path begin to verify it; does nothing for a path of this host.
+  func beginRemoteCheck(_ path: String, walDirectory: String? = nil, replays: Bool = true) {
+    guard RemotePath(path) != nil else { return }
+    fileSystem.remote.beginWork(on: path, Self.order(walDirectory, replays: replays))
+  }
+
+  /// Waits for the report of the host of a path; nil for a path of this host.
+  func remoteReport(_ path: String, walDirectory: String? = nil, replays: Bool = true)
+    throws(FileError) -> TargetReport?
+  {
+    guard let place = RemotePath(path) else { return nil }
+    let order = Self.order(walDirectory, replays: replays)
+    let bytes = try fileSystem.remote.result(ofWorkOn: path, order, progress: progress)
+    guard let report = try Digest(bytes, at: path, isConnected: true).report else {
+      throw .interrupted(path: path, reason: "the answer has no report")
+    }
+    return report.moved(to: place.host)
+  }
+
+  /// Returns the reports of the digests that stand for members, by the paths of the digests.
+  ///
+  /// Without other paths, all of them do. Beside directories, a digest does only if it is known to be
+  /// of another member of their cluster; otherwise it proves their rows.
+  func members(among digests: [Digest], beside others: [TargetReport], isAlone: Bool) throws
+    -> [String: TargetReport]
+  {
+    let directories = others.filter { $0.kind == .dataDir }
+    let ownRoots = try directories.compactMap(\.parts?.layout.rootPath).map(absolute)
+    let standing = digests.filter { digest in
+      guard let report = digest.report else { return false }
+      let isOwn =
+        digest.host == ThisProcess.hostName
+        && ownRoots.contains(report.parts?.layout.rootPath ?? "")
+      return isAlone
+        || !isOwn && report.kind == .dataDir
+          && directories.contains {
+            $0.facts.clusterID == report.facts.clusterID ?? $0.facts.clusterID
+          }
+          && directories.allSatisfy {
+            $0.facts.memberID != nil && $0.facts.memberID != report.facts.memberID
+          }
+    }
+    var found: [String: TargetReport] = [:]
+    for (place, digest) in standing.enumerated() {
+      guard let report = digest.report else { continue }
+      // Containers often have one name, and no step may reach the wrong one.
+      let isShared = standing.contains { other in
+        other.host == digest.host && other.report?.path == report.path
+          && other.report?.facts.memberID != report.facts.memberID
+      }
+      let isUsable = !isShared && RemotePath(host: digest.host, path: "/").fault == nil
+      var moved = report.moved(to: isUsable ? digest.host : "HOST-OF-DIGEST-\(place + 1)")
+      moved.addUnproven("what has become of \(shown(moved.path)) since this digest was written")
+      moved.path = digest.path
+      found[digest.path] = moved
+    }
+    return found
+  }
+
+  /// Returns a path of this host from the root on; symbolic links stay.
+  func absolute(_ path: String) throws(FileError) -> String {
+    guard !path.hasPrefix("/"), RemotePath(path) == nil else { return path }
+    return try fileSystem.realPath(".") + (path == "." ? "" : "/" + path)
+  }
+
+  /// Returns how steps reach other hosts, and how those name the paths of this one.
+  func otherHosts(_ reports: [TargetReport]) throws(FileError) -> OtherHosts {
+    var hosts = OtherHosts(shell: fileSystem.remote.shell)
+    guard reports.contains(where: { $0.origin != nil }) else { return hosts }
+    for path in reports.filter({ $0.origin == nil }).compactMap(\.parts?.layout.database?.path) {
+      hosts.ownPaths[path] = RemotePath(host: ThisProcess.hostName, path: try absolute(path)).text
+    }
+    return hosts
+  }
+}
+
+extension TargetReport {
+  /// Returns the report of a digest with the paths by which this host names its files.
+  fileprivate func moved(to host: String) -> TargetReport {
+    var report = self
+    report.path = RemotePath(host: host, path: path).text
+    report.parts?.layout.movePaths { RemotePath(host: host, path: $0).text }
+    let (source, log) = (report.path, report.parts?.layout.logOption ?? [])
+    report.revise { finding in
+      finding.steps = finding.steps.map {
+        RecoveryStep($0.command.adding([source] + log), $0.purpose)
+      }
+    }
+    return report
+  }
+}
+
+/// What `assay remote` offers to the host that has started it.
+package struct HostService: RemoteService {
+  private let own: UnpackingFileSystem
+  private let view: FrozenFileSystem
+
+  /// Offers the files of this host.
+  package init() {
+    own = UnpackingFileSystem(version: Version.current)
+    view = FrozenFileSystem(own)
+  }
+
+  package var files: any FileSystem { view }
+
+  package func attach(_ source: String, progress: any ProgressSink) {
+    _ = own.unpack(source, progress: progress)
+  }
+
+  package func hold(_ source: String, progress: any ProgressSink) throws {
+    // The lock of a server in a container may not be visible, but its next commit is.
+    try view.reading(source, progress: progress) { SystemThread.sleep(milliseconds: 200) }
+  }
+
+  package func work(on path: String, _ order: [UInt8], progress: any ProgressSink) throws -> [UInt8]
+  {
+    var (bytes, assay) = (PackedBytes(order), Assay(own, progress: progress))
+    assay.frozenFiles = view
+    let (replays, log) = (try bytes.flags()[0], try bytes.text())
+    guard RemotePath(log) == nil else {
+      throw AssayError(description: "the log is on a third host")
+    }
+    let walDirectory = log.isEmpty ? nil : log
+    let result = try assay.verify([path], walDirectory: walDirectory, replays: replays)
+    guard let report = result.reports.first else {
+      throw AssayError(description: result.failures.joined(separator: "; "))
+    }
+    return try assay.digest(of: report, walDirectory, in: view, isConnected: true)
+  }
+}

@@ -1,0 +1,135 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirComparison
+internal import DataDirReading
+package import DataDirRepair
+package import DataDirWriting
+package import Deployments
+internal import Environment
+internal import Histories
+internal import RemoteFiles
+package import Replay
+internal import SchemaFormat
+internal import SystemIO
+internal import Unpacking
+
+extension Assay {
+  /// Does what `assay repair` does before it writes: finds the result that loses least.
+  ///
+  /// - Parameters:
+  ///   - path: A data directory, a database or a backup.
+  ///   - others: Directories of other members, and backups; all that is sound in them is used.
+  ///   - walDirectory: Directory of the log, if the server runs with `--wal-dir`.
+  /// - Returns: The plan.
+  /// - Throws: ``AssayError`` if a path cannot be read.
+  public func planRepair(
+    of path: String,
+    using others: [String] = [],
+    walDirectory: String? = nil
+  ) throws(AssayError) -> PlannedRepair {
+    try planRepair(of: path, using: others, walDirectory: walDirectory, goal: RepairGoal())
+  }
+
+  /// Does the same with all options of `assay repair`.
+  ///
+  /// - Parameters:
+  ///   - paths: What is repaired, unless a deployment names it; then other members, backups, folders
+  ///     of backups, and digests.
+  ///   - options: What the repair is to reach.
+  /// - Returns: The plan.
+  /// - Throws: ``AssayError`` if a path cannot be read, or no file leads to the point.
+  public func planRepair(_ paths: [String], options: RepairOptions) throws(AssayError)
+    -> PlannedRepair
+  {
+    try cancelable {
+      var goal = try options.goal
+      let deployment = try deployment(at: options.deployment, unit: options.unit)
+      guard !paths.isEmpty || deployment != nil else {
+        throw AssayError(description: "no path is named")
+      }
+      let member = try DeployedPaths(paths, options.walDirectory, deployment: deployment, self)
+      (goal.flags, goal.member) = (member.flags, member.record)
+      var repair = try planRepair(
+        of: member.paths[0],
+        using: Array(member.paths.dropFirst()),
+        walDirectory: member.walDirectory,
+        mayLackLog: member.isLogOfDeployment,
+        goal: goal
+      )
+      let changesMember =
+        goal.goesOnAlone || goal.isConsistent || goal.moment != .end || !goal.peerURLs.isEmpty
+      if changesMember, repair.plan.report.kind != .dataDir { throw AssayError.needsDirectory }
+      repair.remarks = member.remarks
+      return repair
+    }
+  }
+
+  /// Reads the file that starts a member, or finds it by its unit; nil if neither is named.
+  package func deployment(at path: String?, unit: String?) throws -> Deployment? {
+    let found = path ?? unit.flatMap { Deployment.file(ofUnit: $0, host: .current, on: fileSystem) }
+    if let unit, found == nil {
+      throw AssayError(description: "\(shown(unit)): no such unit; give --deployment")
+    }
+    return try found.map { try Deployment($0, unit: unit, host: .current, on: fileSystem) }
+  }
+
+  /// Plans the repair of a path that needs no deployment.
+  package func planRepair(
+    of path: String,
+    using others: [String],
+    walDirectory: String?,
+    mayLackLog: Bool = false,
+    goal: RepairGoal
+  ) throws(AssayError) -> PlannedRepair {
+    try cancelable {
+      unpack([path] + others)
+      let walDirectory = walDirectory.map { log in
+        RemotePath(path).map { RemotePath(log)?.text ?? RemotePath(host: $0.host, path: log).text }
+          ?? log
+      }
+      for other in others { beginRemoteCheck(other) }
+      // A wrong directory would look like a lost log.
+      if let walDirectory, !mayLackLog { _ = try fileSystem.list(walDirectory) }
+      var plan = try RepairPlanner(fileSystem, runner: ThreadRunner(), progress: progress)
+        .plan(path, walDirectory: walDirectory, others: others, goal: goal) { other in
+          // What is sound in damaged files can only be found by reading all of them.
+          try remoteReport(other).flatMap { $0.verdict == .errors ? nil : $0 }
+        }
+      // Sound files are of no use if the other members are going to overwrite them.
+      if case .sound = plan.verdict, !goal.goesOnAlone, goal.scope == .everything {
+        let members = plan.otherReports.filter {
+          $0.kind == .dataDir && $0.facts.memberID != plan.report.facts.memberID
+        }
+        let compared = try (members.isEmpty ? [] : [plan.report] + members).compactMap {
+          try Witnesses($0, on: fileSystem, runner: ThreadRunner(), progress: progress)
+        }
+        if try MemberComparer(fileSystem, progress: progress).compare(compared)?.isUndecided == true
+        {
+          plan.verdict = .refused(.historiesDiffer)
+        }
+      }
+      return PlannedRepair(plan: plan, fileSystem: fileSystem, progress: progress)
+    }
+  }
+
+  /// Verifies some paths, and reads the state of their cluster at a moment from the sound parts.
+  package func state(
+    at moment: LogMoment,
+    of path: String,
+    using others: [String],
+    walDirectory: String?
+  ) throws -> (keys: ExportedKeys, remarks: [(path: String, reason: String)]) {
+    let files = SectorSkippingFileSystem(fileSystem)
+    let sources = try ([path] + others).enumerated().map { place, path in
+      let report = try check(path, walDirectory: place == 0 ? walDirectory : nil, replays: true)
+        .report
+      guard let source = try Witnesses(report, on: files, progress: progress) else {
+        throw AssayError(description: "\(shown(path)): it has no database and no whole log")
+      }
+      return source
+    }
+    let lineage = try Lineage(sources[0], Array(sources.dropFirst()))
+    let keys = try EarlierState(at: moment, of: lineage).read(in: files, progress: progress)
+    return (keys, ClusterHistory(lineage, in: files, progress: progress).remarks)
+  }
+}

@@ -1,0 +1,125 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirComparison
+internal import DataDirReading
+internal import DataDirRepair
+internal import Environment
+internal import Histories
+internal import RemoteFiles
+internal import Replay
+internal import SystemIO
+internal import Unpacking
+
+/// The order of a verification: each path alone, all of them together, and then the recovery.
+extension Assay {
+  func verification(_ member: DeployedPaths, replays: Bool) throws -> Verification {
+    let view = frozenFiles ?? FrozenFileSystem(fileSystem)
+    var result = Verification([])
+    result.remarks = member.remarks
+    var replay = try checkEach(member, in: view, replays: replays, into: &result)
+    let (files, runner) = (SectorSkippingFileSystem(view), ThreadRunner())
+    var comparison: MembersReport?
+    if result.reports.count(where: { $0.parts != nil }) > 1 {
+      let sources = try result.reports.compactMap {
+        try Witnesses($0, on: files, runner: runner, progress: progress)
+      }
+      comparison = try MemberComparer(files, progress: progress).compare(sources)
+      comparison?.unproven += result.failures.map { "what is missing here: \($0)" }
+      result.histories = try HistoryTree(sources)
+    }
+    let planner = RepairPlanner(view, runner: runner, progress: progress)
+    var setting = replays ? Recovery.Setting(planner, replay: replay.take()) : Recovery.Setting()
+    setting.goal.flags = member.flags
+    setting.isDeployed = member.deployment != nil
+    (setting.isPacked, setting.progress) = (fileSystem.isUnpacked, progress)
+    let recovery = try Recovery(of: result.reports, comparison: comparison, setting)
+    (result.reports, result.comparison) = (recovery.reports, recovery.comparison)
+    result.complete(
+      try supervision(of: member, result.reports.first),
+      hosts: try otherHosts(result.reports),
+      unpacking: unpacking
+    )
+    return result
+  }
+
+  /// Adds the report on each path, and returns the replay of the only one if a repair can use it.
+  private func checkEach(
+    _ member: DeployedPaths,
+    in view: FrozenFileSystem,
+    replays: Bool,
+    into result: inout Verification
+  ) throws -> FinishedReplay? {
+    var paths = member.paths
+    let digests = try Digest.take(from: &paths, on: fileSystem)
+    func log(of place: Int) -> String? { place == 0 ? member.walDirectory : nil }
+    // A wrong directory would look like a lost log.
+    if let log = log(of: 0), !member.isLogOfDeployment, paths.first.flatMap(RemotePath.init) == nil
+    {
+      _ = try fileSystem.list(log)
+    }
+    for (place, path) in paths.enumerated() {
+      beginRemoteCheck(path, walDirectory: log(of: place), replays: replays)
+    }
+    var (replay, checkCount) = (FinishedReplay?.none, 0)
+    var found: [(given: String, report: TargetReport)] = []
+    for (place, path) in paths.enumerated() {
+      do {
+        let log = log(of: place)
+        let report =
+          try remoteReport(path, walDirectory: log, replays: replays)
+          ?? view.report(path, walDirectory: log, progress: progress) {
+            // A replay is large, and it fits only the moment at which it was made.
+            replay = nil
+            let found = try check(path, walDirectory: log, replays: replays, on: view)
+            checkCount += 1
+            if checkCount == 1, paths.count == 1 { replay = found.replay }
+            return found.report
+          }
+        if report.path != path, report.path + "/" != path {
+          result.located.append((path, report.path))
+        }
+        found.append((path, report))
+      } catch let error as FileError {
+        result.failures.append(error.message)
+      } catch let error as NotEtcd {
+        result.failures.append(error.message)
+      }
+    }
+    let standing = try members(
+      among: letsDigestsStand ? digests : [],
+      beside: found.map(\.report),
+      isAlone: paths.isEmpty
+    )
+    let proofs = digests.filter { standing[$0.path] == nil }
+    if paths.isEmpty, let first = proofs.first {
+      let reason = "this digest only proves other files; name a data directory or a backup, too"
+      throw AssayError(description: "\(shown(first.path)): \(reason)")
+    }
+    for path in member.paths {
+      if let report = standing[path] { result.reports.append(report) }
+      guard found.first?.given == path else { continue }
+      result.reports.append(try proven(found.removeFirst().report, by: proofs, in: view))
+    }
+    result.refuseUnfit(proofs.map(\.path))
+    return replay
+  }
+
+  private func proven(_ report: TargetReport, by digests: [Digest], in view: FrozenFileSystem)
+    throws
+    -> TargetReport
+  {
+    func prove() throws -> TargetReport {
+      var proven = report
+      let files = SectorSkippingFileSystem(view)
+      try proven.prove(by: digests, on: files, runner: ThreadRunner(), progress: progress)
+      return proven
+    }
+    guard !digests.isEmpty, report.origin == nil else { return try prove() }
+    return try view.reading(
+      report.path,
+      walDirectory: report.parts?.layout.outerLogPath,
+      progress: progress,
+      prove
+    )
+  }
+}

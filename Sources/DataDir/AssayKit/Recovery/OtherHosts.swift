@@ -1,0 +1,42 @@
+internal import ByteCoding
+internal import Findings
+internal import RemoteFiles
+
+/// Sends each step to the host of the files that it changes, so that all can be pasted on this one.
+///
+/// Members have the same path on their hosts, so a step on the wrong host would hit the wrong one.
+struct OtherHosts {
+  /// How the hosts are reached.
+  var shell = RemoteShell()
+  /// For the verified paths of this host, how another host names them.
+  var ownPaths: [String: String] = [:]
+
+  /// Returns a step, and the commands in its hints, as they are typed on this host.
+  func fitted(_ step: RecoveryStep) -> RecoveryStep {
+    var sent = step
+    sent.command = fitted(step.command, in: step.directory)
+    sent.hints = step.hints.map { hint in
+      switch hint {
+      case .ifAlone(let command): .ifAlone(fitted(command, in: nil))
+      case .orRestore(let command): .orRestore(fitted(command, in: nil))
+      case _: hint
+      }
+    }
+    return sent
+  }
+
+  private func fitted(_ command: ShellCommand, in directory: String?) -> ShellCommand {
+    func reaching(_ command: ShellCommand) -> ShellCommand {
+      let isNeeded =
+        command.allWords.contains { RemotePath($0) != nil } && command.program == "assay"
+      return command.adding(isNeeded ? shell.options : [])
+    }
+    let named = directory.map { [$0] } ?? command.allWords
+    guard let place = named.lazy.compactMap(RemotePath.init).first else { return reaching(command) }
+    let there = command.mappingWords { word in
+      guard let path = RemotePath(word) else { return ownPaths[word] ?? word }
+      return path.host == place.host ? path.path : word
+    }
+    return shell.running(reaching(there), on: place)
+  }
+}

@@ -1,0 +1,68 @@
+internal import ClusterState
+internal import DataDirRepair
+package import Replay
+internal import SchemaFormat
+
+/// What a repair is to reach, besides a member that starts; the options of `assay repair`.
+public struct RepairOptions: Sendable {
+  /// An earlier state of the cluster.
+  public enum Point: Equatable, Sendable {
+    /// When a revision was the current one.
+    case revision(Int64)
+    /// After the entry with a raft index.
+    case index(UInt64)
+    /// Just before the last time that a key was deleted.
+    case beforeDeletion(of: [UInt8])
+  }
+
+  /// Directory of the WAL, if the server runs with `--wal-dir`.
+  public var walDirectory: String?
+  /// Path of the file that starts the member, which also gives its directory and its flags.
+  public var deployment: String?
+  /// The systemd unit that runs that file; it is enough by itself.
+  public var unit: String?
+  /// Whether the member becomes the only one of its cluster, because the others are lost.
+  public var goesOnAlone = false
+  /// Whether only a state that the cluster really had will do, if something must be lost.
+  public var isConsistent = false
+  /// The state to go back to; nil for the newest. The later writes are the loss.
+  public var point: Point?
+  /// New peer URLs of members whose hosts have moved, as `NAME=URL,...`.
+  public var peerURLs: String?
+
+  /// Creates the options of a repair that loses as little as possible.
+  public init() {}
+
+  /// The goal for the planner.
+  var goal: RepairGoal {
+    get throws(AssayError) {
+      var goal = RepairGoal()
+      (goal.goesOnAlone, goal.isConsistent, goal.moment) = (
+        goesOnAlone, isConsistent, LogMoment(point)
+      )
+      if case .revision(...0) = point { throw AssayError(description: "a revision is at least 1") }
+      guard point == nil || !isConsistent else {
+        throw AssayError(description: "an earlier state is always consistent; ask for only one")
+      }
+      do throws(InitialClusterError) {
+        guard let peerURLs else { return goal }
+        goal.peerURLs = try InitialCluster(parsing: peerURLs).members.sorted { $0.name < $1.name }
+      } catch {
+        throw AssayError(description: "peer URLs: \(error.message)")
+      }
+      return goal
+    }
+  }
+}
+
+extension LogMoment {
+  /// Creates the moment of a point, or else the end.
+  package init(_ point: RepairOptions.Point?) {
+    switch point {
+    case nil: self = .end
+    case .revision(let revision): self = .revision(revision)
+    case .index(let index): self = .index(index)
+    case .beforeDeletion(let key): self = .beforeDeletion(of: key)
+    }
+  }
+}

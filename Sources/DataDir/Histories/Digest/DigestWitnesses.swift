@@ -1,0 +1,50 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import Environment
+internal import EtcdMessages
+
+/// The part of a digest that stands for the files: what their damage means, rows and entries.
+struct DigestWitnesses {
+  var damage: KnownDamage
+  let rows: DigestRows
+  let log: LogWitnesses
+
+  /// Returns the bytes for a source.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  /// - Complexity: O(*n*) in the bytes of database and log
+  static func packed(_ source: Witnesses, isConnected: Bool) throws -> [UInt8] {
+    let found = try source.runner.together {
+      try source.rows()
+    } and: {
+      _ = try source.log()
+    }
+    var positions = [WrittenContent: Int](minimumCapacity: found.rows.count)
+    for (position, row) in found.rows.enumerated() { positions[row.content] = position }
+    let log = isConnected ? try source.log() : try source.log().tail { positions[$0] != nil }
+    var packer = Packer()
+    source.damage.pack(into: &packer)
+    DigestRows(rows: found.rows, shown: found.shown).pack(into: &packer, isConnected: isConnected)
+    log.pack(into: &packer, positions)
+    return packer.bytes
+  }
+
+  /// Reads those of a report; nil unless it comes from a digest.
+  ///
+  /// - Throws: `FileError` if they are damaged.
+  init?(of report: TargetReport) throws(FileError) {
+    guard let origin = report.origin, report.parts != nil else { return nil }
+    var bytes = PackedBytes(origin.witnesses)
+    do throws(PackedBytes.Fault) {
+      damage = KnownDamage(report)
+      try damage.unpack(from: &bytes)
+      rows = try DigestRows(from: &bytes, isConnected: origin.isConnected)
+      var log = try LogWitnesses(from: &bytes, rows: rows.rows)
+      log.metadata = report.parts?.wal?.metadata
+      self.log = log
+      guard bytes.isAtEnd else { throw bytes.fault("bytes are left over") }
+    } catch {
+      throw Digest.damage(error.message, in: report.path)
+    }
+  }
+}

@@ -1,0 +1,94 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import EtcdMessages
+internal import SchemaFormat
+
+/// What the small buckets, and the rows as a whole, say about a source.
+extension Witnesses {
+  /// Whether `verify` has found an error in its pages or rows.
+  package var isDamaged: Bool { damage.isDamaged }
+
+  /// Returns whether its tree is whole and has no error, also if it was not verified.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func isSound() throws -> Bool {
+    guard try !isDamaged && rows().shown == [RowWitnesses.start...RowWitnesses.end] else {
+      return false
+    }
+    guard damage.isUnknown else { return true }
+    var last = max(compactRevision, 1)
+    return try rows().rows.allSatisfy { row in
+      defer { last = max(last, row.sum.main) }
+      return row.sum.main - 1 <= last
+    }
+  }
+
+  /// Whether its bytes are proven by the SHA-256 of a backup.
+  package var isSealed: Bool { layout.kind == .backup && report?.verdict != .errors }
+
+  /// Index of the last entry that the database has applied; nil if it does not say so.
+  package var consistentIndex: UInt64? { integer(.consistentIndex).flatMap { $0 > 0 ? $0 : nil } }
+
+  /// Whether no page of a damaged database is a root, so that only its rows can be read.
+  private var isRootless: Bool { damage.isRootLost && meta.isEmpty }
+
+  /// Returns whether lost writes may have exposed a root page from before a restore.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func isRootSuspect() throws -> Bool {
+    let start = report?.parts?.wal?.restorePoint
+    guard damage.isMixed, let index = consistentIndex, index != start,
+      !RootMarks(index: index, compactRevision: compactRevision).isAfterRestore
+    else { return false }
+    let puts = try log().writes.lazy.filter { $0.kind == .put }
+    let indexes = Dictionary(puts.map { ($0.content, $0.index) }) { $1 }
+    let made = try rows().rows.compactMap { row in
+      indexes[row.content].map { (row: row, index: $0) }
+    }
+    // Only a restore leaves more revisions than entries.
+    guard start != nil || made.contains(where: { $0.row.sum.main - 1 > $0.index }) else {
+      return false
+    }
+    // The tree of a root ends with a row of an entry that it has applied.
+    return made.last { $0.row.isReached }?.index ?? .max > index
+  }
+
+  /// Term of that entry; nil up to 3.4.
+  var term: UInt64? { integer(.term) }
+
+  /// The revision of the last compaction that was begun; 0 for none.
+  package var compactRevision: Int64 {
+    max(Int64(clamping: integer(.scheduledCompactRev) ?? 0), finishedCompactRevision)
+  }
+
+  /// The revision of the last compaction that was finished; 0 for none.
+  package var finishedCompactRevision: Int64 { Int64(clamping: integer(.finishedCompactRev) ?? 0) }
+
+  /// Returns the current revision of the database; 1 without one.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func revision() throws -> Int64 {
+    let last = try rows().rows.last { [isRootless] in $0.isIntact && ($0.isReached || isRootless) }
+    return max(last?.sum.main ?? 1, compactRevision)
+  }
+
+  /// Returns whether the database has an alarm or auth, so that any write may have been refused.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func mayRefuse() throws -> Bool {
+    try !pairs(of: .alarm).pairs.isEmpty
+      || pairs(of: .auth).pairs[Array(AuthKey.authEnabled.rawValue.utf8)] == [1]
+  }
+
+  /// Returns the ids of the members that database and log name, as text.
+  func memberIDs() throws -> Set<[UInt8]> {
+    let owner = try log().metadata.map { hexadecimal($0.nodeID) }
+    let logged = (report?.parts?.members ?? []).map(\.idText) + [owner].compactMap { $0 }
+    return Set(try pairs(of: .members).pairs.keys).union(logged.map { Array($0.utf8) })
+  }
+
+  private func integer(_ key: MetaKey) -> UInt64? {
+    meta[Array(key.rawValue.utf8)].map { $0.rawSpan.bigEndian(at: 0) }
+  }
+}
