@@ -404,7 +404,10 @@ let package = Package(
     tests("StateProperty", ["PropertyTesting", "StateLaws", "StorageLaws"]),
     tests(
       "CLI",
-      formats + ["assay", "AssayKit", "DamageRecipes", "ToolDriver", "YAMLReading"],
+      formats + [
+        "assay", "AssayKit", "DamageRecipes", "PropertyTesting", "RepairLaws", "ToolDriver",
+        "YAMLReading",
+      ],
       exclude: ["Transcripts"]
     ),
     tests(

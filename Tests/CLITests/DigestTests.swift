@@ -1,4 +1,6 @@
+import ByteCoding
 import Foundation
+import PropertyTesting
 import TestSupport
 import Testing
 import ToolDriver
@@ -44,17 +46,55 @@ struct DigestTests {
     #expect(try !desk.names().contains("new"))
   }
 
-  @Test func `a digest has no key, and 20 bytes for each row`() throws {
+  @Test func `a digest has no key, and at most 24 bytes for each row and entry`() throws {
     let bytes = try Data(contentsOf: URL(fileURLWithPath: desk.scratch.path("x")))
-    #expect(bytes.count == 56 + 811 * 20 + 32)
+    #expect((811 * 14..<811 * 24 + 4_000).contains(bytes.count))
     #expect(bytes.firstRange(of: Data("registry".utf8)) == nil)
     #expect(try desk.run("assay digest r - | cmp - x").status == 0)
   }
 
-  @Test func `a digest of format version 1 is still read`() throws {
-    let stored = Repository.path("Fixtures/released/etcd-3.5-restored.digest")
+  @Test(arguments: ["etcd-3.5-restored.digest", "etcd-3.5-restored.2.digest"])
+  func `a digest of each released format is still read`(name: String) throws {
+    let stored = Repository.path("Fixtures/released/\(name)")
     #expect(try desk.run("assay verify r '\(stored)'").output.contains("proves 811 versions"))
     #expect(try desk.run("\(changeValue); assay verify r '\(stored)'").status == 4)
+  }
+
+  @Test func `no digest with a right checksum makes verify crash`() throws {
+    let path = Repository.path("Fixtures/etcd-3.5-three-members")
+    try #require(
+      desk.run("assay digest '\(path)/m1' m1 && assay digest '\(path)/m2' m2").status == 0
+    )
+    let sound = Array(
+      try Data(contentsOf: URL(fileURLWithPath: desk.scratch.path("m1"))).dropLast(32)
+    )
+    let report = 20..<20 + Int(sound.rawSpan.littleEndian(at: 16, as: UInt32.self))
+    let numbers = String(decoding: sound[report], as: UTF8.self).ranges(of: /\b\d+\b/)
+    try Law("a hostile digest is refused or judged", cases: 25) { choices in
+      var (text, rest) = (
+        String(decoding: sound[report], as: UTF8.self), Array(sound[report.upperBound...])
+      )
+      if choices.bool() {
+        let extremes = ["0", "1", "-1", "\(Int64.max)", "\(Int64.min)", "\(UInt64.max)"]
+        text.replaceSubrange(choices.element(of: numbers), with: choices.element(of: extremes))
+      } else {
+        let at = choices.int(in: 0...(choices.bool() ? 40 : rest.count - 1))
+        let number =
+          [UInt8](repeating: 0xff, count: choices.int(in: 0...9)) + [
+            UInt8(choices.int(in: 0...127))
+          ]
+        rest.replaceSubrange(at...at, with: number)
+      }
+      var size = Packer()
+      size.fixed(UInt64(text.utf8.count), byteCount: 4)
+      let bytes = Array(sound[..<16]) + size.bytes + text.utf8 + rest
+      try Data(bytes + SHA256.hash(bytes.rawSpan)).write(
+        to: URL(fileURLWithPath: desk.scratch.path("y"))
+      )
+      let run = try desk.run("assay verify y m2")
+      choices.tally("status \(run.status)")
+      try choices.hold([0, 4, 8].contains(run.status) && !run.errors.contains("bug"), "\(run)")
+    }.check()
   }
 
   @Test func `a digest proves an earlier and a later state of its history`() throws {
@@ -70,8 +110,8 @@ struct DigestTests {
   }
 
   @Test(arguments: [
-    ("head -c 30 x > y", "is truncated"), ("head -c 999 x > y", "its size is not"),
-    ("(cat x; echo) > y", "its size is not"),
+    ("head -c 30 x > y", "is truncated"), ("head -c 999 x > y", "was it cut short"),
+    ("(cat x; echo) > y", "or sent as text"),
     ("cp x y; printf 2 | dd of=y bs=1 seek=12 conv=notrunc status=none", "format version 50"),
     ("cp x y; printf ab | dd of=y bs=1 seek=900 conv=notrunc status=none", "SHA-256 does not"),
   ])

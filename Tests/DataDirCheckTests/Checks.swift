@@ -7,6 +7,7 @@ import DataDirComparison
 import DataDirRepair
 import Environment
 import Findings
+import Histories
 import Replay
 
 /// Verifies files in memory.
@@ -32,7 +33,9 @@ func recovered(
     replays
       ? try ReplayAudit(disk).verify(path).report : try Verifier(disk, runner: runner).verify(path)
   }
-  let comparison = try MemberComparer(disk, runner: runner).compare(reports)
+  let comparison = try MemberComparer(disk).compare(
+    reports.compactMap { try Witnesses($0, on: disk, runner: runner, progress: SilentProgress()) }
+  )
   let setting = plans ? Recovery.Setting(RepairPlanner(disk, runner: runner)) : Recovery.Setting()
   return try Recovery(of: reports, comparison: comparison, setting)
 }

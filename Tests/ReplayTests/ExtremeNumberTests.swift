@@ -5,6 +5,7 @@ import DataDirComparison
 import Environment
 import EtcdMessages
 import Findings
+import Histories
 import Replay
 import SchemaFormat
 import Testing
@@ -77,7 +78,10 @@ struct ExtremeNumberTests {
     let fileSystem = InMemoryFileSystem(files)
     let reports = try ["sound", "odd"].map { try ReplayAudit(fileSystem).verify($0).report }
     for order in [reports, reports.reversed()] {
-      let comparison = try MemberComparer(fileSystem, runner: SerialRunner()).compare(order)
+      let sources = try order.compactMap {
+        try Witnesses($0, on: fileSystem, progress: SilentProgress())
+      }
+      let comparison = try MemberComparer(fileSystem).compare(sources)
       #expect(comparison?.members.count == 2)
     }
     #expect(reports.allSatisfy { !$0.lines(ReportForm()).isEmpty })

@@ -10,6 +10,7 @@ import Environment
 import EtcdMessages
 import Findings
 import Foundation
+import Histories
 import ProtoWire
 import TestSupport
 import Testing
@@ -24,7 +25,9 @@ struct ReportPageTests {
   ) throws -> (page: String, reports: [TargetReport]) {
     let disk = InMemoryFileSystem(files)
     let found = try paths.map { try Verifier(disk, runner: SerialRunner()).verify($0) }
-    let comparison = try MemberComparer(disk, runner: SerialRunner()).compare(found)
+    let comparison = try MemberComparer(disk).compare(
+      found.compactMap { try Witnesses($0, on: disk, progress: SilentProgress()) }
+    )
     let setting = Recovery.Setting(RepairPlanner(disk, runner: SerialRunner()))
     let recovery = try Recovery(of: found, comparison: comparison, setting)
     let reports = recovery.reports

@@ -7,7 +7,7 @@ package protocol JSONField {
   init?(json: JSONValue)
 }
 
-/// A value that is a JSON object. It names its fields once, for writing and for reading.
+/// A value that is a JSON object, and names its fields once for writing and for reading.
 package protocol JSONRecord: JSONField {
   /// The value whose fields are replaced by those that are read.
   static var blank: Self { get }
@@ -16,7 +16,7 @@ package protocol JSONRecord: JSONField {
   mutating func visit(_ fields: inout JSONFields)
 }
 
-/// Reads or writes the fields of a ``JSONRecord``. Fields that are unknown or absent are left alone.
+/// Reads or writes the fields of a record; those that are unknown or absent are left alone.
 package struct JSONFields {
   /// Whether the record gets its fields from JSON.
   package let isReading: Bool

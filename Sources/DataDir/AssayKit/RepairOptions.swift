@@ -25,7 +25,7 @@ public struct RepairOptions: Sendable {
   public var goesOnAlone = false
   /// Whether only a state that the cluster really had will do, if something must be lost.
   public var isConsistent = false
-  /// The state to go back to; nil for the newest. The later writes are the loss.
+  /// The state to go back to, which loses the later writes; nil for the newest.
   public var point: Point?
   /// New peer URLs of members whose hosts have moved, as `NAME=URL,...`.
   public var peerURLs: String?

@@ -3,7 +3,7 @@ internal import Environment
 internal import Synchronization
 internal import SystemIO
 
-/// A file on another host. What has arrived is kept in a temporary file without a name.
+/// A file on another host, whose bytes are kept in a temporary file without a name once they arrive.
 ///
 /// The first requests fetch only the pages that are asked for. The more there are, the more each one
 /// fetches, since a reader of the whole file would otherwise wait for the network at every page.

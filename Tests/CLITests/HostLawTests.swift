@@ -1,0 +1,91 @@
+import Foundation
+import PropertyTesting
+import RepairLaws
+import TestSupport
+import Testing
+import ToolDriver
+
+/// Members on other hosts, and their digests, are judged as their directories are.
+@Suite
+struct HostLawTests {
+  private static let names = ["m1", "m2", "m3"]
+
+  /// Returns the lines `path = value` of a JSON value, without some fields.
+  private static func lines(_ value: Any, at path: String = "", without: Set<String>) -> [String] {
+    if let fields = value as? [String: Any] {
+      return fields.keys.sorted().filter { !without.contains($0) }.flatMap { name in
+        lines(fields[name] ?? "", at: "\(path).\(name)", without: without)
+      }
+    }
+    guard let items = value as? [Any] else { return ["\(path) = \(value)"] }
+    return items.enumerated().flatMap { lines($1, at: "\(path)[\($0)]", without: without) }
+  }
+
+  /// Runs a command that prints JSON, and names each member by its folder alone.
+  private static func result(_ command: String, _ hosts: Hosts, without: Set<String>) throws
+    -> [String]
+  {
+    let run = try hosts.run("cd c && assay \(command) -w json")
+    let text = run.output.replacing(/ssh:\/\/\w+/, with: "")
+      .replacing(hosts.scratch.path("c") + "/", with: "").replacing(".digest", with: "")
+    let json = try JSONSerialization.jsonObject(with: Data(text.utf8))
+    return ["status \(run.status)"] + lines(json, without: without)
+  }
+
+  private static func hold(_ found: [String], _ wanted: [String], _ way: String, _ choices: Choices)
+    throws
+  {
+    let (more, fewer) = (
+      found.filter { !wanted.contains($0) }, wanted.filter { !found.contains($0) }
+    )
+    try choices.hold(found == wanted, "\(way): \(more.prefix(4)); on disk: \(fewer.prefix(4))")
+  }
+
+  @Test func `ssh and digests give the findings, histories and best member of the directories`()
+    throws
+  {
+    try Law("other hosts are judged as local paths are", cases: 4) { choices in
+      let hosts = try Hosts(withMembers: false)
+      try Outage.write(to: hosts.scratch.path("c"), arePeersSound: false, choices)
+      // A damaged member is mended on its own host, and a digest has no keys.
+      let steps: Set = ["repair", "recovery", "summary", "steps", "source", "bestMember"]
+      let keys: Set = ["key", "observed", "expected", "unproven", "covered", "message", "request"]
+      let folder = hosts.scratch.path("c")
+      let own = "verify " + Self.names.map { "\(folder)/\($0)" }.joined(separator: " ")
+      let far = "verify " + Self.names.map { "ssh://\($0)\(folder)/\($0)" }.joined(separator: " ")
+      try Self.hold(
+        Self.result(far, hosts, without: steps),
+        Self.result(own, hosts, without: steps),
+        "by ssh",
+        choices
+      )
+      for name in Self.names {
+        _ = try hosts.run("cd c && assay digest --with-errors \(name) \(name).digest")
+      }
+      try Self.hold(
+        Self.result("verify m1.digest m2.digest m3.digest", hosts, without: steps.union(keys)),
+        Self.result(own, hosts, without: steps.union(keys)),
+        "by digests",
+        choices
+      )
+    }.check()
+  }
+
+  @Test func `a repair with other hosts loses what one with their directories loses`() throws {
+    try Law("other hosts mend as local paths do", cases: 4) { choices in
+      let hosts = try Hosts(withMembers: false)
+      try Outage.write(to: hosts.scratch.path("c"), arePeersSound: choices.bool(), choices)
+      let folder = hosts.scratch.path("c")
+      let results = try ["", "ssh://cp"].enumerated().map { place, host in
+        let run = try hosts.run(
+          "cd c && assay repair m1 \(host)\(folder)/m2 \(host)\(folder)/m3 --output new\(place)"
+        )
+        guard run.status == 1 else { return ["status \(run.status)"] }
+        let rows = try hosts.run("assay mvcc get c/new\(place) --prefix ''")
+        return ["status \(rows.status)"] + rows.output.split(separator: "\n").map(String.init)
+      }
+      choices.tally("repaired", if: results[0].count > 1)
+      try Self.hold(results[1], results[0], "by ssh", choices)
+    }.check()
+  }
+}

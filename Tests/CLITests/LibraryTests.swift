@@ -1,0 +1,75 @@
+import AssayKit
+import Foundation
+import Synchronization
+import Testing
+import ToolDriver
+
+/// What `AssayKit` offers besides a verification and a plain repair.
+@Suite
+struct LibraryTests {
+  @Test func `progress is reported, and never passes its total`() throws {
+    let (desk, seen) = (try Desk("true"), Log<Assay.Progress>())
+    var options = Assay.Options()
+    options.progress = { seen.add($0) }
+    #expect(try Assay(options: options).verify([desk.scratch.path("d")]).isSound)
+    #expect(seen.all.contains { $0.total > 0 && $0.done == $0.total })
+    #expect(seen.all.allSatisfy { $0.total == 0 || $0.done <= $0.total })
+  }
+
+  @Test func `a repair that is canceled at any time throws, and leaves nothing behind`() throws {
+    let desk = try Desk("\(zeroMetaPages) && cp -a d before")
+    let (names, output) = (try desk.names(), desk.scratch.path("new"))
+    var canceledCount = 0
+    for limit in sequence(first: 0, next: { $0 * 3 + 1 }) {
+      let asked = Log<Bool>()
+      var options = Assay.Options()
+      options.isCanceled = { asked.add(true) > limit }
+      do throws(AssayError) {
+        try Assay(options: options).planRepair(of: desk.scratch.path("d")).write(to: output)
+        break
+      } catch {
+        try #require(error.isCanceled, "\(error)")
+        canceledCount += 1
+      }
+      #expect(try desk.names() == names)
+    }
+    #expect(try canceledCount > 3 && desk.run("diff -r d before && assay verify new").status == 0)
+  }
+
+  @Test func `a repair to a revision names the later revisions as its loss`() throws {
+    let desk = try Desk("true")
+    var options = RepairOptions()
+    options.point = .revision(6_000)
+    let repair = try Assay().planRepair([desk.scratch.path("d")], options: options)
+    #expect(repair.losses.contains { $0.revisions.first?.lowerBound == 6_001 && !$0.keys.isEmpty })
+    #expect(throws: AssayError.self) { try repair.write(to: desk.scratch.path("new")) }
+    try repair.write(to: desk.scratch.path("new"), acceptsLoss: true)
+    let values = try ["new", "d --rev 6000"].map { try desk.run("assay mvcc get \($0) --prefix /") }
+    #expect(values[0].status == 0 && values[0].output == values[1].output)
+  }
+
+  @Test func `a member that goes on alone has no other member`() throws {
+    let hosts = try Hosts()
+    var options = RepairOptions()
+    options.goesOnAlone = true
+    let repair = try Assay().planRepair([hosts.scratch.path("m2")], options: options)
+    try repair.write(to: hosts.scratch.path("new"), acceptsLoss: true)
+    #expect(try hosts.run("assay verify new").output.contains("member m2 of 1"))
+  }
+}
+
+/// Collects values from any thread.
+private final class Log<Value: Sendable>: Sendable {
+  private let values = Mutex<[Value]>([])
+
+  var all: [Value] { values.withLock { $0 } }
+
+  /// Adds a value, and returns how many there are.
+  @discardableResult
+  func add(_ value: Value) -> Int {
+    values.withLock { values in
+      values.append(value)
+      return values.count
+    }
+  }
+}

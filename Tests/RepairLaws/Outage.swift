@@ -1,0 +1,15 @@
+package import PropertyTesting
+
+/// The directories `m1` to `m3` of a cluster after a random life and random damage, on disk.
+package enum Outage {
+  /// Draws the files, and writes them into a new folder; with `arePeersSound` only `m1` is damaged.
+  package static func write(to folder: String, arePeersSound: Bool, _ choices: Choices) throws {
+    let cluster = try LivedCluster(choices, memberCount: 3, isOld: choices.bool())
+    var files = DamagedFiles(cluster, choices)
+    choices.steps(arePeersSound ? 1...2 : 0...3) { _ in
+      let member = arePeersSound ? "m1" : choices.element(of: ["m1", "m2", "m3"])
+      files.apply(choices.element(of: FileDamage.allCases), to: member)
+    }
+    try files.write(to: folder)
+  }
+}
