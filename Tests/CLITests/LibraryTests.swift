@@ -39,12 +39,12 @@ struct LibraryTests {
   @Test func `a repair to a revision names the later revisions as its loss`() throws {
     let desk = try Desk("true")
     var options = RepairOptions()
-    options.point = .revision(6_000)
+    options.point = .revision(6_400)
     let repair = try Assay().planRepair([desk.scratch.path("d")], options: options)
-    #expect(repair.losses.contains { $0.revisions.first?.lowerBound == 6_001 && !$0.keys.isEmpty })
+    #expect(repair.losses.contains { $0.revisions.first?.lowerBound == 6_401 && !$0.keys.isEmpty })
     #expect(throws: AssayError.self) { try repair.write(to: desk.scratch.path("new")) }
     try repair.write(to: desk.scratch.path("new"), acceptsLoss: true)
-    let values = try ["new", "d --rev 6000"].map { try desk.run("assay mvcc get \($0) --prefix /") }
+    let values = try ["new", "d --rev 6400"].map { try desk.run("assay mvcc get \($0) --prefix /") }
     #expect(values[0].status == 0 && values[0].output == values[1].output)
   }
 
@@ -54,7 +54,8 @@ struct LibraryTests {
     options.goesOnAlone = true
     let repair = try Assay().planRepair([hosts.scratch.path("m2")], options: options)
     try repair.write(to: hosts.scratch.path("new"), acceptsLoss: true)
-    #expect(try hosts.run("assay verify new").output.contains("member m2 of 1"))
+    let members = try ["m2", "new"].map { try hosts.run("assay member list \($0)").output }
+    #expect(members.map { $0.matches(of: /\bm[123]\b/).count } == [3, 1], "\(members)")
   }
 }
 

@@ -40,6 +40,7 @@ struct HostStepsTests {
   {
     let scratch = try Scratch()
     let (server, cluster) = (try SSHServer(in: scratch), try outage(release, scratch))
+    defer { withExtendedLifetime(server) {} }
     try cluster.run("assay digest --with-errors m2 m2.digest; test $? = 4")
     let others = damaged == "m2.digest" ? ["m1", "m3"] : ["ssh://cp1$PWD/m1", "ssh://cp3$PWD/m3"]
     let steps = try commands(
@@ -51,6 +52,5 @@ struct HostStepsTests {
     for step in steps { try cluster.run("\(step) || test $? = 1") }
     try cluster.start(0, 1, 2)
     for place in 0...2 { #expect(try cluster.keys(place).count == 30) }
-    withExtendedLifetime(server) {}
   }
 }

@@ -6,7 +6,7 @@ import ToolDriver
 final class SSHServer {
   /// The options of `assay` with which every host is this server.
   let options: String
-  private let process = Process()
+  private let processID: Int32
 
   init(in scratch: Scratch) throws {
     let (folder, port) = (scratch.path("ssh"), Ports.takeTwo())
@@ -38,11 +38,12 @@ final class SSHServer {
     )
     options = "--rsh 'ssh -F \(folder)/client' --remote-assay '\(Tool.path)'"
     let keys = "ssh-keygen -q -t ed25519 -N '' -f host && ssh-keygen -q -t ed25519 -N '' -f user"
+    // sshd closes the descriptor by which `Process` learns of its end, and then every wait hangs.
+    let start = "/usr/sbin/sshd -D -f server >log 2>&1 </dev/null & echo $!"
     // As root, sshd wants this folder.
-    _ = try Tool.shell("cd '\(folder)' && \(keys) && mkdir -p /run/sshd")
-    process.executableURL = URL(fileURLWithPath: "/usr/sbin/sshd")
-    process.arguments = ["-D", "-f", "\(folder)/server"]
-    try process.run()
+    let run = try Tool.shell("cd '\(folder)' && \(keys); mkdir -p /run/sshd; \(start)")
+    guard let started = Int32(run.output.dropLast()) else { throw PeerError(description: "\(run)") }
+    processID = started
     var last = ""
     for _ in 0..<100 {
       let run = try Tool.shell("ssh -F '\(folder)/client' any true")
@@ -53,7 +54,5 @@ final class SSHServer {
     throw PeerError(description: "sshd admits nobody: \(last)")
   }
 
-  deinit {
-    if process.isRunning { kill(process.processIdentifier, SIGKILL) }
-  }
+  deinit { kill(processID, SIGKILL) }
 }

@@ -23,6 +23,14 @@ package struct Run: Equatable, Sendable {
 
 /// Runs programs to their end.
 package enum Tool {
+  /// A program that hangs fails the test that has started it.
+  private struct Hang: Error, CustomStringConvertible {
+    let description: String
+  }
+
+  /// The longest program, a build of the library, takes a third of this.
+  private static let minutesMax = 15
+
   /// The `assay` that was built together with the tests.
   package static let path = path(of: "assay")
 
@@ -58,8 +66,13 @@ package enum Tool {
     process.standardInput = FileHandle.nullDevice
     process.standardOutput = try scratch.fileHandle("output")
     process.standardError = try scratch.fileHandle("errors")
+    let ended = DispatchSemaphore(value: 0)
+    process.terminationHandler = { _ in ended.signal() }
     try process.run()
-    process.waitUntilExit()
+    guard ended.wait(timeout: .now() + .seconds(60 * minutesMax)) == .success else {
+      kill(process.processIdentifier, SIGKILL)
+      throw Hang(description: "\(program) \(words) has not ended after \(minutesMax) minutes")
+    }
     let signal: Int32 = process.terminationReason == .uncaughtSignal ? 128 : 0
     return Run(
       status: process.terminationStatus + signal,

@@ -54,9 +54,11 @@ package final class ProgramStreams: @unchecked Sendable {
       }
       unsafe poll(&wanted, 2, 500)
       if wanted[1].revents != 0 { readErrors() }
+      // A child of the program may keep the socket open.
+      let hasEnded = process.ending != nil
       let count = unsafe recv(socket.number, &piece, piece.count, Int32(MSG_DONTWAIT))
       if count > 0 { return bytes += piece[..<count] }
-      if count == 0 || errno != EAGAIN && errno != EINTR { throw ended() }
+      if count == 0 || hasEnded || errno != EAGAIN && errno != EINTR { throw ended() }
     }
     throw .silent
   }
