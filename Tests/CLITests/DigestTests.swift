@@ -39,6 +39,14 @@ struct DigestTests {
     #expect(values[0].output == values[1].output && values[0].output.contains("ns3/obj-10\n"))
   }
 
+  @Test func `a member that never started gets a lost page from its backup, without a loss`() throws
+  {
+    let zeroing = "dd if=/dev/zero of=r/member/snap/db bs=4096 seek=6 count=1 conv=notrunc"
+    #expect(try desk.run("\(zeroing); assay repair r backup.db --output new").status == 1)
+    let values = try ["new", "backup.db"].map { try desk.run("assay mvcc get \($0) --prefix /") }
+    #expect(values[0].status == 0 && values[0].output == values[1].output)
+  }
+
   @Test func `without the right value, no repair is offered that would keep the wrong one`() throws
   {
     let run = try desk.run("\(changeValue); assay repair r x --accept-loss --output new")

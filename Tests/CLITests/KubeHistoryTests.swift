@@ -35,7 +35,7 @@ struct KubeHistoryTests {
 
   @Test(arguments: [false, true])
   func `a deleted object has its history in the log, also in a purged one`(isPurged: Bool) throws {
-    let source = isPurged ? "from a request" : "from the log"
+    let source = isPurged ? "from a request" : "from the WAL"
     let expected = """
       # revision 2: created (\(source), entry 3)
       @@ -0,0 +1,4 @@

@@ -54,8 +54,10 @@ struct LibraryTests {
     options.goesOnAlone = true
     let repair = try Assay().planRepair([hosts.scratch.path("m2")], options: options)
     try repair.write(to: hosts.scratch.path("new"), acceptsLoss: true)
-    let members = try ["m2", "new"].map { try hosts.run("assay member list \($0)").output }
-    #expect(members.map { $0.matches(of: /\bm[123]\b/).count } == [3, 1], "\(members)")
+    let members = try ["m2", "new"].map {
+      try hosts.run("assay bolt keys \($0)/member/snap/db members").output.split(separator: "\n")
+    }
+    #expect(members[0].count == 3 && members[1] == ["9a62aa48d22ad2ec"])
   }
 }
 

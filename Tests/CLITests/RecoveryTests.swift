@@ -56,7 +56,7 @@ struct RecoveryTests {
     let steps = try desk.steps("m1 m2 m3")
     #expect(steps == ["assay member wait m2", "assay repair m2 m1 m3 --in-place"])
     #expect(
-      try desk.run("assay verify m1 m2 m3").output.hasPrefix("m2: the log is missing; a repair")
+      try desk.run("assay verify m1 m2 m3").output.hasPrefix("m2: the WAL is missing; a repair")
     )
     #expect(try desk.run(steps.joined(separator: " && ") + "; assay verify m1 m2 m3").status == 0)
   }

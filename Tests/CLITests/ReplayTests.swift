@@ -24,7 +24,7 @@ struct ReplayTests {
     let run = try Tool.assay("replay", path)
     #expect(
       run.status == 8 && run.output == ""
-        && run.errors == "assay replay: \(path): no log to replay\n"
+        && run.errors == "assay replay: \(path): no WAL to replay\n"
     )
   }
 

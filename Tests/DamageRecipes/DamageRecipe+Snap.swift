@@ -75,6 +75,16 @@ extension DamageRecipe {
     DamageRecipe(.snapshotUnlogged, .warning, "a .snap is newer than the log") { image in
       image.setSnapshot(index: 40)
     },
+    DamageRecipe(.snapshotAhead, .error, "a .snap of the only voter is newer than the log") {
+      image in
+      let own = MemberImage.members[0]
+      let bytes = MemberImage.snapshot(
+        index: 40,
+        confState: ConfState(voters: [own.id]),
+        members: [own]
+      )
+      image.setSnapshot(index: 40, bytes: bytes)
+    },
     DamageRecipe(.snapshotUnlogged, .notice, "a crash came between a .snap and its record") {
       image in
       image.setSnapshot(index: 12)

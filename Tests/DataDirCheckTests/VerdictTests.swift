@@ -41,7 +41,7 @@ struct VerdictTests {
     #expect(torn.consequence.contains("writes after entry \(last) may be lost"))
     #expect(torn.steps.allSatisfy { $0.lossText != nil })
     for start in report.start where start.outcome == .servesAll {
-      let assumed = "no acknowledged write after entry \(last), where the log is torn"
+      let assumed = "no acknowledged write after entry \(last), where the WAL is torn"
       #expect(start.assumptions.map(\.text).contains(assumed))
     }
   }
@@ -207,7 +207,7 @@ struct VerdictTests {
     directory.image.rows = history.rows
     let report = try advised(directory.files, "")
     #expect(report.count(.error) > 0)
-    for step in report.findings.flatMap(\.steps) where step.purposeText.contains("from the log") {
+    for step in report.findings.flatMap(\.steps) where step.purposeText.contains("from the WAL") {
       let named = Set(step.losses.flatMap(\.keys))
       #expect((0..<80).allSatisfy { named.contains(Array("/lost/\($0)".utf8)) })
       #expect(step.command.text.hasSuffix(" --accept-loss"))

@@ -236,7 +236,7 @@ struct RepairTests {
     let plan = try plan(InMemoryFileSystem(files), "/")
     switch plan.verdict {
     case .refused: break
-    case .sound: Issue.record("the value that differs from the log was not found")
+    case .sound: Issue.record("the value that differs from the WAL was not found")
     case .repair(_, let promise):
       #expect(plan.losesData || promise.lastIndex >= MemberImage.lastIndex)
     }

@@ -59,13 +59,13 @@ struct DrillTests {
   @Test(
     .enabled(if: peers == "lab", "runs with Tools/check lab"),
     arguments: [
-      ("truncate -s 20000 \(log)", "the end of the log is missing"),
+      ("truncate -s 20000 \(log)", "the end of the WAL is missing"),
       (
         "for at in $(grep -abo /registry/secrets/shop/db \(database) | cut -d: -f1); do "
           + "dd if=/dev/zero of=\(database) bs=4096 seek=$((at / 4096)) count=1 conv=notrunc; done",
         "Secret shop/db"
       ),
-      ("rm -r n1/data/member/wal", "the log is missing"),
+      ("rm -r n1/data/member/wal", "the WAL is missing"),
     ]
   )
   func `a lone member is repaired`(damage: String, meaning: String) throws {

@@ -22,11 +22,11 @@ struct FindingsReferenceTests {
   }
 
   private static let families = [
-    (letter: "W", heading: "The log"),
+    (letter: "W", heading: "The WAL"),
     (letter: "S", heading: "Snapshots and backups"),
     (letter: "B", heading: "Pages of the database"),
     (letter: "M", heading: "Keys and revisions"),
-    (letter: "C", heading: "Agreement between log, snapshots and database"),
+    (letter: "C", heading: "Agreement between WAL, snapshots and database"),
     (letter: "D", heading: "Files"),
     (letter: "N", heading: "Several members compared"),
   ]
@@ -52,7 +52,7 @@ struct FindingsReferenceTests {
     | repair | what `assay verify` may offer |
     |---|---|
     | safe | commands that need only this directory, and lose no committed data |
-    | proof | a repair, as far as the log, another member or a backup proves it; or else a new member |
+    | proof | a repair, as far as the WAL, another member or a backup proves it; or else a new member |
     | never | a comparison; which directories to keep is your choice |
     | none | no repair, because the files need none |
     """

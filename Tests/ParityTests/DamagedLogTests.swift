@@ -56,7 +56,7 @@ struct DamagedLogTests {
       case 0, 1:
         let server = try Peer(release, data: repaired)
         // A new log lacks the puts that the database has; it is written only if none is lost.
-        let count = run.output.contains("a new log") ? Self.keyCount : try Self.putCount(repaired)
+        let count = run.output.contains("a new WAL") ? Self.keyCount : try Self.putCount(repaired)
         #expect(try server.keyCount() == count, "\(damage): \(run.output)")
         #expect(server.takesWrite(), "\(damage): \(run.output)")
       case 4:

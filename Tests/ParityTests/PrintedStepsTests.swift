@@ -17,9 +17,9 @@ struct PrintedStepsTests {
   /// Parts of the purposes that can be printed for the directory of a single member.
   private static let purposes = [
     "bytes off the end of",
-    "of the log, up to the damaged",
-    "writes the database anew from the log",
-    "writes a new log that begins where the database ends",
+    "of the WAL, up to the damaged",
+    "writes the database anew from the WAL",
+    "writes a new WAL that begins where the database ends",
     "writes a new database from what can be read",
     "writes the database anew without the lost pages",
     "takes out what no server writes",

@@ -115,7 +115,7 @@ struct RepairedMemberTests {
     guard case .repair(let steps, _) = plan.verdict else {
       throw PeerError(description: "no repair: \(plan.verdict)")
     }
-    #expect(steps.contains { $0.action.contains("anew from the log") } && !plan.losesData)
+    #expect(steps.contains { $0.action.contains("anew from the WAL") } && !plan.losesData)
     try Repair(plan, on: disk, runner: SerialRunner()).write(to: path + ".new")
     let again = try Peer(release, data: path + ".new")
     #expect(try again.control("get", "k199", user: "root:secret").contains("v"))

@@ -40,7 +40,7 @@ struct Life: Sendable, CustomTestStringConvertible {
     }
     + [false, true].map { isSilent in
       Life(
-        "a restart puts auth back under an alarm\(isSilent ? ", and the log does not show it" : "")"
+        "a restart puts auth back under an alarm\(isSilent ? ", and the WAL does not show it" : "")"
       ) {
         let member = try ScriptedMember("3.5.1")
         for key in ["s", "t"] { try member.apply(.put(key, "secret")) }

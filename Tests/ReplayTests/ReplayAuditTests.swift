@@ -38,7 +38,7 @@ struct ReplayAuditTests {
     let report = try verified(files)
     #expect(report.replayed.count == 1)
     let finding = try #require(report.replayed.first)
-    #expect(finding.problem.title == "row differs from the log" && finding.severity == .error)
+    #expect(finding.problem.title == "row differs from the WAL" && finding.severity == .error)
     #expect(finding.place.revision == .at(row.at) && finding.place.index != nil)
     #expect(finding.place.key != nil && finding.observed != finding.expected)
   }
@@ -57,7 +57,7 @@ struct ReplayAuditTests {
     try member.putSome()
     let report = try verified(try member.files())
     #expect(report.replayed.isEmpty == !isApplied, "\(report.lines)")
-    #expect(report.summaries.contains { $0.text == "all 12 rows match the log" } == !isApplied)
+    #expect(report.summaries.contains { $0.text == "all 12 rows match the WAL" } == !isApplied)
   }
 
   @Test func `rows of entries after the consistent index are found`() throws {

@@ -16,8 +16,8 @@ extension Command {
       rows that are lost.
 
       Without a choice of time, the export has the last state of the member: that of the
-      database with all later entries of the log. With --revision, --index or --before-delete,
-      it has an earlier one. What was compacted since comes from the log, as far as that
+      database with all later entries of the WAL. With --revision, --index or --before-delete,
+      it has an earlier one. What was compacted since comes from the WAL, as far as that
       reaches back. If its beginning is purged, give an older backup with --source.
 
       --as json      a line of JSON for each key, with etcdctl's fields; on stdout by default

@@ -8,7 +8,7 @@ extension Option {
   /// `--revision`, a moment of the history.
   static let atRevision = Option.number("revision", "N", "the state at this revision")
   /// `--index`, a moment of the history.
-  static let atIndex = Option.number("index", "N", "the state after this entry of the log")
+  static let atIndex = Option.number("index", "N", "the state after this entry of the WAL")
   /// `--before-delete`, a moment of the history.
   static let beforeDelete = Option.text(
     "before-delete",

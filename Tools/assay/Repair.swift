@@ -22,16 +22,16 @@ extension Command {
       directory has the same member and cluster ids, and belongs to the owner of PATH.
 
       --in-place exchanges `member` for a repaired one in one step, and keeps the old one beside
-      it as `member.before-repair`; a log under --wal-dir likewise. If the disk has no room for
+      it as `member.before-repair`; a WAL under --wal-dir likewise. If the disk has no room for
       a copy of the database, and the database does not change, both have the same file until
       etcd writes to it.
 
-      A torn write is cut off the log. A damaged database goes back to the state before its
-      last commit, or is written anew from the log. If the log is damaged where the database
-      has its entries already, a new log begins after them.
+      A torn write is cut off the WAL. A damaged database goes back to the state before its
+      last commit, or is written anew from the WAL. If the WAL is damaged where the database
+      has its entries already, a new WAL begins after them.
 
       If that is not enough, a new database gets every row that can be read, and the lost ones
-      from the log, from OTHER and from free pages. Sectors that the disk cannot read count as
+      from the WAL, from OTHER and from free pages. Sectors that the disk cannot read count as
       damage.
 
       PATH can also be a single database or a backup. The result is then a database without a
@@ -39,9 +39,9 @@ extension Command {
       --skip-hash-check` make a new member of it.
 
       OTHER names directories of other members, backups, or folders of them. They prove what a
-      damaged log has held, and give rows or a whole database; a backup that reaches into the log
+      damaged WAL has held, and give rows or a whole database; a backup that reaches into the WAL
       loses nothing. Each counts only as far as its rows and entries show that it is of the history
-      of PATH. A second copy of PATH, or a segment from lost+found, fills the gaps of its log.
+      of PATH. A second copy of PATH, or a segment from lost+found, fills the gaps of its WAL.
       A file of `assay digest` shows which values have changed, and which writes are lost.
       Of a sound member at ssh://[USER@]HOST/PATH, only the rows that are needed are fetched.
 

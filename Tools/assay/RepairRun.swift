@@ -44,7 +44,8 @@ struct RepairRun {
       guard let reason = source.reason else { continue }
       output.remark("\(shown(source.path)): \(source.isUsed ? "" : "not used: ")\(reason)")
     }
-    for line in repair.lines { tell(line) }
+    let isCarriedOut = repair.outcome == .possible && acceptsLoss && (isInPlace || target != nil)
+    for line in isCarriedOut ? repair.resultLines : repair.lines { tell(line) }
     // The plan is shown before the long work begins.
     output.flush()
     let written = try carryOut()
@@ -67,7 +68,7 @@ struct RepairRun {
     if repair.plan.mustMatchOthers {
       tell("do the same to all members before you start one, or they do not find each other")
     }
-    let copying = command.adding(isInPlace ? ["--in-place"] : ["--output", target ?? "DIR"])
+    let copying = command.adding(isInPlace ? ["--in-place"] : ["--output", target ?? "NEW"])
     guard !repair.losesData || acceptsLoss else {
       tell("nothing was written; to accept the loss: \(copying.text) --accept-loss")
       return nil

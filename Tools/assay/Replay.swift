@@ -10,23 +10,23 @@ extension Command {
   /// `assay replay`: applies the log in memory and compares the result with the database.
   static let replay = Command(
     "replay",
-    "applies the log again and compares the result with the database",
+    "applies the WAL again and compares the result with the database",
     discussion: """
-      Applies the entries of the log to an empty state machine in memory, and compares the
+      Applies the entries of the WAL to an empty state machine in memory, and compares the
       rows with those of the database at the last entry that the database has applied. Then
-      applies the rest of the log, up to its end or to damage that ends it. The revision, the
+      applies the rest of the WAL, up to its end or to damage that ends it. The revision, the
       compact revision and the hash are those after the last entry. PATH is only read.
 
-      A row is proven if the log produces it byte for byte. The rules are those of the etcd
+      A row is proven if the WAL produces it byte for byte. The rules are those of the etcd
       release that wrote the database: 3.4, 3.5, or 3.6 and later.
 
       Most logs begin later than their database, because etcd deletes segments that a
-      snapshot covers. The log of a restored member begins later, too. Then what came before
-      the log is missing, and each row of bucket key is compared with the log's entries:
+      snapshot covers. The WAL of a restored member begins later, too. Then what came before
+      the WAL is missing, and each row of bucket key is compared with the WAL's entries:
 
         proven      an entry writes the same key, value and lease
-        different   its entry must be in the log, but no entry writes what the row holds
-        unproven    any other row; most of these are older than the log
+        different   its entry must be in the WAL, but no entry writes what the row holds
+        unproven    any other row; most of these are older than the WAL
 
       Other buckets are not compared in that case. Entries that the database has not applied
       yet are applied to its rows in memory. Unproven rows are no error.
@@ -34,13 +34,13 @@ extension Command {
       With -w json, `proven` and `unproven` count rows of bucket key, and `different` counts
       rows of all buckets.
 
-      Exits with 0 if no row differs, 4 if a row differs or the log is damaged before its end,
-      8 if PATH has no log, or no database from which a later log can continue.
+      Exits with 0 if no row differs, 4 if a row differs or the WAL is damaged before its end,
+      8 if PATH has no WAL, or no database from which a later WAL can continue.
       """,
     arguments: [.dataDirectory],
     options: [.writeOut, .logDirectory, .redact],
     examples: [
-      Example("replay demo.etcd", "whether the database matches its log"),
+      Example("replay demo.etcd", "whether the database matches its WAL"),
       Example("replay -w json demo.etcd", "the same, as JSON for scripts"),
     ],
     run: replayLog

@@ -13,8 +13,8 @@ extension Command {
     "verify",
     "checks everything a data directory holds",
     discussion: """
-      Checks the log, the snapshots and the database of a member, and whether they agree
-      with each other. PATH is only read. Then the entries of the log are applied again, in
+      Checks the WAL, the snapshots and the database of a member, and whether they agree
+      with each other. PATH is only read. Then the entries of the WAL are applied again, in
       memory, and the rows of the database are compared with the result (C2); --no-replay
       skips that. A running member is judged as it was at one moment; its database is copied
       to $TMPDIR or /var/tmp for that, or comes from the server with --endpoints.
@@ -39,7 +39,7 @@ extension Command {
       the member of this host is looked for in the usual places of kubeadm, systemd, k3s and RKE2.
 
       --html also writes the report as one self-contained page, with a map of the database's
-      pages, a timeline of the log, the space by prefix, and the members side by side.
+      pages, a timeline of the WAL, the space by prefix, and the members side by side.
 
       With --redact, digests stand in the place of keys, and of all texts that may hold a part
       of a key or value. The same key has the same digest in the reports of all members.
@@ -81,7 +81,7 @@ extension Argument {
 private let html = Option.text("html", "FILE", "also write a page for a browser; must not exist")
 private let noReplay = Option.flag(
   "no-replay",
-  "do not compare the rows with the log"
+  "do not compare the rows with the WAL"
 )
 
 private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
@@ -106,13 +106,15 @@ private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws 
   // Paths that could be read are reported even if others could not.
   let status = try nightly.show(result)
   if !result.reports.isEmpty, let path = arguments.text(html) {
-    let page = ReportPage(
+    var page = ReportPage(
       result.reports,
       comparison: result.comparison,
       histories: result.histories,
       failures: result.failures,
       headline: result.headline
     )
+    let time = ServerLog.time().prefix(16).replacing("T", with: " ")
+    page.occasion = "on \(shown(ThisProcess.hostName)), \(time) UTC, by assay \(Version.current)"
     try write(page, to: path, output)
   }
   for failure in result.failures { output.remark("assay verify: \(failure)") }

@@ -138,7 +138,7 @@ package struct HostService: RemoteService {
     assay.frozenFiles = view
     let (replays, log) = (try bytes.flags()[0], try bytes.text())
     guard RemotePath(log) == nil else {
-      throw AssayError(description: "the log is on a third host")
+      throw AssayError(description: "the WAL is on a third host")
     }
     let walDirectory = log.isEmpty ? nil : log
     let result = try assay.verify([path], walDirectory: walDirectory, replays: replays)

@@ -68,7 +68,7 @@ extension Assay {
         )
       }.damageCount
     }
-    try Self.requireWhole(path, "log", damageCount)
+    try Self.requireWhole(path, "WAL", damageCount)
   }
 
   /// Calls a body with each row of a database, also behind damage, until it returns false.

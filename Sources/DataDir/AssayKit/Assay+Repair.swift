@@ -124,7 +124,7 @@ extension Assay {
       let report = try check(path, walDirectory: place == 0 ? walDirectory : nil, replays: true)
         .report
       guard let source = try Witnesses(report, on: files, progress: progress) else {
-        throw AssayError(description: "\(shown(path)): it has no database and no whole log")
+        throw AssayError(description: "\(shown(path)): it has no database and no whole WAL")
       }
       return source
     }

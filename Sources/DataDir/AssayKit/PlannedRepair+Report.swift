@@ -10,7 +10,10 @@ internal import SchemaFormat
 /// The text and JSON forms of a plan.
 extension PlannedRepair {
   /// The text form, without line ends.
-  package var lines: [String] {
+  package var lines: [String] { resultLines + secondResult }
+
+  /// The same without the second result, for a repair that is carried out.
+  package var resultLines: [String] {
     switch plan.verdict {
     case .sound:
       let path = shown(plan.path)
@@ -22,18 +25,19 @@ extension PlannedRepair {
       let alone = ShellCommand(["assay", "repair", plan.path, "--alone"] + parts.layout.logOption)
       return [line, "it needs a quorum; if the other members are lost for good: \(alone.text)"]
     case .refused(let refusal):
-      return ["not repaired: \(refusal.reason)", "instead: \(advice(refusal))"] + secondResult
+      return ["not repaired: \(refusal.reason)", "instead: \(advice(refusal))"]
     case .repair(let steps, let promise):
       let told = steps.enumerated().flatMap {
         ["\($0 + 1). \($1.action)", "   because \($1.proof)"]
       }
-      return told + plan.losses.flatMap(\.lines) + ["result: \(promise.text)"] + secondResult
+      return told + plan.losses.flatMap(\.lines) + ["result: \(promise.text)"]
     }
   }
 
   /// The state that the cluster really had, and what it gives up; empty if none is offered.
   private var secondResult: [String] {
     guard let consistent = plan.consistent, consistent.losses != plan.losses else { return [] }
+    if case .sound = plan.verdict { return [] }
     if case .repair(_, let promise) = plan.verdict, promise.revision == consistent.revision,
       plan.losses.allSatisfy(\.isOfEntries)
     {
@@ -91,7 +95,7 @@ extension RepairPromise {
     let state = "revision \(revision)" + (hashKV.map { ", hash \($0)" } ?? "")
     guard lastIndex > consistentIndex else { return state }
     let entries = countedGrouped(Int(clamping: lastIndex - consistentIndex), "later entry")
-    return "\(state); etcd applies \(entries) of the log when it starts"
+    return "\(state); etcd applies \(entries) of the WAL when it starts"
   }
 }
 

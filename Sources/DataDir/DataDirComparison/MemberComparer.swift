@@ -152,7 +152,7 @@ struct Comparison {
       guard member.isSound, member.database?.isUnused ?? true,
         hasUnloggedRows || member.log?.beginsWithoutDatabase == false
       else { continue }
-      faults[place] = "no database, and its log cannot give one"
+      faults[place] = "no database, and its WAL cannot give one"
     }
   }
 

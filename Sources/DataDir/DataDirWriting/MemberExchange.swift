@@ -120,7 +120,7 @@ package struct MemberExchange {
   }
 
   private static let stopText =
-    "assay was interrupted while it exchanged `member` and the log. This file keeps etcd from\n"
+    "assay was interrupted while it exchanged `member` and the WAL. This file keeps etcd from\n"
     + "starting on a mix of both. Put both old directories in place, or both that end in .new.\n"
 
   private static func stage(

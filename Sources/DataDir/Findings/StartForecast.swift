@@ -57,7 +57,7 @@ extension StartForecast {
       case .refusesWrites(let alarm): "starts and serves reads, but refuses writes: \(alarm.text)"
       case .startsNewCluster: "starts alone as a new, empty cluster"
       case .refuses(let message): "refuses to start: \(message)"
-      case .panics(let message): "panics at start: \(message)"
+      case .panics(let message): "panics at start: \"\(message) …\""
       }
     let condition =
       assumptions.isEmpty ? "" : " (with \(assumptions.map(\.text).joined(separator: ", ")))"

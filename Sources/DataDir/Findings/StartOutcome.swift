@@ -104,15 +104,15 @@ package enum Lack: Equatable, Sendable {
       "answers no request: it hangs silently because of a lease that does not decode"
     case .apiV3(let version): "does not serve API v3: the cluster version stays \(version)"
     case .entries(let range):
-      "lacks entries \(range.lowerBound)…\(range.upperBound) in its log until another member sends "
+      "lacks entries \(range.lowerBound)…\(range.upperBound) in its WAL until another member sends "
         + "them"
     case .dropsWrites(let count, let applied, let last):
       "drops the next \(count == 1 ? "write" : "\(grouped(count)) writes"): \(gap(applied, last))"
     case .stalls(let seconds, let applied, let last):
       "answers no request for \(seconds.map(duration) ?? "years"): \(gap(applied, last))"
     case .told(let text, _): text
-    case .log: "lacks the old log, and forms a new cluster"
-    case .endOfLog(let index): "lacks what its log held after entry \(index)"
+    case .log: "lacks the old WAL, and forms a new cluster"
+    case .endOfLog(let index): "lacks what its WAL held after entry \(index)"
     case .restoredRows:
       "lacks the rows of the backup that the member was restored from: no entry made them"
     case .wrongRevision(let revision):
@@ -124,7 +124,7 @@ package enum Lack: Equatable, Sendable {
   }
 
   private func gap(_ applied: UInt64, _ last: UInt64) -> String {
-    "entries up to \(applied) count as applied, but the log ends at \(last)"
+    "entries up to \(applied) count as applied, but the WAL ends at \(last)"
   }
 
   private func duration(_ seconds: UInt64) -> String {
@@ -162,7 +162,7 @@ package enum StartAssumption: Equatable, Sendable {
     case .runningPeers(_, of: 1): "the other member running"
     case .runningPeers(let count, let others): "\(count) of the \(others) other members running"
     case .harmlessTear(let index):
-      "no acknowledged write after entry \(index), where the log is torn"
+      "no acknowledged write after entry \(index), where the WAL is torn"
     }
   }
 }

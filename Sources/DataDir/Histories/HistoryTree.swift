@@ -103,8 +103,8 @@ extension Lineage.Relative {
     let (first, end) = (try own.log().runs.first?.lowerBound, source.consistentIndex ?? 0)
     guard source.layout.isSealable, let first else { return "the same history" }
     return end >= first - 1
-      ? "the same history, and it reaches into the log of \(shown(own.path))"
-      : "the same history, but it ends before the log of \(shown(own.path)) begins"
+      ? "the same history, and it reaches into the WAL of \(shown(own.path))"
+      : "the same history, but it ends before the WAL of \(shown(own.path)) begins"
   }
 }
 

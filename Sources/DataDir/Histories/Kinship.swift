@@ -324,7 +324,9 @@ extension Witnesses {
       let place = places[first.content]
     else {
       let hasNone = !writes.contains { $0.index <= consistentIndex ?? .max }
-      return try hasNone && !isDamaged && !rows.isEmpty ? revision()...revision() : nil
+      let showsEnd = try self.rows().shown.last?.upperBound == RowWitnesses.end && !damage.hidesEnds
+      return try hasNone && (!isDamaged || showsEnd) && !rows.isEmpty
+        ? revision()...revision() : nil
     }
     let earlier = writes[..<place].filter { $0.index < writes[place].index }
     let certain = earlier.filter { $0.kind == .put && $0.succeeds(at: -1) == true }
@@ -339,10 +341,10 @@ extension Kinship.Witness {
     switch self {
     case .sameEntry(let index): "both have the same entry \(index)"
     case .sameRow(let revision): "both have the same row at revision \(revision)"
-    case .loggedRows: "the rows of one have what the log of the other writes"
+    case .loggedRows: "the rows of one have what the WAL of the other writes"
     case .otherEntry(let index): "they have different entries at index \(index)"
     case .otherRow(let revision): "they have different rows at revision \(revision)"
-    case .unloggedRows: "the rows of one are not what the log of the other writes"
+    case .unloggedRows: "the rows of one are not what the WAL of the other writes"
     case .otherCluster: "they are of different clusters"
     case .none: "they have no row and no entry to compare"
     }

@@ -63,9 +63,9 @@ package struct DatabaseRebuild: Sendable {
   /// Why the log is enough, as a clause.
   package var proof: String {
     switch context.base {
-    case .nothing: "the log has every entry since the first"
+    case .nothing: "the WAL has every entry since the first"
     case .database(let file, let index):
-      "the log has every entry since \(file.name), which ends at \(index)"
+      "the WAL has every entry since \(file.name), which ends at \(index)"
     }
   }
 

@@ -70,7 +70,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
       )
     } catch let error as ReplayError {
       report.unproven.removeAll { $0 == TargetReport.unreplayed }
-      report.addUnproven("whether the rows match the log: \(error.reason) (C2)")
+      report.addUnproven("whether the rows match the WAL: \(error.reason) (C2)")
       return nil
     }
     report.unproven.removeAll { $0 == TargetReport.unreplayed }
@@ -99,7 +99,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
         .orphanRows,
         at: Place(file: backend.file, page: first.page, bucket: bucket, index: index),
         observed: "rows up to revision \(last) on free pages",
-        expected: "only rows that the log's entries after the consistent index make"
+        expected: "only rows that the WAL's entries after the consistent index make"
       )
     ]
   }
@@ -111,26 +111,26 @@ extension ReplayReport {
     let total = rows.storedCount
     guard rows.proven < total else {
       return total == 1
-        ? "its row matches the log" : "all \(grouped(total)) rows match the log"
+        ? "its row matches the WAL" : "all \(grouped(total)) rows match the WAL"
     }
     let isOne = rows.proven == 1
     return
-      "\(grouped(rows.proven)) of \(grouped(total)) rows \(isOne ? "matches" : "match") the log"
+      "\(grouped(rows.proven)) of \(grouped(total)) rows \(isOne ? "matches" : "match") the WAL"
   }
 
   /// The line about unproven rows; nil if all are proven.
   fileprivate var unprovenText: String? {
     guard rows.unproven > 0 else { return nil }
     let what = rows.unproven == 1 ? "1 row matches" : "\(grouped(rows.unproven)) rows match"
-    let text = "whether \(what) the entries of the log: "
+    let text = "whether \(what) the entries of the WAL: "
     if let untraced { return text + untraced.text + " (C2)" }
     if endsBeforeDatabase {
-      return text + "the log's valid entries end with \(lastIndex), at revision \(revision) (C2)"
+      return text + "the WAL's valid entries end with \(lastIndex), at revision \(revision) (C2)"
     }
     let index = logFirstIndex ?? firstIndex
     let first =
       index == 1
-      ? "the directory was restored, with a new log" : "the log begins with entry \(index)"
+      ? "the directory was restored, with a new WAL" : "the WAL begins with entry \(index)"
     guard let main = logFirstRevision else { return text + first + " (C2)" }
     return text + first + ", and has all entries from revision \(main) on (C2)"
   }
@@ -144,7 +144,7 @@ extension ReplayReport {
           .rowsUnlogged,
           at: Place(file: file, bucket: EtcdBucket.key.rawValue, revision: .at(unlogged.first)),
           observed: "\(countedGrouped(unlogged.count, "row")) that no entry writes",
-          expected: "none, because the log begins with entry 1 and no restore has made it"
+          expected: "none, because the WAL begins with entry 1 and no restore has made it"
         )
       )
     }
@@ -163,7 +163,7 @@ extension ReplayReport {
           observed: lost.observed,
           expected: "the effect of `\(lost.request)`",
           consequence: isRestoreUnused && lost.bucket == .key
-            ? "a restore has made the log, and no row is from its entries, as in the backup "
+            ? "a restore has made the WAL, and no row is from its entries, as in the backup "
               + "itself; etcd skips all entries up to the consistent index" : nil
         )
       )

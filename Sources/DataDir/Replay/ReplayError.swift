@@ -28,11 +28,11 @@ package enum ReplayError: Error, Sendable {
   /// The line without the path.
   package var reason: String {
     switch self {
-    case .noLog: "no log to replay"
+    case .noLog: "no WAL to replay"
     case .logTooLarge:
-      "the log has more than 65,535 segments, or one with more than 256 TiB, and is not replayed"
+      "the WAL has more than 65,535 segments, or one with more than 256 TiB, and is not replayed"
     case .noBase(_, let firstIndex, let reason):
-      "the log begins with entry \(firstIndex), and no database has the earlier ones: \(reason)"
+      "the WAL begins with entry \(firstIndex), and no database has the earlier ones: \(reason)"
     case .unreadableRows: "rows of the database cannot be read"
     case .failed(_, let index, let error): "entry \(index): \(error.message)"
     }

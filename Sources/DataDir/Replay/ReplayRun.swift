@@ -321,18 +321,18 @@ final class ReplayRun {
   }
 
   private func addFaults() {
-    report.faults += context.survey.passedDamage.map { "\($0); the log continues after it" }
+    report.faults += context.survey.passedDamage.map { "\($0); the WAL continues after it" }
     switch context.survey.ending {
     case .log: break
     case .damage(let place, let observed):
-      let text = "\(place.file) offset \(place.offset): the log is damaged: \(observed)"
+      let text = "\(place.file) offset \(place.offset): the WAL is damaged: \(observed)"
       if context.survey.isTorn { report.remarks.append(text) } else { report.faults.append(text) }
     case .gap(let place, let observed):
-      report.faults.append("\(place.file) offset \(place.offset): the log is invalid: \(observed)")
+      report.faults.append("\(place.file) offset \(place.offset): the WAL is invalid: \(observed)")
     }
     if !context.endsWithDatabase, min(context.survey.commit, context.lastIndex) > report.lastIndex {
       report.faults.append(
-        "entry \(context.survey.commit) was committed, but the log ends at \(report.lastIndex)"
+        "entry \(context.survey.commit) was committed, but the WAL ends at \(report.lastIndex)"
       )
     }
   }

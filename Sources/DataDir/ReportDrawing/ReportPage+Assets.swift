@@ -15,7 +15,6 @@ extension ReportPage {
     body { max-width: 1072px; margin: 0 auto; padding: 24px; background: var(--back);
       color: var(--text); font: 15px/1.45 system-ui, sans-serif; overflow-wrap: anywhere; }
     h1 { margin: 4px 0 8px; font-size: 26px; line-height: 1.2; }
-    h1::first-letter { text-transform: uppercase; }
     h2 { margin: 40px 0 12px; padding-bottom: 6px; border-bottom: 1px solid var(--line);
       font-size: 20px; }
     h3 { margin: 26px 0 8px; font-size: 15px; }

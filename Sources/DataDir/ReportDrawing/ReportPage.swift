@@ -15,6 +15,8 @@ package struct ReportPage {
   private let histories: HistoryTree?
   private let failures: [String]
   private let headline: String?
+  /// Where and when the paths were verified, in words; nil to leave that out.
+  package var occasion: String?
 
   /// Prepares a page.
   ///
@@ -109,6 +111,7 @@ package struct ReportPage {
     if !failures.isEmpty { title = "\(counted(failures.count, "path")) could not be read" }
     var html: Markup =
       "<header class='\(style)'><code>assay verify \(paths)</code><h1>\(title)</h1>"
+    if let occasion { html.add("<p class='note'>\(occasion)</p>") }
     if headline != nil { html.add("<p>\(groups.verdictText)</p>") }
     for failure in failures { html.add("<p>\(failure)</p>") }
     if reports.count == 1 {

@@ -167,7 +167,7 @@ struct HealthyMemberTests {
   @Test func `founders whose first entries omit fields that are zero have the same log`() throws {
     var directories = MembersRecipe.healthy
     guard case .entry(var entry) = directories[1].image.records[0], let data = entry.data else {
-      return #expect(Bool(false), "the log begins with an entry")
+      return #expect(Bool(false), "the WAL begins with an entry")
     }
     let change = try ConfChange(decoding: data.rawSpan)
     entry.data = ConfChange.with { ($0.nodeID, $0.context) = (change.nodeID, change.context) }

@@ -123,7 +123,7 @@ struct MemberRepairTests {
     let plan = try #require(report.plan)
     #expect(plan.summary.hasPrefix("Start m3 alone, which lacks \(lost);"))
     let asides = plan.steps.filter(\.purpose.setsAside)
-    #expect(asides.map(\.lossText) == Array(repeating: "\(lost) of the log", count: 2))
+    #expect(asides.map(\.lossText) == Array(repeating: "\(lost) of the WAL", count: 2))
     #expect(plan.fates == [.replaced, .replaced, .kept])
   }
 }

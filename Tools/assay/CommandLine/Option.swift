@@ -111,7 +111,7 @@ extension Option {
   static let logDirectory = Option.text(
     "wal-dir",
     "DIR",
-    "directory of the log, if etcd runs with --wal-dir"
+    "directory of the WAL, if etcd runs with --wal-dir"
   )
   /// `-w`, the output format.
   static let writeOut = Option.choice(

@@ -99,7 +99,7 @@ private func maintain(
     guard let change, let target = arguments.text(outputPath) else {
       output.line("the database is sound, at revision \(source.facts.revision)")
       if source.unappliedEntryCount > 0 {
-        output.line("entries of the log that it lacks: \(source.unappliedEntryCount)")
+        output.line("entries of the WAL that it lacks: \(source.unappliedEntryCount)")
       }
       output.line("nothing was written; give \(change == nil ? "--revision and " : "")--output")
       return .clean
@@ -138,7 +138,7 @@ extension Output {
       line("  assay db compact FILE --revision N --output SMALL")
       line("  assay snap restore SMALL --cluster NAME=URL,... --output DIR")
     case .noLog:
-      line("nothing was written: the log is missing or damaged; repair it with `assay wal repair`")
+      line("nothing was written: the WAL is missing or damaged; repair it with `assay wal repair`")
     case .futureRevision(let current):
       line("nothing was written: the current revision is \(current)")
     case .alreadyCompacted(let revision):

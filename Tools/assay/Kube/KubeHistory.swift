@@ -18,13 +18,13 @@ extension Command {
 
       A backup has the versions since the last compaction. A data directory has more:
 
-        from the log        compacted or not applied yet; a replay of the log produces it
-        from a request      compacted, and the beginning of the log is purged. It is inferred
+        from the WAL        compacted or not applied yet; a replay of the WAL produces it
+        from a request      compacted, and the beginning of the WAL is purged. It is inferred
                             from the revisions that the API server's transactions expected,
                             so a write that etcd refused, as under a NOSPACE alarm, can be
                             shown in place of the one that succeeded.
 
-      An older backup as --source lets the log be replayed from there.
+      An older backup as --source lets the WAL be replayed from there.
 
       The status of an object is left out, and so are versions that change nothing else, unless
       you give --show-status. --show-managed-fields shows which client changed a field.
@@ -136,7 +136,7 @@ private func versions(
     requests.take(payload, index: entry.index)
     return true
   }
-  if log.isDamaged { output.remark("a part of the log cannot be read, so versions may be missing") }
+  if log.isDamaged { output.remark("a part of the WAL cannot be read, so versions may be missing") }
   return requests.versions(before: known.first) + known
 }
 
@@ -148,6 +148,6 @@ extension ObjectVersion {
     if value == nil { action = "deleted" }
     let text = "# revision \(revision?.description ?? "unknown"): \(action)"
     guard let index else { return text }
-    return "\(text) (from \(source == .log ? "the log" : "a request"), entry \(index))"
+    return "\(text) (from \(source == .log ? "the WAL" : "a request"), entry \(index))"
   }
 }

@@ -14,14 +14,14 @@ extension Command {
     "lists every revision of a key",
     discussion: """
       Lists the puts and deletions that the database still has, the oldest first, with
-      revision, version, lease and value. If PATH has a log, each revision also shows the raft
+      revision, version, lease and value. If PATH has a WAL, each revision also shows the raft
       entry that wrote it. It is found by matching rows with log entries, backwards from the
       consistent index; where that is not possible, a remark says why. Revisions that were
-      compacted come from the log, as far as it reaches back; `assay export --revision` reads
-      them. If the beginning of the log is purged, that takes an older backup as --source.
+      compacted come from the WAL, as far as it reaches back; `assay export --revision` reads
+      them. If the beginning of the WAL is purged, that takes an older backup as --source.
       Log entries that the database has not applied yet come last.
 
-      Times and users cannot be shown: for most requests the log has neither.
+      Times and users cannot be shown: for most requests the WAL has neither.
       """,
     arguments: [.dataDirectory, .userKey],
     options: [.keyPrefix, limit, .source, .logDirectory, .writeOut, .redact],
@@ -88,7 +88,7 @@ func loggedChanges(
   do {
     return try ReplayedState.changes(of: interval, through: revision, in: history)
   } catch let error as ReplayError {
-    output.remark("the log cannot be replayed, so revisions may be missing: \(error.message)")
+    output.remark("the WAL cannot be replayed, so revisions may be missing: \(error.message)")
     return []
   }
 }

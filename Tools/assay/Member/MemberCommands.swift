@@ -32,10 +32,10 @@ extension Command {
     "set-aside",
     "sets the files of a stopped member aside, so that it can join anew",
     discussion: """
-      The old files stay as `member.old`, and a log under --wal-dir beside its directory. Owner
+      The old files stay as `member.old`, and a WAL under --wal-dir beside its directory. Owner
       and symbolic links are kept.
 
-      On an empty directory, etcd with its old flags may found an empty cluster that looks
+      On an empty directory, etcd with its old flags may start a new cluster that looks
       healthy. So `member/snap/db` becomes an empty directory, on which etcd does not start.
       Change the flags, and then remove it with rmdir.
       """,

@@ -94,7 +94,7 @@ struct MemberHoldings {
     let current = try cluster.catchUp(at: url).revision
     let status = try cluster.call(StatusRequest(), at: url)
     if commit > status.raftIndex || term > status.raftTerm {
-      return "its log has committed entry \(commit) of term \(term), and the others are at entry "
+      return "its WAL has committed entry \(commit) of term \(term), and the others are at entry "
         + "\(status.raftIndex) of term \(status.raftTerm)"
     }
     if let revision, revision > current {

@@ -75,7 +75,7 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
   let isLogKnown =
     log == nil
     ? deployment?.unresolved.contains("wal-dir") != true : try userFiles.exists(log ?? "")
-  guard isLogKnown else { throw UsageError("the log is not found; give --wal-dir") }
+  guard isLogKnown else { throw UsageError("the WAL is not found; give --wal-dir") }
   var connection = arguments
   for (option, path) in deployment?.certificates ?? [] {
     guard let known = Option.connection.first(where: { $0.name == option }) else { continue }

@@ -15,11 +15,11 @@ extension Command {
     "makes a backup from the data directory of a stopped member",
     discussion: """
       FILE is what `etcdctl snapshot save` would write after a restart of the member: the
-      database, the entries of the log that it lacks, and a sha256 checksum. etcdctl, etcdutl
+      database, the entries of the WAL that it lacks, and a sha256 checksum. etcdctl, etcdutl
       and `assay snap restore` accept it. PATH is only read.
 
       Nothing is written if writes may be missing that a client was told had succeeded, for
-      example because the log is damaged; --accept-loss writes what there is. Other members of
+      example because the WAL is damaged; --accept-loss writes what there is. Other members of
       the cluster can have later writes: compare them with `assay verify PATH PATH...`, and
       back up the one that is ahead.
 
@@ -136,7 +136,7 @@ extension Output {
       walDirectory: walDirectory
     )
     remark(sources: remarks)
-    let source = keys.databasePath.map(shown) ?? "the log"
+    let source = keys.databasePath.map(shown) ?? "the WAL"
     line(
       "\(countedGrouped(keys.keys.count, "key")) as of revision \(keys.revision), from \(source)"
     )
@@ -161,7 +161,7 @@ extension Output {
     }
     if log.endsInTornWrite {
       line(
-        "the log ends in a torn write, which is left out; without a power cut, writes that"
+        "the WAL ends in a torn write, which is left out; without a power cut, writes that"
       )
       line("succeeded may be missing: compare with another member, with `assay verify`")
     }
@@ -184,10 +184,10 @@ extension Output {
   /// Says which entries of the log were applied, and what that leaves to do.
   func describeEntries(_ summary: BackupSummary) {
     if let entries = summary.appliedEntries {
-      line("applied \(countedGrouped(entries.count, "entry")) of the log to the copy")
+      line("applied \(countedGrouped(entries.count, "entry")) of the WAL to the copy")
     }
     for user in summary.usersWithoutPassword {
-      line("set the password of \(printable(Array(user.utf8))) again: only the log has it")
+      line("set the password of \(printable(Array(user.utf8))) again: only the WAL has it")
     }
   }
 }

@@ -10,7 +10,7 @@ extension Command {
     discussion: """
       Of a backup it checks the sha256 trailer, the pages and the rows; of a .snap file the
       checksum, the metadata and the v2 store; of a data directory or snap directory every
-      file, and what the log and the database say about them.
+      file, and what the WAL and the database say about them.
       """,
     argument: path,
     example: Example("snap check backup.db", "whether a backup can be restored")

@@ -20,7 +20,7 @@ extension Command {
     discussion: """
       PATH is a backup, a database file, or the data directory of a member that is stopped. It
       is checked first: nothing is written from a damaged database. Of a data directory, the
-      entries of the log that its database lacks are applied, too. Keys of the v2 API are not
+      entries of the WAL that its database lacks are applied, too. Keys of the v2 API are not
       restored, so a directory that has some needs --accept-loss.
 
       With --cluster, it writes the directories of all members at once, and says how to start
@@ -83,7 +83,7 @@ private let peerURLs = Option.text(
   "URL,...",
   "peer URLs of the member (default: those in --initial-cluster)"
 )
-private let walDirectory = Option.text("wal-dir", "DIR", "write the log here; must not exist")
+private let walDirectory = Option.text("wal-dir", "DIR", "write the WAL here; must not exist")
 private let inPlace = Option.flag(
   "in-place",
   "replace the files of the stopped member in --data-dir"

@@ -6,14 +6,14 @@ internal import Unpacking
 extension Command {
   /// `assay wal check`: checks a log.
   static let walCheck = check(
-    "checks every record of a log",
+    "checks every record of a WAL",
     discussion: """
       Checks the names of the segments, and the checksums, terms, indexes, overwritten
       entries, hard states, payloads and padding in them. Distinguishes a torn tail, which
       etcd repairs by itself, from corruption, which it does not repair.
       """,
     argument: .walPath,
-    example: Example("wal check demo.etcd", "whether the log has errors")
+    example: Example("wal check demo.etcd", "whether the WAL has errors")
   ) { path, progress in
     let disk = frozenFiles
     let path = try DataDirLayout.located(path, on: disk)

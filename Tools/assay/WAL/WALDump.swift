@@ -9,7 +9,7 @@ extension Command {
   /// `assay wal dump`: prints the records, one per line.
   static let walDump = Command(
     "dump",
-    "prints the records of a log, one per line",
+    "prints the records of a WAL, one per line",
     discussion: """
       The columns are the sequence number of the segment, the offset and length of the frame,
       the type, term and index, the result of the checksum test, and the content. Damage is

@@ -10,7 +10,7 @@ extension Command {
   /// `assay wal list`: lists the segments of a log.
   static let walList = Command(
     "list",
-    "lists the segments of a log",
+    "lists the segments of a WAL",
     discussion: """
       Shows the entries, the number of records and the size of each segment, and how it
       ends: with its last record, in preallocated zeros, or in damage. Exits with 4 if a

@@ -11,11 +11,11 @@ extension Command {
   /// `assay wal repair`: repairs a torn or truncated log.
   static let walRepair = Command(
     "repair",
-    "repairs a torn or truncated log",
+    "repairs a torn or truncated WAL",
     discussion: """
-      This is `assay repair`, limited to the log: the database stays as it is. A torn tail is
+      This is `assay repair`, limited to the WAL: the database stays as it is. A torn tail is
       cut off, and damaged segments that a snapshot covers are moved aside; the old segments
-      are kept as NAME.broken. For a log that is truncated or damaged elsewhere, a new one
+      are kept as NAME.broken. For a WAL that is truncated or damaged elsewhere, a new one
       begins after the last entry of the database. If that may lose writes, it says which, and
       writes only with --accept-loss.
 
@@ -31,7 +31,7 @@ extension Command {
       If any error would remain, nothing is written: the report says which error, and what to
       do instead.
 
-      Exits with 0 if there is nothing to repair, 1 if the log was repaired, 4 if errors
+      Exits with 0 if there is nothing to repair, 1 if the WAL was repaired, 4 if errors
       remain, and 8 if PATH cannot be read.
       """,
     arguments: [path],

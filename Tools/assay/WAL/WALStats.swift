@@ -16,7 +16,7 @@ extension Command {
       """,
     arguments: [.walPath],
     options: [.writeOut],
-    examples: [Example("wal stats demo.etcd", "what uses the space of the log")],
+    examples: [Example("wal stats demo.etcd", "what uses the space of the WAL")],
     run: stats
   )
 }

@@ -32,6 +32,8 @@ struct ClusterRecovery {
 
   private var members: [MembersReport.Member] { comparison.members }
   private var voters: [MemberRecord] { comparison.roster.filter { !$0.isLearner } }
+  /// The voters whose directories are not named.
+  private var absent: [MemberRecord] { voters.filter { place(of: $0) == nil } }
   private var quorumCount: Int { voters.count / 2 + 1 }
 
   /// Returns the plan, with what becomes of each directory.
@@ -75,13 +77,14 @@ struct ClusterRecovery {
     if !damaged.isEmpty, repairs.count == damaged.count, !hasStranger {
       let steps = damaged.compactMap { repairs[$0] }
       let end = steps.allSatisfy(\.losses.isEmpty) ? "nothing is lost" : "that loses least"
+      let others = members.indices.filter { members[$0].seat != nil && !damaged.contains($0) }
+      let rest = others.isEmpty ? "" : ", and \(names(others)) if stopped"
       return RecoveryPlan(
-        summary: "Repair \(names(damaged)) with the other paths, then start "
-          + "\(steps.count > 1 ? "them" : "it"): \(end).",
+        summary: "Repair \(names(damaged)), then start \(steps.count > 1 ? "them" : "it")\(rest): "
+          + "\(end).\(absentClause)",
         steps: steps
       )
     }
-    let absent = voters.filter { place(of: $0) == nil }
     let usable = members.indices.filter { members[$0].standing == .voter && isUsable($0) }
     let complete = usable.filter { members[$0].source?.keptIndex ?? 0 >= comparison.committedIndex }
     // Members that lack committed entries must not be able to elect a leader among themselves. A
@@ -113,6 +116,12 @@ struct ClusterRecovery {
     return best.method == .database ? planToRestore(from: best) : planToFill(from: best, complete)
   }
 
+  /// What to do about a member that is not named; empty unless the others are a quorum without it.
+  private var absentClause: String {
+    guard absent.count == 1, voters.count > quorumCount else { return "" }
+    return " If \(names(absent)) has lost its files, `assay member replace` then adds it anew."
+  }
+
   private func isUsable(_ place: Int) -> Bool {
     members[place].standing.isMember && members[place].isSound || repairs[place] != nil
   }
@@ -132,7 +141,7 @@ struct ClusterRecovery {
     let lost = comparison.roster.filter { place(of: $0).map { !isUsable($0) } ?? false }
     let (first, steps) = repair(repairs.keys.sorted(), thenStart: usable)
     guard !lost.isEmpty else {
-      let summary = "\(first) \(names(usable)): no committed entry is missing."
+      let summary = "\(first) \(names(usable)): no committed entry is missing.\(absentClause)"
       return RecoveryPlan(summary: summary, steps: steps)
     }
     let running = comparison.roster.filter { place(of: $0).map(usable.contains) ?? false }

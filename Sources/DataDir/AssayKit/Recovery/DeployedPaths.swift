@@ -114,7 +114,7 @@ package struct DeployedPaths {
         try !files.exists(member + "/wal")
       else { return }
       throw AssayError(
-        description: "\(shown(member)) has no log, and \(file) does not show whether etcd keeps it "
+        description: "\(shown(member)) has no WAL, and \(file) does not show whether etcd keeps it "
           + "elsewhere; give --wal-dir, or name the data directory without --deployment"
       )
     }

@@ -246,6 +246,7 @@ extension Recovery {
       if isDamaged, let replacement, comparison?.plan == nil { reports[place].offer(replacement) }
       return
     }
+    if offer.losesData, reports.count == 1 { step.hints.append(.nameBackups) }
     if !offer.losesData, let torn { step.losses = [torn] }
     reports[place].offer([step])
     try describe(place, by: offer)

@@ -90,7 +90,7 @@ extension ObstacleSearch {
       consequence: isRead
         ? "\(target) takes the members from the database"
         : "\(target) takes the members from the v2 store, but 3.6 will read these rows",
-      remedy: "write the members of the log into a copy of the directory, and start on the copy",
+      remedy: "write the members of the WAL into a copy of the directory, and start on the copy",
       command: ShellCommand(["assay", "repair"] + pathWords + ["--output", "NEW"])
     )
   }

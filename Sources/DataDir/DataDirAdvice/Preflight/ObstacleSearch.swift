@@ -208,7 +208,7 @@ extension ObstacleSearch {
       }
     }
     guard let last = indexes.max() else { return nil }
-    let place = start == 0 ? "in a log without a snapshot" : "after snapshot \(start)"
+    let place = start == 0 ? "in a WAL without a snapshot" : "after snapshot \(start)"
     return Obstacle(
       id: "v2-requests",
       severity: .error,
@@ -234,7 +234,7 @@ extension ObstacleSearch {
 
   private static let applyRemedy =
     "start the current release once more, and stop it with SIGTERM, so that the database has "
-    + "applied the whole log"
+    + "applied the whole WAL"
 
   private var newerRequests: Obstacle? {
     let unknown = entriesFor3_4.filter {

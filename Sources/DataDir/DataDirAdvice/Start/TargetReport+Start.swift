@@ -30,7 +30,7 @@ extension TargetReport {
     let all = start
     let causes =
       parts.isCopy
-      ? "`etcdctl backup` removes the entries about members from the log" : MissingEntries.causes
+      ? "`etcdctl backup` removes the entries about members from the WAL" : MissingEntries.causes
     // If the database cannot be opened, the server does not come to read the log.
     let readsLog = !findings.contains { $0.severity == .error && $0.problem.layer == .bolt }
     let endings = all.filter { $0.minor == minor }.map(\.text).joined(separator: "; ")

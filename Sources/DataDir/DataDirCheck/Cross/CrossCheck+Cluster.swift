@@ -32,7 +32,7 @@ extension CrossCheck {
       .clusterVersion,
       at: place,
       observed: shown(pair.value),
-      expected: "\(shown([expected])), according to the log"
+      expected: "\(shown([expected])), according to the WAL"
     )
   }
 

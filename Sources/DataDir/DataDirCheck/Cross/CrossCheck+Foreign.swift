@@ -25,7 +25,7 @@ extension CrossCheck {
       .databaseForeign,
       at: Place(file: backend.file, bucket: "members"),
       observed: "members \(ids)",
-      expected: "member \(hexadecimal(owner)), the owner of the log, or another member in the log",
+      expected: "member \(hexadecimal(owner)), the owner of the WAL, or another member in the WAL",
       severity: isOutside ? .error : .warning
     )
   }
@@ -45,7 +45,7 @@ extension CrossCheck {
       at: Place(file: backend.file, bucket: EtcdBucket.meta.rawValue, index: index),
       observed: "\(counted(backend.rowCount, "row")) at consistent index \(index) of term 1, "
         + "as a restore leaves them",
-      expected: "the database that this log has made, or the log of the same restore"
+      expected: "the database that this WAL has made, or the WAL of the same restore"
     )
   }
 

@@ -22,7 +22,7 @@ extension CrossCheck {
     }
     guard let index = backend.consistentIndex else { return checkAbsentIndex(backend) }
     guard let wal else {
-      result.unproven.append("consistent index \(index): there is no log to compare it with")
+      result.unproven.append("consistent index \(index): there is no WAL to compare it with")
       return
     }
     checkRestoredDatabase(backend, index, wal)
@@ -34,7 +34,7 @@ extension CrossCheck {
       observed: backend.freeRoots.contains { $0.index == later }
         ? "a free page with consistent index \(later)"
         : "a free page with revision \(backend.looseRevision), of entry \(later) or a later one",
-      expected: "at most \(wal.lastKnownIndex), the last index of the log"
+      expected: "at most \(wal.lastKnownIndex), the last index of the WAL"
     )
   }
 
@@ -70,8 +70,8 @@ extension CrossCheck {
         .indexBeyondLog,
         at: place,
         observed:
-          "consistent index \(index): \(missing.count) entries before it are not in the log",
-        expected: "at most \(missing.lastIndex), the last index of the log",
+          "consistent index \(index): \(missing.count) entries before it are not in the WAL",
+        expected: "at most \(missing.lastIndex), the last index of the WAL",
         consequence: missing.consequence
       )
       return
@@ -84,7 +84,7 @@ extension CrossCheck {
     let snapshot = wal.snapshots.last { $0.snapshot.index == index }
     guard let logged = wal.term(at: index) ?? snapshot?.snapshot.term else {
       result.unproven.append(
-        "the term of consistent index \(index): the log no longer holds the entry"
+        "the term of consistent index \(index): the WAL no longer holds the entry"
       )
       return
     }
@@ -101,7 +101,7 @@ extension CrossCheck {
       add(
         .termLeftover,
         at: Place(file: backend.file, bucket: "meta", key: Place.Key(MetaKey.term.rawValue)),
-        observed: "term \(term), above every term of the log",
+        observed: "term \(term), above every term of the WAL",
         expected: "no term, or term \(logged) of entry \(index)",
         severity: .error,
         consequence: "3.5.0 to 3.5.2 never advance the consistent index, and apply the entries "

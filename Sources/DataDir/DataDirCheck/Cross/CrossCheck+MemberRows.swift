@@ -38,7 +38,7 @@ extension CrossCheck {
         .membersDiffer,
         at: memberPlace(backend, id),
         observed: "no member \(hexadecimal(id))",
-        expected: "member \(hexadecimal(id)), which the log added and never removed",
+        expected: "member \(hexadecimal(id)), which the WAL added and never removed",
         severity: backend.memberSeverity,
         consequence: backend.memberConsequence
       )
@@ -68,7 +68,7 @@ extension CrossCheck {
       wasRemoved || member.standsForCopy ? .memberZombie : .membersDiffer,
       at: memberPlace(backend, member.id),
       observed: "member \(member.idText)",
-      expected: "no such member: the log \(wasRemoved ? "removed" : "never added") it",
+      expected: "no such member: the WAL \(wasRemoved ? "removed" : "never added") it",
       // 3.4 does not clear the bucket when it restores a backup, and never reads it.
       severity: backend.schemaVersion?.minor == 4 ? .notice : backend.memberSeverity,
       consequence: backend.memberConsequence
@@ -87,7 +87,7 @@ extension CrossCheck {
         .membersDiffer,
         at: place,
         observed: "a voter since `member update`",
-        expected: "a learner, as the log added it",
+        expected: "a learner, as the WAL added it",
         consequence: "a bug of etcd before 3.5.31 and 3.6.12 (etcd#21694): the member is listed as "
           + "a voter, but raft does not count its vote; remove it, and add it again"
       )
@@ -98,7 +98,7 @@ extension CrossCheck {
         at: place,
         observed: row.isLearner ? "a learner" : "a voter",
         expected: expected.isLearner
-          ? "a learner, as the log added it" : "a voter: the log added or promoted it",
+          ? "a learner, as the WAL added it" : "a voter: the WAL added or promoted it",
         severity: backend.memberSeverity,
         consequence: isDemoted
           ? "3.5 uses its v2 store; 3.6 treats the voter as a learner again, or refuses to start"
@@ -140,7 +140,7 @@ extension CrossCheck {
       .confStateDiffers,
       at: backend.place("meta", pair),
       observed: "\(ids)",
-      expected: "\(expected.ids), according to the log",
+      expected: "\(expected.ids), according to the WAL",
       severity: isRead ? .error : hasAppliedChange(backend) ? .warning : .notice
     )
   }
@@ -181,7 +181,7 @@ extension BackendFacts {
   /// What servers of this version do with a wrong member; nil if the catalogue's text applies.
   var memberConsequence: String? {
     isAuthoritative
-      ? "etcd since 3.6 uses these members, but raft uses those of the log, so the two disagree"
+      ? "etcd since 3.6 uses these members, but raft uses those of the WAL, so the two disagree"
       : nil
   }
 }

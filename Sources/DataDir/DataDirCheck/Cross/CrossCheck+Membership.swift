@@ -21,7 +21,7 @@ extension CrossCheck {
       return add(
         .copiedMember,
         at: Place(file: wal.directory),
-        observed: "owner \(hexadecimal(wal.metadata?.nodeID ?? 0)) of the log is not a member",
+        observed: "owner \(hexadecimal(wal.metadata?.nodeID ?? 0)) of the WAL is not a member",
         expected: "an owner that is a member of the cluster"
       )
     }
@@ -101,18 +101,18 @@ extension CrossCheck {
   /// are not known.
   mutating func replayedStates(_ backend: BackendFacts) -> [MembershipState]? {
     guard let wal, wal.isWhole else {
-      result.unproven.append("membership: the log is absent or damaged")
+      result.unproven.append("membership: the WAL is absent or damaged")
       return nil
     }
     let index = backend.consistentIndex ?? 0
     let start = snap?.loaded?.index ?? 0
     guard index >= start, index <= wal.lastValidIndex else {
-      result.unproven.append("membership: the log does not cover consistent index \(index)")
+      result.unproven.append("membership: the WAL does not cover consistent index \(index)")
       return nil
     }
     let reachesBack = wal.firstIndex.map { $0 <= 1 || $0 - 1 <= start } ?? false
     guard reachesBack || index <= start else {
-      result.unproven.append("membership: the log does not reach back to index \(start)")
+      result.unproven.append("membership: the WAL does not reach back to index \(start)")
       return nil
     }
     if let loaded = snap?.loaded, loaded.membership == nil, loaded.confState == nil {

@@ -60,7 +60,7 @@ package struct CrossCheck {
     gatherFacts()
     checkNesting()
     guard let backend else {
-      result.unproven.append("whether log and database agree: there is no database")
+      result.unproven.append("whether WAL and database agree: there is no database")
       return result
     }
     checkIndex(backend)

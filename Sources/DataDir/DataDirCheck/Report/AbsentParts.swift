@@ -34,7 +34,7 @@ extension TargetReport {
       }
     }
     if let name = absent.log {
-      addUnproven("the log: it does not exist")
+      addUnproven("the WAL: it does not exist")
       guard !parts.isLogLinkBroken else { return addBrokenLink(name) }
       let isUnused = parts.backend.map { $0.isWhole && $0.isUnused } ?? (absent.database != nil)
       addMissingLog(name, isNew: isUnused && !hasSnapshots)
@@ -47,7 +47,7 @@ extension TargetReport {
         .brokenLogLink,
         at: Place(file: name),
         observed: "a link whose target does not exist",
-        expected: "the member's log"
+        expected: "the member's WAL"
       )
     ])
   }
@@ -58,10 +58,10 @@ extension TargetReport {
         .noSegments,
         at: Place(file: name),
         observed: "no directory",
-        expected: "the member's log; if etcd runs with --wal-dir, give verify that option, too",
+        expected: "the member's WAL; if etcd runs with --wal-dir, give verify that option, too",
         severity: isNew ? .notice : .error,
         consequence: isNew
-          ? "the member never finished its first start; the next start creates the log" : nil
+          ? "the member never finished its first start; the next start creates the WAL" : nil
       )
     ])
   }

@@ -63,6 +63,6 @@ extension TargetReport {
     }
     let checked = read.isEmpty ? "" : "checked \(listed(read.map(\.1))); "
     guard !unproven.isEmpty else { return checked + "-v shows the details" }
-    return checked + "\(counted(unproven.count, "point")) unproven, which -v lists"
+    return checked + "-v lists \(counted(unproven.count, "check")) that these files do not allow"
   }
 }

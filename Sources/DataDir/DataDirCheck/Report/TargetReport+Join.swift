@@ -6,7 +6,7 @@ internal import SchemaFormat
 extension TargetReport {
   /// What stays unproven until the log is replayed.
   package static let unreplayed =
-    "whether the rows match the entries of the log: `assay replay` checks it (C2)"
+    "whether the rows match the entries of the WAL: `assay replay` checks it (C2)"
 
   /// Combines the results for database, log and snapshots into facts, findings and summaries.
   mutating func join(_ walk: BoltWalk?, _ wal: WALReport?, _ snap: SnapReport?) {
@@ -66,7 +66,7 @@ extension TargetReport {
   private mutating func summarizeCross(_ backend: BackendFacts, _ wal: WALReport) {
     guard let index = backend.consistentIndex else { return }
     let place =
-      wal.term(at: index).map { "is in the log at term \($0)" } ?? "is not among the log's entries"
+      wal.term(at: index).map { "is in the WAL at term \($0)" } ?? "is not among the WAL's entries"
     summaries.append((.cross, "consistent index \(index) \(place)"))
     guard let last = wal.lastIndex, last > index else { return }
     let count = last - index

@@ -37,8 +37,11 @@ extension TargetReport {
   /// The steps for a lost quorum; empty if there are none.
   func wayOutLines(_ form: ReportForm) -> [String] {
     guard !wayOut.isEmpty else { return [] }
-    let text = "it needs other members; only if they are lost for good:"
-    return form.wrap(text, after: label("quorum")) + wayOut.lines(form)
+    let text =
+      "it needs other members. One that does not start may have later writes, so name all, also as "
+      + "ssh://HOST/DIR. Go on alone"
+    return form.wrap(text, after: label("quorum")) + [label("") + "only if they are lost for good:"]
+      + wayOut.lines(form)
   }
 
   /// Lines about the member, the cluster, and how a server would start.

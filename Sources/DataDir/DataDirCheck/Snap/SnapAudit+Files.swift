@@ -25,7 +25,7 @@ extension SnapAudit {
       switch severity {
       case .notice: "a crash interrupted its write; etcd renames it .broken and starts without it"
       case .warning: nil
-      case .error: "etcd renames it .broken, and the log does not reach back to an older snapshot"
+      case .error: "etcd renames it .broken, and the WAL does not reach back to an older snapshot"
       }
     report.findings.append(
       Finding(
@@ -139,7 +139,7 @@ extension SnapAudit {
         .snapshotMembers,
         at: report.place(file),
         observed: "ConfState of the file: \(fileIDs)",
-        expected: "the log's snapshot record has \(logIDs)"
+        expected: "the WAL's snapshot record has \(logIDs)"
       )
     )
   }
@@ -158,14 +158,27 @@ extension SnapAudit {
       ? isNewest && isReceived : wal.term(at: metadata.index) ?? metadata.term == metadata.term
     let observed =
       metadata.index > lastIndex
-      ? "index \(metadata.index), beyond the log's last index \(lastIndex)"
+      ? "index \(metadata.index), beyond the WAL's last index \(lastIndex)"
       : "no record of term \(metadata.term), index \(metadata.index)"
+    // No leader sends a snapshot to the only voter. A file of a cluster before a restore can be
+    // anywhere, but the member's own next one is within etcd's greatest default interval.
+    let isOwn = metadata.confState.voters == [wal.metadata?.nodeID ?? 0] && !wal.isRestored
+    if metadata.index > lastIndex, isOwn, !isReceived, metadata.index - newestRecord < 110_000 {
+      return report.findings.append(
+        Finding(
+          .snapshotAhead,
+          at: report.place(file),
+          observed: observed,
+          expected: "at most \(lastIndex)"
+        )
+      )
+    }
     report.findings.append(
       Finding(
         .snapshotUnlogged,
         at: report.place(file),
         observed: observed,
-        expected: "a snapshot record in the log, written right after the file",
+        expected: "a snapshot record in the WAL, written right after the file",
         severity: isCrash ? .notice : .warning,
         consequence: isCrash
           ? "a crash came after the file was written and before its record; etcd ignores the file"

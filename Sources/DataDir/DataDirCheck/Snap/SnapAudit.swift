@@ -120,7 +120,7 @@ package struct SnapAudit {
         expected: "\(report.path(name))",
         severity: startIsCovered ? .warning : .error,
         consequence: startIsCovered
-          ? nil : "etcd refuses to start: the log does not reach back to an older snapshot"
+          ? nil : "etcd refuses to start: the WAL does not reach back to an older snapshot"
       )
     )
   }

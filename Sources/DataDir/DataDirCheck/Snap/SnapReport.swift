@@ -100,11 +100,9 @@ extension SnapReport {
     let count = candidates.count
     let files = "\(count) snapshot file\(count == 1 ? "" : "s")"
     guard let loaded, loaded.index > 0 else {
-      return "\(files), a server starts without a snapshot"
+      return "\(files), etcd starts without a snapshot"
     }
-    let name = "\(loaded.term)-\(loaded.index)"
-    return loaded.file == nil
-      ? "\(files), a server starts from the log's record of \(name)"
-      : "\(files), a server loads \(name)"
+    let what = loaded.file == nil ? "the WAL's record of a snapshot" : "the one"
+    return "\(files), etcd starts from \(what) at entry \(loaded.index), term \(loaded.term)"
   }
 }

@@ -140,7 +140,7 @@ extension LogHistory {
   private func reaction(after loss: String) -> String? {
     guard let newest = StartRelease.all.last(where: { $0.line == .v3_5 }) else { return nil }
     guard let fault = report.traces.last?.fault else {
-      return "etcd takes it for the end of the log and \(loss)"
+      return "etcd takes it for the end of the WAL and \(loss)"
     }
     switch fault.reading(newest, isLast: true) {
     case .unexpectedEnd:

@@ -57,7 +57,7 @@ extension LogHistory {
   /// Reports missing metadata, of the whole log or of single segments.
   mutating func finishMetadata() {
     if firstMetadata == nil, !report.segments.isEmpty, report.isWhole, report.end == .clean {
-      add(.metadataMissing, at: 0, observed: "none in the log", expected: "one in every segment")
+      add(.metadataMissing, at: 0, observed: "none in the WAL", expected: "one in every segment")
     }
     guard firstMetadata != nil else { return }
     for file in filesWithoutMetadata {
@@ -141,7 +141,7 @@ extension LogHistory {
     if !report.segments.isEmpty {
       start = "etcd starts without what the segment held"
       if let missing = MissingEntries(report, consistentIndex: consistentIndex) {
-        start += ", drops every write until its log has passed entry \(missing.consistentIndex)"
+        start += ", drops every write until its WAL has passed entry \(missing.consistentIndex)"
       }
       start += ", and refuses to start after its next snapshot: \"walpb: crc mismatch\""
     }

@@ -33,7 +33,7 @@ package struct MissingEntries: Equatable, Sendable {
 
   /// What happens at the next start, for `consequence` of a finding.
   var consequence: String {
-    "etcd starts and drops every write until its log has passed entry \(consistentIndex); "
+    "etcd starts and drops every write until its WAL has passed entry \(consistentIndex); "
       + Self.causes
   }
 

@@ -102,7 +102,7 @@ extension Comparison {
     else { return }
     let twin = main.first { members[$0].identity?.nodeID == members[place].identity?.nodeID }
     grouping.set(place, twin.map { .secondHistory(of: $0) } ?? .otherHistory)
-    faults[place] = "its log differs from entry \(index) on"
+    faults[place] = "its WAL differs from entry \(index) on"
     let terms = [place, other].map { members[$0].log?.term(at: index) ?? 0 }
     add(
       twin == nil ? .logsDiffer : .secondHistory,
@@ -183,7 +183,7 @@ extension Comparison {
         .restoredAlone,
         place,
         index: index,
-        observed: "a new log from the restore, up to entry \(index)",
+        observed: "a new WAL from the restore, up to entry \(index)",
         expected:
           "up to entry \(members[original].lastEntry.index), as in \(members[original].path)"
       )

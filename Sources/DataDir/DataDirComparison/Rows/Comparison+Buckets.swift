@@ -23,7 +23,7 @@ extension MemberComparer {
         guard let differences = state.bucketDifferences(one, other) else {
           state.report.addUnproven(
             "that leases, users and members of \(state.paths([other, one])) are the same:"
-              + " no log has every entry between them"
+              + " no WAL has every entry between them"
           )
           continue
         }

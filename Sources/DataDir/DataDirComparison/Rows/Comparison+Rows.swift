@@ -235,7 +235,7 @@ extension Comparison {
     case .log:
       proof =
         verdict.index.map { "entry \($0) of term \(verdict.term ?? 0) wrote it" }
-        ?? "the entries of the log do not produce the rows of \(members[wrong].path)"
+        ?? "the entries of the WAL do not produce the rows of \(members[wrong].path)"
     case .majority: proof = "most databases have it"
     case .none: proof = nil
     }

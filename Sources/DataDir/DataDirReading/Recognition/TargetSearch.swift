@@ -139,7 +139,7 @@ struct TargetSearch {
       return "an empty volume, which holds only lost+found; is it the right one?"
     }
     if names.contains("wal-v3-encrypted") {
-      return "the raft directory of docker swarm, whose log and snapshots are encrypted"
+      return "the raft directory of docker swarm, whose WAL and snapshots are encrypted"
     }
     if names.contains("proxy") { return "the directory of an etcd v2 proxy, which keeps no data" }
     if names.contains("manifests") || names.contains("pki") {

@@ -78,7 +78,7 @@ package struct WALDirectory: Sendable {
       "wal",
       at: path,
       on: fileSystem,
-      missing: "no log in it, and no segment of one"
+      missing: "no WAL in it, and no segment of one"
     ) { $0.status.kind == .file && SegmentName($0.name) != nil }
     return try WALDirectory(fileSystem: fileSystem, path: directory)
   }

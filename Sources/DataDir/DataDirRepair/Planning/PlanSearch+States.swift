@@ -157,7 +157,7 @@ extension PlanSearch {
   /// Proposes to go on from a database whose index and members must become those of the new log.
   func plan(refounding database: DatabaseChoice) throws -> RepairPlan {
     var plan = try plan(with: database)
-    guard let log = plan.log else { preconditionFailure("\(report.path) keeps its log") }
+    guard let log = plan.log else { preconditionFailure("\(report.path) keeps its WAL") }
     let isOld = report.release == .v3_4
     plan.edits = [
       .setPosition(index: log.start.index, term: isOld ? nil : log.start.term),

@@ -131,7 +131,8 @@ package struct RepairPlanner<Runner: WorkRunner> {
       if mending.paths.contains(other.path) { return SourceUse(path: other.path, isUsed: true) }
       let relative = lineage.relatives.first { $0.source.path == other.path }
       let reason =
-        other.parts == nil ? "it is no part that the member's log lacks" : "it is what is repaired"
+        other.parts == nil
+        ? "it has no whole record that the member's WAL lacks" : "it is what is repaired"
       return relative.map(plan.use) ?? SourceUse(path: other.path, isUsed: false, reason: reason)
     }
     plan.sources += report.digests.map { digest in

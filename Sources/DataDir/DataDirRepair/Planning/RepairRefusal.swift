@@ -61,7 +61,7 @@ package enum RepairRefusal: Error, Sendable {
     switch self {
     case .notWhole: "only a whole data directory can be repaired, and this is not one"
     case .databaseFirst(let problem):
-      "the log is not all that is wrong" + (problem.map { ": \($0.title) (\($0.id))" } ?? "")
+      "the WAL is not all that is wrong" + (problem.map { ": \($0.title) (\($0.id))" } ?? "")
     case .noDatabase(let error):
       "no database can be used" + (error.map { ", and \($0.reason)" } ?? "")
     case .indexUnreadable:
@@ -80,17 +80,17 @@ package enum RepairRefusal: Error, Sendable {
       "this member would forget entries on which the others may rely"
     case .wouldDiffer: "without some rows this member would answer other than the others"
     case .wouldForget(let loss): "the others rely on this member to know \(loss.text)"
-    case .voteUnknown: "the log may have lost the member's last vote"
+    case .voteUnknown: "the WAL may have lost the member's last vote"
     case .indexUnproven(let index):
       "nothing proves that there is an entry \(index), the last one that the database says it has "
         + "applied"
     case .termUnknown(let index): "nothing tells the term of entry \(index)"
     case .membersUnknown: "nothing names the members"
-    case .ownerUnknown: "no log names the member and its cluster"
+    case .ownerUnknown: "no WAL names the member and its cluster"
     case .removed(let member): "the cluster has no member \(hexadecimal(member)) any more"
     case .joinedLater(let member):
       "what can be used of its files ends before member \(hexadecimal(member)) joined the cluster"
-    case .othersJoined: "other members joined the cluster after the entries that the log still has"
+    case .othersJoined: "other members joined the cluster after the entries that the WAL still has"
     case .noSuchMember(let name, _): "the cluster has no member \(shown(name))"
     case .urlTaken(let url, let members): "members \(listed(members)) would both have \(shown(url))"
     case .membersChange(let index):
@@ -111,7 +111,7 @@ package enum RepairRefusal: Error, Sendable {
       + "or, while they have a quorum, replace this member: \(replace)"
     switch self {
     case .notWhole:
-      return "name the directory that holds `member`, with --wal-dir if its log is elsewhere"
+      return "name the directory that holds `member`, with --wal-dir if its WAL is elsewhere"
     case .databaseFirst: return "repair all of it: \(repair.text)"
     case .noDatabase, .indexUnreadable:
       return "name a backup or another member, too: \(repair.adding(["OTHER"]).text)"

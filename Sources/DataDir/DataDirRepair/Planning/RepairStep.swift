@@ -95,39 +95,39 @@ extension RepairStep {
     case .copyReadable: return "copies the files, with zeros for the sectors that cannot be read"
     case .dropSegments(let count, let last):
       let segments = count == 1 ? "the first segment" : "the first \(count) segments"
-      return "leaves out \(segments) of the log, up to the damaged \(last)"
+      return "leaves out \(segments) of the WAL, up to the damaged \(last)"
     case .cutTail(let segment, let byteCount, _):
       return "cuts \(grouped(byteCount)) bytes off the end of \(segment)"
     case .newLog(let start, let count, let source):
-      let owner = source == .own ? "the old one" : "another member's log"
+      let owner = source == .own ? "the old one" : "another member's WAL"
       let entries = ", with \(countedGrouped(Int(clamping: count), "later entry")) of \(owner)"
-      return "writes a new log that begins where the database ends, at entry \(start)"
+      return "writes a new WAL that begins where the database ends, at entry \(start)"
         + (count > 0 ? entries : "")
     case .olderState(let transaction):
       return "takes the database back to transaction \(transaction), the one before its last"
     case .copyDatabase(let path, let index):
       return "copies the database of \(shown(path)), which is at entry \(index)"
     case .rebuild(let index, _):
-      return "writes the database anew from the log, up to entry \(index)"
+      return "writes the database anew from the WAL, up to entry \(index)"
     case .join(let counts):
       let parts = [
-        (counts.others, "from other databases"), (counts.log, "from the log"),
+        (counts.others, "from other databases"), (counts.log, "from the WAL"),
         (counts.freePages, "from free pages"),
       ].filter { $0.0 > 0 }.map { ", \(grouped($0.0)) \($0.1)" }
       return "writes a new database from what can be read: \(countedGrouped(counts.own, "row")) "
         + "from its pages" + parts.joined()
     case .delete(let key, let bucket): return "deletes \(key) from bucket \(bucket)"
     case .replaceMembers(let count):
-      return "writes the \(count == 1 ? "member" : "\(count) members") of the log into the database"
+      return "writes the \(count == 1 ? "member" : "\(count) members") of the WAL into the database"
     case .movePeers(let names):
       return "replaces the peer URLs of \(names.map(shown).joined(separator: ", ")), in the "
-        + "database and for the new log"
+        + "database and for the new WAL"
     case .dropMembers(let names):
       let others = names.isEmpty ? "" : ", and removes \(listed(names.map(shown)))"
       return "makes this member the only voter of its cluster" + others
     case .earlierKeys(let revision, let path):
       return "writes a database with the keys of revision \(revision), from "
-        + (path.map(shown) ?? "the log")
+        + (path.map(shown) ?? "the WAL")
     case .provenKeys(let revision):
       return
         "writes a database with the keys of revision \(revision), up to which no row is missing"
@@ -136,7 +136,7 @@ extension RepairStep {
         "writes a database with the newest value that can be read of \(countedGrouped(count, "key"))"
     case .restoreAgain(let path, let index):
       return "takes the database of \(shown(path)) as the one that was restored at entry \(index)"
-    case .mendLog(let paths): return "takes missing records of the log from \(listed(paths))"
+    case .mendLog(let paths): return "takes missing records of the WAL from \(listed(paths))"
     case .compact(let revision): return "lets etcd compact at revision \(revision) when it starts"
     }
   }
@@ -163,12 +163,12 @@ extension RepairStep {
     case .join: "a row never changes once it is written, so any source that has it will do"
     case .delete: "no server writes such a thing"
     case .replaceMembers:
-      "servers up to 3.5 take them from the log, too; later ones take them from the database"
+      "servers up to 3.5 take them from the WAL, too; later ones take them from the database"
     case .movePeers: "a server takes them from there when it starts; keys and ids stay as they are"
     case .dropMembers:
       "one member is a quorum; never start the others on their old directories, but add them anew"
-    case .restoreAgain: "the log has the entries since that restore"
-    case .mendLog: "they are this member's, and continue the checksums of its log"
+    case .restoreAgain: "the WAL has the entries since that restore"
+    case .mendLog: "they are this member's, and continue the checksums of its WAL"
     case .compact: "watchers then list again, and do not read a history with gaps"
     case .earlierKeys, .provenKeys, .salvageKeys:
       "the revision goes forward and all older ones count as compacted, so clients list again"

@@ -119,7 +119,7 @@ package struct LogCut: Sendable {
       throw RepairError.unverified(path: path, reason: error.problem.title)
     }
     guard let log = result.parts?.wal, case .clean = log.end else {
-      throw RepairError.unverified(path: path, reason: "its log does not end cleanly")
+      throw RepairError.unverified(path: path, reason: "its WAL does not end cleanly")
     }
     let kept = (plan.report.parts?.wal?.segments ?? []).dropFirst(changes.superseded.count)
     let (found, expected) = (log.recordCount, kept.reduce(0) { $0 + $1.recordCount })

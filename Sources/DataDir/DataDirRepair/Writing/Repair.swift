@@ -324,7 +324,7 @@ package enum RepairError: Error, Equatable, Sendable {
   /// One-line error message.
   package var message: String {
     switch self {
-    case .logChanged: "the log has changed since the repair was planned; is etcd still running?"
+    case .logChanged: "the WAL has changed since the repair was planned; is etcd still running?"
     case .occupied(let path): "\(path): already exists with other content; move it away first"
     case .unverified(let path, let reason): "\(path): the check of the result failed: \(reason)"
     }

@@ -29,7 +29,7 @@ package struct UnappliedLog {
 
   /// Which acknowledged writes the result may lack; nil if it has all that the member had.
   package var missing: String? {
-    guard let continuation else { return "there is no log, which may hold later writes" }
+    guard let continuation else { return "there is no WAL, which may hold later writes" }
     return continuation.missing
   }
 

@@ -167,7 +167,7 @@ package enum MemberFilesError: Error, Equatable, Sendable {
   package var message: String {
     switch self {
     case .database(let error): "the database cannot be changed: \(error.message)"
-    case .log(let error): "the log cannot be written: \(error.message)"
+    case .log(let error): "the WAL cannot be written: \(error.message)"
     case .snapshot(let error): "the snapshot cannot be written: \(error.message)"
     }
   }

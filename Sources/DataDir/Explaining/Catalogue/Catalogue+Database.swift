@@ -123,7 +123,7 @@ extension Catalogue {
       "database-missing",
       .error,
       [KnownMessage("database file (…) of the backend is missing", since: "3.0")],
-      "The log and the snapshots exist, but the file `db` is missing. etcd does not start, because "
+      "The WAL and the snapshots exist, but the file `db` is missing. etcd does not start, because "
         + "it would have no data.",
       findings: ["B1"],
       advice: [.recover],
@@ -169,7 +169,7 @@ extension Catalogue {
         KnownMessage("failed to delete a bucket", since: "3.5"),
       ],
       "The database could not be written, so etcd stopped. The reason is at the end of the "
-        + "message: no space, an I/O error, or a damaged page. The log has everything that was "
+        + "message: no space, an I/O error, or a damaged page. The WAL has everything that was "
         + "acknowledged.",
       findings: ["B3", "B5", "B7"],
       advice: [.freeDisk, .recover]

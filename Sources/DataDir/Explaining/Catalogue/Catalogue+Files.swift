@@ -10,7 +10,7 @@ extension Catalogue {
         KnownMessage("no space left on device", by: .system),
         KnownMessage("disk quota exceeded", by: .system),
       ],
-      "The disk is full, or it has no inodes left. etcd stops at the next write to its log or "
+      "The disk is full, or it has no inodes left. etcd stops at the next write to its WAL or "
         + "database. The data is kept. The last write may be torn; etcd repairs that at its next "
         + "start.",
       findings: ["W8", "S7"],

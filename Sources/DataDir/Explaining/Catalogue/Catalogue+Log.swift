@@ -15,7 +15,7 @@ extension Catalogue {
       ],
       "A record of the write-ahead log does not match its checksum: bytes changed on disk, or "
         + "records are missing. etcd refuses to start. Its own repair fixes only the end of the "
-        + "log, and cutting the log here would lose entries that may be committed.",
+        + "WAL, and cutting the WAL here would lose entries that may be committed.",
       findings: ["W2", "W1"],
       advice: [.recover],
       threads: ["etcd#11220", "etcd#11488", "etcd#6191", "etcd#12487"]
@@ -29,9 +29,9 @@ extension Catalogue {
         KnownMessage("failed to repair WAL", since: "3.4"),
         KnownMessage("could not repair …, failed to", through: "3.4"),
       ],
-      "A record of the log has an impossible length. After a power cut this is most often the last "
+      "A record of the WAL has an impossible length. After a power cut this is most often the last "
         + "write, which never finished: etcd repairs that by itself if it can, but older releases "
-        + "cannot repair every length. Further inside the log it is corruption.",
+        + "cannot repair every length. Further inside the WAL it is corruption.",
       findings: ["W8"],
       advice: [.recover],
       threads: ["etcd#14025", "etcd#16526", "etcd#15090"]
@@ -43,9 +43,9 @@ extension Catalogue {
         KnownMessage("repaired WAL"),
         KnownMessage("repaired WAL … max entry size limit exceeded", since: "3.5"),
       ],
-      "The log ended in the middle of a write. etcd cut it off and kept the whole old file beside "
+      "The WAL ended in the middle of a write. etcd cut it off and kept the whole old file beside "
         + "it as `*.broken`. After a crash or a power cut that loses nothing acknowledged. But if "
-        + "the disk lost synced writes, or a copy was cut short, the log now ends before the "
+        + "the disk lost synced writes, or a copy was cut short, the WAL now ends before the "
         + "database: etcd looks healthy, and drops the next writes.",
       findings: ["W1", "C1"],
       advice: [.recover],
@@ -62,7 +62,7 @@ extension Catalogue {
           since: "3.6"
         ),
       ],
-      "A file of the log that etcd needs is not there: the snapshot it starts from is older than "
+      "A file of the WAL that etcd needs is not there: the snapshot it starts from is older than "
         + "the first file, or a file between two others is missing. Something deleted, renamed or "
         + "did not copy it; etcd itself deletes only the oldest files.",
       findings: ["W1", "S4", "S1"],
@@ -79,8 +79,8 @@ extension Catalogue {
       "log-entries-missing",
       .error,
       [KnownMessage("wal: slice bounds out of range", since: "3.2")],
-      "Entries are missing between the snapshot that etcd starts from and the log, or within the "
-        + "log. etcd refuses to start, as it cannot apply entries with a gap.",
+      "Entries are missing between the snapshot that etcd starts from and the WAL, or within the "
+        + "WAL. etcd refuses to start, as it cannot apply entries with a gap.",
       findings: ["W4", "S4", "W1", "W6"],
       advice: [.recover],
       threads: ["etcd#10219", "etcd#8935"]
@@ -89,7 +89,7 @@ extension Catalogue {
       "log-mixed",
       .error,
       [KnownMessage("wal: conflicting metadata found")],
-      "Files of the log have different member or cluster ids: the directory has files of two "
+      "Files of the WAL have different member or cluster ids: the directory has files of two "
         + "members, or of one member from before and after it was replaced.",
       findings: ["W3"],
       advice: [
@@ -110,8 +110,8 @@ extension Catalogue {
         KnownMessage("snapshot is missing index", since: "3.7"),
         KnownMessage("snapshot is missing term", since: "3.7"),
       ],
-      "The log's record of a snapshot is missing, or it disagrees with the snapshot: the `.snap` "
-        + "files and the log come from different members or times.",
+      "The WAL's record of a snapshot is missing, or it disagrees with the snapshot: the `.snap` "
+        + "files and the WAL come from different members or times.",
       findings: ["W7", "S4"],
       advice: [.recover]
     ),
@@ -125,7 +125,7 @@ extension Catalogue {
         KnownMessage("failed to parse WAL name", since: "3.4"),
         KnownMessage("parse correct name should never fail", through: "3.4"),
       ],
-      "This etcd does not write such a file or record in the log directory: it is damaged, or it "
+      "This etcd does not write such a file or record in the WAL directory: it is damaged, or it "
         + "comes from another program or a newer release.",
       findings: ["W2", "W8", "W9", "W1"],
       advice: [.recover]
@@ -137,8 +137,9 @@ extension Catalogue {
         KnownMessage("ignored file in WAL directory", since: "3.4"),
         KnownMessage("ignored file … in wal", through: "3.4"),
       ],
-      "A file in the log directory is not named like a segment. etcd leaves it alone. `*.tmp` is a "
-        + "prepared segment and `*.broken` what a repair cut off; both are normal.",
+      "A file in the WAL directory is not named like a segment. etcd leaves it alone. `*.tmp` is a "
+        + "prepared segment. `*.broken` is a copy from before etcd cut off a torn end; if the power "
+        + "had not failed, `assay verify DIR` shows whether writes are lost.",
       findings: ["W1"],
       advice: [.nothing]
     ),
@@ -178,7 +179,7 @@ extension Catalogue {
         KnownMessage("raft close storage error", through: "3.4"),
         KnownMessage("failed to release wal", since: "3.3"),
       ],
-      "A write to the log failed, so etcd stopped: it must not acknowledge what it cannot store. "
+      "A write to the WAL failed, so etcd stopped: it must not acknowledge what it cannot store. "
         + "The reason is at the end of the message, such as `no space left on device` or an I/O "
         + "error.",
       check: "dmesg | tail -50",

@@ -8,7 +8,7 @@ extension Catalogue {
       .error,
       [KnownMessage("member … has already been bootstrapped")],
       "The data directory is empty, but the cluster already knows this member: its data was lost, "
-        + "or the wrong directory is mounted. A member that has lost its log must not vote, so "
+        + "or the wrong directory is mounted. A member that has lost its WAL must not vote, so "
         + "etcd does not start.",
       advice: [
         Advice(
@@ -177,7 +177,7 @@ extension Catalogue {
         KnownMessage("etcdserver: rpc not supported for learner", since: "3.4"),
         KnownMessage("rejecting promote learner: learner is not ready", since: "3.6"),
       ],
-      "A learner receives the log but does not vote, and it refuses most requests. It can be "
+      "A learner receives the WAL but does not vote, and it refuses most requests. It can be "
         + "promoted once it has caught up. A cluster takes one learner at a time.",
       check: "etcdctl --endpoints ENDPOINT member list -w table",
       advice: [

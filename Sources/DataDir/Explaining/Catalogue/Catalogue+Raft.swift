@@ -13,10 +13,10 @@ extension Catalogue {
         KnownMessage("tocommit(…) is out of range"),
         KnownMessage("state.commit … is out of range"),
       ],
-      "This member has lost log entries that it had acknowledged: its log ends before what the "
+      "This member has lost log entries that it had acknowledged: its WAL ends before what the "
         + "leader, or its own state, says is committed. Usual causes are a volume or directory "
         + "that was replaced by an older copy, and a disk that lost synced writes. The database "
-        + "may be intact, but the member must not vote with this log, so do not start it on this "
+        + "may be intact, but the member must not vote with this WAL, so do not start it on this "
         + "directory.",
       findings: ["W6", "C1", "W8", "W5"],
       advice: [.recover],
@@ -47,7 +47,7 @@ extension Catalogue {
         KnownMessage("unexpected leader snapshot from outdated index", since: "3.4"),
         KnownMessage("snapshot index […] should > appliedi[…]", through: "3.4"),
       ],
-      "What this member has applied does not match what its log says is committed: log, snapshots "
+      "What this member has applied does not match what its WAL says is committed: log, snapshots "
         + "and database come from different times or members.",
       findings: ["C1", "W6"],
       advice: [.recover]
@@ -96,7 +96,7 @@ extension Catalogue {
         KnownMessage("no peers given; use RestartNode instead", since: "3.4"),
       ],
       "The membership that raft starts from has no voting member, or this member has no id. The "
-        + "last voter was removed, or the snapshot, the log's metadata or the `members` bucket is "
+        + "last voter was removed, or the snapshot, the WAL's metadata or the `members` bucket is "
         + "damaged.",
       findings: ["C5", "C8", "W3", "W12", "S3"],
       advice: [.recover]

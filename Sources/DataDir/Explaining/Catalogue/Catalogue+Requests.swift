@@ -32,8 +32,8 @@ extension Catalogue {
         ),
       ],
       "The cluster did not agree on the request within seven seconds. Either there is no quorum, "
-        + "or the disks are too slow. It also happens after a start when the log is shorter than "
-        + "what the database has applied: then every write is dropped until the log has grown past "
+        + "or the disks are too slow. It also happens after a start when the WAL is shorter than "
+        + "what the database has applied: then every write is dropped until the WAL has grown past "
         + "that point.",
       findings: ["C1"],
       check: "etcdctl --endpoints ENDPOINT endpoint status --cluster -w table",

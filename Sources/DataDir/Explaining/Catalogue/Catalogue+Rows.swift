@@ -105,7 +105,7 @@ extension Catalogue {
         KnownMessage("nodeID should always be equal to member ID", through: "3.4"),
         KnownMessage("could not find a header", since: "3.6"),
       ],
-      "A record of the log has a valid checksum, but this release cannot decode it: another "
+      "A record of the WAL has a valid checksum, but this release cannot decode it: another "
         + "release wrote it, or it was damaged before it was written. 3.7 says this if the "
         + "directory was last used by 3.5 and never by 3.6.",
       findings: ["W9", "W3", "W11"],
@@ -124,7 +124,7 @@ extension Catalogue {
         KnownMessage("index out of range … unsafeReadConsistentIndex", by: .system),
         KnownMessage("index out of range … ConsistentIndex", by: .system),
       ],
-      "The consistent index, which says how much of the log the database has applied, does not "
+      "The consistent index, which says how much of the WAL the database has applied, does not "
         + "have eight bytes. The value is damaged.",
       findings: ["C1"],
       advice: [.recover]

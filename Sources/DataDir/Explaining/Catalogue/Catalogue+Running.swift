@@ -33,7 +33,7 @@ extension Catalogue {
         KnownMessage("failed to get read index from", since: "3.1"),
         KnownMessage("timed out sending read state", since: "3.1"),
       ],
-      "A read asked the leader how far the log is, and the answer came late or not at all. The "
+      "A read asked the leader how far the WAL is, and the answer came late or not at all. The "
         + "leader is overloaded, was just replaced, or the network to it is slow.",
       check: "etcdctl --endpoints ENDPOINT endpoint status --cluster -w table",
       advice: [.fasterDisk, .findQuorum]
@@ -98,8 +98,8 @@ extension Catalogue {
       check: "etcdctl --endpoints ENDPOINT endpoint hashkv --cluster -w table",
       advice: [
         Advice(
-          "Find the member that differs from the majority. A replay of its log shows whether its "
-            + "database is what the log made.",
+          "Find the member that differs from the majority. A replay of its WAL shows whether its "
+            + "database is what the WAL made.",
           ["assay verify DIR", "assay replay DIR"]
         ), .recover,
         Advice(

@@ -45,7 +45,7 @@ extension Catalogue {
         KnownMessage("consistent index was never saved", since: "3.4"),
         KnownMessage("consistent index never saved", since: "3.0", through: "3.4"),
       ],
-      "The database does not say how much of the log it has applied, so etcd applies the log "
+      "The database does not say how much of the WAL it has applied, so etcd applies the WAL "
         + "again. That is right for a new or a 2.x directory. A database that has rows gets them a "
         + "second time.",
       findings: ["C1"],
@@ -68,7 +68,7 @@ extension Catalogue {
         KnownMessage("failed to read a snap file", since: "3.4"),
       ],
       "A `.snap` file is damaged. etcd renames it to `.broken` and starts from an older snapshot, "
-        + "which works while the log reaches back that far.",
+        + "which works while the WAL reaches back that far.",
       findings: ["S1"],
       advice: [
         Advice("If etcd runs, nothing else is needed; the next snapshot replaces the file."),
@@ -83,7 +83,7 @@ extension Catalogue {
         KnownMessage("snap: no available snapshot"),
         KnownMessage("No snapshot found. Recovering WAL from scratch!", since: "3.5"),
       ],
-      "There is no snapshot yet, so etcd reads the whole log. That is normal for a young member.",
+      "There is no snapshot yet, so etcd reads the whole WAL. That is normal for a young member.",
       advice: [.nothing]
     ),
     Explanation(

@@ -116,6 +116,7 @@ extension Problem {
     .snapshotMembers,
     .snapshotName,
     .snapshotUnlogged,
+    .snapshotAhead,
     .logUncovered,
     .databaseBehindSnapshot,
     .backupUnsealed,

@@ -48,7 +48,7 @@ extension Problem {
     .notice,
     .bolt,
     consequence: "`bbolt surgery revert-meta-page` goes back to it, and etcd then replays the "
-      + "newer entries: none that the log still has is lost",
+      + "newer entries: none that the WAL still has is lost",
     references: ["bbolt#778"],
     evidence: .stage(80, reliesOn: .content),
     redacts: .detailsOfKey
@@ -196,7 +196,7 @@ extension Problem {
   package static let pageNumber = Problem(
     "bolt.page-number",
     "B7",
-    "page does not have its own number",
+    "page is zeroed, or overwritten by other data",
     .error,
     .bolt,
     consequence:

@@ -6,10 +6,10 @@ extension Problem {
   package static let indexBeyondLog = Problem(
     "cross.database-ahead-of-log",
     "C1",
-    "database is ahead of the log",
+    "database is ahead of the WAL",
     .error,
     .cross,
-    consequence: "etcd starts and drops every write until its log has passed the consistent index",
+    consequence: "etcd starts and drops every write until its WAL has passed the consistent index",
     references: ["etcd#15699", "etcd#13509", "etcd#14370"],
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
     traits: [.decidesStart, .logEndsEarly, .harmlessAsWarning, .spoilsLog],
@@ -41,10 +41,10 @@ extension Problem {
   package static let commitBeyondLog = Problem(
     "cross.free-page-ahead-of-log",
     "C1",
-    "a free page is from a commit after the end of the log",
+    "a free page is from a commit after the end of the WAL",
     .warning,
     .cross,
-    consequence: "entries were applied that neither log nor database has; other members send them "
+    consequence: "entries were applied that neither WAL nor database has; other members send them "
       + "again, but a member that is alone has lost these writes",
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
     redacts: .key
@@ -53,10 +53,10 @@ extension Problem {
   package static let indexTerm = Problem(
     "cross.index-term",
     "C1",
-    "term of the consistent index differs from the log's",
+    "term of the consistent index differs from the WAL's",
     .error,
     .cross,
-    consequence: "the database has entries of another history than the log",
+    consequence: "the database has entries of another history than the WAL",
     references: ["etcd#13766"],
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
     traits: .spoilsDatabase,
@@ -69,7 +69,7 @@ extension Problem {
     "consistent index or term is malformed",
     .error,
     .cross,
-    consequence: "etcd panics when it reads the index, or applies the whole log again",
+    consequence: "etcd panics when it reads the index, or applies the whole WAL again",
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
     traits: [.decidesStart, .spoilsDatabase],
     redacts: .key
@@ -81,7 +81,7 @@ extension Problem {
     "consistent index is missing",
     .warning,
     .cross,
-    consequence: "etcd applies the whole log again, although its rows exist",
+    consequence: "etcd applies the whole WAL again, although its rows exist",
     references: ["etcd#13766"],
     evidence: .stage(70, reliesOn: [.database, .pages, .log]),
     traits: .spoilsDatabase,
@@ -163,7 +163,7 @@ extension Problem {
   package static let clusterVersion = Problem(
     "cluster.version-differs",
     "C6",
-    "cluster version differs from the one in the log",
+    "cluster version differs from the one in the WAL",
     .warning,
     .cross,
     consequence: "etcd may refuse to start, or allow features that the cluster has not agreed on",
@@ -239,7 +239,7 @@ extension Problem {
     .warning,
     .cross,
     consequence: "etcd 3.4 and 3.5.3 or later run well; 3.5.0 to 3.5.2 never advance the "
-      + "consistent index, and apply the log again at every start",
+      + "consistent index, and apply the WAL again at every start",
     evidence: .stage(70, reliesOn: [.database, .pages]),
     traits: .spoilsDatabase,
     redacts: .details

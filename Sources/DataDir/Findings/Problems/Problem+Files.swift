@@ -111,11 +111,11 @@ extension Problem {
   package static let brokenLogLink = Problem(
     "file.broken-log-link",
     "D9",
-    "the log is on a disk that is not there",
+    "the WAL is on a disk that is not there",
     .error,
     .cross,
-    consequence: "etcd replaces the link with a new, empty log; do not start it, but mount that "
-      + "disk, or give verify the log's directory with --wal-dir",
+    consequence: "etcd replaces the link with a new, empty WAL; do not start it, but mount that "
+      + "disk, or give verify the WAL's directory with --wal-dir",
     evidence: .stage(0, loses: .log),
     traits: .leavesDataIntact,
     redacts: .key

@@ -153,7 +153,7 @@ extension Problem {
   package static let revisionBelowLog = Problem(
     "mvcc.revision-too-low",
     "M10",
-    "revision is lower than the log proves",
+    "revision is lower than the WAL proves",
     .error,
     .mvcc,
     consequence: "applied changes are gone: the revision goes backwards for clients",
@@ -166,7 +166,7 @@ extension Problem {
   package static let lastWritesMissing = Problem(
     "mvcc.last-writes-missing",
     "M10",
-    "the log's last writes are not in the database",
+    "the WAL's last writes are not in the database",
     .error,
     .mvcc,
     consequence: "changes that count as applied are missing, or entries will be applied again: "
@@ -180,11 +180,11 @@ extension Problem {
   package static let revisionAboveLog = Problem(
     "mvcc.revision-too-high",
     "M10",
-    "revision is higher than the entries of the log can explain",
+    "revision is higher than the entries of the WAL can explain",
     .error,
     .mvcc,
     consequence:
-      "entries were applied twice, the log lost some, or the database belongs to another log",
+      "entries were applied twice, the WAL lost some, or the database belongs to another WAL",
     references: ["etcd#13766"],
     evidence: .stage(70, loses: .history, reliesOn: [.content, .log]),
     traits: .rowsBeyondLog,

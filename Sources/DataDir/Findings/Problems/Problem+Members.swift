@@ -4,7 +4,7 @@ extension Problem {
   package static let logsDiffer = Problem(
     "members.logs-differ",
     "N1",
-    "entry differs from the one in another member's log",
+    "entry differs from the one in another member's WAL",
     .error,
     .members,
     consequence: "each member applies its own entry, and they serve different data; etcd treats "
@@ -19,7 +19,7 @@ extension Problem {
     "member was restored from a backup, and the others were not",
     .error,
     .members,
-    consequence: "its rows already have changes that its log has not reached: the leader sends it "
+    consequence: "its rows already have changes that its WAL has not reached: the leader sends it "
       + "those entries, it applies them a second time, and from then on its data differ",
     references: ["etcd#13766"],
     redacts: .details

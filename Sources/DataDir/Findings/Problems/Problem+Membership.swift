@@ -16,7 +16,7 @@ extension Problem {
   package static let membersDiffer = Problem(
     "member.differs-from-log",
     "C5",
-    "members in the database differ from those in the log",
+    "members in the database differ from those in the WAL",
     .warning,
     .cross,
     consequence: "etcd up to 3.5 uses its v2 store; after an upgrade, 3.6 uses these members",
@@ -42,7 +42,7 @@ extension Problem {
   package static let confStateDiffers = Problem(
     "member.conf-state-differs",
     "C5",
-    "ConfState in the database differs from the one in the log",
+    "ConfState in the database differs from the one in the WAL",
     .warning,
     .cross,
     consequence: "etcd up to 3.6 counts votes by the snapshot's ConfState, 3.7 and later by the "
@@ -56,7 +56,7 @@ extension Problem {
   package static let memberForeign = Problem(
     "member.owner-unknown",
     "C8",
-    "the owner of the log is not a member of the cluster",
+    "the owner of the WAL is not a member of the cluster",
     .warning,
     .cross,
     consequence: "the files may be of two members; etcd stops if this member was removed",
@@ -79,7 +79,7 @@ extension Problem {
   package static let databaseForeign = Problem(
     "cross.foreign-database",
     "C8",
-    "the database and the log belong to different clusters",
+    "the database and the WAL belong to different clusters",
     .error,
     .cross,
     consequence: "etcd refuses to start, or serves the other cluster's data as its own",
@@ -92,10 +92,10 @@ extension Problem {
   package static let databaseRestored = Problem(
     "cross.restored-database",
     "C8",
-    "the database is from a restore, but the log is not",
+    "the database is from a restore, but the WAL is not",
     .error,
     .cross,
-    consequence: "etcd refuses to start, or applies the old log to the restored keys, which undoes "
+    consequence: "etcd refuses to start, or applies the old WAL to the restored keys, which undoes "
       + "the restore; a restore replaces the whole directory",
     evidence: .stage(58, loses: [.members, .index, .history], reliesOn: [.database, .log]),
     traits: .rowsBeyondLog,
@@ -105,7 +105,7 @@ extension Problem {
   package static let memberUnnamed = Problem(
     "member.zero-id",
     "C8",
-    "member id or cluster id in the log is zero",
+    "member id or cluster id in the WAL is zero",
     .error,
     .cross,
     consequence: "etcd starts with an id that no other member knows",
@@ -117,7 +117,7 @@ extension Problem {
   package static let noVoter = Problem(
     "wal.no-voter",
     "W12",
-    "the log does not name any voter",
+    "the WAL does not name any voter",
     .error,
     .wal,
     consequence: "etcd runs, but elects no leader and answers no request",

@@ -4,10 +4,10 @@ extension Problem {
   package static let rowChanged = Problem(
     "replay.row-differs",
     "C2",
-    "row differs from the log",
+    "row differs from the WAL",
     .error,
     .cross,
-    consequence: "etcd serves this row; members with an undamaged database serve the log's row",
+    consequence: "etcd serves this row; members with an undamaged database serve the WAL's row",
     evidence: .stage(90, reliesOn: [.content, .log]),
     traits: [.foundByReplay, .spoilsDatabase],
     redacts: .details
@@ -16,7 +16,7 @@ extension Problem {
   package static let rowLost = Problem(
     "replay.row-missing",
     "C2",
-    "row from the log is missing",
+    "row from the WAL is missing",
     .error,
     .cross,
     consequence: "etcd answers as if the write had never happened",
@@ -28,7 +28,7 @@ extension Problem {
   package static let rowUnmade = Problem(
     "replay.row-extra",
     "C2",
-    "row is not from the log",
+    "row is not from the WAL",
     .error,
     .cross,
     consequence: "etcd serves a write that other members do not have",
@@ -40,7 +40,7 @@ extension Problem {
   package static let stateChanged = Problem(
     "replay.state-differs",
     "C2",
-    "leases, users or members differ from the log",
+    "leases, users or members differ from the WAL",
     .error,
     .cross,
     consequence: "this member decides differently from the rest of the cluster",
@@ -65,11 +65,11 @@ extension Problem {
   package static let rowsUnlogged = Problem(
     "replay.rows-unlogged",
     "C2",
-    "the database has rows that no entry of its log has made",
+    "the database has rows that no entry of its WAL has made",
     .error,
     .cross,
-    consequence: "a database that was restored or copied under an existing log looks like this; "
-      + "a member that joins may get only the log, and then lacks these rows",
+    consequence: "a database that was restored or copied under an existing WAL looks like this; "
+      + "a member that joins may get only the WAL, and then lacks these rows",
     evidence: .stage(62, loses: .history, reliesOn: [.content, .log]),
     traits: [.rowsBeyondLog, .foundByReplay],
     redacts: .key
@@ -93,10 +93,10 @@ extension Problem {
   package static let surplusRevisions = Problem(
     "replay.surplus-revisions",
     "C2",
-    "more revisions than the log makes",
+    "more revisions than the WAL makes",
     .error,
     .cross,
-    consequence: "entries were applied more than once, or the database belongs to another log; "
+    consequence: "entries were applied more than once, or the database belongs to another WAL; "
       + "revisions permanently differ from those of other members",
     references: ["etcd#13766", "etcd#14685"],
     evidence: .stage(90, reliesOn: [.content, .log]),
@@ -135,7 +135,7 @@ extension Problem {
   package static let outcomesUnknown = Problem(
     "replay.outcomes-unknown",
     "C2",
-    "the revisions could not be traced to the log",
+    "the revisions could not be traced to the WAL",
     .warning,
     .cross,
     consequence: "either entries were skipped or applied twice, or releases, flags and restarts "

@@ -67,7 +67,7 @@ extension Problem {
   package static let snapshotUnlogged = Problem(
     "snap.not-in-log",
     "S4",
-    "snapshot file has no record in the log",
+    "snapshot file has no record in the WAL",
     .warning,
     .snap,
     consequence: "etcd since 3.4.8 ignores the file and starts from an older snapshot",
@@ -75,11 +75,23 @@ extension Problem {
     traits: .harmlessAsWarning,
     redacts: .detailsOfKey
   )
+  /// S4: the only voter has taken a snapshot after the last entry of its log.
+  package static let snapshotAhead = Problem(
+    "snap.ahead-of-log",
+    "S4",
+    "snapshot file is ahead of the WAL",
+    .error,
+    .snap,
+    consequence: "the member had applied later entries, which are lost; etcd serves an older state",
+    evidence: .stage(10, reliesOn: [.snapshots, .log]),
+    traits: [.logEndsEarly, .spoilsLog],
+    redacts: .detailsOfKey
+  )
   /// S4: the log does not reach back to the snapshot that etcd would start from.
   package static let logUncovered = Problem(
     "snap.gap-before-log",
     "S4",
-    "log begins after the snapshot that etcd would start from",
+    "WAL begins after the snapshot that etcd would start from",
     .error,
     .snap,
     consequence: "etcd refuses to start: \"wal: file not found\" or "
@@ -155,10 +167,10 @@ extension Problem {
   package static let snapshotFileMissing = Problem(
     "wal.snapshot-file-missing",
     "W7",
-    "newest snapshot record of the log has no snapshot file",
+    "newest snapshot record of the WAL has no snapshot file",
     .warning,
     .wal,
-    consequence: "etcd up to 3.6 starts from an older snapshot and replays more of the log",
+    consequence: "etcd up to 3.6 starts from an older snapshot and replays more of the WAL",
     references: ["etcd#20732"],
     evidence: .stage(0, reliesOn: .log),
     traits: [.decidesStart, .harmlessAsWarning, .spoilsLog],

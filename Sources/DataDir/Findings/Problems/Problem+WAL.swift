@@ -8,10 +8,10 @@ extension Problem {
   package static let noSegments = Problem(
     "wal.no-segments",
     "W1",
-    "no segments in the log directory",
+    "no segments in the WAL directory",
     .error,
     .wal,
-    consequence: "etcd treats the directory as that of a new member and starts without the log",
+    consequence: "etcd treats the directory as that of a new member and starts without the WAL",
     references: ["etcd#14252", "etcd#4220"],
     evidence: .stage(0, loses: .log),
     traits: [.decidesStart, .spoilsLog],
@@ -48,7 +48,7 @@ extension Problem {
   package static let nameIndex = Problem(
     "wal.segment-name",
     "W1",
-    "index in a segment's name disagrees with the log",
+    "index in a segment's name disagrees with the WAL",
     .notice,
     .wal,
     consequence: "only the name is wrong, but etcd uses the names to choose the segment where it "
@@ -101,7 +101,8 @@ extension Problem {
     "copy of a segment, made before a repair cut it",
     .notice,
     .wal,
-    consequence: "etcd ignores it; only this copy still has the records that were cut off",
+    consequence:
+      "etcd ignores it; it has the bytes that were cut off, mostly one incomplete record",
     evidence: .stage(0),
     redacts: .detailsOfKey
   )
@@ -109,7 +110,7 @@ extension Problem {
   package static let leftoverDirectory = Problem(
     "wal.leftover-directory",
     "W1",
-    "directory left over from the creation of a log",
+    "directory left over from the creation of a WAL",
     .notice,
     .wal,
     consequence: "etcd ignores a wal.broken directory and removes a wal.tmp one",
@@ -155,7 +156,7 @@ extension Problem {
     .error,
     .wal,
     consequence: refuses
-      + "\"wal: crc mismatch\"; records are missing, or a segment belongs to another log",
+      + "\"wal: crc mismatch\"; records are missing, or a segment belongs to another WAL",
     references: ["etcd#12487"],
     evidence: .stage(0, loses: .log, reliesOn: .log),
     traits: [.stopsReading, .spoilsLog],
@@ -181,7 +182,7 @@ extension Problem {
   package static let metadataConflict = Problem(
     "wal.metadata-conflict",
     "W3",
-    "metadata differs within the log",
+    "metadata differs within the WAL",
     .error,
     .wal,
     consequence: refuses + "\"wal: conflicting metadata found\"",

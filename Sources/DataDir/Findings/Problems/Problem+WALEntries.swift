@@ -36,7 +36,7 @@ extension Problem {
     "term goes backwards from one entry to the next",
     .error,
     .wal,
-    consequence: "raft's log matching no longer holds: members may diverge without an error",
+    consequence: "raft's WAL matching no longer holds: members may diverge without an error",
     evidence: .stage(0, loses: .log, reliesOn: .log),
     traits: .spoilsLog,
     redacts: .detailsOfKey
@@ -64,7 +64,7 @@ extension Problem {
     "entries overwritten without a new term",
     .error,
     .wal,
-    consequence: "the log has two versions of one term, which raft rules out: members may diverge",
+    consequence: "the WAL has two versions of one term, which raft rules out: members may diverge",
     evidence: .stage(0, reliesOn: .log),
     traits: .spoilsLog,
     redacts: .detailsOfKey
@@ -126,7 +126,7 @@ extension Problem {
   package static let commitBeyondEnd = Problem(
     "wal.commit-beyond-end",
     "W6",
-    "committed entries are missing at the end of the log",
+    "committed entries are missing at the end of the WAL",
     .error,
     .wal,
     consequence: "etcd panics: \"tocommit(…) is out of range [lastIndex(…)]\" or "

@@ -36,10 +36,10 @@ extension Problem {
   package static let tailBehindDatabase = Problem(
     "wal.torn-behind-database",
     "W8",
-    "torn tail, and the database is ahead of the rest of the log",
+    "torn tail, and the database is ahead of the rest of the WAL",
     .error,
     .wal,
-    consequence: "etcd cuts the tail off and drops every write until its log has passed the "
+    consequence: "etcd cuts the tail off and drops every write until its WAL has passed the "
       + "database's consistent index",
     references: ["etcd#14370", "etcd#15699"],
     evidence: .stage(0, loses: .log),
@@ -103,7 +103,7 @@ extension Problem {
   package static let recordsAfterEnd = Problem(
     "wal.records-after-end",
     "W8",
-    "valid records after the end of the log",
+    "valid records after the end of the WAL",
     .error,
     .wal,
     consequence: "etcd treats the zeros as the end and erases the records after them at its next "
@@ -123,7 +123,7 @@ extension Problem {
     "entry does not decode",
     .error,
     .wal,
-    consequence: "etcd panics while it reads the log",
+    consequence: "etcd panics while it reads the WAL",
     evidence: .stage(0, loses: .log),
     traits: [.panicsWhenRead, .spoilsLog],
     redacts: .detailsOfKey
@@ -160,7 +160,7 @@ extension Problem {
     "record payload does not decode",
     .error,
     .wal,
-    consequence: "etcd panics while it reads the log",
+    consequence: "etcd panics while it reads the WAL",
     evidence: .stage(0, loses: .log),
     traits: [.panicsWhenRead, .spoilsLog],
     redacts: .detailsOfKey
@@ -196,7 +196,7 @@ extension Problem {
   package static let bytesAfterEnd = Problem(
     "wal.bytes-after-end",
     "W10",
-    "bytes after the end of the log",
+    "bytes after the end of the WAL",
     .warning,
     .wal,
     consequence:

@@ -156,23 +156,28 @@ extension DataLoss {
   /// What the loss is about.
   package var text: String {
     switch subject {
-    case .entries(let range): Self.text(ofEntries: range) + " of the log"
+    case .entries(let range): Self.text(ofEntries: range) + " of the WAL"
     case .entriesAfter(let index):
-      "later writes: the end of the log is missing after entry \(index)"
+      "later writes: the end of the WAL is missing after entry \(index)"
     case .writesOfOthers(let names): "the last writes, which only \(listed(names.map(shown))) had"
     case .revisions(let ranges, let count):
       "the changes of \(Self.text(ranges))"
         + (count == 0
           ? ""
-          : ": keys that they created are missing, and they may have overwritten or deleted any of "
-            + countedGrouped(count, "older key"))
+          : ": keys that they created are missing, and of the \(countedGrouped(count, "key")) last "
+            + "written before, any may be out of date")
     case .unreadableRows(let ranges): "what damaged pages held of \(Self.text(ranges))"
     case .rows(let path): "rows that \(shown(path)) has"
     case .keptRows(let doubt): "rows \(doubt.text)"
     case .bucket(.alarm): "an alarm, which etcd raises again if its cause remains"
+    case .bucket(.lease): "some leases"
+    case .bucket(.auth): "the setting whether auth is enabled"
+    case .bucket(.authUsers): "some users"
+    case .bucket(.authRoles): "some roles"
+    case .bucket(.members): "changes of the member list"
     case .bucket(let bucket): "a part of bucket \(bucket.rawValue)"
     case .told(let text): text
-    case .passwords: "the passwords of users, which the log does not have"
+    case .passwords: "the passwords of users, which the WAL does not have"
     case .v2Keys: "keys of the v2 API that no usable snapshot has"
     case .database(let problem): "all rows: \(problem.title) (\(problem.id))"
     case .unprovenSource(let path):
@@ -182,7 +187,7 @@ extension DataLoss {
     case .tornWrites(let index):
       "writes after entry \(index), unless the torn tail comes from a power cut"
     case .unloggedRows(let path):
-      "the rows of \(shown(path)) that no entry has made: a member that joins may get only the log"
+      "the rows of \(shown(path)) that no entry has made: a member that joins may get only the WAL"
     case .history(let revision): "the history before revision \(revision), but no current key"
     case .backup(hasDigest: true): "the changed bytes, which may be in any value"
     case .backup(hasDigest: false): "the backup: no check finds damage, but no digest proves it"
@@ -214,12 +219,12 @@ extension DataLoss.Doubt {
     case .freePage: "that only free pages have"
     case .olderSource: "that only an older database has, and that may have been deleted since"
     case .inferred:
-      "whose values the log has, without proof that etcd stored them at these revisions"
+      "whose values the WAL has, without proof that etcd stored them at these revisions"
     case .version:
       "whose values and revisions are right, but perhaps not their version and create_revision"
     case .damagedPage: "that damage has touched"
-    case .contradicted: "that the log or their other versions contradict"
-    case .unwritten: "that a disk which has lost the end of the log may have written only in part"
+    case .contradicted: "that the WAL or their other versions contradict"
+    case .unwritten: "that a disk which has lost the end of the WAL may have written only in part"
     case .disputed: "that another source has otherwise"
     }
   }

@@ -141,7 +141,7 @@ extension Purpose {
     case .allowFirstStart: "lets etcd start on the empty directory, as for the first time"
     case .allowJoining:
       "lets etcd start on the empty directory. With its old --initial-cluster and "
-        + "--initial-cluster-state it may found an empty cluster, so change them first"
+        + "--initial-cluster-state it may start a new, empty cluster, so change them first"
     case .restoreBackup(let revision):
       "makes a directory for a new cluster with one member, from the keys at revision \(revision)"
     case .restoreCopy(let revision):

@@ -27,6 +27,8 @@ package struct RecoveryStep: Equatable, Sendable {
     case removesFlags([String])
     /// The deployment does not show what stops and starts the member.
     case nameSupervisor
+    /// No backup was named, and one may have what is lost.
+    case nameBackups
   }
 
   /// The command, with the paths, names and ids of the directory.
@@ -80,11 +82,14 @@ extension RecoveryStep {
 
   /// Returns the purpose as a comment of the shell, and the command.
   fileprivate func lines(_ form: ReportForm, label: String, isLast: Bool) -> [String] {
-    let loss = lossText.map { "; loses \($0)" } ?? ""
     // A repair that succeeds exits with 1.
     let exitsWithOne = isRepair || purpose == .dropAbsentVoters
     let end = isLast ? "" : exitsWithOne ? " || test $? = 1" : command.isList ? " || exit" : ""
-    return form.wrap(label + purposeText + loss, after: "  # ", then: "  # ")
+    let status = exitsWithOne && isLast ? " (status 1 means success)" : ""
+    return form.wrap(label + purposeText + status, after: "  # ", then: "  # ")
+      + losses.flatMap {
+        form.wrap("LOSES \($0.clause)\($0.keyNote)", after: "  # ", then: "  #   ")
+      }
       + ["  " + command.text + end]
   }
 
@@ -117,6 +122,8 @@ extension RecoveryStep.Hint {
         + reason
     case .removesFlags(let names):
       ". It takes \(listed(names.map { "--" + $0 })) out of the flags, for a member that joins"
+    case .nameBackups:
+      ". Before that, name any backups after the directory: they may make the loss smaller"
     case .nameSupervisor:
       ". Nothing is found that runs this file; if systemd does, name its unit with --unit"
     }

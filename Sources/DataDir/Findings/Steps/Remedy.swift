@@ -28,7 +28,7 @@ package enum Remedy: Sendable {
       "The data are intact. Remove the cause; `assay verify` prints the commands if it knows any."
     case .repair:
       "Stop etcd and verify its directory. Name the other members and backups after DIR, if you "
-        + "have them. `assay verify` offers a repair if the files allow one, or else the commands "
+        + "have them; on another host as ssh://HOST/DIR. `assay verify` offers a repair if the files allow one, or else the commands "
         + "that replace the member. `assay repair` shows that plan, and writes nothing yet."
     case .compare:
       "Stop etcd and verify its directory. Name the other members after DIR: only a comparison "
@@ -109,7 +109,7 @@ extension Finding {
     case .removeCause: "the files need none"
     case .commands, .deletePair: "possible without losing acknowledged writes"
     case .repair: "needs the whole directory, and perhaps another member or a backup"
-    case .compare: "needs another member's log, or a backup"
+    case .compare: "needs another member's WAL, or a backup"
     case .choose: "only you can choose which directories to keep"
     case .restoreBackup: "fetch the backup again, or take another one"
     }

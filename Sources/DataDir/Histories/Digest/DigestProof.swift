@@ -116,7 +116,7 @@ private struct DigestProof {
       Finding(
         .behindDigest,
         at: Place(index: digest.index),
-        observed: "a log that ends with entry \(report.facts.walLastIndex ?? 0)",
+        observed: "a WAL that ends with entry \(report.facts.walLastIndex ?? 0)",
         expected: "entry \(digest.index) and revision \(digest.revision), as in \(name)"
       )
     ]

@@ -54,7 +54,7 @@ package final class ClusterHistory {
     let used = lineage.relatives.filter { $0.use == .everything || $0.use == .unproven }
     layouts = [lineage.own.layout] + used.map(\.source.layout)
     remarks = lineage.relatives.filter { $0.use != .everything }.map { relative in
-      let reason = relative.remark ?? "it is from before the restore that began this log"
+      let reason = relative.remark ?? "it is from before the restore that began this WAL"
       return (relative.source.path, (relative.use == .unproven ? "" : "not used: ") + reason)
     }
   }
@@ -150,6 +150,6 @@ package final class ClusterHistory {
     let applied = try layouts.compactMap { try directory($0).ownDatabase()?.consistentIndex }
     return log.missing(after: max(index, applied.max() ?? 0))
       ?? (index < log.survey.lastIndex
-        ? "entries \(index + 1) to \(log.survey.lastIndex) of the log cannot be applied" : nil)
+        ? "entries \(index + 1) to \(log.survey.lastIndex) of the WAL cannot be applied" : nil)
   }
 }

@@ -34,7 +34,7 @@ package struct HistoryReach: Equatable, Sendable {
       return "\(shown(database.path)) has revisions \(max(database.compactRevision, 1)) to \(last)"
         + ", and ends with entry \(database.index)"
     }
-    let log = firstIndex.map { "the log begins with entry \($0)" } ?? "there is no log"
+    let log = firstIndex.map { "the WAL begins with entry \($0)" } ?? "there is no WAL"
     return (parts + [log]).joined(separator: "; ")
   }
 }
@@ -68,9 +68,9 @@ package enum LogMomentError: Error, Equatable, Sendable {
     case .tooEarly(let index, let reach):
       "no database leads to entry \(index)" + help(reach, before: "that entry")
     case .noBase(let reach):
-      "no sound database reaches into the log" + help(reach, before: "the damage")
+      "no sound database reaches into the WAL" + help(reach, before: "the damage")
     case .tooLate(let index, let revision):
-      "the log ends with entry \(index), at revision \(revision)"
+      "the WAL ends with entry \(index), at revision \(revision)"
     case .deletedEarly(let index, let reach):
       "entry \(index) asks to delete this key, but the state before it is compacted"
         + help(reach, before: "that entry")

@@ -67,7 +67,7 @@ struct LoggedDirectory {
   }
 
   /// What is missing where there is no log.
-  static let noLog = "there is no log, which may hold later writes"
+  static let noLog = "there is no WAL, which may hold later writes"
 
   /// Opens the database and those that were received as snapshots, as far as they can be read.
   func databases() throws -> [StoredDatabase] { try search.databases() }
@@ -81,20 +81,20 @@ struct LoggedDirectory {
   func missing(after consistentIndex: UInt64) -> String? {
     guard log != nil else { return Self.noLog }
     if survey.baseIndex > consistentIndex {
-      return "the log lacks entries \(consistentIndex + 1) to \(survey.baseIndex)"
+      return "the WAL lacks entries \(consistentIndex + 1) to \(survey.baseIndex)"
     }
     switch survey.ending {
     case .log: break
     case .damage(let place, let observed), .gap(let place, let observed):
       if survey.isTorn { break }
-      return "\(place.file) offset \(place.offset): the log cannot be read further: \(observed)"
+      return "\(place.file) offset \(place.offset): the WAL cannot be read further: \(observed)"
     }
     if consistentIndex > survey.lastIndex {
-      return "the database says that it has applied entry \(consistentIndex), but the log ends with"
+      return "the database says that it has applied entry \(consistentIndex), but the WAL ends with"
         + " \(survey.lastIndex): one of them is wrong or incomplete"
     }
     guard survey.commit > survey.lastIndex else { return nil }
-    return "the log ends at entry \(survey.lastIndex), but entry \(survey.commit) was committed"
+    return "the WAL ends at entry \(survey.lastIndex), but entry \(survey.commit) was committed"
   }
 
   /// Opens a state machine after the last entry of a database.

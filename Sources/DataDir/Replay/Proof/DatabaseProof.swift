@@ -68,7 +68,7 @@ struct DatabaseProof {
       guard entry == stored.consistentIndex else { return }
       if let found = stored.term, found != term {
         faults.append(
-          "\(stored.name): consistent index \(entry) has term \(found), but term \(term) in the log"
+          "\(stored.name): consistent index \(entry) has term \(found), but term \(term) in the WAL"
         )
       }
       try compareRows(machine, rows, last: nil)
@@ -128,7 +128,7 @@ struct DatabaseProof {
   ) throws {
     if index == nil {
       faults.append(
-        "\(stored.name) has applied entry \(stored.consistentIndex), but the log's valid entries "
+        "\(stored.name) has applied entry \(stored.consistentIndex), but the WAL's valid entries "
           + "end at \(lastIndex)"
       )
       try compareRows(machine, rows, last: machine.revision)
@@ -204,7 +204,7 @@ struct DatabaseProof {
       "the database is at revision \(revision + drift), but its entries lead to \(revision)"
     return drift > 0
       ? "\(found): some were applied more than once (etcd#13766; after a crash during a "
-        + "defragmentation, etcd#14685), or it belongs to another log"
+        + "defragmentation, etcd#14685), or it belongs to another WAL"
       : "\(found): some of their rows are lost (etcd#13766)"
   }
 

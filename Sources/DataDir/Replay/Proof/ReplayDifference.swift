@@ -53,7 +53,7 @@ package struct ReplayDifference: Equatable, Sendable {
     kind = mismatch.kind
     key = .words("")
     observed = mismatch.kind == .missing ? "no row" : "a row"
-    expected = mismatch.kind == .extra ? "no row" : "the row that the log makes"
+    expected = mismatch.kind == .extra ? "no row" : "the row that the WAL makes"
   }
 
   /// Creates a difference between rows of another bucket.

@@ -10,7 +10,7 @@ extension ReplayReport {
   /// - Parameter paint: Colors text by severity; nil stands for a clean result.
   /// - Returns: Lines without line ends.
   package func lines(paint: ReportForm.Paint) -> [String] {
-    var lines = [Self.line("log", logText), Self.line("state", stateText)]
+    var lines = [Self.line("wal", logText), Self.line("state", stateText)]
     if let provenIndex {
       let place =
         endsBeforeDatabase ? "the last entry," : staleIndex == nil ? "consistent index" : "entry"
@@ -23,7 +23,7 @@ extension ReplayReport {
     for difference in differences {
       lines.append("  \(paint("differs", .error)) \(difference.place)")
       lines.append("    in the database  \(difference.observed)")
-      lines.append("    by the log       \(difference.expected)")
+      lines.append("    by the WAL       \(difference.expected)")
       guard let index = difference.index, let request = difference.request else { continue }
       lines.append("    from entry       \(index): \(request)")
     }
@@ -76,24 +76,24 @@ extension ReplayReport {
 
   private func verdict(_ paint: ReportForm.Paint) -> String {
     if differentCount > 0 {
-      return paint("The database does not match its log.", .error) + " Nothing was written."
+      return paint("The database does not match its WAL.", .error) + " Nothing was written."
     }
     if staleIndex != nil {
       return paint("The consistent index is lower than the rows require.", .error)
         + " Nothing was written."
     }
     if !faults.isEmpty || !refusedWrites.isEmpty {
-      return paint("There are errors in the log or the database.", .error) + " Nothing was written."
+      return paint("There are errors in the WAL or the database.", .error) + " Nothing was written."
     }
     if let untraced {
-      return paint("The revisions could not be traced to the log:", .warning)
+      return paint("The revisions could not be traced to the WAL:", .warning)
         + " \(untraced.text). Nothing was written."
     }
     guard provenIndex != nil else { return "There is no database to compare it with." }
     if rows.unproven > 0 {
-      return "No row differs from the log, but not all rows could be proven. Nothing was written."
+      return "No row differs from the WAL, but not all rows could be proven. Nothing was written."
     }
-    return paint("The database matches its log.", nil) + " Nothing was written."
+    return paint("The database matches its WAL.", nil) + " Nothing was written."
   }
 
   private static func line(_ name: String, _ text: String) -> String {

@@ -141,7 +141,7 @@ package struct MVCCCheck {
           .orphanRows,
           place,
           observed: observed,
-          expected: "none above revision \(backend.revision), because the log has only \(ahead) "
+          expected: "none above revision \(backend.revision), because the WAL has only \(ahead) "
             + "entries after the consistent index"
         )
       }
@@ -167,7 +167,7 @@ package struct MVCCCheck {
       !wal.isRestored, let lastIndex = wal.lastIndex, lastIndex >= index
     else {
       result.unproven.append(
-        "the number of revisions: the log does not have every entry since the first"
+        "the number of revisions: the WAL does not have every entry since the first"
       )
       return
     }

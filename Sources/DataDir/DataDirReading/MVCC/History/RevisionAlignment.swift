@@ -92,7 +92,7 @@ package struct RevisionAlignment: Sendable {
     guard !isFinished, stop == nil else { return false }
     guard entry.index == next else {
       let last = next
-      return end("the log has no entry \(last)")
+      return end("the WAL has no entry \(last)")
     }
     next = entry.index == 0 ? 0 : entry.index - 1
     guard case .request(let request) = payload, request.request?.kind.mayRaiseRevision == true
@@ -112,7 +112,7 @@ package struct RevisionAlignment: Sendable {
     if !isBelowCompaction { commitAgreed(paths()) }
     for row in oldRows where !row.isSettled { makers[row.main] = row.candidate }
     let first = next == .max ? next : next + 1
-    _ = end("the log begins at entry \(first), and no entry in it has certainly made them")
+    _ = end("the WAL begins at entry \(first), and no entry in it has certainly made them")
   }
 
   /// Stops the alignment for a reason.
