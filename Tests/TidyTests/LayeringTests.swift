@@ -21,7 +21,8 @@ private struct Layering {
     "Monitoring": ["Synchronization"], "Cryptography": ["Synchronization"],
     "PeerTransport": ["Synchronization"], "ClientV3": ["Synchronization"],
     "Unpacking": ["Synchronization"], "ImplementationLaws": ["Synchronization"],
-    "Histories": ["Synchronization"],
+    "Histories": ["Synchronization"], "RemoteFiles": ["Synchronization"],
+    "AssayKit": ["Synchronization"],
   ]
 
   init() throws {

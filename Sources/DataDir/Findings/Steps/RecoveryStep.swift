@@ -72,7 +72,11 @@ package struct RecoveryStep: Equatable, Sendable {
 
 extension RecoveryStep {
   /// The purpose and the hints.
-  package var purposeText: String { purpose.text + hints.map(\.text).joined() }
+  package var purposeText: String { purpose.text + hintText }
+
+  private var hintText: String {
+    hints.ordered { $0 != .nameBackups && $1 == .nameBackups }.map(\.text).joined()
+  }
 
   /// The losses as the object of "loses"; nil if there are none.
   package var lossText: String? {
@@ -86,7 +90,7 @@ extension RecoveryStep {
     let exitsWithOne = isRepair || purpose == .dropAbsentVoters
     let end = isLast ? "" : exitsWithOne ? " || test $? = 1" : command.isList ? " || exit" : ""
     let status = exitsWithOne && isLast ? " (status 1 means success)" : ""
-    return form.wrap(label + purposeText + status, after: "  # ", then: "  # ")
+    return form.wrap(label + purpose.text + status + hintText, after: "  # ", then: "  # ")
       + losses.flatMap {
         form.wrap("LOSES \($0.clause)\($0.keyNote)", after: "  # ", then: "  #   ")
       }
@@ -123,7 +127,7 @@ extension RecoveryStep.Hint {
     case .removesFlags(let names):
       ". It takes \(listed(names.map { "--" + $0 })) out of the flags, for a member that joins"
     case .nameBackups:
-      ". Before that, name any backups after the directory: they may make the loss smaller"
+      ". If you have a backup, name it after the directory: the loss may then be smaller"
     case .nameSupervisor:
       ". Nothing is found that runs this file; if systemd does, name its unit with --unit"
     }
