@@ -68,19 +68,20 @@ struct ServingMemberTests {
   {
     let host = try Host(release, options: ["--snapshot-count", "10"])
     try host.fill(500, valueByteCount: 1_000)
+    let rounds = Lab.isWhole ? 63 : 1
     let run = try host.run(
       """
       (while [ ! -e stop ]; do
         for n in 1 2 3 4 5; do etcdctl put /k/$n $n; done; \(compact); etcdctl defrag; touch busy
       done) >/dev/null 2>&1 &
       for n in $(seq 300); do [ -e busy ] || sleep 0.1; done
-      for option in '' '' '' "--endpoints $ETCDCTL_ENDPOINTS"; do
+      for n in $(seq \(rounds)); do for option in '' '' '' "--endpoints $ETCDCTL_ENDPOINTS"; do
         assay verify -q --fail-on warning d $option; echo $?
-      done
+      done; done
       touch stop; wait; test -e busy
       """
     )
-    #expect(run == Run(status: 0, output: "0\n0\n0\n0\n", errors: ""))
+    #expect(run == Run(status: 0, output: String(repeating: "0\n", count: 4 * rounds), errors: ""))
   }
 
   @Test(arguments: Release.allCases)
