@@ -47,9 +47,11 @@ struct HostLawTests {
     try Law("other hosts are judged as local paths are", cases: 4) { choices in
       let hosts = try Hosts(withMembers: false)
       try Outage.write(to: hosts.scratch.path("c"), arePeersSound: false, choices)
-      // A damaged member is mended on its own host, and a digest has no keys.
-      let steps: Set = ["repair", "recovery", "summary", "steps", "source", "bestMember"]
-      let keys: Set = ["key", "observed", "expected", "unproven", "covered", "message", "request"]
+      // A damaged member is mended on its own host, and requests stay there. A digest has no keys.
+      let steps: Set = [
+        "repair", "recovery", "summary", "steps", "source", "bestMember", "request",
+      ]
+      let keys: Set = ["key", "observed", "expected", "unproven", "covered", "message"]
       let folder = hosts.scratch.path("c")
       let own = "verify " + Self.names.map { "\(folder)/\($0)" }.joined(separator: " ")
       let far = "verify " + Self.names.map { "ssh://\($0)\(folder)/\($0)" }.joined(separator: " ")
@@ -76,16 +78,23 @@ struct HostLawTests {
       let hosts = try Hosts(withMembers: false)
       try Outage.write(to: hosts.scratch.path("c"), arePeersSound: choices.bool(), choices)
       let folder = hosts.scratch.path("c")
-      let results = try ["", "ssh://cp"].enumerated().map { place, host in
-        let run = try hosts.run(
+      let runs = try ["", "ssh://cp"].enumerated().map { place, host in
+        try hosts.run(
           "cd c && assay repair m1 \(host)\(folder)/m2 \(host)\(folder)/m3 --output new\(place)"
         )
-        guard run.status == 1 else { return ["status \(run.status)"] }
-        let rows = try hosts.run("assay mvcc get c/new\(place) --prefix ''")
-        return ["status \(rows.status)"] + rows.output.split(separator: "\n").map(String.init)
       }
-      choices.tally("repaired", if: results[0].count > 1)
-      try Self.hold(results[1], results[0], "by ssh", choices)
+      try choices.hold(runs[0].status == runs[1].status, "\(runs)")
+      guard runs[0].status == 1 else { return choices.tally("not repaired") }
+      // A database that is copied whole may be further on, and the leader sends the rest.
+      let revisions = runs.compactMap { $0.output.firstMatch(of: /result: revision (\d+)/) }
+      let common = revisions.compactMap { Int($0.output.1) }.min() ?? 0
+      let rows = try [0, 1].map {
+        try hosts.run("assay mvcc get c/new\($0) --prefix '' --rev \(common)")
+      }
+      if rows.contains(where: { $0.errors.contains("has been compacted") }) {
+        try choices.discard()
+      }
+      try choices.hold(rows[0].status == 0 && rows[0] == rows[1], "\(rows)")
     }.check()
   }
 }

@@ -1,4 +1,5 @@
 package import PropertyTesting
+internal import SystemIO
 
 /// The directories `m1` to `m3` of a cluster after a random life and random damage, on disk.
 package enum Outage {
@@ -10,6 +11,6 @@ package enum Outage {
       let member = arePeersSound ? "m1" : choices.element(of: ["m1", "m2", "m3"])
       files.apply(choices.element(of: FileDamage.allCases), to: member)
     }
-    try files.write(to: folder)
+    for path in [folder, ThisProcess.environment("ASSAY_KEEP")] { try path.map(files.write) }
   }
 }

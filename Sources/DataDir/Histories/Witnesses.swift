@@ -60,7 +60,7 @@ package final class Witnesses: Sendable {
   ) throws {
     (path, self.layout, self.report, damage) = (report.path, layout, report, digest.damage)
     (self.fileSystem, runner, self.progress) = (fileSystem, SerialRunner(), progress)
-    meta = Self.pairs(of: .meta, in: report)
+    meta = digest.meta
     if report.origin?.isConnected == true, report.parts?.backend != nil, let part = layout.database
     {
       let file = try DatabaseFile(try fileSystem.open(part.path), name: part.name)

@@ -38,8 +38,8 @@ extension TargetReport {
   func wayOutLines(_ form: ReportForm) -> [String] {
     guard !wayOut.isEmpty else { return [] }
     let text =
-      "it needs other members. One that does not start may have later writes, so name all, also as "
-      + "ssh://HOST/DIR. Go on alone"
+      "it needs other members; verify them together, also as ssh://HOST/DIR. One that does not start "
+      + "may have later writes."
     return form.wrap(text, after: label("quorum")) + [label("") + "only if they are lost for good:"]
       + wayOut.lines(form)
   }

@@ -2,10 +2,13 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import Environment
 internal import EtcdMessages
+internal import SchemaFormat
 
 /// The part of a digest that stands for the files: what their damage means, rows and entries.
 struct DigestWitnesses {
   var damage: KnownDamage
+  /// Bucket `meta` of the tree that has the rows; after damage, that may be an older one.
+  private(set) var meta: [[UInt8]: [UInt8]] = [:]
   let rows: DigestRows
   let log: LogWitnesses
 
@@ -24,6 +27,10 @@ struct DigestWitnesses {
     let log = isConnected ? try source.log() : try source.log().tail { positions[$0] != nil }
     var packer = Packer()
     source.damage.pack(into: &packer)
+    packer.count(source.meta.count)
+    for key in source.meta.keys.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
+      for part in [key, source.meta[key] ?? []] { packer.data(part) }
+    }
     DigestRows(rows: found.rows, shown: found.shown).pack(into: &packer, isConnected: isConnected)
     log.pack(into: &packer, positions)
     return packer.bytes
@@ -38,6 +45,10 @@ struct DigestWitnesses {
     do throws(PackedBytes.Fault) {
       damage = KnownDamage(report)
       try damage.unpack(from: &bytes)
+      for _ in 0..<(try bytes.itemCount(eachAtLeast: 2)) {
+        let (key, value) = (try bytes.data(), try bytes.data())
+        if EtcdBucket.meta.accepts(key.rawSpan, value.rawSpan) { meta[key] = value }
+      }
       rows = try DigestRows(from: &bytes, isConnected: origin.isConnected)
       var log = try LogWitnesses(from: &bytes, rows: rows.rows)
       log.metadata = report.parts?.wal?.metadata
