@@ -145,6 +145,26 @@ struct ReplacementTests {
     try expectReplaced(cluster, before: before)
   }
 
+  @Test func `the second voter gets its flags, although the cluster waits for it`() throws {
+    let cluster = try ServedCluster()
+    try cluster.run(
+      "sleep 1; for m in m1 m2 m3; do systemctl stop $m; done; "
+        + "assay repair m1 --alone --in-place --accept-loss; systemctl start m1"
+    )
+    try cluster.put(21...22)
+    let said = try cluster.run(
+      "assay member replace m3 --endpoints \(cluster.clientURL(1)) --no-start --timeout 60 --yes"
+    )
+    let flags = said.split(separator: "\n").filter { $0.hasPrefix("ETCD_") }
+    try #require(flags.count == 2 && said.contains("no quorum now"), "\(said)")
+    try cluster.run(
+      flags.map { "echo \($0) >> m3.env; " }.joined()
+        + "rmdir m3/member/snap/db; systemctl start m3"
+    )
+    try cluster.put(23...23)
+    #expect(try cluster.keyCount(3) == 23 && cluster.members().count == 2)
+  }
+
   @Test func `a member whose WAL breaks before it joined is not called removed`() throws {
     let cluster = try ServedCluster()
     try cluster.damage()

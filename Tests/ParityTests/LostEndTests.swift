@@ -29,6 +29,33 @@ struct LostEndTests {
     #expect(try cluster.keys(0) == ["key1", "key2"])
   }
 
+  @Test(arguments: Lab.releases(turn: 1))
+  func `an empty and a stale member that went on lose the keys of the third by name`(
+    release: Release
+  ) throws {
+    let scratch = try Scratch()
+    let cluster = PeerCluster(release, in: scratch.path)
+    try cluster.start(0, 1, 2)
+    try cluster.control(0, "put", "early", "value")
+    cluster.kill()
+    try cluster.start(0, 1)
+    try cluster.control(0, "put", "late", "value")
+    Thread.sleep(forTimeInterval: 1)
+    cluster.kill()
+    // A running member would tell the empty one that it has been there before.
+    try cluster.run("rm -r m1")
+    try cluster.start(0)
+    Thread.sleep(forTimeInterval: 2)
+    try cluster.start(2)
+    for place in [0, 2] { try cluster.waitForLeader(place) }
+    try #require(try cluster.keys(0) == ["early"])
+    cluster.kill()
+    let run = try Tool.shell(
+      "cd '\(scratch.path)' && \"$ASSAY\" repair m1 m2 m3 --alone --output new"
+    )
+    #expect(run.status == 4 && run.output.contains("m2 has; 1 key:\n      late\n"), "\(run)")
+  }
+
   /// An overflow page has no header, so one that was never written looks like part of a value.
   @Test(arguments: Lab.releases(turn: 1))
   func `a large value beyond the end of the log is named, and is in no consistent state`(

@@ -6,6 +6,7 @@ internal import DataDirReading
 internal import DataDirRepair
 internal import DataDirWriting
 internal import Findings
+internal import RemoteFiles
 internal import SystemIO
 
 extension Option {
@@ -82,7 +83,8 @@ struct RepairRun {
       let restore = ShellCommand.restore(target, to: "DIR").adding(["--accept-loss"])
       let use =
         repair.plan.report.kind == .dataDir
-        ? "start etcd with it in place of \(shown(repair.plan.path))"
+        ? (RemotePath(repair.plan.path).map { "copy it to \(shown($0.host)) with its owner, and " }
+          ?? "") + "start etcd with it in place of \(shown(repair.plan.path))"
         : "make a member of it: \(restore.text)"
       tell("wrote \(shown(target)), synced and verified; \(use)")
     } else if isInPlace {

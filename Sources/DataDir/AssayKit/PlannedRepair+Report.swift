@@ -105,7 +105,12 @@ extension DataLoss {
 
   /// What is lost, then the first keys.
   package var lines: [String] {
-    guard !keys.isEmpty else { return ["LOSES \(clause)"] }
+    guard !keys.isEmpty else {
+      return switch subject {
+      case .revisions, .entries: ["LOSES \(clause); no file names the keys that these wrote"]
+      case _: ["LOSES \(clause)"]
+      }
+    }
     let names = keys.prefix(Self.listedCountMax).map { key in
       "      " + (isOfKeys ? ObjectKey.title(of: key) ?? printable(key) : name(of: key))
     }

@@ -112,7 +112,9 @@ extension HistoryTree {
   /// The tree as lines of text; none is indented by two spaces, which mark a command.
   package var lines: [String] {
     roots.enumerated().flatMap { place, root in
-      (roots.count > 1 ? ["history \(place + 1) of \(roots.count)"] : ["one history"])
+      (roots.count > 1
+        ? ["history \(place + 1) of \(roots.count)"]
+        : [root.branches.isEmpty ? "one history" : "one history that forks"])
         + lines(of: root, first: "", then: "")
     }
   }

@@ -58,7 +58,9 @@ package struct LossAudit: Sendable {
   ///   sound database with its own log
   package func verdict(on result: RepairResult) throws -> Verdict {
     var verdict = Verdict()
-    var found = try entryLosses(of: result) + unusedSources(beside: result)
+    var found =
+      try entryLosses(of: result) + unusedSources(beside: result)
+      + forksOfRemovedMembers(beside: result)
     if !hasNothingToCompare(result) {
       var rows = try ResultComparison(result, lineage, replay)
       found += try rows.losses()
@@ -203,6 +205,24 @@ package struct LossAudit: Sendable {
       let last = max(try source.log().runs.last?.upperBound ?? 0, source.consistentIndex ?? 0)
       return try last > result.lastIndex && source.revision() != result.revision
     }.map { HashedLoss(.mayBeLost, .unusedSource($0.source.path)) }
+  }
+
+  /// Returns what other members have written in another history, if the result goes on without them.
+  private func forksOfRemovedMembers(beside result: RepairResult) throws -> [HashedLoss] {
+    guard result.isAlone, let parts = own.parts else { return [] }
+    return try lineage.relatives.compactMap { relative in
+      let (source, log) = (relative.source, try relative.source.log())
+      guard relative.kinship.kind == .forked, let id = source.report?.parts?.wal?.metadata?.nodeID,
+        id != parts.wal?.metadata?.nodeID, parts.members.contains(where: { $0.id == id })
+      else { return nil }
+      let keys: [UInt64] =
+        switch relative.kinship.witness {
+        case .otherEntry(let index): log.writes.filter { $0.index >= index }.map(\.content.key)
+        case _:
+          try source.rows().rows.filter { $0.sum.main > relative.lastRevision }.map(\.content.key)
+        }
+      return keys.isEmpty ? nil : HashedLoss(.lost, .rows(of: source.path), keys: Set(keys))
+    }
   }
 
   /// Finds the keys that have some hashes.

@@ -107,15 +107,19 @@ extension Replacement {
       let addition = MemberAddRequest.with {
         ($0.peerURLs, $0.isLearner) = (journal.peerURLs, isLearner)
       }
-      guard let added = try cluster.call(addition, at: cluster.endpoints[0]).member else {
+      let answer = try cluster.call(addition, at: cluster.endpoints[0])
+      guard let added = answer.member else {
         throw Refusal(reason: "the answer names no member", isTemporary: true)
       }
+      if !isLearner, otherVoters(members).count == 1 { membersWithoutQuorum = members + [added] }
       return added
     }
     journal.newID = new.id
     host.tell(
       "added \(shown(journal.name)) as a \(new.isLearner ? "learner" : "voter"), \(hexadecimal(new.id))"
     )
+    guard membersWithoutQuorum != nil else { return }
+    host.tell("the cluster has no quorum now, and serves again once \(shown(journal.name)) runs")
   }
 
   /// Returns the new member and all members.
@@ -129,11 +133,13 @@ extension Replacement {
 
   private func changeFlags() throws {
     // A member that joins asks any other one for the list, and ends if that differs from its flags.
-    let members = try repeating {
-      let members = try currentMembers().all
-      _ = try cluster.reach(otherVoters(members))
-      return members
-    }
+    let members =
+      try membersWithoutQuorum
+      ?? repeating {
+        let members = try currentMembers().all
+        _ = try cluster.reach(otherVoters(members))
+        return members
+      }
     guard let changes = deployment?.changes(toJoin: initialCluster(of: members)) else { return }
     if try deployment?.texts(setting: changes, on: host.files).isEmpty == false, isAdded {
       try stop()
@@ -145,7 +151,7 @@ extension Replacement {
 
   private func leaveStart() throws {
     if deployment == nil {
-      let cluster = initialCluster(of: try repeating(currentMembers).all)
+      let cluster = initialCluster(of: try membersWithoutQuorum ?? repeating(currentMembers).all)
       host.tell("give etcd these flags; with its old ones it may start a new, empty cluster:")
       host.tell(
         "ETCD_INITIAL_CLUSTER=\"\(shown(cluster))\"\nETCD_INITIAL_CLUSTER_STATE=\"existing\""

@@ -39,6 +39,8 @@ final class Replacement {
   var journal: MemberDirectory.Journal
   /// Whether an earlier run has added the new member.
   private(set) var isAdded = false
+  /// All members, if the new one is the second voter: nobody can list them until it runs.
+  var membersWithoutQuorum: [ClusterMember]?
   private let holdings: MemberHoldings
 
   /// Reads the files, and finds the member in the running cluster.
@@ -216,12 +218,15 @@ final class Replacement {
             + "together with a backup of the others, or give --accept-loss"
         )
       }
+      let isSecond = others.count == 1 && !request.startsServer && !journal.isLearner
       return [
         "cluster \(hexadecimal(journal.clusterID)) has a quorum without \(name): "
           + listed(others.map(\.title)),
         excess.map { "LOSES data of \(name): \($0)" }
           ?? "they have all data that is found in the files of \(name)",
       ]
+        + (isSecond
+          ? ["as the second voter, it is needed for a quorum: start it right afterwards"] : [])
     }
   }
 

@@ -63,7 +63,7 @@ struct ClusterRecovery {
       summary: "Decide which history to keep, and start no member before. The directory that is "
         + "named first in `assay repair ... --alone` chooses: "
         + commands.map { "`\($0)`" }.joined(separator: " or ")
-        + ". Then add the other members anew."
+        + ". Each lists the keys that it loses, and writes nothing yet. Then add the other members anew, with `assay member replace`."
     )
   }
 

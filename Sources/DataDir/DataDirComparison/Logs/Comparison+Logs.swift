@@ -55,7 +55,7 @@ extension Comparison {
   private mutating func summarize(_ places: [Int], wayCount: Int) {
     guard grouping.places.count > 1 || wayCount > 1 else { return }
     guard wayCount == 1 else {
-      report.logMatching = "they differ: \(wayCount) histories, see N1 and N4"
+      report.logMatching = "they differ: \(wayCount) histories"
       return
     }
     let ends = places.map { members[$0].lastEntry.index }.sorted()

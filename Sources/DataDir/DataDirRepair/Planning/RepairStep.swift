@@ -166,7 +166,7 @@ extension RepairStep {
       "servers up to 3.5 take them from the WAL, too; later ones take them from the database"
     case .movePeers: "a server takes them from there when it starts; keys and ids stay as they are"
     case .dropMembers:
-      "one member is a quorum; never start the others on their old directories, but add them anew"
+      "one member is a quorum; never start the others on their old directories, but add them anew with `assay member replace`"
     case .restoreAgain: "the WAL has the entries since that restore"
     case .mendLog: "they are this member's, and continue the checksums of its WAL"
     case .compact: "watchers then list again, and do not read a history with gaps"

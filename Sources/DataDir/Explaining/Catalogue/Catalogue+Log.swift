@@ -131,6 +131,18 @@ extension Catalogue {
       advice: [.recover]
     ),
     Explanation(
+      "log-was-cut",
+      .warning,
+      [
+        KnownMessage("ignored file in WAL directory ….broken", since: "3.4"),
+        KnownMessage("ignored file ….broken in wal", through: "3.4"),
+      ],
+      "etcd has once cut a torn end off its WAL, and kept the old segment as `*.broken`. After a power "
+        + "cut that is normal. If the power had not failed, writes may be lost.",
+      findings: ["W1", "S4", "C1"],
+      advice: [Advice(.compare)]
+    ),
+    Explanation(
       "log-foreign-file",
       .notice,
       [
@@ -138,8 +150,7 @@ extension Catalogue {
         KnownMessage("ignored file … in wal", through: "3.4"),
       ],
       "A file in the WAL directory is not named like a segment. etcd leaves it alone. `*.tmp` is a "
-        + "prepared segment. `*.broken` is a copy from before etcd cut off a torn end; if the power "
-        + "had not failed, `assay verify DIR` shows whether writes are lost.",
+        + "prepared segment.",
       findings: ["W1"],
       advice: [.nothing]
     ),

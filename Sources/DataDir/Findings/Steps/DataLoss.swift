@@ -164,8 +164,8 @@ extension DataLoss {
       "the changes of \(Self.text(ranges))"
         + (count == 0
           ? ""
-          : ": keys that they created are missing, and of the \(countedGrouped(count, "key")) last "
-            + "written before, any may be out of date")
+          : ": keys that they created are missing, and \(countedGrouped(count, "key")) with a lower "
+            + "mod_revision may be out of date")
     case .unreadableRows(let ranges): "what damaged pages held of \(Self.text(ranges))"
     case .rows(let path): "rows that \(shown(path)) has"
     case .keptRows(let doubt): "rows \(doubt.text)"
