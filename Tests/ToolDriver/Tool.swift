@@ -64,21 +64,42 @@ package enum Tool {
     process.arguments = words
     process.environment = ProcessInfo.processInfo.environment.merging(environment) { $1 }
     process.standardInput = FileHandle.nullDevice
-    process.standardOutput = try scratch.fileHandle("output")
-    process.standardError = try scratch.fileHandle("errors")
+    let files = try ["output", "errors"].map(scratch.fileHandle)
+    (process.standardOutput, process.standardError) = (files[0], files[1])
     let ended = DispatchSemaphore(value: 0)
     process.terminationHandler = { _ in ended.signal() }
     try process.run()
-    guard ended.wait(timeout: .now() + .seconds(60 * minutesMax)) == .success else {
-      kill(process.processIdentifier, SIGKILL)
-      throw Hang(description: "\(program) \(words) has not ended after \(minutesMax) minutes")
+    // Only `waitUntilExit` lets go of the process, and so of its files.
+    for file in files { try file.close() }
+    let deadline = ContinuousClock.now + .seconds(60 * minutesMax)
+    var status = Int32?.none
+    while status == nil {
+      if ended.wait(timeout: .now() + .milliseconds(100)) == .success {
+        status =
+          process.terminationStatus + (process.terminationReason == .uncaughtSignal ? 128 : 0)
+      } else if .now < deadline {
+        status = Self.status(ofZombie: process.processIdentifier)
+      } else {
+        kill(process.processIdentifier, SIGKILL)
+        throw Hang(description: "\(program) \(words) has not ended after \(minutesMax) minutes")
+      }
     }
-    let signal: Int32 = process.terminationReason == .uncaughtSignal ? 128 : 0
     return Run(
-      status: process.terminationStatus + signal,
+      status: status ?? 0,
       output: try scratch.text("output"),
       errors: try scratch.text("errors")
     )
+  }
+
+  /// Returns the status of a child that has ended, and leaves it to be collected; nil if it runs.
+  ///
+  /// `Process` waits for a socket to close, so it misses the end if another process has inherited that.
+  private static func status(ofZombie id: pid_t) -> Int32? {
+    var info = unsafe siginfo_t()
+    guard unsafe waitid(P_PID, id_t(id), &info, WEXITED | WNOHANG | WNOWAIT) == 0,
+      unsafe info._sifields._sigchld.si_pid == id
+    else { return nil }
+    return unsafe info._sifields._sigchld.si_status + (info.si_code == CLD_EXITED ? 0 : 128)
   }
 
   /// Whether a program stands at a path.
