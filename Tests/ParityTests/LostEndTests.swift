@@ -49,6 +49,8 @@ struct LostEndTests {
     try cluster.start(2)
     for place in [0, 2] { try cluster.waitForLeader(place) }
     try #require(try cluster.keys(0) == ["early"])
+    // These entries bring the commit index to the disk, and write no key.
+    for _ in 1...5 { try cluster.control(0, "lease", "grant", "999") }
     cluster.kill()
     let run = try Tool.shell(
       "cd '\(scratch.path)' && \"$ASSAY\" repair m1 m2 m3 --alone --output new"
