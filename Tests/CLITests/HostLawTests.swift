@@ -51,7 +51,9 @@ struct HostLawTests {
       let steps: Set = [
         "repair", "recovery", "summary", "steps", "source", "bestMember", "request",
       ]
-      let keys: Set = ["key", "observed", "expected", "unproven", "covered", "consequence"]
+      let keys: Set = [
+        "key", "observed", "expected", "unproven", "covered", "consequence", "row", "text",
+      ]
       let folder = hosts.scratch.path("c")
       let own = "verify " + Self.names.map { "\(folder)/\($0)" }.joined(separator: " ")
       let far = "verify " + Self.names.map { "ssh://\($0)\(folder)/\($0)" }.joined(separator: " ")
