@@ -145,6 +145,23 @@ struct ReplacementTests {
     try expectReplaced(cluster, before: before)
   }
 
+  @Test func `the command that a comparison prints adds a member whose disk is new`() throws {
+    let cluster = try ServedCluster()
+    let before = try cluster.members()
+    try cluster.run("sleep 1; for m in m1 m2 m3; do systemctl stop $m; done; rm -r m3/*")
+    let report = try cluster.attempt("assay verify m1 m2").output
+    let command = try #require(report.firstMatch(of: /`(assay member replace .*)`/), "\(report)")
+    try cluster.run("systemctl start m1; systemctl start m2")
+    let said = try cluster.run(command.output.1.replacing("DIR", with: "m3") + " --timeout 60")
+    let flags = said.split(separator: "\n").filter { $0.hasPrefix("ETCD_") }
+    try cluster.run(
+      flags.map { "echo \($0) >> m3.env; " }.joined()
+        + "rmdir m3/member/snap/db; systemctl start m3"
+    )
+    try cluster.put(21...21)
+    #expect(try cluster.keyCount(3) == 21 && cluster.members()["m3"] != before["m3"])
+  }
+
   @Test func `the second voter gets its flags, although the cluster waits for it`() throws {
     let cluster = try ServedCluster()
     try cluster.run(

@@ -24,6 +24,11 @@ struct LostEndTests {
     try cluster.start(0)
     #expect(try cluster.keys(0) == ["key1", "key2"])
     cluster.kill()
+    // The entries of that start hide none of the lost ones.
+    let losses = try ["found", "m1"].map {
+      try Tool.assay("repair", scratch.path($0)).output.firstMatch(of: /LOSES entries.*/)?.output
+    }
+    #expect(losses[0] != nil && losses[0] == losses[1])
     try cluster.run("assay repair m1 --accept-loss --in-place")
     try cluster.start(0)
     #expect(try cluster.keys(0) == ["key1", "key2"])

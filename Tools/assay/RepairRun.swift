@@ -8,6 +8,7 @@ internal import DataDirWriting
 internal import Findings
 internal import RemoteFiles
 internal import SystemIO
+internal import Unpacking
 
 extension Option {
   /// `--accept-loss` of the verbs that repair.
@@ -68,6 +69,12 @@ struct RepairRun {
     guard repair.outcome == .possible || cut != nil && target != nil else { return nil }
     if repair.plan.mustMatchOthers {
       tell("do the same to all members before you start one, or they do not find each other")
+    }
+    let isOwnDirectory = repair.plan.report.kind == .dataDir && RemotePath(repair.plan.path) == nil
+    if target == nil, !isInPlace, isOwnDirectory, !userFiles.isUnpacked(repair.plan.path) {
+      tell(
+        "--output writes a copy; --in-place repairs the directory itself, and keeps its old files"
+      )
     }
     let copying = command.adding(isInPlace ? ["--in-place"] : ["--output", target ?? "NEW"])
     guard !repair.losesData || acceptsLoss else {

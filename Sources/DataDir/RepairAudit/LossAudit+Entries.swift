@@ -27,7 +27,8 @@ extension LossAudit {
       let writes = try lineage.logs.flatMap { try $0.log().writes }.filter { write in
         range.contains(write.index) && write.kind != .range && write.kind != .revocation
       }
-      losses.append(HashedLoss(.lost, .entries(range), keys: Set(writes.map(\.content.key))))
+      let all = min(own.firstIndexAfterLoss ?? .max, range.lowerBound)...known
+      losses.append(HashedLoss(.lost, .entries(all), keys: Set(writes.map(\.content.key))))
     }
     // The log of another member stands for an end that is missing.
     let isProven = !result.isAlone && indexOfPeers > 0
@@ -137,6 +138,14 @@ extension TargetReport {
       return finding.problem == .unreadableSectors && isInLast
         && last.hasNoEnd(before: finding.place.offset ?? 0, wal.end)
     }
+  }
+
+  /// The first entry of a later term than a snapshot beyond the log: it has replaced a lost one.
+  fileprivate var firstIndexAfterLoss: UInt64? {
+    let indexes = findings.filter { $0.problem == .snapshotAhead }.map(\.place.index)
+    let ahead = parts?.snap?.candidates.compactMap(\.metadata).filter { indexes.contains($0.index) }
+    guard let term = ahead?.map(\.term).max() else { return nil }
+    return parts?.wal?.termRuns.first { $0.term > term }?.firstIndex
   }
 
   /// Indexes of entries that are known to have existed.

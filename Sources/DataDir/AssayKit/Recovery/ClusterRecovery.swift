@@ -118,8 +118,13 @@ struct ClusterRecovery {
 
   /// What to do about a member that is not named; empty unless the others are a quorum without it.
   private var absentClause: String {
-    guard absent.count == 1, voters.count > quorumCount else { return "" }
-    return " If \(names(absent)) has lost its files, `assay member replace` then adds it anew."
+    guard absent.count == 1, !absent[0].name.isEmpty, voters.count > quorumCount else { return "" }
+    guard let site = sites.first(where: { $0.root != nil }) else { return "" }
+    let control = site.control(of: voters.filter { place(of: $0) != nil }, hasPlaceholder: true)
+    let command = ShellCommand(["assay", "member", "replace", "DIR", "--name", absent[0].name])
+      .adding(control.options + ["--no-start", "--yes"])
+    return " If \(names(absent)) has lost its files, run this on its host once the others serve, "
+      + "and follow what it prints: `\(command.text)`."
   }
 
   private func isUsable(_ place: Int) -> Bool {

@@ -18,7 +18,8 @@ extension Advice {
   static let replaceMember = Advice(
     "While the other members have a quorum, replace this one: it gets everything from them. "
       + "`assay member replace --deployment FILE` does all of it. Without that file, first stop "
-      + "whatever restarts etcd, and give that the two flags of the last command. CLUSTER is what "
+      + "whatever restarts etcd. The `rmdir` lifts the lock that the first command sets. Keep your "
+      + "usual flags, and change only --initial-cluster-state and --initial-cluster; CLUSTER is what "
       + "the first command prints as ETCD_INITIAL_CLUSTER.",
     joinAnew
   )

@@ -12,7 +12,8 @@ extension Catalogue {
         + "etcd does not start.",
       advice: [
         Advice(
-          "If the old directory still exists, start etcd on that one.",
+          "If the old directory still exists, start etcd on that one. If the other members have no "
+            + "quorum, verify their directories together first.",
           ["assay verify DIR"]
         ), .replaceMember,
       ]

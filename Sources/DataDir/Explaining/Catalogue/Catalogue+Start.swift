@@ -186,7 +186,12 @@ extension Catalogue {
       ],
       "`--data-dir` holds something besides `member`. etcd ignores it.",
       check: "ls -la DIR",
-      advice: [Advice("Move whatever does not belong to etcd out of the directory.")]
+      advice: [
+        Advice(
+          "Move whatever does not belong to etcd out of the directory. `member.before-repair` and "
+            + "`member.old` are the old files that assay keeps; delete them once the member serves well."
+        )
+      ]
     ),
     Explanation(
       "environment-unknown",
