@@ -152,7 +152,11 @@ extension Replacement {
   private func leaveStart() throws {
     if deployment == nil {
       let cluster = initialCluster(of: try membersWithoutQuorum ?? repeating(currentMembers).all)
-      host.tell("give etcd these flags; with its old ones it may start a new, empty cluster:")
+      host.tell(
+        "change these two settings where etcd has them now, as variables or as the flags "
+          + "--initial-cluster and --initial-cluster-state; with the old ones it may start a new, "
+          + "empty cluster:"
+      )
       host.tell(
         "ETCD_INITIAL_CLUSTER=\"\(shown(cluster))\"\nETCD_INITIAL_CLUSTER_STATE=\"existing\""
       )

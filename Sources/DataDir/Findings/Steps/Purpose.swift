@@ -178,6 +178,6 @@ extension Purpose {
     let what =
       product.map { "\($0), which restarts it" }
       ?? "whatever restarts it, such as a kubelet or systemd (--deployment gives the commands)"
-    return "first stop etcd, and \(what); this waits until etcd has ended"
+    return "first stop etcd on this member, and \(what); this waits until etcd has ended"
   }
 }
