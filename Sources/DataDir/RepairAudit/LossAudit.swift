@@ -58,9 +58,8 @@ package struct LossAudit: Sendable {
   ///   sound database with its own log
   package func verdict(on result: RepairResult) throws -> Verdict {
     var verdict = Verdict()
-    var found =
-      try entryLosses(of: result) + unusedSources(beside: result)
-      + forksOfRemovedMembers(beside: result)
+    var found = try entryLosses(of: result) + unusedSources(beside: result)
+    found += try forksOfRemovedMembers(beside: result)
     if !hasNothingToCompare(result) {
       var rows = try ResultComparison(result, lineage, replay)
       found += try rows.losses()
