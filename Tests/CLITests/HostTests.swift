@@ -42,7 +42,8 @@ struct HostTests {
   @Test(arguments: ["", "--remote-assay 'env assay'", "--rsh kubectl"])
   func `the printed steps mend a member on its host, whatever its path`(options: String) throws {
     let odd = #"'a b'\''$(touch x) "ü;'"#
-    let kubectl = #"printf '#!/bin/sh\nshift 2; exec "$@"\n' > bin/kubectl && chmod +x bin/kubectl"#
+    let kubectl =
+      #"printf '#!/bin/sh\necho $1 >> bin/reached; shift 2; exec "$@"\n' > bin/kubectl && chmod +x bin/kubectl"#
     let before = try hosts.run("assay mvcc get m2 --prefix ''")
     try #require(hosts.run("\(zeroPages) && mv m2 \(odd) && \(kubectl)").status == 0)
     let report = try hosts.run("assay verify \(options) m1 ssh://cp2$PWD/\(odd) ssh://cp3$PWD/m3")
@@ -51,7 +52,7 @@ struct HostTests {
     #expect(done.status == 1, "\(done)")
     #expect(try hosts.run("assay mvcc get \(odd) --prefix ''") == before)
     #expect(
-      try hosts.run("test ! -e x && test ! -e /x && ! grep -qsvx cp2 bin/reached").status == 0
+      try hosts.run("test ! -e x && test ! -e /x && test $(sort -u bin/reached) = cp2").status == 0
     )
   }
 
@@ -85,6 +86,18 @@ struct HostTests {
     let moved = try Data(contentsOf: URL(fileURLWithPath: hosts.scratch.path("bin/received")))
     #expect((798 * 8..<798 * 50 + 10_000).contains(moved.count))
     #expect(moved.firstRange(of: Data("obj-".utf8)) == nil)
+  }
+
+  @Test func `a page that the WAL cannot give is fetched from another host`() throws {
+    let restored = Repository.path("Fixtures/etcd-3.5-restored")
+    let run = try hosts.run(
+      "cp -a '\(restored)' r && cp -a r copy && "
+        + "dd if=/dev/zero of=r/member/snap/db bs=4096 seek=6 count=1 conv=notrunc && "
+        + "assay repair r ssh://cp$PWD/copy --output new"
+    )
+    #expect(run.status == 1, "\(run)")
+    let values = try ["new", "copy"].map { try hosts.run("assay mvcc get \($0) --prefix /") }
+    #expect(values[0].status == 0 && values[0].output == values[1].output)
   }
 
   @Test func `a backup gets its digest in the same run`() throws {

@@ -54,7 +54,7 @@ struct LostEndTests {
     try cluster.start(2)
     for place in [0, 2] { try cluster.waitForLeader(place) }
     try #require(try cluster.keys(0) == ["early"])
-    // These entries bring the commit index to the disk, and write no key.
+    // Lease grants make etcd sync its commit index to the WAL, without writing a key.
     for _ in 1...5 { try cluster.control(0, "lease", "grant", "999") }
     cluster.kill()
     let run = try Tool.shell(

@@ -6,7 +6,7 @@ package struct Packer: Sendable {
   /// Begins with no bytes.
   package init() {}
 
-  /// Appends the low bytes of a number, the lowest first.
+  /// Appends a little-endian integer of `byteCount` bytes.
   package mutating func fixed(_ value: UInt64, byteCount: Int) {
     var rest = value
     for _ in 0..<byteCount {
@@ -33,12 +33,12 @@ package struct Packer: Sendable {
   /// Appends a size or an offset.
   package mutating func count(_ value: Int) { number(UInt64(value)) }
 
-  /// Appends up to eight flags as one byte, the first in its lowest bit.
+  /// Appends up to eight flags as a one-byte bit field; the first flag is bit 0.
   package mutating func flags(_ flags: Bool...) {
     bytes.append(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
   }
 
-  /// Appends the number of some bytes, and then the bytes.
+  /// Appends bytes with a varint length prefix.
   package mutating func data(_ data: [UInt8]) {
     count(data.count)
     bytes += data
@@ -76,7 +76,7 @@ package struct PackedBytes: Sendable {
   /// Returns an error about the place that was read last.
   package func fault(_ what: String) -> Fault { Fault(message: "\(what) at offset \(offset)") }
 
-  /// Reads a number from up to eight bytes.
+  /// Reads a little-endian integer of up to eight bytes.
   package mutating func fixed(byteCount: Int) throws(Fault) -> UInt64 {
     guard byteCount <= bytes.count - offset else { throw fault("the bytes end") }
     var value: UInt64 = 0
@@ -103,14 +103,14 @@ package struct PackedBytes: Sendable {
     return Int64(value >> 1) ^ -Int64(value & 1)
   }
 
-  /// Reads a size or an offset.
+  /// Reads a size or an offset as a varint, and throws if it is above the limit.
   package mutating func count(atMost limit: Int) throws(Fault) -> Int {
     let value = try number()
     guard value <= limit else { throw fault("\(value) is more than \(limit)") }
     return Int(value)
   }
 
-  /// Reads the number of the items that follow, of which each has some bytes.
+  /// Reads an item count, and throws if that many items cannot fit into the remaining bytes.
   package mutating func itemCount(eachAtLeast byteCount: Int = 1) throws(Fault) -> Int {
     try count(atMost: (bytes.count - offset) / byteCount)
   }
@@ -120,7 +120,7 @@ package struct PackedBytes: Sendable {
     Flags(byte: UInt8(try fixed(byteCount: 1)))
   }
 
-  /// Reads bytes that follow their number.
+  /// Reads bytes with a varint length prefix.
   package mutating func data() throws(Fault) -> [UInt8] {
     let count = try itemCount()
     guard count <= bytes.count - offset else { throw fault("the bytes end") }

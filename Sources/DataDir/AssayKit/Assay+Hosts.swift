@@ -9,7 +9,7 @@ internal import RemoteFiles
 internal import SystemIO
 internal import Unpacking
 
-/// A path on another host is verified there, and only its digest travels.
+/// A remote path is verified on its host, and only its digest is transferred.
 extension Assay {
   private static func order(_ walDirectory: String?, replays: Bool) -> [UInt8] {
     var packer = Packer()
@@ -63,7 +63,7 @@ extension Assay {
     var found: [String: TargetReport] = [:]
     for (place, digest) in standing.enumerated() {
       guard let report = digest.report else { continue }
-      // Containers often have one name, and no step may reach the wrong one.
+      // Containers often share a host name; a placeholder keeps a step from running on the wrong one.
       let isShared = standing.contains { other in
         other.host == digest.host && other.report?.path == report.path
           && other.report?.facts.memberID != report.facts.memberID
@@ -77,7 +77,7 @@ extension Assay {
     return found
   }
 
-  /// Returns a path of this host from the root on; symbolic links stay.
+  /// Returns the absolute form of a local path, without resolving its symbolic links.
   func absolute(_ path: String) throws(FileError) -> String {
     guard !path.hasPrefix("/"), RemotePath(path) == nil else { return path }
     return try fileSystem.realPath(".") + (path == "." ? "" : "/" + path)
@@ -128,7 +128,7 @@ package struct HostService: RemoteService {
   }
 
   package func hold(_ source: String, progress: any ProgressSink) throws {
-    // The lock of a server in a container may not be visible, but its next commit is.
+    // The file lock of etcd in a container may be invisible, so wait and see whether it commits.
     try view.reading(source, progress: progress) { SystemThread.sleep(milliseconds: 200) }
   }
 

@@ -31,7 +31,7 @@ extension Assay {
     public init() {}
   }
 
-  /// Runs work that only reads; if it is canceled, no result counts that it may still reach.
+  /// Runs read-only work; if the caller has canceled, its result is discarded.
   func cancelable<Value>(_ work: () throws -> Value) throws(AssayError) -> Value {
     let result = Result { () throws(AssayError) in try AssayError.describing(work) }
     if fileSystem.isCanceled?() == true { throw .canceled }

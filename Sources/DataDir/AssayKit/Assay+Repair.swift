@@ -92,10 +92,10 @@ extension Assay {
       if let walDirectory, !mayLackLog { _ = try fileSystem.list(walDirectory) }
       var plan = try RepairPlanner(fileSystem, runner: ThreadRunner(), progress: progress)
         .plan(path, walDirectory: walDirectory, others: others, goal: goal) { other in
-          // What is sound in damaged files can only be found by reading all of them.
+          // A damaged remote source is read in full here, to find its usable parts.
           try remoteReport(other).flatMap { $0.verdict == .errors ? nil : $0 }
         }
-      // Sound files are of no use if the other members are going to overwrite them.
+      // Undamaged files are not enough: members with another history would overwrite them.
       if case .sound = plan.verdict, !goal.goesOnAlone, goal.scope == .everything {
         let members = plan.otherReports.filter {
           $0.kind == .dataDir && $0.facts.memberID != plan.report.facts.memberID
@@ -112,7 +112,7 @@ extension Assay {
     }
   }
 
-  /// Verifies some paths, and reads the state of their cluster at a moment from the sound parts.
+  /// Verifies the paths, and rebuilds the keys at a point in time from their undamaged parts.
   package func state(
     at moment: LogMoment,
     of path: String,

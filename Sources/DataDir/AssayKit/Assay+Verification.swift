@@ -68,7 +68,7 @@ extension Assay {
         let report =
           try remoteReport(path, walDirectory: log, replays: replays)
           ?? view.report(path, walDirectory: log, progress: progress) {
-            // A replay is large, and it fits only the moment at which it was made.
+            // Drop the earlier replay: it uses much memory, and a running member has changed since.
             replay = nil
             let found = try check(path, walDirectory: log, replays: replays, on: view)
             checkCount += 1

@@ -4,25 +4,25 @@ internal import Findings
 public struct Loss: Equatable, Sendable {
   /// How sure a loss is; the raw values are those of the JSON form.
   public enum Kind: String, Sendable {
-    /// It is known to have existed, and is not in the result.
+    /// The data is known to have existed, and is not in the result.
     case lost
-    /// It can be read, and the result lacks it or has it otherwise.
+    /// The data can be read in a source, but is missing or different in the result.
     case changed
-    /// A part of a file is missing, which may have had it.
+    /// A part of a file is missing, and may have held the data.
     case mayBeLost = "may-be-lost"
-    /// It is kept, but nothing proves it.
+    /// The data is in the result, but could not be verified.
     case doubtful
   }
 
-  /// How sure it is.
+  /// How certain the loss is.
   public let kind: Kind
-  /// What it is about; the wording may change.
+  /// A description of the lost data; the wording may change.
   public let text: String
-  /// The keys of clients that it concerns, in order; it can concern more than any file names.
+  /// The affected keys, sorted; keys that no file names may be affected too.
   public let keys: [[UInt8]]
-  /// The revisions that it concerns, if it is about some; a range ends at `.max` if it has no end.
+  /// The affected revisions, if any; an open range ends at `.max`.
   public private(set) var revisions: [ClosedRange<Int64>] = []
-  /// The raft indexes that it concerns, if it is about entries of the WAL; likewise.
+  /// The raft indexes of the lost WAL entries, if any; an open range ends at `.max`.
   public private(set) var indexes: ClosedRange<UInt64>?
 
   init(_ loss: DataLoss) {

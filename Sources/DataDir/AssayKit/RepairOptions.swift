@@ -7,11 +7,11 @@ internal import SchemaFormat
 public struct RepairOptions: Sendable {
   /// An earlier state of the cluster.
   public enum Point: Equatable, Sendable {
-    /// When a revision was the current one.
+    /// The state at a revision.
     case revision(Int64)
-    /// After the entry with a raft index.
+    /// The state after the entry with this raft index was applied.
     case index(UInt64)
-    /// Just before the last time that a key was deleted.
+    /// The state just before the most recent deletion of a key.
     case beforeDeletion(of: [UInt8])
   }
 

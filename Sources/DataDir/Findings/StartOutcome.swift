@@ -80,7 +80,7 @@ package enum Lack: Equatable, Sendable {
   case appliesAgain(after: UInt64)
   /// The server runs on data with a problem.
   case damagedData(Problem)
-  /// One of the others, in the words of a digest.
+  /// Any other case, read from a digest as text.
   case told(String, isServing: Bool)
 
   /// Whether the server answers requests at all.
@@ -149,7 +149,7 @@ package enum StartAssumption: Equatable, Sendable {
   case runningPeers(count: Int, of: Int)
   /// The torn tail of the log had no acknowledged write.
   case harmlessTear(after: UInt64)
-  /// One of the others, in the words of a digest.
+  /// Any other case, read from a digest as text.
   case told(String)
 
   /// The condition as it follows "with".

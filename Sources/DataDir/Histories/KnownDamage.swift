@@ -22,7 +22,7 @@ package struct KnownDamage: Sendable {
   package private(set) var hasOldLeaf = false
   /// Whether the log has lost writes that the database has, so that the database may have lost some.
   ///
-  /// The rest of the segment shows that the log was not cut short by a copy.
+  /// Bytes after the last valid record show that no incomplete copy has truncated the log.
   package private(set) var mayBeUnwritten = false
   /// Whether its rows as a whole are not what the log beside it makes.
   private(set) var contradictsLog = false

@@ -94,7 +94,7 @@ package struct RowWitnesses: Sendable {
     removeCopies()
   }
 
-  /// Takes the rows of a digest, which has nothing of what old leaves prove.
+  /// Creates the rows from a digest, which has no evidence from older leaf pages.
   init(
     _ rows: [WitnessRow],
     shown: [ClosedRange<Revision>],

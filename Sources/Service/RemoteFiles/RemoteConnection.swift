@@ -22,7 +22,7 @@ final class RemoteConnection: Sendable {
 
   /// A person may have to type a password; later, the far end reports each second.
   private static let (greetingSeconds, silenceSeconds) = (180.0, 60.0)
-  /// A digest of 8 GB of rows has less.
+  /// The size limit of an answer; the digest of an 8 GB database is smaller.
   private static let answerByteCountMax = 2 << 30
 
   /// Connects; if that fails, every request throws the reason.

@@ -5,8 +5,8 @@ internal import SystemIO
 
 /// A file on another host, whose bytes are kept in a temporary file without a name once they arrive.
 ///
-/// The first requests fetch only the pages that are asked for. The more there are, the more each one
-/// fetches, since a reader of the whole file would otherwise wait for the network at every page.
+/// The first requests fetch only the requested pages. Read-ahead then grows with the number of
+/// requests, so that a full scan does not need a round trip for every page.
 final class RemoteFile: ReadableFile {
   private struct Cache {
     var space: (writer: AnonymousFile, reader: any ReadableFile)?
@@ -46,7 +46,7 @@ final class RemoteFile: ReadableFile {
       let file = try cache.withLock { cache throws(FileError) in try fill(range, &cache) }
       return try file.read(at: offset, into: &buffer, from: start, byteCount: range.count)
     } catch {
-      // A bad sector may lie beside the bytes that are asked for, or there is no temporary file.
+      // Read without the cache: its read-ahead may have hit a bad sector, or its file cannot be written.
       guard case .failed = error else { throw error }
     }
     for first in stride(from: offset, to: range.upperBound, by: RemoteFrame.readByteCountMax) {
@@ -88,7 +88,7 @@ final class RemoteFile: ReadableFile {
     return (file, try file.finish(byteCount: byteCount))
   }
 
-  /// Reads bytes on the host; zeros at their end do not travel.
+  /// Reads bytes on the remote host; trailing zeros are not transferred.
   private func fetch(_ range: Range<Int>) throws(FileError) -> [UInt8] {
     let request = RemoteFrame(.read) { packer in
       packer.text(farPath)

@@ -9,7 +9,7 @@ package final class RemoteFileSystem: Sendable {
   private struct State {
     var shell = RemoteShell()
     var connections: [RemoteConnection] = []
-    /// Files stay open, so that each byte travels once.
+    /// Files stay open with their caches, so that each byte is transferred once.
     var files: [String: RemoteFile] = [:]
   }
 

@@ -14,7 +14,7 @@ struct RemoteFrame {
     case status, list, lockHolders, open, read, nextData
     /// Asks for work on the files, of which only the result travels.
     case work
-    /// The far end is alive, and has come so far.
+    /// A heartbeat of the remote side, with its progress.
     case progress
     /// The end of a request.
     case answer, error
@@ -83,7 +83,7 @@ extension Packer {
 }
 
 extension PackedBytes {
-  /// No file of etcd has 16 TiB.
+  /// The limit of a size that a host reports: 16 TiB.
   static let fileByteCountMax = 1 << 44
 
   mutating func status() throws(Fault) -> FileStatus {
@@ -94,7 +94,7 @@ extension PackedBytes {
     )
   }
 
-  /// Reads a text for people.
+  /// Reads a message, shortened and without control characters.
   mutating func sentence() throws(Fault) -> String { harmlessLine(try text().prefix(1_000)) }
 
   mutating func error(at path: String) throws(Fault) -> FileError {

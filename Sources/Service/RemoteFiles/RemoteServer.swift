@@ -11,7 +11,7 @@ package protocol RemoteService {
   /// Prepares a source before its first request.
   func attach(_ source: String, progress: any ProgressSink)
 
-  /// Makes a source stand still before its first file is read.
+  /// Freezes the files of a running member before the first of them is read.
   func hold(_ source: String, progress: any ProgressSink) throws
 
   /// Does some work on a path, and returns its result.

@@ -61,7 +61,7 @@ package struct RemoteShell: Equatable, Sendable {
     return ShellCommand(reaching(place) + [line.text])
   }
 
-  /// The options with which another run of `assay` reaches the hosts in the same way.
+  /// The `--rsh` and `--remote-assay` flags to repeat in a printed command.
   package var options: [String] {
     func joined(_ words: [String]) -> String {
       words.map { word in

@@ -121,7 +121,7 @@ extension RepairPlan {
     case .sound: break
     case .refused(let refusal): found.refusal = "\(refusal.reason); \(refusal.advice(for: self))"
     case .repair(let steps, let promise):
-      // The action of a deletion names its key, which a redacted report must not have.
+      // The usual text of a delete step has the key, which `--redact` must hide.
       found.actions = steps.map { step in
         if case .delete = step { "takes out what no server writes" } else { step.action }
       }

@@ -160,8 +160,8 @@ extension SnapAudit {
       metadata.index > lastIndex
       ? "index \(metadata.index), beyond the WAL's last index \(lastIndex)"
       : "no record of term \(metadata.term), index \(metadata.index)"
-    // No leader sends a snapshot to the only voter. A file of a cluster before a restore can be
-    // anywhere, but the member's own next one is within etcd's greatest default interval.
+    // A single voter makes its own snapshots, by default at most 100,000 entries apart. A file
+    // further ahead may be left from the cluster before a restore.
     let isOwn = metadata.confState.voters == [wal.metadata?.nodeID ?? 0] && !wal.isRestored
     if metadata.index > lastIndex, isOwn, !isReceived, metadata.index - newestRecord < 110_000 {
       return report.findings.append(

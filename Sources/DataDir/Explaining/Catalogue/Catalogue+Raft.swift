@@ -47,7 +47,7 @@ extension Catalogue {
         KnownMessage("unexpected leader snapshot from outdated index", since: "3.4"),
         KnownMessage("snapshot index […] should > appliedi[…]", through: "3.4"),
       ],
-      "What this member has applied does not match what its WAL says is committed: log, snapshots "
+      "What this member has applied does not match what its WAL says is committed: WAL, snapshots "
         + "and database come from different times or members.",
       findings: ["C1", "W6"],
       advice: [.recover]

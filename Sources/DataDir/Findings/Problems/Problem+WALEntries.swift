@@ -36,7 +36,7 @@ extension Problem {
     "term goes backwards from one entry to the next",
     .error,
     .wal,
-    consequence: "raft's WAL matching no longer holds: members may diverge without an error",
+    consequence: "raft's log matching no longer holds: members may diverge without an error",
     evidence: .stage(0, loses: .log, reliesOn: .log),
     traits: .spoilsLog,
     redacts: .detailsOfKey

@@ -5,7 +5,7 @@ package import SchemaFormat
 package struct DataLoss: Equatable, Sendable {
   /// How sure the loss is, the worst first.
   package enum Kind: String, CaseIterable, Sendable {
-    /// It is known to have existed, and is not in the result.
+    /// The data is known to have existed, and is not in the result.
     case lost
     /// It can be read, and the result lacks it or has it otherwise, without proof by bytes.
     case changed
@@ -53,7 +53,7 @@ package struct DataLoss: Equatable, Sendable {
     case history(before: Int64)
     /// A backup whose digest does not match, or that has none.
     case backup(hasDigest: Bool)
-    /// One of the others, in the words of a digest.
+    /// Any other case, read from a digest as text.
     case told(String)
   }
 

@@ -56,7 +56,7 @@ extension Purpose {
   /// Whether only the command can tell what is lost, so that the step forecasts nothing.
   var tellsLossItself: Bool { [.planRepair, .verifyAll, .goOnAlone, .leaveDisk].contains(self) }
 
-  /// Whether a check of the files gives it, because no recovery can tell it from the report.
+  /// Whether the file check creates this step, because the report lacks the facts for it.
   var isOfFiles: Bool {
     switch self {
     case .giveFiles, .allowOwner, .leaveDisk, .checkLiveCopy, .saveLiveCopy, .undoTextMode,

@@ -13,7 +13,7 @@ package struct RepairProspect: Sendable {
   /// The keys that it loses or mends, as ``Impact`` counts and names them.
   package var keys: (count: Int, areObjects: Bool, example: String?) = (0, false, nil)
 
-  /// Creates the prospect of files that need no repair.
+  /// Creates an empty forecast, for files that need no repair.
   package init() {}
 }
 

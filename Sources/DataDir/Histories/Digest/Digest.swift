@@ -36,7 +36,7 @@ package struct Digest: Sendable {
   private static let magic = Array("assay digest".utf8)
   private static let version: UInt64 = 2
   private static let headByteCount = 20
-  /// A database of 100 GB has a smaller digest.
+  /// The size limit; the digest of a 100 GB database is smaller.
   private static let byteCountMax = 6 << 30
   private static let reportByteCountMax = 64 << 20
 
@@ -155,7 +155,7 @@ package struct Digest: Sendable {
   /// - Throws: `FileError` if it is a digest that cannot be used.
   /// - Complexity: O(*n*) in its bytes
   package init?(at path: String, on fileSystem: any FileSystem) throws(FileError) {
-    // Whoever takes the path for something else says why it cannot be read.
+    // An unreadable path is no digest; the caller reports the error when it opens the path.
     let head = Result { () throws(FileError) -> [UInt8] in
       guard try fileSystem.status(path).kind == .file else { return [] }
       return try fileSystem.open(path).bytes(at: 0, byteCount: Self.magic.count)

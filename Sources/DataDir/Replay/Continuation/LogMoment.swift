@@ -8,7 +8,7 @@ package enum LogMoment: Equatable, Sendable {
   case index(UInt64)
   /// When a main revision was the current one.
   case revision(Int64)
-  /// Just before the last time that a key was deleted.
+  /// The state just before the most recent deletion of a key.
   case beforeDeletion(of: [UInt8])
 }
 

@@ -4,7 +4,7 @@ internal import EtcdMessages
 internal import ProtoWire
 internal import WALFormat
 
-/// What a digest says about a log.
+/// The WAL fields in the JSON report of a digest.
 ///
 /// > Source: digest.md, "The report".
 extension WALReport: JSONRecord {
@@ -126,7 +126,7 @@ extension SegmentSummary: JSONRecord {
     fields("validBytes", &validByteCount)
     fields("records", &recordCount)
     fields("damages", &damageCount)
-    // A repair makes a path of the name.
+    // Only a valid segment name is accepted, because a repair builds a path from it.
     guard let parsed = SegmentName(name) else { return fields.require(false) }
     (sequence, firstIndexInName) = (parsed.sequence, parsed.firstIndex)
   }
