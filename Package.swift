@@ -66,7 +66,7 @@ func support(_ name: String, _ imports: [Target.Dependency]) -> Target {
 func tests(_ name: String, _ imports: [Target.Dependency], exclude: [String] = []) -> Target {
   .testTarget(
     name: name + "Tests",
-    dependencies: imports + ["TestSupport"],
+    dependencies: imports + ["TestSupport", "TestRunning"],
     exclude: exclude,
     swiftSettings: strict
   )
@@ -255,6 +255,7 @@ let package = Package(
     tool("laws", ["LawCatalog", "TestedPrograms", "PropertyTesting"]),
 
     support("TestSupport", ["Environment"]),
+    support("TestRunning", ["PropertyTesting", "SystemIO"]),
     support("FileImages", formats),
     support("ToolDriver", ["TestSupport"]),
     support("HTTPDriver", ["ByteCoding", "Networking"]),
@@ -338,7 +339,7 @@ let package = Package(
     tests("Networking", system + ["Networking"], exclude: ["Certificates"]),
     tests(
       "DataDirReading",
-      formats + ["DamageRecipes", "DataDirReading", "FileImages", "PropertyTesting", "SystemIO"]
+      formats + directory + ["DamageRecipes", "FileImages", "PropertyTesting", "SystemIO"]
     ),
     tests(
       "DataDirCheck",
@@ -434,7 +435,11 @@ let package = Package(
   swiftLanguageModes: [.v6]
 )
 
-// `ASSAY_SUITES=CLI,DataDirRepair` leaves out all other suites, so that they are not built.
-if let names = Context.environment["ASSAY_SUITES"]?.split(separator: ",") {
-  package.targets.removeAll { $0.isTest && !names.contains($0.name.dropLast("Tests".count)) }
+// A suite that is not wanted is not built. `ASSAY_SUITES=CLI,DataDirRepair` names the wanted ones;
+// otherwise those that need real peers are wanted only with `ASSAY_PEERS`.
+let named = Context.environment["ASSAY_SUITES"]?.split(separator: ",").map { "\($0)Tests" }
+let withPeers = ["ParityTests", "LifeTests", "DrillTests", "AssayKitTests"]
+let hasPeers = Context.environment["ASSAY_PEERS"] != nil
+package.targets.removeAll { target in
+  target.isTest && !(named?.contains(target.name) ?? (hasPeers || !withPeers.contains(target.name)))
 }

@@ -4,11 +4,12 @@ import Environment
 import EtcdMessages
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 
 @testable import Applying
 
-@Suite
+@Suite(.deadline)
 struct FailedEntryTests {
   /// The store ends the critical section of a write that fails, so a server can stop in order.
   @Test func `a member whose database refuses a write can still be closed`() throws {

@@ -1,9 +1,10 @@
 import Applying
 import EtcdMessages
 import ProtoWire
+import TestRunning
 import Testing
 
-@Suite("Proposals of peers")
+@Suite("Proposals of peers", .deadline)
 struct ProposalTests {
   private func entry(_ request: InternalRaftRequest.Request) -> Entry {
     Entry(proposing: InternalRaftRequest(request, header: RequestHeader()).encoded(as: .gogo))

@@ -1,12 +1,13 @@
 import ByteCoding
 import EtcdMessages
 import ProtoWire
+import TestRunning
 import TestSupport
 import Testing
 
 @testable import Applying
 
-@Suite
+@Suite(.deadline)
 struct PutEntryTests {
   private func request(_ change: (inout PutRequest) -> Void) -> InternalRaftRequest {
     var put = PutRequest()

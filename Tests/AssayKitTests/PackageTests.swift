@@ -1,9 +1,11 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 @Suite(
+  .deadline,
   .enabled(
     if: ["1", "lab"].contains(ProcessInfo.processInfo.environment["ASSAY_PEERS"]),
     "builds the library once more, and needs git: run Tools/check peers"

@@ -2,9 +2,10 @@ internal import AuthCore
 internal import EtcdMessages
 internal import ProtoWire
 internal import SchemaFormat
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct AuthStoreTests {
   /// A hasher whose hash is the reversed password.
   struct Backwards: PasswordHasher {

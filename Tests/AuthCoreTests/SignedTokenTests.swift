@@ -1,5 +1,6 @@
 import AuthCore
 import ByteCoding
+import TestRunning
 import Testing
 
 /// Signs with a checksum.
@@ -15,7 +16,7 @@ private struct Checksums: TokenSigner {
   }
 }
 
-@Suite("Signed tokens")
+@Suite("Signed tokens", .deadline)
 struct SignedTokenTests {
   private let tokens = SignedTokens(signer: Checksums(), ttlSeconds: 60)
   private let claims = JWTClaims(username: "ann \"\u{e4}\"", revision: 7)

@@ -2,9 +2,10 @@ import BackendStore
 import BoltStore
 import Environment
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct BatchTests {
   @Test func `readers see a section when it has ended`() throws {
     let stage = try Stage()
@@ -154,7 +155,7 @@ struct BatchTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct CommitTests {
   @Test func `the hook writes into the commit that it precedes`() throws {
     var index = UInt8(0)

@@ -1,5 +1,6 @@
 import ByteCoding
 import SchemaFormat
+import TestRunning
 import TestSupport
 import Testing
 
@@ -25,7 +26,7 @@ extension BucketBuffer {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct BucketBufferTests {
   @Test func `sorting keeps the newest write of a key`() {
     var buffer = BucketBuffer(chunkByteCount: 64)

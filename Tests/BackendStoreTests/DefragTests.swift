@@ -4,10 +4,11 @@ import ByteCoding
 import Environment
 import SchemaFormat
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct DefragTests {
   /// Creates a backend with committed, deleted and pending rows.
   private func used(_ change: (inout BackendOptions) -> Void = { _ in }) throws -> Stage {
@@ -186,7 +187,7 @@ struct RealDatabase: Sendable, CustomTestStringConvertible {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct HashTests {
   @Test(arguments: RealDatabase.all)
   func `real databases have the hash and the size that etcdutl gives`(real: RealDatabase) throws {
@@ -236,7 +237,7 @@ struct HashTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct SnapshotTests {
   /// Reads a snapshot to its end.
   private func bytes(of snapshot: BackendSnapshot, pieces: Int) throws -> [UInt8] {

@@ -2,9 +2,10 @@ import BackendStore
 import Environment
 import SchemaFormat
 import SystemIO
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct BackendDiskTests {
   @Test func `everything works on real files as it does in memory`() throws {
     let disk = DiskFileSystem()

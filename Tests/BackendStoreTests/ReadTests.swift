@@ -1,9 +1,10 @@
 import BackendStore
 import Environment
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct ReadTests {
   /// Creates a backend with committed rows, some of which are overridden by buffered writes.
   private func mixed() throws -> Stage {
@@ -117,7 +118,7 @@ struct ReadTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct SizeTests {
   @Test func `the size is the pages of the file and the size in use those that are not free`()
     throws

@@ -1,9 +1,10 @@
 import BoltFormat
 import ByteCoding
 import FileImages
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct BoltImageTests {
   /// Returns pairs with the keys `k00000`, `k00001` and so on.
   private func pairs(_ count: Int, valueByteCount: Int) -> [(key: String, value: [UInt8])] {

@@ -1,10 +1,11 @@
 import BoltFormat
 import ByteCoding
 import FileImages
+import TestRunning
 import Testing
 
 /// Format version 1 of bolt, which has one page with all buckets, and no nested buckets.
-@Suite
+@Suite(.deadline)
 struct FirstFormatTests {
   private let meta = Meta(
     pageByteCount: 4096,

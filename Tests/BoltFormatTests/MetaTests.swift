@@ -1,9 +1,10 @@
 import BoltFormat
 import ByteCoding
 import FileImages
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct MetaTests {
   private let meta = Meta(
     pageByteCount: 4096,
@@ -64,7 +65,7 @@ struct MetaTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct PageSizeDetectorTests {
   /// All valid page sizes.
   static let sizes = [512, 1024, 2048, 4096, 8192, 16384, 32768, 65536]

@@ -1,9 +1,10 @@
 import BoltFormat
 import ByteCoding
 import FileImages
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct PageItemsTests {
   private let leaf = [
     LeafItem(key: [1], value: []), LeafItem(flags: 1, key: [1, 2], value: [9, 9, 9]),
@@ -110,7 +111,7 @@ struct PageItemsTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct FreelistPageTests {
   @Test func `a freelist reads back`() throws {
     let page = FreelistPage.encoded([3, 5, 900], id: 2)
@@ -152,7 +153,7 @@ struct FreelistPageTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct BucketValueTests {
   @Test func `an empty new bucket takes 32 bytes`() throws {
     let value = BucketHeader.inlineValue([])

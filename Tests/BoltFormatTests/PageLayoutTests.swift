@@ -1,6 +1,7 @@
 import BoltFormat
 import ByteCoding
 import FileImages
+import TestRunning
 import Testing
 
 /// A field of an on-disk structure, whose name is printed if the test fails.
@@ -22,7 +23,7 @@ func differences<Value>(_ left: Value, _ right: Value) -> [String] {
     .compactMap { $0.0.label }
 }
 
-@Suite
+@Suite(.deadline)
 struct PageLayoutTests {
   private let header: [UInt8] = [7, 0, 0, 0, 0, 0, 0, 0, 0x02, 0, 3, 0, 1, 0, 0, 0]
   private let meta = Meta(

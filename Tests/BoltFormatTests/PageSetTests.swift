@@ -1,8 +1,9 @@
 import BoltFormat
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct PageSetTests {
   @Test(arguments: [0, 1, 63, 64, 65, 200, 1000] as [UInt64])
   func `the set agrees with a set of numbers`(_ bound: UInt64) {

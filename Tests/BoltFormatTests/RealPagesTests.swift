@@ -3,10 +3,11 @@ import ByteCoding
 import Environment
 import FileImages
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct RealPagesTests {
   /// Databases that etcd wrote, from 3.4 to 3.8.
   static let fixtures = [

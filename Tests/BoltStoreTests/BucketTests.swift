@@ -2,9 +2,10 @@ import BoltFormat
 import BoltStore
 import ByteCoding
 import Environment
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct BucketTests {
   private let name = Array("name".utf8)
 

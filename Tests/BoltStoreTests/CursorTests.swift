@@ -1,10 +1,11 @@
 import BoltStore
 import ByteCoding
 import Environment
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct CursorTests {
   /// Creates a database with 512-byte pages, two to four items per leaf, and keys 10, 20, 30 and so
   /// on.

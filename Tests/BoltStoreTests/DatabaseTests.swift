@@ -4,10 +4,11 @@ import ByteCoding
 import Environment
 import FileImages
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct DatabaseTests {
   private let name = Bench.name
 

@@ -3,11 +3,12 @@ import BoltStore
 import ByteCoding
 import Environment
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
 /// Databases written by etcd, which the engine reads and changes.
-@Suite
+@Suite(.deadline)
 struct FixtureTests {
   static let paths = [
     "etcd-3.4/member/snap/db", "etcd-3.5/member/snap/db", "etcd-3.5-restored/member/snap/db",

@@ -3,11 +3,12 @@ import BoltStore
 import ByteCoding
 import Environment
 import FileImages
+import TestRunning
 import TestSupport
 import Testing
 
 /// Damaged and manipulated files: for each, the engine returns a value or an error with its place.
-@Suite
+@Suite(.deadline)
 struct HostileTests {
   private let name = Bench.name
 

@@ -1,10 +1,11 @@
 import BoltStore
 import ByteCoding
+import TestRunning
 import TestSupport
 import Testing
 
 /// A lookup estimates where a key is; the answer must not depend on how good the estimate is.
-@Suite
+@Suite(.deadline)
 struct LookupTests {
   /// How keys are spread.
   enum Spread: CaseIterable, Sendable {

@@ -1,6 +1,7 @@
 import BoltFormat
 import BoltStore
 import Environment
+import TestRunning
 import TestSupport
 import Testing
 
@@ -127,7 +128,7 @@ struct Workload {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct ModelTests {
   @Test(arguments: [512, 1024, 4096, 65536], [UInt64(1), 2, 3])
   func `every commit holds what the model holds`(pageByteCount: Int, seed: UInt64) throws {

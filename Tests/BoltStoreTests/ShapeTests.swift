@@ -1,9 +1,10 @@
 import BoltStore
 import Environment
+import TestRunning
 import Testing
 
 /// Trees with the same shape as upstream's: formats.md §5.10, §5.11 and §5.5.
-@Suite
+@Suite(.deadline)
 struct ShapeTests {
   /// An item of 108 bytes; a page of 4096 bytes holds 37 of them, and is half full with 18.
   private let item = value(itemByteCount: 108)

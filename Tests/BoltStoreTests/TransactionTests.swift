@@ -3,10 +3,11 @@ import BoltStore
 import ByteCoding
 import Environment
 import FileImages
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct TransactionTests {
   private let name = Bench.name
 

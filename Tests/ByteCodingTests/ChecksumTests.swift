@@ -1,10 +1,11 @@
 internal import CChecksum
+import TestRunning
 internal import TestSupport
 internal import Testing
 
 @testable internal import ByteCoding
 
-@Suite
+@Suite(.deadline)
 struct CRC32CTests {
   @Test(arguments: [
     ("", 0 as UInt32), ("a", 0xc1d0_4330), ("123456789", 0xe306_9283),
@@ -83,7 +84,7 @@ struct CRC32CTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct FNV1a64Tests {
   @Test(arguments: [
     ("", 0xcbf2_9ce4_8422_2325 as UInt64), ("a", 0xaf63_dc4c_8601_ec8c),
@@ -94,7 +95,7 @@ struct FNV1a64Tests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct SHA256Tests {
   private func hex(_ bytes: [UInt8]) -> String {
     bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()

@@ -1,8 +1,9 @@
 import ByteCoding
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct HeapTests {
   private struct Item: Comparable, Identifiable {
     var id: UInt64

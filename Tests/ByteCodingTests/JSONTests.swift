@@ -1,9 +1,10 @@
+import TestRunning
 internal import TestSupport
 internal import Testing
 
 @testable internal import ByteCoding
 
-@Suite
+@Suite(.deadline)
 struct JSONTests {
   /// A document with all types of values and all escapes.
   private let sample =

@@ -1,8 +1,9 @@
 import ByteCoding
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite("Ordered")
+@Suite("Ordered", .deadline)
 struct OrderedTests {
   @Test(arguments: 0..<50 as Range<UInt64>)
   func `elements are in order, and equal ones keep theirs`(seed: UInt64) {

@@ -1,8 +1,9 @@
 import ByteCoding
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct PackingTests {
   @Test(arguments: [0, 1, -1, 63, -64, 64, 300, Int64.max, Int64.min])
   func `what is packed is read back, and no shorter input is`(number: Int64) throws {
@@ -32,7 +33,7 @@ struct PackingTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct StableHashTests {
   /// Computed with the reference library, over the bytes 0, 1, 2 and so on.
   @Test(

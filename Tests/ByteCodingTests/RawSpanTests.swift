@@ -1,9 +1,10 @@
+import TestRunning
 internal import TestSupport
 internal import Testing
 
 @testable internal import ByteCoding
 
-@Suite
+@Suite(.deadline)
 struct RawSpanTests {
   @Test(arguments: 0..<9)
   func `words are loaded from any offset in both byte orders`(offset: Int) {

@@ -1,9 +1,10 @@
 import ByteCoding
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
-@Suite
+@Suite(.deadline)
 struct ShellCommandTests {
   /// Pieces that a shell, `printf` or a terminal treats specially.
   private static let pieces: [[UInt8]] =

@@ -1,7 +1,8 @@
 import ByteCoding
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct SystemBytesTests {
   /// Controls, a slash, parts of UTF-8 and of the reserved scalars, and bytes that are never valid.
   private static let alphabet: [UInt8] = [

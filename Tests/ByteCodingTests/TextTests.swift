@@ -1,8 +1,9 @@
+import TestRunning
 internal import Testing
 
 @testable internal import ByteCoding
 
-@Suite
+@Suite(.deadline)
 struct PrintableTests {
   @Test(
     arguments: [
@@ -47,7 +48,7 @@ struct PrintableTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct AnnotatedHexdumpTests {
   @Test func `each field carries its name, and gaps are shown`() {
     let bytes: [UInt8] = [11, 0, 0, 0, 0, 0, 0, 0, 2, 0, 9] + Array("/registry/pods".utf8)

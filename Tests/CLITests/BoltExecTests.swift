@@ -1,9 +1,10 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
-@Suite
+@Suite(.deadline)
 struct BoltExecTests {
   private let scratch: Scratch
 

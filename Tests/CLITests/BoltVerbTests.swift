@@ -1,8 +1,9 @@
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
-@Suite
+@Suite(.deadline)
 struct BoltVerbTests {
   private let fixture = Repository.path("Fixtures/etcd-3.5")
 

@@ -1,8 +1,9 @@
+import TestRunning
 import Testing
 import ToolDriver
 
 /// What `verify` prints without `-v`.
-@Suite
+@Suite(.deadline)
 struct BriefReportTests {
   @Test(arguments: ["d", "backup.db"])
   func `a sound path takes three lines`(path: String) throws {

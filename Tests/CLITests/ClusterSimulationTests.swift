@@ -1,9 +1,10 @@
 internal import Foundation
+import TestRunning
 internal import TestSupport
 internal import Testing
 internal import ToolDriver
 
-@Suite
+@Suite(.deadline)
 struct ClusterSimulationTests {
   private static let words = ["simulate", "--cluster", "--nodes", "3", "--seconds", "1"]
   private static let range = words + ["--seeds", "5..<10"]

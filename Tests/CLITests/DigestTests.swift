@@ -1,12 +1,13 @@
 import ByteCoding
 import Foundation
 import PropertyTesting
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// `assay digest`, on a member whose values are all older than its log.
-@Suite
+@Suite(.deadline)
 struct DigestTests {
   private let desk: Desk
   /// Changes one byte in the value of a Secret, in every page that has it.

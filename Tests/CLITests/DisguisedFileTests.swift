@@ -1,10 +1,11 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// The command that is printed for a compressed or changed backup restores the backup.
-@Suite
+@Suite(.deadline)
 struct DisguisedFileTests {
   private static let backup = Repository.path("Fixtures/etcd-3.5-snapshot.db")
   private let scratch: Scratch

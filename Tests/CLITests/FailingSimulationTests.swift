@@ -1,4 +1,5 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
@@ -12,6 +13,7 @@ private enum BuildWithMutants {
 ///
 /// `Tools/check mutants` makes the build, and runs this suite with its path in `ASSAY_WITH_MUTANTS`.
 @Suite(
+  .deadline,
   .enabled(if: BuildWithMutants.path != nil, "Tools/check mutants runs it")
 )
 struct FailingSimulationTests {

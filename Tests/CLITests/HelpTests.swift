@@ -1,10 +1,11 @@
 import AssayKit
+import TestRunning
 import Testing
 import ToolDriver
 
 @testable import assay
 
-@Suite
+@Suite(.deadline)
 struct HelpTests {
   @Test(arguments: Verb.nodes)
   func `every level prints its help on stdout and exits with 0`(verb: Verb) throws {

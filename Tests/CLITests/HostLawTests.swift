@@ -1,12 +1,13 @@
 import Foundation
 import PropertyTesting
 import RepairLaws
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// Members on other hosts, and their digests, are judged as their directories are.
-@Suite
+@Suite(.deadline)
 struct HostLawTests {
   private static let names = ["m1", "m2", "m3"]
 

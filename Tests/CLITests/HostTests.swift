@@ -1,10 +1,11 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// Paths such as `ssh://HOST/PATH`, and digests that stand for members.
-@Suite
+@Suite(.deadline)
 struct HostTests {
   private let hosts: Hosts
   private let zeroPages = "dd if=/dev/zero of=m2/member/snap/db bs=4096 seek=2 count=6 conv=notrunc"

@@ -1,11 +1,12 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 @testable import assay
 
-@Suite
+@Suite(.deadline)
 struct KeyIndexTests {
   private let histories = Repository.path("Fixtures/keyindex/histories.txt")
 

@@ -1,11 +1,12 @@
 import DamageRecipes
 import EtcdMessages
 import SchemaFormat
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
-@Suite
+@Suite(.deadline)
 struct KubeHistoryTests {
   /// Runs the verb on a member whose log creates, changes and deletes a ConfigMap.
   private func history(isPurged: Bool, _ words: String...) throws -> Run {

@@ -1,11 +1,12 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 @testable import assay
 
-@Suite
+@Suite(.deadline)
 struct KubeTests {
   private let path = Repository.path("Fixtures/kubernetes/cluster.db")
 

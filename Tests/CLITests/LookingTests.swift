@@ -1,3 +1,4 @@
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
@@ -25,7 +26,7 @@ struct Look: Sendable, CustomTestStringConvertible {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct LookingTests {
   @Test func `there are fixtures to read`() throws {
     #expect(try Fixture.all().count >= 8)

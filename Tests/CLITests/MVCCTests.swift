@@ -1,10 +1,11 @@
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 @testable import assay
 
-@Suite
+@Suite(.deadline)
 struct MVCCTests {
   private let path = Repository.path("Fixtures/etcd-3.5")
 

@@ -1,9 +1,10 @@
 import ByteCoding
+import TestRunning
 import Testing
 import ToolDriver
 
 /// `verify` in a job that runs without a person.
-@Suite
+@Suite(.deadline)
 struct NightlyTests {
   /// A folder `b` with a backup that is two days old, and a newer one whose name comes first.
   private func desk(newest: String = "cp backup.db b/a.db") throws -> Desk {

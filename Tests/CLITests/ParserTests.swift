@@ -1,8 +1,9 @@
+import TestRunning
 import Testing
 
 @testable import assay
 
-@Suite
+@Suite(.deadline)
 struct ParserTests {
   private static let path = Argument("PATH", "a path")
   private static let rest = Argument("REST", "the rest", count: .oneOrMore)

@@ -1,12 +1,13 @@
 import ByteCoding
 import Findings
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// What a program could rely on in the first release is still there.
-@Suite
+@Suite(.deadline)
 struct PromiseTests {
   /// Returns the lines of one kind, each with a subject and the words that belong to it.
   private func promises(_ kind: String) throws -> [(subject: String, words: [String])] {

@@ -1,3 +1,4 @@
+import TestRunning
 import Testing
 import ToolDriver
 
@@ -40,7 +41,7 @@ struct ReadLimit: Sendable, CustomTestStringConvertible {
   ]
 }
 
-@Suite
+@Suite(.deadline)
 struct ReadCountTests {
   private static let directoryByteCount = 1_901_409.0
 

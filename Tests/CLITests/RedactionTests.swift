@@ -1,12 +1,13 @@
 import DamageRecipes
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 @testable import assay
 
-@Suite
+@Suite(.deadline)
 struct RedactionTests {
   /// Parts of keys, values and user names of the fixtures and recipes, also in hex and base64.
   private static let secrets = [

@@ -1,8 +1,9 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
-@Suite
+@Suite(.deadline)
 struct `what repair says and writes` {
   @Test(arguments: ["repair", "wal repair"])
   func `a log that was cut short is repaired only if its loss is accepted`(verb: String) throws {

@@ -1,10 +1,11 @@
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 @testable import assay
 
-@Suite
+@Suite(.deadline)
 struct ReplayTests {
   @Test func `JSON has the documented fields and no others`() throws {
     let path = Repository.path("Fixtures/etcd-3.5-three-members/m1")

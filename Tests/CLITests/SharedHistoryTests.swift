@@ -1,4 +1,5 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
@@ -7,6 +8,7 @@ private let archive = Repository.path("../shared/histories/histories.tar.xz")
 
 /// Public histories with their published verdicts; they are outside the repository and may be missing.
 @Suite(
+  .deadline,
   .enabled(if: FileManager.default.fileExists(atPath: archive), "there is no ../shared/histories")
 )
 struct SharedHistoryTests {

@@ -1,10 +1,11 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
 @testable import assay
 
-@Suite
+@Suite(.deadline)
 struct SimulateTests {
   private static let short = ["simulate", "--raft", "--steps", "200"]
 

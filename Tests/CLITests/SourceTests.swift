@@ -1,9 +1,10 @@
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// How commands must treat the directories that they read.
-@Suite
+@Suite(.deadline)
 struct SourceTests {
   @Test(arguments: [
     "export d --as files --output d/member/wal/x", "export d --output ./d/../d/x",

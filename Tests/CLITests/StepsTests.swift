@@ -1,4 +1,5 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
@@ -13,7 +14,7 @@ private func unit(for directory: String) -> String {
 }
 
 /// The printed steps, as a shell gets them, and how they fit a deployment.
-@Suite
+@Suite(.deadline)
 struct StepsTests {
   @Test(arguments: ["sh", "bash"], ["stop", "none"])
   func `a pasted block stops at its first failure, and its shell stays open`(

@@ -1,10 +1,11 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// Backups and members as they are stored, made by the real programs.
-@Suite
+@Suite(.deadline)
 struct StoredFormTests {
   private let scratch: Scratch
 

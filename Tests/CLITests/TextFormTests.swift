@@ -1,10 +1,11 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// Every verb that reads text gives the same result for each of its ordinary forms.
-@Suite
+@Suite(.deadline)
 struct TextFormTests {
   private let scratch: Scratch
 

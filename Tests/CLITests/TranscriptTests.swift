@@ -1,4 +1,5 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
@@ -10,7 +11,7 @@ import ToolDriver
 /// A transcript has the command, `----`, the output and the exit status; long outputs are cut. With
 /// `REWRITE=1` in the environment, the transcripts are replaced by the current output: then read
 /// the diff.
-@Suite
+@Suite(.deadline)
 struct TranscriptTests {
   private static let folder = Repository.path("Tests/CLITests/Transcripts")
   private static let isRewriting = ProcessInfo.processInfo.environment["REWRITE"] == "1"

@@ -1,10 +1,11 @@
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 @testable import assay
 
-@Suite
+@Suite(.deadline)
 struct UsageTests {
   private func expectUsage(
     _ words: [String],

@@ -1,11 +1,12 @@
 import EtcdMessages
 import MemberRunning
 import ProtoWire
+import TestRunning
 import Testing
 
 @testable import EtcdMember
 
-@Suite
+@Suite(.deadline)
 struct CanceledCallTests {
   @Test func `a read that waits for a quorum is dropped when its client is gone`() throws {
     let served = try ServedMember()

@@ -10,10 +10,11 @@ import LeaseCore
 import MVCCStore
 import SchemaFormat
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct ErrorTableTests {
   /// A row of the table in `wire.md`, section 2.
   private struct Row {

@@ -3,11 +3,12 @@ import EtcdMember
 import EtcdMessages
 import MemberRunning
 import ProtoWire
+import TestRunning
 import Testing
 
 @testable import Networking
 
-@Suite
+@Suite(.deadline)
 struct HTTPTests {
   /// Sends a request over HTTP/1.1 and waits for the whole answer.
   private func send(

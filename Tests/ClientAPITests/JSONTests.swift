@@ -2,11 +2,12 @@ import ByteCoding
 import EtcdMessages
 import GRPCFormat
 import ProtoWire
+import TestRunning
 import Testing
 
 @testable import ClientAPI
 
-@Suite
+@Suite(.deadline)
 struct JSONTests {
   private let json = MessageJSON.ofMethods
 

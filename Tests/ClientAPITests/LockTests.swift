@@ -6,9 +6,10 @@ import GRPCFormat
 import MVCCStore
 import MemberRunning
 import ProtoWire
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct LockTests {
   private let name = Array("n".utf8)
 

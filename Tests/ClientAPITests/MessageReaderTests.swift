@@ -1,10 +1,11 @@
 import EtcdMessages
 import GRPCFormat
+import TestRunning
 import Testing
 
 @testable import ClientAPI
 
-@Suite
+@Suite(.deadline)
 struct MessageReaderTests {
   private let messages: [[UInt8]] = [[1, 2, 3], [], Array(repeating: 7, count: 300)]
 

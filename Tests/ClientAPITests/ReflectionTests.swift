@@ -1,9 +1,10 @@
 import ProtoWire
+import TestRunning
 import Testing
 
 @testable import ClientAPI
 
-@Suite
+@Suite(.deadline)
 struct ReflectionTests {
   @Test(arguments: ["v1", "v1alpha"])
   func `reflection lists the services and describes the methods of the release`(version: String)

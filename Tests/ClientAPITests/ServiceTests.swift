@@ -5,11 +5,12 @@ import EtcdMessages
 import GRPCFormat
 import MemberRunning
 import ProtoWire
+import TestRunning
 import Testing
 
 @testable import Networking
 
-@Suite
+@Suite(.deadline)
 struct ServiceTests {
   private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
 

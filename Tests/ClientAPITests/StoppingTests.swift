@@ -4,9 +4,10 @@ import EtcdMember
 import EtcdMessages
 import MemberRunning
 internal import ProtoWire
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct StoppingTests {
   @Test func `a member that stops does not apply what its last sync failed to write`() throws {
     let member = try ServedMember()

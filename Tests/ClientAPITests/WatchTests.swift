@@ -5,9 +5,10 @@ import EtcdMessages
 import MemberRunning
 import Networking
 import ProtoWire
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct WatchTests {
   private func watch(_ key: String, from revision: Int64 = 0) -> WatchRequest {
     .with {

@@ -5,9 +5,10 @@ import EtcdMessages
 import GRPCFormat
 import MemberDriver
 import ProtoWire
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct CallTests {
   @Test func `calls go to the endpoints in turn`() throws {
     let network = try SimulatedNetwork()

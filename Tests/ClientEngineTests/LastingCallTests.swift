@@ -7,10 +7,11 @@ import MemberDriver
 import PropertyTesting
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 import WatchCore
 
-@Suite
+@Suite(.deadline)
 struct LastingCallTests {
   @Test(arguments: 1...8 as ClosedRange<UInt64>)
   func `under faults a watch gets each revision once, whole and in order`(seed: UInt64) throws {

@@ -1,7 +1,8 @@
 internal import ClusterState
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct ClusterIDsTests {
   /// Ids from the data directories in `Fixtures`.
   @Test(

@@ -1,8 +1,9 @@
 import ClusterState
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct InitialClusterTests {
   /// The ids are those that `etcdutl snapshot restore` of 3.5.1 gives.
   @Test func `ids follow from URLs and token`() throws {

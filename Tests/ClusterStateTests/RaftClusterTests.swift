@@ -2,9 +2,10 @@ internal import ClusterState
 internal import EtcdMessages
 internal import ProtoWire
 internal import SchemaFormat
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct RaftClusterTests {
   private func change(_ type: ConfChangeType, _ id: UInt64, _ context: String?) -> ConfChange {
     var change = ConfChange()
@@ -160,7 +161,7 @@ struct RaftClusterTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct AlarmAndQuotaTests {
   /// formats.md §6.1: `08 <id> 10 01`.
   @Test func `an alarm is the key of its row`() {

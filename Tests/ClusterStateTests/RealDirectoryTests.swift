@@ -6,6 +6,7 @@ internal import Environment
 internal import EtcdMessages
 internal import SchemaFormat
 internal import SystemIO
+import TestRunning
 internal import TestSupport
 internal import Testing
 
@@ -31,7 +32,7 @@ struct RealDirectory: Sendable, CustomTestStringConvertible {
   ]
 }
 
-@Suite
+@Suite(.deadline)
 struct RealDirectoryTests {
   @Test(arguments: RealDirectory.all)
   func `replaying the log gives the same rows in small buckets`(directory: RealDirectory) throws {

@@ -1,11 +1,12 @@
 import EtcdMessages
 import ProtoWire
+import TestRunning
 import Testing
 import ToolDriver
 
 @testable import Conformance
 
-@Suite
+@Suite(.deadline)
 struct EtcdctlScriptTests {
   @Test(arguments: ["/team/", "/a b/*", "/a'\u{301};echo ran;\"$x\n"])
   func `the printed commands touch only keys below the user's prefix`(given: String) throws {

@@ -1,10 +1,11 @@
 import Cryptography
 import Foundation
 import Networking
+import TestRunning
 import Testing
 import ToolDriver
 
-@Suite
+@Suite(.deadline)
 struct SignerTests {
   private let text = Array("header.claims".utf8)
 
@@ -72,7 +73,7 @@ struct SignerTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct BcryptHasherTests {
   private let password = Array("geheim".utf8)
 

@@ -8,10 +8,11 @@ import EtcdMessages
 import FileImages
 import Findings
 import SchemaFormat
+import TestRunning
 import Testing
 
 /// Directories like those that real servers leave after they are killed.
-@Suite
+@Suite(.deadline)
 struct CrashLeftoverTests {
   @Test func `a snapshot file without its record after a crash is a notice`() throws {
     var image = MemberImage()

@@ -3,6 +3,7 @@ import DataDirCheck
 import Environment
 import Findings
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
@@ -10,7 +11,7 @@ extension DatabaseRecipe: CustomTestStringConvertible {
   package var testDescription: String { name }
 }
 
-@Suite
+@Suite(.deadline)
 struct DatabaseRecipeTests {
   @Test(arguments: DatabaseRecipe.all)
   func `every recipe has its findings and no others`(_ recipe: DatabaseRecipe) throws {

@@ -1,8 +1,9 @@
 import DataDirCheck
 import Findings
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct PlaceTests {
   @Test func `a file's name cannot end the line or move the cursor`() {
     let place = Place(file: "member/wal/a\n\u{1b}[2Jb.wal", offset: 8)

@@ -2,9 +2,10 @@ import DamageRecipes
 import DataDirAdvice
 import DataDirCheck
 import Findings
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct PreflightTests {
   private func preflight(_ report: TargetReport, to release: String) throws -> Preflight? {
     Preflight(report, to: try #require(TargetRelease(release)))

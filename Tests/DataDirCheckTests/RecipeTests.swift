@@ -3,9 +3,10 @@ import DataDirAdvice
 import DataDirCheck
 import Environment
 import Findings
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct RecipeTests {
   @Test(arguments: DamageRecipe.all)
   func `damage is reported, and no other error`(recipe: DamageRecipe) throws {

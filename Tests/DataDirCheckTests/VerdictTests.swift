@@ -9,10 +9,11 @@ internal import Findings
 internal import ProtoWire
 import SchemaFormat
 import SnapFormat
+import TestRunning
 import Testing
 
 /// Tests the advice for directories like those that real servers left.
-@Suite
+@Suite(.deadline)
 struct VerdictTests {
   /// A single member whose database lacks the last entries of its log.
   private static let slow: EtcdDirectory = {

@@ -10,11 +10,12 @@ import Findings
 import Histories
 import RepairAudit
 import SchemaFormat
+import TestRunning
 import TestSupport
 import Testing
 
 /// Laws of salvage, on databases whose pages were damaged at random.
-@Suite
+@Suite(.deadline)
 struct DatabaseSalvageTests {
   /// The result of one salvage.
   private struct Result {

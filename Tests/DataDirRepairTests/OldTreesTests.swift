@@ -1,9 +1,10 @@
 import SchemaFormat
+import TestRunning
 import Testing
 
 @testable import Histories
 
-@Suite
+@Suite(.deadline)
 struct OldTreesTests {
   private typealias Leaf = (first: Int64, last: Int64, compaction: OldTrees.Compaction)
 

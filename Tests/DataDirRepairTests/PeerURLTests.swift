@@ -3,10 +3,11 @@ import DataDirCheck
 import DataDirRepair
 import Environment
 import SchemaFormat
+import TestRunning
 import Testing
 
 /// New peer URLs for members whose hosts have moved; `MovedMemberTests` starts real servers on them.
-@Suite
+@Suite(.deadline)
 struct PeerURLTests {
   private static let url = "http://10.1.0.1:2380"
 

@@ -4,12 +4,13 @@ import DataDirRepair
 import Environment
 import Findings
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 import WALFormat
 
 /// The log of a real member, cut at many places.
-@Suite
+@Suite(.deadline)
 struct RealLogRepairTests {
   private static let segmentName = "0000000000000000-0000000000000000.wal"
 

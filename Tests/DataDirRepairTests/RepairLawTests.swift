@@ -1,43 +1,44 @@
 import PropertyTesting
 import RepairLaws
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct `repair under damage` {
   @Test func `a repair names every acknowledged write that it loses`() throws {
-    try RepairLaws.alone().check()
+    try RepairLaws.alone().sample()
   }
 
   @Test func `a repair of lost pages names every write that it loses`() throws {
-    try RepairLaws.pages().check()
+    try RepairLaws.pages().sample()
   }
 
   @Test func `a repair names the leases, users and roles that it loses`() throws {
-    try RepairLaws.buckets().check()
+    try RepairLaws.buckets().sample()
   }
 
   @Test func `a repair of a log that ends early names every write that it loses`() throws {
-    try RepairLaws.ends().check()
+    try RepairLaws.ends().sample()
   }
 
   @Test func `a member that goes on alone names every write that it loses`() throws {
-    try RepairLaws.survivor().check()
+    try RepairLaws.survivor().sample()
   }
 
   @Test func `a repair to a revision has its keys, and names all later changes`() throws {
-    try RepairLaws.moments().check()
+    try RepairLaws.moments().sample()
   }
 
   @Test func `a repair with the other members loses nothing that they have`() throws {
-    try RepairLaws.withPeers().check()
+    try RepairLaws.withPeers().sample()
   }
 
   @Test func `a further source never makes the result worse`() throws {
-    try RepairLaws.furtherSource().check()
+    try RepairLaws.furtherSource().sample()
   }
 
   @Test func `a consistent repair gives a state that existed`() throws {
-    try RepairLaws.consistent().check()
+    try RepairLaws.consistent().sample()
   }
 
   @Test(arguments: RareCase.all)

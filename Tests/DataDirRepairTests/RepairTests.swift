@@ -5,6 +5,7 @@ import Environment
 import EtcdMessages
 import Synchronization
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
@@ -22,7 +23,7 @@ private final class ReplayCounter: ProgressSink {
 }
 
 /// Repairs of whole members in memory; `RepairedMemberTests` starts real servers on the results.
-@Suite
+@Suite(.deadline)
 struct RepairTests {
   /// What is damaged, and what the repair then has to do.
   enum Damage: String, CaseIterable, Sendable {

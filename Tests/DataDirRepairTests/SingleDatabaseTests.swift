@@ -3,10 +3,11 @@ import DataDirRepair
 import Environment
 import FileImages
 import SchemaFormat
+import TestRunning
 import Testing
 
 /// Repairs of a database without a data directory.
-@Suite
+@Suite(.deadline)
 struct SingleDatabaseTests {
   private func repair(_ files: InMemoryFileSystem, _ path: String) throws -> RepairPlan {
     let before = files.files

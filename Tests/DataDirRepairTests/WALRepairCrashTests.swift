@@ -2,11 +2,12 @@ import DamageRecipes
 import DataDirCheck
 import DataDirRepair
 import Environment
+import TestRunning
 import Testing
 import WALFormat
 
 /// Repairs that are interrupted: a file operation fails, then the power.
-@Suite
+@Suite(.deadline)
 struct WALRepairCrashTests {
   private static let operations: [InMemoryFileSystem.Operation] = [
     .create, .write, .truncate, .sync, .rename, .read, .open, .list,

@@ -6,11 +6,12 @@ import Environment
 import Findings
 import RepairAudit
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 import WALFormat
 
-@Suite
+@Suite(.deadline)
 struct WALRepairTests {
   /// A log with a last segment so small that it can be cut at every byte.
   private static let log: LogBuilder = {
@@ -129,7 +130,7 @@ struct WALRepairTests {
 }
 
 /// Repairs of a real member's directory, where database and snapshots count too.
-@Suite
+@Suite(.deadline)
 struct RealMemberRepairTests {
   private static let firstSegment = "0000000000000000-0000000000000000.wal"
 

@@ -8,12 +8,13 @@ import Environment
 import EtcdMessages
 import Findings
 import Replay
+import TestRunning
 import Testing
 
 /// Whatever is damaged, everything that writes ends with a sound result or with an error.
 ///
 /// An error needs a cause: what `verify` finds sound is never refused.
-@Suite
+@Suite(.deadline)
 struct DamagedSourceTests {
   /// A damaged directory or file, below `demo`.
   struct Damage: Sendable, CustomTestStringConvertible {

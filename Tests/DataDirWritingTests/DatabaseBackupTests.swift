@@ -7,9 +7,10 @@ import Environment
 import Findings
 import Replay
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct DatabaseBackupTests {
   private func disk(_ image: MemberImage) -> InMemoryFileSystem {
     var files: [String: [UInt8]] = [:]

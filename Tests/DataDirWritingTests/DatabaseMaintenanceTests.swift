@@ -8,9 +8,10 @@ import Findings
 import Replay
 import SchemaFormat
 import SnapFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct DatabaseMaintenanceTests {
   /// The single member of a cluster, whose database lacks the last two entries.
   private func single() -> InMemoryFileSystem {

@@ -5,9 +5,10 @@ import Environment
 import EtcdMessages
 import Replay
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct ExportTests {
   /// A single member with its whole log, and a database that lacks the last two entries.
   private func disk(withDatabase: Bool = true) -> InMemoryFileSystem {

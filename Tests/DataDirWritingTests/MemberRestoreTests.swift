@@ -8,9 +8,10 @@ import Environment
 import Findings
 import SchemaFormat
 import SnapFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct MemberRestoreTests {
   /// Three members on one host.
   private let founders: InitialCluster

@@ -1,9 +1,10 @@
+import TestRunning
 import Testing
 
 @testable internal import DataDriven
 
 /// > Source: raft-interaction.md §1.
-@Suite
+@Suite(.deadline)
 struct DirectiveFileTests {
   @Test func `words, values and lists are told apart`() throws {
     let text = "do 1 flag key=value empty= list=(a, b,(c,d)) none=()\n----\n"

@@ -2,11 +2,13 @@ import ByteCoding
 import Deployments
 import Environment
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import YAMLReading
 
 @Suite(
+  .deadline,
   .enabled(
     if: YAMLReader.isAvailable || ProcessInfo.processInfo.environment["ASSAY_ALL_PROGRAMS"] != nil,
     "needs libyaml"

@@ -1,6 +1,7 @@
 import Deployments
 import Environment
 import Foundation
+import TestRunning
 import Testing
 import YAMLReading
 
@@ -33,6 +34,7 @@ private func pod(_ container: String) -> String {
 }
 
 @Suite(
+  .deadline,
   .enabled(
     if: YAMLReader.isAvailable || ProcessInfo.processInfo.environment["ASSAY_ALL_PROGRAMS"] != nil,
     "needs libyaml"

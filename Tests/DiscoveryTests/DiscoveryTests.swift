@@ -1,10 +1,11 @@
 import ClusterState
 import SchemaFormat
+import TestRunning
 import Testing
 
 @testable import Discovery
 
-@Suite
+@Suite(.deadline)
 struct DiscoveryTests {
   private let member = NewMember(name: "a", peerURLs: ["http://127.0.0.1:1"], token: "t")
 

@@ -1,4 +1,5 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
@@ -9,6 +10,7 @@ private let peers = ProcessInfo.processInfo.environment["ASSAY_PEERS"]
 ///
 /// `Tools/check peers` runs two drills, and `Tools/check lab` all of them.
 @Suite(
+  .deadline,
   .serialized,
   .enabled(if: peers == "1" || peers == "lab", "needs Kubernetes: run Tools/check peers")
 )

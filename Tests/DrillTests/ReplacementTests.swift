@@ -1,11 +1,15 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
 private let peers = ProcessInfo.processInfo.environment["ASSAY_PEERS"]
 
 /// `assay member replace` with real etcd; `etcdctl` says what the cluster then is.
-@Suite(.enabled(if: peers == "1" || peers == "lab", "needs real etcd: run Tools/check peers"))
+@Suite(
+  .deadline,
+  .enabled(if: peers == "1" || peers == "lab", "needs real etcd: run Tools/check peers")
+)
 struct ReplacementTests {
   private static let replace = "assay member replace --deployment m3.env"
 

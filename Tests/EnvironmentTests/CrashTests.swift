@@ -1,3 +1,4 @@
+import TestRunning
 internal import TestSupport
 internal import Testing
 
@@ -12,7 +13,7 @@ extension InMemoryFileSystem {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct CrashTests {
   private let files = InMemoryFileSystem(["d/f": [UInt8](repeating: 1, count: 2048)])
   private let refusal = FileError.failed(path: "d/f", operation: "sync", reason: "told to")
@@ -157,7 +158,7 @@ struct CrashTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct PowerLossTests {
   private let files = InMemoryFileSystem(["d/f": [1, 2, 3]])
 
@@ -214,7 +215,7 @@ struct PowerLossTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct InMemoryLockTests {
   private let files = InMemoryFileSystem(["f": [], "g": [], "d/f": []])
 

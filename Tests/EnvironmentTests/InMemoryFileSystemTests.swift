@@ -1,7 +1,8 @@
 internal import Environment
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct InMemoryFileSystemTests {
   private let files = InMemoryFileSystem([
     "d/wal/0.wal": [1, 2, 3], "d/wal/1.wal": [4], "d/snap/db": Array(0..<100), "d/é": [], "d/z": [],
@@ -159,7 +160,7 @@ struct InMemoryFileSystemTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct SerialRunnerTests {
   @Test func `pieces run in order until the consumer has enough`() {
     var seen: [Int] = []
@@ -171,7 +172,7 @@ struct SerialRunnerTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct FileErrorTests {
   @Test func `every failure says where and why in one line`() {
     let errors: [FileError] = [

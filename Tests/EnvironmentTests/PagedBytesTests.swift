@@ -1,8 +1,9 @@
+import TestRunning
 internal import Testing
 
 @testable internal import Environment
 
-@Suite
+@Suite(.deadline)
 struct PagedBytesTests {
   @Test func `writes and cuts at every edge of a piece are those of one array`() {
     let edges = [0, 1, 4095, 4096, 4097, 8192, 9000]

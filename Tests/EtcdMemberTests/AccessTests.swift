@@ -8,6 +8,7 @@ import LeaseCore
 import MemberDriver
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 
 /// The least that a request needs.
@@ -25,7 +26,7 @@ private enum Needed: Int, CaseIterable {
   }
 }
 
-@Suite("Access to a member")
+@Suite("Access to a member", .deadline)
 struct AccessTests {
   /// Releases, and what each needs for the requests of `requests`, in their order.
   ///

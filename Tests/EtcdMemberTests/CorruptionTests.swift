@@ -8,9 +8,10 @@ import LeaseCore
 import MemberDriver
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite("Corruption checks")
+@Suite("Corruption checks", .deadline)
 struct CorruptionTests {
   /// Changes the value that a member has stored for the first put.
   private func damage(_ position: Int, of group: MemberGroup) throws {

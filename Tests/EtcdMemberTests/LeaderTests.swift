@@ -8,9 +8,10 @@ import MemberDriver
 import ProtoWire
 import RaftCore
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite("Requests that only the leader answers")
+@Suite("Requests that only the leader answers", .deadline)
 struct LeaderTests {
   private func group() throws -> MemberGroup {
     let group = try MemberGroup(3)

@@ -6,11 +6,12 @@ import EtcdMessages
 import LeaseCore
 import MemberDriver
 import ProtoWire
+import TestRunning
 import Testing
 import WALStore
 import WatchCore
 
-@Suite("Many leases, watchers and requests")
+@Suite("Many leases, watchers and requests", .deadline)
 struct LoadTests {
   private func member(_ change: (inout MemberOptions) -> Void = { _ in }) throws -> LoneMember {
     try LoneMember(in: InMemoryFileSystem(), "") {

@@ -7,9 +7,10 @@ internal import MVCCStore
 internal import MemberDriver
 internal import ProtoWire
 internal import SchemaFormat
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct MaintenanceTests {
   @Test func `a physical compaction is answered when its rows are gone`() throws {
     let lone = try LoneMember(in: InMemoryFileSystem(), "") { $0.compactionRowCount = 2 }

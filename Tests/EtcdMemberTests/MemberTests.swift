@@ -7,10 +7,11 @@ import LeaseCore
 import MemberDriver
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 import WALStore
 
-@Suite
+@Suite(.deadline)
 struct MemberTests {
   private func values(of key: String, _ member: LoneMember) throws -> [[UInt8]] {
     let range = RangeRequest.with { $0.key = Array(key.utf8) }

@@ -8,9 +8,10 @@ import MemberDriver
 import ProtoWire
 import RaftCore
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite("Changes of the membership")
+@Suite("Changes of the membership", .deadline)
 struct MembershipTests {
   private let newMember = ClientRequest.addMember(.with { $0.peerURLs = ["http://m4:2380"] })
 

@@ -8,6 +8,7 @@ import LeaseCore
 import MemberDriver
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 
 /// Stores passwords backwards.
@@ -34,7 +35,7 @@ private struct Checksums: TokenSigner {
   }
 }
 
-@Suite("Passwords and tokens")
+@Suite("Passwords and tokens", .deadline)
 struct PasswordTests {
   private let root = Credentials(commonName: "root")
   private let files = InMemoryFileSystem()

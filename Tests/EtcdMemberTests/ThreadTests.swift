@@ -10,6 +10,7 @@ import MemberDriver
 import ProtoWire
 import RaftCore
 import SchemaFormat
+import TestRunning
 import Testing
 import WALStore
 import WatchCore
@@ -70,7 +71,7 @@ extension LoneMember {
   }
 }
 
-@Suite("Large reads")
+@Suite("Large reads", .deadline)
 struct LargeReadTests {
   @Test(arguments: [0, 2, 100])
   func `a range has the same response wherever its rows are read`(rowCountMax: Int) throws {
@@ -149,7 +150,7 @@ struct LargeReadTests {
   }
 }
 
-@Suite("The apply thread")
+@Suite("The apply thread", .deadline)
 struct ApplyThreadTests {
   static let slowRequests: [ClientRequest] = [
     deleteAll, .defragment, .hash, .request(.compaction(.with { $0.revision = 3 })),

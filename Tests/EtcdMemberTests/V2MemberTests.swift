@@ -6,9 +6,10 @@ import MemberDriver
 import ProtoWire
 import SchemaFormat
 import StoreV2
+import TestRunning
 import Testing
 
-@Suite("Clients of the v2 store")
+@Suite("Clients of the v2 store", .deadline)
 struct V2MemberTests {
   private func write(_ method: String, _ path: String, expiration: Int64 = 0) -> ClientRequest {
     .request(.v2(.with { ($0.method, $0.path, $0.expiration) = (method, path, expiration) }))

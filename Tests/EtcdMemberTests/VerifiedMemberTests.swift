@@ -10,10 +10,11 @@ internal import MemberDriver
 internal import ProtoWire
 internal import Replay
 internal import SchemaFormat
+import TestRunning
 internal import Testing
 
 /// `verify` finds no error after entries that were refused, or that no commit has stored yet.
-@Suite
+@Suite(.deadline)
 struct VerifiedMemberTests {
   private let files = InMemoryFileSystem()
 

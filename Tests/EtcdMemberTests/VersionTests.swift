@@ -6,9 +6,10 @@ import LeaseCore
 import MemberDriver
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite("Cluster version and downgrade")
+@Suite("Cluster version and downgrade", .deadline)
 struct VersionTests {
   private let files = InMemoryFileSystem()
 

@@ -2,12 +2,13 @@ import Environment
 import EtcdMessages
 import MemberDriver
 import ProtoWire
+import TestRunning
 import Testing
 import WatchCore
 
 @testable import EtcdMember
 
-@Suite
+@Suite(.deadline)
 struct WatchFairnessTests {
   @Test(arguments: [3, 4, 7])
   func `streams with large responses take turns at the readers`(streamCount: Int) throws {

@@ -1,8 +1,9 @@
 internal import EtcdMessages
 internal import ProtoWire
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct DescribeTests {
   /// A request and its expected description.
   struct Case: Sendable, CustomTestStringConvertible {

@@ -1,10 +1,11 @@
 internal import ByteCoding
 internal import EtcdMessages
 internal import ProtoWire
+import TestRunning
 internal import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct EntryPayloadTests {
   @Test(arguments: RealEntries.gogo)
   func `an entry of 3.4 or 3.5 is written back byte for byte`(line: String, bytes: [UInt8]) throws {

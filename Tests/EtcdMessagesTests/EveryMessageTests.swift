@@ -1,10 +1,11 @@
 internal import ByteCoding
 internal import EtcdMessages
 internal import ProtoWire
+import TestRunning
 internal import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct EveryMessageTests {
   @Test(arguments: MessageKind.all)
   func `what either generation writes reads back`(kind: MessageKind) throws {

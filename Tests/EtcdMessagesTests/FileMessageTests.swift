@@ -2,10 +2,11 @@ internal import ByteCoding
 internal import EtcdMessages
 internal import FileImages
 internal import ProtoWire
+import TestRunning
 import Testing
 
 /// The messages of formats.md §2.4, §2.6, §3.1 and §6, with bytes from etcd 3.4.23, 3.5.1 and 3.8.
-@Suite
+@Suite(.deadline)
 struct FileMessageTests {
   private static let node: UInt64 = 0x5c76_a90a_e78b_cee7
 

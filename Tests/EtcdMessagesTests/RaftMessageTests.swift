@@ -1,13 +1,14 @@
 internal import ByteCoding
 internal import EtcdMessages
 internal import ProtoWire
+import TestRunning
 internal import TestSupport
 import Testing
 
 /// Messages with the bytes that real servers sent.
 ///
 /// > Source: wire.md §11.4.
-@Suite
+@Suite(.deadline)
 struct RaftMessageTests {
   @Test func `a pre-vote of 3.5 is written byte for byte`() throws {
     var message = RaftMessage()

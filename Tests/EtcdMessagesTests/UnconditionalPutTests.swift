@@ -1,10 +1,11 @@
 import ByteCoding
 import ProtoWire
+import TestRunning
 import Testing
 
 @testable import EtcdMessages
 
-@Suite
+@Suite(.deadline)
 struct UnconditionalPutTests {
   /// Returns the data of an entry with a put of `/a` by a user.
   private func data(

@@ -1,14 +1,15 @@
 internal import EtcdSimulation
 internal import PropertyTesting
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct `cluster under faults` {
   @Test(arguments: ClusterFocus.allCases)
   func `a cluster under faults keeps its promises to clients, and recovers`(focus: ClusterFocus)
     throws
   {
-    try EtcdClusterLaws.survival(focus).check(function: "\(#function) \(focus)")
+    try EtcdClusterLaws.survival(focus).sample(function: "\(#function) \(focus)")
   }
 
   @Test func `the same seed leaves the same bytes on all disks`() throws {

@@ -1,8 +1,9 @@
 import Explaining
 import Findings
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct CatalogueTests {
   private let explanations = Catalogue.explanations
 
@@ -56,7 +57,7 @@ struct CatalogueTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct FindingTests {
   @Test(arguments: Problem.catalogue)
   func `a name leads to its problem alone`(problem: Problem) throws {

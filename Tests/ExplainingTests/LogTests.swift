@@ -1,5 +1,6 @@
 import Explaining
 import Findings
+import TestRunning
 import Testing
 
 /// A format in which log lines are printed.
@@ -46,7 +47,7 @@ struct LogForm: Sendable, CustomTestStringConvertible {
   ]
 }
 
-@Suite
+@Suite(.deadline)
 struct LogTests {
   @Test(arguments: LogForm.all)
   func `in every log format the cause is found, and that it ended the server`(form: LogForm) {

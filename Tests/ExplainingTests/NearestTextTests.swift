@@ -1,8 +1,9 @@
 import Explaining
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct NearestTextTests {
   /// Returns the explanation of a text, known or guessed.
   private func nearest(_ text: String) -> String? {

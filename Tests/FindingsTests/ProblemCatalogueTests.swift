@@ -1,10 +1,11 @@
 import DataDirReading
 import Findings
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct ProblemCatalogueTests {
   private let folder = URL(fileURLWithPath: Repository.path("Sources/DataDir/Findings/Problems"))
 

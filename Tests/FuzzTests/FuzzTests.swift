@@ -1,7 +1,8 @@
 import FuzzEngine
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct FuzzTests {
   @Test(arguments: FuzzTarget.allCases)
   func `a few thousand mutations end in a value or a named error`(_ target: FuzzTarget) {

@@ -1,8 +1,9 @@
 import EtcdMessages
 import GRPCFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct MetadataTests {
   @Test func `an error reads back from its trailer and from its description`() {
     for text in ["", "100%", "%41", "größer\n"] {

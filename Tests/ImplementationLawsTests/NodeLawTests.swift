@@ -1,5 +1,6 @@
 import ImplementationLaws
 import PropertyTesting
+import TestRunning
 import Testing
 
 /// Our own node with a fault at its edges, as somebody else's could have it.
@@ -50,7 +51,7 @@ private final class FaultyNode: RaftNode {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct NodeLawTests {
   private static let nodes = RaftNodeLaws.suite { try ReferenceNode($0, $1) }
   private static let indexes = RevisionIndexLaws.suite { ReferenceIndex() }

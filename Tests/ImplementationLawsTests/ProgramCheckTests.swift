@@ -1,4 +1,5 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
@@ -17,7 +18,7 @@ private func check(_ program: String, _ options: String...) throws -> Run {
 }
 
 /// `assay raft check` and `assay keyindex check` with programs that are right, wrong or broken.
-@Suite
+@Suite(.deadline)
 struct ProgramCheckTests {
   @Test func `a wrong answer behind the pipe is shrunk and drawn`() throws {
     let scratch = try Scratch()
@@ -113,7 +114,10 @@ struct ProgramCheckTests {
   }
 }
 
-@Suite(.enabled(if: goPrograms != nil, "needs Go and etcd's sources: run Tools/check peers"))
+@Suite(
+  .deadline,
+  .enabled(if: goPrograms != nil, "needs Go and etcd's sources: run Tools/check peers")
+)
 struct GoProgramTests {
   @Test func `etcd's raft keeps the laws behind the pipe`() throws {
     let laws = ["logs", "reads", "snapshots", "transfers", "stability"].flatMap { ["--law", $0] }
@@ -134,7 +138,7 @@ struct GoProgramTests {
 }
 
 /// Rafts that owe nothing to etcd's, through the adapters in `Tools/adapters`.
-@Suite(.enabled(if: rafts != nil, "needs other rafts: run Tools/check peers"))
+@Suite(.deadline, .enabled(if: rafts != nil, "needs other rafts: run Tools/check peers"))
 struct OtherRaftTests {
   private static let example = Repository.path("Tools/adapters/raft.py")
 

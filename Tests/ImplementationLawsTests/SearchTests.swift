@@ -1,5 +1,6 @@
 import ImplementationLaws
 import PropertyTesting
+import TestRunning
 import Testing
 
 /// Our own index with a fault that only some draws show.
@@ -37,7 +38,7 @@ private final class FaultyIndex: RevisionIndex {
   func keep(at main: Int64) -> Set<IndexRevision> { index.keep(at: main) }
 }
 
-@Suite
+@Suite(.deadline)
 struct SearchTests {
   @Test(arguments: FaultyIndex.Fault.allCases)
   fileprivate func `a faulty index breaks a law in a few steps`(fault: FaultyIndex.Fault) throws {

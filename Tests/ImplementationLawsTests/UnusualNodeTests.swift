@@ -1,5 +1,6 @@
 import ImplementationLaws
 import PropertyTesting
+import TestRunning
 import Testing
 
 /// Our own node with a habit that etcd does not have, and that the paper allows.
@@ -109,7 +110,7 @@ private final class OrderedNode: RaftNode {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct UnusualNodeTests {
   @Test(arguments: UnusualNode.Habit.allCases)
   fileprivate func `a correct raft is not accused for a habit`(habit: UnusualNode.Habit) throws {

@@ -1,8 +1,9 @@
 import KeyIndexing
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct CompactionMarksTests {
   @Test func `a compaction is refused at or below the last, and above the current revision`() throws
   {
@@ -46,7 +47,7 @@ struct CompactionMarksTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct HashKVScopeTests {
   private func row(_ main: Int64, _ sub: Int64 = 0, isTombstone: Bool = false) -> RevisionKey {
     RevisionKey(revision: Revision(main: main, sub: sub), isTombstone: isTombstone)
@@ -76,7 +77,7 @@ struct HashKVScopeTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct RevisionSetTests {
   @Test func `a set holds what it was given and nothing else, in order`() {
     let revisions = [5, 2, 9].map { Revision(main: $0) } + [Revision(main: 2, sub: 1)]

@@ -1,4 +1,5 @@
 import SchemaFormat
+import TestRunning
 import Testing
 
 @testable import KeyIndexing
@@ -18,7 +19,7 @@ extension KeyIndex {
   var text: String { generations.map(\.description).joined(separator: " ") }
 }
 
-@Suite
+@Suite(.deadline)
 struct KeyIndexTests {
   /// features.md KI-3.
   @Test func `a tombstone ends a generation, and the next put begins another`() throws {
@@ -163,7 +164,7 @@ struct KeyIndexTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct KeyIndexRulesTests {
   @Test(arguments: [
     ("3.3.27", "3.4.0"), ("3.4.0", "3.4.0"), ("3.4.31", "3.4.0"), ("3.4.32", "3.4.32"),

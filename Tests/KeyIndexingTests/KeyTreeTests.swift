@@ -1,4 +1,5 @@
 import ByteCoding
+import TestRunning
 import TestSupport
 import Testing
 
@@ -33,7 +34,7 @@ extension KeyTree {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct KeyTreeTests {
   private static let names = (0..<7).map { Array("key-\($0)".utf8) }
 

@@ -1,9 +1,10 @@
 import Foundation
 import KeyIndexing
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct TranscriptTests {
   private func answers(_ script: String, _ rules: KeyIndexRules = .latest) -> [String] {
     var transcript = KeyIndexTranscript(rules: rules)

@@ -1,12 +1,13 @@
 import ByteCoding
 import EtcdMessages
 import SchemaFormat
+import TestRunning
 import TestSupport
 import Testing
 
 @testable import KeyIndexing
 
-@Suite
+@Suite(.deadline)
 struct `treeIndex` {
   private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
 

@@ -1,8 +1,9 @@
 import ByteCoding
 import KubernetesObjects
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct AppliedObjectTests {
   private func json(_ text: String) throws -> JSONValue {
     try JSONValue(parsing: Array(text.utf8).rawSpan)

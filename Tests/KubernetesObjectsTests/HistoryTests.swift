@@ -1,10 +1,11 @@
 import DamageRecipes
 import EtcdMessages
 import KubernetesObjects
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct LineDiffTests {
   /// Applies a unified diff as `patch` does, and checks its context and line numbers.
   private func apply(_ diff: [String], to old: [String]) -> [String] {
@@ -46,7 +47,7 @@ struct LineDiffTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct RequestedVersionsTests {
   private let key = "/registry/configmaps/shop/x"
 

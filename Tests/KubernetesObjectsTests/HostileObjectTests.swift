@@ -1,10 +1,11 @@
 import ByteCoding
 import KubernetesObjects
 import ProtoWire
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct HostileObjectTests {
   private let encoder = ObjectEncoder()
 

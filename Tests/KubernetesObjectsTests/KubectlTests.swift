@@ -5,6 +5,7 @@ import EtcdMessages
 import Foundation
 import KubernetesObjects
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
@@ -37,7 +38,7 @@ private struct StoppedCluster {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct KubectlTests {
   private let cluster: StoppedCluster
 

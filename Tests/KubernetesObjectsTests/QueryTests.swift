@@ -1,8 +1,9 @@
 import ByteCoding
 import KubernetesObjects
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct QueryTests {
   private func object() throws -> JSONValue {
     let text = """

@@ -1,5 +1,6 @@
 import ByteCoding
 import KubernetesObjects
+import TestRunning
 import Testing
 
 /// A kind with its API version.
@@ -35,7 +36,7 @@ struct Kind: Sendable, CustomTestStringConvertible {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct RoundTripTests {
   private let encoder = ObjectEncoder()
 

@@ -1,9 +1,10 @@
 import ByteCoding
+import TestRunning
 import Testing
 
 @testable import KubernetesObjects
 
-@Suite
+@Suite(.deadline)
 struct SelectionTests {
   private static let definition = """
     {"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition","spec":{\

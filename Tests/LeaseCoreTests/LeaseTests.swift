@@ -1,9 +1,10 @@
 internal import EtcdMessages
 internal import LeaseCore
 internal import ProtoWire
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct LeaseTests {
   private let start = Instant(milliseconds: 0)
 

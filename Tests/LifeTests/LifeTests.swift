@@ -1,9 +1,11 @@
 import Foundation
 import PropertyTesting
+import TestRunning
 import Testing
 
 /// Random lives of real servers: `verify` never accuses a healthy member.
 @Suite(
+  .deadline,
   .serialized,
   .enabled(
     if: ["1", "lab"].contains(ProcessInfo.processInfo.environment["ASSAY_PEERS"]),

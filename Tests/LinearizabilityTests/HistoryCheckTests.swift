@@ -1,7 +1,8 @@
 import Linearizability
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct HistoryCheckTests {
   private typealias Action = HistoryCheck<Register>.Action
 
@@ -56,7 +57,7 @@ struct HistoryCheckTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct KeySpaceCheckTests {
   private func verdict(_ lines: String) throws -> HistoryVerdict {
     try RecordedHistory(parsing: Array(lines.utf8)).verdicts(initialValue: nil, workMax: 100_000)[0]

@@ -1,8 +1,9 @@
 import Linearizability
+import TestRunning
 import Testing
 
 /// Histories as text, in each format.
-@Suite
+@Suite(.deadline)
 struct RecordedHistoryTests {
   private func history(_ text: String) throws(HistoryError) -> RecordedHistory {
     try RecordedHistory(parsing: Array(text.utf8))

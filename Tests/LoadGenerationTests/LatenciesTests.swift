@@ -1,8 +1,9 @@
 import LoadGeneration
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct LatenciesTests {
   @Test(arguments: [1, 2, 10, 999, 5_000])
   func `quantiles are at most a 64th too high, and octaves are exact`(count: Int) {

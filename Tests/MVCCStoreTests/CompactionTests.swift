@@ -3,9 +3,10 @@ import ByteCoding
 import KeyIndexing
 import MVCCStore
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct CompactionTests {
   /// Creates a store in which revisions 2 to 7 put a and b in turn, and revision 8 deletes a.
   private func stage(_ rules: StoreRules = .latest) throws -> StoreStage {
@@ -102,7 +103,7 @@ struct CompactionTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct ConsistentIndexTests {
   private func saved(_ stage: StoreStage) throws -> UInt64? {
     try stage.store.backend.value(for: bytes("consistent_index"), in: .meta)

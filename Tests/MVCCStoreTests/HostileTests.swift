@@ -7,11 +7,12 @@ import KeyIndexing
 import MVCCStore
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import TestSupport
 import Testing
 
 /// Rows that no store would write, in an otherwise sound database.
-@Suite
+@Suite(.deadline)
 struct HostileTests {
   @Test func `rows of any numbers give answers or errors, and no trap`() throws {
     let openedCount = try (0..<60).count { try opens(seed: $0) }

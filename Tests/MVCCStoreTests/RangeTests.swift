@@ -1,9 +1,10 @@
 import EtcdMessages
 import MVCCStore
 import ProtoWire
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct RangeTests {
   /// Creates a store with keys a to d; c was written twice, last of all, and b has the highest
   /// value.

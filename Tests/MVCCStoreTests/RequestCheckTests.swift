@@ -2,6 +2,7 @@ import EtcdMessages
 import MVCCStore
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 
 /// Operations of a branch, and whether they change a key twice.
@@ -37,7 +38,7 @@ struct DuplicateCase: Sendable {
   ]
 }
 
-@Suite
+@Suite(.deadline)
 struct RequestCheckTests {
   private let check = RequestCheck()
 

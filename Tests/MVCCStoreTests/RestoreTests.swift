@@ -8,6 +8,7 @@ import MVCCStore
 import ProtoWire
 import SchemaFormat
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
@@ -45,7 +46,7 @@ struct RealStore: Sendable, CustomTestStringConvertible {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct RestoreTests {
   @Test(arguments: RealStore.all)
   func `a real database has the revision and the hash its server told`(real: RealStore) throws {

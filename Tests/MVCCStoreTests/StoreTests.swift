@@ -4,9 +4,10 @@ import EtcdMessages
 import MVCCStore
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct StoreTests {
   @Test func `the first write makes revision two`() throws {
     let stage = try StoreStage()

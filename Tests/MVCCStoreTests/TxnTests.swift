@@ -2,6 +2,7 @@ import EtcdMessages
 import MVCCStore
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 
 /// Short forms for operations.
@@ -79,7 +80,7 @@ struct CompareCase: Sendable {
   ]
 }
 
-@Suite
+@Suite(.deadline)
 struct TxnTests {
   private func txn(
     _ stage: StoreStage,

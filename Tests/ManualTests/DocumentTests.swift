@@ -1,11 +1,12 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 
 @testable import assay
 
 /// What the documents say of the repository and of the command line is there.
-@Suite
+@Suite(.deadline)
 struct DocumentTests {
   @Test func `the README opens with one sentence, and has at most 900 words`() throws {
     let readme = try Document("README.md")

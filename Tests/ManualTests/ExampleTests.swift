@@ -1,4 +1,5 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
@@ -7,7 +8,7 @@ import ToolDriver
 ///
 /// With `REWRITE=1` in the environment, an output that differs is replaced by the current one: then
 /// read the diff.
-@Suite
+@Suite(.deadline)
 struct ExampleTests {
   @Test(arguments: try Document.withExamples().filter { !$0.offlineBlocks.isEmpty })
   func `the examples print what the document shows`(document: Document) throws {
@@ -78,6 +79,7 @@ struct ExampleTests {
 
 /// The documents whose examples start servers, one after the other because they share their ports.
 @Suite(
+  .deadline,
   .serialized,
   .enabled(
     if: ProcessInfo.processInfo.environment["ASSAY_PEERS"] != nil,

@@ -1,8 +1,9 @@
 import Findings
+import TestRunning
 import Testing
 
 /// `Tools/Manual/findings.md` is made from the catalogue; `REWRITE=1` writes it anew.
-@Suite
+@Suite(.deadline)
 struct FindingsReferenceTests {
   private static let path = "Tools/Manual/findings.md"
 

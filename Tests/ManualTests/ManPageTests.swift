@@ -1,10 +1,11 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
 @testable import assay
 
-@Suite
+@Suite(.deadline)
 struct ManPageTests {
   @Test func `the tool and each verb have a page, with every option`() throws {
     let scratch = try Scratch()

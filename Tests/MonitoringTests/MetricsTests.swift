@@ -1,8 +1,9 @@
 import Environment
 import Monitoring
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct MetricsTests {
   private func text(_ write: (inout MetricsText) -> Void) -> String {
     var text = MetricsText()

@@ -1,11 +1,12 @@
 internal import Foundation
 internal import LawCatalog
 internal import PropertyTesting
+import TestRunning
 internal import TestSupport
 import Testing
 
 /// Keeps `Tests/MutantsTests/Mutants` true to the sources, without building a mutant.
-@Suite
+@Suite(.deadline)
 struct MutantDataTests {
   private let mutants: [Mutant]
 

@@ -1,9 +1,10 @@
 import SystemIO
+import TestRunning
 import Testing
 
 @testable import Networking
 
-@Suite
+@Suite(.deadline)
 struct EventLoopTests {
   @Test func `timers run in the order of their deadlines, and canceled ones never`() throws {
     try onLoop { loop, end in

@@ -1,10 +1,11 @@
 import ByteCoding
+import TestRunning
 import TestSupport
 import Testing
 
 @testable import Networking
 
-@Suite
+@Suite(.deadline)
 struct HTTP1ParserTests {
   private static let message = Array(
     """

@@ -1,9 +1,10 @@
 import ByteCoding
+import TestRunning
 import Testing
 
 @testable import Networking
 
-@Suite
+@Suite(.deadline)
 struct HTTP2ClientTests {
   private final class Collector: HTTP2ResponseHandler {
     var body: [UInt8] = []

@@ -1,8 +1,9 @@
+import TestRunning
 import Testing
 
 @testable import Networking
 
-@Suite
+@Suite(.deadline)
 struct HTTP2Tests {
   private typealias Frame = HTTP2TestClient.Frame
 

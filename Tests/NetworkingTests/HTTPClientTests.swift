@@ -1,9 +1,10 @@
+import TestRunning
 import TestSupport
 import Testing
 
 @testable import Networking
 
-@Suite
+@Suite(.deadline)
 struct HTTPClientTests {
   @Test func `requests are answered over one kept connection`() throws {
     try onLoop { loop, end in

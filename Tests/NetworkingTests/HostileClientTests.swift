@@ -1,9 +1,10 @@
+import TestRunning
 import TestSupport
 import Testing
 
 @testable import Networking
 
-@Suite
+@Suite(.deadline)
 struct HostileClientTests {
   private typealias Frame = HTTP2TestClient.Frame
 

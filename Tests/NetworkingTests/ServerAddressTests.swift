@@ -1,8 +1,9 @@
 import Networking
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct ServerAddressTests {
   @Test(arguments: [
     "http://127.0.0.1:2379", "https://localhost:1", "http://[::1]:65535", "unix://localhost:20000",

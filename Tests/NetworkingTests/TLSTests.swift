@@ -1,10 +1,11 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 
 @testable import Networking
 
-@Suite
+@Suite(.deadline)
 struct TLSTests {
   /// Two ends, and what comes of their handshake.
   struct Case: Sendable, CustomTestStringConvertible {

@@ -1,9 +1,10 @@
+import TestRunning
 import TestSupport
 import Testing
 
 @testable import Networking
 
-@Suite
+@Suite(.deadline)
 struct WebSocketTests {
   /// Returns a masked frame of a client.
   private func frame(_ first: UInt8, _ payload: [UInt8]) -> [UInt8] {

@@ -1,4 +1,5 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
@@ -6,7 +7,7 @@ import ToolDriver
 @testable import Explaining
 
 /// The commands that explanations print in general form, carried out on damaged directories.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct AdviceTests {
   private let scratch: Scratch
   private let member: AdvisedMember

@@ -1,10 +1,11 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// The metrics and the alert rules, under a real Prometheus that scrapes a real node_exporter.
-@Suite(.enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct AlertTests {
   @Test func `of two backups, the alert fires for the damaged one alone`() throws {
     let (scratch, port) = (try Scratch(), Ports.takeTwo())

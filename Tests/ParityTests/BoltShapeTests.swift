@@ -2,10 +2,11 @@ import BoltStore
 import Foundation
 import PropertyTesting
 import SystemIO
+import TestRunning
 import Testing
 import ToolDriver
 
-@Suite(.enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct BoltShapeTests {
   @Test func `given the same transactions both write trees of the same shape`() throws {
     try Self.law(

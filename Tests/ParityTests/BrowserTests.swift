@@ -1,10 +1,15 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// The page of `assay verify --html` in headless Chromium.
-@Suite(.serialized, .enabled(if: Release.isWanted, "needs Chromium: run Tools/check peers"))
+@Suite(
+  .deadline,
+  .serialized,
+  .enabled(if: Release.isWanted, "needs Chromium: run Tools/check peers")
+)
 struct BrowserTests {
   /// Loads the unchanged page in a frame, and prints what the browser has made of it.
   private static let probe = """

@@ -1,9 +1,10 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
 /// What clients see of `assayd` and of the real server, command by command.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct ClientSessionTests {
   private static let keys = """
     ctl put a 1; ctl put b 2; ctl put ab 3; ctl get a -w json

@@ -1,4 +1,5 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
@@ -54,7 +55,7 @@ private struct Comparison: Decodable {
 }
 
 /// Real clusters of three, stopped, damaged and brought back.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct ComparedMembersTests {
   /// A cluster that was killed under load, one member after another.
   private func killedCluster(_ release: Release, _ scratch: Scratch) throws -> PeerCluster {

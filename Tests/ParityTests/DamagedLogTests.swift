@@ -1,4 +1,5 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
@@ -7,7 +8,7 @@ import ToolDriver
 ///
 /// The database is made to lag far behind the log, so that much of the log may be lost in a way that
 /// only the log shows.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct DamagedLogTests {
   /// One way to damage the last segment of a log.
   struct Damage: Sendable {

@@ -13,12 +13,14 @@ import ProtoWire
 import Replay
 import SchemaFormat
 import SystemIO
+import TestRunning
 import Testing
 import ToolDriver
 
 /// The state machine beside a real server: the same requests, the same answers, the same hash; and
 /// then the server's log through the state machine, held against the server's database.
 @Suite(
+  .deadline,
   .serialized,
   .enabled(if: Release.isWanted, "\(Release.reason)")
 )

@@ -1,9 +1,10 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
 /// Digests of a real member, and the steps that `verify` prints with them.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct DigestStepsTests {
   /// Starts a lone member whose first twenty values are older than its log, and takes `old.db`.
   private func restoredMember(_ release: Release, _ scratch: Scratch) throws -> PeerCluster {

@@ -1,11 +1,12 @@
 import EtcdMessages
 import Foundation
 import ProtoWire
+import TestRunning
 import Testing
 import ToolDriver
 
 /// Real etcd takes what `assay export` writes.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct ExportedKeysTests {
   /// Keys and values with every kind of byte.
   private func fill(_ peer: Peer) throws {

@@ -1,8 +1,9 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct FreshDirectoryTests {
   /// A little of everything a server keeps: rows, transactions, leases, compaction, users.
   private func load(_ peer: Peer) throws {
@@ -69,7 +70,7 @@ struct FreshDirectoryTests {
   }
 }
 
-@Suite(.enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct SnapshotStatusTests {
   @Test func `both tools say the same of every fixture`() throws {
     for fixture in try Fixture.all() {

@@ -1,9 +1,10 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
 /// A member whose quota is full gets room without a running server.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct FullMemberTests {
   @Test(arguments: Release.allCases)
   func `a revision that a killed member had only in its log can be compacted`(

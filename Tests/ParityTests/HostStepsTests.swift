@@ -1,9 +1,10 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
 /// Real members behind a real sshd, and the steps that `verify` prints for them.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct HostStepsTests {
   /// Lets three members write, of which the third misses the last keys; the second loses a page.
   private func outage(_ release: Release, _ scratch: Scratch) throws -> PeerCluster {

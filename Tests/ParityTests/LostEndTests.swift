@@ -1,9 +1,10 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
 /// A disk that has lost the end of the log, and other late writes with it.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct LostEndTests {
   @Test(arguments: Lab.releases(turn: 0))
   func `a lone member that serves a state before its snapshot has an error`(release: Release) throws

@@ -1,8 +1,9 @@
+import TestRunning
 import Testing
 import ToolDriver
 
 /// `assayd` and real servers in one cluster.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct MixedClusterTests {
   /// The hashes of the key space that the members report at the same revision; one if they agree.
   private func hashes(_ cluster: PeerCluster) throws -> Set<String> {

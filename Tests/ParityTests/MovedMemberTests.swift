@@ -2,11 +2,12 @@ import ClusterState
 import DataDirRepair
 import Foundation
 import SystemIO
+import TestRunning
 import Testing
 import ToolDriver
 
 /// Members that were told new peer URLs by `assay repair`, with real servers started on them.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct MovedMemberTests {
   @Test(arguments: Lab.releases(turn: 1))
   func `a cluster whose hosts have all moved starts again and keeps its keys`(

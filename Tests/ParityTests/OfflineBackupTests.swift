@@ -2,12 +2,13 @@ import Foundation
 import Replay
 import SchemaFormat
 import SystemIO
+import TestRunning
 import Testing
 import ToolDriver
 
 /// `assay snap backup` of a killed server's directory, beside `etcdctl snapshot save` after its
 /// restart.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct OfflineBackupTests {
   /// Changes every kind of data, most of it after the database's last commit.
   private func change(_ peer: Peer) throws {

@@ -1,12 +1,13 @@
 import Environment
 import Foundation
 import SystemIO
+import TestRunning
 import Testing
 import ToolDriver
 
 /// What `assay verify` prints as steps, carried out as an operator would, with a server started on
 /// the result.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct PrintedStepsTests {
   /// Number of directories to treat in parallel; most of the time is waiting for servers.
   private static let runner = ThreadRunner(workerCount: 8)

@@ -3,10 +3,11 @@ import Foundation
 import PropertyTesting
 import RepairLaws
 import SchemaFormat
+import TestRunning
 import Testing
 import ToolDriver
 
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct RepairLawTests {
   private struct Answer: Decodable {
     struct Pair: Decodable {

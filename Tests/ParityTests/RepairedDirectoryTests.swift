@@ -1,9 +1,10 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct RepairedDirectoryTests {
   /// A directory whose log was cut, and the server it came from.
   struct Cut: Sendable, CustomTestStringConvertible {

@@ -7,11 +7,12 @@ import Foundation
 import FuzzEngine
 import ProtoWire
 import SystemIO
+import TestRunning
 import Testing
 import ToolDriver
 
 /// Members that `assay repair` has made from damaged ones, with a real server started on each.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct RepairedMemberTests {
   /// Damage after which nothing proves what the member held.
   private static let helpless: Set<String> = ["only snapshot files are left"]

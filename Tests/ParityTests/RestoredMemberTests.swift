@@ -2,12 +2,13 @@ import DataDirReading
 import Environment
 import Foundation
 import SystemIO
+import TestRunning
 import Testing
 import ToolDriver
 
 /// `assay snap restore` beside `snapshot restore` of etcd's own tools, and real servers on what it
 /// writes.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct RestoredMemberTests {
   private let disk = DiskFileSystem()
 

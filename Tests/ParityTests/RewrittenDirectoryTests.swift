@@ -5,12 +5,13 @@ import Foundation
 import ProtoWire
 import SchemaFormat
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// Real etcd goes on with what our engine did to its database.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct RewrittenDirectoryTests {
   /// Ways to write all of a database anew that change nothing in it.
   enum Rewriting: CaseIterable {

@@ -4,11 +4,12 @@ import Foundation
 import MemberDriver
 import SchemaFormat
 import SystemIO
+import TestRunning
 import Testing
 import ToolDriver
 
 /// Real etcd goes on where our `Member` has stopped, and the other way round.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct RunningMemberTests {
   private let disk = DiskFileSystem()
 

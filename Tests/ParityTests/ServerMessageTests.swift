@@ -1,12 +1,13 @@
 import DamageRecipes
 import Explaining
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// The catalogue of messages beside the programs that print them.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct ServerMessageTests {
   /// A directory that no server starts on, and what its log must be explained as.
   struct Start: Sendable, CustomTestStringConvertible {
@@ -106,7 +107,7 @@ struct ServerMessageTests {
   }
 }
 
-@Suite(.enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct CatalogueWordTests {
   /// Messages that came to a minor release, or left it, with a patch of its own, and such as are put
   /// together from parts or belong to another architecture.
@@ -194,7 +195,7 @@ extension KnownMessage {
 }
 
 /// Needs no server, so that a renamed recipe is noticed in every run.
-@Suite
+@Suite(.deadline)
 struct ServerMessageDamageTests {
   @Test(arguments: ServerMessageTests.Start.all)
   func `every named damage has a recipe`(start: ServerMessageTests.Start) throws {

@@ -1,10 +1,11 @@
 import ByteCoding
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
 /// `assay` reads the directory of real etcd while that serves.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct ServingMemberTests {
   /// A server over the folder `d`, and a shell beside it.
   private struct Host {

@@ -1,11 +1,12 @@
 internal import EtcdMessages
 internal import EtcdSimulation
 internal import Foundation
+import TestRunning
 internal import Testing
 internal import ToolDriver
 
 /// Real servers take over the disks of a simulated cluster.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct SimulatedClusterTests {
   @Test(arguments: 0..<(Lab.isWhole ? 60 : 6))
   func `etcd serves all that a simulated cluster had acknowledged when its power failed`(seed: Int)

@@ -1,11 +1,12 @@
 import DamageRecipes
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// `assay preflight` beside the starts of real servers, of every release that is at hand.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct UpgradeTests {
   private func expectAgreement(_ release: ServerRelease, on path: String, _ name: String) throws {
     let run = try Tool.assay("preflight", path, "--to", release.version)

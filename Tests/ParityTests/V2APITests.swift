@@ -1,11 +1,12 @@
 import HTTPDriver
 import Networking
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// The v2 API of `assayd` beside that of a real server.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct V2APITests {
   /// Runs `body` against a new real server and a new `assayd` with the same URLs, and compares.
   private func compare(_ release: Release, _ body: (WebClient, String) throws -> [String]) throws {

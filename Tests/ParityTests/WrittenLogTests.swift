@@ -8,13 +8,14 @@ import SchemaFormat
 import SnapFormat
 import SnapStore
 import SystemIO
+import TestRunning
 import Testing
 import ToolDriver
 import WALFormat
 import WALStore
 
 /// Real etcd goes on with logs and snapshots of our engines, and they with those of etcd.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct WrittenLogTests {
   private let disk = DiskFileSystem()
 

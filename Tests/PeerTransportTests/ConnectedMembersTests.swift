@@ -9,6 +9,7 @@ import ProtoWire
 import RaftCore
 import SchemaFormat
 import SystemIO
+import TestRunning
 import Testing
 import ToolDriver
 
@@ -115,7 +116,7 @@ private final class StatusReader: HTTPResponseHandler {
   func ended(_ error: NetworkError?) { if status == nil { status = 0 } }
 }
 
-@Suite
+@Suite(.deadline)
 struct ConnectedMembersTests {
   @Test
   func `members agree over sockets, and one that was away catches up with a snapshot`() throws {

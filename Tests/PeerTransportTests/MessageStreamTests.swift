@@ -3,9 +3,10 @@ import PeerTransport
 internal import ProtoWire
 import RaftCore
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct MessageStreamTests {
   /// Appends that follow each other, one that starts elsewhere, and one of another term.
   private static let appends: [Message] = {

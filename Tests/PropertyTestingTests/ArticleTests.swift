@@ -1,6 +1,7 @@
 internal import Environment
 internal import PropertyTesting
 internal import SystemIO
+import TestRunning
 internal import Testing
 
 /// A page of the documentation, whose code must match the tests.
@@ -50,7 +51,7 @@ struct Article {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct ArticleTests {
   @Test func `all code of the documentation is compiled and run by a test`() throws {
     let sources = try ["FirstLawTests", "FirstMachineTests"].map { name in

@@ -1,9 +1,10 @@
 internal import Environment
 internal import PropertyTesting
 internal import Synchronization
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct CheckTests {
   private let good = Law("numbers are what they are", cases: 50) { choices in
     let number = choices.below(100)

@@ -1,8 +1,9 @@
+import TestRunning
 internal import Testing
 
 @testable internal import PropertyTesting
 
-@Suite
+@Suite(.deadline)
 struct ChoicesTests {
   /// Returns draws of every kind as text.
   private static func everything(_ choices: Choices) -> String {

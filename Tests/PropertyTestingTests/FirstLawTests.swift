@@ -1,4 +1,5 @@
 import PropertyTesting
+import TestRunning
 import Testing
 
 // The code of the article “Your first law, and a stateful model in ten minutes”, as it stands there.
@@ -56,7 +57,7 @@ private func merged(_ ranges: [Range<Int>]) -> [Range<Int>] {
   return merged
 }
 
-@Suite
+@Suite(.deadline)
 struct RangeTests {
   @Test func `merging ranges keeps what they cover`() throws {
     try Law("merging ranges keeps what they cover") { choices in
@@ -95,7 +96,7 @@ struct RangeTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct FirstLawTests {
   @Test(arguments: 0..<20 as Range<UInt64>)
   func `the wrong way to merge has the counterexample that the article prints`(seed: UInt64) throws

@@ -1,4 +1,5 @@
 import PropertyTesting
+import TestRunning
 import Testing
 
 // The code of the article “Your first law, and a stateful model in ten minutes”, as it stands there.
@@ -125,7 +126,7 @@ private struct CacheMachine: Machine {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct CacheTests {
   @Test func `a cache keeps the values that were used last`() throws {
     try Law(
@@ -154,7 +155,7 @@ private struct FlakyDisk {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct LogTests {
   @Test func `a log holds what was acknowledged`() throws {
     try Law("a log holds what was acknowledged") { choices in
@@ -176,7 +177,7 @@ struct LogTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct FirstMachineTests {
   @Test(arguments: 0..<20 as Range<UInt64>)
   func `the wrong cache has the counterexample that the article prints`(seed: UInt64) throws {

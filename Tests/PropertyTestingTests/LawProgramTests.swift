@@ -1,8 +1,9 @@
 internal import PropertyTesting
 internal import Synchronization
+import TestRunning
 internal import Testing
 
-@Suite struct `Program of laws` {
+@Suite(.deadline) struct `Program of laws` {
   /// What the program printed, and its exit status.
   private struct Run {
     var status: Int32

@@ -1,9 +1,10 @@
 internal import Environment
 internal import PropertyTesting
 internal import Synchronization
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct SavedFailureTests {
   /// A law with a bug that can be fixed, and the values it has drawn.
   private final class Patient: Sendable {

@@ -1,5 +1,6 @@
 import Environment
 internal import Synchronization
+import TestRunning
 internal import Testing
 
 @testable internal import PropertyTesting
@@ -18,7 +19,7 @@ struct BadLaw: CustomTestStringConvertible, Sendable {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct ShrinkingTests {
   static let seeds: Range<UInt64> = 0..<12
 

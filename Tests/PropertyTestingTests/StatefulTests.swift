@@ -1,7 +1,8 @@
 internal import PropertyTesting
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct StatefulTests {
   static let seeds: Range<UInt64> = 0..<20
 

@@ -1,7 +1,8 @@
 import PropertyTesting
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct TrapTests {
   @Test func `a case that traps is named with its law and its seed`() async throws {
     let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {

@@ -1,8 +1,9 @@
 internal import ByteCoding
 internal import ProtoWire
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct ProtoMessageTests {
   @Test func `an empty message is what each generation makes of it`() {
     #expect(Sample().encoded(as: .google) == [])

@@ -1,8 +1,9 @@
 internal import ByteCoding
 internal import ProtoWire
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct ProtoReaderTests {
   @Test(
     arguments: [

@@ -1,8 +1,9 @@
 import Networking
 import Proxying
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct GatewayEndpointsTests {
   @Test func `connections go by weight to the healthy servers of the best priority`() {
     let servers = ["a", "b", "c"].map { ServerAddress(.host($0, port: 1)) }

@@ -1,11 +1,12 @@
 import ClientEngine
 import EtcdMessages
 import ProtoWire
+import TestRunning
 import Testing
 
 @testable import Proxying
 
-@Suite
+@Suite(.deadline)
 struct RangeCacheTests {
   private let response = RangeResponse.with { $0.header = ResponseHeader(revision: 5) }
 

@@ -3,11 +3,12 @@ import ClientEngine
 import EtcdMessages
 import PropertyTesting
 import ProtoWire
+import TestRunning
 import Testing
 
 @testable import Proxying
 
-@Suite
+@Suite(.deadline)
 struct SharingTests {
   /// A watcher of all keys that keeps what it gets.
   private final class Watcher {

@@ -1,9 +1,10 @@
 internal import EtcdMessages
 internal import RaftCore
+import TestRunning
 internal import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct ConfChangerTests {
   private static let window = Inflights(capacity: 4, byteCountMax: .max)
 

@@ -1,9 +1,10 @@
 internal import EtcdMessages
 internal import RaftCore
+import TestRunning
 import Testing
 
 /// > Source: raft-interaction.md §3.
-@Suite
+@Suite(.deadline)
 struct DescribeTests {
   @Test(arguments: [
     ("", "\"\""), ("a b", "\"a b\""), ("\"\\", "\"\\\"\\\\\""),

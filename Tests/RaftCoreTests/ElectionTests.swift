@@ -1,9 +1,10 @@
 internal import EtcdMessages
+import TestRunning
 import Testing
 
 @testable internal import RaftCore
 
-@Suite
+@Suite(.deadline)
 struct ElectionTests {
   @Test func `a member without a leader campaigns after one to two timeouts`() throws {
     var found: Set<Int> = []

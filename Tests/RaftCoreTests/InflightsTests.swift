@@ -1,9 +1,10 @@
+import TestRunning
 internal import TestSupport
 import Testing
 
 @testable internal import RaftCore
 
-@Suite
+@Suite(.deadline)
 struct InflightsTests {
   @Test(arguments: 1...9)
   func `the ring buffer behaves like a list`(capacity: Int) {

@@ -1,9 +1,10 @@
 internal import EtcdMessages
 internal import RaftCore
+import TestRunning
 import Testing
 
 /// > Source: features.md RAFT-33.
-@Suite
+@Suite(.deadline)
 struct MemoryStorageTests {
   private func storage(_ terms: [UInt64], compactedTo index: UInt64 = 0) throws -> MemoryStorage {
     var storage = MemoryStorage()

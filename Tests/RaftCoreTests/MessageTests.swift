@@ -1,12 +1,13 @@
 internal import ByteCoding
 internal import EtcdMessages
 internal import ProtoWire
+import TestRunning
 internal import TestSupport
 import Testing
 
 @testable internal import RaftCore
 
-@Suite
+@Suite(.deadline)
 struct MessageTests {
   /// A message of any type and sender; most of its numbers are small enough to be plausible.
   private func randomMessage(_ random: inout SeededGenerator) -> Message {

@@ -1,9 +1,10 @@
+import TestRunning
 internal import TestSupport
 import Testing
 
 @testable internal import RaftCore
 
-@Suite
+@Suite(.deadline)
 struct ProgressTests {
   private func progress(next: UInt64 = 5, capacity: Int = 2) -> Progress {
     Progress(id: 1, next: next, inflights: Inflights(capacity: capacity, byteCountMax: .max))

@@ -1,4 +1,5 @@
 internal import RaftCore
+import TestRunning
 import Testing
 
 /// Quorums by definition: sets that contain more than half of the voters.
@@ -29,7 +30,7 @@ private enum BruteForce {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct QuorumTests {
   /// All sets of voters from a few ids.
   private static func subsets(of count: Int) -> [MajorityConfig] {

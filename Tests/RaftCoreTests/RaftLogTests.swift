@@ -1,5 +1,6 @@
 internal import EtcdMessages
 internal import ProtoWire
+import TestRunning
 internal import TestSupport
 import Testing
 
@@ -24,7 +25,7 @@ private struct PlainLog {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct RaftLogTests {
   private let limit = SizeLimit(byteCountMax: .max, generation: .google)
 

@@ -1,10 +1,11 @@
 internal import EtcdMessages
+import TestRunning
 import Testing
 
 @testable internal import RaftCore
 
 /// > Source: features.md RAFT-25 to RAFT-27.
-@Suite
+@Suite(.deadline)
 struct ReadIndexTests {
   @Test(arguments: [Config.EarlierBehavior(), .readContextInHeartbeats])
   func `a read waits until a quorum confirms the leader`(

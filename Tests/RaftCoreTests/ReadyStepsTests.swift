@@ -1,9 +1,10 @@
 internal import EtcdMessages
+import TestRunning
 import Testing
 
 @testable internal import RaftCore
 
-@Suite
+@Suite(.deadline)
 struct ReadyStepsTests {
   /// The names of a work's steps, with the types of the messages.
   private static func names(_ steps: ReadySteps) -> [String] {

@@ -1,9 +1,10 @@
 internal import EtcdMessages
+import TestRunning
 import Testing
 
 @testable internal import RaftCore
 
-@Suite
+@Suite(.deadline)
 struct ReplicationTests {
   @Test func `all members apply the same entries in the same order`() throws {
     var group = try Group(3)

@@ -1,9 +1,10 @@
 internal import DataDriven
 internal import RaftInteraction
+import TestRunning
 import Testing
 
 /// Commands that make etcd-io/raft panic, so no transcript can contain its answer.
-@Suite
+@Suite(.deadline)
 struct RefusalTests {
   private var environment = InteractionEnvironment()
 

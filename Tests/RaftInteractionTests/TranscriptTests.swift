@@ -1,6 +1,7 @@
 internal import DataDriven
 import Foundation
 internal import RaftInteraction
+import TestRunning
 internal import TestSupport
 import Testing
 
@@ -43,7 +44,7 @@ struct Transcript: Sendable, CustomTestStringConvertible {
 }
 
 /// Our scenarios with the answers of etcd-io/raft; see `Fixtures/README.md` for their origin.
-@Suite
+@Suite(.deadline)
 struct TranscriptTests {
   private static let folders: [CommandSuite: String] = [
     .interaction: "Fixtures/raft/interaction", .quorum: "Fixtures/raft/quorum",
@@ -70,6 +71,7 @@ struct TranscriptTests {
 
 /// Transcripts outside the repository, which need not exist.
 @Suite(
+  .deadline,
   .enabled(if: Transcript.isThere("../shared/vectors"), "there is no ../shared/vectors")
 )
 struct SharedTranscriptTests {

@@ -8,6 +8,7 @@ import EtcdMember
 import EtcdMessages
 import MemberDriver
 import SchemaFormat
+import TestRunning
 import Testing
 
 @testable import PropertyTesting
@@ -183,7 +184,7 @@ private final class ReplacementTrial {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct ReplacementLawTests {
   @Test func `after any faults the same command replaces the member, and loses no write`() throws {
     // Cases are slow, so a run has few and always the same; `ASSAY_SEED` chooses others.

@@ -6,9 +6,10 @@ import Environment
 import Replay
 import SchemaFormat
 import SystemIO
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct DatabaseRebuildTests {
   private static let database = "member/snap/db"
   private static let received = "member/snap/0000000000000001.snap.db"

@@ -10,6 +10,7 @@ import LeaseCore
 import ProtoWire
 import Replay
 import SchemaFormat
+import TestRunning
 import Testing
 
 @testable import Applying
@@ -250,7 +251,7 @@ struct Life: Sendable, CustomTestStringConvertible {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct DoubtTests {
   private func text(_ report: ReplayReport) -> Comment { "\(report.lines { text, _ in text })" }
 

@@ -5,6 +5,7 @@ import EtcdMessages
 import ProtoWire
 import Replay
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 import WALFormat
@@ -48,7 +49,7 @@ extension EntryLog {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct EntryLogTests {
   @Test func `a log with an impossible size is not replayed`() throws {
     let name = "member/wal/\(SegmentName(sequence: 0, firstIndex: 0).fileName)"

@@ -8,6 +8,7 @@ import Findings
 import Histories
 import Replay
 import SchemaFormat
+import TestRunning
 import Testing
 
 /// A number in a directory, set to a value that no server writes.
@@ -63,7 +64,7 @@ struct ExtremeNumber: Sendable, CustomTestStringConvertible {
 }
 
 /// A damaged file can have any numbers; arithmetic on them must not trap.
-@Suite
+@Suite(.deadline)
 struct ExtremeNumberTests {
   @Test(arguments: ExtremeNumber.all, ExtremeNumber.values)
   func `extreme numbers in a directory trap no check, replay or comparison`(

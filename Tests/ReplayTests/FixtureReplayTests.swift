@@ -8,6 +8,7 @@ import EtcdMessages
 import Replay
 import SchemaFormat
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
@@ -97,7 +98,7 @@ struct RealDirectory: Sendable, CustomTestStringConvertible {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct FixtureReplayTests {
   @Test(arguments: RealDirectory.all)
   func `the log produces every row of the database and the server's hash`(
@@ -133,7 +134,7 @@ struct FixtureReplayTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct DamagedReplayTests {
   private static let small = RealDirectory.all[3]
 
@@ -210,7 +211,7 @@ struct DamagedReplayTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct HostileEntryTests {
   /// Entries with valid checksums can still hold anything: each is applied, refused, or stops the
   /// replay, and none traps.

@@ -7,6 +7,7 @@ import EtcdMessages
 import ProtoWire
 import Replay
 import SchemaFormat
+import TestRunning
 import TestSupport
 import Testing
 import WALFormat
@@ -76,7 +77,7 @@ extension InMemoryFileSystem {
 
 /// Most logs of real members begin long after their databases, because etcd removes segments that a
 /// snapshot covers.
-@Suite
+@Suite(.deadline)
 struct LaterLogTests {
   @Test(arguments: RealDirectory.all, [2, 5, 10, 50, 90])
   func `rows of an intact database are proven or unproven, never different`(

@@ -7,6 +7,7 @@ import Findings
 import ProtoWire
 import Replay
 import SchemaFormat
+import TestRunning
 import TestSupport
 import Testing
 
@@ -41,7 +42,7 @@ extension InternalRaftRequest.Request {
 }
 
 /// A disk that drops a write leaves a database that is well-formed, and lacks the effect of an entry.
-@Suite
+@Suite(.deadline)
 struct LostWriteTests {
   private typealias Request = ScriptedMember.Request
 

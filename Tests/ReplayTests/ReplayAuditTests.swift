@@ -8,6 +8,7 @@ import Findings
 import Replay
 import SchemaFormat
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
@@ -21,7 +22,7 @@ func verified(_ files: InMemoryFileSystem) throws -> TargetReport {
   try ReplayAudit(files).verify("/").report
 }
 
-@Suite
+@Suite(.deadline)
 struct ReplayAuditTests {
   @Test(arguments: RealDirectory.all)
   func `all rows of a healthy directory are proven`(real: RealDirectory) throws {

@@ -3,6 +3,7 @@ import DataDirReading
 import Environment
 import EtcdMessages
 import Replay
+import TestRunning
 import TestSupport
 import Testing
 import WALFormat
@@ -125,7 +126,7 @@ private struct RandomLog {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct ValidEntriesTests {
   /// The member has entries of an old leader that were never committed.
   @Test func `a snapshot from the leader takes the place of a log that differs`() {

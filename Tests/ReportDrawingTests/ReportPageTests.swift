@@ -12,12 +12,13 @@ import Findings
 import Foundation
 import Histories
 import ProtoWire
+import TestRunning
 import TestSupport
 import Testing
 
 @testable import ReportDrawing
 
-@Suite
+@Suite(.deadline)
 struct ReportPageTests {
   private func draw(
     _ files: [String: [UInt8]],

@@ -1,8 +1,9 @@
 import ByteCoding
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct KubernetesObjectTests {
   /// Encodes a length-delimited protobuf field.
   private static func field(_ number: UInt8, _ bytes: [UInt8]) -> [UInt8] {

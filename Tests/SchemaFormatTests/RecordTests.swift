@@ -2,9 +2,10 @@ import ByteCoding
 import EtcdMessages
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct RecordTests {
   private static let members: [(MemberRecord, String)] = [
     (

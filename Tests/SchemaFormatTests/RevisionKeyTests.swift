@@ -1,8 +1,9 @@
 import ByteCoding
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct RevisionKeyTests {
   private let key = RevisionKey(
     revision: Revision(main: 0x0102_0304_0506_0708, sub: 0x1112_1314_1516_1718)

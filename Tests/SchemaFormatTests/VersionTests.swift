@@ -1,8 +1,9 @@
 import ByteCoding
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct VersionTests {
   @Test(arguments: ["3.4.0", "3.10.23", "3.8.0-alpha.0", "0.0.0"])
   func `a version reads back`(text: String) {

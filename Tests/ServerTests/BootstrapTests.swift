@@ -1,10 +1,11 @@
 import ByteCoding
 import Foundation
 import HTTPDriver
+import TestRunning
 import Testing
 
 /// How a member without a log finds its cluster.
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct BootstrapTests {
   /// Starts three members where there is room for two.
   private func expectTwoFounders(_ options: [String]) throws {

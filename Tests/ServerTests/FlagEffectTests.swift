@@ -3,6 +3,7 @@ import EtcdMember
 import Foundation
 import HTTPDriver
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
@@ -10,7 +11,7 @@ import ToolDriver
 @testable import ServerProgram
 
 /// Flags change what a server does, and its metrics count it.
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct FlagEffectTests {
   private func options(_ words: String...) throws -> ServerOptions {
     try ServerOptions(ServerSettings(words, []) { _ in [] })

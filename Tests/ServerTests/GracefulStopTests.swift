@@ -2,10 +2,11 @@ import EtcdMessages
 import Foundation
 import Networking
 import ProtoWire
+import TestRunning
 import Testing
 
 /// A server that gets SIGTERM finishes what it has begun.
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct GracefulStopTests {
   private let cluster: ServerCluster
   private let socket: BlockingSocket

@@ -1,12 +1,13 @@
 import Foundation
 import Networking
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// Attacks on a real server, after which it must serve, with bounded memory and no connection left.
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct HostileInputTests {
   private static let put = "/etcdserverpb.KV/Put"
   private static let watch = "/etcdserverpb.Watch/Watch"

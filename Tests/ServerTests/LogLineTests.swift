@@ -1,5 +1,6 @@
 import Foundation
 import Networking
+import TestRunning
 import Testing
 import ToolDriver
 
@@ -131,7 +132,7 @@ private struct LoggedSession {
   ]
 }
 
-@Suite
+@Suite(.deadline)
 struct LogLineTests {
   @Test func `the log and the metrics tell what has happened, but no secret`() throws {
     let session = try LoggedSession()

@@ -1,8 +1,9 @@
 import Networking
+import TestRunning
 import Testing
 
 /// A real server whose only peer is played by the test.
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 final class PeerProtocolTests {
   private let cluster: ServerCluster
   private var server: HTTPServer?

@@ -2,12 +2,13 @@ import EtcdMessages
 import Foundation
 import Networking
 import ProtoWire
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// The server behaves as the release that it says.
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct ReleaseTests {
   private func started(_ flags: String...) throws -> ServerCluster {
     let cluster = try ServerCluster(1, options: flags)

@@ -1,9 +1,10 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
 /// Three members under load and faults; ``Clients/finish()`` checks what they have promised.
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct ServerTests {
   /// Makes members that were away need a snapshot.
   static let shortLog = ["--snapshot-count=30", "--snapshot-catchup-entries=10"]
@@ -66,7 +67,10 @@ struct ServerTests {
   }
 }
 
-@Suite(.enabled(if: PrivateNetwork.isAvailable, "needs network namespaces, iproute2 and nftables"))
+@Suite(
+  .deadline,
+  .enabled(if: PrivateNetwork.isAvailable, "needs network namespaces, iproute2 and nftables")
+)
 struct PartitionTests {
   @Test func `a member that is cut off confirms nothing, and clients see one history`() throws {
     let cluster = try ServerCluster(3, options: ServerTests.shortLog)
@@ -103,7 +107,11 @@ let realReleases = ["ASSAY_ETCD_3_4", "ASSAY_ETCD_3_5"].compactMap {
   ProcessInfo.processInfo.environment[$0]
 }
 
-@Suite(.serialized, .enabled(if: !realReleases.isEmpty, "needs real etcd: run Tools/check peers"))
+@Suite(
+  .deadline,
+  .serialized,
+  .enabled(if: !realReleases.isEmpty, "needs real etcd: run Tools/check peers")
+)
 struct MixedServerTests {
   @Test(arguments: realReleases)
   func `under load etcd's members are replaced by ours, and snapshots go both ways`(

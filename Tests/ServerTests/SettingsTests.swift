@@ -1,11 +1,12 @@
 import Networking
 import SchemaFormat
+import TestRunning
 import Testing
 import YAMLReading
 
 @testable import ServerProgram
 
-@Suite
+@Suite(.deadline)
 struct SettingsTests {
   private func settings(
     _ words: String...,

@@ -1,8 +1,9 @@
 import Foundation
 import Networking
+import TestRunning
 import Testing
 
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct SlowRequestTests {
   @Test func `requests that wait for raft are traced`() throws {
     let cluster = try ServerCluster(2)

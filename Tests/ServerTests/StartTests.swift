@@ -1,11 +1,12 @@
 import Foundation
 import Networking
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// Listeners of a real server, and the starts that it refuses.
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct StartTests {
   private static let certificates = Repository.path("Tests/NetworkingTests/Certificates/")
   private let version = HTTPRequest("GET", "/version")

@@ -1,9 +1,10 @@
 import Networking
+import TestRunning
 import Testing
 
 @testable import ClientAPI
 
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct UnauthenticatedTests {
   /// Returns a request that `root` could make, so that nothing but the user is wrong with it.
   private func request(for method: Method) -> String {

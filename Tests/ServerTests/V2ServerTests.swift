@@ -1,10 +1,11 @@
 import Cryptography
 import HTTPDriver
 import Networking
+import TestRunning
 import Testing
 
 /// The v2 API of a running server; `ParityTests` compares its responses with those of etcd.
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct V2ServerTests {
   private let cluster: ServerCluster
   private let client: WebClient

@@ -1,9 +1,10 @@
 internal import PropertyTesting
 internal import RaftCore
 internal import Simulation
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct DeterminismTests {
   private static let simulation = RaftSimulation(stepCount: 300)
 
@@ -36,7 +37,7 @@ struct DeterminismTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct TraceTests {
   @Test func `steps never go back, and each event has one`() throws {
     let run = RaftSimulation(stepCount: 200).run(seed: 3, keepsTrace: true)
@@ -58,7 +59,7 @@ struct TraceTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct CoverageTests {
   @Test func `in some runs everything happens that a run counts`() {
     var sum = ClusterStatistics()

@@ -1,5 +1,6 @@
 internal import EtcdMessages
 internal import RaftCore
+import TestRunning
 import Testing
 
 @testable internal import Simulation
@@ -70,7 +71,7 @@ struct CountedWorld: CustomTestStringConvertible, Sendable {
   ]
 }
 
-@Suite
+@Suite(.deadline)
 struct ExplorerTests {
   @Test(arguments: CountedWorld.all)
   func `a world has as many states as it had`(counted: CountedWorld) throws {

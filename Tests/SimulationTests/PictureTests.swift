@@ -1,11 +1,12 @@
 import EtcdMessages
 import PropertyTesting
+import TestRunning
 import Testing
 
 @testable import RaftCore
 @testable import Simulation
 
-@Suite
+@Suite(.deadline)
 struct PictureTests {
   /// A hand-written trace: an election and an append, of which one copy is lost.
   private static let chart: Chart = {
@@ -148,7 +149,7 @@ private let expectedText = """
 
   """
 
-@Suite
+@Suite(.deadline)
 struct SimulatedRunTests {
   private static let simulation = RaftSimulation(stepCount: 400)
 

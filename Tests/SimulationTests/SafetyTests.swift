@@ -3,52 +3,53 @@ internal import PropertyTesting
 internal import RaftCore
 internal import Simulation
 internal import StateLaws
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct `raft safety and liveness` {
-  @Test func `a group keeps the laws of raft step by step, and recovers`() {
-    RaftLaws.survival().expectSample(of: "steps")
+  @Test func `a group keeps the laws of raft step by step, and recovers`() throws {
+    try RaftLaws.survival().sample()
   }
 
-  @Test func `a group keeps the laws of raft in strides, and recovers`() {
-    RaftLaws.survival(by: .strides, 0...60).expectSample(of: "strides")
+  @Test func `a group keeps the laws of raft in strides, and recovers`() throws {
+    try RaftLaws.survival(by: .strides, 0...60).sample()
   }
 
   @Test func `a leader that a quorum hears leads on, whatever one member does`() throws {
-    try RaftLaws.stability().check()
+    try RaftLaws.stability().sample()
   }
 
   @Test func `a leader that a quorum hears answers every read within a few round trips`() throws {
-    try RaftLaws.reads().check()
+    try RaftLaws.reads().sample()
   }
 
   @Test func `a member that joins a healthy group has the whole log without a timeout`() throws {
-    try RaftLaws.joining().check()
+    try RaftLaws.joining().sample()
   }
 
-  @Test func `a follower stores and applies what any succession of leaders sends`() {
-    ReplicationLaws.follower().expectSample(of: "follower")
+  @Test func `a follower stores and applies what any succession of leaders sends`() throws {
+    try ReplicationLaws.follower().sample()
   }
 
   @Test func `a leader repairs any log of a follower`() throws {
-    try ReplicationLaws.pair().check()
+    try ReplicationLaws.pair().sample()
   }
 
   @Test func `a read is released exactly when a quorum has answered a later heartbeat`() throws {
-    try ReadQuorumLaws.release().check()
+    try ReadQuorumLaws.release().sample()
   }
 
   @Test func `a leader stays exactly as long as it hears a quorum`() throws {
-    try ReadQuorumLaws.contact().check()
+    try ReadQuorumLaws.contact().sample()
   }
 
   @Test func `a membership change is taken exactly if the one before it is applied`() throws {
-    try ProposalLaws.changes().check()
+    try ProposalLaws.changes().sample()
   }
 
   @Test func `a quorum is more than half of each set of voters`() throws {
-    try RaftLaws.quorums().check()
+    try RaftLaws.quorums().sample()
   }
 
   @Test(
@@ -59,17 +60,15 @@ struct `raft safety and liveness` {
   )
   func `a group keeps the laws of raft under each kind of trouble`(name: String) throws {
     let law = try #require(LawCatalog.suites.flatMap(\.members).first { $0.name == name }).law
-    let seed = UInt64.random(in: 0 ... .max)
-    let report = law.run(RunSettings(seed: seed, cases: 100))
-    #expect(report.isPassed, "laws '\(name)' --seed \(seed)")
+    try law.sample()
   }
 
   @Test(arguments: RaftLaws.Scene.allCases)
   func `a group keeps the laws of raft in every scene`(scene: RaftLaws.Scene) throws {
     let law = RaftLaws.scene(scene)
     let members = LawCatalog.suites.flatMap(\.members)
-    let name = try #require(members.first { $0.law.statement == law.statement }).name
-    law.expectSample(of: String(name.dropFirst("raft ".count)))
+    #expect(members.contains { $0.law.statement == law.statement })
+    try law.sample()
   }
 
   /// Such long runs once found members that ignored their leader for good.
@@ -94,16 +93,5 @@ struct `raft safety and liveness` {
       return
     }
     #expect(shrunk.message.contains("linearizableReads"))
-  }
-}
-
-extension Law {
-  /// Tries a quarter of the cases of a law of raft that is slow without optimization.
-  ///
-  /// `Tools/check laws` tries all of them in a release build, and requires the states to reach.
-  fileprivate func expectSample(of name: String) {
-    let seed = UInt64.random(in: 0 ... .max)
-    let report = run(RunSettings(seed: seed, cases: max(cases / 4, 1)))
-    #expect(report.isPassed, "laws 'raft \(name)' --seed \(seed)")
   }
 }

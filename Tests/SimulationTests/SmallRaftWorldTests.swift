@@ -1,8 +1,9 @@
 internal import LawCatalog
 internal import Simulation
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct SmallRaftWorldTests {
   @Test(arguments: SmallRaftWorld.all)
   func `a small group keeps the laws of raft, whatever happens first`(small: SmallRaftWorld) throws

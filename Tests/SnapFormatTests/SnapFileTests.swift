@@ -3,9 +3,10 @@ import EtcdMessages
 import ProtoWire
 import SchemaFormat
 import SnapFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct SnapFileTests {
   private static let snapshot = RaftSnapshot(
     data: Array("{}".utf8),

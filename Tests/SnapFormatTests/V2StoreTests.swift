@@ -1,9 +1,10 @@
 import ByteCoding
 import SchemaFormat
 import SnapFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct V2StoreTests {
   private static let membership = V2Membership(
     members: [

@@ -5,10 +5,11 @@ import EtcdMessages
 import ProtoWire
 import SnapFormat
 import SnapStore
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct SnapshotterTests {
   private let files = InMemoryFileSystem(["snap/db": [1]])
   private let store: Snapshotter

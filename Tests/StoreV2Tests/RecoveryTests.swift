@@ -1,9 +1,10 @@
 import ByteCoding
 import SnapFormat
 import StoreV2
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct RecoveryTests {
   private let now = V2Time(unixNanoseconds: 1_700_000_000_000_000_000)
 

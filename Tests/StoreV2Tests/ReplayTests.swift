@@ -1,9 +1,10 @@
 import ByteCoding
 import SnapFormat
 import StoreV2
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct ReplayTests {
   /// Reads are not in the log, so the read counters are not compared.
   @Test(arguments: RealLog.cases)

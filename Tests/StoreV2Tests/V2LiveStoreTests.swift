@@ -1,9 +1,10 @@
 import ByteCoding
 import EtcdMessages
 import StoreV2
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct V2LiveStoreTests {
   private let now = V2Time(unixNanoseconds: 1_700_000_000_000_000_000)
 

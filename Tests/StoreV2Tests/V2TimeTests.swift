@@ -1,7 +1,8 @@
 import StoreV2
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct V2TimeTests {
   private static let texts: [(nanoseconds: Int64, text: String)] = [
     (0, "1970-01-01T00:00:00Z"),

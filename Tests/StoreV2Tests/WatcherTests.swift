@@ -1,7 +1,8 @@
 import StoreV2
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct WatcherTests {
   private let now = V2Time(unixNanoseconds: 1_700_000_000_000_000_000)
 

@@ -1,9 +1,10 @@
 internal import Environment
 internal import Glibc
 internal import SystemIO
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct DiskFileLockTests {
   private let disk = DiskFileSystem()
   private let scratch: ScratchDirectory

@@ -1,9 +1,10 @@
 internal import Environment
+import TestRunning
 internal import Testing
 
 @testable internal import SystemIO
 
-@Suite
+@Suite(.deadline)
 struct HoleTests {
   private let disk = DiskFileSystem()
   private let scratch: ScratchDirectory
@@ -66,7 +67,7 @@ struct HoleTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct LockTableTests {
   @Test func `locks are read with their process, and waiters are passed over`() {
     let table = LockTable(

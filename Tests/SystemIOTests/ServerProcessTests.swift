@@ -1,8 +1,9 @@
+import TestRunning
 import Testing
 
 @testable import SystemIO
 
-@Suite
+@Suite(.deadline)
 struct ServerProcessTests {
   @Test func `a message is logged 100 times in a second, and then every 100th time`() {
     let sampler = LogSampler()

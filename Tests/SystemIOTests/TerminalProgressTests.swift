@@ -1,9 +1,10 @@
 internal import Environment
 internal import Synchronization
 internal import SystemIO
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct TerminalProgressTests {
   /// A clock that only moves when told to, and the text written to the terminal.
   private final class Scene: Sendable {

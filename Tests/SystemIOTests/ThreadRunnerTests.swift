@@ -1,9 +1,10 @@
 internal import Environment
 internal import Synchronization
 internal import SystemIO
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct ThreadRunnerTests {
   /// Does work of varying length, so that later pieces often finish first.
   @Sendable private func work(_ piece: Int) -> [Int] {

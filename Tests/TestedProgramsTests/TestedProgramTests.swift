@@ -1,8 +1,9 @@
+import TestRunning
 internal import Testing
 internal import ToolDriver
 
 /// Programs in other languages, held to the laws by `laws --against`.
-@Suite("Laws for programs") struct TestedProgramTests {
+@Suite("Laws for programs", .deadline) struct TestedProgramTests {
   /// An index of one key in awk, which keeps every change.
   ///
   /// With `bug=1`, a compaction drops a tombstone at its own revision, as etcd#19179 does.

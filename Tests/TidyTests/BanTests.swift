@@ -1,3 +1,4 @@
+import TestRunning
 import Testing
 
 /// What the sources must not say, where, and why.
@@ -62,7 +63,7 @@ struct Ban: Sendable, CustomTestStringConvertible {
   ]
 }
 
-@Suite
+@Suite(.deadline)
 struct BanTests {
   @Test(arguments: Ban.all)
   func `what is banned is nowhere`(ban: Ban) throws {

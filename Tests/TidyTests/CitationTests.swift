@@ -1,10 +1,11 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// Citations of our own specifications, as in `features.md RAFT-12` or `wire.md §4.2, §9`.
-@Suite
+@Suite(.deadline)
 struct CitationTests {
   /// A specification that lies beside its readers.
   private struct Document {

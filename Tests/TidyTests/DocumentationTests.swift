@@ -1,6 +1,7 @@
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct DocumentationTests {
   /// Names whose meaning is the protocol's, which documents them once.
   private static let wellKnown: Set = [

@@ -1,9 +1,10 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 
 /// The laws draw every call that changes a store, and the tests run every law.
-@Suite
+@Suite(.deadline)
 struct LawCoverageTests {
   /// The files of each type by the beginning of their paths, with the calls that no law makes itself.
   private static let types: KeyValuePairs<String, Set<String>> = [
@@ -40,6 +41,14 @@ struct LawCoverageTests {
       try Self.text(of: $0).matches(of: declaration).map { String($0.1) }
     }
     #expect(Set(calls.filter { !laws.contains(".\($0)(") && !laws.contains(".\($0) {") }) == known)
+  }
+
+  @Test func `a law that the tests only sample is in the catalog, which CI runs in full`() throws {
+    let catalog = try text(below: "Tests/LawCatalog")
+    let lines = try text(below: "Tests").components(separatedBy: ".sample(").dropLast()
+    let laws = lines.compactMap { $0.suffix(80).firstMatch(of: /(\w+Laws\.\w+)\(.*\)$/)?.1 }
+    try #require(laws.count > 50)
+    expectNone(laws.map(String.init).filter { !catalog.contains($0) }, "not in the catalog:")
   }
 
   @Test func `the tests run each law of the catalog`() throws {

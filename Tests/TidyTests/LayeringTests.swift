@@ -1,4 +1,5 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
@@ -65,7 +66,7 @@ private struct Import {
   private static let levels: Set = ["public", "package", "internal", "fileprivate", "private"]
 }
 
-@Suite
+@Suite(.deadline)
 struct LayeringTests {
   private let layering: Layering
 

@@ -1,9 +1,10 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
-@Suite
+@Suite(.deadline)
 struct RepositoryTests {
   @Test func `nothing unexpected lies at the top`() {
     let expected = [

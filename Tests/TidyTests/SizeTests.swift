@@ -1,6 +1,7 @@
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct SizeTests {
   private static let shippedLineCountMax = 400
   private static let testLineCountMax = 800

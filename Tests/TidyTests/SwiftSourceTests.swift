@@ -1,6 +1,7 @@
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct SwiftSourceTests {
   private func scan(_ text: String) -> SwiftSource {
     SwiftSource(path: "Sources/L/M/F.swift", bytes: Array(text.utf8))

@@ -9,11 +9,12 @@ import Findings
 import MemberDriver
 import ProtoWire
 import Replay
+import TestRunning
 import Testing
 import Unpacking
 
 /// A member goes on working between any two reads of its files.
-@Suite
+@Suite(.deadline)
 struct FrozenFileSystemTests {
   private func verify(_ files: any FileSystem) throws -> TargetReport {
     try ReplayAudit(files).verify("data").report

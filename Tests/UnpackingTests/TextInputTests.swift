@@ -1,10 +1,11 @@
 import ByteCoding
 import Environment
 import FuzzEngine
+import TestRunning
 import Testing
 import Unpacking
 
-@Suite
+@Suite(.deadline)
 struct TextInputTests {
   private static let lines = ["put é 😀", "", "last"]
 

@@ -2,10 +2,11 @@ import DamageRecipes
 import DataDirReading
 import FuzzEngine
 import SnapFormat
+import TestRunning
 import Testing
 import Unpacking
 
-@Suite
+@Suite(.deadline)
 struct UnpackerTests {
   private static let member: Packed.Files = [
     ("./var/lib/etcd/member/snap/db", [1, 2, 3]), ("./var/lib/etcd/member/wal/a.wal", [0, 4]),

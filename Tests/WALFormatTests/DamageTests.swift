@@ -1,7 +1,8 @@
+import TestRunning
 import Testing
 import WALFormat
 
-@Suite
+@Suite(.deadline)
 struct DamageTests {
   private let log = SampleLog()
 

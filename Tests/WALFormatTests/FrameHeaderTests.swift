@@ -1,7 +1,8 @@
+import TestRunning
 import Testing
 import WALFormat
 
-@Suite
+@Suite(.deadline)
 struct FrameHeaderTests {
   @Test(arguments: 0..<64)
   func `a frame is a multiple of eight bytes with less than eight of padding`(byteCount: Int) {

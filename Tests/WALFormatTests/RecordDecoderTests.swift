@@ -1,9 +1,10 @@
 import ByteCoding
+import TestRunning
 import TestSupport
 import Testing
 import WALFormat
 
-@Suite
+@Suite(.deadline)
 struct RecordDecoderTests {
   private let log = SampleLog()
 

@@ -1,7 +1,8 @@
+import TestRunning
 import Testing
 import WALFormat
 
-@Suite
+@Suite(.deadline)
 struct SegmentNameTests {
   @Test func `a name reads back as what it was made of`() {
     let name = SegmentName(sequence: 0x10, firstIndex: 0x45e2)

@@ -8,13 +8,14 @@ import Findings
 import ProtoWire
 import SnapFormat
 import SnapStore
+import TestRunning
 import TestSupport
 import Testing
 import WALFormat
 import WALStore
 
 /// Writes a whole data directory as a server does, and lets the checkers judge it.
-@Suite
+@Suite(.deadline)
 struct DirectoryTests {
   /// Findings from a severity on, and releases that would not serve everything.
   ///

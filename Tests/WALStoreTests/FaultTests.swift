@@ -1,12 +1,13 @@
 import Environment
 import EtcdMessages
+import TestRunning
 import TestSupport
 import Testing
 import WALFormat
 import WALStore
 
 /// Disks that are full or fail, and logs that are damaged.
-@Suite
+@Suite(.deadline)
 struct FaultTests {
   private let failure = FileError.failed(path: "d", operation: "any", reason: "no space left")
 

@@ -3,13 +3,14 @@ import Environment
 import EtcdMessages
 import ProtoWire
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 import WALFormat
 import WALStore
 
 /// Reads the logs of real servers and writes them anew.
-@Suite
+@Suite(.deadline)
 struct RealLogTests {
   /// A segment of a real server.
   struct Sample: Sendable, CustomTestStringConvertible {

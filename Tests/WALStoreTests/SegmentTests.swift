@@ -1,12 +1,13 @@
 import Environment
 import EtcdMessages
 import ProtoWire
+import TestRunning
 import TestSupport
 import Testing
 import WALFormat
 import WALStore
 
-@Suite
+@Suite(.deadline)
 struct SegmentTests {
   private func name(_ sequence: UInt64, _ index: UInt64) -> String {
     SegmentName(sequence: sequence, firstIndex: index).fileName

@@ -5,6 +5,7 @@ import Environment
 import EtcdMessages
 import Findings
 import SnapStore
+import TestRunning
 import TestSupport
 import Testing
 import WALStore
@@ -13,7 +14,7 @@ import WALStore
 ///
 /// The checkers read the log with code of their own, and `StartForecastTests` compare their
 /// forecasts with real servers.
-@Suite
+@Suite(.deadline)
 struct StartTests {
   /// Errors of reading the log.
   private static let reasons = [

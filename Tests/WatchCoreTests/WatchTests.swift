@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import EtcdMessages
 internal import ProtoWire
+import TestRunning
 internal import Testing
 internal import WatchCore
 
@@ -45,7 +46,7 @@ private func deletion(_ key: String, at revision: Int64) -> Event {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct WatchTests {
   private var store = WatchableStore(revision: 4)
   private let stream: StreamID

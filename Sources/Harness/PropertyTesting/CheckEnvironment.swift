@@ -46,7 +46,7 @@ package struct CheckEnvironment {
   }
 
   /// The real environment: this process, its disk and its clock.
-  static var real: CheckEnvironment {
+  package static var real: CheckEnvironment {
     let start = ContinuousClock.now
     var environment = CheckEnvironment(
       variable: ThisProcess.environment,

@@ -1,6 +1,7 @@
 internal import BoltFormat
 internal import BoltStore
 internal import Environment
+import TestRunning
 internal import TestSupport
 internal import Testing
 
@@ -8,7 +9,7 @@ internal import Testing
 ///
 /// The workload creates a database, grows it, splits and merges pages, nests buckets and keeps a
 /// snapshot open.
-@Suite
+@Suite(.deadline)
 struct PowerLossTests {
   /// The state after the last acknowledged commit, and after the commit in progress.
   private struct Progress {

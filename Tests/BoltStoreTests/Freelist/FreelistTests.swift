@@ -1,9 +1,10 @@
 internal import BoltFormat
+import TestRunning
 internal import Testing
 
 @testable internal import BoltStore
 
-@Suite
+@Suite(.deadline)
 struct FreelistTests {
   /// Returns a freelist with a policy and some free pages.
   private func list(_ policy: FreelistPolicy, _ ids: [PageID]) throws -> Freelist {

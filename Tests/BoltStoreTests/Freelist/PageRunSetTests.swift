@@ -1,10 +1,11 @@
 internal import BoltFormat
+import TestRunning
 internal import TestSupport
 internal import Testing
 
 @testable internal import BoltStore
 
-@Suite
+@Suite(.deadline)
 struct PageRunSetTests {
   /// Returns the runs that a set of page ids consists of.
   private func runs(_ numbers: Set<UInt64>) -> [PageRun] {

@@ -1,10 +1,11 @@
 import Environment
 import Foundation
+import TestRunning
 import Testing
 
 @testable import BoltStore
 
-@Suite
+@Suite(.deadline)
 struct ScriptTests {
   /// Runs a script on a new database in memory and returns the transcript.
   private func answers(_ script: String) throws -> [String] {

@@ -4,9 +4,10 @@ import DataDirCheck
 import Environment
 import FileImages
 import SystemIO
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct HealthyImageTests {
   static let pageByteCounts = [512, 1024, 2048, 4096, 8192, 16384, 32768, 65536]
 

@@ -7,9 +7,10 @@ import Environment
 import FileImages
 import Findings
 import SystemIO
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct HostileDatabaseTests {
   /// A database of about thirty pages of 512 bytes; bucket `key` has three levels.
   private static let small: [UInt8] = {

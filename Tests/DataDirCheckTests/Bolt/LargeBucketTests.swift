@@ -4,9 +4,10 @@ import DataDirCheck
 import DataDirReading
 import Environment
 import Findings
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct LargeBucketTests {
   /// Walks a healthy database and copies at most some bytes of each bucket.
   private func facts(keeping byteCount: Int) throws -> BackendFacts {

@@ -4,9 +4,10 @@ import DamageRecipes
 import DataDirCheck
 import Environment
 import FileImages
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct MixedDepthTests {
   /// Inserts a branch page between a leaf and its parent, for the leaf of each revision.
   private static func deepened(_ revisions: [Int64]) -> BoltImageEditor {

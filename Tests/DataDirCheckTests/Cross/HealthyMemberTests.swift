@@ -8,10 +8,11 @@ import EtcdMessages
 import Findings
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 
 /// What real servers leave without any damage.
-@Suite
+@Suite(.deadline)
 struct HealthyMemberTests {
   private func report(_ image: MemberImage) throws -> TargetReport {
     try advised(image.files(), "/")

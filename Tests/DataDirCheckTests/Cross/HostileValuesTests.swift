@@ -5,10 +5,11 @@ import Environment
 import EtcdMessages
 import Findings
 import SchemaFormat
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct HostileValuesTests {
   /// The parts of a healthy member.
   private static let healthy = Result {

@@ -4,9 +4,10 @@ import Environment
 import EtcdMessages
 import Findings
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct MembershipTests {
   private static let joined = MemberRecord(
     id: 0x4d,

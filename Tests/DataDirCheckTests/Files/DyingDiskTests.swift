@@ -4,9 +4,10 @@ import DataDirCheck
 import Environment
 import Findings
 import RepairLaws
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct `a dying disk` {
   private let files = InMemoryFileSystem(
     Dictionary(uniqueKeysWithValues: MemberImage().files().map { ("d/" + $0, $1) })

@@ -7,9 +7,10 @@ import Environment
 import FileImages
 import Findings
 import SnapFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct FileFindingTests {
   private func report(_ files: InMemoryFileSystem, _ path: String = "") throws -> TargetReport {
     try Verifier(files, runner: SerialRunner()).verify(path)

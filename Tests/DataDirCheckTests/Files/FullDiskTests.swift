@@ -5,6 +5,7 @@ import DataDirCheck
 import DataDirRepair
 import Environment
 import Findings
+import TestRunning
 import Testing
 
 /// Files in memory on a disk with some room, and with links whose targets are missing.
@@ -36,7 +37,7 @@ private struct Disk: FileSystem {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct FullDiskTests {
   @Test(arguments: [(0, true), (63_999_999, true), (64_000_000, false)])
   func `a disk without room for the next segment is reported`(room: Int, isFull: Bool) throws {

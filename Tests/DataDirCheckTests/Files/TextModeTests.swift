@@ -3,12 +3,13 @@ import DamageRecipes
 import Environment
 import Findings
 import SnapFormat
+import TestRunning
 import TestSupport
 import Testing
 
 @testable import DataDirCheck
 
-@Suite
+@Suite(.deadline)
 struct TextModeTests {
   /// The bytes after a transfer in text mode.
   private func transferred(_ bytes: [UInt8]) -> [UInt8] {

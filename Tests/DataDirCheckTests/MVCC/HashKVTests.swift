@@ -7,6 +7,7 @@ import Environment
 import FileImages
 import Findings
 import SchemaFormat
+import TestRunning
 import TestSupport
 import Testing
 
@@ -63,7 +64,7 @@ private struct NaiveHashKV {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct HashKVTests {
   /// A random history of a few keys, with up to three changes in each transaction.
   private static func history(_ random: inout SeededGenerator) -> StoreHistory {
@@ -146,7 +147,7 @@ struct HashKVTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct StatusHashTests {
   @Test(arguments: [512, 4096], [0, 5, 60, 300])
   func `the status hash equals one over all names, keys and values`(

@@ -1,11 +1,12 @@
 import ByteCoding
 import SchemaFormat
+import TestRunning
 import TestSupport
 import Testing
 
 @testable import DataDirCheck
 
-@Suite
+@Suite(.deadline)
 struct KeyTableTests {
   @Test(arguments: [UInt64.max, 0xFF, 0])
   func `the table agrees with a dictionary, also when all hashes collide`(_ mask: UInt64) {
@@ -43,7 +44,7 @@ struct KeyTableTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct RevisionRunsTests {
   @Test(arguments: 0..<50)
   func `the runs agree with a set of revisions`(_ seed: Int) {

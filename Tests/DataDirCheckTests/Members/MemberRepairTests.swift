@@ -8,11 +8,12 @@ import Environment
 import EtcdMessages
 import Findings
 import Histories
+import TestRunning
 import TestSupport
 import Testing
 
 /// Plans for clusters in which databases are damaged and logs are not.
-@Suite
+@Suite(.deadline)
 struct MemberRepairTests {
   /// One way to damage a database file.
   enum Damage: CaseIterable {

@@ -5,6 +5,7 @@ import DataDirComparison
 import Environment
 import Findings
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
@@ -27,7 +28,7 @@ extension MembersReport {
   var lines: [String] { findings.map(\.line) }
 }
 
-@Suite
+@Suite(.deadline)
 struct MembersRecipeTests {
   @Test(arguments: MembersRecipe.all)
   func `damage is reported for the directory that has it`(recipe: MembersRecipe) throws {

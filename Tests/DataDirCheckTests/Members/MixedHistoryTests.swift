@@ -4,10 +4,11 @@ import DataDirCheck
 import DataDirComparison
 import EtcdMessages
 import Findings
+import TestRunning
 import Testing
 
 /// Members between which only the operator can choose, and members that have what no other has.
-@Suite
+@Suite(.deadline)
 struct MixedHistoryTests {
   private static let orders = [["m1", "m2", "m3"], ["m3", "m1", "m2"], ["m2", "m3", "m1"]]
 

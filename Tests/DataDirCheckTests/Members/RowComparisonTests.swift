@@ -4,6 +4,7 @@ import DataDirCheck
 import DataDirComparison
 import FileImages
 import SchemaFormat
+import TestRunning
 import Testing
 
 /// Number of transactions in a database, and its compaction.
@@ -51,7 +52,7 @@ struct DatabaseState: Sendable, CustomTestStringConvertible {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct RowComparisonTests {
   /// This is independent of compactions and of the last revision.
   @Test(arguments: DatabaseState.all)

@@ -7,9 +7,10 @@ import Environment
 import FileImages
 import Findings
 import SnapFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct LoneFileTests {
   private let member = MemberImage()
 

@@ -3,9 +3,10 @@ import DataDirCheck
 import DataDirReading
 import Environment
 import SnapFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct TargetSearchTests {
   private let member = MemberImage().files()
   private let backup = BackupTrailer.sealed(MemberImage().database())

@@ -6,10 +6,11 @@ import EtcdMessages
 import Findings
 import SchemaFormat
 import SnapFormat
+import TestRunning
 import Testing
 
 /// Tests which snapshot a server starts from.
-@Suite
+@Suite(.deadline)
 struct BootstrapTests {
   private func report(_ change: (inout MemberImage) -> Void) throws -> SnapReport {
     var image = MemberImage()

@@ -1,10 +1,11 @@
 import DataDirCheck
 import Environment
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct HealthyDirectoryTests {
   @Test(arguments: [
     ("etcd-3.4", "3.4", 6012), ("etcd-3.5", "3.5", 7014), ("etcd-3.5-restored", "3.5", 1),

@@ -3,10 +3,11 @@ import DataDirCheck
 import Environment
 import Findings
 import PropertyTesting
+import TestRunning
 import Testing
 
 /// Tests power cuts while a log is written, with a model of a disk.
-@Suite
+@Suite(.deadline)
 struct PowerCutTests {
   /// Calls of every kind, with entries that are shorter than a sector, fill one, or are longer.
   private static let calls: [PowerCutLog.Call] = [

@@ -4,12 +4,13 @@ import DataDirReading
 import Environment
 import Findings
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 import WALFormat
 
 /// Tests logs of real servers that were killed.
-@Suite
+@Suite(.deadline)
 struct RealLogTests {
   private static let members = [
     "etcd-3.4", "etcd-3.5", "etcd-3.5-restored", "etcd-3.5-three-members/m1", "etcd-3.8-alpha",

@@ -5,11 +5,12 @@ import Environment
 import EtcdMessages
 import Findings
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 import WALFormat
 
-@Suite
+@Suite(.deadline)
 struct WALScanTests {
   private func scan(
     _ files: [String: [UInt8]],

@@ -3,10 +3,11 @@ import DataDirCheck
 import DataDirReading
 import Environment
 import EtcdMessages
+import TestRunning
 import Testing
 import WALFormat
 
-@Suite
+@Suite(.deadline)
 struct WALWalkTests {
   private func walk(
     _ files: [String: [UInt8]],
@@ -92,7 +93,7 @@ struct WALWalkTests {
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct RecordFilterTests {
   private static let records: [LogRecord] = {
     var log = LogBuilder()

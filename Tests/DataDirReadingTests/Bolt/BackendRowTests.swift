@@ -3,9 +3,10 @@ import DataDirReading
 import EtcdMessages
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct BackendRowTests {
   private func row(_ bucket: String, _ key: [UInt8], _ value: [UInt8]) -> BackendRow {
     BackendRow(key: key.rawSpan, value: value.rawSpan, bucket: bucket)

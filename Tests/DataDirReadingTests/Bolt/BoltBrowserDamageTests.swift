@@ -3,9 +3,10 @@ import ByteCoding
 import DataDirReading
 import Environment
 import FileImages
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct BoltBrowserDamageTests {
   /// Fields of the damage that a survey finds after a change.
   private func fields(_ change: (inout BoltImageEditor) -> Void) throws -> [String] {

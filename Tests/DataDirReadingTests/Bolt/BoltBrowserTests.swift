@@ -3,6 +3,7 @@ import ByteCoding
 import DataDirReading
 import Environment
 import FileImages
+import TestRunning
 import Testing
 
 /// Opens a file in memory.
@@ -31,7 +32,7 @@ func variedImage(pageByteCount: Int = 512) -> BoltImage {
   return image
 }
 
-@Suite
+@Suite(.deadline)
 struct BoltBrowserTests {
   @Test(arguments: [512, 1024, 2048, 4096, 8192, 16384, 32768, 65536])
   func `a survey counts the contents of the image`(pageByteCount: Int) throws {

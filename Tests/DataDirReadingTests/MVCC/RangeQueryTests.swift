@@ -2,9 +2,10 @@ import ByteCoding
 import DataDirReading
 import Environment
 import EtcdMessages
+import TestRunning
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct RangeQueryTests {
   private func rows(_ random: RandomHistory) throws -> RowStream {
     try RowStream(BoltBrowser(opening: "member/snap/db", in: random.fileSystem))

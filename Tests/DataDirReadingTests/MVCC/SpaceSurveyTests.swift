@@ -2,11 +2,12 @@ import ByteCoding
 import Environment
 import ProtoWire
 import SchemaFormat
+import TestRunning
 import Testing
 
 @testable import DataDirReading
 
-@Suite
+@Suite(.deadline)
 struct SpaceSurveyTests {
   private func survey(
     _ random: RandomHistory,

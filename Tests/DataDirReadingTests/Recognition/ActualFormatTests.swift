@@ -1,9 +1,10 @@
 import ByteCoding
+import TestRunning
 import Testing
 
 @testable import DataDirReading
 
-@Suite
+@Suite(.deadline)
 struct ActualFormatTests {
   private func described(_ text: String) -> String? {
     ActualFormat(head: Array(text.utf8))?.description

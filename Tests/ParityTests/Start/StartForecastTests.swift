@@ -5,11 +5,12 @@ import EtcdMessages
 import Findings
 import Foundation
 import SystemIO
+import TestRunning
 import Testing
 import ToolDriver
 
 /// The forecast of a start beside the starts of real servers.
-@Suite(.serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
+@Suite(.deadline, .serialized, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct StartForecastTests {
   /// Number of servers to run in parallel; most of their time is waiting.
   private static let runner = ThreadRunner(workerCount: 12)

@@ -1,56 +1,57 @@
 internal import KeyIndexing
 internal import PropertyTesting
 internal import StorageLaws
+import TestRunning
 internal import Testing
 
-@Suite
+@Suite(.deadline)
 struct `keyIndex compaction` {
   @Test func `a compaction changes no read from its revision on, and leaves what reads can find`()
     throws
-  { try KeyIndexLaws.compaction().check() }
+  { try KeyIndexLaws.compaction().sample() }
 
   @Test func `compacting in steps leaves what compacting once does`() throws {
-    try KeyIndexLaws.steps().check()
+    try KeyIndexLaws.steps().sample()
   }
 
   @Test func `an index rebuilt from the surviving rows answers as the live one`() throws {
-    try KeyIndexLaws.rebuilding().check()
+    try KeyIndexLaws.rebuilding().sample()
   }
 
   @Test func `HashKV is equal for any two compaction histories and releases`() throws {
-    try KeyIndexLaws.hashKV().check()
+    try KeyIndexLaws.hashKV().sample()
   }
 
   @Test func `a crash in a compaction takes no revision back`() throws {
-    try KeyIndexLaws.crashes().check()
+    try KeyIndexLaws.crashes().sample()
   }
 
   @Test func `a watcher from the compact revision on misses nothing`() throws {
-    try KeyIndexLaws.watching().check()
+    try KeyIndexLaws.watching().sample()
   }
 
   @Test func `the checker finds nothing wrong with what compactions leave, and hashes it alike`()
     throws
-  { try KeyIndexLaws.checker().check() }
+  { try KeyIndexLaws.checker().sample() }
 
   @Test func `marks of compaction only rise, and say what is to be gone on with`() throws {
-    try KeyIndexLaws.marks().check()
+    try KeyIndexLaws.marks().sample()
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct `treeIndex` {
   @Test func `an index of a few keys answers as a model that keeps everything`() throws {
-    try KeyIndexLaws.store().check()
+    try KeyIndexLaws.store().sample()
   }
 
   @Test func `an index of many keys holds them in order, whatever is put in and taken out`() throws
   {
-    try KeyIndexLaws.tree().check()
+    try KeyIndexLaws.tree().sample()
   }
 }
 
-@Suite
+@Suite(.deadline)
 struct SmallHistoryTests {
   private static let rules: [KeyIndexRules] = [
     KeyIndexRules(.v3_5_0), KeyIndexRules(.v3_5_16), .latest,

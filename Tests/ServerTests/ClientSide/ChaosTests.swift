@@ -1,4 +1,5 @@
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
@@ -25,7 +26,7 @@ private func chaos(_ line: String) throws -> Run {
   return run
 }
 
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct ChaosTests {
   @Test func `chaos accuses our server of nothing`() throws {
     let run = try chaos(#""$A" chaos --server "$D" --seed 1 --for 0s --shrink 0s"#)

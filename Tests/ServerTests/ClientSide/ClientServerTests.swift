@@ -1,10 +1,11 @@
 import ClientV3
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct ClientServerTests {
   @Test(arguments: serverPrograms)
   func `each option of a read, a write and a transaction has its effect`(program: String)

@@ -1,5 +1,6 @@
 import ClientV3
 import Foundation
+import TestRunning
 import Testing
 import ToolDriver
 
@@ -33,7 +34,7 @@ private struct Verdicts: Decodable {
   }
 }
 
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct ConformServerTests {
   private let short = ["--scripts=15", "--timeout=120"]
 
@@ -160,7 +161,7 @@ struct ConformServerTests {
 private let faultyServer = ProcessInfo.processInfo.environment["ASSAYD_WITH_MUTANTS"]
 
 /// Servers with known bugs; `Tools/check mutants` builds them and runs this suite.
-@Suite(.enabled(if: faultyServer != nil, "Tools/check mutants runs it"))
+@Suite(.deadline, .enabled(if: faultyServer != nil, "Tools/check mutants runs it"))
 struct PlantedFaultTests {
   @Test(arguments: [
     ("mvcc limitBeforeSort", "range"), ("mvcc countAfterFilters", "range"),

@@ -5,10 +5,11 @@ import EtcdMessages
 import Foundation
 import GRPCFormat
 import ProtoWire
+import TestRunning
 import Testing
 import ToolDriver
 
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct ProxyServerTests {
   @Test(arguments: serverPrograms)
   func `with a thousand watchers on one key the server sees one`(program: String) async throws {

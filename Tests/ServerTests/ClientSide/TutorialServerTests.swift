@@ -1,6 +1,7 @@
 import ClientV3
 import Foundation
 import Synchronization
+import TestRunning
 import TestSupport
 import Testing
 
@@ -81,7 +82,7 @@ private struct Tutorial {
   }
 }
 
-@Suite(.serialized)
+@Suite(.deadline, .serialized)
 struct TutorialServerTests {
   private let page: String
 

@@ -149,8 +149,11 @@ final class AuthRun {
   func neighbor() -> (key: [UInt8], end: [UInt8]) {
     var (key, end) = interval()
     // Often begins at the end of an existing permission.
-    let ends = ["r", "s"].flatMap { model.roles[Array($0.utf8)] ?? [] }.map(\.end)
-      .filter { $0.count > 0 && $0 != [0] && (end == [0] || $0.lexicographicallyPrecedes(end)) }
+    let permissions = ["r", "s"].flatMap { model.roles[Array($0.utf8)] ?? [] }
+    let open: [UInt8] = [0]
+    let ends = permissions.map(\.end).filter { (other: [UInt8]) in
+      !other.isEmpty && other != open && (end == open || other.lexicographicallyPrecedes(end))
+    }
     if !ends.isEmpty, choices.chance(3, in: 4) { key = choices.element(of: ends) }
     return (key, end)
   }
