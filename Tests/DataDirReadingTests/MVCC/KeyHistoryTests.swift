@@ -3,13 +3,15 @@ import DamageRecipes
 import DataDirReading
 import Environment
 import EtcdMessages
+import Histories
 import ProtoWire
 import SchemaFormat
 import SystemIO
+import TestRunning
 import TestSupport
 import Testing
 
-@Suite
+@Suite(.deadline)
 struct KeyHistoryTests {
   private func history(
     _ fileSystem: some FileSystem,
@@ -19,8 +21,10 @@ struct KeyHistoryTests {
     let base = path.isEmpty ? "" : path + "/"
     var rows = try RowStream(BoltBrowser(opening: base + "member/snap/db", in: fileSystem))
     let directory = try WALDirectory(fileSystem: fileSystem, path: base + "member/wal")
-    var log: LogEntries? = LogEntries(directory, in: fileSystem)
-    return try HistoryQuery(interval).run(on: &rows, &log, progress: SilentProgress())
+    let layout = try DataDirLayout(base + "member", on: fileSystem)
+    let witnesses = try Witnesses(layout, on: fileSystem, progress: SilentProgress())
+    let log = (LogEntries(directory, in: fileSystem), witnesses)
+    return try HistoryQuery(interval).run(on: &rows, log, progress: SilentProgress())
   }
 
   @Test(arguments: 0..<150)
@@ -52,7 +56,7 @@ struct KeyHistoryTests {
   /// The logs are complete, so a replay from the first entry gives the right answer.
   @Test(arguments: [
     ("etcd-3.4", 0), ("etcd-3.5", 0), ("etcd-3.5-three-members/m1", 0),
-    ("etcd-3.5-three-members/m2", 0), ("etcd-3.5-three-members/m3", 0), ("etcd-3.8-alpha", 1),
+    ("etcd-3.5-three-members/m2", 0), ("etcd-3.5-three-members/m3", 0), ("etcd-3.8-alpha", 0),
   ])
   func `in a real log, the entries are those that a replay finds`(name: String, unknownCount: Int)
     throws
@@ -114,8 +118,7 @@ struct KeyHistoryTests {
     let fileSystem = RandomHistory(seed: 5, entryCount: 60).fileSystem
     let all = try history(fileSystem)
     var rows = try RowStream(BoltBrowser(opening: "member/snap/db", in: fileSystem))
-    var log: LogEntries?
-    let some = try HistoryQuery(.all, limit: 3).run(on: &rows, &log, progress: SilentProgress())
+    let some = try HistoryQuery(.all, limit: 3).run(on: &rows, nil, progress: SilentProgress())
     #expect(some.revisions.map(\.at) == all.revisions.suffix(3).map(\.at))
     #expect(some.omittedCount == all.revisions.count - 3)
     #expect(some.revisions.allSatisfy { $0.maker == nil } && some.unknown == nil)

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 internal import EtcdMessages
+internal import Histories
 internal import Replay
 internal import SchemaFormat
 

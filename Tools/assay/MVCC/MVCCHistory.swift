@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
+internal import Histories
 internal import Replay
 internal import SchemaFormat
 internal import SystemIO
@@ -15,8 +16,8 @@ extension Command {
     discussion: """
       Lists the puts and deletions that the database still has, the oldest first, with
       revision, version, lease and value. If PATH has a WAL, each revision also shows the raft
-      entry that wrote it. It is found by matching rows with log entries, backwards from the
-      consistent index; where that is not possible, a remark says why. Revisions that were
+      entry that wrote it. It is found by matching the database with the entries of the
+      WAL; where that is not possible, a remark says why. Revisions that were
       compacted come from the WAL, as far as it reaches back; `assay export --revision` reads
       them. If the beginning of the WAL is purged, that takes an older backup as --source.
       Log entries that the database has not applied yet come last.
@@ -38,12 +39,19 @@ private let limit = Option.number("limit", "COUNT", "show the newest COUNT revis
 private func history(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   output.freezeIfRunning(arguments.one(.dataDirectory), walDirectory: arguments.text(.logDirectory))
   var rows = try openRows(arguments)
-  var log = try openLog(arguments)
+  let log = try openLog(arguments).map { entries in
+    let (path, folder) = (arguments.one(.dataDirectory), arguments.text(.logDirectory))
+    let layout = try DataDirLayout(path, walDirectory: folder, on: frozenFiles)
+    return (
+      entries,
+      try Witnesses(layout, on: frozenFiles, runner: ThreadRunner(), progress: output.progress)
+    )
+  }
   let query = HistoryQuery(
     arguments.keyInterval,
     limit: try arguments.integer(limit) ?? 0
   )
-  var history = try query.run(on: &rows, &log, progress: output.progress)
+  var history = try query.run(on: &rows, log, progress: output.progress)
   var compacted = try compactedChanges(history, query, arguments, output)
   // Values are redacted when they are printed, because their sizes are shown, too.
   for place in history.revisions.indices {

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirCheck
 
 /// Which revision each entry of a log has made, as far as that is known.
 ///
@@ -24,6 +25,9 @@ struct EntryMatch: Sendable {
 
     var isGap: Bool { writes.isEmpty }
   }
+
+  /// The revisions before and after an entry; lists of them are ascending.
+  typealias Move = (before: Int64, after: Int64)
 
   /// The steps; the first and the last one are gaps of any length.
   private(set) var steps: [Step] = []
@@ -109,23 +113,40 @@ struct EntryMatch: Sendable {
     narrow(before: step + 1, from: revision, to: revision)
   }
 
-  /// Takes those of some ties that fit each other, beginning with the latest revision.
-  ///
-  /// An old row may have the content of a later put. Such a tie needs more revisions than there are
-  /// entries, or has the wrong order.
-  mutating func tie(all ties: [(step: Int, revision: Int64)]) {
-    var above: (step: Int, revision: Int64)?
-    let capacities = steps.reduce(into: [0 as Int64]) {
+  /// Ties each row whose content only one entry writes, and no other row has.
+  mutating func tie(_ rows: some Sequence<WitnessRow>, to log: KnownLog) {
+    var found: [Int: Int64] = [:]
+    // A put that keeps the value or the lease can write any row of its key.
+    for row in rows where !log.updatedKeys.contains(row.content.key) {
+      guard case let write?? = log.puts[row.content] else { continue }
+      found[write] = found[write] == nil ? row.sum.main : 0
+    }
+    // A gap counts as many entries as it can make revisions.
+    let numbers = steps.reduce(into: [0 as Int64]) {
       $0.append($0[$0.count - 1] + min($1.capacity, 1 << 32))
     }
-    for tie in ties.ordered(by: { $0.revision > $1.revision }) where tie.revision > 1 {
-      if let above {
-        let room = capacities[above.step + 1] - capacities[tie.step + 1]
-        guard tie.revision < above.revision, above.revision - tie.revision <= room else { continue }
-      }
-      self.tie(tie.step, to: tie.revision)
-      above = tie
+    let candidates: [Ties.Tie] = found.map {
+      ($1, numbers[stepCount(through: log.writes[$0].index)])
     }
+    let ties = Ties(candidates.sorted { ($1.revision, $0.entry) < ($0.revision, $1.entry) })
+    for (revision, entry) in ties.all.reversed() {
+      tie(numbers.partitioningIndex { $0 >= entry } - 1, to: revision)
+    }
+    propagate()
+  }
+
+  /// Notes that an entry has done one of some things.
+  mutating func allow(_ moves: [Move], at step: Int) {
+    let left = moves.filter { move in
+      steps[step].hasEffect != (move.before == move.after)
+        && window(before: step).contains(move.before)
+        && window(before: step + 1).contains(move.after)
+    }
+    guard let first = left.first, let last = left.last else { return isContradictory = true }
+    narrow(before: step, from: first.before, to: last.before)
+    narrow(before: step + 1, from: first.after, to: last.after)
+    let madeCount = left.count { $0.before < $0.after }
+    if madeCount == 0 || madeCount == left.count { decide(step, hasEffect: madeCount > 0) }
   }
 
   /// Narrows each window by its neighbors, and decides the entries that have no choice left.

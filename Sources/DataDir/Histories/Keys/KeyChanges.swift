@@ -15,8 +15,10 @@ struct KeyChanges: Sendable {
 
   /// The keys by their hashes.
   private(set) var keys: [UInt64: Key] = [:]
-  /// The steps that revoke each lease, in order.
-  private(set) var revocations: [Int64: [Int]] = [:]
+  /// The steps that revoke each lease, in order; under nil, those of all leases.
+  private var revocations: [Int64?: [Int]] = [:]
+  /// Keys whose entries do not always show their lease.
+  private let updatedKeys: Set<UInt64>
   /// Whether so many ranges overlap that they were left out.
   private(set) var lacksRanges = false
   private var keysOfLeases: [Int64: Set<UInt64>] = [:]
@@ -32,6 +34,7 @@ struct KeyChanges: Sendable {
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the rows and writes
   init(_ rows: KnownRows, _ log: KnownLog, _ match: EntryMatch, in lineage: Lineage) throws {
+    updatedKeys = log.updatedKeys
     for position in 0..<rows.count {
       let row = rows[position]
       keys[row.content.key, default: Key()].rows.append(position)
@@ -42,7 +45,8 @@ struct KeyChanges: Sendable {
         let write = log.writes[position]
         switch write.kind {
         case .range: break
-        case .revocation: revocations[write.lease, default: []].append(number)
+        case .revocation:
+          for lease in [write.lease, nil] { revocations[lease, default: []].append(number) }
         case .put, .update, .deletion:
           keys[write.content.key, default: Key()].writes.append((position, number))
           if write.lease != 0 { keysOfLeases[write.lease, default: []].insert(write.content.key) }
@@ -83,6 +87,9 @@ struct KeyChanges: Sendable {
     }
   }
 
+  /// Returns the steps that revoke a lease, in order; for nil, any lease.
+  func revocations(of lease: Int64?) -> [Int] { revocations[lease] ?? [] }
+
   /// Returns the steps that delete a range with a key in it, in order.
   func rangeSteps(of key: Key) -> [Int] { key.slot.map { slots[$0].steps } ?? [] }
 
@@ -91,7 +98,7 @@ struct KeyChanges: Sendable {
     switch write.kind {
     case .put, .update: []
     case .deletion: [write.content.key]
-    case .revocation: keysOfLeases[write.lease]?.sorted() ?? []
+    case .revocation: updatedKeys.union(keysOfLeases[write.lease] ?? []).sorted()
     case .range: (slotsOfSteps[step] ?? []).joined().flatMap { slots[$0].keys }
     }
   }

@@ -131,7 +131,9 @@ extension KnownHistory {
         let state = state(of: key, at: before)
         let count = state.versions.count { isDeleted($0, by: write) }
         if count == state.versions.count, !state.isOpen { return true }
-        if count > 0 || state.isOpen { answer = nil }
+        if count > 0 || state.isOpen || state.versions.contains(where: { $0.lease == nil }) {
+          answer = nil
+        }
       }
     }
     return answer
@@ -146,7 +148,7 @@ extension KnownHistory {
   private func hasLease(_ put: WitnessWrite, at step: Int) -> Bool? {
     let grants = log.grants[put.lease] ?? []
     let grant = grants.last { $0 < put.index }
-    let revocation = changes.revocations[put.lease]?.last { $0 < step }
+    let revocation = changes.revocations(of: put.lease).last { $0 < step }
     if let index = revocation.map({ match.steps[$0].lastIndex }), index > grant ?? 0 {
       return log.unrefused.contains(index) && log.runs.covers(index...put.index) ? false : nil
     }
@@ -174,7 +176,7 @@ extension KnownHistory {
       case let last = replacedBy(position, of: step), last < .max
     else { return false }
     let named = key.writes[key.writes.partitioningIndex { $0.step > step }...].lazy.map(\.step)
-    let wide = [changes.rangeSteps(of: key), changes.revocations[write.lease] ?? []].flatMap {
+    let wide = [changes.rangeSteps(of: key), changes.revocations(of: write.lease)].flatMap {
       $0[$0.partitioningIndex { $0 > step }...].prefix(Self.searchCountMax)
     }
     let isReplaced = (Array(named.prefix(Self.searchCountMax)) + wide).contains {

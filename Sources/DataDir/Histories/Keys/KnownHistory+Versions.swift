@@ -24,8 +24,8 @@ package struct KeyVersion: Sendable {
   package var revisions: ClosedRange<Int64>
   /// Key and value; nil if the key does not exist.
   package var content: WrittenContent?
-  /// The lease of the key; 0 for none.
-  package var lease: Int64 = 0
+  /// The lease of the key; 0 for none, and nil if its entry does not show it.
+  package var lease: Int64? = 0
   /// Whether the key had this version at some time up to the moment.
   var isCertain = false
 
@@ -100,10 +100,10 @@ extension KnownHistory {
       }
       let write = log.writes[position]
       let isDeletion = write.kind == .deletion
-      let isSure = isMade(write, by: step)
+      let (isSure, lease) = (isMade(write, by: step), write.kind == .update ? nil : write.lease)
       if !isSure {
         // A put that is replaced by now still matters if it has let a lease delete the key.
-        let mayBeRevoked = write.lease != 0 && changes.revocations[write.lease]?.last ?? 0 > step
+        let mayBeRevoked = lease != 0 && changes.revocations(of: lease).last ?? 0 > step
         guard match.steps[step].hasEffect != false, match.upper[step + 1] > alive,
           isDeletion || mayBeRevoked || replacedBy(position, of: step) > moment.revisions.lowerBound
         else { continue }
@@ -112,7 +112,7 @@ extension KnownHistory {
         origin: .write(position),
         revisions: isDeletion ? match.window(before: step + 1) : match.revisions(of: step),
         content: isDeletion ? nil : write.content,
-        lease: write.lease,
+        lease: lease,
         isCertain: isSure && step < moment.sureStepCount
       )
       state.versions.append(version)
@@ -124,8 +124,11 @@ extension KnownHistory {
   /// Whether a write was surely carried out; a deletion then may have found nothing to delete.
   private func isMade(_ write: WitnessWrite, by step: Int) -> Bool {
     if match.steps[step].hasEffect == true { return write.condition != .branching }
-    return write.kind != .put && write.kind != .update && write.condition == .always
-      && log.unrefused.contains(write.index)
+    // A put that fails takes the deletions of its transaction with it.
+    return write.kind != .put && write.condition == .always && log.unrefused.contains(write.index)
+      && !log.writes[match.steps[step].writes].contains {
+        $0.kind == .update || $0.kind == .put && $0.lease != 0
+      }
   }
 
   private func version(ofRow position: Int) -> KeyVersion {
@@ -156,13 +159,14 @@ extension KnownHistory {
       own = match.stepCount(through: log.writes[position].index) - 1
     }
     var deletion: KeyVersion?
-    for steps in [changes.rangeSteps(of: key), changes.revocations[version.lease] ?? []] {
+    for steps in [changes.rangeSteps(of: key), changes.revocations(of: version.lease)] {
       let start = steps.partitioningIndex { step in
         own.map { step > $0 } ?? (match.upper[step] >= first)
       }
       for step in steps[start...].prefix(Self.searchCountMax) where step < moment.possibleStepCount
       {
-        let isSure = isMade(log.writes[match.steps[step].writes.upperBound - 1], by: step)
+        let write = log.writes[match.steps[step].writes.upperBound - 1]
+        let isSure = isMade(write, by: step) && isDeleted(version, by: write)
         guard isSure || match.steps[step].hasEffect != false && match.upper[step + 1] > alive else {
           continue
         }

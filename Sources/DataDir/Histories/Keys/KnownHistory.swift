@@ -57,17 +57,20 @@ package struct KnownHistory: Sendable {
     match.tie((0..<rows.count).lazy.map { [rows] in rows[$0] }, to: log)
     try takeMarks()
     looseRows = Array(0..<rows.count)
-    attempt { $0.repeatUntilStable { $0.placeRows() } }
+    conclude { $0.placeRows() }
     attempt { history in
       history.repeatUntilStable { $0.applyEntries(all: false) }
       // An entry that has a row and cannot have succeeded shows that a conclusion was wrong.
       history.applyEntries(all: true)
       history.match.propagate()
     }
-    (isContradictory, looseRows) = (isContradictory || changes.lacksRanges, [])
+    isContradictory = isContradictory || changes.lacksRanges
     unknown = UnknownChanges(match, rows)
     if !isContradictory { findNumbers() }
   }
+
+  /// Applies some rules until nothing new follows, unless that ends in a contradiction.
+  mutating func conclude(by rules: (inout Self) -> Void) { attempt { $0.repeatUntilStable(rules) } }
 
   /// Draws some conclusions, and takes them back if they contradict each other.
   private mutating func attempt(_ conclude: (inout Self) -> Void) {
@@ -112,7 +115,8 @@ package struct KnownHistory: Sendable {
       }
     }
     for step in match.steps where step.hasEffect == true {
-      for write in log.writes[step.writes] where write.kind == .put && write.lease != 0 {
+      for write in log.writes[step.writes]
+      where write.kind == .put && write.lease != 0 && write.condition != .branching {
         leaseIndexes[write.lease] = max(leaseIndexes[write.lease] ?? 0, write.index)
       }
     }

@@ -59,20 +59,3 @@ package struct RowMakers {
     return isOpen ? .unknown : .refuted
   }
 }
-
-extension EntryMatch {
-  /// Ties each row whose content only one entry writes, and no other row has.
-  mutating func tie(_ rows: some Sequence<WitnessRow>, to log: KnownLog) {
-    var found: [Int: Int64] = [:]
-    for row in rows {
-      guard case let write?? = log.puts[row.content] else { continue }
-      found[write] = found[write] == nil ? row.sum.main : 0
-    }
-    tie(
-      all: found.sorted { $0.key < $1.key }.map {
-        (stepCount(through: log.writes[$0].index) - 1, $1)
-      }
-    )
-    propagate()
-  }
-}

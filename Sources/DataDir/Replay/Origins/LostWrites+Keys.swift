@@ -106,7 +106,7 @@ extension LostWrites {
       for case .deleteRange(let range) in request.operations
       where seen.insert([range.key, range.rangeEnd]).inserted {
         let interval = KeyInterval(key: range.key, rangeEnd: range.rangeEnd)
-        let first = keys.partition { !$0.key.lexicographicallyPrecedes(range.key) }
+        let first = keys.partitioningIndex { !$0.key.lexicographicallyPrecedes(range.key) }
         for (_, position) in keys[first...].prefix(while: { interval.contains($0.key.rawSpan) }) {
           let row = origins.rows[position]
           guard origins.lastWrite(of: row) < write, isKnown(row.key, origins) else { continue }

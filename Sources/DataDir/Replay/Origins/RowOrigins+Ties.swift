@@ -1,14 +1,7 @@
+internal import Histories
 internal import SchemaFormat
 
 extension RowOrigins {
-  /// A revision and the write that created it.
-  struct Tie: Equatable {
-    /// Main revision.
-    var main: Int64
-    /// Number of the write.
-    var write: Int64
-  }
-
   /// A row and the range of writes that may have written it.
   struct Search: Equatable {
     /// Key of the row.
@@ -41,14 +34,12 @@ extension RowOrigins {
   func verdict(revision: Int64?, isFounding: Bool, admitsAll: Bool = false) -> Verdict {
     let ties = trustedTies(revision: revision, isFounding: isFounding, admitsAll: admitsAll)
     var verdict = Verdict()
-    verdict.firstMain = ties.first?.main
-    var next = 0
+    verdict.firstMain = ties.all.first?.revision
     for row in rows {
-      while next < ties.count, ties[next].main < row.main { next += 1 }
       if isMade(row) {
         verdict.proven += 1
       } else if !row.at.isTombstone, !updatedKeys.contains(row.key),
-        let writes = writes(of: row, ties, next)
+        let writes = ties.entries(making: row.main)
       {
         verdict.damaged.append(Search(at: row.at, writes: writes))
       } else {
@@ -60,9 +51,10 @@ extension RowOrigins {
 
   /// Returns the positions of the puts after the last tie that no entry so far writes.
   func unmadeTail(isFounding: Bool, admitsAll: Bool) -> [Int] {
-    guard let last = trustedTies(revision: nil, isFounding: isFounding, admitsAll: admitsAll).last
+    guard
+      let last = trustedTies(revision: nil, isFounding: isFounding, admitsAll: admitsAll).all.last
     else { return [] }
-    return rows.indices.reversed().prefix { rows[$0].main > last.main }.filter {
+    return rows.indices.reversed().prefix { rows[$0].main > last.revision }.filter {
       !rows[$0].at.isTombstone && !updatedKeys.contains(rows[$0].key) && !isMade(rows[$0])
     }
   }
@@ -70,55 +62,25 @@ extension RowOrigins {
   /// Returns the ties without those at the beginning of a log that may be wrong.
   ///
   /// A write that cannot have failed has made a row, so its tie is right, and so are the later ones.
-  func trustedTies(revision: Int64?, isFounding: Bool, admitsAll: Bool = false) -> [Tie] {
-    let all = ties(revision: revision)
-    let doubtful = all.prefix(isFounding ? 0 : Self.doubtfulTieCount).prefix { tie in
-      let place = Int(tie.write) - 1
-      return !admitsAll || mayHaveRefusals || place >= arePlainPuts.count || !arePlainPuts[place]
-    }
-    return Array(all.dropFirst(doubtful.count))
-  }
-
-  /// Number of ties at the beginning of a log that may be wrong and are ignored.
-  private static var doubtfulTieCount: Int { 3 }
-
-  /// Returns the writes between the two ties around a row; nil if a tie is missing.
-  private func writes(of row: Row, _ ties: [Tie], _ next: Int) -> ClosedRange<Int64>? {
-    guard next < ties.count else { return nil }
-    let above = ties[next]
-    if above.main == row.main { return above.write...above.write }
-    guard next > 0 else { return nil }
-    let below = ties[next - 1]
-    if above.main - below.main == above.write - below.write {
-      let write = below.write + row.main - below.main
-      return write...write
-    }
-    return below.write + 1...above.write - 1
-  }
-
-  /// Returns the revisions whose writes are known, ascending.
-  ///
-  /// A row from before the log can match a later write that had no effect, such as a transaction
-  /// that creates a key only if it does not exist. Such a false tie is usually visible: it would
-  /// need more revisions than there were writes. It is then left out. Only at the beginning of the
-  /// log a false tie can remain.
-  private func ties(revision: Int64?) -> [Tie] {
-    var ties: [Tie] = []
+  private func trustedTies(revision: Int64?, isFounding: Bool, admitsAll: Bool) -> Ties {
     // The next revision would be created by the next write.
-    if let revision, revision < .max {
-      ties.append(Tie(main: revision + 1, write: Int64(writeCount) + 1))
-    }
+    var candidates: [Ties.Tie] = []
+    if let revision, revision < .max { candidates.append((revision + 1, Int64(writeCount) + 1)) }
     // Tombstones are no ties: a range or a lease may have deleted the key, and the key's own
     // deletion may have had no effect.
     for row in rows.reversed()
     where row.twin == 0 && row.write != 0 && row.write != Self.ambiguous && !row.at.isTombstone {
-      let tie = Tie(main: row.main, write: Int64(row.write))
-      if let above = ties.last {
-        let revisions = above.main - tie.main
-        guard revisions > 0, above.write - tie.write >= revisions else { continue }
-      }
-      ties.append(tie)
+      candidates.append((row.main, Int64(row.write)))
     }
-    return ties.reversed()
+    var ties = Ties(candidates)
+    let doubtfulCount = ties.all.prefix(isFounding ? 0 : Self.doubtfulTieCount).prefix { tie in
+      let place = Int(tie.entry) - 1
+      return !admitsAll || mayHaveRefusals || place >= arePlainPuts.count || !arePlainPuts[place]
+    }.count
+    ties.all.removeFirst(doubtfulCount)
+    return ties
   }
+
+  /// Number of ties at the beginning of a log that may be wrong and are ignored.
+  private static var doubtfulTieCount: Int { 3 }
 }

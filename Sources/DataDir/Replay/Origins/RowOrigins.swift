@@ -10,15 +10,8 @@ internal import SchemaFormat
 ///
 /// The state at the beginning of such a log is unknown, so its entries cannot be applied. But each
 /// row holds the key, value and lease of the put that wrote it, and each entry creates at most one
-/// revision, in the order of the log. If only one entry writes the content of a row, the revision
-/// of the row belongs to that entry. This is called a tie:
-///
-///     revision   … 6290 ──── 6294 ──── 6295  6296 …
-///                     │         │         │     ?      no entry writes this content
-///     write      …  812 ────  816 ────  817   818 …    but write 818 must have created it
-///
-/// A row between two ties was written by an entry between them. If no entry of the log writes its
-/// content, the row is damaged.
+/// revision, in the order of the log. A row between two `Ties` was written by an entry between
+/// them. If no entry of the log writes its content, the row is damaged.
 ///
 /// > Source: formats.md §7.1.
 struct RowOrigins {

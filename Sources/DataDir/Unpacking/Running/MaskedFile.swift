@@ -56,7 +56,7 @@ struct MaskedFile: ReadableFile {
   ) throws(FileError) -> Int {
     let count = try file.read(at: offset, into: &buffer, from: start, byteCount: wanted)
     let (range, shift) = (offset..<offset + count, start - offset)
-    for gap in zeros[zeros.partition({ $0.upperBound > offset })...] {
+    for gap in zeros[zeros.partitioningIndex(where: { $0.upperBound > offset })...] {
       let part = gap.clamped(to: range)
       if part.isEmpty { break }
       let bytes = [UInt8](repeating: 0, count: part.count)

@@ -4,6 +4,17 @@ package import EtcdMessages
 internal import ProtoWire
 internal import WALFormat
 
+/// The entry of the log that made a revision.
+package struct RevisionMaker: Equatable, Sendable {
+  /// Raft index.
+  package var index: UInt64
+  /// Raft term.
+  package var term: UInt64
+
+  /// Names an entry.
+  package init(index: UInt64, term: UInt64) { (self.index, self.term) = (index, term) }
+}
+
 /// The entries of a log from the newest to the oldest, without those that were overwritten.
 ///
 /// Segments are read one at a time, the last one first. Each is read forwards to find its entries,

@@ -1,4 +1,5 @@
 internal import ByteCoding
+package import DataDirReading
 package import Environment
 package import EtcdMessages
 internal import ProtoWire
@@ -67,26 +68,26 @@ package struct HistoryQuery: Sendable {
   ///
   /// - Parameters:
   ///   - rows: The rows, not yet read.
-  ///   - log: The log; nil for a backup.
+  ///   - log: The entries of the member, and the same with its rows as hashes; nil for a backup.
   ///   - progress: Receives the number of bytes read.
   /// - Returns: The history of the keys.
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the bytes of both; memory grows with the number of rows
   package func run(
     on rows: inout RowStream,
-    _ log: inout LogEntries?,
+    _ log: (entries: LogEntries, witnesses: Witnesses)?,
     progress: any ProgressSink
-  ) throws(FileError) -> KeyHistory {
+  ) throws -> KeyHistory {
     var history = KeyHistory()
-    var index = RevisionIndex(compactRevision: rows.compactRevision)
-    let needsIndex = log != nil && rows.consistentIndex != nil
+    var leases: [[UInt8]: Int64] = [:]
     try rows.forEach(progress: progress) { row, value in
-      if needsIndex { index.add(row.at, value, row.view) }
       let key = value.extracting(row.view.key)
-      if interval.contains(key) { history.revisions.append(KeyRevision(row, key.array())) }
+      guard interval.contains(key) else { return true }
+      let revision = KeyRevision(row, key.array())
+      history.revisions.append(revision)
+      leases[revision.key] = revision.lease == 0 ? nil : revision.lease
       return true
     }
-    index.finish(finishedCompactRevision: rows.finishedCompactRevision)
     history.currentRevision = rows.currentRevision
     history.compactRevision = rows.compactRevision
     history.consistentIndex = rows.consistentIndex
@@ -94,60 +95,102 @@ package struct HistoryQuery: Sendable {
       history.omittedCount = history.revisions.count - limit
       history.revisions.removeFirst(history.omittedCount)
     }
-    guard log != nil else { return history }
+    guard let log else { return history }
     guard let consistentIndex = rows.consistentIndex else {
       history.unknown = "the database has no consistent index"
       return history
     }
-    try align(&history, index, consistentIndex, &log, progress)
-    return history
-  }
-
-  private func align(
-    _ history: inout KeyHistory,
-    _ index: RevisionIndex,
-    _ consistentIndex: UInt64,
-    _ log: inout LogEntries?,
-    _ progress: any ProgressSink
-  ) throws(FileError) {
-    var alignment = RevisionAlignment(
-      index,
-      consistentIndex: consistentIndex,
-      wanted: Set(history.revisions.map(\.at.revision.main)),
-      keys: Set(history.revisions.compactMap { index.number(of: $0.key) })
+    var (entries, touch) = (log.entries, TouchRule(interval: interval, leases: Set(leases.values)))
+    var search = MakerSearch(
+      try Lineage(log.witnesses, []).history(),
+      floor: rows.damage.isEmpty ? rows.compactRevision : .max
     )
-    var pending: [PendingEntry] = []
-    let touch = TouchRule(interval: interval, index: index)
-    try log?.forEach(progress: progress) { entry, payload in
-      guard entry.index > consistentIndex else { return alignment.take(entry, payload) }
-      if case .request(let request) = payload, touch.touches(request) {
-        pending.append(PendingEntry(entry: entry, payload: payload))
+    let first = history.revisions.first?.at.revision.main ?? .max
+    try entries.forEach(progress: progress) { entry, payload in
+      guard case .request(let request) = payload else { return true }
+      guard entry.index > consistentIndex else {
+        return search.take(request, at: entry.index, downTo: first)
+      }
+      if touch.touches(request) {
+        history.pending.append(PendingEntry(entry: entry, payload: payload))
       }
       return true
     }
-    alignment.endOfLog()
-    history.pending = pending.reversed()
-    for place in history.revisions.indices {
-      history.revisions[place].maker = alignment.makers[history.revisions[place].at.revision.main]
+    history.pending.reverse()
+    search.finish(&history, try log.witnesses.log())
+    return history
+  }
+}
+
+/// Gives a history the whole requests of its entries, from the last applied one backwards.
+private struct MakerSearch {
+  private var known: KnownHistory
+  /// The first revision at which the rows show the state of every key.
+  private let floor: Int64
+  /// The steps that an earlier one must decide, the latest first.
+  private var open: [(step: Int, moves: [EntryMatch.Move])] = []
+  /// The entry that contradicts the rows; nil if all fit.
+  private var misfit: UInt64?
+
+  init(_ known: KnownHistory, floor: Int64) { (self.known, self.floor) = (known, floor) }
+
+  /// Takes the next older entry, and returns whether older ones can tell more about a revision.
+  mutating func take(_ request: InternalRaftRequest, at index: UInt64, downTo first: Int64) -> Bool
+  {
+    let step = known.match.stepCount(through: index) - 1
+    guard !known.match.steps[step].isGap, known.match.steps[step].lastIndex == index,
+      let moves = known.moves(of: request, at: step, from: floor)
+    else { return true }
+    known.match.allow(moves, at: step)
+    if known.match.isContradictory { misfit = index }
+    let window = known.match.window(before: step)
+    if moves.count > 1 { open.append((step, moves)) }
+    return misfit == nil && window.upperBound >= floor
+      && (window.upperBound >= first || window.lowerBound < window.upperBound)
+  }
+
+  /// Gives each revision its entry, or says why that is not known.
+  mutating func finish(_ history: inout KeyHistory, _ log: LogWitnesses) {
+    known.conclude { [open] known in
+      for (step, moves) in open.reversed() + open { known.match.allow(moves, at: step) }
+      known.applyEntries(all: false)
     }
-    if history.revisions.contains(where: { $0.maker == nil }) {
-      history.unknown = alignment.stop ?? "more than one entry can have made them"
+    let fits = misfit == nil && !known.isContradictory
+    for place in history.revisions.indices where fits {
+      let step = known.match.step(making: history.revisions[place].at.revision.main)
+      guard let index = step.map({ known.match.steps[$0].lastIndex }) else { continue }
+      history.revisions[place].maker = log.term(at: index).map {
+        RevisionMaker(index: index, term: $0)
+      }
     }
+    guard let revision = history.revisions.first(where: { $0.maker == nil })?.at.revision.main
+    else { return }
+    let gap = known.match.steps[known.match.steps(around: revision)].last(where: \.isGap)
+    history.unknown =
+      if let misfit {
+        "entry \(misfit) does not fit any revision that it can have made"
+      } else if !fits {
+        "the entries of the WAL do not fit the database"
+      } else if gap != nil {
+        "the WAL lacks entries that can have made them"
+      } else {
+        "more than one entry can have made them"
+      }
   }
 }
 
 /// Decides whether a request that is not applied yet changes some keys.
 private struct TouchRule {
   let interval: KeyInterval
-  let index: RevisionIndex
+  /// The leases that these keys have.
+  let leases: Set<Int64>
 
   func touches(_ request: InternalRaftRequest) -> Bool {
     if case .put(let put) = request.request { return touches(.put(put)) }
     if case .deleteRange(let delete) = request.request { return touches(.deleteRange(delete)) }
     if case .txn(let txn) = request.request { return txn.operations.contains { touches($0) } }
     guard case .leaseRevoke(let revoke) = request.request else { return false }
-    let keys = index.liveKeys(withLease: revoke.id, at: index.currentRevision)
-    return keys.contains { index.liveKeys(in: interval, at: index.currentRevision).contains($0) }
+    return leases.contains(revoke.id)
   }
 
   private func touches(_ operation: RequestOp.Request) -> Bool {
