@@ -1,11 +1,12 @@
 import AssayKit
 import Foundation
 import Synchronization
+import TestRunning
 import Testing
 import ToolDriver
 
 /// What `AssayKit` offers besides a verification and a plain repair.
-@Suite
+@Suite(.deadline)
 struct LibraryTests {
   @Test func `progress is reported, and never passes its total`() throws {
     let (desk, seen) = (try Desk("true"), Log<Assay.Progress>())
@@ -14,6 +15,20 @@ struct LibraryTests {
     #expect(try Assay(options: options).verify([desk.scratch.path("d")]).isSound)
     #expect(seen.all.contains { $0.total > 0 && $0.done == $0.total })
     #expect(seen.all.allSatisfy { $0.total == 0 || $0.done <= $0.total })
+  }
+
+  @Test func `a folder stands for its newest backup, which is held to the limits`() throws {
+    let desk = try Desk(
+      "mkdir all && cp backup.db all/a.db && cp backup.db all/b.db"
+        + " && touch -d @2000 all/a.db && touch -d @1000 all/b.db"
+    )
+    var options = VerifyOptions()
+    options.limits.ageSecondsMax = 3_600
+    let result = try Assay().verify([desk.scratch.path("all")], options: options)
+    #expect(result.targets.map(\.path) == [desk.scratch.path("all/a.db")])
+    #expect(result.targets.first?.writtenSeconds == 2_000)
+    #expect(result.exceededLimits?.map(\.kind) == [.age])
+    #expect(try result.briefText == desk.run("assay verify \"$PWD/all/a.db\"").output)
   }
 
   @Test func `a repair that is canceled at any time throws, and leaves nothing behind`() throws {

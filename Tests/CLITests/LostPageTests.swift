@@ -1,10 +1,11 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
 
 /// Repairs of files that real servers have written, and whose log does not begin with entry 1.
-@Suite
+@Suite(.deadline)
 struct `what repair makes of lost pages` {
   /// Returns the keys of a directory, each with its `mod_revision`.
   private func keys(of arguments: String, _ desk: Desk) throws -> [String: Int] {
@@ -39,6 +40,17 @@ struct `what repair makes of lost pages` {
     let last = try keys(of: "backup.db", desk)
     let others = try keys(of: "most", desk).filter { last[$0] != $1 && before[$0] != $1 }
     #expect(others.isEmpty)
+
+    let text = try desk.run("assay repair r -w json").output
+    let plan = try JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any]
+    let stale = try #require(plan?["staleKeys"] as? [[String: Any]]).compactMap {
+      $0["text"] as? String
+    }
+    let served = try keys(of: "most", desk)
+    let wrong = served.filter { last[$0] != $1 }.keys
+    #expect(!wrong.isEmpty && Set(stale).isSuperset(of: wrong))
+    #expect(Set(stale) == Set(served.filter { $1 < 6405 }.keys))
+    #expect(try desk.run("assay verify r").output.contains("--consistent"))
   }
 
   /// A lease has deleted a key, and a compaction has removed the put that gave it this lease.

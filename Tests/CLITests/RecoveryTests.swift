@@ -1,4 +1,5 @@
 import Foundation
+import TestRunning
 import TestSupport
 import Testing
 import ToolDriver
@@ -13,7 +14,7 @@ extension Desk {
 
 private let three = "cp -R '\(Repository.path("Fixtures/etcd-3.5-three-members"))'/m? ."
 
-@Suite
+@Suite(.deadline)
 struct RecoveryTests {
   @Test func `a log under --wal-dir and a link to member are kept through a repair`() throws {
     let desk = try Desk(
@@ -26,6 +27,15 @@ struct RecoveryTests {
     #expect(
       try desk.run("test -L d/member && test ! -e m/wal && assay verify d --wal-dir w").status == 0
     )
+  }
+
+  @Test func `a member on a new disk is named in its command, and is no history`() throws {
+    let desk = try Desk("\(three) && rm -r m3 && mkdir -p disk/lost+found")
+    #expect(try desk.run("assay verify m1 m2 disk").output.contains("replace disk --name m3"))
+    let text = try desk.run("mkdir -p m3/member/wal m3/member/snap; assay verify m1 m2 m3").output
+    #expect(text.contains("\none history\n"))
+    #expect(text.contains("assay repair m3 m1 m2"))
+    #expect(!text.contains("member replace"))
   }
 
   @Test func `without a log, the steps ask about --wal-dir first`() throws {

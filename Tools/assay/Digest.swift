@@ -44,7 +44,7 @@ private func writeDigest(_ arguments: ParsedArguments, _ output: Output) throws 
   if file == "-" {
     if StandardStream.output.isTerminal { throw UsageError("a digest is no text; name a FILE") }
     let digest: [UInt8]?
-    (result, digest) = try assay.digest(of: path, after: [], log, despiteErrors: despiteErrors)
+    (result, digest) = try assay.digest(of: path, walDirectory: log, despiteErrors: despiteErrors)
     if let digest { output.write(digest) }
   } else {
     try Command.digest.keepOutsideSources([file], arguments)

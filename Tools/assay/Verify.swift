@@ -85,24 +85,19 @@ private let noReplay = Option.flag(
 )
 
 private func verifyPaths(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
-  var nightly = try NightlyRun(arguments, output)
-  let result = try nightly.verify(arguments.all(.verifiedPaths)) { assay, paths, deployment in
-    // A wrong --html is an error before anything is checked.
-    if let path = arguments.text(html), try userFiles.exists(path) {
-      throw FileError.alreadyExists(path: path)
-    }
-    return try assay.verify(
-      paths,
-      walDirectory: arguments.text(.logDirectory),
-      of: deployment,
-      replays: !arguments.has(noReplay),
-      redacts: output.redaction == .on
-    )
+  let nightly = try NightlyRun(arguments, output)
+  var options = VerifyOptions()
+  options.walDirectory = arguments.text(.logDirectory)
+  (options.deployment, options.unit) = (arguments.text(.deployment), arguments.text(.unit))
+  (options.replays, options.redacts) = (!arguments.has(noReplay), output.redaction == .on)
+  let result = try nightly.verify(
+    arguments.all(.verifiedPaths),
+    options,
+    page: arguments.text(html)
+  )
+  for remark in (arguments.has(.quiet) ? [] : result.notes) + result.remarks {
+    output.remark("assay verify: \(remark)")
   }
-  for (given, found) in result.located where !arguments.has(.quiet) {
-    output.remark("assay verify: \(given): checked \(found) in it")
-  }
-  for remark in result.remarks { output.remark("assay verify: \(remark)") }
   // Paths that could be read are reported even if others could not.
   let status = try nightly.show(result)
   if !result.reports.isEmpty, let path = arguments.text(html) {

@@ -65,8 +65,18 @@ extension Assay {
     }
   }
 
+  /// Verifies a path, and returns its digest instead of writing it.
+  ///
+  /// - Returns: What was found, and the digest; nil if there are errors that are not allowed.
+  /// - Throws: ``AssayError`` if the path has no database.
+  public func digest(of path: String, walDirectory: String? = nil, despiteErrors: Bool = false)
+    throws(AssayError) -> (verification: Verification, digest: [UInt8]?)
+  {
+    try cancelable { try digest(of: path, after: [], walDirectory, despiteErrors: despiteErrors) }
+  }
+
   /// Verifies a path together with earlier digests, and returns its own if it may be written.
-  package func digest(
+  private func digest(
     of path: String,
     after earlier: [String],
     _ walDirectory: String?,

@@ -108,7 +108,12 @@ extension Assay {
           plan.verdict = .refused(.historiesDiffer)
         }
       }
-      return PlannedRepair(plan: plan, fileSystem: fileSystem, progress: progress)
+      return PlannedRepair(
+        plan: plan,
+        staleKeys: try plan.staleKeys(),
+        fileSystem: fileSystem,
+        progress: progress
+      )
     }
   }
 

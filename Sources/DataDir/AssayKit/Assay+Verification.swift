@@ -30,6 +30,7 @@ extension Assay {
     let planner = RepairPlanner(view, runner: runner, progress: progress)
     var setting = replays ? Recovery.Setting(planner, replay: replay.take()) : Recovery.Setting()
     setting.goal.flags = member.flags
+    setting.emptyPaths = result.emptyPaths
     setting.isDeployed = member.deployment != nil
     (setting.isPacked, setting.progress) = (fileSystem.isUnpacked, progress)
     let recovery = try Recovery(of: result.reports, comparison: comparison, setting)
@@ -76,13 +77,19 @@ extension Assay {
             return found.report
           }
         if report.path != path, report.path + "/" != path {
-          result.located.append((path, report.path))
+          result.namedPaths[report.path] = path
+          result.notes.append("\(path): checked \(report.path) in it")
         }
         found.append((path, report))
       } catch let error as FileError {
         result.failures.append(error.message)
       } catch let error as NotEtcd {
         result.failures.append(error.message)
+        if try fileSystem.status(path).kind == .directory,
+          try fileSystem.list(path).allSatisfy({ $0.name == "lost+found" })
+        {
+          result.emptyPaths.append(path)
+        }
       }
     }
     let standing = try members(

@@ -62,35 +62,41 @@ public struct Assay: Sendable {
     replays: Bool = true,
     redacts: Bool = false
   ) throws(AssayError) -> Verification {
-    try AssayError.describing {
-      let read = try deployment.map { try Deployment($0, host: .current, on: fileSystem) }
-      return try verify(
-        paths,
-        walDirectory: walDirectory,
-        of: read,
-        replays: replays,
-        redacts: redacts
-      )
-    }
+    var options = VerifyOptions()
+    (options.walDirectory, options.deployment) = (walDirectory, deployment)
+    (options.replays, options.redacts) = (replays, redacts)
+    return try verify(paths, options: options)
   }
 
-  /// Verifies paths together with the member of a deployment that has been read.
+  /// Does the same with all options of `assay verify`.
+  ///
+  /// - Throws: ``AssayError``, also if a limit cannot be applied to a path.
+  public func verify(_ paths: [String], options: VerifyOptions) throws(AssayError) -> Verification {
+    try verify(paths, options: options) { _, _ in }
+  }
+
+  /// Does the same, and first tells the caller the directories of the first member and of its WAL.
+  ///
+  /// The command line then fetches the database from the server, for which the library has no client.
   package func verify(
     _ paths: [String],
-    walDirectory: String?,
-    of deployment: Deployment?,
-    replays: Bool,
-    redacts: Bool
+    options: VerifyOptions,
+    preparing prepare: (_ directory: String, _ walDirectory: String?) throws -> Void
   ) throws(AssayError) -> Verification {
     try cancelable {
+      let deployment = try deployment(at: options.deployment, unit: options.unit)
+      let choice = try BackupChoice(paths, options, self)
       let member = try DeployedPaths(
-        paths,
-        walDirectory,
+        choice.paths,
+        options.walDirectory,
         deployment: deployment,
         self,
         takesCopy: false
       )
-      return try verification(member, replays: replays).redacted(redacts ? .on : .off)
+      if let first = member.paths.first { try prepare(first, member.walDirectory) }
+      var result = try verification(member, replays: options.replays)
+      try choice.complete(&result)
+      return result.redacted(options.redacts ? .on : .off)
     }
   }
 

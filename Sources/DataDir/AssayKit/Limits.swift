@@ -1,12 +1,12 @@
-package import ByteCoding
-package import DataDirCheck
+internal import ByteCoding
+internal import DataDirCheck
 internal import DataDirReading
 internal import Findings
 
 /// What an operator expects of a member or a backup, besides that it is sound.
-package struct Limits: Sendable {
+public struct Limits: Sendable {
   /// A limit, by its name in JSON and in metrics.
-  package enum Kind: String, CaseIterable, Sendable {
+  public enum Kind: String, CaseIterable, Sendable {
     /// The age of a backup.
     case age
     /// The fall in the number of keys from one backup to the next.
@@ -18,21 +18,21 @@ package struct Limits: Sendable {
   }
 
   /// Greatest age of a backup, in seconds.
-  package var ageSecondsMax: Int64?
+  public var ageSecondsMax: Int64?
   /// Greatest fall in the number of keys, in percent.
-  package var keyDropPercentMax: Int?
+  public var keyDropPercentMax: Int?
   /// Whether no alarm may be active.
-  package var forbidsAlarms = false
+  public var forbidsAlarms = false
   /// Greatest size of a database, in percent of the quota.
-  package var quotaPercentMax: Int?
+  public var quotaPercentMax: Int?
   /// The quota of the server; etcd's default is 2 GiB.
-  package var quotaByteCount = 2 << 30
+  public var quotaByteCount = 2 << 30
 
   /// Creates no limits.
-  package init() {}
+  public init() {}
 
   /// The limits that are set.
-  package var kinds: [Kind] {
+  public var kinds: [Kind] {
     let areSet = [
       ageSecondsMax != nil, keyDropPercentMax != nil, forbidsAlarms, quotaPercentMax != nil,
     ]
@@ -46,7 +46,7 @@ package struct Limits: Sendable {
   ///   - ageSeconds: Time since its file was written; nil for a data directory.
   ///   - earlier: Path and number of keys of the backup before it; nil if there is none.
   /// - Returns: At most one of each kind.
-  package func exceeded(
+  func exceeded(
     by report: TargetReport,
     ageSeconds: Int64?,
     earlier: (path: String, keyCount: Int)?
@@ -59,7 +59,7 @@ package struct Limits: Sendable {
       add(.age, "it is \(Self.span(ageSeconds)) old; the limit is \(Self.span(limit))")
     }
     if let earlier, let count = report.facts.keys, let limit = keyDropPercentMax,
-      (earlier.keyCount - count) * 100 > earlier.keyCount * limit
+      (earlier.keyCount - count) * 100 > earlier.keyCount * min(max(limit, 0), 100)
     {
       let before = "\(shown(earlier.path)) has \(grouped(earlier.keyCount))"
       add(
@@ -87,16 +87,16 @@ package struct Limits: Sendable {
 }
 
 /// A limit that a path exceeds.
-package struct ExceededLimit: Sendable {
+public struct ExceededLimit: Sendable {
   /// Which limit.
-  package var kind: Limits.Kind
+  public var kind: Limits.Kind
   /// The path.
-  package var path: String
+  public var path: String
   /// What was found, and what the limit is.
-  package var text: String
+  public var text: String
 
   /// Writes the fields of its JSON object.
-  package func writeFields(to writer: inout JSONWriter) {
+  func writeFields(to writer: inout JSONWriter) {
     writer.field("limit", kind.rawValue)
     writer.field("path", path)
     writer.field("text", text)
@@ -105,12 +105,12 @@ package struct ExceededLimit: Sendable {
 
 extension TargetReport {
   /// Size of the database as etcd compares it with the quota; nil without a database.
-  package var databaseByteCount: Int? {
+  var databaseByteCount: Int? {
     parts?.backend.map { Int(clamping: Int128($0.pageCount) * Int128($0.pageByteCount)) }
   }
 
   /// Number of active alarms.
-  package var alarmCount: Int { alarms.count }
+  var alarmCount: Int { alarms.count }
 
   fileprivate var alarms: [Finding] {
     findings.filter { $0.isOne(of: [.noSpaceAlarm, .corruptAlarm, .unknownAlarm]) }

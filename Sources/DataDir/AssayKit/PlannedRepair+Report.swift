@@ -30,7 +30,9 @@ extension PlannedRepair {
       let told = steps.enumerated().flatMap {
         ["\($0 + 1). \($1.action)", "   because \($1.proof)"]
       }
-      return told + plan.losses.flatMap(\.lines) + ["result: \(promise.text)"]
+      let stale =
+        staleKeys.isEmpty ? [] : ["-w json lists the keys that may be out of date, as staleKeys"]
+      return told + plan.losses.flatMap(\.lines) + stale + ["result: \(promise.text)"]
     }
   }
 
@@ -73,6 +75,7 @@ extension PlannedRepair {
       writer.field("hashKV", promise.hashKV)
     }
     writer.objects("losses", plan.losses) { writer, loss in loss.writeFields(to: &writer) }
+    if !staleKeys.isEmpty { writer.objects("staleKeys", staleKeys) { $0.fields(ofKey: $1) } }
     writer.objects("sources", plan.sources) { writer, source in
       writer.field("path", source.path)
       writer.field("used", source.isUsed)
@@ -152,9 +155,16 @@ extension DataLoss {
     }
     writer.field("keyCount", keys.count)
     writer.objects("keys", keys) { writer, key in
-      writer.field("key", Base64.encode(key))
-      writer.field("text", isOfKeys ? printable(key, limit: .max) : name(of: key))
-      writer.field("object", isOfKeys ? ObjectKey.title(of: key) : nil)
+      writer.fields(ofKey: key, name: isOfKeys ? nil : name(of: key))
     }
+  }
+}
+
+extension JSONWriter {
+  /// Writes a key of a client, or with a name one of another bucket.
+  fileprivate mutating func fields(ofKey key: [UInt8], name: String? = nil) {
+    field("key", Base64.encode(key))
+    field("text", name ?? printable(key, limit: .max))
+    field("object", name == nil ? ObjectKey.title(of: key) : nil)
   }
 }

@@ -25,6 +25,8 @@ public struct PlannedRepair: Sendable {
   package let plan: RepairPlan
   /// What was left out of folders of sources, or is not known of the deployment; a line for each.
   public internal(set) var remarks: [String] = []
+  /// The keys that may be out of date, because a later revision is lost; in order.
+  public let staleKeys: [[UInt8]]
   let fileSystem: UnpackingFileSystem
   let progress: any ProgressSink
 

@@ -41,15 +41,20 @@ public struct Verification: Sendable {
   package var comparison: MembersReport?
   /// Which path lies on which branch of which history; nil with fewer than two.
   package var histories: HistoryTree?
-  /// What was left out of folders of sources.
-  package var remarks: [String] = []
-  /// Folders that were given, each with the only directory or backup in it.
-  package var located: [(given: String, found: String)] = []
+  /// The figures of each path that could be read.
+  public internal(set) var targets: [Target] = []
+  /// What was left out of folders of sources, or is not known of the deployment; a line for each.
+  public internal(set) var remarks: [String] = []
+  /// What was chosen for the caller, such as the newest backup of a folder; a line for each.
+  public internal(set) var notes: [String] = []
   /// Why paths could not be read, a line for each.
   public internal(set) var failures: [String] = []
-
   /// The limits that a path exceeds; nil if none was set.
-  package var exceeded: [ExceededLimit]?
+  public internal(set) var exceededLimits: [ExceededLimit]?
+  /// The folders that were named, by the only directory or backup in each.
+  var namedPaths: [String: String] = [:]
+  /// The named directories that are empty.
+  var emptyPaths: [String] = []
 
   /// Gathers reports that are not compared.
   init(_ reports: [TargetReport]) { self.reports = reports }
@@ -64,6 +69,13 @@ public struct Verification: Sendable {
   public var issues: [Issue] {
     reports.flatMap { report in report.findings.map { Issue($0, path: report.path) } }
       + (comparison?.findings ?? []).map { Issue($0, path: nil) }
+  }
+
+  /// The report as `assay verify` prints it.
+  public var briefText: String {
+    var form = ReportForm()
+    form.isBrief = true
+    return lines(form).map { $0 + "\n" }.joined()
   }
 
   /// The report as `assay verify -v` prints it.
@@ -139,7 +151,9 @@ extension Verification {
       comparison.write(to: &writer)
     }
     if !failures.isEmpty { writer.strings("failures", failures) }
-    if let exceeded { writer.objects("exceeded", exceeded) { $1.writeFields(to: &$0) } }
+    if let exceeded = exceededLimits {
+      writer.objects("exceeded", exceeded) { $1.writeFields(to: &$0) }
+    }
     writer.endObject()
   }
 }

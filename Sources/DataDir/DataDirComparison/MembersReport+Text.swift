@@ -42,7 +42,8 @@ extension MembersReport {
     let names = members.map { member in
       let role = member.standing.text.map { ", \($0)" } ?? ""
       let name = member.name ?? member.memberID
-      return name.map { "\(member.path) (\($0)\(role))" } ?? "\(member.path) (only a database)"
+      let content = member.revision == nil ? "no data" : "only a database"
+      return "\(member.path) (\(name.map { $0 + role } ?? content))"
     }
     let voters = voterCount == 1 ? "1 voter" : "\(voterCount) voters"
     let cluster = clusterID.map { "; cluster \($0) has \(voters)" } ?? ""

@@ -111,12 +111,22 @@ extension Lineage.Relative {
 extension HistoryTree {
   /// The tree as lines of text; none is indented by two spaces, which mark a command.
   package var lines: [String] {
-    roots.enumerated().flatMap { place, root in
-      (roots.count > 1
-        ? ["history \(place + 1) of \(roots.count)"]
+    let all = histories
+    return all.enumerated().flatMap { place, root in
+      (all.count > 1
+        ? ["history \(place + 1) of \(all.count)"]
         : [root.branches.isEmpty ? "one history" : "one history that forks"])
         + lines(of: root, first: "", then: "")
-    }
+    } + [emptyText].compactMap { $0 }
+  }
+
+  /// The roots without those of which nothing can be read.
+  package var histories: [Branch] { roots.filter { !$0.isEmpty } }
+
+  /// Names the sources of which nothing can be read; nil if there are none.
+  package var emptyText: String? {
+    let paths = roots.filter(\.isEmpty).flatMap(\.stops).map { shown($0.path) }
+    return paths.isEmpty ? nil : "no data to compare in \(listed(paths))"
   }
 
   private func lines(of branch: Branch, first: String, then margin: String) -> [String] {
@@ -161,6 +171,10 @@ extension HistoryTree.Stop {
 }
 
 extension HistoryTree.Branch {
+  fileprivate var isEmpty: Bool {
+    branches.isEmpty && stops.allSatisfy { $0.revision ?? 1 <= 1 && $0.lastIndex == nil }
+  }
+
   /// Where the later branches part.
   package var forkText: String {
     forkRevision.map { "fork after revision \($0)" } ?? "fork, at a revision that no file shows"

@@ -1,3 +1,4 @@
+internal import ByteCoding
 package import DataDirCheck
 internal import DataDirReading
 package import Environment
@@ -97,6 +98,22 @@ package struct RepairResult {
       try file.forEachRow { row, _, _ in rows.append(row) }
       return rows
     }
+  }
+}
+
+extension RepairResult {
+  /// Returns those of its keys that were not written for the longest time, in key order.
+  ///
+  /// - Throws: `FileError` if a source cannot be read.
+  /// - Complexity: O(*n* log *n*) in the keys
+  package func oldestKeys(count: Int) throws -> [[UInt8]] {
+    var written: [[UInt8]: Revision] = [:]
+    try forEachRow { at, value in
+      written[value.array(ResultComparison.view(value).key)] = at.isTombstone ? nil : at.revision
+    }
+    written[[]] = nil
+    return written.sorted { $0.value < $1.value }.prefix(count).map(\.key)
+      .sorted { $0.lexicographicallyPrecedes($1) }
   }
 }
 

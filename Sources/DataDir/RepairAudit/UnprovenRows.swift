@@ -72,6 +72,7 @@ struct UnprovenRows {
     let rest = open.merged().flatMap { $0.subtracting(holes) }
     let older = comparison.newest.values.count {
       rows[$0].sum.main <= holes.last?.upperBound ?? 0 && !rows[$0].isTombstone
+        && rows[$0].content.key != WrittenContent.emptyKey
     }
     if rest.isEmpty { lost.keys.formUnion(unknown.keys) }
     let losses = [

@@ -4,10 +4,11 @@ extension HistoryTree {
   /// The tree as nested lists, in which a line joins the sources of one branch.
   var markup: Markup {
     var html: Markup = "<section><h2>Histories</h2>"
-    for (place, root) in roots.enumerated() {
-      if roots.count > 1 { html.add("<h3>History \(place + 1) of \(roots.count)</h3>") }
+    for (place, root) in histories.enumerated() {
+      if histories.count > 1 { html.add("<h3>History \(place + 1) of \(histories.count)</h3>") }
       html.add(root.markup)
     }
+    if let emptyText { html.add("<p>There is \(emptyText).</p>") }
     html.add("<p class='note'>By the rows and entries that the files share; ids prove nothing.</p>")
     html.add("</section>\n")
     return html

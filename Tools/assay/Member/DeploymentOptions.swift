@@ -25,11 +25,11 @@ extension ParsedArguments {
       unit: text(.unit)
     )
   }
+}
 
-  /// Returns the paths and the deployment that are named, or else the only member of this host.
-  func member(at paths: [String], _ output: Output) throws -> ([String], Deployment?) {
-    let named = try deployment()
-    guard paths.isEmpty, named == nil else { return (paths, named) }
+extension VerifyOptions {
+  /// Names the deployment of the only member of this host, or else returns its directory.
+  mutating func takeMemberOfThisHost(_ output: Output) throws -> [String] {
     let found = try Deployment.all(of: .current, on: userFiles)
     let options = found.map { deployment in
       ShellCommand(deployment.unit.map { ["--unit", $0] } ?? ["--deployment", deployment.path]).text
@@ -41,12 +41,13 @@ extension ParsedArguments {
     }
     if let directory = found.first?.dataDirectory {
       output.remark("took the member of this host in \(shown(directory)), by \(options[0])")
-      return ([], found[0])
+      (deployment, unit) = (found[0].path, found[0].unit)
+      return []
     }
     let usual = "/var/lib/etcd"
     guard try userFiles.exists(usual + "/member") else { throw UsageError("missing argument PATH") }
     output.remark("took the member of this host in \(usual); nothing is found that starts it")
-    return ([usual], nil)
+    return [usual]
   }
 }
 

@@ -1,7 +1,5 @@
 internal import AssayKit
-internal import DataDirCheck
 internal import DataDirReading
-internal import Findings
 internal import Monitoring
 internal import SystemIO
 
@@ -9,14 +7,7 @@ internal import SystemIO
 ///
 /// > Source: verify.md, "Metrics".
 struct VerifyMetrics {
-  /// A path that could be read.
-  struct Target {
-    /// The path as it was named.
-    var label: String
-    var report: TargetReport
-    /// When the file of a backup was written.
-    var modifiedSeconds: Int64?
-  }
+  typealias Target = Verification.Target
 
   /// How every text begins.
   static let head = Array("# HELP assay_verify_".utf8)
@@ -42,14 +33,14 @@ struct VerifyMetrics {
     }
     // A series must not appear twice, also if a path is named twice.
     var labels = Set<String>()
-    let targets = targets.filter { labels.insert($0.label).inserted }
+    let targets = targets.filter { labels.insert($0.namedPath).inserted }
     if !targets.isEmpty { text.begin("assay_verify_findings", "Number of findings.", "gauge") }
     for target in targets {
-      for severity in [Severity.error, .warning, .notice] {
+      for severity in [Verification.Issue.Level.error, .warning, .notice] {
         text.line(
           "assay_verify_findings",
-          ["check": check, "path": shown(target.label), "severity": severity.rawValue],
-          "\(target.report.count(severity))"
+          ["check": check, "path": shown(target.namedPath), "severity": "\(severity)"],
+          "\(target.findingCounts[severity] ?? 0)"
         )
       }
     }
@@ -57,8 +48,8 @@ struct VerifyMetrics {
     if !targets.isEmpty, !limits.kinds.isEmpty { text.begin(name, "1 if it is exceeded.", "gauge") }
     for target in targets {
       for kind in limits.kinds {
-        let isExceeded = exceeded.contains { $0.kind == kind && $0.path == target.report.path }
-        let path = shown(target.label)
+        let isExceeded = exceeded.contains { $0.kind == kind && $0.path == target.path }
+        let path = shown(target.namedPath)
         text.line(
           name,
           ["check": check, "limit": kind.rawValue, "path": path],
@@ -67,7 +58,7 @@ struct VerifyMetrics {
       }
     }
     for (name, help, read) in facts {
-      let values = targets.compactMap { target in read(target).map { (target.label, $0) } }
+      let values = targets.compactMap { target in read(target).map { (target.namedPath, $0) } }
       if !values.isEmpty { text.begin("assay_verify_" + name, help, "gauge") }
       for (path, value) in values {
         text.line("assay_verify_" + name, ["check": check, "path": shown(path)], "\(value)")
@@ -79,13 +70,13 @@ struct VerifyMetrics {
   /// The metrics with one number for each path; a number that is not known is left out.
   private var facts: [(name: String, help: String, read: (Target) -> Int?)] {
     [
-      ("keys", "Number of keys.", { $0.report.facts.keys }),
-      ("revision", "Current revision.", { $0.report.facts.revision.map { Int($0) } }),
-      ("database_bytes", "Size that counts against the quota.", { $0.report.databaseByteCount }),
-      ("alarms", "Number of active alarms.", { $0.report.alarmCount }),
+      ("keys", "Number of keys.", { $0.keyCount }),
+      ("revision", "Current revision.", { $0.revision.map { Int($0) } }),
+      ("database_bytes", "Size that counts against the quota.", { $0.databaseByteCount }),
+      ("alarms", "Number of active alarms.", { $0.alarmCount }),
       (
         "backup_timestamp_seconds", "When the backup was written.",
-        { $0.modifiedSeconds.map { Int($0) } }
+        { $0.writtenSeconds.map { Int($0) } }
       ),
     ]
   }

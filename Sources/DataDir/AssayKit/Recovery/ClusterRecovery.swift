@@ -5,6 +5,7 @@ internal import DataDirComparison
 internal import DataDirReading
 internal import Deployments
 internal import Findings
+internal import RemoteFiles
 internal import SchemaFormat
 
 /// The part of a ``Recovery`` that brings the members of one cluster back together.
@@ -29,6 +30,8 @@ struct ClusterRecovery {
   let repairs: [Int: RecoveryStep]
   /// Whether the planner was asked.
   let isPlanned: Bool
+  /// The named directories that are empty, as on a new disk.
+  let emptyPaths: [String]
 
   private var members: [MembersReport.Member] { comparison.members }
   private var voters: [MemberRecord] { comparison.roster.filter { !$0.isLearner } }
@@ -119,11 +122,20 @@ struct ClusterRecovery {
   /// What to do about a member that is not named; empty unless the others are a quorum without it.
   private var absentClause: String {
     guard absent.count == 1, !absent[0].name.isEmpty, voters.count > quorumCount else { return "" }
-    guard let site = sites.first(where: { $0.root != nil }) else { return "" }
+    // A directory without a WAL that is repaired becomes that member.
+    guard let site = sites.first(where: { $0.root != nil }),
+      repairs.keys.allSatisfy({ members[$0].seat != nil })
+    else { return "" }
+    let unnamed =
+      emptyPaths + damaged.filter { members[$0].seat == nil }.map { sites[$0].directory }
+    let directory = unnamed.count == 1 ? RemotePath(unnamed[0])?.path ?? unnamed[0] : nil
     let control = site.control(of: voters.filter { place(of: $0) != nil }, hasPlaceholder: true)
-    let command = ShellCommand(["assay", "member", "replace", "DIR", "--name", absent[0].name])
-      .adding(control.options + ["--no-start", "--yes"])
+    let command = ShellCommand([
+      "assay", "member", "replace", directory ?? "DIR", "--name", absent[0].name,
+    ])
+    .adding(control.options + ["--no-start", "--yes"])
     return " If \(names(absent)) has lost its files, run this on its host once the others serve, "
+      + (directory == nil ? "with its --data-dir as DIR, " : "")
       + "and follow what it prints: `\(command.text)`."
   }
 

@@ -1,31 +1,31 @@
 internal import DataDirCheck
 internal import DataDirReading
-package import Deployments
+internal import Deployments
 internal import Environment
 internal import RemoteFiles
-package import Replay
-package import SchemaFormat
+internal import Replay
+internal import SchemaFormat
 internal import Unpacking
 
 /// The paths of a command line, completed by the file that starts the first one's member.
-package struct DeployedPaths {
+struct DeployedPaths {
   /// The member, and further paths.
-  package private(set) var paths: [String]
+  private(set) var paths: [String]
   /// The member's WAL directory; nil if the WAL is inside the data directory.
-  package private(set) var walDirectory: String?
+  private(set) var walDirectory: String?
   /// The flags that decide what an entry does.
-  package private(set) var flags = ApplyFlags()
+  private(set) var flags = ApplyFlags()
   /// What was left out of a folder of sources, or is not known of the deployment; a line for each.
-  package private(set) var remarks: [String] = []
+  private(set) var remarks: [String] = []
   /// The file; nil if none was named.
   private(set) var deployment: Deployment?
   /// Whether the deployment has named the directory of the log, so that no typing error has.
-  package private(set) var isLogOfDeployment = false
+  private(set) var isLogOfDeployment = false
   /// Whether the first path is the directory that the deployment runs, and no copy of it.
   private(set) var isOwnFirst = false
 
   /// Name and peer URLs of the member; nil if no deployment has them.
-  package var record: MemberRecord? {
+  var record: MemberRecord? {
     guard let name = deployment?["name"], let urls = deployment?.peerURLs else { return nil }
     return MemberRecord(id: 0, peerURLs: urls, name: name)
   }
@@ -39,7 +39,7 @@ package struct DeployedPaths {
   ///   - assay: Reads the files.
   ///   - takesCopy: Whether a copy of the member stands for it even if its own directory is at hand.
   /// - Throws: ``AssayError`` or `FileError`.
-  package init(
+  init(
     _ named: [String],
     _ walDirectory: String?,
     deployment: Deployment?,

@@ -24,6 +24,8 @@ package struct Recovery {
     var isDeployed = false
     /// Whether only one part of each path was checked.
     var isPartial = false
+    /// The named directories that are empty, and so have no report.
+    var emptyPaths: [String] = []
     /// Whether a path was unpacked, and cannot be changed.
     var isPacked: (String) -> Bool = { _ in false }
     /// Receives the number of bytes read.
@@ -102,7 +104,9 @@ package struct Recovery {
       if !$0.contains($1) { $0.append($1) }
     }
     let purpose = Purpose.repair(text.joined(separator: "; "), isInPlace: isInPlace)
-    return RecoveryStep(command, purpose, loses: offer.prospect.losses).on(root)
+    let mayMix = !offer.prospect.losses.allSatisfy(\.isOfEntries)
+    let hints: [RecoveryStep.Hint] = mayMix ? [.orConsistent] : []
+    return RecoveryStep(command, purpose, hints: hints, loses: offer.prospect.losses).on(root)
   }
 
   /// Sets the first line of a report from the repair that it offers.
@@ -170,7 +174,8 @@ extension Recovery {
       damaged: damaged,
       waiting: damaged.filter { repairs[$0] == nil && !reports[compared[$0]].firstThings.isEmpty },
       repairs: repairs,
-      isPlanned: setting.plan != nil
+      isPlanned: setting.plan != nil,
+      emptyPaths: setting.emptyPaths
     ).plan()
     found.plan = plan
     comparison = found

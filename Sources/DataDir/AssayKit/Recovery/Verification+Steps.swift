@@ -51,7 +51,7 @@ extension Verification {
   }
 
   /// What the worst finding of all paths means; nil if nothing needs to be done.
-  package var headline: String? {
+  public var headline: String? {
     let hit = reports.filter { $0.impact != nil }
       .ordered { $0.verdict == .errors && $1.verdict != .errors }
     guard let worst = hit.first, let impact = worst.impact else {

@@ -134,6 +134,16 @@ package struct RepairPlan: Sendable {
     Set(losses.filter(\.isOfKeys).flatMap(\.keys)).sorted { $0.lexicographicallyPrecedes($1) }
   }
 
+  /// Returns the keys of the result that a lost revision may have changed or deleted, in order.
+  ///
+  /// - Throws: `FileError` or `ReplayError`.
+  package func staleKeys() throws -> [[UInt8]] {
+    guard case .repair(_, let promise) = verdict, let count = losses.map(\.olderKeyCount).max(),
+      count > 0
+    else { return [] }
+    return try result(promise).oldestKeys(count: count)
+  }
+
   /// Returns the keys that the old database has lost or has wrong, and the result has.
   ///
   /// - Throws: `FileError` or `ReplayError`.

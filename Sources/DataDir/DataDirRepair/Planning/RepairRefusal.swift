@@ -140,7 +140,8 @@ package enum RepairRefusal: Error, Sendable {
       return "give --alone, too, and add the others anew; or write all members with "
         + "`assay snap restore`, which takes the same options"
     case .membersUnknown, .ownerUnknown:
-      return "if it is the only member left, let it go on alone: \(alone) --peer-urls NAME=URL"
+      return "name the directories of all other members, too; only if there is none, let it go on "
+        + "alone, with its --name and its peer URL: \(alone) --peer-urls NAME=URL"
     case .noSuchMember(_, let known): return "name these: " + shown(known.joined(separator: ", "))
     case .urlTaken: return "give each member a URL of its own"
     case .membersChange:

@@ -106,6 +106,9 @@ package struct DataLoss: Equatable, Sendable {
     if case .bucket = subject { false } else { subject != .passwords }
   }
 
+  /// Number of keys that were last written before a lost revision, which may have changed them.
+  package var olderKeyCount: Int { if case .revisions(_, let count) = subject { count } else { 0 } }
+
   /// Whether it is no loss after a power cut, which its text says itself.
   package var isOfTornTail: Bool { if case .tornWrites = subject { true } else { false } }
 

@@ -29,6 +29,11 @@ package struct RecoveryStep: Equatable, Sendable {
     case nameSupervisor
     /// No backup was named, and one may have what is lost.
     case nameBackups
+    /// The repair keeps the most data, which may be a state that never existed.
+    case orConsistent
+
+    /// Whether it names another way, which the text form shows on a line of its own.
+    fileprivate var isChoice: Bool { self == .nameBackups || self == .orConsistent }
   }
 
   /// The command, with the paths, names and ids of the directory.
@@ -72,11 +77,10 @@ package struct RecoveryStep: Equatable, Sendable {
 
 extension RecoveryStep {
   /// The purpose and the hints.
-  package var purposeText: String { purpose.text + hintText }
+  package var purposeText: String { ([purpose.text + hintText] + choices).joined(separator: ". ") }
 
-  private var hintText: String {
-    hints.ordered { $0 != .nameBackups && $1 == .nameBackups }.map(\.text).joined()
-  }
+  private var hintText: String { hints.filter { !$0.isChoice }.map(\.text).joined() }
+  private var choices: [String] { hints.filter(\.isChoice).map(\.text) }
 
   /// The losses as the object of "loses"; nil if there are none.
   package var lossText: String? {
@@ -90,10 +94,9 @@ extension RecoveryStep {
     let exitsWithOne = isRepair || purpose == .dropAbsentVoters
     let end = isLast ? "" : exitsWithOne ? " || test $? = 1" : command.isList ? " || exit" : ""
     let status = exitsWithOne && isLast ? " (status 1 means success)" : ""
+    let remarks = losses.map { "LOSES \($0.clause)\($0.keyNote)" } + choices
     return form.wrap(label + purpose.text + status + hintText, after: "  # ", then: "  # ")
-      + losses.flatMap {
-        form.wrap("LOSES \($0.clause)\($0.keyNote)", after: "  # ", then: "  #   ")
-      }
+      + remarks.flatMap { form.wrap($0, after: "  # ", then: "  #   ") }
       + ["  " + command.text + end]
   }
 
@@ -127,7 +130,10 @@ extension RecoveryStep.Hint {
     case .removesFlags(let names):
       ". It takes \(listed(names.map { "--" + $0 })) out of the flags, for a member that joins"
     case .nameBackups:
-      ". If you have a backup, name it after the directory: the loss may then be smaller"
+      "If you have a backup, name it after the directory: the loss may then be smaller"
+    case .orConsistent:
+      "Without --accept-loss it only shows the loss, and any earlier, complete state that "
+        + "--consistent can write instead"
     case .nameSupervisor:
       ". Nothing is found that runs this file; if systemd does, name its unit with --unit"
     }

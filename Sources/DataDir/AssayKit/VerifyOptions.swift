@@ -1,0 +1,20 @@
+/// The options of `assay verify`.
+public struct VerifyOptions: Sendable {
+  /// Directory of the first path's WAL, if the server runs with `--wal-dir`.
+  public var walDirectory: String?
+  /// Path of the file that starts a member; its data directory is verified first.
+  public var deployment: String?
+  /// The systemd unit that runs that file; it is enough by itself.
+  public var unit: String?
+  /// Whether the database is compared with a replay of the WAL, and a repair is planned.
+  public var replays = true
+  /// Whether hashes take the place of keys and values.
+  public var redacts = false
+  /// Whether each path is a folder of backups, and stands for its newest one.
+  public var takesNewest = false
+  /// What is expected of each path besides that it is sound.
+  public var limits = Limits()
+
+  /// Creates the defaults.
+  public init() {}
+}
