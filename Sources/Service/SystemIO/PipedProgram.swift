@@ -12,7 +12,7 @@ package final class PipedProgram: @unchecked Sendable {
     package let description: String
   }
 
-  private static let secondsMax = 10.0
+  private static let secondsMax = 10
   private static let lineByteCountMax = 16 << 20
   private static let errorLineCountMax = 20
 
@@ -43,6 +43,7 @@ package final class PipedProgram: @unchecked Sendable {
   package func answer(to lines: [UInt8]) throws(Fault) -> [UInt8] {
     var (unsent, searched) = (lines[...], 0)
     let watch = Stopwatch()
+    var patience = Patience(seconds: Self.secondsMax)
     while true {
       if !unsent.isEmpty {
         let flags = Int32(MSG_NOSIGNAL | MSG_DONTWAIT)
@@ -59,8 +60,8 @@ package final class PipedProgram: @unchecked Sendable {
       }
       if unsent.isEmpty { searched = received.count }
       guard received.count < Self.lineByteCountMax else { throw fault("prints without end") }
-      guard watch.seconds < Self.secondsMax else {
-        throw fault("has not answered for \(Int(Self.secondsMax)) s; does it flush its output?")
+      guard patience.lasts(at: watch.seconds, load: ThisProcess.machineLoad) else {
+        throw fault("has not answered for \(Self.secondsMax) s; does it flush its output?")
       }
       try wait(toSend: !unsent.isEmpty)
     }
@@ -80,7 +81,7 @@ package final class PipedProgram: @unchecked Sendable {
       pollfd(fd: socket.number, events: Int16(toSend ? POLLIN | POLLOUT : POLLIN), revents: 0),
       pollfd(fd: errors.number, events: Int16(POLLIN), revents: 0),
     ]
-    unsafe poll(&wanted, 2, 500)
+    unsafe poll(&wanted, 2, Int32(Patience.tickMilliseconds))
     if wanted[1].revents != 0 { readComplaints() }
     guard wanted[0].revents & ~Int16(POLLOUT) != 0 else { return }
     let count = unsafe recv(socket.number, &piece, piece.count, Int32(MSG_DONTWAIT))

@@ -61,6 +61,13 @@ package enum ThisProcess {
   /// Number of threads that the process can keep busy, by its affinity and its control groups.
   package static let processorCount = max(1, Int(processors.rounded(.up)))
 
+  /// Threads of the machine that run or wait to, for each processor; the average of about a minute.
+  package static var machineLoad: Double {
+    var load = 0.0
+    _ = unsafe getloadavg(&load, 1)
+    return load / Double(max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))))
+  }
+
   private static var processors: Double {
     var bits = [UInt64](repeating: 0, count: 128)
     _ = unsafe sched_getaffinity(0, UInt(8 * bits.count), &bits)
