@@ -22,6 +22,8 @@ package enum KnownBug: Int, CaseIterable, Sendable {
   case skippedEntry = 13766
   /// An entry is applied before it is in the log.
   case unwrittenEntry = 14370
+  /// A snapshot from the leader does not renew the cache of permissions.
+  case stalePermissions = 14571
   /// A defragmentation commits rows without the consistent index.
   case staleIndex = 14685
   /// A progress request is answered for a watcher that lags.
@@ -45,6 +47,7 @@ package enum KnownBug: Int, CaseIterable, Sendable {
     switch self {
     case .skippedEntry: "after a kill, a member skips an entry"
     case .unwrittenEntry: "a lone member acknowledges a write before its log has it"
+    case .stalePermissions: "after a snapshot from the leader, a member has its old permissions"
     case .staleIndex: "after a kill that follows a defragmentation, a member applies entries twice"
     case .earlyProgress: "a progress notification overtakes events"
     case .repeatedEvents: "after a snapshot from the leader, a watch gets its events again"
@@ -60,6 +63,7 @@ package enum KnownBug: Int, CaseIterable, Sendable {
     switch self {
     case .skippedEntry: [5: 3]
     case .unwrittenEntry: [4: 21, 5: 5]
+    case .stalePermissions: [4: 22, 5: 6]
     case .staleIndex: [5: 6]
     case .earlyProgress: [4: 25, 5: 8]
     case .repeatedEvents: [4: 25, 5: 8]

@@ -19,7 +19,7 @@ package final class Chaos {
   private let folder: ScratchFolder
   private let keptFolder: String?
 
-  /// Time with faults in each scenario.
+  /// Time with faults in each scenario; twice as long under load.
   private static let seconds = 4
 
   /// Prepares runs with one or two programs, and catches SIGINT and SIGTERM from now on.
@@ -55,8 +55,8 @@ package final class Chaos {
   /// Runs the scenario of a seed; nil if a signal has ended it.
   ///
   /// - Throws: ``ChaosError`` if a server does not start.
-  package func run(seed: UInt64) throws -> ChaosRun? {
-    try run(scenario(seed: seed), keptAs: "seed-\(seed)")
+  package func run(_ traffic: Traffic, seed: UInt64) throws -> ChaosRun? {
+    try run(scenario(traffic, seed: seed), traffic, keptAs: "seed-\(seed)")
   }
 
   /// Shrinks the scenario of a seed: removes steps as long as the breach still occurs.
@@ -65,12 +65,18 @@ package final class Chaos {
   ///
   /// - Parameters:
   ///   - breach: The breach.
+  ///   - traffic: What the clients have sent.
   ///   - seed: The seed.
   ///   - isOutOfTime: Whether to stop; asked before each run.
   /// - Returns: The smallest run with a breach of that kind; nil if none came again.
   /// - Throws: ``ChaosError`` if a server does not start.
-  package func shrink(_ breach: Breach, seed: UInt64, isOutOfTime: () -> Bool) throws -> ChaosRun? {
-    var (best, scenario): (ChaosRun?, _) = (nil, self.scenario(seed: seed))
+  package func shrink(
+    _ breach: Breach,
+    under traffic: Traffic,
+    seed: UInt64,
+    isOutOfTime: () -> Bool
+  ) throws -> ChaosRun? {
+    var (best, scenario): (ChaosRun?, _) = (nil, self.scenario(traffic, seed: seed))
     scenario.steps.sort { $0.time < $1.time }
     var length = (scenario.steps.count + 1) / 2
     while length > 0 {
@@ -81,7 +87,7 @@ package final class Chaos {
         var smaller = scenario
         smaller.steps.removeSubrange(max(0, end - length)..<end)
         end = max(0, end - length)
-        guard let found = try run(smaller, keptAs: nil),
+        guard let found = try run(smaller, traffic, keptAs: nil),
           found.breaches.contains(where: { $0.kind == breach.kind })
         else { continue }
         (best, scenario) = (found, smaller)
@@ -91,7 +97,7 @@ package final class Chaos {
     return best
   }
 
-  private func scenario(seed: UInt64) -> Scenario {
+  private func scenario(_ traffic: Traffic, seed: UInt64) -> Scenario {
     let choices = Choices(seed: seed, case: 1)
     let focus = choices.weighted([
       (2, .survival), (4, .crashes), (1, .snapshots), (2, .watches), (1, .leaders),
@@ -99,17 +105,32 @@ package final class Chaos {
     ])
     var scenario = Scenario(focus, seconds: Self.seconds, choices)
     scenario.settings.memberCount = min(scenario.settings.memberCount, 3)
+    if traffic == .kubernetes { Self.addLoad(to: &scenario, Dice(seed: seed)) }
     guard diskObstacle == nil, var last = scenario.steps.max(by: { $0.time < $1.time }) else {
       return scenario
     }
     // The simulator draws these faults so seldom that a minute of real time would not have them.
-    if seed.isMultiple(of: 3) { scenario.steps[0].action = .fault(.fullDisk) }
+    if seed % 5 >= 3 { scenario.steps[0].action = .fault(.fullDisk) }
     (last.time, last.action) = (last.time + 300, .fault(.blackout))
     scenario.steps.append(last)
     return scenario
   }
 
-  private func run(_ scenario: Scenario, keptAs name: String?) throws -> ChaosRun? {
+  /// Adds requests without a break, and spreads the faults so that the load builds up between them.
+  private static func addLoad(to scenario: inout Scenario, _ dice: Dice) {
+    // The members would do little else than take snapshots.
+    scenario.settings.snapshotCount *= 50
+    for place in scenario.steps.indices { scenario.steps[place].time *= 2 }
+    guard var step = scenario.steps.max(by: { $0.time < $1.time }) else { return }
+    for time in stride(from: 1_000, to: step.time, by: 50) {
+      (step.time, step.action, step.seed) = (time, .client(.txn), UInt64(dice.int(in: 0...1 << 20)))
+      scenario.steps.append(step)
+    }
+  }
+
+  private func run(_ scenario: Scenario, _ traffic: Traffic, keptAs name: String?) throws
+    -> ChaosRun?
+  {
     let own = try ScratchFolder(in: keptFolder ?? folder.path, named: name ?? "shrunk")
     var scenario = scenario
     if servers.count > 1 { scenario.settings.memberCount = 3 }
@@ -119,6 +140,7 @@ package final class Chaos {
     let cluster = try LiveCluster(
       scenario.settings,
       servers,
+      traffic,
       in: own.path,
       hasDisks: diskObstacle == nil,
       on: network

@@ -2,10 +2,12 @@ internal import ClientEngine
 internal import ClientTransport
 internal import EtcdMessages
 package import EtcdSimulation
+internal import GRPCFormat
 internal import Linearizability
 internal import Networking
 internal import PropertyTesting
 internal import ProtoWire
+internal import SystemIO
 
 /// The result of one scenario.
 package struct ChaosRun: Sendable {
@@ -15,10 +17,8 @@ package struct ChaosRun: Sendable {
   package var trace: ClusterTrace
   /// Number of steps in the scenario.
   package var stepCount: Int
-  /// Number of requests that were served.
-  package var servedCount: Int
-  /// Number of events that watchers have got.
-  package var eventCount: Int
+  /// What the clients have reached.
+  package var counts: TrafficCounts
   /// Whether the search for a linearization came to an end.
   package var isDecided: Bool
   /// How often each kind of fault has struck.
@@ -32,8 +32,13 @@ struct ScenarioRun {
   private let workload: Workload
   private let isInterrupted: () -> Bool
 
-  /// Time within which a cluster without faults must reach each stage of its recovery.
-  private static let recoveryMilliseconds = 30_000
+  /// Time on an idle machine within which a cluster without faults must reach each stage.
+  private static let stageSeconds = 30
+
+  private var calls: LiveCalls { workload.calls }
+  /// The sender of the requests before and after the faults.
+  private var first: Sender { Sender(client: 0, member: cluster.members[0]) }
+  private var hasStopped: Bool { cluster.breaches.contains { $0.law == .keepsRunning } }
 
   init(_ scenario: Scenario, _ cluster: LiveCluster, isInterrupted: @escaping () -> Bool) {
     (self.scenario, self.cluster, self.isInterrupted) = (scenario, cluster, isInterrupted)
@@ -48,27 +53,25 @@ struct ScenarioRun {
       workload.watches.close()
       cluster.close()
     }
-    for member in cluster.members { try cluster.start(member) }
-    guard try wait(until: { cluster.members.allSatisfy(\.isServing) }) else {
-      let silent = cluster.members.first { !$0.isServing }
-      throw ChaosError(
-        message:
-          "\(silent?.server.path ?? "") does not serve after \(Self.recoveryMilliseconds / 1_000) s: \(silent?.lastWords ?? "")"
-      )
-    }
-    // Without any key, etcd's hashes depend on how far a compaction has got.
-    workload.send(.put(.with { $0.key = Array("first".utf8) }), to: cluster.members[0], by: 0)
-    try wait { workload.openCount == 0 }
+    try start()
+    let begin = cluster.now
     let shift = 100 - (scenario.steps.map(\.time).min() ?? 0)
     for step in scenario.steps { cluster.after(step.time + shift) { take(step) } }
     let end = cluster.now + (scenario.steps.isEmpty ? 0 : scenario.end + shift - 800)
-    try wait(milliseconds: end - cluster.now + 1) { cluster.now >= end }
+    try wait { cluster.now >= end }
     let isRecovered = try recover()
+    var counts = TrafficCounts()
+    (counts.clusterCount, counts.milliseconds) = (1, cluster.now - begin)
+    if isRecovered { try finishTraffic() }
+    (counts.servedCount, counts.eventCount) = (calls.servedCount, workload.watches.eventCount)
+    if let guest = workload.guest {
+      (counts.permittedCount, counts.deniedCount) = (guest.permittedCount, guest.deniedCount)
+    }
     workload.watches.close()
     for member in cluster.members { member.end() }
     // `verify` accepts a member that lags, so there is no need to wait until all have caught up.
     if isRecovered { try cluster.verify(cluster.members) }
-    let isDecided = workload.judge()
+    let isDecided = calls.judge(with: workload.watches)
     let breaches = Self.causes(among: cluster.breaches)
     cluster.trace.finish(
       failure: breaches.isEmpty
@@ -79,16 +82,46 @@ struct ScenarioRun {
       breaches: breaches,
       trace: cluster.trace,
       stepCount: scenario.steps.count,
-      servedCount: workload.servedCount,
-      eventCount: workload.watches.eventCount,
+      counts: counts,
       isDecided: isDecided,
       faultCounts: cluster.faultCounts
     )
   }
 
+  /// Starts the members, and creates the first key and the users.
+  private func start() throws {
+    for member in cluster.members { try cluster.start(member) }
+    guard try wait(until: { cluster.members.allSatisfy(\.isServing) }) else {
+      let silent = cluster.members.first { !$0.isServing }
+      throw ChaosError(
+        message:
+          "\(silent?.server.path ?? "") does not serve after \(Self.stageSeconds) s: \(silent?.lastWords ?? "")"
+      )
+    }
+    // Without any key, etcd's hashes depend on how far a compaction has got.
+    _ = try isServed(.put(.with { $0.key = Array("first".utf8) }), by: first.member)
+    guard let guest = workload.guest else { return }
+    for request in Guest.setup {
+      var reason = "no answer"
+      let isDone = try insist(at: first.member) { done in
+        guest.administer(request, from: first) { failure in
+          reason = failure?.error.message ?? ""
+          done(failure == nil || reason.hasSuffix("already exists"))
+        }
+      }
+      if isDone { continue }
+      throw ChaosError(
+        message:
+          "\(first.member.server.path) does not serve '\(request.text)': \(reason); --traffic can leave users out"
+      )
+    }
+  }
+
   /// If a known bug has made the members diverge, drops the breaches that may be its consequences.
   private static func causes(among breaches: [Breach]) -> [Breach] {
-    let diverging: [KnownBug?] = [.skippedEntry, .staleIndex, .refusedWrite, .unwrittenEntry]
+    let diverging: [KnownBug?] = [
+      .skippedEntry, .staleIndex, .refusedWrite, .unwrittenEntry, .stalePermissions,
+    ]
     guard let first = breaches.first(where: { diverging.contains($0.bug) }) else { return breaches }
     return breaches.filter { $0 == first || $0.bug != nil && !diverging.contains($0.bug) }
   }
@@ -101,19 +134,41 @@ struct ScenarioRun {
     }
   }
 
-  /// Runs the event loop until a condition is true; returns false on a timeout.
+  /// Runs the event loop until a condition is true; returns false if patience ends first.
   @discardableResult
-  private func wait(milliseconds: Int = recoveryMilliseconds, until isDone: () -> Bool) throws
-    -> Bool
-  {
-    let end = cluster.now + milliseconds
-    cluster.after(milliseconds) {}
-    cluster.network.loop.run {
-      isDone() || cluster.now >= end || cluster.failure != nil || isInterrupted()
+  private func wait(until isDone: () -> Bool) throws -> Bool {
+    var patience = Patience(seconds: Self.stageSeconds)
+    let watch = Stopwatch()
+    while patience.lasts(at: watch.seconds, load: ThisProcess.machineLoad) {
+      let (start, tick) = (cluster.now, Patience.tickMilliseconds)
+      cluster.after(tick) {}
+      cluster.network.loop.run { isDone() || cluster.now >= start + tick }
+      if let failure = cluster.failure { throw failure }
+      if isInterrupted() { throw ChaosError.interrupted }
+      if isDone() { return true }
     }
-    if let failure = cluster.failure { throw failure }
-    if isInterrupted() { throw ChaosError.interrupted }
-    return isDone()
+    return false
+  }
+
+  /// Repeats an attempt until it succeeds; returns false if patience ends, or a member by itself.
+  private func insist(
+    at member: LiveMember,
+    on attempt: @escaping (_ done: @escaping (_ isSuccess: Bool) -> Void) -> Void
+  ) throws -> Bool {
+    var isDone = false
+    func next() {
+      guard member.isServing, !member.isPaused else { return cluster.after(50, next) }
+      attempt { if $0 { isDone = true } else { cluster.after(50, next) } }
+    }
+    next()
+    try wait { isDone || hasStopped }
+    return isDone
+  }
+
+  private func isServed(_ request: KeySpaceRequest, by member: LiveMember) throws -> Bool {
+    try insist(at: member) { done in
+      calls.send(request, from: Sender(client: 0, member: member)) { done($0.failure == nil) }
+    }
   }
 
   /// Ends the faults, and waits until each member serves a write and a read of all keys.
@@ -125,29 +180,43 @@ struct ScenarioRun {
         .put(.with { $0.key = Array("probe".utf8) }),
         .range(.with { ($0.key, $0.rangeEnd) = ([0], [0]) }),
       ] as [KeySpaceRequest]
-    var hasStopped: Bool { cluster.breaches.contains { $0.law == .keepsRunning } }
     for request in requests {
-      for member in cluster.members {
-        var isServed = false
-        func ask() {
-          guard member.isServing, !member.isPaused else { return cluster.after(50, ask) }
-          workload.send(request, to: member, by: 0) {
-            if $0 { isServed = true } else { cluster.after(50, ask) }
-          }
-        }
-        ask()
-        if try wait(until: { isServed || hasStopped }), isServed { continue }
+      for member in cluster.members where try !isServed(request, by: member) {
         if !hasStopped {
           cluster.report(
             .progress,
-            "\(member.name) does not serve \(Self.recoveryMilliseconds / 1_000) s after the last fault: \(member.lastWords)"
+            "\(member.name) does not serve \(Self.stageSeconds) s after the last fault: \(member.lastWords)"
           )
         }
         return false
       }
     }
-    try wait { workload.openCount == 0 }
     return true
+  }
+
+  /// Tries the guest at each member with and without its permission, and lets the cache catch up.
+  private func finishTraffic() throws {
+    if let guest = workload.guest {
+      guest.readEverywhere(by: 0)
+      for _ in 0..<2 {
+        try wait { calls.openCount == 0 }
+        guest.changePermission(from: first)
+      }
+    }
+    try wait { calls.openCount == 0 }
+    guard workload.apiServer != nil else { return }
+    // If writes were lost, the highest revision that a client has seen does not exist.
+    let (watches, revision) = (workload.watches, calls.lastRevision)
+    let isComplete = try insist(at: first.member) { done in
+      watches.keepCache(on: first.member)
+      // A watch that breaks a law ends, and may do so each time.
+      done(watches.cacheRevision > revision || !cluster.breaches.isEmpty)
+    }
+    guard !isComplete, !hasStopped else { return }
+    cluster.report(
+      .reliable,
+      "a watch has not got revision \(watches.cacheRevision) of \(revision) after \(Self.stageSeconds) s without faults"
+    )
   }
 }
 

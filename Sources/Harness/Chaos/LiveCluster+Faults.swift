@@ -210,7 +210,7 @@ extension LiveCluster {
     guard let client = someMember(Dice(seed: UInt64(now)))?.client else {
       return after(200) { [self] in administer(request, unless: text, done) }
     }
-    client.call(request, CallOptions(.milliseconds(2_000))) { [self] result in
+    client.call(request) { [self] result in
       if case .failure(let failure) = result, !failure.error.message.contains(text) {
         return after(200) { [self] in administer(request, unless: text, done) }
       }

@@ -12,6 +12,7 @@ internal import SystemIO
 final class LiveCluster {
   let network: SocketNetwork
   let servers: [Server]
+  let traffic: Traffic
   private(set) var members: [LiveMember] = []
   /// Whether a partition blocks the traffic between two members, given by their indexes.
   var isCut: (_ from: Int, _ to: Int) -> Bool = { _, _ in false }
@@ -21,6 +22,8 @@ final class LiveCluster {
   private(set) var breaches: [Breach] = []
   /// The highest revision that a client has seen.
   var revision: Int64 = 1
+  /// The revisions at which clients have asked for a compaction.
+  var compactions: Set<Int64> = []
   private(set) var leader: Int?
   /// Whether the run is over, so that timers and answers do nothing.
   private(set) var isClosed = false
@@ -37,15 +40,17 @@ final class LiveCluster {
   init(
     _ settings: ScenarioSettings,
     _ servers: [Server],
+    _ traffic: Traffic,
     in folder: String,
     hasDisks: Bool,
     on network: SocketNetwork
   ) throws {
     (self.network, self.servers, origin) = (network, servers, network.now)
+    self.traffic = traffic
     let releases = servers.map { "\($0.release)" }.joined(separator: " and ")
     trace = ClusterTrace(
       settings:
-        "members of \(releases): \(settings.memberCount), a snapshot every \(settings.snapshotCount) entries"
+        "members of \(releases): \(settings.memberCount), a snapshot every \(settings.snapshotCount) entries, traffic: \(traffic)"
     )
     // All of 127.0.0.0/8 is loopback; a separate address for each cluster avoids port conflicts.
     let number = ThisProcess.randomSeed()
@@ -54,13 +59,16 @@ final class LiveCluster {
       let server = servers[$0 % servers.count]
       return try LiveMember($0, server, at: host, in: folder, hasDisk: hasDisks, on: network)
     }
-    flags = [
-      "--initial-cluster=" + members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ","),
-      "--snapshot-count=\(settings.snapshotCount)", "--heartbeat-interval=50",
-      "--election-timeout=500",
-      "--strict-reconfig-check=false",
-      "--backend-batch-interval=\([100, 1, 10][Int(settings.seed % 3)])ms",
-    ]
+    // At the usual cost, logins would take most of the processor time.
+    let hashing = traffic == .users ? ["--bcrypt-cost=4"] : []
+    flags =
+      hashing + [
+        "--initial-cluster=" + members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ","),
+        "--snapshot-count=\(settings.snapshotCount)", "--heartbeat-interval=50",
+        "--election-timeout=500",
+        "--strict-reconfig-check=false",
+        "--backend-batch-interval=\([100, 1, 10][Int(settings.seed % 3)])ms",
+      ]
     for member in members {
       member.proxy.admits = { [weak self, to = member.position] head in
         self?.admits(head, to: to) ?? false
@@ -86,7 +94,7 @@ final class LiveCluster {
 
   /// Whether a connection may pass the partition; the header `X-Server-From` names its sender.
   private func admits(_ head: [UInt8], to target: Int) -> Bool {
-    guard partitionCount > 0,
+    guard members.indices.contains(where: { isCut($0, target) }),
       let field = head.firstRange(of: Array("X-Server-From: ".utf8))
         ?? head.firstRange(of: Array("x-server-from: ".utf8))
     else { return true }
@@ -107,16 +115,19 @@ final class LiveCluster {
   }
 
   /// Asks a member for its status again and again, and notices its end.
-  private func poll(_ member: LiveMember, start: Int) {
+  ///
+  /// Each try of a member that is starting waits longer, so that a slow one is heard in the end.
+  private func poll(_ member: LiveMember, start: Int, milliseconds: Int64 = 150) {
     guard member.startCount == start, let process = member.process else { return }
     if let ending = process.ending { return ended(member, ending) }
-    let client = member.isServing ? member.client ?? member.connect() : member.connect()
-    client.call(StatusRequest(), CallOptions(.milliseconds(member.isServing ? 500 : 150))) {
-      [self] result in
+    let client =
+      (member.isServing ? member.client : nil) ?? member.connect(asRoot: traffic == .users)
+    client.call(StatusRequest(), CallOptions(.milliseconds(milliseconds))) { [self] result in
       if case .success(let status) = result, member.startCount == start, member.process != nil {
         note(status, of: member)
       }
-      after(100) { [self] in poll(member, start: start) }
+      let next = member.isServing || member.isStopping ? 500 : milliseconds * 5 / 4
+      after(100) { [self] in poll(member, start: start, milliseconds: next) }
     }
   }
 

@@ -64,7 +64,9 @@ final class LiveMember {
 
   private func url(_ offset: UInt16) -> String { "http://\(host):\(Self.port(position) + offset)" }
 
-  var name: String { "m\(position + 1)" }
+  static func name(at position: Int) -> String { "m\(position + 1)" }
+
+  var name: String { Self.name(at: position) }
   /// The URL of its proxy.
   var peerURL: String { url(2) }
 
@@ -90,9 +92,13 @@ final class LiveMember {
   }
 
   /// Connects anew; a client that has failed would wait long before its next try.
-  func connect() -> ClientCore {
+  func connect(asRoot: Bool) -> ClientCore {
     client?.close()
-    let new = ClientCore([url(0)], on: network)
+    var options = ClientOptions()
+    // On a very busy machine, a healthy member needs longer.
+    options.timeoutMilliseconds = Int64(3_000 * max(1, ThisProcess.machineLoad / 4))
+    if asRoot { options.user = ("root", "root") }
+    let new = ClientCore([url(0)], on: network, options)
     client = new
     return new
   }

@@ -2,10 +2,11 @@ internal import ByteCoding
 internal import ClientEngine
 internal import EtcdMessages
 internal import EtcdSimulation
+internal import Linearizability
 internal import PropertyTesting
 internal import ProtoWire
 
-/// Watches of all keys: one for each client, and those that a fault needs.
+/// Watches of all keys: one for each client, that of Kubernetes' cache, and those that a fault needs.
 ///
 /// Every revision has events, so any gap is a loss.
 final class Watches {
@@ -15,7 +16,11 @@ final class Watches {
     /// The revision whose events must come next.
     var next: Int64
     var stream: Attempt?
+    /// The client through which it was opened.
+    weak var client: ClientCore?
     var isOver = false
+    /// Whether it asks for previous values, and ends if its member has no leader.
+    var isOfCache = false
 
     init(_ name: String, from start: Int64) { (self.name, self.start, next) = (name, start, start) }
 
@@ -29,8 +34,6 @@ final class Watches {
     }
   }
 
-  /// The revisions at which clients have asked for a compaction.
-  var compactions: Set<Int64> = []
   private(set) var eventCount = 0
   private let cluster: LiveCluster
   private var watches: [Int: Watch] = [:]
@@ -38,6 +41,10 @@ final class Watches {
   private var lasting: [Watch] = []
   /// The events of each revision, as the first watcher has got them.
   private var seen: [Int64: [Event]] = [:]
+  /// The watch with which Kubernetes keeps its cache.
+  private var cache: Watch?
+  /// The previous values that it has got, each with the last revision at which it was current.
+  private var previous: [(pair: KeyValue, revision: Int64)] = []
 
   init(_ cluster: LiveCluster) { self.cluster = cluster }
 
@@ -50,7 +57,7 @@ final class Watches {
     old?.end()
     let start = max(
       2,
-      dice.element(of: [recent, old?.next ?? recent, compactions.max() ?? recent])
+      dice.element(of: [recent, old?.next ?? recent, cluster.compactions.max() ?? recent])
     )
     let watch = begin(of: client, on: member, from: start)
     watches[client] = watch
@@ -62,11 +69,34 @@ final class Watches {
     lasting += [1, 100_000].map { begin(of: 0, on: member, from: cluster.revision + $0) }
   }
 
-  private func begin(of client: Int, on member: LiveMember, from start: Int64) -> Watch {
+  /// The revision that the watch of the cache waits for.
+  var cacheRevision: Int64 { cache?.next ?? 2 }
+
+  /// Resumes the watch of the cache at a member, unless it is open at any.
+  func keepCache(on member: LiveMember, asksForProgress: Bool = false) {
+    if let cache, !cache.isOver, let client = cache.client,
+      cluster.members.contains(where: { $0.client === client })
+    {
+      if asksForProgress { cache.send(.progress(WatchProgressRequest())) }
+      return
+    }
+    cache?.end()
+    let start = max(cacheRevision, (cluster.compactions.max() ?? 0) + 1)
+    cache = begin(of: 0, on: member, from: start, isOfCache: true)
+  }
+
+  private func begin(
+    of client: Int,
+    on member: LiveMember,
+    from start: Int64,
+    isOfCache: Bool = false
+  ) -> Watch {
     let place = "at \(member.name) from revision \(start)"
     let watch = Watch("the watch of c\(client + 1) \(place)", from: start)
     cluster.trace.add(.event, .client(client), "watches \(place)", at: cluster.now)
-    watch.stream = member.client?.open(RPCMethod.watchPath) { [self] outcome in
+    (watch.client, watch.isOfCache) = (member.client, isOfCache)
+    let options = CallOptions(.unlimited, requiresLeader: isOfCache)
+    watch.stream = member.client?.open(RPCMethod.watchPath, options) { [self] outcome in
       guard !watch.isOver else { return }
       guard case .message(let bytes) = outcome,
         case .success(let response) = Result(catching: { try WatchResponse(response: bytes) }),
@@ -74,15 +104,20 @@ final class Watches {
       else { return watch.end() }
       if !response.created { check(response, of: watch) }
     }
-    watch.send(.create(.with { ($0.key, $0.rangeEnd, $0.startRevision) = ([0], [0], start) }))
+    var request = WatchCreateRequest.with { ($0.key, $0.rangeEnd) = ([0], [0]) }
+    (request.startRevision, request.prevKV, request.progressNotify) = (start, isOfCache, isOfCache)
+    watch.send(.create(request))
     return watch
   }
 
-  func close() { for watch in watches.values + lasting { watch.end() } }
+  func close() {
+    for watch in watches.values + lasting { watch.end() }
+    cache?.end()
+  }
 
   /// The bug by which a watch from a revision can miss its deletions.
   private func lostDeletion(at revision: Int64) -> KnownBug? {
-    guard compactions.contains(revision) else { return nil }
+    guard cluster.compactions.contains(revision) else { return nil }
     return KnownBug.lostDeletion.of(cluster.servers) ?? .lostFirstDeletion
   }
 
@@ -102,7 +137,7 @@ final class Watches {
     }
     var rest = response.events[...]
     while let revision = rest.first?.kv?.modRevision {
-      let events = Array(rest.prefix { $0.kv?.modRevision == revision })
+      var events = Array(rest.prefix { $0.kv?.modRevision == revision })
       rest = rest.dropFirst(events.count)
       eventCount += events.count
       guard revision == watch.next else {
@@ -122,6 +157,12 @@ final class Watches {
         )
       }
       watch.next += 1
+      if watch.isOfCache, !takePreviousValues(from: &events, at: revision) {
+        return fail(
+          .reliable,
+          "gets \(events.text) at revision \(revision) without a previous value"
+        )
+      }
       guard let other = seen[revision] else {
         seen[revision] = events
         continue
@@ -136,9 +177,42 @@ final class Watches {
     }
   }
 
+  /// Moves the previous values out of events; returns false if one is missing without a compaction.
+  private func takePreviousValues(from events: inout [Event], at revision: Int64) -> Bool {
+    for place in events.indices {
+      if let pair = events[place].prevKV.take() {
+        previous.append((pair, revision - 1))
+      } else if events[place].kv?.version != 1, revision > cluster.compactions.max() ?? 0 {
+        return false
+      }
+    }
+    return true
+  }
+
+  /// Returns what the events say about keys, as serializable reads at the end of a history.
+  func reads(at tick: Int) -> [KeySpaceCheck.Action] {
+    func read(_ pair: KeyValue, exists: Bool, at revision: Int64) -> KeySpaceCheck.Action {
+      var response = RangeResponse()
+      response.header = .with { $0.revision = revision }
+      if exists { (response.kvs, response.count) = ([pair], 1) }
+      let range = RangeRequest.with { ($0.key, $0.serializable) = (pair.key, true) }
+      return .init(
+        process: 0,
+        request: .range(range),
+        answer: .range(response),
+        start: tick,
+        end: tick
+      )
+    }
+    let current = seen.sorted { $0.key < $1.key }.flatMap { revision, events in
+      events.map { read($0.kv ?? KeyValue(), exists: $0.type == .put, at: revision) }
+    }
+    return current + previous.map { read($0.pair, exists: true, at: $0.revision) }
+  }
+
   /// Checks that watchers have seen a put where its client was told that it is.
-  func require(_ key: [UInt8], changedAt revision: Int64, by text: String) {
+  func require(_ key: [UInt8], changedAt revision: Int64, by text: @autoclosure () -> String) {
     guard let events = seen[revision], events.map(\.kv?.key) != [key] else { return }
-    cluster.report(.agreement, "\(text), but a watcher has got \(events.text) for that revision")
+    cluster.report(.agreement, "\(text()), but a watcher has got \(events.text) for that revision")
   }
 }

@@ -30,7 +30,7 @@ package final class LoopDisk {
     let file = try Descriptor.open(image, O_WRONLY | O_CREAT | O_EXCL, mode: 0o600)
       .orThrow(image, "create")
     _ = try retryingInterrupts { ftruncate(file.number, off_t(byteCount)) }.orThrow(image, "extend")
-    try run("mkfs.ext4", "-q", "-b", "4096", "-m", "0", "-J", "size=8", "-N", "1024", "--", image)
+    try run("mkfs.ext4", "-q", "-b", "4096", "-m", "0", "-J", "size=8", "-N", "8192", "--", image)
     try mount()
   }
 

@@ -34,6 +34,22 @@ struct ChaosTests {
     #expect(run.output.firstMatch(of: /1 cluster, seeds from 1: [1-9]\d+ requests served/) != nil)
   }
 
+  @Test func `a guest of our server is both permitted and denied, and each time rightly`() throws {
+    let run = try chaos(#""$A" chaos --server "$D" --traffic users --seed 1 --for 0s --shrink 0s"#)
+    #expect(run.status == 0 && run.output.contains(/permitted [1-9]\d* and denied [1-9]/), "\(run)")
+    #expect(run.output.contains("traffic of keys, traffic of kubernetes; otherwise"), "\(run)")
+  }
+
+  @Test func `the history of Kubernetes' traffic is decided, and its cache gets events`() throws {
+    let run = try chaos(
+      #""$A" chaos --server "$D" --traffic kubernetes --seed 1 --for 0s --shrink 0s"#
+    )
+    #expect(
+      run.status == 0 && run.output.contains(/, [1-9][\d,]* events watched\nkubernetes: 1 cluster/),
+      "\(run)"
+    )
+  }
+
   @Test func `without the right to mount, the last line says what was not tried`() throws {
     let programs = try Scratch()
     try programs.write(Array("#!/bin/sh\necho must be superuser; exit 32\n".utf8), to: "mount")
@@ -85,15 +101,36 @@ extension MixedServerTests {
   @Test(.enabled(if: try mayMount(), "needs the right to mount loop images"))
   func `power cuts find the lost writes of an etcd that does not sync`() throws {
     let real = try #require(realReleases.last) + "/etcd"
-    let line = #""$A" chaos --server '\#(real)' --seed 2 --for 0s --shrink 0s"#
+    let line = #""$A" chaos --server '\#(real)' --traffic keys --seed 2 --for 0s --shrink 0s"#
     let run = try chaos("ETCD_UNSAFE_NO_FSYNC=true " + line)
     #expect(run.status == 4 && run.output.contains(/faults: .*power cut/), "\(run)")
+  }
+
+  @Test func `a server that gives the guest more than it was granted breaks a law`() throws {
+    let (scratch, real) = (try Scratch(), try #require(realReleases.last))
+    let script = """
+      #!/bin/sh
+      for word; do
+        case $word in --listen-client-urls=*)
+          until '\(real)/etcdctl' --endpoints "${word#*=}" --user root:root user grant-role guest root
+          do sleep 0.1; done &
+        esac
+      done
+      exec "$D" "$@"
+      """
+    try scratch.write(Array(script.utf8), to: "etcd")
+    let path = scratch.path("etcd")
+    let run = try chaos(
+      #"chmod +x '\#(path)'; "$A" chaos --server '\#(path)' --traffic users --seed 1 --for 0s --shrink 0s"#
+    )
+    #expect(run.status == 4 && run.output.contains("broken  Permissions"), "\(run)")
+    #expect(run.output.contains(/as the guest: .* served without the permission/), "\(run)")
   }
 
   @Test func `chaos finds a known bug of etcd 3.5.1, and draws it`() throws {
     let (scratch, real) = (try Scratch(), try #require(realReleases.last) + "/etcd")
     let run = try chaos(
-      #""$A" chaos --server '\#(real)' --seed 1 --for 20s --shrink 5s --html '\#(scratch.path("run.html"))'"#
+      #""$A" chaos --server '\#(real)' --traffic keys --seed 1 --for 20s --shrink 5s --html '\#(scratch.path("run.html"))'"#
     )
     #expect(run.status == 4 && run.output.contains(", as by etcd#"), "\(run)")
     #expect(try scratch.text("run.html").contains("A law was broken"))

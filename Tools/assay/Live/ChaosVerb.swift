@@ -17,19 +17,24 @@ extension Command {
       compact and watch, while members are killed, paused, cut off, defragmented and replaced. With
       two programs the members are mixed, and a restart upgrades one to the later release.
 
+      The clusters take turns in their traffic. 'keys' is a few requests with any options.
+      'kubernetes' has the shapes that its API server sends, as fast as the members answer. 'users'
+      enables authentication, and grants and revokes the permission of a guest.
+
       If it may mount loop images, as root may, each member gets an ext4 of its own. Members then
       also lose power, and with it what they have not synced, and their disks fill up. The last line
-      names the kinds of faults that were not tried.
+      names the kinds of faults and of traffic that were not tried.
 
-      All answers must be linearizable, watches complete, and all members serve again. Each
-      directory that a stop leaves is verified, and the members are compared. The first failure of
-      each kind is shrunk as far as it repeats, and named if it has the symptom of a known bug.
+      All answers must be linearizable, watches complete, permissions kept, and all members serve
+      again. Each directory that a stop leaves is verified, and the members are compared. The first
+      failure of each kind is shrunk as far as it repeats, and named if it has the symptom of a
+      known bug.
 
       Exits with 4 if a law is broken. Otherwise it exits with 8 if a server does not start, the run
       is interrupted, or the answers of some cluster cannot be judged. Needs libnghttp2.
       Servers and files are gone afterwards, also after Ctrl-C.
       """,
-    options: [server, duration, seed, shrinking, picture, kept, .writeOut],
+    options: [server, traffic, duration, seed, shrinking, picture, kept, .writeOut],
     examples: [Example("chaos --server etcd --for 5m", "five minutes with the etcd on the PATH")],
     run: runChaos
   )
@@ -39,6 +44,12 @@ private let server = Option.text(
   "server",
   "PATH",
   "etcd or a program like it; twice for a mixed cluster",
+  isRepeatable: true
+)
+private let traffic = Option.choice(
+  "traffic",
+  Traffic.allCases.map(\.rawValue),
+  "what the clients send (default: all in turn)",
   isRepeatable: true
 )
 private let duration = Option.text(
@@ -78,6 +89,7 @@ extension ParsedArguments {
 private struct ChaosReport {
   struct Failure {
     var breach: Breach
+    var traffic: Traffic
     var seed: UInt64
     /// Number of steps of the smallest run that has shown it.
     var stepCount: Int
@@ -89,19 +101,27 @@ private struct ChaosReport {
   /// Why there are no power cuts and full disks; nil if there can be.
   let diskObstacle: String?
   var faultCounts: [LiveFault: Int] = [:]
-  var clusterCount = 0
-  var servedCount = 0
-  var eventCount = 0
+  var total = TrafficCounts()
+  var trafficCounts: [Traffic: TrafficCounts] = [:]
   var undecidedCount = 0
   var failures: [Failure] = []
 
-  private var untried: [LiveFault] { LiveFault.allCases.filter { faultCounts[$0] == nil } }
+  var clusterCount: Int { total.clusterCount }
+
+  /// The kinds of faults that never struck, and of traffic that reached nothing.
+  private var untried: [String] {
+    let idle = Traffic.allCases.filter { kind in
+      guard let counts = trafficCounts[kind] else { return true }
+      return kind == .users && min(counts.permittedCount, counts.deniedCount) == 0
+    }
+    return LiveFault.allCases.filter { faultCounts[$0] == nil }.map { $0.rawValue + "s" }
+      + idle.map { "traffic of \($0)" }
+  }
 
   /// Counts a run, and returns its breaches of new kinds.
-  mutating func add(_ run: ChaosRun) -> [Breach] {
-    clusterCount += 1
-    servedCount += run.servedCount
-    eventCount += run.eventCount
+  mutating func add(_ run: ChaosRun, under traffic: Traffic) -> [Breach] {
+    total.add(run.counts)
+    trafficCounts[traffic, default: TrafficCounts()].add(run.counts)
     faultCounts.merge(run.faultCounts, uniquingKeysWith: +)
     if !run.isDecided { undecidedCount += 1 }
     return run.breaches.filter { breach in
@@ -115,8 +135,17 @@ private struct ChaosReport {
 
   func show(on output: Output) {
     output.line(
-      "\(counted(clusterCount, "cluster")), seeds from \(firstSeed): \(grouped(servedCount)) requests served, \(grouped(eventCount)) events watched"
+      "\(counted(clusterCount, "cluster")), seeds from \(firstSeed): \(grouped(total.servedCount)) requests served, \(grouped(total.eventCount)) events watched"
     )
+    for kind in Traffic.allCases {
+      guard let counts = trafficCounts[kind] else { continue }
+      let guest =
+        "; the guest was permitted \(grouped(counts.permittedCount)) and denied \(grouped(counts.deniedCount))"
+      output.line(
+        "\(kind): \(counted(counts.clusterCount, "cluster")), \(countedGrouped(counts.servedPerSecond, "request")) a second"
+          + (kind == .users ? guest : "")
+      )
+    }
     let tried = LiveFault.allCases.compactMap { kind in
       faultCounts[kind].map { countedGrouped($0, kind.rawValue) }
     }
@@ -128,7 +157,7 @@ private struct ChaosReport {
       output.line("in \(undecidedCount), too many requests had no answer to decide linearizability")
     }
     for failure in failures { output.line("in \(failure.count): \(failure.breach.title)") }
-    let names = untried.map { $0.rawValue + "s" }.joined(separator: ", ")
+    let names = untried.joined(separator: ", ")
     var last = untried.isEmpty ? [] : ["not tried: " + names]
     if failures.isEmpty, clusterCount > undecidedCount {
       let scope =
@@ -144,8 +173,17 @@ private struct ChaosReport {
     writer.field("seed", firstSeed)
     writer.field("clusters", clusterCount)
     writer.field("undecided", undecidedCount)
-    writer.field("requests", servedCount)
-    writer.field("events", eventCount)
+    writer.field("requests", total.servedCount)
+    writer.field("events", total.eventCount)
+    writer.objects("traffic", Traffic.allCases) { json, kind in
+      let counts = trafficCounts[kind] ?? TrafficCounts()
+      json.field("kind", kind.rawValue)
+      json.field("clusters", counts.clusterCount)
+      json.field("requests", counts.servedCount)
+      json.field("perSecond", counts.servedPerSecond)
+      json.field("permitted", counts.permittedCount)
+      json.field("denied", counts.deniedCount)
+    }
     writer.objects("faults", LiveFault.allCases) { json, kind in
       json.field("kind", kind.rawValue)
       json.field("count", faultCounts[kind] ?? 0)
@@ -154,6 +192,7 @@ private struct ChaosReport {
       json.field("law", failure.breach.law.rawValue)
       json.field("bug", failure.breach.bug?.name)
       json.field("evidence", failure.breach.evidence)
+      json.field("traffic", failure.traffic.rawValue)
       json.field("seed", failure.seed)
       json.field("steps", failure.stepCount)
       json.field("clusters", failure.count)
@@ -184,24 +223,31 @@ private func runChaos(_ arguments: ParsedArguments, _ output: Output) throws -> 
     firstSeed: arguments.number(seed) ?? ThisProcess.randomSeed() >> 40,
     diskObstacle: chaos.diskObstacle
   )
+  let named = arguments.texts(traffic).compactMap(Traffic.init)
+  let kinds = named.isEmpty ? Traffic.allCases : named
   output.progress.begin("chaos", total: 0, in: .things("clusters"))
   repeat {
     let number = report.firstSeed &+ UInt64(report.clusterCount)
-    guard let run = try chaos.run(seed: number) else { break }
+    let kind = kinds[Int((number &- 1) % UInt64(kinds.count))]
+    guard let run = try chaos.run(kind, seed: number) else { break }
     output.progress.advance(by: 1)
-    for first in report.add(run) {
+    for first in report.add(run, under: kind) {
       let shrinking = Stopwatch()
-      let smaller = try chaos.shrink(first, seed: number) { shrinking.seconds >= shrinkSeconds }
+      let smaller = try chaos.shrink(first, under: kind, seed: number) {
+        shrinking.seconds >= shrinkSeconds
+      }
       let shown = smaller ?? run
       let breach = shown.breaches.first { $0.kind == first.kind } ?? first
       let again =
         (["assay", "chaos"] + paths.flatMap { ["--server", $0] } + [
-          "--seed", "\(number)", "--for", "0s",
+          "--traffic", kind.rawValue, "--seed", "\(number)", "--for", "0s",
         ]).map(shellWord).joined(separator: " ")
       if report.failures.isEmpty, let path = arguments.text(picture) {
         try DiskFileSystem().replace(path, shown.trace.page(replay: again))
       }
-      report.failures.append(.init(breach: breach, seed: number, stepCount: shown.stepCount))
+      report.failures.append(
+        .init(breach: breach, traffic: kind, seed: number, stepCount: shown.stepCount)
+      )
       guard arguments.writeOut != .json else { continue }
       output.line(output.painted("broken", .red) + "  " + breach.title)
       let story = shown.trace.story

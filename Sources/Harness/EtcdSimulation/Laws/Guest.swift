@@ -1,17 +1,32 @@
 internal import Applying
 internal import AuthCore
 internal import EtcdMember
-internal import EtcdMessages
+package import EtcdMessages
 internal import PropertyTesting
 internal import ProtoWire
 
 /// A user whose permission for one key is granted and revoked; all other requests are root's.
-enum Guest {
-  private static let name = "guest"
-  private static let key = Array(name.utf8)
+package enum Guest {
+  /// A grant or a revocation that was not refused; its times are positions in the order of events.
+  package struct PermissionChange: Sendable {
+    var isGrant: Bool
+    var start: Int
+    /// When it was confirmed; `Int.max` if it was not, so that it may take effect at any time.
+    package var success: Int
+
+    /// Creates a change.
+    package init(isGrant: Bool, start: Int, success: Int) {
+      (self.isGrant, self.start, self.success) = (isGrant, start, success)
+    }
+  }
+
+  /// Its name; as with root, that is also its password and its role.
+  package static let name = "guest"
+  /// The key that it may be permitted to read and write.
+  package static let key = Array(name.utf8)
 
   /// The requests that create both users and enable authentication.
-  static let setup: [InternalRaftRequest.Request] =
+  package static let setup: [InternalRaftRequest.Request] =
     ["root", name].flatMap { name -> [InternalRaftRequest.Request] in
       [
         .authUserAdd(.with { ($0.name, $0.password) = (name, name) }),
@@ -25,7 +40,8 @@ enum Guest {
     [nil, .refused(.auth(.userAlreadyExist)), .refused(.auth(.roleAlreadyExist))].contains(error)
   }
 
-  static func permissionChange(isGrant: Bool) -> InternalRaftRequest.Request {
+  /// Returns the request that grants or revokes the permission.
+  package static func permissionChange(isGrant: Bool) -> InternalRaftRequest.Request {
     guard isGrant else {
       return .authRoleRevokePermission(.with { ($0.role, $0.key) = (name, key) })
     }
@@ -57,16 +73,27 @@ enum Guest {
     }
     let isPermitted = call.answer != nil
     guard isPermitted || call.error == .refused(.auth(.permissionDenied)) else { return nil }
-    func changes(isGrant: Bool) -> [ClientCall] {
+    let changes = [true, false].flatMap { isGrant in
       let request = ClientRequest.request(permissionChange(isGrant: isGrant))
-      return calls.all.filter { $0.request == request && !$0.isRefused }
+      return calls.all.filter { $0.request == request && !$0.isRefused }.map {
+        PermissionChange(isGrant: isGrant, start: $0.sent.tick, success: $0.successTick)
+      }
     }
-    // A change explains the answer, unless the opposite came after it and before the request.
-    let opposite = changes(isGrant: !isPermitted).last { $0.successTick < call.sent.tick }
-    let isExplained =
-      !isPermitted && opposite == nil
-      || changes(isGrant: isPermitted).contains { $0.successTick > opposite?.sent.tick ?? 0 }
-    try ClusterLaw.permissions.require(isExplained, "\(call)")
+    let isRight = isExplained(isPermitted: isPermitted, sentAt: call.sent.tick, by: changes)
+    try ClusterLaw.permissions.require(isRight, "\(call)")
     return isPermitted ? .permitted : .denied
+  }
+
+  /// Whether the changes that were sent before an answer came allow that answer.
+  package static func isExplained(
+    isPermitted: Bool,
+    sentAt start: Int,
+    by changes: [PermissionChange]
+  ) -> Bool {
+    // A change explains the answer, unless the opposite came after it and before the request.
+    let opposite = changes.filter { $0.isGrant != isPermitted && $0.success < start }.map(\.start)
+      .max()
+    return !isPermitted && opposite == nil
+      || changes.contains { $0.isGrant == isPermitted && $0.success > opposite ?? 0 }
   }
 }
