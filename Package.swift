@@ -443,3 +443,15 @@ let hasPeers = Context.environment["ASSAY_PEERS"] != nil
 package.targets.removeAll { target in
   target.isTest && !(named?.contains(target.name) ?? (hasPeers || !withPeers.contains(target.name)))
 }
+
+// Nor is what only other suites use. Tests run `assayd` without depending on it.
+if named != nil {
+  var used = Set(package.products.map(\.name) + ["assayd"])
+  var next = package.targets.filter { $0.isTest || used.contains($0.name) }
+  while let target = next.popLast() {
+    for case .byNameItem(let name, _) in target.dependencies where used.insert(name).inserted {
+      next += package.targets.filter { $0.name == name }
+    }
+  }
+  package.targets.removeAll { !$0.isTest && !used.contains($0.name) }
+}

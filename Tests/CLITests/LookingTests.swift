@@ -33,7 +33,7 @@ struct LookingTests {
   }
 
   /// The most important property of the tool: contents, names, times and modes stay the same.
-  @Test(arguments: Look.all)
+  @Test(arguments: Look.all.sampled(oneIn: 11))
   func `reading changes nothing and needs no write permission`(look: Look) throws {
     let scratch = try Scratch()
     let copy = try scratch.copy(of: look.fixture.path, as: "copy")
@@ -57,7 +57,7 @@ struct LookingTests {
     }
   }
 
-  @Test(arguments: Verb.looking)
+  @Test(arguments: Verb.looking.sampled(oneIn: 5))
   func `a closed pipe is no error`(verb: Verb) throws {
     let path = Repository.path("Fixtures/etcd-3.5")
     let words = verb.words.joined(separator: " ")

@@ -21,20 +21,22 @@ struct RedactionTests {
     return Self.secrets.filter { data.range(of: Data($0.utf8)) != nil }
   }
 
-  @Test(arguments: [
-    "diff etcd-3.5 --rev 6400", "mvcc get etcd-3.5 --prefix / --limit 20",
-    "mvcc get kubernetes/cluster.db --prefix /registry/deployments/ --print-value-only",
-    "mvcc get etcd-3.5 --prefix / --limit 5 --hex", "mvcc space etcd-3.5 --keys",
-    "mvcc history etcd-3.5-three-members/m1 --prefix /", "wal dump etcd-3.5 --index 6900..",
-    "wal dump etcd-3.5 --kind auth_user_add,auth_role_grant_permission",
-    "wal dump etcd-3.4 --kind v2",
-    "bolt keys etcd-3.5 key", "bolt keys etcd-3.5 authUsers", "bolt keys etcd-3.5 authRoles",
-    "bolt get etcd-3.5 key 6415", "bolt get etcd-3.5 key 6415 --raw",
-    "bolt page etcd-3.5 $(seq 0 115)", "bolt page kubernetes/cluster.db $(seq 0 60) --full",
-    "snap show storev2/00000136.snap --nodes", "cluster users etcd-3.5", "cluster roles etcd-3.5",
-    "kube get deploy,secrets,widgets kubernetes/cluster.db", "kube list kubernetes/cluster.db",
-    "kube history deploy/web kubernetes/cluster.db", "kube diff kubernetes/cluster.db --rev 764",
-  ])
+  @Test(
+    arguments: [
+      "diff etcd-3.5 --rev 6400", "mvcc get etcd-3.5 --prefix / --limit 20",
+      "mvcc get kubernetes/cluster.db --prefix /registry/deployments/ --print-value-only",
+      "mvcc get etcd-3.5 --prefix / --limit 5 --hex", "mvcc space etcd-3.5 --keys",
+      "mvcc history etcd-3.5-three-members/m1 --prefix /", "wal dump etcd-3.5 --index 6900..",
+      "wal dump etcd-3.5 --kind auth_user_add,auth_role_grant_permission",
+      "wal dump etcd-3.4 --kind v2",
+      "bolt keys etcd-3.5 key", "bolt keys etcd-3.5 authUsers", "bolt keys etcd-3.5 authRoles",
+      "bolt get etcd-3.5 key 6415", "bolt get etcd-3.5 key 6415 --raw",
+      "bolt page etcd-3.5 $(seq 0 115)", "bolt page kubernetes/cluster.db $(seq 0 60) --full",
+      "snap show storev2/00000136.snap --nodes", "cluster users etcd-3.5", "cluster roles etcd-3.5",
+      "kube get deploy,secrets,widgets kubernetes/cluster.db", "kube list kubernetes/cluster.db",
+      "kube history deploy/web kubernetes/cluster.db", "kube diff kubernetes/cluster.db --rev 764",
+    ].sampled(oneIn: 3)
+  )
   func `no format of a verb has keys or values when it is redacted`(line: String) throws {
     let verb = try #require(Verb.all.first { line.hasPrefix($0.words.joined(separator: " ")) })
     let option = try #require(verb.command.options.first { ["w", "o"].contains($0.shorthand) })

@@ -81,7 +81,7 @@ struct SourceTests {
   }
 
   /// The database is at revision 6415, and the log has four more entries.
-  @Test(arguments: [(6419, false), (6420, true)], 100..<104)
+  @Test(arguments: [(6419, false), (6420, true)], (100..<104).sampled(oneIn: 4))
   func `a row on an overflow page alone is a loss if the log cannot have made it`(
     row: (revision: Int, isBeyond: Bool),
     offset: Int

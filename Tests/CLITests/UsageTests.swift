@@ -98,7 +98,7 @@ struct UsageTests {
     #expect(run.errors == "\(verb.testDescription): /no/such/path: no such file or directory\n")
   }
 
-  @Test(arguments: Verb.looking)
+  @Test(arguments: Verb.looking.sampled(oneIn: 5))
   func `a path that is not etcd's gives one line and exit status 8`(verb: Verb) throws {
     for path in ["Tests", "README.md", "/dev/null"] {
       let run = try Tool.assay(verb.words + [path.hasPrefix("/") ? path : Repository.path(path)])

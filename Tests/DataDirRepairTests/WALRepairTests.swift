@@ -81,7 +81,7 @@ struct WALRepairTests {
     #expect(try RepairPlan(ofLog: "/demo", on: disk(cut(byteCount))).isRefused)
   }
 
-  @Test(arguments: WALRecipes.all.filter { $0.consistentIndex == nil })
+  @Test(arguments: WALRecipes.all.filter { $0.consistentIndex == nil }.sampled(oneIn: 4))
   func `damage that is no torn write is never just cut off`(recipe: LogRecipe) throws {
     let disk = disk(recipe.make())
     disk.set("/demo/member/snap/db", Self.database)

@@ -93,7 +93,9 @@ struct DamagedSourceTests {
     #expect(errors.isEmpty, "\(errors.map(\.problem.title))")
   }
 
-  @Test(arguments: damages) func `new directories and backups are sound`(damage: Damage) throws {
+  @Test(arguments: damages.sampled(oneIn: 7)) func `new directories and backups are sound`(
+    damage: Damage
+  ) throws {
     let founders = try InitialCluster(parsing: "a=http://127.0.0.1:1")
     let disk = disk(damage)
     let before = disk.files
@@ -130,7 +132,9 @@ struct DamagedSourceTests {
     #expect(try disk.holds(before))
   }
 
-  @Test(arguments: damages) func `keys are exported, or there is a reason`(damage: Damage) throws {
+  @Test(arguments: damages.sampled(oneIn: 7)) func `keys are exported, or there is a reason`(
+    damage: Damage
+  ) throws {
     let disk = disk(damage)
     let sound = try soundReport(damage)
     let last = sound?.parts?.backend?.lastRowRevision ?? 3

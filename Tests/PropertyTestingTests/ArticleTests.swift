@@ -57,8 +57,9 @@ struct ArticleTests {
     let sources = try ["FirstLawTests", "FirstMachineTests"].map { name in
       try Article.read("Tests/PropertyTestingTests/\(name).swift")
         .split(separator: "\n", omittingEmptySubsequences: false)
+        .filter { $0 != "import TestRunning" }
         .map { line in
-          let trimmed = Article.trimmed(line)
+          let trimmed = Article.trimmed(line).replacing("@Suite(.deadline)", with: "@Suite")
           return trimmed.hasPrefix("static func") ? String(trimmed.dropFirst(7)) : trimmed
         }
     }

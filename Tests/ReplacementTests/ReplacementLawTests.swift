@@ -190,7 +190,11 @@ struct ReplacementLawTests {
     // Cases are slow, so a run has few and always the same; `ASSAY_SEED` chooses others.
     var environment = CheckEnvironment.real
     environment.seed = { 1 }
-    try Law("a replacement goes on after any faults", cases: 40, reaching: ["it was killed"]) {
+    try Law(
+      "a replacement goes on after any faults",
+      cases: triesAllCases ? 40 : 5,
+      reaching: ["it was killed"]
+    ) {
       try ReplacementTrial($0).run()
     }
     .check(in: environment)

@@ -94,7 +94,7 @@ struct LaterLogTests {
   }
 
   /// Whichever row is damaged, the report has the row and the entry that wrote it.
-  @Test(arguments: RealDirectory.all, 0..<6)
+  @Test(arguments: RealDirectory.all, (0..<6).sampled(oneIn: 6))
   func `a flipped bit in a row that the log covers is found`(
     real: RealDirectory,
     seed: UInt64

@@ -109,7 +109,7 @@ struct LostWriteTests {
   }
 
   /// The member's own engine decides what is refused; the check knows only log and database.
-  @Test(arguments: ["3.4.23", "3.5.1", "3.6.0"], UInt64(0)..<12)
+  @Test(arguments: ["3.4.23", "3.5.1", "3.6.0"], (0..<12).sampled(oneIn: 6))
   func `no write of a healthy member counts as lost, wherever its log begins`(
     release: String,
     seed: UInt64

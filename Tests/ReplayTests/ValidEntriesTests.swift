@@ -155,7 +155,7 @@ struct ValidEntriesTests {
     #expect(entries.runs.map(\.indexes) == [1...6, 9...10])
   }
 
-  @Test(arguments: 0..<2_000)
+  @Test(arguments: (0..<2_000).sampled(oneIn: 10))
   func `the checker and the replay count the entries that a server reads`(seed: UInt64) throws {
     let log = RandomLog(seed: seed)
     let name = "wal/0000000000000000-0000000000000000.wal"

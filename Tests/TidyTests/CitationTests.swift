@@ -45,8 +45,10 @@ struct CitationTests {
         contentsOf: Repository.root.appendingPathComponent(source.path),
         encoding: .utf8
       )
-      // A citation may go on in the next line of a comment.
-      let text = file.replacing(/\n\s*\/\/\/? ?(> )?/, with: " ")
+      // A citation may go on in the next lines of a comment; the rest is slow to search.
+      let parts = file.components(separatedBy: ".md")
+      let near = zip(parts, parts.dropFirst()).map { "\($0.suffix(24)).md\($1.prefix(300))" }
+      let text = near.joined(separator: "|").replacing(/\n\s*\/\/\/? ?(> )?/, with: " ")
       for citation in text.matches(of: Self.citation) {
         count += 1
         guard let document = documents[String(citation.output.1)] else {

@@ -52,7 +52,7 @@ struct DirectoryTests {
   }
 
   /// `kind` decides which unsynced writes survive the crash: all, none, or a random choice.
-  @Test(arguments: 0..<8)
+  @Test(arguments: 0..<(triesAllCases ? 8 : 3))
   func `after a crash at any write, etcd would start on the directory, and so do we`(
     kind: Int
   ) throws {

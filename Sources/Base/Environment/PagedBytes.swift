@@ -84,7 +84,7 @@ struct PagedBytes: Equatable, Sendable {
   /// Truncates the content, or extends it with a hole.
   mutating func resize(to size: Int) {
     let count = (size + Self.blockByteCount - 1) / Self.blockByteCount
-    if count > blocks.count { blocks += repeatElement([], count: count - blocks.count) }
+    if count > blocks.count { blocks += Array(repeating: [], count: count - blocks.count) }
     if size < byteCount {
       blocks.removeLast(blocks.count - count)
       clear(from: size)

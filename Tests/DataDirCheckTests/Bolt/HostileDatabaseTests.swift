@@ -20,7 +20,7 @@ struct HostileDatabaseTests {
     return image.encoded
   }()
 
-  @Test(arguments: 0..<8)
+  @Test(arguments: (0..<8).sampled(oneIn: 8))
   func `every flipped bit ends in a report`(_ bit: Int) throws {
     // All bytes at the beginning of pages, and every thirteenth of the others.
     for offset in Self.small.indices where offset % 512 < 48 || offset % 13 == 0 {

@@ -44,9 +44,12 @@ extension Command {
       Example("simulate --raft --nodes 3 --seed 22 --steps 4 --chart", "message by message"),
       Example("simulate --raft --nodes 5 --seeds '0..<9' --steps 200", "many groups"),
       Example("simulate --raft --seed 7 --steps 300 --html run.html", "a picture of a run"),
-      Example("simulate --cluster --seeds '0..<4'", "whole clusters with clients"),
+      Example("simulate --cluster --seeds '0..<4' --seconds 2", "whole clusters with clients"),
       Example("simulate --cluster --seconds 2 --html run.html", "members, disks and clients"),
-      Example("simulate --cluster --seeds '0..<8' --shard 3/8", "one part of a large run"),
+      Example(
+        "simulate --cluster --seeds '0..<8' --seconds 2 --shard 3/8",
+        "one part of a large run"
+      ),
       Example("simulate --raft --exhaustive --depth 6", "everything that can happen in six steps"),
     ],
     run: simulateGroups
