@@ -53,6 +53,21 @@ struct `what repair makes of lost pages` {
     #expect(try desk.run("assay verify r").output.contains("--consistent"))
   }
 
+  /// The free pages have leaves in which a compaction has stopped, and the member has auth.
+  @Test func `a whole tree without meta pages keeps its keys, and gets no deleted one back`() throws
+  {
+    let desk = try Desk(
+      "cp d/member/snap/db sound.db && \(zeroMetaPages) && truncate -s 1390000 d/member/wal/*.wal"
+    )
+    let run = try desk.run("assay repair d --accept-loss --output most -w json")
+    let plan = try JSONSerialization.jsonObject(with: Data(run.output.utf8)) as? [String: Any]
+    let named = try #require(plan?["losses"] as? [[String: Any]])
+      .flatMap { $0["keys"] as? [[String: Any]] ?? [] }.compactMap { $0["text"] as? String }
+    let right = try keys(of: "sound.db", desk)
+    #expect(try keys(of: "most", desk) == right)
+    #expect(named.filter { right[$0] != nil } == [])
+  }
+
   /// A lease has deleted a key, and a compaction has removed the put that gave it this lease.
   @Test func `after a real power cut, each wrong key is named or lies in a lost range`() throws {
     let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/power-cut.tar.gz"))'")

@@ -77,6 +77,8 @@ package struct LogWitnesses: Sendable {
   package internal(set) var committed: Range<UInt64> = 0..<0
   /// Whether an entry is about alarms or switches auth, so that any write may have been refused.
   package internal(set) var mayRefuse = false
+  /// Index of the first such entry; 0 if there is none, and in a digest.
+  private(set) var firstRefusalIndex: UInt64 = 0
   /// Whether the first entry about alarms or auth deactivates an alarm.
   var beginsWithAlarm = false
   /// Ids of member and cluster.
@@ -159,7 +161,11 @@ package struct LogWitnesses: Sendable {
     if field == 10, !mayRefuse, case .alarm(let alarm) = Self.request(in: data) {
       beginsWithAlarm = alarm.action == .deactivate
     }
-    if [10, 1000, 1011].contains(field) { mayRefuse = true }
+    if [10, 1000, 1011].contains(field) {
+      (firstRefusalIndex, mayRefuse) = (
+        min(mayRefuse ? firstRefusalIndex : .max, entry.index), true
+      )
+    }
     if field == 8, case .leaseGrant(let grant) = Self.request(in: data) {
       grants.append((entry.index, entry.term, grant.id))
     }

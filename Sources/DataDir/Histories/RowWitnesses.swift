@@ -155,15 +155,27 @@ package struct RowWitnesses: Sendable {
     }
     let compacted = Set(rows.lazy.filter { $0.sum.main <= scheduled }.map(\.revision))
     let isLong = max(Int(clamping: scheduled), compacted.count) > Self.compactionBatchRowCount
+    let unfinished = isLong ? scheduled : 0
     let trees = OldTrees(
       branches,
       zip(leaves.lazy.map(\.page), parts),
       firstLogged: logged.map(\.revision).min() ?? Self.end,
-      unfinished: isLong ? scheduled : 0
+      unfinished: unfinished
     )
     leafGaps = trees.spans
     spans += trees.spans
-    for leaf in leaves { take(leaf, trees.compaction(of: leaf.page), trees.leads(to: leaf.page)) }
+    for leaf in leaves {
+      let (level, isOfTree) = (trees.compaction(of: leaf.page), trees.leads(to: leaf.page))
+      for position in leaf.rows {
+        (rows[position].isOfOldTree, rows[position].lastAlive) = (isOfTree, level.least)
+      }
+      for (start, end) in zip(
+        [leaf.rows.lowerBound] + leaf.breaks,
+        leaf.breaks + [leaf.rows.upperBound]
+      ) {
+        take(neighbors: start...end - 1, compacted: level.most, unfinished: unfinished, ends)
+      }
+    }
     guard compaction == nil, shown.first?.lowerBound == Self.start, let first = rows.first,
       first.isReached
     else { return }
@@ -171,18 +183,38 @@ package struct RowWitnesses: Sendable {
     spans.append(RowSpan(Self.start...first.revision, compacted: level))
   }
 
-  private mutating func take(_ leaf: LeafList.Leaf, _ level: OldTrees.Compaction, _ isOfTree: Bool)
-  {
-    for position in leaf.rows {
-      (rows[position].isOfOldTree, rows[position].lastAlive) = (isOfTree, level.least)
+  /// Adds the spans and gaps of some neighbors on a leaf.
+  ///
+  /// A compaction goes through the rows in order, and may have committed in the middle of the leaf.
+  /// So only the rows before a gap show which compaction can have made it.
+  ///
+  /// - Parameters:
+  ///   - neighbors: Positions of the rows.
+  ///   - compacted: The last compaction that can have passed the whole leaf.
+  ///   - unfinished: The last one that can have passed a part of it.
+  ///   - ends: For each row, the last compaction that keeps it.
+  private mutating func take(
+    neighbors: ClosedRange<Int>,
+    compacted: Int64,
+    unfinished: Int64,
+    _ ends: [Int64]
+  ) {
+    var (first, level) = (neighbors.lowerBound, max(compacted, unfinished))
+    func takeSpan(upTo last: Int) {
+      spans.append(RowSpan(rows[first].revision...rows[last].revision, compacted: level))
+      leafGaps += gaps(in: rows[first...last].map(\.revision), compacted: level)
+      first = last
     }
-    var start = leaf.rows.lowerBound
-    for place in 0...leaf.breaks.count {
-      let end = place < leaf.breaks.count ? leaf.breaks[place] : leaf.rows.upperBound
-      spans.append(RowSpan(rows[start].revision...rows[end - 1].revision, compacted: level.most))
-      leafGaps += gaps(in: rows[start..<end].map(\.revision), compacted: level.most)
-      start = end
+    let lastGap =
+      level > compacted ? gaps(in: rows[neighbors].map(\.revision), compacted: level).last : nil
+    for position in neighbors where level > compacted {
+      let isBeforeGap = rows[position].revision < lastGap?.range.upperBound ?? Self.start
+      let next = isBeforeGap ? max(compacted, ends[position]) : compacted
+      guard next < level else { continue }
+      if position > first { takeSpan(upTo: position) }
+      level = next
     }
+    takeSpan(upTo: neighbors.upperBound)
   }
 
   /// Returns for each row the last revision at which a compaction would keep it.

@@ -33,15 +33,26 @@ struct UnprovenRows {
 
   // MARK: Keys
 
+  /// The point in the history that the result stands for, and whether its revision is certain.
+  private var moment: (KnownHistory.Moment, isExact: Bool) {
+    guard result.claim == .latest else {
+      return (history.moment(atRevision: comparison.bounds.last), true)
+    }
+    let applied = history.moment(afterEntry: result.consistentIndex)
+    let isExact = applied.revisions == result.revision...result.revision
+    guard result.isAlone, result.lastIndex <= result.consistentIndex else {
+      return (applied, isExact)
+    }
+    // No entry follows, so a row that is newer than the consistent index is no loss.
+    return (history.moment(applied, from: min(result.revision, history.lastRevision)), isExact)
+  }
+
   /// Compares each key with the versions that it can have had.
   private func unprovenKeys(_ doubts: inout [DataLoss.Doubt: Set<UInt64>]) -> [HashedLoss] {
-    let moment =
-      result.claim == .latest
-      ? history.moment(afterEntry: result.consistentIndex)
-      : history.moment(atRevision: comparison.bounds.last)
+    let (moment, isExact) = moment
     let holes = holes
     var lost = (spans: holes, keys: Set<UInt64>())
-    var unknown = (spans: unknownRevisions(at: moment), keys: Set<UInt64>())
+    var unknown = (spans: unknownRevisions(at: moment, isExact: isExact), keys: Set<UInt64>())
     for key in history.keys where key != WrittenContent.emptyKey {
       let position = comparison.newest[key].flatMap { rows[$0].isTombstone ? nil : $0 }
       let state = history.state(of: key, at: moment)
@@ -83,12 +94,14 @@ struct UnprovenRows {
   }
 
   /// Returns the revisions whose changes the result may lack without any source showing them.
-  private func unknownRevisions(at moment: KnownHistory.Moment) -> [ClosedRange<Int64>] {
+  private func unknownRevisions(at moment: KnownHistory.Moment, isExact: Bool) -> [ClosedRange<
+    Int64
+  >] {
     guard !history.isContradictory else { return [2 ... .max] }
     var spans = history.unknownRevisions(before: moment)
     guard result.claim == .latest else { return spans }
     // If the revision is not certain, later entries may be applied twice, or get other revisions.
-    if moment.revisions != result.revision...result.revision {
+    if !isExact {
       spans.append(min(moment.revisions.lowerBound, result.revision) + 1 ... .max)
     }
     // One leaf is stale, so others may be; in the compacted range, missing rows leave no gap.

@@ -103,8 +103,10 @@ struct JoinedRows: Sendable {
       .filter { reached.contains(known[$0].revision) && !history.isReplaced($0) }
     let byKey = Dictionary(grouping: waiting) { known[$0].content.key }
     var lost: [Row] = []
+    let shown = try tree?.rows().shown ?? []
     for key in history.keys.sorted() {
-      guard let version = history.state(of: key, at: moment).lastCertain else { continue }
+      let state = history.state(of: key, at: moment)
+      guard let version = state.lastCertain else { continue }
       if case .row(let position) = version.origin, let own = byKey[key], own.last == position {
         rows += own.map(row(copying:))
       } else if case .row(let position) = version.origin, version.isLive {
@@ -113,6 +115,9 @@ struct JoinedRows: Sendable {
         history.write(at: position).kind == .put
       {
         let at = RevisionKey(revision: Revision(main: version.revisions.lowerBound))
+        // Where the tree has no hole, a deletion that may have followed explains the missing row.
+        let span = shown[shown.partitioningIndex { $0.upperBound > at.revision }...].first
+        if state.mayBeDeleted, span?.contains(at.revision) == true { continue }
         lost.append(Row(at: at, content: content, write: position))
       }
     }

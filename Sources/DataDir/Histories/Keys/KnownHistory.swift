@@ -23,7 +23,7 @@ package struct KnownHistory: Sendable {
 
   /// The rows.
   package let rows: KnownRows
-  let log: KnownLog
+  private(set) var log: KnownLog
   let changes: KeyChanges
   var match: EntryMatch
   var unknown = UnknownChanges()
@@ -197,6 +197,19 @@ extension KnownHistory {
     )
   }
 
+  /// Returns the part of a moment from a revision on.
+  package func moment(_ whole: Moment, from revision: Int64) -> Moment {
+    guard revision > whole.revisions.lowerBound, whole.revisions.contains(revision) else {
+      return whole
+    }
+    let first = moment(atRevision: revision)
+    return Moment(
+      sureStepCount: max(whole.sureStepCount, first.sureStepCount),
+      possibleStepCount: max(whole.possibleStepCount, first.possibleStepCount),
+      revisions: revision...whole.revisions.upperBound
+    )
+  }
+
   /// The last revision that is known to have existed.
   package var lastRevision: Int64 {
     max(rows.count > 0 ? rows[rows.count - 1].sum.main : 1, match.lower[match.steps.count])
@@ -241,6 +254,17 @@ extension KnownHistory {
   /// - Parameter index: The entry after which a database had the rows that it can be read to have.
   /// - Returns: The history.
   package func guessed(through index: UInt64?) -> KnownHistory {
+    guard log.unrefused != log.committed, !isContradictory else { return settled(through: index) }
+    // Refusals are rare. Otherwise no deletion would count, and deleted keys would come back.
+    var hope = self
+    hope.log.unrefused = log.committed
+    hope.conclude { $0.applyEntries(all: true) }
+    hope.log.unrefused = log.unrefused
+    return (hope.isContradictory ? self : hope).settled(through: index)
+  }
+
+  /// Chooses the likely outcome of each entry that is still open.
+  private func settled(through index: UInt64?) -> KnownHistory {
     var guess = self
     let end = index.map(match.stepCount(through:)) ?? match.steps.count
     let lastGap = match.steps[..<end].lastIndex { $0.isGap && $0.lastIndex < .max } ?? 0

@@ -17,8 +17,10 @@ struct KnownLog: Sendable {
   private(set) var updatedKeys: Set<UInt64> = []
   /// Whether a restore began the log.
   private(set) var isRestored = false
-  /// Entries that were committed, and that neither an alarm nor auth can have refused.
-  private(set) var unrefused: Range<UInt64> = 0..<0
+  /// Entries that were committed.
+  private(set) var committed: Range<UInt64> = 0..<0
+  /// Those of them that neither an alarm nor auth can have refused.
+  var unrefused: Range<UInt64> = 0..<0
 
   /// Joins the logs.
   ///
@@ -48,7 +50,9 @@ struct KnownLog: Sendable {
       (writes, grants) = (writes.ordered { $0.index < $1.index }, grants.mapValues { $0.sorted() })
       ranges = ranges.ordered { $0.index < $1.index }
     }
-    if !mayRefuse { unrefused = first..<max(first, end) }
+    committed = first..<max(first, end)
+    let bound = mayRefuse ? try logs.first.map(Self.firstRefusable) ?? 0 : .max
+    unrefused = committed.clamped(to: 0..<bound)
     puts.reserveCapacity(writes.count)
     for (position, write) in writes.enumerated() {
       if write.kind == .update { updatedKeys.insert(write.content.key) }
@@ -57,6 +61,18 @@ struct KnownLog: Sendable {
         puts.updateValue(nil, forKey: write.content)
       }
     }
+  }
+
+  /// Returns the first entry that may have been refused, in a history that has an alarm or auth.
+  ///
+  /// A new cluster has neither. If no entry can have begun them, the database is from elsewhere.
+  private static func firstRefusable(of source: Witnesses) throws -> UInt64 {
+    let log = try source.log()
+    guard let run = log.runs.first, run.lowerBound == 1, log.restoreIndex == nil,
+      !log.beginsWithAlarm, !source.damage.contradictsLog
+    else { return 0 }
+    if log.mayRefuse { return min(log.firstRefusalIndex, run.upperBound) }
+    return source.consistentIndex ?? 0 > run.upperBound ? run.upperBound : 0
   }
 
   /// Whether some entry writes a key with a value.
