@@ -38,6 +38,25 @@ struct RecoveryTests {
     #expect(!text.contains("member replace"))
   }
 
+  /// The backup is at entry 7,000, and the WAL that the restore has begun is at entry 1.
+  @Test func `a backup from before a restore is not ranked by its index`() throws {
+    let desk = try Desk(
+      "assay restore backup.db --data-dir r"
+        + " && dd if=/dev/zero of=r/member/snap/db bs=4096 count=2 conv=notrunc"
+    )
+    let text = try desk.run("assay verify r backup.db").output
+    #expect(text.contains("backup.db  lacks all that was written after revision 6414"), "\(text)")
+  }
+
+  @Test func `the repair of one member of several says that it needs a quorum`() throws {
+    let desk = try Desk("\(three) && rm -r d && mv m1 d && \(zeroMetaPages) && cp -R d e")
+    #expect(try desk.run("assay verify d").output.contains("--alone"))
+    #expect(try desk.run("assay repair d --in-place").output.contains("assay repair d --alone"))
+    let alone = try desk.run("assay repair e --in-place --alone --accept-loss")
+    #expect(alone.status == 1)
+    #expect(!alone.output.contains("needs a quorum"))
+  }
+
   @Test func `without a log, the steps ask about --wal-dir first`() throws {
     let words = try Desk("mv d/member/wal w").run("assay verify d").output.split {
       " #\n".contains($0)

@@ -71,12 +71,15 @@ struct RepairRun {
       tell("do the same to all members before you start one, or they do not find each other")
     }
     let isOwnDirectory = repair.plan.report.kind == .dataDir && RemotePath(repair.plan.path) == nil
-    if target == nil, !isInPlace, isOwnDirectory, !userFiles.isUnpacked(repair.plan.path) {
-      tell(
-        "--output writes a copy; --in-place repairs the directory itself, and keeps its old files"
-      )
+    // As `verify` does, it leads to a repair in place where one is possible.
+    let offersInPlace =
+      target == nil && !isInPlace && isOwnDirectory && !userFiles.isUnpacked(repair.plan.path)
+    if offersInPlace {
+      tell("--in-place keeps the old files; --output NEW instead writes a repaired copy")
     }
-    let copying = command.adding(isInPlace ? ["--in-place"] : ["--output", target ?? "NEW"])
+    let copying = command.adding(
+      isInPlace || offersInPlace ? ["--in-place"] : ["--output", target ?? "NEW"]
+    )
     guard !repair.losesData || acceptsLoss else {
       tell("nothing was written; to accept the loss: \(copying.text) --accept-loss")
       return nil
@@ -122,7 +125,9 @@ struct RepairRun {
     }
     let (member, losses) = try repair.replaceMember(acceptsLoss: true)
     report(losses)
-    for line in [done] + member.lines { tell(line) }
+    let clients = "then restart the clients that keep a cache, such as API servers"
+    let after = (repair.losesData ? [clients] : []) + repair.quorumLines
+    for line in [done] + after + member.lines { tell(line) }
   }
 }
 
@@ -132,7 +137,7 @@ extension ReplacedMember {
     let links = linkedPaths.map { "a symbolic link now leads to \(shown($0)), on the same disk" }
     let kept =
       isOldKept
-      ? "the old files stay; to put them back:"
+      ? "the old files stay; delete them once you have a new backup. To put them back:"
       : "the old files stay, but there was no room for a copy of the database; to put them back"
         + " before etcd has started:"
     let undo = [member, log].compactMap { $0 }.map { part in

@@ -111,6 +111,7 @@ extension Assay {
       return PlannedRepair(
         plan: plan,
         staleKeys: try plan.staleKeys(),
+        goesOnAlone: goal.goesOnAlone,
         fileSystem: fileSystem,
         progress: progress
       )

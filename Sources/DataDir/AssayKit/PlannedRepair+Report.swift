@@ -10,38 +10,44 @@ internal import SchemaFormat
 /// The text and JSON forms of a plan.
 extension PlannedRepair {
   /// The text form, without line ends.
-  package var lines: [String] { resultLines + secondResult }
+  package var lines: [String] {
+    let stale = "before you repair, -w json lists the keys that may be out of date, as staleKeys"
+    return resultLines + (staleKeys.isEmpty ? [] : [stale]) + secondResult
+  }
 
   /// The same without the second result, for a repair that is carried out.
   package var resultLines: [String] {
     switch plan.verdict {
     case .sound:
       let path = shown(plan.path)
-      guard plan.report.kind == .dataDir, let parts = plan.report.parts else {
-        return ["nothing to repair: \(path) has no error"]
-      }
-      let line = "nothing to repair: etcd starts on \(path) and serves everything"
-      guard parts.members.count(where: { !$0.isLearner }) > 1 else { return [line] }
-      let alone = ShellCommand(["assay", "repair", plan.path, "--alone"] + parts.layout.logOption)
-      return [line, "it needs a quorum; if the other members are lost for good: \(alone.text)"]
+      guard plan.report.kind == .dataDir else { return ["nothing to repair: \(path) has no error"] }
+      return ["nothing to repair: etcd starts on \(path) and serves everything"] + quorumLines
     case .refused(let refusal):
       return ["not repaired: \(refusal.reason)", "instead: \(advice(refusal))"]
     case .repair(let steps, let promise):
       let told = steps.enumerated().flatMap {
         ["\($0 + 1). \($1.action)", "   because \($1.proof)"]
       }
-      let stale =
-        staleKeys.isEmpty ? [] : ["-w json lists the keys that may be out of date, as staleKeys"]
-      return told + plan.losses.flatMap(\.lines) + stale + ["result: \(promise.text)"]
+      return told + plan.losses.flatMap(\.lines) + ["result: \(promise.text)"]
     }
+  }
+
+  /// What a member of several needs besides sound files; empty for any other result.
+  package var quorumLines: [String] {
+    guard !goesOnAlone, let site = MemberSite(plan.report), site.needsOthers,
+      let alone = site.goOnAlone
+    else { return [] }
+    return ["it needs a quorum; if the other members are lost for good: \(alone.text)"]
   }
 
   /// The state that the cluster really had, and what it gives up; empty if none is offered.
   private var secondResult: [String] {
     guard let consistent = plan.consistent, consistent.losses != plan.losses else { return [] }
     if case .sound = plan.verdict { return [] }
-    if case .repair(_, let promise) = plan.verdict, promise.revision == consistent.revision,
-      plan.losses.allSatisfy(\.isOfEntries)
+    // The first result is that state too, once etcd has applied the later entries.
+    if case .repair(_, let promise) = plan.verdict, plan.losses.allSatisfy(\.isOfEntries),
+      promise.revision == consistent.revision
+        || promise.revision < consistent.revision && promise.lastIndex > promise.consistentIndex
     {
       return []
     }

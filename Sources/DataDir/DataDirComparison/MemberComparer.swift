@@ -50,7 +50,7 @@ package struct MemberComparer {
     try compareBuckets(&state)
     try state.compareHistories()
     state.checkLogsAlone()
-    state.rankSources()
+    try state.rankSources()
     try addTimes(&state)
     state.finish()
     return state.report
@@ -73,7 +73,8 @@ extension MemberComparer {
       on: fileSystem,
       progress: progress
     )
-    for place in sources.indices where sources[place].lostEntryCount > 0 {
+    for place in sources.indices
+    where sources[place].lostEntryCount > 0 && sources[place].hasIndexes {
       guard let end = clock.seconds[last], let start = clock.seconds[sources[place].keptIndex]
       else { continue }
       let (seconds, isTooLong) = end.subtractingReportingOverflow(start)
@@ -170,14 +171,14 @@ struct Comparison {
   }
 
   /// Ranks the directories by what a recovery from them would keep.
-  mutating func rankSources() {
+  mutating func rankSources() throws {
     // Without a log, entries cannot be counted.
     guard !grouping.places.isEmpty else { return }
     let ranked = members.indices.filter { place in
       grouping.places.contains(place)
         || grouping.standings[place] == .database && hasComparableRows(place)
     }
-    report.sources = RecoverySource.ranked(
+    report.sources = try RecoverySource.ranked(
       ranked,
       of: members,
       standings: grouping.standings,

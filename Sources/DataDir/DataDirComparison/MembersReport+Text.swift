@@ -67,12 +67,13 @@ extension MembersReport {
       let head = label(rank == 0 ? "sources" : "") + ReportForm.padded(member.path, width + 1)
       guard case .unusable(let reason) = source.method else {
         let revision = member.revision.map { ", revision \($0)" } ?? ""
+        guard source.hasIndexes else { return "\(head) \(source.lossClause)" }
         guard source.method == .repairedDirectory else {
           return "\(head) entry \(source.lastIndex)\(revision); \(source.lossClause)"
         }
         return "\(head) entry \(source.lastIndex), once it is repaired; \(source.lossClause)"
       }
-      return "\(head) not usable: \(reason)"
+      return "\(head) not usable as it is: \(reason)"
     }
   }
 }

@@ -1,7 +1,8 @@
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
-internal import Findings
+package import Findings
+internal import Histories
 
 /// What a recovery from one directory keeps and loses.
 package struct RecoverySource: Equatable, Sendable {
@@ -30,6 +31,8 @@ package struct RecoverySource: Equatable, Sendable {
   /// Seconds in which these entries were written, by the Lease objects of Kubernetes; nil if
   /// unknown.
   package var lostSeconds: Int64?
+  /// The revision of a database whose index may be that of another WAL, as before a restore.
+  fileprivate var onlyRevision: Int64?
 
   /// Whether a recovery can use the directory.
   package var isUsable: Bool {
@@ -40,12 +43,24 @@ package struct RecoverySource: Equatable, Sendable {
   }
 
   /// The entries that a recovery would lose; nil if none.
-  package var lostEntries: ClosedRange<UInt64>? {
+  private var lostEntries: ClosedRange<UInt64>? {
     lostEntryCount > 0 ? keptIndex + 1...keptIndex + lostEntryCount : nil
   }
 
+  /// What a recovery from the directory loses.
+  package var losses: [DataLoss] {
+    guard let onlyRevision else { return lostEntries.map { [DataLoss(.lost, .entries($0))] } ?? [] }
+    return [
+      DataLoss(.lost, .revisions([min(onlyRevision, .max - 1) + 1 ... .max], olderKeyCount: 0))
+    ]
+  }
+
+  /// Whether its indexes are those of the cluster's WAL.
+  var hasIndexes: Bool { onlyRevision == nil }
+
   /// What the directory lacks, as text after "which".
   package var lossClause: String {
+    if let onlyRevision { return "lacks all that was written after revision \(onlyRevision)" }
     guard let lostEntries else { return "has every entry" }
     return "lacks \(DataLoss.text(ofEntries: lostEntries))"
       + (lostSeconds.map { " (written in \($0) s, by the Lease objects of Kubernetes)" } ?? "")
@@ -68,6 +83,7 @@ extension RecoverySource {
   ///   - tails: Index of the first entry that was never committed, by position.
   ///   - committedIndex: The highest index that any of them knows to be committed.
   /// - Returns: One source for each directory in `places`.
+  /// - Throws: `FileError` if a file can no longer be read.
   static func ranked(
     _ places: [Int],
     of members: [ComparedMember],
@@ -75,20 +91,24 @@ extension RecoverySource {
     faults: [Int: String],
     tails: [Int: UInt64],
     committedIndex: UInt64
-  ) -> [RecoverySource] {
+  ) throws -> [RecoverySource] {
     let trusted = places.filter { faults[$0] == nil }.map { members[$0] }
     let newest = trusted.map(\.lastEntry).max()
     // Entries behind damage cannot be kept, but a client may have been told of them.
     let hidden = trusted.compactMap { $0.log?.entries.laterIndexes?.upperBound }
       .filter { $0 < WALReport.indexBound }
     let last = max(newest?.index ?? 0, committedIndex, hidden.max() ?? 0)
-    let sources = places.map { place in
+    let logs = places.map { members[$0] }.filter { $0.log != nil }
+    let sources = try places.map { place in
       var source = RecoverySource(
         members[place],
         at: place,
         isVoter: standings[place] == .voter,
         fault: faults[place]
       )
+      if source.method == .database, try !members[place].isIndexed(like: logs) {
+        (source.keptIndex, source.onlyRevision) = (0, members[place].database?.revision)
+      }
       if let tail = tails[place] { source.keptIndex = min(source.keptIndex, tail - 1) }
       source.lostEntryCount = last > source.keptIndex ? last - source.keptIndex : 0
       return source
@@ -99,7 +119,10 @@ extension RecoverySource {
   /// Sort key: usable directories first, then those that keep more, then those that a server can
   /// start on.
   fileprivate var rank: [UInt64] {
-    [isUsable ? 0 : 1, .max - keptIndex, effort, .max - lastIndex]
+    [
+      isUsable ? 0 : 1, .max - keptIndex, effort, .max - UInt64(clamping: onlyRevision ?? 0),
+      .max - lastIndex,
+    ]
   }
 
   private var effort: UInt64 {
@@ -134,6 +157,13 @@ extension RecoverySource {
   }
 }
 
+extension ComparedMember {
+  /// Whether its consistent index counts the entries of some logs; a restore begins to count anew.
+  fileprivate func isIndexed(like logs: [ComparedMember]) throws -> Bool {
+    try log != nil || logs.contains { try Kinship($0.witnesses, witnesses).sharesLog }
+  }
+}
+
 extension MembersReport {
   /// Ranks a directory by what it has once it is repaired without a loss.
   ///
@@ -144,7 +174,7 @@ extension MembersReport {
     guard let rank = sources.firstIndex(where: { $0.place == place }) else { return }
     var source = sources[rank]
     let newest = source.keptIndex + source.lostEntryCount
-    (source.method, source.lostSeconds) = (.repairedDirectory, nil)
+    (source.method, source.lostSeconds, source.onlyRevision) = (.repairedDirectory, nil, nil)
     (source.keptIndex, source.lastIndex) = (lastIndex, lastIndex)
     source.lostEntryCount = newest - min(newest, lastIndex)
     (sources[rank], members[place].source) = (source, source)

@@ -6,8 +6,8 @@ package struct Impact: Equatable, Sendable {
   package enum Harm: Equatable, Sendable {
     /// Some pages of the database are damaged.
     case pages(Int)
-    /// The database is missing, cannot be opened, or has wrong or missing rows.
-    case noDatabase, unreadableDatabase, rows
+    /// The database is missing, truncated, cannot be opened, or has wrong or missing rows.
+    case noDatabase, shortDatabase, unreadableDatabase, rows
     /// The log is missing, damaged, torn, or shorter than other parts say.
     case noLog, log, tornLog, shortLog
     /// A snapshot file or the backup is damaged.
@@ -65,7 +65,8 @@ extension Impact.Harm {
     switch self {
     case .pages(let count):
       "\(countedGrouped(count, "page")) of the database \(count == 1 ? "is" : "are") damaged"
-    case .noDatabase: "the database is missing"
+    case .noDatabase: "the database is missing or empty"
+    case .shortDatabase: "the database file is truncated"
     case .unreadableDatabase: "the database cannot be opened"
     case .rows: "the database has wrong or missing data"
     case .noLog: "the WAL is missing"

@@ -153,7 +153,7 @@ extension Replacement {
     if deployment == nil {
       let cluster = initialCluster(of: try membersWithoutQuorum ?? repeating(currentMembers).all)
       host.tell(
-        "change these two settings where etcd has them now, as variables or as the flags "
+        "give etcd these two settings in place of any that it has, as variables or as the flags "
           + "--initial-cluster and --initial-cluster-state; with the old ones it may start a new, "
           + "empty cluster:"
       )
@@ -163,7 +163,7 @@ extension Replacement {
     }
     let allow: ShellCommand = ["rmdir", directory.database]
     if try directory.isSetAside() {
-      host.tell("etcd does not start here until you allow it: \(allow.text)")
+      host.tell("etcd does not start here until you remove this empty placeholder: \(allow.text)")
     }
     host.tell("then start etcd" + (deployment?.supervisor.map { ": " + $0.start.text } ?? ""))
   }

@@ -247,9 +247,6 @@ struct ClusterRecovery {
 }
 
 extension RecoverySource {
-  /// The entries that a recovery from the directory loses.
-  fileprivate var losses: [DataLoss] { lostEntries.map { [DataLoss(.lost, .entries($0))] } ?? [] }
-
   /// What to do with clients after entries were lost; empty if none were.
   fileprivate var watchClause: String {
     lostEntryCount == 0

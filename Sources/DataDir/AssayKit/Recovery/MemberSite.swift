@@ -29,6 +29,8 @@ struct MemberSite {
   var root: String? { parts.layout.rootPath }
   /// The product that runs the member; nil for none.
   var product: RancherProduct? { root.flatMap(RancherProduct.init(owning:)) }
+  /// Whether its cluster has several voters, so that it does not serve alone.
+  var needsOthers: Bool { members.count { !$0.isLearner } > 1 }
   /// The path that steps name.
   var directory: String { root ?? parts.layout.path }
 

@@ -252,6 +252,7 @@ extension Recovery {
       return
     }
     if offer.losesData, reports.count == 1 { step.hints.append(.nameBackups) }
+    if reports.count == 1, isDamaged, site.needsOthers { step.hints.append(.needsQuorum) }
     if !offer.losesData, let torn { step.losses = [torn] }
     reports[place].offer([step])
     try describe(place, by: offer)
@@ -264,7 +265,7 @@ extension Recovery {
   private mutating func addWayOut(to place: Int, _ site: MemberSite) throws {
     let report = reports[place]
     guard comparison == nil, setting.plan != nil, site.parts.owner != nil,
-      site.parts.members.count(where: { !$0.isLearner }) > 1, report.verdict != .errors,
+      site.needsOthers, report.verdict != .errors,
       report.findings.allSatisfy(\.steps.isEmpty), let command = site.goOnAlone
     else { return }
     reports[place].wayOut = [RecoveryStep(command, .goOnAlone)]

@@ -53,6 +53,9 @@ extension TargetReport {
     case .unreadable: return .unreadableDatabase
     case .read, nil: break
     }
+    // In the place of a missing file, etcd creates an empty one before it panics.
+    if worst.problem == .indexMissing, parts?.backend?.rowCount == 0 { return .noDatabase }
+    if worst.problem == .fileTooShort { return .shortDatabase }
     let causes = groups.flatMap(\.causes).filter { $0.severity == .error }
     let ofPages = causes.filter { $0.problem.layer == .bolt && $0.place.page != nil }
     if worst.problem.layer == .bolt, !ofPages.isEmpty {

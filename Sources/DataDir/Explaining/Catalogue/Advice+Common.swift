@@ -94,9 +94,10 @@ extension Advice {
   /// For a cluster without a leader.
   static let findQuorum = Advice(
     "See which members answer, and start the others: more than half of all must run and reach each "
-      + "other. If too many are lost for good, stop the rest, and compare all whose files are left, "
-      + "even if they do not start: `assay verify DIR ssh://HOST/DIR` says how to go on.",
-    ["etcdctl --endpoints ENDPOINT endpoint status --cluster -w table"]
+      + "other. If too many are lost for good, stop the rest, and verify every directory that is "
+      + "left, even a single one or one that does not start: `assay verify DIR [ssh://HOST/DIR]...` "
+      + "says how to go on.",
+    ["etcdctl --endpoints ENDPOINT endpoint status -w table"]
   )
 
   /// For messages that need no action.

@@ -75,11 +75,12 @@ extension Catalogue {
         KnownMessage("Unable to create storage backend", by: .kubernetes, as: .context),
       ],
       "Nothing listens at that address: etcd does not run there, or it listens on another one. "
-        + "This message is from the program that tried to connect; the cause is in etcd's own log.",
+        + "This message is from the program that tried to connect; if that is etcd, another member is "
+        + "down. The cause is in the log of the member at that address.",
       check: "ss -ltnp | grep -E ':(2379|2380) '",
       advice: [
         Advice(
-          "Read the log of etcd itself. With kubeadm the container is gone and its log is kept.",
+          "Read the log of that member. With kubeadm the container is gone and its log is kept.",
           [
             "crictl ps -a --name etcd", "crictl logs CONTAINER 2>&1 | assay explain",
             "journalctl -u etcd | assay explain",

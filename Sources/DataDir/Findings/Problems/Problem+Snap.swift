@@ -82,7 +82,9 @@ extension Problem {
     "snapshot file is ahead of the WAL",
     .error,
     .snap,
-    consequence: "the member had applied later entries, which are lost; etcd serves an older state",
+    consequence:
+      "the member had applied later entries, which the WAL has lost; unless the database has their "
+      + "writes, etcd serves an older state",
     evidence: .stage(10, reliesOn: [.snapshots, .log]),
     traits: [.logEndsEarly, .spoilsLog],
     redacts: .detailsOfKey

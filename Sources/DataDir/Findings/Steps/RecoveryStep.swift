@@ -31,9 +31,11 @@ package struct RecoveryStep: Equatable, Sendable {
     case nameBackups
     /// The repair keeps the most data, which may be a state that never existed.
     case orConsistent
+    /// The repaired member does not serve without the others.
+    case needsQuorum
 
     /// Whether it names another way, which the text form shows on a line of its own.
-    fileprivate var isChoice: Bool { self == .nameBackups || self == .orConsistent }
+    fileprivate var isChoice: Bool { [.nameBackups, .orConsistent, .needsQuorum].contains(self) }
   }
 
   /// The command, with the paths, names and ids of the directory.
@@ -131,6 +133,8 @@ extension RecoveryStep.Hint {
       ". It takes \(listed(names.map { "--" + $0 })) out of the flags, for a member that joins"
     case .nameBackups:
       "If you have a backup, name it after the directory: the loss may then be smaller"
+    case .needsQuorum:
+      "It serves only with a quorum. Only if the other members are lost for good, add --alone"
     case .orConsistent:
       "Without --accept-loss it only shows the loss, and any earlier, complete state that "
         + "--consistent can write instead"
