@@ -59,7 +59,7 @@ struct JoinedRows: Sendable {
     let last = end.revisions.upperBound
     (known, self.compacted) = (history.rows, compacted ?? last)
     let start = compacted.map { history.moment(atRevision: min($0, last)) } ?? end
-    var made = try takeKeys(of: history, at: start, keeping: tree)
+    var made = try takeKeys(of: history, proven: try lineage.history(), at: start, keeping: tree)
     if self.compacted < last {
       let later = self.compacted + 1...last
       rows += known.positions(in: later).filter { !history.isReplaced($0) }.map(row(copying:))
@@ -94,6 +94,7 @@ struct JoinedRows: Sendable {
   /// Takes the row of each key at a moment, and returns those that must be made from the log.
   private mutating func takeKeys(
     of history: KnownHistory,
+    proven: KnownHistory,
     at moment: KnownHistory.Moment,
     keeping tree: Witnesses?
   ) throws -> [Row] {
@@ -105,8 +106,7 @@ struct JoinedRows: Sendable {
     var lost: [Row] = []
     let shown = try tree?.rows().shown ?? []
     for key in history.keys.sorted() {
-      let state = history.state(of: key, at: moment)
-      guard let version = state.lastCertain else { continue }
+      guard let version = history.state(of: key, at: moment).lastCertain else { continue }
       if case .row(let position) = version.origin, let own = byKey[key], own.last == position {
         rows += own.map(row(copying:))
       } else if case .row(let position) = version.origin, version.isLive {
@@ -117,7 +117,11 @@ struct JoinedRows: Sendable {
         let at = RevisionKey(revision: Revision(main: version.revisions.lowerBound))
         // Where the tree has no hole, a deletion that may have followed explains the missing row.
         let span = shown[shown.partitioningIndex { $0.upperBound > at.revision }...].first
-        if state.mayBeDeleted, span?.contains(at.revision) == true { continue }
+        let state = proven.state(
+          of: key,
+          at: proven.moment(atRevision: moment.revisions.upperBound)
+        )
+        if state.mayBeDeleted(after: version), span?.contains(at.revision) == true { continue }
         lost.append(Row(at: at, content: content, write: position))
       }
     }

@@ -44,8 +44,11 @@ package struct KeyState: Sendable {
 
   /// The latest version that the key has surely had.
   package var lastCertain: KeyVersion? { versions.first(where: \.isCertain) }
-  /// Whether the key may have been deleted after that version.
-  package var mayBeDeleted: Bool { versions.prefix { !$0.isCertain }.contains { !$0.isLive } }
+
+  /// Whether the key may have been deleted after one of its versions.
+  package func mayBeDeleted(after version: KeyVersion) -> Bool {
+    versions.prefix { $0.origin != version.origin }.contains { !$0.isLive }
+  }
 }
 
 /// The versions of a key.
