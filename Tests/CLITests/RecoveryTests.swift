@@ -32,6 +32,7 @@ struct RecoveryTests {
   @Test func `a member on a new disk is named in its command, and is no history`() throws {
     let desk = try Desk("\(three) && rm -r m3 && mkdir -p disk/lost+found")
     #expect(try desk.run("assay verify m1 m2 disk").output.contains("replace disk --name m3"))
+    #expect(try desk.run("assay repair m1 m2 disk").errors.contains("leave it out"))
     let text = try desk.run("mkdir -p m3/member/wal m3/member/snap; assay verify m1 m2 m3").output
     #expect(text.contains("\none history\n"))
     #expect(text.contains("assay repair m3 m1 m2"))

@@ -75,6 +75,7 @@ struct RepairRun {
     let offersInPlace =
       target == nil && !isInPlace && isOwnDirectory && !userFiles.isUnpacked(repair.plan.path)
     if offersInPlace {
+      repair.quorumLines.forEach(tell)
       tell("--in-place keeps the old files; --output NEW instead writes a repaired copy")
     }
     let copying = command.adding(
@@ -137,7 +138,8 @@ extension ReplacedMember {
     let links = linkedPaths.map { "a symbolic link now leads to \(shown($0)), on the same disk" }
     let kept =
       isOldKept
-      ? "the old files stay; delete them once you have a new backup. To put them back:"
+      ? "the old files stay; delete them once you have a new backup. To undo this, and all later "
+        + "writes, stop etcd and run:"
       : "the old files stay, but there was no room for a copy of the database; to put them back"
         + " before etcd has started:"
     let undo = [member, log].compactMap { $0 }.map { part in

@@ -87,6 +87,11 @@ extension Assay {
         RemotePath(path).map { RemotePath(log)?.text ?? RemotePath(host: $0.host, path: log).text }
           ?? log
       }
+      if let empty = try others.first(where: isEmptyDirectory) {
+        throw AssayError(
+          description: "\(shown(empty)): it is empty; mount its disk, or leave it out"
+        )
+      }
       for other in others { beginRemoteCheck(other) }
       // A wrong directory would look like a lost log.
       if let walDirectory, !mayLackLog { _ = try fileSystem.list(walDirectory) }

@@ -84,12 +84,9 @@ extension Assay {
       } catch let error as FileError {
         result.failures.append(error.message)
       } catch let error as NotEtcd {
-        result.failures.append(error.message)
-        if try fileSystem.status(path).kind == .directory,
-          try fileSystem.list(path).allSatisfy({ $0.name == "lost+found" })
-        {
-          result.emptyPaths.append(path)
-        }
+        let isEmpty = try paths.count > 1 && isEmptyDirectory(path)
+        if isEmpty { result.emptyPaths.append(path) }
+        result.failures.append(error.message + (isEmpty ? " (the report holds without it)" : ""))
       }
     }
     let standing = try members(

@@ -11,7 +11,7 @@ internal import SchemaFormat
 extension PlannedRepair {
   /// The text form, without line ends.
   package var lines: [String] {
-    let stale = "before you repair, -w json lists the keys that may be out of date, as staleKeys"
+    let stale = "before you repair, -w json lists these older keys as staleKeys"
     return resultLines + (staleKeys.isEmpty ? [] : [stale]) + secondResult
   }
 
@@ -116,7 +116,7 @@ extension DataLoss {
   package var lines: [String] {
     guard !keys.isEmpty else {
       return switch subject {
-      case .revisions, .entries: ["LOSES \(clause); no file names the keys that these wrote"]
+      case .revisions, .entries: ["LOSES \(clause); no file tells which keys were written"]
       case _: ["LOSES \(clause)"]
       }
     }

@@ -206,6 +206,8 @@ extension Lineage.Relative {
     case .rows(let last) where kinship.kind == .forked:
       return "it has another history after revision \(last): \(why)"
     case .rows(through: 0): return "nothing proves up to which revision it is of this history"
+    case .rows(let last) where last == source.report?.facts.revision:
+      return "it is of this history, but has nothing after revision \(last)"
     case .rows(let last):
       return "only its rows up to revision \(last) are proven to be of this history"
     case .someRows: return "it has only some of the keys"

@@ -137,7 +137,8 @@ extension RepairStep {
     case .restoreAgain(let path, let index):
       return "takes the database of \(shown(path)) as the one that was restored at entry \(index)"
     case .mendLog(let paths): return "takes missing records of the WAL from \(listed(paths))"
-    case .compact(let revision): return "lets etcd compact at revision \(revision) when it starts"
+    case .compact(let revision):
+      return "lets etcd compact at revision \(revision) when it starts, which drops old versions"
     }
   }
 

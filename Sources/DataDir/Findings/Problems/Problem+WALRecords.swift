@@ -16,7 +16,7 @@ extension Problem {
   package static func tornConsequence(after lastIndex: UInt64?) -> String {
     let later = lastIndex.map { "writes after entry \($0)" } ?? "the last writes"
     return "etcd cuts it off at its next start; harmless after a power cut, but if there was none, "
-      + "\(later) may be lost: compare with any other member first"
+      + "\(later) may be lost from the WAL: compare with any other member first"
   }
 
   /// A write at the very end that never finished.

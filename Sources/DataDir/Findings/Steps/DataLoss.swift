@@ -161,15 +161,16 @@ extension DataLoss {
     switch subject {
     case .entries(let range): Self.text(ofEntries: range) + " of the WAL"
     case .entriesAfter(let index):
-      "later writes: the end of the WAL is missing after entry \(index)"
+      "later writes: the end of the WAL is missing, and no file shows an entry after \(index)"
     case .writesOfOthers(let names): "the last writes, which only \(listed(names.map(shown))) had"
     case .revisions(let ranges, let count):
       "the changes of \(Self.text(ranges))"
         + (count == 0
           ? ""
-          : ": keys that they created are missing, and \(countedGrouped(count, "key")) with a lower "
-            + "mod_revision may be out of date")
-    case .unreadableRows(let ranges): "what damaged pages held of \(Self.text(ranges))"
+          : ": keys that they created are missing, and they may have changed any of "
+            + countedGrouped(count, "older key"))
+    case .unreadableRows(let ranges):
+      "what cannot be read of \(Self.text(ranges)), because pages are damaged"
     case .rows(let path): "rows that \(shown(path)) has"
     case .keptRows(let doubt): "rows \(doubt.text)"
     case .bucket(.alarm): "an alarm, which etcd raises again if its cause remains"

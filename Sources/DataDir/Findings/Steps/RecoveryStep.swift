@@ -134,10 +134,11 @@ extension RecoveryStep.Hint {
     case .nameBackups:
       "If you have a backup, name it after the directory: the loss may then be smaller"
     case .needsQuorum:
-      "It serves only with a quorum. Only if the other members are lost for good, add --alone"
+      "It serves only with a quorum. Only if the other members are lost for good, add --alone: "
+        + "it then asks you to accept the loss of any writes that only they had"
     case .orConsistent:
-      "Without --accept-loss it only shows the loss, and any earlier, complete state that "
-        + "--consistent can write instead"
+      "Run it first without --accept-loss: it then only shows the keys (all with -w json), and any "
+        + "earlier, complete state that --consistent can write instead"
     case .nameSupervisor:
       ". Nothing is found that runs this file; if systemd does, name its unit with --unit"
     }
