@@ -24,8 +24,6 @@ package struct RootSearch {
     (self.path, self.fileSystem, trustedIndexMax) = (path, fileSystem, damage.trustedIndexMax)
   }
 
-  /// Page sizes to try if no meta page tells it.
-  private static let pageByteCounts = [PageSize.byteCountDefault, 16384, 65536, 8192]
   /// Number of states that are kept.
   private static let treeCountMax = 2
 
@@ -46,7 +44,8 @@ package struct RootSearch {
     // After lost writes, the other meta page may be many commits old.
     if trees.first?.consistentIndex == nil {
       let known = trees.filter { $0.consistentIndex != nil }.map(rank).max { $0 < $1 }
-      let sizes = database.isPageSizeKnown ? [database.pageByteCount] : Self.pageByteCounts
+      let sizes =
+        database.isPageSizeKnown ? [database.pageByteCount] : DatabaseFile.usualPageByteCounts
       for size in sizes {
         let found = try searchRoots(in: file, pageByteCount: size)
         trees = found.filter { tree in known.map { $0 < rank(of: tree) } ?? true } + trees

@@ -15,6 +15,9 @@ package struct DatabaseFile: Sendable {
   /// Whether the page size is from a valid meta page; otherwise it is assumed.
   package let isPageSizeKnown: Bool
 
+  /// Page sizes to try if no meta page tells it.
+  package static let usualPageByteCounts = [PageSize.byteCountDefault, 16384, 65536, 8192]
+
   /// Opens the database in a file.
   ///
   /// - Throws: ``FileError``; damage does not throw.
@@ -25,8 +28,10 @@ package struct DatabaseFile: Sendable {
       (offset, byteCount) throws(FileError) in
       try file.bytes(at: offset, byteCount: byteCount)
     }
-    pageByteCount = detection?.pageByteCount ?? PageSize.byteCountDefault
     isPageSizeKnown = detection?.source != nil
+    pageByteCount =
+      (isPageSizeKnown ? detection?.pageByteCount : Self.pageByteCount(ofLeavesIn: file))
+      ?? PageSize.byteCountDefault
     var metas: [Meta?] = []
     for page in 0..<2 {
       let bytes = try file.bytes(
@@ -40,6 +45,11 @@ package struct DatabaseFile: Sendable {
       }
     }
     self.metas = metas
+  }
+
+  /// Returns the page size that the leaves show; nil if none is found, or the disk fails before.
+  private static func pageByteCount(ofLeavesIn file: any ReadableFile) -> Int? {
+    do { return try LostMetas(file).pageByteCount } catch { return nil }
   }
 
   /// Number of the active meta page, the newer valid one; nil if neither is valid.

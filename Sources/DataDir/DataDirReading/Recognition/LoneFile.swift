@@ -132,26 +132,28 @@ struct LoneFile {
 
 /// A database without a valid meta page, recognized by its other pages.
 struct LostMetas {
-  /// Whether a page with its own number in the header has rows or buckets of etcd.
-  let isEtcd: Bool
+  /// The size at which a page has its own number in the header, and rows or buckets of etcd.
+  let pageByteCount: Int?
+  /// Whether there is such a page.
+  var isEtcd: Bool { pageByteCount != nil }
 
   /// Number of pages that are checked: the first ones, and as many from the rest of the file.
   private static let pageCountMax = 256
 
   init(_ file: any ReadableFile) throws(FileError) {
-    for size in [PageSize.byteCountDefault, 16384, 65536, 8192] {
+    for size in DatabaseFile.usualPageByteCounts {
       let pageCount = file.byteCount / size
       let first = 2..<max(2, min(Self.pageCountMax, pageCount))
       let step = pageCount / Self.pageCountMax + 1
       for page in Array(first) + stride(from: first.upperBound, to: pageCount, by: step) {
         let bytes = try file.bytes(at: page * size, byteCount: size)
         if Self.holdsRows(bytes.rawSpan, page: UInt64(page)) {
-          isEtcd = true
+          pageByteCount = size
           return
         }
       }
     }
-    isEtcd = false
+    pageByteCount = nil
   }
 
   private static func holdsRows(_ page: RawSpan, page number: UInt64) -> Bool {
