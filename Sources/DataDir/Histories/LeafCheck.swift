@@ -11,14 +11,18 @@ internal import SchemaFormat
 /// it may have been used again. Two things show that it belongs to the leaf: a row begins in it
 /// where the element table says, or the last row ends in it and only zeros follow.
 ///
+/// A page that is larger than a block of the file system may be written in part, so each of its
+/// blocks after the first counts as an overflow page.
+///
 /// > Source: bbolt, `db.allocate` and `tx.write`: each page is written from a buffer of zeros.
 struct LeafCheck {
   /// Position of the last item; nil if bytes follow it, so that the count may be wrong.
   private(set) var lastItem: Int?
   private var pageByteCount = Int.max
+  private var blockByteCount = Int.max
   /// Pages, counted from the first one of the leaf, with an item that is no row.
   private var spoiled: Set<Int> = []
-  /// Pages, counted in the same way, that are known to belong to the leaf.
+  /// Blocks, counted in the same way, that are known to belong to the leaf.
   private var confirmed: Set<Int> = [0]
 
   /// Describes a leaf that was not checked.
@@ -29,6 +33,7 @@ struct LeafCheck {
   /// - Complexity: O(*n*) in its items
   init(_ page: BoltPage, pageByteCount size: Int) {
     pageByteCount = page.isInline ? .max : size
+    blockByteCount = page.isInline ? .max : Self.blockByteCount(pageByteCount: size)
     let elements = Self.elements(of: page)
     for element in elements {
       guard let element else {
@@ -36,7 +41,7 @@ struct LeafCheck {
         continue
       }
       if Self.parse(element, in: page) != nil {
-        confirmed.insert(pages(of: element).lowerBound)
+        confirmed.insert(blocks(of: element).lowerBound)
       } else {
         // A lost overflow page does no harm to the page on which the item begins.
         let pages = pages(of: element)
@@ -48,7 +53,9 @@ struct LeafCheck {
     if page.isInline || bytes.rawSpan.isZero(end..<max(end, min((place + 1) * size, bytes.count))) {
       lastItem = elements.count - 1
       // Values of Kubernetes end with one zero.
-      if !bytes.rawSpan.isZero(max(end - 2, 0)..<end) { confirmed.insert(place) }
+      if !bytes.rawSpan.isZero(max(end - 2, 0)..<end) {
+        confirmed.insert(blocks(of: last).upperBound)
+      }
     } else if place > 0 {
       spoiled.insert(place)
     }
@@ -59,14 +66,25 @@ struct LeafCheck {
     !spoiled.isEmpty && pages(of: element).contains(where: spoiled.contains)
   }
 
-  /// Whether all pages of an item are known to belong to the leaf.
+  /// Whether all blocks of an item are known to belong to the leaf.
   func confirms(_ element: LeafElement) -> Bool {
-    pages(of: element).allSatisfy(confirmed.contains)
+    blocks(of: element).allSatisfy(confirmed.contains)
   }
 
+  /// Returns the size of the pieces of a page that reach the disk each by itself.
+  static func blockByteCount(pageByteCount: Int) -> Int { min(pageByteCount, 4_096) }
+
   private func pages(of element: LeafElement) -> ClosedRange<Int> {
+    pieces(of: element, byteCount: pageByteCount)
+  }
+
+  private func blocks(of element: LeafElement) -> ClosedRange<Int> {
+    pieces(of: element, byteCount: blockByteCount)
+  }
+
+  private func pieces(of element: LeafElement, byteCount: Int) -> ClosedRange<Int> {
     let first = element.key.lowerBound
-    return first / pageByteCount...max(first, element.value.upperBound - 1) / pageByteCount
+    return first / byteCount...max(first, element.value.upperBound - 1) / byteCount
   }
 
   /// Returns the element table of a leaf; nil stands for each element that points outside of it.

@@ -247,7 +247,8 @@ struct WitnessPages: Sendable {
     let start = element.value.lowerBound
     row.page = page.isInline ? 0 : UInt32(clamping: page.id.rawValue)
     row.overflows =
-      !page.isInline && element.value.upperBound > file.pageByteCount
+      !page.isInline
+      && element.value.upperBound > LeafCheck.blockByteCount(pageByteCount: file.pageByteCount)
       && !((damage.isDamaged || damage.mayBeUnwritten) && leaf.confirms(element))
     row.isTouched =
       leaf.isSpoiled(element)
