@@ -67,15 +67,18 @@ struct ReleaseTests {
     #expect(lines[put + 1].hasSuffix("commit \(lines[put].split(separator: " ")[5])"))
   }
 
-  @Test func `a directory of the first release opens whole`() throws {
+  @Test(arguments: [("31c6f641", "4142952085", "44"), ("6083706b", "2646338448", "51")])
+  func `a directory of a release opens whole`(commit: String, hashKV: String, revision: String)
+    throws
+  {
     let cluster = try ServerCluster(1)
-    let old = Repository.path("Fixtures/released/assayd-31c6f641")
+    let old = Repository.path("Fixtures/released/assayd-" + commit)
     #expect(try Tool.assay("verify", old).output.hasSuffix("clean\n"))
     cluster.members[0].directory = try cluster.scratch.copy(of: old, as: "old")
     try cluster.startAll()
-    // The first release has answered so before it was killed.
+    // That release has answered so before it was killed.
     let hash = try cluster.call(0, "maintenance/hashkv")
-    #expect(hash.jsonValue("hash") == "4142952085" && hash.jsonValue("revision") == "44")
+    #expect(hash.jsonValue("hash") == hashKV && hash.jsonValue("revision") == revision)
     #expect(try cluster.call(0, "lease/leases").ranges(of: "ID").count == 1)
     #expect(try cluster.call(0, "auth/user/get", #"{"name":"alice"}"#).contains(#"["r"]"#))
   }
