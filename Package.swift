@@ -1,4 +1,4 @@
-// swift-tools-version: 6.3
+// swift-tools-version: 6.2
 import PackageDescription
 
 /// Set by `Tools/release`, whose programs name their commit and have the C libraries linked in.

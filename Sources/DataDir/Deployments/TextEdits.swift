@@ -79,7 +79,7 @@ struct TextEdits {
   }
 
   private func text(replacing place: Int, by new: [Substring]) -> String {
-    (lines[..<place] + new + lines[(place + 1)...]).joined(separator: "\n")
+    (lines[..<place] + new[...] + lines[(place + 1)...]).joined(separator: "\n")
   }
 
   /// Finds `--name=value`, `--name value`, `ETCD_NAME=value`, `ETCD_NAME: value` and `name: value`.

@@ -64,7 +64,7 @@ extension Member {
     let wasCompacting = store.isCompacting
     var pace = CompactionPace()
     pace.rowCountMax = options.compactionRowCount
-    return BackgroundWork { () throws(KVError) in
+    return BackgroundWork { [pace] () throws(KVError) in
       let wasInIndex = store.isCompactingIndex
       try store.compactBatch(pace)
       // etcd makes no pause between the index and the first rows.

@@ -20,11 +20,12 @@ package struct ReceivedDatabase: ~Copyable, Sendable {
     index: UInt64,
     in files: any WritableFileSystem
   ) throws(FileError) {
+    // Swift 6.2 aborts if this can throw after the other properties are set.
+    file = try files.create(temporary)
     self.temporary = temporary
     self.path = path
     self.index = index
     self.files = files
-    file = try files.create(temporary)
   }
 
   /// Appends the next bytes.

@@ -73,7 +73,7 @@ package struct DirectiveFile: Sendable {
     var words = trimmed(lines[next])
     while words.hasSuffix("\\"), next + 1 < lines.count {
       next += 1
-      words = words.dropLast() + " " + trimmed(lines[next])
+      words = String(words.dropLast()) + " " + trimmed(lines[next])
     }
     next += 1
     var parser = DirectiveParser(String(words), line: start + 1)

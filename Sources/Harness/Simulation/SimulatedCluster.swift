@@ -62,6 +62,11 @@ package struct SimulatedCluster: ~Copyable {
       voterCount: settings.voterCount
     )
     for position in members.indices { try referee.check(position, of: members) }
+    self.init(settings, members, referee)
+  }
+
+  /// Sets the properties; Swift 6.2 aborts if the initializer that does so can throw.
+  private init(_ settings: ClusterSettings, _ members: [SimulatedMember], _ referee: Referee) {
     self.settings = settings
     self.members = members
     self.referee = referee

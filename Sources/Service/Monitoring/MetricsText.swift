@@ -60,7 +60,7 @@ package struct MetricsText: Sendable {
     var fraction = digits.dropFirst()
     while fraction.last == "0" { fraction.removeLast() }
     let exponent = (digits.count > 10 ? "e+" : "e+0") + String(digits.count - 1)
-    return digits.prefix(1) + (fraction.isEmpty ? "" : "." + fraction) + exponent
+    return String(digits.prefix(1)) + (fraction.isEmpty ? "" : "." + fraction) + exponent
   }
 
   /// Begins a metric of which ``line(_:_:_:)`` writes the values.

@@ -11,7 +11,7 @@ extension [MemberRecord] {
   /// The members as a JSON array.
   var listed: [UInt8] {
     let members = map(\.encoded).joined(separator: [UInt8(ascii: ",")])
-    return [UInt8(ascii: "[")] + members + [UInt8(ascii: "]")]
+    return [UInt8(ascii: "[")] + [UInt8](members) + [UInt8(ascii: "]")]
   }
 }
 

@@ -143,7 +143,7 @@ struct AuthModel {
       roles[role]?[first] = new
     } else {
       let below = known.filter { !key.lexicographicallyPrecedes($0.key) }
-      roles[role] = below + [new] + known[below.count...]
+      roles[role] = below + [new] + Array(known[below.count...])
     }
     revision += 1
     return nil

@@ -73,7 +73,8 @@ package struct JoinedDatabase: Sendable {
     )
     revision = max(rows.lastRevision, root.compactRevision)
     let peers = try lineage.logs.filter { $0 !== damaged }.compactMap { try trees(of: $0).first }
-    try readBuckets(from: [root] + peers.filter { $0.consistentIndex == index } + own.dropFirst())
+    let level = peers.filter { $0.consistentIndex == index }
+    try readBuckets(from: [root] + level + Array(own.dropFirst()))
   }
 
   /// Describes it for the audit.

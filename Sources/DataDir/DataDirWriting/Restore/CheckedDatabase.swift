@@ -97,7 +97,8 @@ package struct CheckedDatabase: Sendable {
   ) throws -> any FileLock {
     do {
       return try fileSystem.lock(path, .shared)
-    } catch FileError.locked {
+    } catch {
+      guard case .locked = error else { throw error }
       throw DatabaseRefusal.inUse(path: path)
     }
   }

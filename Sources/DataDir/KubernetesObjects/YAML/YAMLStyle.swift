@@ -36,8 +36,9 @@ enum YAMLStyle {
     if first == "?" || first == "-", scalars.count == 1 || scalars[1] == " " { return true }
     if ["---", "..."].contains(where: { scalars.starts(with: $0.unicodeScalars) }) { return true }
     if last == ":" { return true }
-    return zip(scalars, scalars.dropFirst())
-      .contains { ($0 == ":" && $1 == " ") || ($0 == " " && $1 == "#") }
+    return zip(scalars, scalars.dropFirst()).contains { (one: Unicode.Scalar, next) -> Bool in
+      one == ":" ? next == " " : one == " " && next == "#"
+    }
   }
 }
 

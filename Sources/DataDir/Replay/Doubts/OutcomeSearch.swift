@@ -87,7 +87,7 @@ struct OutcomeSearch {
     let ends = nearest.prefix(min(split, 8)).compactMap { untilNextStart($0, in: decisions) }
     let atStart = all.filter(isAtStart)
     let earlyCount = atStart.count { $0.position < split }
-    let likely = Array(atStart[..<earlyCount]) + ends + atStart[earlyCount...] + moved
+    let likely = Array(atStart[..<earlyCount]) + ends + Array(atStart[earlyCount...]) + moved
     return likely + all.filter { !isAtStart($0) }
   }
 

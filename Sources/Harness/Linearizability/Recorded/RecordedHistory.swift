@@ -22,7 +22,7 @@ package struct RecordedHistory: Sendable {
   /// - Throws: ``HistoryError`` for the first line that cannot be understood.
   package init(parsing bytes: [UInt8]) throws(HistoryError) {
     var unread = Unread()
-    let start = bytes.firstIndex { $0 > 0x20 } ?? bytes.endIndex
+    let start: Int = bytes.firstIndex { $0 > 0x20 } ?? bytes.endIndex
     let marks = bytes[start...].lazy.filter { $0 > 0x20 }.prefix(2)
     if marks.elementsEqual("{\"".utf8) {
       operations = try JSONHistory.operations(bytes)
