@@ -4,6 +4,7 @@ import PropertyTesting
 import TestRunning
 import TestSupport
 import Testing
+import ToolDriver
 
 // Code as a user of commit 6083706b wrote it. It must keep compiling as it is: a new case of an
 // enumeration, a new requirement of a protocol or a changed signature would break that user.
