@@ -1,3 +1,4 @@
+import ByteCoding
 import Foundation
 import TestRunning
 import TestSupport
@@ -15,7 +16,7 @@ struct LargePageTests {
     let root: Int
     /// The free pages, which may hold older roots.
     let free: [Int]
-    /// A block of 4 KiB inside the value of `/large/1`, in the first page of its leaf.
+    /// A block of 4 KiB inside the value of `/large/2`, in the first page of its leaf.
     let valueBlock: Int
 
     var testDescription: String { "etcd-3.5-pages-\(pageKiB)k" }
@@ -32,8 +33,8 @@ struct LargePageTests {
   }
 
   static let members = [
-    Member(pageKiB: 16, hashKV: 2_611_767_272, root: 49, free: [2, 3, 7], valueBlock: 18),
-    Member(pageKiB: 64, hashKV: 3_762_532_092, root: 14, free: [2, 3], valueBlock: 68),
+    Member(pageKiB: 16, hashKV: 2_611_767_272, root: 49, free: [2, 3, 7], valueBlock: 22),
+    Member(pageKiB: 64, hashKV: 3_762_532_092, root: 14, free: [2, 3], valueBlock: 70),
   ]
 
   @Test(arguments: members)
@@ -52,7 +53,8 @@ struct LargePageTests {
       let desk = try member.desk(zeroing: pages)
       #expect(try desk.run("assay verify m").status == 4, "\(pages)")
       #expect(try desk.run("assay repair m --output new").status == 1, "\(pages)")
-      #expect(try desk.run("assay diff sound new").status == 0, "\(pages)")
+      let replayed = try desk.run("assay replay new -w json")
+      #expect(replayed.status == 0 && replayed.output.contains("\(member.hashKV)"), "\(replayed)")
     }
   }
 
@@ -79,7 +81,10 @@ struct LargePageTests {
   func `a value with a stale block inside its page is in doubt`(member: Member) throws {
     let stale = "yes | head -c 4096 | dd of=db bs=4k seek=\(member.valueBlock) conv=notrunc"
     let desk = try member.desk(zeroing: [0, 1], then: "mv m/member/snap/db . && \(stale)")
-    let run = try desk.run("assay repair db")
-    #expect(run.output.contains(/LOSES certainty .*\n( +\S+\n)* +\/large\/1\n/), "\(run)")
+    let plan = Array(try desk.run("assay repair db -w json").output.utf8)
+    let losses = try JSONValue(parsing: plan.rawSpan)["losses"]?.arrayValue ?? []
+    let doubted = losses.filter { $0["kind"]?.stringValue == "doubtful" }
+      .flatMap { $0["keys"]?.arrayValue ?? [] }
+    #expect(doubted.contains { $0["text"]?.stringValue == "/large/2" })
   }
 }

@@ -53,7 +53,8 @@ struct PromiseTests {
       let run = try Tool.shell(
         "cd '\(Repository.path("Fixtures"))' && '\(Tool.path)' \(command) -w json"
       )
-      #expect(Set(words).subtracting(try self.words(of: run)) == [], "assay \(command)")
+      let found = try self.words(of: run)
+      #expect(Set(words).subtracting(found) == [], "assay \(command)")
     }
   }
 
@@ -61,7 +62,8 @@ struct PromiseTests {
     for (commands, words) in try promises("plan") {
       let desk = try Desk("cp -R '\(Repository.path("Fixtures/released/assayd-6083706b"))' m")
       let run = try desk.run(commands + " -w json")
-      #expect(Set(words).subtracting(try self.words(of: run)) == [], "\(commands)")
+      let found = try self.words(of: run)
+      #expect(Set(words).subtracting(found) == [], "\(commands)")
     }
   }
 
