@@ -39,10 +39,11 @@ struct RecoveryTests {
     #expect(!text.contains("member replace"))
   }
 
-  /// The backup is at entry 7,000, and the WAL that the restore has begun is at entry 1.
+  /// The ids stay the same. The backup is at entry 7058, and the WAL begins anew at entry 1.
   @Test func `a backup from before a restore is not ranked by its index`() throws {
     let desk = try Desk(
-      "assay restore backup.db --data-dir r"
+      "U=http://127.0.0.1:33380 && assay restore backup.db --data-dir r --name m1"
+        + " --initial-cluster m1=$U --initial-advertise-peer-urls $U"
         + " && dd if=/dev/zero of=r/member/snap/db bs=4096 count=2 conv=notrunc"
     )
     let text = try desk.run("assay verify r backup.db").output
