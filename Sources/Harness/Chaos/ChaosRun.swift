@@ -39,6 +39,7 @@ struct ScenarioRun {
   /// The sender of the requests before and after the faults.
   private var first: Sender { Sender(client: 0, member: cluster.members[0]) }
   private var hasStopped: Bool { cluster.breaches.contains { $0.law == .keepsRunning } }
+  private var hasDamage: Bool { cluster.breaches.contains { $0.law == .soundDisks } }
 
   init(_ scenario: Scenario, _ cluster: LiveCluster, isInterrupted: @escaping () -> Bool) {
     (self.scenario, self.cluster, self.isInterrupted) = (scenario, cluster, isInterrupted)
@@ -150,7 +151,7 @@ struct ScenarioRun {
     return false
   }
 
-  /// Repeats an attempt until it succeeds; returns false if patience ends, or a member by itself.
+  /// Repeats an attempt until it succeeds; returns false if patience ends or the cluster is broken.
   private func insist(
     at member: LiveMember,
     on attempt: @escaping (_ done: @escaping (_ isSuccess: Bool) -> Void) -> Void
@@ -161,7 +162,9 @@ struct ScenarioRun {
       attempt { if $0 { isDone = true } else { cluster.after(50, next) } }
     }
     next()
-    try wait { isDone || hasStopped }
+    // A member may never serve from a damaged directory, and that verdict should not wait.
+    let end = cluster.now + 5_000
+    try wait { isDone || hasStopped || hasDamage && cluster.now >= end }
     return isDone
   }
 
@@ -182,7 +185,7 @@ struct ScenarioRun {
       ] as [KeySpaceRequest]
     for request in requests {
       for member in cluster.members where try !isServed(request, by: member) {
-        if !hasStopped {
+        if !hasStopped, !hasDamage {
           cluster.report(
             .progress,
             "\(member.name) does not serve \(Self.stageSeconds) s after the last fault: \(member.lastWords)"
@@ -212,7 +215,7 @@ struct ScenarioRun {
       // A watch that breaks a law ends, and may do so each time.
       done(watches.cacheRevision > revision || !cluster.breaches.isEmpty)
     }
-    guard !isComplete, !hasStopped else { return }
+    guard !isComplete, !hasStopped, !hasDamage else { return }
     cluster.report(
       .reliable,
       "a watch has not got revision \(watches.cacheRevision) of \(revision) after \(Self.stageSeconds) s without faults"
