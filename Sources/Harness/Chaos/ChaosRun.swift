@@ -113,7 +113,8 @@ struct ScenarioRun {
       if isDone { continue }
       throw ChaosError(
         message:
-          "\(first.member.server.path) does not serve '\(request.text)': \(reason); --traffic can leave users out"
+          "\(first.member.server.path) does not serve '\(request.text)': \(reason); --traffic can leave users out",
+        lacksUsers: true
       )
     }
   }

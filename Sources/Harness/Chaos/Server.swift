@@ -7,6 +7,8 @@ internal import SystemIO
 package struct ChaosError: Error, Equatable {
   /// The cause, in one line.
   package let message: String
+  /// Whether the server runs, but takes no users.
+  package var lacksUsers = false
 }
 
 /// A program that takes the flags of etcd.

@@ -224,12 +224,12 @@ private func runChaos(_ arguments: ParsedArguments, _ output: Output) throws -> 
     diskObstacle: chaos.diskObstacle
   )
   let named = arguments.texts(traffic).compactMap(Traffic.init)
-  let kinds = named.isEmpty ? Traffic.allCases : named
+  var kinds = named.isEmpty ? Traffic.allCases : named
   output.progress.begin("chaos", total: 0, in: .things("clusters"))
   repeat {
     let number = report.firstSeed &+ UInt64(report.clusterCount)
-    let kind = kinds[Int((number &- 1) % UInt64(kinds.count))]
-    guard let run = try chaos.run(kind, seed: number) else { break }
+    guard let (kind, run) = try chaos.run(number, of: &kinds, areNamed: !named.isEmpty, output)
+    else { break }
     output.progress.advance(by: 1)
     for first in report.add(run, under: kind) {
       let shrinking = Stopwatch()
@@ -265,4 +265,22 @@ private func runChaos(_ arguments: ParsedArguments, _ output: Output) throws -> 
   if !report.failures.isEmpty { return .errorsFound }
   let isComplete = report.clusterCount > 0 && report.undecidedCount == 0 && !chaos.isInterrupted
   return isComplete ? .clean : .unreadable
+}
+
+extension Chaos {
+  /// Runs a seed with the traffic whose turn it is; nil if a signal has ended it.
+  ///
+  /// A server need not have users, unless that traffic was asked for.
+  fileprivate func run(_ seed: UInt64, of kinds: inout [Traffic], areNamed: Bool, _ output: Output)
+    throws -> (Traffic, ChaosRun)?
+  {
+    let kind = kinds[Int((seed &- 1) % UInt64(kinds.count))]
+    do {
+      return try run(kind, seed: seed).map { (kind, $0) }
+    } catch let error as ChaosError where error.lacksUsers && !areNamed {
+      output.remark("going on without users: \(error.message)")
+      kinds.removeAll { $0 == kind }
+      return try run(seed, of: &kinds, areNamed: areNamed, output)
+    }
+  }
 }
