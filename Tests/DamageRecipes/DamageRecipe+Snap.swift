@@ -97,6 +97,13 @@ extension DamageRecipe {
       image in
       image.rollBackDatabase(to: 8)
     },
+    DamageRecipe(.receivedDatabaseUnused, .error, "a power cut undid the rename of a .snap.db") {
+      image in
+      image.snapFiles.append((SnapName.databaseSnapshotFile(index: 10), image.database()))
+      image.rollBackDatabase(to: 7)
+      image.set("meta", "consistent_index", [0, 0, 0, 0, 0, 0, 0, 10])
+      image.purge(before: 10)
+    },
     DamageRecipe(.leftover, .notice, "a defragmentation was interrupted") { image in
       image.snapFiles.append(("db.tmp.1234567", [1, 2, 3]))
     },

@@ -72,6 +72,10 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     // An empty log is not compared with the other parts; a finding already reports it.
     let log = wal.flatMap { $0.segments.isEmpty ? nil : $0 }
     let snap = try checkSnapshots(layout, wal: log, backend: walk?.facts, &report)
+    if let snap, let log, let backend = walk?.facts {
+      let received = ReceivedDatabaseCheck(fileSystem: fileSystem, layout: layout, backend: backend)
+      report.add(try received.findings(snap, log))
+    }
     walk?.facts.author?.read(snap?.loaded)
     report.join(walk, log, snap)
     parts.database = walk.map { .read($0.facts) } ?? parts.database

@@ -87,7 +87,8 @@ package struct KnownDamage: Sendable {
       isDamaged && !hasStrayRoot && errors.filter(\.concernsDatabase).allSatisfy(isOutrun)
       && ofRows.allSatisfy(isOutrun) && !hasStrayLeaf
     contradictsLog = errors.contains {
-      $0.has(.rowsBeyondLog) || $0.isOne(of: [.writesSkipped, .databaseForeign])
+      $0.has(.rowsBeyondLog)
+        || $0.isOne(of: [.writesSkipped, .databaseForeign, .receivedDatabaseUnused])
     }
     let isApart =
       backend?.consistentIndex ?? 0 > report.parts?.wal?.lastValidIndex ?? .max

@@ -172,7 +172,7 @@ package struct LossAudit: Sendable {
   private func unexplainedFindings(isUnchanged: Bool) throws -> [DataLoss] {
     var problems: [Problem] = [
       .revisionAboveLog, .surplusRevisions, .writesSkipped, .indexBehindRows, .databaseForeign,
-      .backupDigest, .rowsUnlogged,
+      .backupDigest, .rowsUnlogged, .receivedDatabaseUnused,
     ]
     // In other rows, the comparison finds what is still missing.
     if isUnchanged { problems += [.revisionBelowLog, .lastWritesMissing, .tornCopy] }

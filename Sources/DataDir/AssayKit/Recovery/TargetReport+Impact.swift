@@ -40,7 +40,7 @@ extension TargetReport {
     guard worst.severity == .error else { return .other(worst.problem) }
     switch worst.problem.layer {
     case .wal: return .log
-    case .snap where worst.problem != .databaseBehindSnapshot:
+    case .snap where !worst.isOne(of: [.databaseBehindSnapshot, .receivedDatabaseUnused]):
       return parts?.layout.isSealable == true ? .backup : .snapshot
     case .members: return .other(worst.problem)
     case .snap, .bolt, .mvcc, .cross: return harmOfDatabase(worst, groups)

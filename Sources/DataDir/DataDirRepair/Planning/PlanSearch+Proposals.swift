@@ -228,7 +228,8 @@ extension PlanSearch {
     let isAhead = parts.snap?.candidates.contains { $0.metadata?.index ?? 0 > wal.lastValidIndex }
     return isAhead != true
       && !report.findings.contains { finding in
-        finding.severity == .error && finding.problem != .databaseBehindSnapshot
+        finding.severity == .error
+          && !finding.isOne(of: [.databaseBehindSnapshot, .receivedDatabaseUnused])
           && [.wal, .snap].contains(finding.problem.layer)
       }
   }

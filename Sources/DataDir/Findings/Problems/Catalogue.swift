@@ -119,6 +119,7 @@ extension Problem {
     .snapshotAhead,
     .logUncovered,
     .databaseBehindSnapshot,
+    .receivedDatabaseUnused,
     .backupUnsealed,
     .backupDigest,
     .backupSize,

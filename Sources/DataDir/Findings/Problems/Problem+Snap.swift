@@ -117,6 +117,19 @@ extension Problem {
     traits: [.decidesStart, .spoilsDatabase],
     redacts: .detailsOfKey
   )
+  /// S5: the database claims the index of a snapshot from the leader, and lacks its writes.
+  package static let receivedDatabaseUnused = Problem(
+    "snap.received-unused",
+    "S5",
+    "database lacks the writes of the snapshot that it received",
+    .error,
+    .snap,
+    consequence:
+      "etcd ignores the .snap.db file, and serves without these writes; the members differ",
+    evidence: .stage(70, reliesOn: [.database, .pages, .index]),
+    traits: .spoilsDatabase,
+    redacts: .detailsOfKey
+  )
   /// S6: a backup has no sha256 trailer.
   package static let backupUnsealed = Problem(
     "backup.no-digest",
