@@ -101,8 +101,10 @@ extension DamageRecipe {
       image in
       image.snapFiles.append((SnapName.databaseSnapshotFile(index: 10), image.database()))
       image.rollBackDatabase(to: 7)
-      image.set("meta", "consistent_index", [0, 0, 0, 0, 0, 0, 0, 10])
+      image.set("meta", "consistent_index", bigEndian(10))
       image.purge(before: 10)
+      // The snapshot has brought entry 10.
+      image.records.removeFirst()
     },
     DamageRecipe(.leftover, .notice, "a defragmentation was interrupted") { image in
       image.snapFiles.append(("db.tmp.1234567", [1, 2, 3]))
