@@ -36,7 +36,7 @@ private struct Verdicts: Decodable {
 
 @Suite(.deadline, .serialized)
 struct ConformServerTests {
-  private let short = ["--scripts=\(triesAllCases ? 15 : 3)", "--timeout=120"]
+  private let short = ["--scripts=15", "--timeout=120"]
 
   @Test(arguments: serverPrograms)
   func `a cluster keeps all laws but for the known bugs of its release, and is empty afterwards`(
