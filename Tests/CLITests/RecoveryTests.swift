@@ -39,7 +39,7 @@ struct RecoveryTests {
     #expect(!text.contains("member replace"))
   }
 
-  /// The ids stay the same. The backup is at entry 7058, and the WAL begins anew at entry 1.
+  /// With the same ids, the backup is at entry 7058 and the WAL begins anew at entry 1.
   @Test func `a backup from before a restore is not ranked by its index`() throws {
     let desk = try Desk(
       "U=http://127.0.0.1:33380 && assay restore backup.db --data-dir r --name m1"
