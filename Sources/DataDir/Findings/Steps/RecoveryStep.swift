@@ -137,7 +137,7 @@ extension RecoveryStep.Hint {
       "It serves only with a quorum. Only if the other members are lost for good, add --alone: "
         + "it then asks you to accept the loss of any writes that only they had"
     case .orConsistent:
-      "Run it first without --accept-loss: it then only shows the keys (all with -w json), and any "
+      "Run it first without --accept-loss: it then only shows the loss (all with -w json), and any "
         + "earlier, complete state that --consistent can write instead"
     case .nameSupervisor:
       ". Nothing is found that runs this file; if systemd does, name its unit with --unit"
