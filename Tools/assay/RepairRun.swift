@@ -71,7 +71,7 @@ struct RepairRun {
       tell("do the same to all members before you start one, or they do not find each other")
     }
     let isOwnDirectory = repair.plan.report.kind == .dataDir && RemotePath(repair.plan.path) == nil
-    // As `verify` does, it leads to a repair in place where one is possible.
+    // Suggest `--in-place` where that is possible, as `verify` does.
     let offersInPlace =
       target == nil && !isInPlace && isOwnDirectory && !userFiles.isUnpacked(repair.plan.path)
     if offersInPlace {

@@ -71,7 +71,7 @@ struct BackupChoice {
     }
   }
 
-  /// Returns the first backup whose keys can be counted; says so if there is none.
+  /// Returns the first backup whose keys can be counted; adds a note if there is none.
   private func firstCounted(of backups: ArraySlice<String>, _ result: inout Verification) -> (
     path: String, keyCount: Int
   )? {

@@ -12,7 +12,7 @@ public struct VerifyOptions: Sendable {
   public var redacts = false
   /// Whether each path is a folder of backups, and stands for its newest one.
   public var takesNewest = false
-  /// What is expected of each path besides that it is sound.
+  /// Limits on backup age, key count, alarms and quota use.
   public var limits = Limits()
 
   /// Creates the defaults.

@@ -158,7 +158,7 @@ extension RecoverySource {
 }
 
 extension ComparedMember {
-  /// Whether its consistent index counts the entries of some logs; a restore begins to count anew.
+  /// Whether its consistent index refers to these members' WAL; a restore resets the raft index.
   fileprivate func isIndexed(like logs: [ComparedMember]) throws -> Bool {
     try log != nil || logs.contains { try Kinship($0.witnesses, witnesses).sharesLog }
   }

@@ -17,7 +17,7 @@ struct KeyChanges: Sendable {
   private(set) var keys: [UInt64: Key] = [:]
   /// The steps that revoke each lease, in order; under nil, those of all leases.
   private var revocations: [Int64?: [Int]] = [:]
-  /// Keys whose entries do not always show their lease.
+  /// Keys that were put with `ignore_value` or `ignore_lease`, and so may have any lease.
   private let updatedKeys: Set<UInt64>
   /// Whether so many ranges overlap that they were left out.
   private(set) var lacksRanges = false

@@ -93,7 +93,7 @@ extension KnownHistory {
     }
   }
 
-  /// Returns the keys that a path deletes; nil if the entry has several ranges, which are not kept apart.
+  /// Returns the keys that a path deletes; nil for unknown, if the entry has several ranges.
   private func deletedKeys(_ path: Path, _ step: Int, at revision: Int64) -> Set<UInt64>? {
     let writes = log.writes[match.steps[step].writes]
     var (keys, wide) = ([UInt64](), writes.filter { $0.kind == .revocation })

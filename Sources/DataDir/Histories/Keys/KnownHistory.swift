@@ -255,7 +255,8 @@ extension KnownHistory {
   /// - Returns: The history.
   package func guessed(through index: UInt64?) -> KnownHistory {
     guard log.unrefused != log.committed, !isContradictory else { return settled(through: index) }
-    // Refusals are rare. Otherwise no deletion would count, and deleted keys would come back.
+    // Assume that no request was refused, unless the rows contradict that. Otherwise no deletion
+    // would be certain, and deleted keys would come back.
     var hope = self
     hope.log.unrefused = log.committed
     hope.conclude { $0.applyEntries(all: true) }
