@@ -9,9 +9,11 @@ package struct Breach: Equatable, Sendable {
   package var evidence: String
   /// The bug of etcd that has this symptom in the releases that ran; nil if none is known.
   package var bug: KnownBug?
+  /// The finding or the panic, which tells causes apart that break the same law; nil for none.
+  package var symptom: String?
 
-  /// The key by which breaches are grouped: the name of the bug, or else of the law.
-  package var kind: String { bug?.name ?? law.rawValue }
+  /// The key by which breaches are grouped: the name of the bug, or else the law and the symptom.
+  package var kind: String { bug?.name ?? law.rawValue + (symptom ?? "") }
 }
 
 /// A bug that etcd has had.

@@ -87,8 +87,9 @@ final class LiveCluster {
     }
   }
 
-  func report(_ law: ClusterLaw, _ evidence: String, _ bug: KnownBug? = nil) {
-    let breach = Breach(law: law, evidence: evidence, bug: bug?.of(servers))
+  func report(_ law: ClusterLaw, _ evidence: String, _ bug: KnownBug? = nil, symptom: String? = nil)
+  {
+    let breach = Breach(law: law, evidence: evidence, bug: bug?.of(servers), symptom: symptom)
     if !breaches.contains(where: { $0.kind == breach.kind }) { breaches.append(breach) }
   }
 
@@ -152,7 +153,7 @@ final class LiveCluster {
     // etcd also ends if it cannot write.
     let isExpected =
       member.isStopping || member.isJoining || member.isLeaving || member.hasRunOutOfSpace
-    if !isExpected { report(.keepsRunning, text) }
+    if !isExpected { report(.keepsRunning, text, symptom: member.lastMessage) }
     stop(member, "has ended", forMilliseconds: isExpected && !member.isLeaving ? 200 : nil)
   }
 
@@ -194,7 +195,10 @@ final class LiveCluster {
   func verify(_ stopped: [LiveMember]) throws {
     let result = try Assay().verify(stopped.map(\.directory))
     if let reason = result.failures.first { report(.soundDisks, reason) }
-    let errors = result.issues.filter { $0.level == .error }
+    // A member may apply entries that a quorum of others has, before its own WAL has them.
+    let allowed =
+      members.count > 2 ? ["cross.database-ahead-of-log", "wal.torn-behind-database"] : []
+    let errors = result.issues.filter { $0.level == .error && !allowed.contains($0.name) }
     let known: [String: KnownBug] = [
       "replay.index-too-low": .staleIndex, "replay.writes-skipped": .skippedEntry,
       "replay.refused-write-applied": .refusedWrite,
@@ -206,7 +210,8 @@ final class LiveCluster {
     report(
       owner == nil ? .agreement : .soundDisks,
       "\(owner?.name ?? "between the members"): \(issue.id) \(issue.title), at \(issue.place)",
-      known[issue.name] ?? (isOfKill ? .skippedEntry : nil)
+      known[issue.name] ?? (isOfKill ? .skippedEntry : nil),
+      symptom: issue.name
     )
   }
 

@@ -38,6 +38,8 @@ final class LiveMember {
 
   /// The path of its directory if it has no disk; its log lies beside it.
   private let home: String
+  /// Where the output of its last start begins in that log.
+  private var logOffset = 0
   private let host: String
   private let network: SocketNetwork
 
@@ -72,9 +74,17 @@ final class LiveMember {
 
   /// The line of its output that says why it has ended, or else the last one.
   var lastWords: String {
-    let lines = ScratchFolder.lastLines(of: home + ".log")
+    let lines = ScratchFolder.lastLines(of: home + ".log", from: logOffset)
     let marks = ["panic", #""fatal""#, "Fatal error", "not defined"]
     return lines.first { line in marks.contains { line.contains($0) } } ?? lines.last ?? "no output"
+  }
+
+  /// The message of that line, up to the first detail that differs from run to run.
+  var lastMessage: String {
+    let line = lastWords
+    let start = line.firstRange(of: #""msg":""#)?.upperBound ?? line.startIndex
+    return line[start...].prefix { $0 != "\"" }.split(separator: " ")
+      .prefix { !$0.contains(where: \.isNumber) }.joined(separator: " ")
   }
 
   func start(_ flags: [String]) throws {
@@ -86,6 +96,7 @@ final class LiveMember {
       "--logger=zap", "--log-level=warn",
     ]
     try disk?.free()
+    if startCount > 0 { logOffset = try DiskFileSystem().status(home + ".log").byteCount }
     process = try ChildProcess([server.path] + own + flags, log: home + ".log")
     startCount += 1
     (isStopping, isPaused, hasRunOutOfSpace) = (false, false, false)

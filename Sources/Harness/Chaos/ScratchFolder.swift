@@ -25,11 +25,11 @@ final class ScratchFolder {
     }
   }
 
-  /// Returns the lines at the end of a log; none if it cannot be read.
-  static func lastLines(of path: String) -> [String] {
+  /// Returns the lines at the end of a log, from an offset on; none if it cannot be read.
+  static func lastLines(of path: String, from offset: Int = 0) -> [String] {
     let bytes = Result { () throws(FileError) in
       let file = try DiskFileSystem().open(path)
-      let count = min(file.byteCount, 64 << 10)
+      let count = min(max(file.byteCount - offset, 0), 64 << 10)
       return try file.bytes(at: file.byteCount - count, byteCount: count)
     }
     guard case .success(let bytes) = bytes else { return [] }

@@ -18,7 +18,7 @@ final class Watches {
     var stream: Attempt?
     /// The client through which it was opened.
     weak var client: ClientCore?
-    var isOver = false
+    var (isCreated, isOver) = (false, false)
     /// Whether it asks for previous values, and ends if its member has no leader.
     var isOfCache = false
 
@@ -102,7 +102,9 @@ final class Watches {
         case .success(let response) = Result(catching: { try WatchResponse(response: bytes) }),
         !response.canceled, response.compactRevision == 0
       else { return watch.end() }
-      if !response.created { check(response, of: watch) }
+      guard !response.created else { return watch.isCreated = true }
+      // A progress notification is about the watches that the server has confirmed before it.
+      if watch.isCreated || !response.events.isEmpty { check(response, of: watch) }
     }
     var request = WatchCreateRequest.with { ($0.key, $0.rangeEnd) = ([0], [0]) }
     (request.startRevision, request.prevKV, request.progressNotify) = (start, isOfCache, isOfCache)

@@ -62,6 +62,29 @@ struct ChaosTests {
     #expect(last.contains("power cuts, full disks"), "\(run)")
   }
 
+  @Test func `the last words of a member are those of its last start`() throws {
+    let scratch = try Scratch()
+    let script = """
+      #!/bin/sh
+      [ $1 = --version ] && exec "$D" --version
+      mkdir "$0$1" 2>/dev/null || { echo 'panic: second life 0x1f'; exit 2; }
+      echo 'panic: first life'; exec "$D" "$@"
+      """
+    try scratch.write(Array(script.utf8), to: "etcd")
+    let path = scratch.path("etcd")
+    let run = try chaos(
+      #"chmod +x '\#(path)'; "$A" chaos --server '\#(path)' --seed 1 --for 0s --shrink 0s"#
+    )
+    #expect(
+      run.status == 4 && run.output.contains("ends with status 2: panic: second life"),
+      "\(run)"
+    )
+    #expect(
+      run.output.contains("in 1: Keeps running, by no known bug: panic: second life\n"),
+      "\(run)"
+    )
+  }
+
   @Test func `an interrupted run leaves no server and no file`() throws {
     let run = try chaos(
       #""$A" chaos --server "$D" --for 1h & until ls "$TMPDIR"/*/*/m1 >/dev/null 2>&1; do sleep 0.1; done; "#

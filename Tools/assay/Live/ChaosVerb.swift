@@ -203,7 +203,9 @@ private struct ChaosReport {
 
 extension Breach {
   fileprivate var title: String {
-    law.rawValue + (bug.map { ", as by \($0.name): \($0.summary)" } ?? ", by no known bug")
+    law.rawValue
+      + (bug.map { ", as by \($0.name): \($0.summary)" } ?? ", by no known bug"
+        + (symptom.map { ": \($0)" } ?? ""))
   }
 }
 
