@@ -56,7 +56,9 @@ extension Replacement {
   }
 
   private func setAside() throws {
-    host.tell("set the old files aside: \(listed(try directory.setAside().map(shown)))")
+    let hasFiles = try directory.layout() != nil
+    let paths = try directory.setAside()
+    if hasFiles { host.tell("set the old files aside: \(listed(paths.map(shown)))") }
   }
 
   private func removeOld() throws {
@@ -74,7 +76,8 @@ extension Replacement {
       guard try cluster.members().contains(where: { $0.id == old.id }) else { return }
       try cluster.call(MemberRemoveRequest.with { $0.id = old.id }, at: cluster.endpoints[0])
     }
-    host.tell("removed \(old.title), \(hexadecimal(old.id))")
+    let id = hexadecimal(old.id)
+    host.tell("removed \(old.title)" + (old.title == id ? "" : ", \(id)"))
   }
 
   /// Moves the whole directory away; the product then joins with a new name, and promotes its learner.
