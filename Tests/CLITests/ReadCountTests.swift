@@ -33,7 +33,8 @@ struct ReadLimit: Sendable, CustomTestStringConvertible {
     Self(words: "snap status backup.db", ratio: 0.65),
     Self(words: "restore backup.db --data-dir new", ratio: 2),
     Self(words: "backup d new.db", ratio: 5.5),
-    Self(words: "export d --output new.db", ratio: 6.15),
+    // One of these passes compares the database with the WAL.
+    Self(words: "export d --output new.db", ratio: 7.4),
     Self(words: "verify d", damage: noDatabase, status: 4, ratio: 2.3),
     Self(words: "repair d --output new", damage: noDatabase, status: 1, ratio: 4.8),
     Self(words: "verify d", damage: zeroPage, status: 4, ratio: 5.8),

@@ -59,20 +59,6 @@ struct RecoveryTests {
     #expect(!alone.output.contains("needs a quorum"))
   }
 
-  /// The other members served 26 and 66 keys, and this one 1 and 41.
-  @Test(arguments: [("cut", 26), ("served", 66)])
-  func `a member that has lost the rename of a received database is not clean, and gets its keys`(
-    path: String,
-    keyCount: Int
-  ) throws {
-    let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/lost-rename.tar.gz"))'")
-    let run = try desk.run("assay verify \(path) -w json")
-    #expect(run.status == 4)
-    #expect(run.output.contains("snap.received-unused"))
-    #expect(try desk.run("assay repair \(path) --alone --accept-loss --output new").status == 1)
-    #expect(try desk.run("assay export new").output.split(separator: "\n").count == keyCount)
-  }
-
   @Test func `without a log, the steps ask about --wal-dir first`() throws {
     let words = try Desk("mv d/member/wal w").run("assay verify d").output.split {
       " #\n".contains($0)

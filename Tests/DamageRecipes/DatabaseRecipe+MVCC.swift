@@ -258,6 +258,12 @@ extension DatabaseRecipe {
         directory.image = EtcdImage(history, consistentIndex: index)
         return directory.files
       },
+      DatabaseRecipe("revision-behind-cluster", .revisionBelowCompactions) {
+        var history = StoreHistory.sample()
+        history.put("compact_rev_key")
+        for revision: Int64 in [5_000, 6_000] { history.refuseCompaction(revision) }
+        return EtcdDirectory(history).files
+      },
       DatabaseRecipe("revision-above-log", .revisionAboveLog) {
         var directory = EtcdDirectory(.sample(50))
         let index = UInt64(directory.entries.count)

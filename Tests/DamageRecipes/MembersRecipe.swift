@@ -13,6 +13,8 @@ package struct MembersRecipe: Sendable {
     package var path: String
     /// Its contents.
     package var image: MemberImage
+    /// Whether it has only the database, as a backup does.
+    var isBackup = false
   }
 
   /// The problem that must be found.
@@ -56,6 +58,10 @@ package struct MembersRecipe: Sendable {
   package static func files(of directories: [Directory]) -> [String: [UInt8]] {
     var files: [String: [UInt8]] = [:]
     for directory in directories {
+      guard !directory.isBackup else {
+        files[directory.path] = directory.image.database()
+        continue
+      }
       for (path, bytes) in directory.image.files() { files["\(directory.path)/\(path)"] = bytes }
     }
     return files
@@ -97,6 +103,10 @@ extension MembersRecipe {
   private static let quorums = [
     MembersRecipe(.commitOnMinority, "two members lost their last entries", at: "m1") {
       for place in 1...2 { $0[place].image.rollBack(to: 9) }
+    },
+    MembersRecipe(.behindBackup, "all members were rolled back", at: "m1.db") {
+      $0.append(Directory(path: "m1.db", image: $0[0].image, isBackup: true))
+      for place in 0...2 { $0[place].image.rollBack(to: 9) }
     },
     MembersRecipe(.voteMissing, "two members lost their votes", at: "m2") {
       for place in 1...2 { $0[place].image.setVotes(0) }

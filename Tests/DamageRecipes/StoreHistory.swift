@@ -95,6 +95,9 @@ package struct StoreHistory: Sendable {
     }
   }
 
+  /// Asks for a compaction at a future revision, which changes nothing.
+  package mutating func refuseCompaction(_ revision: Int64) { log.append(([], revision)) }
+
   /// Schedules a compaction that is never finished.
   package mutating func schedule(_ revision: Int64) {
     log.append(([], revision))

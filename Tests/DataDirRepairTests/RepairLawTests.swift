@@ -21,6 +21,10 @@ struct `repair under damage` {
     try RepairLaws.ends().sample()
   }
 
+  @Test func `a repair of files from different times names every write that it loses`() throws {
+    try RepairLaws.mixedFiles().sample()
+  }
+
   @Test func `a member that goes on alone names every write that it loses`() throws {
     try RepairLaws.survivor().sample()
   }

@@ -88,6 +88,22 @@ struct DamagedFiles {
     }
   }
 
+  /// Copies a backup over the database of `m1`.
+  mutating func replaceDatabase(by backup: String) {
+    damages.append(.rollBackDatabase)
+    files["m1/member/snap/db"] = files[backup]
+    choices.note("\(backup) is copied over the database")
+  }
+
+  /// Takes all files of `m1` back to one earlier moment, as the snapshot of a disk does.
+  mutating func rollBack() {
+    damages += [.rollBackDatabase, .rollBackLog]
+    files = files.filter { !$0.key.hasPrefix("m1/") }.merging(choices.element(of: earlierFiles)) {
+      $1
+    }
+    choices.note("m1 is rolled back")
+  }
+
   /// Spoils a bucket of `m1` in every root page, so that no earlier commit has it either.
   mutating func spoil(_ bucket: EtcdBucket) {
     let (path, name) = ("m1/member/snap/db", Array(bucket.rawValue.utf8))

@@ -18,6 +18,9 @@ struct LedgerClient {
   /// The revision of the last compaction.
   private(set) var compacted: Int64 = 0
 
+  /// Whether most keys are written as Kubernetes does it: again and again, by transactions.
+  var isAPIServer = false
+
   init(_ group: MemberGroup, _ choices: Choices) { (self.group, self.choices) = (group, choices) }
 
   /// Makes some requests, and perhaps a compaction.
@@ -67,8 +70,9 @@ struct LedgerClient {
   }
 
   private mutating func writeKey(isFull: Bool) throws {
-    let kind = choices.int(in: 0...10)
-    let key = Array("/k/\(choices.bool() ? choices.int(in: 0...9) : 100 + number)".utf8)
+    let kind = isAPIServer && choices.chance(5, in: 6) ? 6 : choices.int(in: 0...10)
+    let isHot = choices.bool() || isAPIServer && choices.bool()
+    let key = Array("/k/\(isHot ? choices.int(in: 0...9) : 100 + number)".utf8)
     let value = Array(String(repeating: "value \(number) ", count: choices.bool() ? 25 : 70).utf8)
     let item = Ledger.Item(.key, key)
     var put = PutRequest.with { ($0.key, $0.value) = (key, value) }

@@ -71,13 +71,17 @@ struct LivedCluster {
   ///   - past: What happens on the way; only to a member that ends alone.
   ///   - isOld: Whether most of the log is purged, so that many rows are only in the database.
   ///   - hasTwin: Whether a cluster with the same ids has lived before, and was wiped.
+  ///   - isKubernetes: Whether most writes are transactions that compare a revision.
+  ///   - endsWithBackup: Whether `last.db` has all writes.
   /// - Throws: `Falsified` if the sound member does not serve the ledger's state.
   init(
     _ choices: Choices,
     memberCount: Int,
     past: Past = .nothing,
     isOld: Bool = false,
-    hasTwin: Bool = false
+    hasTwin: Bool = false,
+    isKubernetes: Bool = false,
+    endsWithBackup: Bool = false
   ) throws {
     (self.choices, self.memberCount, self.past) = (choices, memberCount, past)
     let isPurged = isOld || choices.bool()
@@ -88,6 +92,7 @@ struct LivedCluster {
       if isPurged { (options.snapshotCount, options.keptSegmentCount) = (isOld ? 5 : 15, 2) }
     }
     client = LedgerClient(group, choices)
+    client.isAPIServer = isKubernetes
     if hasTwin { try liveAsTwin() }
     for phase in 0..<3 {
       try client.write(12...40)
@@ -102,6 +107,7 @@ struct LivedCluster {
       if choices.chance(1, in: 4) { try keepDirectory(0, "copy\(phase)", .own, ledger.count) }
     }
     for place in 0..<memberCount { files.merge(try directory(place, as: "m\(place + 1)")) { $1 } }
+    if endsWithBackup { try keepBackup("last.db", .own, ledger.count) }
     let served = try Ledger.State { try group.ask(0, $0) }
     try choices.hold(served == ledger.state, "the ledger is not what the sound member serves")
     try stopAll()

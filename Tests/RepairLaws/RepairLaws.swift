@@ -57,6 +57,33 @@ package enum RepairLaws {
     }
   }
 
+  /// Returns the law for files that are each sound, and do not belong together.
+  package static func mixedFiles(cases: Int = 8) -> Law {
+    Law("a repair of files from different times names every write that it loses", cases: cases) {
+      choices in
+      let isRolledBack = choices.chance(1, in: 4)
+      let cluster = try LivedCluster(
+        choices,
+        memberCount: 1,
+        past: choices.element(of: [.restored, .forked, .nothing]),
+        isKubernetes: choices.chance(3, in: 4),
+        endsWithBackup: isRolledBack
+      )
+      var files = DamagedFiles(cluster, choices)
+      let backups = cluster.sources.filter { $0.path.hasSuffix(".db") && $0.kinship != .fork }
+      if isRolledBack {
+        files.rollBack()
+      } else if backups.isEmpty || choices.chance(1, in: 3) {
+        files.apply(.removeDatabase)
+      } else {
+        files.replaceDatabase(by: choices.element(of: backups).path)
+      }
+      let sources = cluster.sources.filter { $0.path == "last.db" || choices.bool() }
+      let trial = try RepairTrial(cluster, files, sources: sources, choices)
+      try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
+    }
+  }
+
   /// Returns the law for a member of three whose databases are damaged in different places.
   package static func withPeers(cases: Int = 8) -> Law {
     Law("a repair with the other members loses nothing that they have", cases: cases) { choices in

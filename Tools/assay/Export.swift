@@ -1,7 +1,9 @@
 internal import ByteCoding
+internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 internal import EtcdMessages
+internal import Findings
 internal import Replay
 internal import SystemIO
 internal import Unpacking
@@ -62,7 +64,8 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
   var query = ExportQuery(history, interval, at: moment)
   query.needsAllBuckets = kind == "db"
   let keys = try query.run()
-  for line in keys.damage { output.remark(line) }
+  let damage = keys.damage.isEmpty ? try contradictions(of: keys, in: history) : keys.damage
+  for line in damage { output.remark(line) }
   try write(arguments.has(.redact) ? keys.redacted : keys, as: kind, to: target, output)
   if kind == "etcdctl", moment != .end {
     let now = try ExportQuery(history, interval, at: .end).run()
@@ -74,7 +77,26 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
       output.remark("`assay undelete` writes a script that keeps newer values")
     }
   }
-  return keys.damage.isEmpty ? .clean : .errorsFound
+  return damage.isEmpty ? .clean : .errorsFound
+}
+
+/// Says if the keys are from the database of a stopped member whose other files contradict it.
+private func contradictions(of keys: ExportedKeys, in history: ClusterHistory) throws -> [String] {
+  try history.layouts.compactMap { layout in
+    guard layout.kind == .dataDir, layout.database?.path == keys.databasePath,
+      !frozenFiles.isFrozen(layout)
+    else { return nil }
+    let audit = ReplayAudit(
+      history.files,
+      runner: ThreadRunner(),
+      showsContents: false,
+      progress: history.progress
+    )
+    let findings = try audit.verify(layout.path, walDirectory: layout.outerLogPath).report.findings
+    return findings.first(where: \.refutesRows).map {
+      "\(shown(layout.path)): \($0.problem.title); `assay repair` may give better keys"
+    }
+  }
 }
 
 private func write(

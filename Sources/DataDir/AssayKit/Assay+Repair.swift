@@ -100,18 +100,10 @@ extension Assay {
           // A damaged remote source is read in full here, to find its usable parts.
           try remoteReport(other).flatMap { $0.verdict == .errors ? nil : $0 }
         }
-      // Undamaged files are not enough: members with another history would overwrite them.
-      if case .sound = plan.verdict, !goal.goesOnAlone, goal.scope == .everything {
-        let members = plan.otherReports.filter {
-          $0.kind == .dataDir && $0.facts.memberID != plan.report.facts.memberID
-        }
-        let compared = try (members.isEmpty ? [] : [plan.report] + members).compactMap {
-          try Witnesses($0, on: fileSystem, runner: ThreadRunner(), progress: progress)
-        }
-        if try MemberComparer(fileSystem, progress: progress).compare(compared)?.isUndecided == true
-        {
-          plan.verdict = .refused(.historiesDiffer)
-        }
+      if case .sound = plan.verdict, !goal.goesOnAlone, goal.scope == .everything,
+        let refusal = try objection(to: plan)
+      {
+        plan.verdict = .refused(refusal)
       }
       return PlannedRepair(
         plan: plan,
@@ -121,6 +113,30 @@ extension Assay {
         progress: progress
       )
     }
+  }
+
+  /// Returns why a member with sound files must not simply start beside the others; nil if it may.
+  private func objection(to plan: RepairPlan) throws -> RepairRefusal? {
+    func compare(_ others: [TargetReport]) throws -> MembersReport? {
+      try MemberComparer(fileSystem, progress: progress).compare(
+        ([plan.report] + others).compactMap {
+          try Witnesses($0, on: fileSystem, runner: ThreadRunner(), progress: progress)
+        }
+      )
+    }
+    let members = plan.otherReports.filter {
+      $0.kind == .dataDir && $0.facts.memberID != plan.report.facts.memberID
+    }
+    if try !members.isEmpty && compare(members)?.isUndecided == true { return .historiesDiffer }
+    let last = plan.report.parts?.wal?.lastValidIndex ?? .max
+    let backups = plan.otherReports.filter {
+      $0.kind != .dataDir && $0.parts?.backend?.consistentIndex ?? 0 > last
+    }
+    guard !backups.isEmpty, let found = try compare(members + backups),
+      let later = found.laterBackup, later.isAheadOfQuorum
+    else { return nil }
+    let path = found.members[later.place].path
+    return later.isProven ? .behindBackup(path) : .unprovenSource(path)
   }
 
   /// Verifies the paths, and rebuilds the keys at a point in time from their undamaged parts.

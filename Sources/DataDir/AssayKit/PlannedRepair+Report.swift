@@ -28,7 +28,7 @@ extension PlannedRepair {
       let told = steps.enumerated().flatMap {
         ["\($0 + 1). \($1.action)", "   because \($1.proof)"]
       }
-      return told + plan.losses.flatMap(\.lines) + ["result: \(promise.text)"]
+      return told + plan.losses.condensed.flatMap(\.lines) + ["result: \(promise.text)"]
     }
   }
 
@@ -37,7 +37,8 @@ extension PlannedRepair {
     guard !goesOnAlone, let site = MemberSite(plan.report), site.needsOthers,
       let alone = site.goOnAlone
     else { return [] }
-    return ["it needs a quorum; if the other members are lost for good: \(alone.text)"]
+    let command = alone.adding(plan.otherReports.filter { $0.kind != .dataDir }.map(\.path))
+    return ["it needs a quorum; if the other members are lost for good: \(command.text)"]
   }
 
   /// The state that the cluster really had, and what it gives up; empty if none is offered.
@@ -52,9 +53,10 @@ extension PlannedRepair {
       return []
     }
     return [
-      "or, with --consistent: the state that the cluster had at revision \(consistent.revision)"
+      "or, with --consistent: the state that the cluster had at revision \(consistent.revision)",
+      "   prefer it if keys must fit each other, and you can bear this loss:",
     ]
-      + consistent.losses.flatMap(\.lines).map { "   " + $0 }
+      + consistent.losses.condensed.flatMap(\.lines).map { "   " + $0 }
   }
 
   /// Writes the fields of the JSON form into an open object.

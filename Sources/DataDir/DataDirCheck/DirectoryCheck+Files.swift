@@ -48,7 +48,7 @@ extension DirectoryCheck {
 
   /// D2: reports the process that has locked the database or the single segment.
   private func addLocks(_ layout: DataDirLayout, _ report: inout TargetReport) throws {
-    for part in [layout.database, layout.kind == .segment ? layout.wal : nil] {
+    for part in [layout.lockedDatabase, layout.kind == .segment ? layout.wal : nil] {
       guard let part, try fileSystem.exists(part.path),
         let holder = try fileSystem.lockHolders(of: part.path).first
       else { continue }

@@ -58,6 +58,7 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     var parts = DirectoryParts(layout: layout)
     let kept = follower?.rowFacts(for: layout) ?? .none
     var walk = try checkDatabase(layout, keeping: kept, &report, &absent, &parts.database)
+    report.add(try errorsOfReplacedDatabase(layout))
     let index = walk?.facts.consistentIndex
     parts.rowSums = walk?.rowSums ?? []
     let isFollowed = walk != nil && follower?.begin(parts, contents: walk?.takeContents()) == true
@@ -133,6 +134,16 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     report.add(causes.compactMap { $0 })
     state = .read(walk.facts)
     return walk
+  }
+
+  /// Checks the pages of a `db` that a `.snap.db` replaces, because a server opens it first.
+  private func errorsOfReplacedDatabase(_ layout: DataDirLayout) throws(FileError) -> [Finding] {
+    guard let old = layout.lockedDatabase, old != layout.database, try fileSystem.exists(old.path)
+    else { return [] }
+    let file = try DatabaseFile(try fileSystem.open(old.path), name: old.name)
+    guard var walk = BoltWalk(file, options: WalkOptions()) else { return [] }
+    try walk.run(runner, progress: SilentProgress())
+    return walk.findings.filter { $0.severity == .error }
   }
 
   private func checkLog(

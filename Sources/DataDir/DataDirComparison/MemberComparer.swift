@@ -50,6 +50,8 @@ package struct MemberComparer {
     try compareBuckets(&state)
     try state.compareHistories()
     state.checkLogsAlone()
+    try state.checkBackups()
+    try state.checkForkedBackups()
     try state.rankSources()
     try addTimes(&state)
     state.finish()
@@ -178,13 +180,14 @@ struct Comparison {
       grouping.places.contains(place)
         || grouping.standings[place] == .database && hasComparableRows(place)
     }
+    let backup = report.laterBackup.flatMap { $0.isProven ? $0 : nil }
     report.sources = try RecoverySource.ranked(
       ranked,
       of: members,
       standings: grouping.standings,
       faults: faults,
       tails: tails,
-      committedIndex: committedIndex
+      committedIndex: max(committedIndex, backup.map { members[$0.place].appliedIndex } ?? 0)
     )
   }
 

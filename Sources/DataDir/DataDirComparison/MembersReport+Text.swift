@@ -56,6 +56,9 @@ extension MembersReport {
     if let firstDivergence {
       return "they differ from revision \(firstDivergence.revision) on, key \(firstDivergence.key)"
     }
+    if isCommonRevisionCompacted {
+      return "no difference in what compactions have left up to revision \(commonRevision)"
+    }
     return "the same up to revision \(commonRevision)" + (commonHash.map { ", hash \($0)" } ?? "")
   }
 

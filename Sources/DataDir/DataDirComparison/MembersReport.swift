@@ -81,6 +81,8 @@ package struct MembersReport: Sendable {
   package var logMatching: String?
   /// Newest revision that all compared databases have reached; nil with fewer than two.
   package var commonRevision: Int64?
+  /// Whether a compaction of some database has passed that revision.
+  var isCommonRevisionCompacted = false
   /// HashKV at that revision; nil if the databases differ, or if none ends there.
   package var commonHash: UInt32?
   /// The first difference between rows; nil if they are equal.
@@ -93,6 +95,10 @@ package struct MembersReport: Sendable {
   package var sources: [RecoverySource] = []
   /// The histories between which the operator must choose; empty if there is only one.
   package var histories: [History] = []
+  /// The newest backup that goes on after all members; nil for none.
+  package var laterBackup: LaterBackup?
+  /// Positions of removed members that do not know it, and are a quorum by their own membership.
+  package var staleQuorum: [Int] = []
   /// The plan that a recovery has made of all this; nil if the directories belong to no cluster.
   package var plan: RecoveryPlan?
 

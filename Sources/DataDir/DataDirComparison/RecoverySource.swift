@@ -56,7 +56,7 @@ package struct RecoverySource: Equatable, Sendable {
   }
 
   /// Whether its indexes are those of the cluster's WAL.
-  var hasIndexes: Bool { onlyRevision == nil }
+  package var hasIndexes: Bool { onlyRevision == nil }
 
   /// What the directory lacks, as text after "which".
   package var lossClause: String {

@@ -23,12 +23,18 @@ package struct DataDirLayout: Equatable, Sendable {
   package var wal: Part?
   /// The snapshots: their directory, or a single file; nil if the path has none.
   package var snap: Part?
-  /// The database file; nil if the path has none.
+  /// The file with the data: `db`, or a `.snap.db` that is about to replace it; nil for none.
   package var database: Part?
+
+  /// The database that a server opens first, and locks.
+  package var lockedDatabase: Part? {
+    guard kind == .dataDir, let snap, database != nil else { return database }
+    return Part(path: snap.path + "/db", name: snap.name + "/db")
+  }
 
   /// Path of the data directory that has `member`; nil for anything else.
   package var rootPath: String? {
-    guard kind == .dataDir, let path = database?.path else { return nil }
+    guard kind == .dataDir, let path = lockedDatabase?.path else { return nil }
     for end in ["/member/snap/db", "member/snap/db"] where path.hasSuffix(end) {
       let root = path.dropLast(end.count)
       return root.isEmpty ? (end.hasPrefix("/") ? "/" : ".") : String(root)
@@ -70,6 +76,10 @@ package struct DataDirLayout: Equatable, Sendable {
       try self.init(try TargetSearch(base, on: fileSystem).found(), on: fileSystem)
     }
     if let walDirectory { wal = Part(path: walDirectory, name: walDirectory) }
+    // If `db` or the WAL cannot be read, no server gets as far as the rename; their readers say why.
+    if case .success(let pending?) = Result(catching: { try pendingDatabase(on: fileSystem) }) {
+      database = pending
+    }
   }
 
   /// Finds the database at a path.

@@ -185,7 +185,7 @@ extension DataDirLayout {
   package func lockDatabase(on fileSystem: any WritableFileSystem) throws(FileError) -> (
     any FileLock
   )? {
-    guard let path = database?.path, try fileSystem.exists(path),
+    guard let path = lockedDatabase?.path, try fileSystem.exists(path),
       try fileSystem.status(path).kind == .file
     else { return nil }
     return try fileSystem.lock(path, .shared)

@@ -26,8 +26,12 @@ package struct Kinship: Equatable, Sendable {
   package enum Witness: Equatable, Sendable {
     /// Both have the same entry or row, or the rows of one have the puts of the other.
     case sameEntry(UInt64), sameRow(Int64), loggedRows
+    /// The transactions of a restored log expect the rows and the revision of the other.
+    case expectedRows
     /// They have different entries or rows, or the rows of one are not what the other writes.
     case otherEntry(UInt64), otherRow(Int64), unloggedRows
+    /// Keys have another `create_revision` in each.
+    case otherCreations
     /// Their logs have different cluster ids, or they have no member in common.
     case otherCluster
     /// There is none.
@@ -71,6 +75,26 @@ package struct Kinship: Equatable, Sendable {
       (kind, witness) = (.same, shared)
       sharedRevision = [rows.revision, logs.revision].compactMap { $0 }.max()
       sharesLog = try !isForeign && (logs.shared != nil || Self.mayShareLog(one, other))
+    }
+    if !sharesLog, rows.conflict == nil {
+      try noteRestore(of: one, from: other)
+      try noteRestore(of: other, from: one)
+    }
+    if kind == .untold, try Self.haveOtherCreations(one, other) {
+      (kind, witness) = (.unrelated, .otherCreations)
+    }
+  }
+
+  /// Corrects the verdict on a database from before a restore, whose index is of another log.
+  private mutating func noteRestore(of member: Witnesses, from database: Witnesses) throws {
+    guard try database.log().entries.isEmpty, let fit = try OriginFit(database, under: member)
+    else { return }
+    if fit.isProven, database.consistentIndex != nil {
+      (kind, witness, sharedRevision) = (.same, .expectedRows, try database.revision())
+    } else if kind == .unrelated, witness != .otherCluster,
+      try member.revisionAtRestore()?.lowerBound ?? 0 >= database.revision()
+    {
+      (kind, witness) = (.untold, .none)
     }
   }
 
@@ -241,6 +265,22 @@ package struct Kinship: Equatable, Sendable {
 
   // MARK: - Rows
 
+  /// Whether the later database has kept keys alive that the earlier one has deleted or made anew.
+  ///
+  /// A `create_revision` outlasts every compaction. One difference may be a flipped bit.
+  private static func haveOtherCreations(_ one: Witnesses, _ other: Witnesses) throws -> Bool {
+    guard try one.isSound() && other.isSound() else { return false }
+    let both = try one.revision() < other.revision() ? [one, other] : [other, one]
+    let created = try both.map { source in
+      Dictionary(try source.rows().rows.lazy.map { ($0.content.key, $0.numbers.createRevision) }) {
+        $1
+      }
+    }
+    let end = try both[0].revision()
+    let wrong = created[1].filter { $1 > 0 && $1 <= end && created[0][$0] ?? $1 != $1 }
+    return wrong.count > 1
+  }
+
   /// Compares the rows that two databases have at the same revisions.
   ///
   /// Pages have no checksums, so a difference may be damage. That hits few rows, keeps their size,
@@ -294,47 +334,6 @@ package struct Kinship: Equatable, Sendable {
   }
 }
 
-extension Witnesses {
-  /// Returns whether the database is sound, and no put of the log has made any of its rows.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func hasNoRowOfItsLog() throws -> Bool {
-    let puts = Set(try log().writes.lazy.filter { $0.kind == .put }.map(\.content))
-    return try !puts.isEmpty && isSound() && !rows().rows.contains { puts.contains($0.content) }
-  }
-
-  /// Returns the revisions that the database may have had when a restore began its log.
-  ///
-  /// - Returns: nil if no restore did, or if the rows do not tell.
-  func revisionAtRestore() throws -> ClosedRange<Int64>? {
-    let log = try log()
-    guard let start = log.restoreIndex, let run = log.runs.first, run.lowerBound <= start + 1
-    else { return nil }
-    let writes = log.writes.prefix { $0.index <= run.upperBound }
-    let places = Dictionary(writes.indices.lazy.map { (writes[$0].content, $0) }) { first, _ in
-      first
-    }
-    let rows = try rows().rows.filter { $0.isIntact && !$0.isTombstone }
-    // A put may repeat what the backup had, so the rows of the log are the last ones.
-    let logged = rows.reversed().prefix { places[$0.content] != nil }
-    guard
-      let first = logged.min(by: {
-        (places[$0.content] ?? 0, $1.sum.main) < (places[$1.content] ?? 0, $0.sum.main)
-      }),
-      let place = places[first.content]
-    else {
-      let hasNone = !writes.contains { $0.index <= consistentIndex ?? .max }
-      let showsEnd = try self.rows().shown.last?.upperBound == RowWitnesses.end && !damage.hidesEnds
-      return try hasNone && (!isDamaged || showsEnd) && !rows.isEmpty
-        ? revision()...revision() : nil
-    }
-    let earlier = writes[..<place].filter { $0.index < writes[place].index }
-    let certain = earlier.filter { $0.kind == .put && $0.succeeds(at: -1) == true }
-    let counts = [earlier, log.mayRefuse ? [] : certain].map { Int64(Set($0.map(\.index)).count) }
-    return first.sum.main - 1 - counts[0]...first.sum.main - 1 - counts[1]
-  }
-}
-
 extension Kinship.Witness {
   /// The witness as a clause.
   package var text: String {
@@ -342,9 +341,11 @@ extension Kinship.Witness {
     case .sameEntry(let index): "both have the same entry \(index)"
     case .sameRow(let revision): "both have the same row at revision \(revision)"
     case .loggedRows: "the rows of one have what the WAL of the other writes"
+    case .expectedRows: "the WAL of one goes on from the rows of the other"
     case .otherEntry(let index): "they have different entries at index \(index)"
     case .otherRow(let revision): "they have different rows at revision \(revision)"
     case .unloggedRows: "the rows of one are not what the WAL of the other writes"
+    case .otherCreations: "they have created keys at different revisions"
     case .otherCluster: "they are of different clusters"
     case .none: "they have no row and no entry to compare"
     }

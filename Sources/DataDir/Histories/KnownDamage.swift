@@ -25,7 +25,9 @@ package struct KnownDamage: Sendable {
   /// Bytes after the last valid record show that no incomplete copy has truncated the log.
   package private(set) var mayBeUnwritten = false
   /// Whether its rows as a whole are not what the log beside it makes.
-  private(set) var contradictsLog = false
+  package private(set) var contradictsLog = false
+  /// The entry at which a restore began the log, if the database is from before it; otherwise nil.
+  package private(set) var skippedRestore: UInt64?
   /// Whether a tool has put pairs among the rows, which hide none of them.
   private(set) var hasStrays = false
   /// Rows that are wrong in themselves.
@@ -88,8 +90,28 @@ package struct KnownDamage: Sendable {
       && ofRows.allSatisfy(isOutrun) && !hasStrayLeaf
     contradictsLog = errors.contains {
       $0.has(.rowsBeyondLog)
-        || $0.isOne(of: [.writesSkipped, .databaseForeign, .receivedDatabaseUnused])
+        || $0.isOne(of: [
+          .writesSkipped, .databaseForeign, .databaseUnrestored, .receivedDatabaseUnused,
+        ])
     }
+    if errors.contains(where: { $0.problem == .databaseUnrestored }) {
+      skippedRestore = report.parts?.wal?.restorePoint
+    } else {
+      noteLostWrites(in: report, hasErrors: !errors.isEmpty)
+    }
+    if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
+    let wrong: [Problem] = [
+      .rowChain, .rowChanged, .rowUnmade, .indexRebuild, .rowChangedSinceDigest,
+    ]
+    revisions = Set(
+      causes.filter { $0.isOne(of: wrong) }.compactMap(\.place.revision?.key?.revision)
+    )
+  }
+
+  /// Notes the signs of writes that the disk has lost, in a tree that looks whole.
+  private mutating func noteLostWrites(in report: TargetReport, hasErrors: Bool) {
+    let backend = report.parts?.backend
+    let compacted = backend?.scheduledCompactRevision ?? 0
     let isApart =
       backend?.consistentIndex ?? 0 > report.parts?.wal?.lastValidIndex ?? .max
       || report.findings.contains { $0.problem == .databaseBehindSnapshot }
@@ -107,15 +129,8 @@ package struct KnownDamage: Sendable {
     let startsLate = report.findings.contains {
       $0.problem == .keyBounds && $0.severity == .warning
     }
-    if hasLeftover && !errors.isEmpty || startsLate && !isDamaged { noteOldLeaf() }
+    if hasLeftover && hasErrors || startsLate && !isDamaged { noteOldLeaf() }
     if isApart, !isDamaged, compacted > 0 { uncheckedCompactRevision = compacted }
-    if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
-    let wrong: [Problem] = [
-      .rowChain, .rowChanged, .rowUnmade, .indexRebuild, .rowChangedSinceDigest,
-    ]
-    revisions = Set(
-      causes.filter { $0.isOne(of: wrong) }.compactMap(\.place.revision?.key?.revision)
-    )
   }
 
   /// Writes what a report does not show.

@@ -91,10 +91,11 @@ package struct Lineage: Sendable {
     if try mayBeOrigin(other, kinship) {
       let known = try own.revisionAtRestore()
       let isOpen = try kinship.sharedRevision != nil || !own.rows().rows.contains(where: \.isIntact)
-      if known?.contains(revision) ?? isOpen {
+      let isExpected = kinship.witness == .expectedRows
+      if isExpected || known?.contains(revision) ?? isOpen {
         // An alarm blocks puts, so a later backup can have the same revision.
         let hadAlarm = try own.log().beginsWithAlarm || !other.pairs(of: .alarm).pairs.isEmpty
-        let isSame = known == revision...revision && !hadAlarm
+        let isSame = (isExpected || known == revision...revision) && !hadAlarm
         return .origin(isProven: kinship.sharedRevision != nil && isSame)
       }
     }
@@ -134,7 +135,9 @@ package struct Lineage: Sendable {
       try other.isSound(), try other.log().entries.isEmpty, other.consistentIndex != nil
     else { return false }
     if case .otherRow = kinship.witness { return false }
-    // After `--bump-revision`, writes expect revisions that no replay from the backup reaches.
+    if kinship.witness == .otherCreations { return false }
+    if let fit = try OriginFit(other, under: own), fit.bump > 0 || fit.isProven { return true }
+    // Unless a bump explains them, no replay from the backup reaches such revisions.
     let highest = try other.revision() &+ Int64(log.writes.count) &+ 1
     return !log.writes.contains { $0.expectedRevision ?? 0 > highest }
   }

@@ -28,7 +28,9 @@ extension Witnesses {
   package var isSealed: Bool { layout.kind == .backup && report?.verdict != .errors }
 
   /// Index of the last entry that the database has applied; nil if it does not say so.
-  package var consistentIndex: UInt64? { integer(.consistentIndex).flatMap { $0 > 0 ? $0 : nil } }
+  package var consistentIndex: UInt64? {
+    damage.skippedRestore ?? integer(.consistentIndex).flatMap { $0 > 0 ? $0 : nil }
+  }
 
   /// Whether no page of a damaged database is a root, so that only its rows can be read.
   private var isRootless: Bool { damage.isRootLost && meta.isEmpty }
@@ -54,8 +56,10 @@ extension Witnesses {
     return made.last { $0.row.isReached }?.index ?? .max > index
   }
 
-  /// Term of that entry; nil up to 3.4.
-  var term: UInt64? { integer(.term) }
+  /// Term of that entry; nil up to 3.4, which never updates the term 1 of a later release's restore.
+  var term: UInt64? {
+    damage.skippedRestore == nil ? integer(.term).flatMap { $0 > 1 ? $0 : nil } : nil
+  }
 
   /// The revision of the last compaction that was begun; 0 for none.
   package var compactRevision: Int64 {
@@ -71,6 +75,15 @@ extension Witnesses {
   package func revision() throws -> Int64 {
     let last = try rows().rows.last { [isRootless] in $0.isIntact && ($0.isReached || isRootless) }
     return max(last?.sum.main ?? 1, compactRevision)
+  }
+
+  /// Returns whether it has writes after a state, if it is of the same history.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func isLater(thanEntry index: UInt64, revision: Int64) throws -> Bool {
+    let (logged, own) = (try log().runs.last?.upperBound ?? 0, try self.revision())
+    guard max(logged, consistentIndex ?? 0) > index else { return false }
+    return try logged == 0 && isSound() ? own > revision : own != revision
   }
 
   /// Returns whether the database has an alarm or auth, so that any write may have been refused.

@@ -37,8 +37,24 @@ extension LossAudit {
     {
       losses.append(HashedLoss(.mayBeLost, .entriesAfter(known)))
     }
-    if result.isAlone { losses += writesOfOthers }
+    if result.isAlone { losses += writesOfOthers + (try untracedEntries(in: result)) }
     return losses
+  }
+
+  /// The entries of a WAL that is dropped for a database in which none of them has left a row.
+  ///
+  /// Later writes may have replaced these rows, or the database was copied here from elsewhere.
+  private func untracedEntries(in result: RepairResult) throws -> [HashedLoss] {
+    guard let index = own.parts?.backend?.consistentIndex, index == result.consistentIndex,
+      index > own.parts?.wal?.lastValidIndex ?? .max, try lineage.own.hasNoRowOfItsLog(),
+      case let log = try lineage.own.log(), let first = log.runs.first, let last = log.runs.last
+    else { return [] }
+    let range = min(first.lowerBound, last.upperBound)...last.upperBound
+    let file = lineage.own.layout.database?.path ?? own.path
+    return [
+      HashedLoss(.mayBeLost, .entries(range), keys: Set(log.writes.map(\.content.key))),
+      HashedLoss(.doubtful, .unprovenSource(file)),
+    ]
   }
 
   /// What a member that goes on alone may lack: the others can have been a quorum without it.
@@ -154,12 +170,13 @@ extension TargetReport {
   ///   snapshot without ever using it.
   /// - Returns: The indexes, in no order.
   fileprivate func marks(isAlone: Bool) -> [UInt64] {
-    var marks = [parts?.backend?.consistentIndex ?? 0]
+    let isOwn = !findings.contains { $0.problem == .databaseUnrestored }
+    var marks = [isOwn ? parts?.backend?.consistentIndex ?? 0 : 0]
     marks += findings.filter { $0.problem == .behindDigest }.compactMap(\.place.index)
     if let wal = parts?.wal {
       marks.append(isAlone ? wal.lastKnownIndex : wal.hardState?.commit ?? 0)
       if isAlone { marks += wal.segments.map { max($0.firstIndexInName, 1) - 1 } }
-      if isAlone, let later = parts?.backend?.laterIndex(than: wal) { marks.append(later) }
+      if isAlone, isOwn, let later = parts?.backend?.laterIndex(than: wal) { marks.append(later) }
     }
     for file in parts?.snap?.files ?? [] where isAlone {
       // The name counts only if the file is damaged: it has no checksum.

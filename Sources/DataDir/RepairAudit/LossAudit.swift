@@ -66,7 +66,10 @@ package struct LossAudit: Sendable {
       (verdict.isProven, verdict.droppedKeyCount) = (rows.isProven, rows.droppedKeyCount)
       verdict.losses = try BucketAudit(result, rows).losses()
       found += try pendingEntries(of: result, after: verdict.losses)
-      if rows.usesOwnPages { verdict.losses += try unexplainedFindings(isUnchanged: isOwn(result)) }
+      // Such a database is explained if it is taken for what the restore began with.
+      if rows.usesOwnPages, result.consistentIndex != lineage.own.damage.skippedRestore {
+        verdict.losses += try unexplainedFindings(isUnchanged: isOwn(result))
+      }
       let isCompacted =
         result.claim == .latest && result.compaction.scheduled > rows.bounds.compacted
       if isCompacted, found.isEmpty, verdict.losses.isEmpty {
@@ -172,7 +175,7 @@ package struct LossAudit: Sendable {
   private func unexplainedFindings(isUnchanged: Bool) throws -> [DataLoss] {
     var problems: [Problem] = [
       .revisionAboveLog, .surplusRevisions, .writesSkipped, .indexBehindRows, .databaseForeign,
-      .backupDigest, .rowsUnlogged, .receivedDatabaseUnused,
+      .backupDigest, .rowsUnlogged, .receivedDatabaseUnused, .databaseUnrestored,
     ]
     // In other rows, the comparison finds what is still missing.
     if isUnchanged { problems += [.revisionBelowLog, .lastWritesMissing, .tornCopy] }
@@ -200,9 +203,7 @@ package struct LossAudit: Sendable {
   private func unusedSources(beside result: RepairResult) throws -> [HashedLoss] {
     try lineage.relatives.filter { relative in
       guard relative.use == .unproven, result.claim == .latest else { return false }
-      let source = relative.source
-      let last = max(try source.log().runs.last?.upperBound ?? 0, source.consistentIndex ?? 0)
-      return try last > result.lastIndex && source.revision() != result.revision
+      return try relative.source.isLater(thanEntry: result.lastIndex, revision: result.revision)
     }.map { HashedLoss(.mayBeLost, .unusedSource($0.source.path)) }
   }
 

@@ -7,8 +7,9 @@ internal import SchemaFormat
 
 /// Names the keys of some losses.
 extension ResultComparison {
-  /// Returns the keys of a mixture that are not as their newest row has them, or that no page has.
-  func unsureKeys() -> Set<UInt64> {
+  /// Returns the keys of a mixture that are not as their newest row has them, or that no page
+  /// of the member has.
+  func unsureKeys() throws -> Set<UInt64> {
     var last: [UInt64: WitnessRow] = [:]
     for row in differences.lazy.map(\.row) where row.isIntact && !row.isTombstone {
       last[row.content.key] = row
@@ -20,10 +21,47 @@ extension ResultComparison {
     let dropped = last.values.filter { row in
       newest[row.content.key].map { rows[$0].revision < row.revision } ?? true
     }
+    let own = Set(try lineage.own.rows().rows.lazy.map(\.revision))
     let guessed = zip(rows, support).filter {
-      $1.votes == 0 && !$1.isOnFreePage
+      $1.votes == 0 && !$1.isOnFreePage || !own.contains($0.revision)
     }
     return Set(dropped.map(\.content.key) + guessed.map(\.0.content.key))
+  }
+
+  /// Returns the keys that are not as the last applied entry about them asks.
+  func keysWithoutLastWrite() throws -> Set<UInt64> {
+    let writes = try lineage.own.log().writes.lazy.filter { $0.index <= result.consistentIndex }
+    let last = Dictionary(writes.map { ($0.content.key, $0.content) }) { $1 }
+    return Set(last.filter { newest[$0].map { rows[$0].content } ?? .init(keyHash: $0) != $1 }.keys)
+  }
+
+  /// Returns the entries that a lone server has applied to other rows than the result has.
+  ///
+  /// Clients were told the outcomes of their comparisons, which may now be others.
+  func entriesWithOtherOutcomes() throws -> [HashedLoss] {
+    let own = lineage.own
+    guard result.isAlone, result.claim == .latest,
+      own.damage.contradictsLog || own.damage.hasOldLeaf, !usesOwnPages,
+      let applied = own.consistentIndex, case let log = try own.log()
+    else { return [] }
+    let rows = differences.lazy.filter { $0.source == 0 && $0.row.isReached }.map(\.row)
+    let revisions = Dictionary(rows.map { ($0.content, $0.sum.main) }) { $1 }
+    let writes = log.writes.prefix { $0.index <= applied }
+    var seen: Int64 = 0
+    let first = writes.first { write in
+      defer { seen = max(seen, write.expectedRevision ?? 0) }
+      guard write.kind == .put, let revision = revisions[write.content] else { return false }
+      // If clients knew a later revision before, the database had gone back.
+      return own.damage.contradictsLog || revision < seen
+    }
+    guard let first else { return [] }
+    // Refused transactions leave no row, and may have come first after the last start.
+    let start = min(
+      first.index,
+      log.entries.first { $0.term == log.entries.last?.term }?.index ?? .max
+    )
+    let keys = writes.filter { $0.index >= start && $0.succeeds(at: -1) != true }.map(\.content.key)
+    return keys.isEmpty ? [] : [HashedLoss(.mayBeLost, .entries(start...applied), keys: Set(keys))]
   }
 
   /// Returns the keys that any source has changed after a revision.

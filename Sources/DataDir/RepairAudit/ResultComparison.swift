@@ -121,9 +121,12 @@ struct ResultComparison {
       }
       if source.lastRevision > 0 { try compare(source) }
     }
-    // Nothing proves that a database which was copied under a restored log is its origin.
-    if result.consistentIndex < lineage.own.consistentIndex ?? 0, !lineage.own.isDamaged,
-      try result.consistentIndex == lineage.own.log().restoreIndex, differences.isEmpty
+    // A database that was copied under a restored log need not be its origin.
+    if result.consistentIndex < lineage.own.report?.parts?.backend?.consistentIndex ?? 0,
+      !lineage.own.isDamaged,
+      try result.consistentIndex == lineage.own.log().restoreIndex,
+      !differences.contains(where: { $0.source == 0 }),
+      try OriginFit(lineage.own, under: lineage.own)?.isProven != true
     {
       unprovenPaths.append(lineage.own.layout.database?.path ?? lineage.own.path)
     }
@@ -221,7 +224,11 @@ struct ResultComparison {
     if !isReplay { try readResult() }
     // The entries that a server is still to apply may come out otherwise on such rows.
     let later = isUnproven ? try lineage.own.log().writes : []
-    let keys = later.filter { [result] in $0.index > result.consistentIndex }.map(\.content.key)
+    var keys = later.filter { [result] in $0.index > result.consistentIndex }.map(\.content.key)
+    // Any other backup may be the right one.
+    for other in lineage.relatives where isUnproven && other.use == .origin(isProven: false) {
+      keys += try other.source.rows().rows.map(\.content.key)
+    }
     var losses = unprovenPaths.map {
       HashedLoss(.doubtful, .unprovenSource($0), keys: Set(newest.keys).union(keys))
     }
@@ -230,7 +237,7 @@ struct ResultComparison {
       losses.append(HashedLoss(.mayBeLost, .unreadableRows([2 ... .max])))
     }
     if result.claim == .mixed {
-      let open = HashedLoss(.mayBeLost, .unreadableRows([2 ... .max]), keys: unsureKeys())
+      let open = HashedLoss(.mayBeLost, .unreadableRows([2 ... .max]), keys: try unsureKeys())
       return losses + [open, HashedLoss(.doubtful, .mixedTimes)]
     }
     var vanished = try VanishedRows(&self)
@@ -243,7 +250,7 @@ struct ResultComparison {
       )
     }
     if isReplay { vanished.addOwn(try changesBeyondDatabase()) }
-    losses += vanished.losses(of: self)
+    losses += vanished.losses(of: self) + (try entriesWithOtherOutcomes())
     guard !isReplay || support.contains(where: { $0.doubt == .disputed }) else { return losses }
     try readResult()
     let unproven = try UnprovenRows(self).losses()

@@ -22,9 +22,9 @@ struct UnprovenRows {
   }
 
   /// Returns the losses.
-  func losses() -> [HashedLoss] {
+  func losses() throws -> [HashedLoss] {
     var doubts = doubtfulRows()
-    var losses = comparison.isJoined ? unprovenKeys(&doubts) : []
+    var losses = comparison.isJoined ? try unprovenKeys(&doubts) : []
     losses += DataLoss.Doubt.allCases.compactMap { doubt in
       doubts[doubt].map { HashedLoss(.doubtful, .keptRows(doubt), keys: $0) }
     }
@@ -48,7 +48,7 @@ struct UnprovenRows {
   }
 
   /// Compares each key with the versions that it can have had.
-  private func unprovenKeys(_ doubts: inout [DataLoss.Doubt: Set<UInt64>]) -> [HashedLoss] {
+  private func unprovenKeys(_ doubts: inout [DataLoss.Doubt: Set<UInt64>]) throws -> [HashedLoss] {
     let (moment, isExact) = moment
     let holes = holes
     var lost = (spans: holes, keys: Set<UInt64>())
@@ -75,6 +75,8 @@ struct UnprovenRows {
         }
       }
     }
+    // Such a history proves nothing, so each last write counts that the result does not have.
+    if history.isContradictory { unknown.keys.formUnion(try comparison.keysWithoutLastWrite()) }
     if lost.spans.isEmpty { unknown.keys.formUnion(lost.keys) }
     if unknown.spans.isEmpty, !unknown.keys.isEmpty { unknown.spans = [2 ... .max] }
     let open = unknown.spans.map {
@@ -115,9 +117,11 @@ struct UnprovenRows {
   private var holes: [ClosedRange<Int64>] {
     let compacted = max(comparison.bounds.compacted, 1)
     var (holes, last) = ([ClosedRange<Int64>](), Revision(main: compacted, sub: .max - 1))
-    for row in rows.lazy.map(\.revision) where row.main > compacted {
-      defer { last = row }
-      let end = RowSpan.lastMissing(between: last, row)
+    for row in rows where row.sum.main > compacted {
+      defer { last = row.revision }
+      // The revisions that `--bump-revision` skips never had a change.
+      if row.content.key == WrittenContent.emptyKey { continue }
+      let end = RowSpan.lastMissing(between: last, row.revision)
       if end > 0 { holes.append(min(last.main + 1, end)...end) }
     }
     return holes.merged()

@@ -74,10 +74,52 @@ package struct ReplayAudit<Runner: WorkRunner> {
       return nil
     }
     report.unproven.removeAll { $0 == TargetReport.unreplayed }
-    report.addReplayed(replay.findings(in: parts.layout.database?.name))
+    var found = replay.findings(in: parts.layout.database?.name)
+    if replay.hasUnmadeTail, found.isEmpty { found = try findingsOfLaterRows(report) }
+    // The differences from the log then say nothing about the pages.
+    report.addReplayed(try findingOfUnrestored(report, beside: found).map { [$0] } ?? found)
     if let text = replay.unprovenText { report.addUnproven(text) }
     if replay.rows.proven > 0 { report.summaries.append((.cross, replay.provenText)) }
     return finished
+  }
+
+  /// C2: after a row that an entry of the log has made, all rows are from that log.
+  private func findingsOfLaterRows(_ report: TargetReport) throws -> [Finding] {
+    guard report.verdict != .errors,
+      let rows = try Witnesses(report, on: files, progress: progress)?.rowsAfterLog(),
+      rows.count > 1, let first = rows.first
+    else { return [] }
+    return [
+      Finding(
+        .surplusRevisions,
+        at: Place(
+          file: report.parts?.backend?.file,
+          bucket: EtcdBucket.key.rawValue,
+          revision: .at(first.sum.at)
+        ),
+        observed: "\(grouped(rows.count)) rows that no entry writes, from here on",
+        expected: "only rows of the WAL after those that it has made",
+        consequence: "etcd applies entries of another history; the WAL may be one from before a "
+          + "restore, so check --wal-dir first"
+      )
+    ]
+  }
+
+  /// C8: the database of a restored member has applied the entries since the restore.
+  private func findingOfUnrestored(_ report: TargetReport, beside replayed: [Finding]) throws
+    -> Finding?
+  {
+    guard let start = report.parts?.wal?.restorePoint, let backend = report.parts?.backend,
+      let index = backend.consistentIndex, index > start,
+      (report.findings + replayed).contains(where: { $0.severity == .error }),
+      try Witnesses(report, on: files, progress: progress)?.isOlderThanRestore() == true
+    else { return nil }
+    return Finding(
+      .databaseUnrestored,
+      at: Place(file: backend.file, bucket: EtcdBucket.meta.rawValue, index: index),
+      observed: "consistent index \(index), without the writes of the entries before it",
+      expected: "the database that the restore at entry \(start) has made"
+    )
   }
 
   /// B8: the entries after the consistent index have made the later rows on free pages.

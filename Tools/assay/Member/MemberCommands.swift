@@ -107,7 +107,7 @@ private func setAside(_ arguments: ParsedArguments, _ output: Output) throws -> 
     on: userFiles
   )
   for line in try MemberExchange.setAside(layout, on: userFiles).lines { output.line(line) }
-  let allow: ShellCommand = ["rmdir", layout.database?.path ?? ""]
+  let allow: ShellCommand = ["rmdir", layout.lockedDatabase?.path ?? ""]
   output.line("etcd does not start here until you allow it: \(allow.text)")
   return .clean
 }

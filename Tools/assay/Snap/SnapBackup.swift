@@ -149,7 +149,7 @@ extension Output {
 
   /// Says what a backup or restore would lack; returns whether it may be written.
   func accepts(_ log: UnappliedLog, of source: CheckedDatabase, acceptsLoss: Bool) -> Bool {
-    for finding in source.report.findings where finding.isOne(of: CheckedDatabase.refutedRows) {
+    for finding in source.report.findings where finding.refutesRows {
       line("a row is wrong or missing, which `assay repair` would mend: \(finding.place.text)")
     }
     if let missing = log.missing {

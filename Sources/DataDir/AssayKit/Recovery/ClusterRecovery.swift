@@ -42,6 +42,7 @@ struct ClusterRecovery {
   /// Returns the plan, with what becomes of each directory.
   func plan() -> RecoveryPlan {
     var plan = comparison.isUndecided ? choice : decided()
+    if !comparison.isUndecided { plan.summary += backupClause + staleClause }
     plan.fates = sites.map { site in
       let own = plan.steps.filter { $0.directory == site.directory }
       if comparison.isUndecided { return .undecided }
@@ -58,19 +59,59 @@ struct ClusterRecovery {
       guard let first = own.first(where: { $0.root != nil }) else {
         return own.first.map { ShellCommand.restore($0.source, to: "NEW").text }
       }
-      let others = sites.filter { $0.report.path != first.report.path }.map(\.source)
-      return ShellCommand(["assay", "repair", first.directory] + others + ["--alone"])
-        .adding(first.parts.layout.logOption).text
+      return repairCommand(of: first, alone: true).text
     }
     return RecoveryPlan(
       summary: "Decide which history to keep, and start no member before. The directory that is "
         + "named first in `assay repair ... --alone` chooses: "
         + commands.map { "`\($0)`" }.joined(separator: " or ")
-        + ". Each lists the keys that it loses, and writes nothing yet. Then add the other members anew, with `assay member replace`."
+        + ". A repair writes nothing yet; a restore also needs your --name and peer URLs. Then add the other members anew, with `assay member replace`."
     )
   }
 
+  /// Returns the command that plans the repair of a member with all other paths.
+  private func repairCommand(of site: MemberSite, alone: Bool) -> ShellCommand {
+    let others = sites.filter {
+      $0.report.path != site.report.path && $0.report.origin?.isConnected != false
+    }
+    return ShellCommand(["assay", "repair", site.directory] + others.map(\.source))
+      .adding(alone ? ["--alone"] : []).adding(site.parts.layout.logOption)
+  }
+
+  /// The instructions for sound members that are older than a backup.
+  private func planToCatchUp(with backup: LaterBackup) -> RecoveryPlan {
+    let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
+    guard backup.isProven, let voter else { return RecoveryPlan(summary: "Start no member yet.") }
+    let command = repairCommand(of: sites[voter.place], alone: voters.count > 1)
+    return RecoveryPlan(
+      summary: "Start no member yet: \(names([voter.place])) \(voter.lossClause), which "
+        + "\(names([backup.place])) has. `\(command.text)` shows how it goes on with them, and "
+        + "writes nothing yet."
+        + (voters.count > 1 ? " Then add the other members anew, with `assay member replace`." : "")
+    )
+  }
+
+  /// What to do about a later backup that may be of another history; empty if there is none.
+  private var backupClause: String {
+    guard let backup = comparison.laterBackup, !backup.isProven else { return "" }
+    let restore = ShellCommand.restore(sites[backup.place].source, to: "NEW")
+    return " Nothing proves that \(names([backup.place])) is of this history, but it is newer than "
+      + "the members; `assay diff` lists the keys. If it is, restore it instead, with your "
+      + "--name and peer URLs: `\(restore.text)`. If it is not, verify again without it."
+  }
+
+  /// The warning against removed members that can serve by themselves; empty if there are none.
+  private var staleClause: String {
+    comparison.staleQuorum.isEmpty
+      ? ""
+      : " Never start etcd on \(names(comparison.staleQuorum)) again: that can give a second "
+        + "cluster with old data. `assay member replace` adds such a member anew."
+  }
+
   private func decided() -> RecoveryPlan {
+    if let backup = comparison.laterBackup, backup.isAheadOfQuorum {
+      return planToCatchUp(with: backup)
+    }
     guard waiting.isEmpty else {
       return RecoveryPlan(
         summary: "First do what is said for \(names(waiting)); then verify again."
@@ -103,11 +144,13 @@ struct ClusterRecovery {
     if !absent.isEmpty, voters.count - complete.count - absent.count < quorumCount {
       let names = absent.map { "\($0.shownName) (\($0.idText))" }.joined(separator: " and ")
       let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
-      let alone = voter.flatMap { sites[$0.place].goOnAlone }
+      let alone = voter.map { sites[$0.place] }.flatMap { site in
+        comparison.laterBackup == nil ? site.goOnAlone : repairCommand(of: site, alone: true)
+      }
       return RecoveryPlan(
         summary: "Before you change anything, verify the directory of \(names) too: with it the "
           + "cluster may still have a quorum."
-          + (alone.map { " If it is lost, let one member go on alone: \($0.text)" } ?? "")
+          + (alone.map { " If it is lost, let one member go on alone: `\($0.text)`." } ?? "")
       )
     }
     guard let best else {
@@ -202,6 +245,19 @@ struct ClusterRecovery {
     let database = sites[best.place].parts.layout.database?.path ?? members[best.place].path
     // A restore in place moves the database that the others are made from.
     let inOrder = voters.ordered { place(of: $0) != best.place && place(of: $1) == best.place }
+    let longest = members.indices.filter {
+      members[$0].standing == .voter && sites[$0].report.isLogSound
+    }
+    .max { members[$0].lastIndex < members[$1].lastIndex }
+    if let longest, members[longest].lastIndex > best.keptIndex, !best.hasIndexes,
+      sites[longest].parts.wal?.isRestored == true
+    {
+      return RecoveryPlan(
+        summary: "Let \(names([longest])) go on alone, which can keep the writes of its WAL: "
+          + "`\(repairCommand(of: sites[longest], alone: true).text)` shows what it loses, and "
+          + "writes nothing yet. Then add the other members anew, with `assay member replace`."
+      )
+    }
     return RecoveryPlan(
       summary: "Restore a new cluster from \(names([best.place])),"
         + " which \(best.lossClause).\(best.watchClause)",

@@ -97,9 +97,12 @@ package struct Recovery {
     guard !offer.prospect.actions.isEmpty, let layout = report.parts?.layout else { return nil }
     let (root, isInPlace) = (layout.rootPath ?? report.path, !setting.isPacked(report.path))
     let digests = report.digests.filter { $0.isError && report.origin == nil }.map(\.path)
-    let command = ShellCommand(["assay", "repair", root] + digests + options + layout.logOption)
-      .adding(isInPlace ? ["--in-place"] : ["--output", "repaired.etcd"])
-      .adding(offer.losesData ? ["--accept-loss"] : [])
+    let command = ShellCommand(
+      ["assay", "repair", root] + digests + (offer.plan?.neededPaths ?? [])
+    )
+    .adding(options + layout.logOption)
+    .adding(isInPlace ? ["--in-place"] : ["--output", "repaired.etcd"])
+    .adding(offer.losesData ? ["--accept-loss"] : [])
     let text = offer.prospect.actions.reduce(into: [String]()) {
       if !$0.contains($1) { $0.append($1) }
     }
@@ -162,9 +165,7 @@ extension Recovery {
         offer.prospect.lastIndex, min(found.members[number].lastIndex, found.committedIndex)
       )
       guard found.voterCount <= 1 || !offer.losesData && last >= owed else { continue }
-      let unused = offer.plan?.unusedPaths ?? []
-      let paths = others.map { found.members[$0].path }.filter { !unused.contains($0) }
-      repairs[number] = step(for: offer, of: reports[place], options: paths)
+      repairs[number] = step(for: offer, of: reports[place])
       if !offer.losesData { found.noteRepair(of: number, upTo: last) }
       try describe(place, by: offer)
     }
@@ -234,7 +235,12 @@ extension Recovery {
         + "neither a repair nor a new member keeps them, but a restore of all does"
       return reports[place].revise { if $0.asksForRecovery { $0.refusal = text } }
     }
-    guard let offer = try offer(place, with: []) else {
+    // Without any WAL there is no plan for a cluster, but backups may still help.
+    let backups = reports.indices.filter {
+      comparison?.plan == nil && reports[$0].parts?.layout.isSealable == true
+        && reports[$0].givesRows
+    }
+    guard let offer = try offer(place, with: backups) else {
       let command = ShellCommand(["assay", "repair", root]).adding(site.parts.layout.logOption)
       return reports[place].offer([RecoveryStep(command, .planRepair)])
     }

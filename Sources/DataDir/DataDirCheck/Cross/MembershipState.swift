@@ -136,7 +136,7 @@ package struct MembershipState: Equatable, Sendable {
   }
 
   /// Returns the member in a change; if its context does not decode, only the id is known.
-  private static func record(of change: ConfChange) -> MemberRecord {
+  static func record(of change: ConfChange) -> MemberRecord {
     let context = change.context ?? []
     do throws(RecordError) {
       return try MemberRecord(parsing: context.rawSpan)

@@ -143,6 +143,16 @@ extension DirectoryParts {
     MembershipState(snap: snap, wal: wal, backend: backend)
   }
 
+  private func founders(upTo index: UInt64) -> [MemberRecord] {
+    (wal?.keptEntries ?? []).prefix { $0.index <= index }.compactMap {
+      if case .confChange(let change) = $0.payload {
+        MembershipState.record(of: change)
+      } else {
+        nil
+      }
+    }
+  }
+
   /// The membership after an entry.
   ///
   /// It comes from the log and the snapshot before it. If they are damaged, it comes from the
@@ -166,6 +176,12 @@ extension DirectoryParts {
           version: state.clusterVersion
         )
       }
+    }
+    // The entries with which a restore begins the log name all members.
+    if index == wal?.restorePoint, case let founders = founders(upTo: index),
+      founders.count == index
+    {
+      return Membership(members: founders.ordered { $0.id < $1.id }, removed: [], version: nil)
     }
     var members = storedMembers
     if let state = backend?.confState {

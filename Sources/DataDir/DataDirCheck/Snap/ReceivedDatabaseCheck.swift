@@ -25,6 +25,7 @@ struct ReceivedDatabaseCheck {
     try snap.files.compactMap { file in
       guard case .databaseSnapshot(let index) = file.kind, let folder = layout.snap?.path,
         let applied = backend.consistentIndex, applied >= index,
+        layout.database == layout.lockedDatabase,
         wal.snapshots.contains(where: { $0.snapshot.index == index }),
         let revision = try missingRevision(of: folder + "/" + file.name, applied: applied)
       else { return nil }
@@ -46,9 +47,16 @@ struct ReceivedDatabaseCheck {
     // The file may be ahead of its name, and each entry makes at most one revision.
     let sure = received.revision - Int64(clamping: index - min(index, applied))
     if backend.revision < sure { return sure }
+    if sure <= backend.scheduledCompactRevision ?? 0 {
+      // A compaction keeps the last row of a key, or none. One difference may be a flipped bit.
+      let theirs = try lastRevisions(at: path, through: sure)
+      let missed = try lastRevisions(at: own, through: sure).compactMap { key, revision in
+        theirs[key].flatMap { $0 == revision ? nil : $0 }
+      }
+      return missed.count > 1 ? missed.max() : nil
+    }
     // A member that has served since then has other writes at these revisions.
-    guard sure > backend.scheduledCompactRevision ?? 0,
-      let theirs = try lastRow(at: path, in: sure...sure),
+    guard let theirs = try lastRow(at: path, in: sure...sure),
       let ours = try lastRow(at: own, in: sure...sure)
     else { return nil }
     return ours.bytes == theirs.bytes ? nil : sure
@@ -58,13 +66,7 @@ struct ReceivedDatabaseCheck {
   private func lastRow(at path: String, in revisions: ClosedRange<Int64>) throws -> (
     revision: Int64, bytes: [UInt8], index: UInt64?
   )? {
-    guard try fileSystem.exists(path) else { return nil }
-    var rows: RowStream
-    do {
-      rows = try RowStream(BoltBrowser(file: try fileSystem.open(path), path: path))
-    } catch is BoltBrowserError {
-      return nil
-    }
+    guard var rows = try rows(at: path) else { return nil }
     var last: (revision: Int64, bytes: [UInt8])?
     try rows.forEach(from: revisions.lowerBound, progress: SilentProgress()) { row, value in
       if revisions.contains(row.main) { last = (row.main, value.array()) }
@@ -72,5 +74,25 @@ struct ReceivedDatabaseCheck {
     }
     guard let last, rows.damage.isEmpty else { return nil }
     return (last.revision, last.bytes, rows.consistentIndex)
+  }
+
+  /// Returns the last revision of each key by its hash; none if the file is damaged or gone.
+  private func lastRevisions(at path: String, through last: Int64) throws -> [UInt64: Int64] {
+    guard var rows = try rows(at: path) else { return [:] }
+    var revisions: [UInt64: Int64] = [:]
+    try rows.forEach(from: 0, progress: SilentProgress()) { row, value in
+      if row.main <= last { revisions[value.extracting(row.view.key).tableHash] = row.main }
+      return row.main <= last
+    }
+    return rows.damage.isEmpty ? revisions : [:]
+  }
+
+  private func rows(at path: String) throws -> RowStream? {
+    guard try fileSystem.exists(path) else { return nil }
+    do {
+      return try RowStream(BoltBrowser(file: try fileSystem.open(path), path: path))
+    } catch is BoltBrowserError {
+      return nil
+    }
   }
 }

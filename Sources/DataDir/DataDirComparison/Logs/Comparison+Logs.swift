@@ -6,6 +6,7 @@ internal import Environment
 internal import EtcdMessages
 internal import Findings
 internal import Histories
+internal import SchemaFormat
 
 extension Comparison {
   /// Reads the logs of the cluster, if there are several.
@@ -150,11 +151,20 @@ extension Comparison {
           expected: "cluster \(report.clusterID ?? "") of \(paths(grouping.places))"
         )
       case .removed:
+        // After `--force-new-cluster`, no entry of their own logs has removed the others.
+        let own = ClusterRoster([members[place]])
+        let isStale =
+          own.voters.contains { $0.id == identity?.nodeID }
+          && own.voters.count { grouping.roster.removed.contains($0.id) } >= own.quorumCount
+        if isStale { report.staleQuorum.append(place) }
         add(
           .removedMember,
           place,
           observed: "member \(id), which was removed",
-          expected: "a member"
+          expected: "a member",
+          consequence: isStale
+            ? "it does not know that: with other removed members it can elect a leader, and serve "
+              + "old data as a second cluster" : nil
         )
       case .unknown:
         report.addUnproven(

@@ -82,6 +82,8 @@ extension [RowSide] {
   /// One difference for each database that differs from the reference, which is the one that equals
   /// the most others.
   ///
+  /// An old reference equals databases that differ after its end, so these are compared in turn.
+  ///
   /// - Throws: `FileError` if a database cannot be read.
   fileprivate func differences() throws -> [RowDifference] {
     var found: [[RowDifference?]] = []
@@ -94,15 +96,31 @@ extension [RowSide] {
         }
       )
     }
-    let counts = found.map { row in row.count { $0 != nil } }
-    guard let fewest = counts.min(), let reference = counts.firstIndex(of: fewest) else {
-      return []
+    var (open, differences) = ([Int](indices), [RowDifference]())
+    func conflictCount(_ side: Int) -> Int { open.count { found[side][$0] != nil } }
+    while let reference = open.min(by: { conflictCount($0) < conflictCount($1) }) {
+      for side in open {
+        guard var difference = found[reference][side] else { continue }
+        difference.sides = (self[reference].position, self[side].position)
+        differences.append(difference)
+      }
+      let isFirst = open.count == count
+      open.removeAll { $0 == reference || found[reference][$0] != nil }
+      guard isFirst else { continue }
+      for one in open {
+        for other in open where try found[one][other] != nil && areBranches(one, other) {
+          (found[one][other], found[other][one]) = (nil, nil)
+        }
+      }
     }
-    return indices.compactMap { side in
-      guard var difference = found[reference][side] else { return nil }
-      difference.sides = (self[reference].position, self[side].position)
-      return difference
-    }
+    return differences
+  }
+
+  /// Whether a backup is of another history, as some in a folder are after any restore.
+  private func areBranches(_ one: Int, _ other: Int) throws -> Bool {
+    let both = (self[one].source, self[other].source)
+    guard both.0.layout.isSealable || both.1.layout.isSealable else { return false }
+    return try Kinship(both.0, both.1).kind != .same
   }
 }
 
@@ -209,6 +227,7 @@ extension Comparison {
   fileprivate mutating func noteRevision(_ sides: [RowSide], isSame: Bool) {
     let revision = sides.map(\.revision).min()
     report.commonRevision = revision
+    report.isCommonRevisionCompacted = sides.contains { $0.source.compactRevision > revision ?? 0 }
     guard isSame else { return }
     let last = sides.first { $0.revision == revision }
     report.commonHash = last.flatMap { members[$0.position].facts.hashKV }

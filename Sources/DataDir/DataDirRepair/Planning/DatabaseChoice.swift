@@ -30,6 +30,8 @@ struct DatabaseChoice {
   let revision: Int64
   /// HashKV at that revision.
   let hashKV: UInt32?
+  /// Whether the file must be raised to ``revision``, as `--bump-revision` does.
+  var isBumped = false
 
   /// Whether it is joined from what can be read.
   var isJoined: Bool { if case .joined = source { true } else { false } }
@@ -128,6 +130,7 @@ extension RepairPlan {
       )
     }
     for case .compact(let revision) in edits { result.compaction.scheduled = revision }
+    for case .bump(let revision) in edits { result.bump(to: revision) }
     if log == nil, let first = firstIndex ?? report.parts?.wal?.firstIndex {
       result.firstIndex = first
     }
@@ -141,5 +144,16 @@ extension RepairPlan {
   /// Returns the rows of a bucket by their keys.
   static func pairs(_ rows: [StoredRow]) -> [[UInt8]: [UInt8]] {
     Dictionary(rows.map { ($0.key, $0.value) }) { $1 }
+  }
+}
+
+extension RepairResult {
+  /// Adds what `--bump-revision` writes: a row without a key, and a compaction at it.
+  fileprivate mutating func bump(to revision: Int64) {
+    (compaction.scheduled, witnessRows) = (revision, nil)
+    forEachRow = { [earlier = forEachRow] body in
+      try earlier(body)
+      body(RevisionKey(revision: Revision(main: revision)), RawSpan())
+    }
   }
 }

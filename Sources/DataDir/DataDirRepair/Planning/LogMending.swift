@@ -23,6 +23,8 @@ struct LogMending {
     var indexes: (first: UInt64, last: UInt64)?
     /// Bytes of the records whose checksum is right.
     var ranges: [Range<Int>] = []
+    /// The checksums of the records before any damage.
+    var chain: [UInt32] = []
 
     init(_ path: String, on fileSystem: any FileSystem) throws(FileError) {
       self.path = path
@@ -40,6 +42,7 @@ struct LogMending {
       let start =
         ranges.last?.upperBound == record.offset ? ranges.removeLast().lowerBound : record.offset
       ranges.append(start..<record.end)
+      if start == 0 { chain.append(record.crc) }
       do throws(ProtoError) {
         if record.kind == .metadata { metadata = try MemberMetadata(decoding: data) }
         guard record.kind == .entry else { return }
@@ -86,11 +89,34 @@ struct LogMending {
           from: theirs + "/" + segment.name
         )
       }
-      if changes != before { paths.append(relative.source.path) }
+      guard changes != before else { continue }
+      if try isCopy(theirs, of: folder) {
+        paths.append(relative.source.path)
+      } else {
+        changes = before
+      }
     }
     if !loose.isEmpty {
       try place(loose, in: try WALDirectory(fileSystem: fileSystem, path: folder), wal.metadata)
     }
+  }
+
+  /// Whether two logs are the same bytes; a repair writes the same entries at other offsets.
+  private func isCopy(_ copy: String, of folder: String) throws(FileError) -> Bool {
+    let own = try WALDirectory(fileSystem: fileSystem, path: folder).segments
+    let theirs = try WALDirectory(fileSystem: fileSystem, path: copy).segments
+    if let last = own.last, let first = theirs.first, first.name.sequence > last.name.sequence {
+      return try Segment(last.path, on: fileSystem).crc == Segment(first.path, on: fileSystem).seed
+    }
+    for segment in own {
+      guard let other = theirs.first(where: { $0.name == segment.name }) else { continue }
+      let chains = zip(
+        try Segment(segment.path, on: fileSystem).chain,
+        try Segment(other.path, on: fileSystem).chain
+      )
+      if chains.contains(where: !=) { return false }
+    }
+    return true
   }
 
   /// Takes the records of a copy that lie where a segment has none.

@@ -6,6 +6,7 @@ internal import DataDirWriting
 internal import Environment
 internal import EtcdMessages
 internal import Findings
+internal import Histories
 internal import Replay
 internal import SchemaFormat
 internal import SnapFormat
@@ -241,7 +242,7 @@ extension PlanSearch {
     let end = invalid.filter { $0 > start }.min() ?? .max
     let last = max(min(survey.lastIndex, end - 1), start)
     // The log may have lost entries that the damaged database had already applied.
-    let applied = parts.backend?.consistentIndex ?? 0
+    let applied = lineage.own.damage.skippedRestore ?? parts.backend?.consistentIndex ?? 0
     let missing =
       wal.loss(after: last)
       ?? (applied > last ? DataLoss(.lost, .entries(last + 1...applied)) : nil)

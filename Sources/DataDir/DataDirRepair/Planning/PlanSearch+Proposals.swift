@@ -114,28 +114,39 @@ extension PlanSearch {
     }.ordered { $0.index > $1.index }
   }
 
-  /// Returns the databases with which a restore may have begun the log, the proven one first.
+  /// Returns the databases with which a restore may have begun the log, the proven ones first.
   ///
   /// The member's own is among them if it has no row of its log: the backup was copied over it.
+  /// Of those without a proof, only the ones count that the transactions of the log fit best; the
+  /// newest comes first.
   func origins() throws -> [DatabaseChoice] {
-    guard report.kind == .dataDir, let index = try lineage.own.log().restoreIndex else { return [] }
-    var reports = [true, false].flatMap { isProven in
-      sources.filter { $0.relative.use == .origin(isProven: isProven) && $0.hasSoundDatabase }.map(
-        \.report
-      )
+    let own = lineage.own
+    guard report.kind == .dataDir, let index = try own.log().restoreIndex else { return [] }
+    func named(isProven: Bool) -> [Witnesses] {
+      sources.filter { $0.relative.use == .origin(isProven: isProven) && $0.hasSoundDatabase }
+        .ordered { $0.parts.backend?.revision ?? 0 > $1.parts.backend?.revision ?? 0 }
+        .map(\.relative.source)
     }
-    if parts.backend?.consistentIndex ?? 0 > index, try lineage.own.hasNoRowOfItsLog() {
-      reports.append(report)
+    let isCopied =
+      try own.damage.skippedRestore != nil
+      || parts.backend?.consistentIndex ?? 0 > index && own.hasNoRowOfItsLog()
+    let proven = named(isProven: true)
+    let all = try (proven + named(isProven: false) + (isCopied ? [own] : [])).map {
+      (source: $0, fit: try OriginFit($0, under: own))
     }
-    return try reports.map { origin in
-      let revision = origin.parts?.backend?.revision ?? 1
-      let step = RepairStep.restoreAgain(from: origin.path, index: index)
-      return DatabaseChoice(
+    let best = all.compactMap(\.fit?.score).max()
+    return try all.compactMap { source, fit in
+      guard let origin = source.report,
+        fit?.score == best || proven.contains(where: { $0 === source })
+      else { return nil }
+      var choice = DatabaseChoice(
         origin: try substitution(by: origin),
-        step,
+        .restoreAgain(from: origin.path, index: index, bump: fit?.bump ?? 0),
         index: index,
-        revision: revision
+        revision: (origin.parts?.backend?.revision ?? 1) + (fit?.bump ?? 0)
       )
+      choice.isBumped = fit?.bump ?? 0 > 0
+      return choice
     }
   }
 
@@ -175,13 +186,16 @@ extension PlanSearch {
     var all = logChanges.files
     all.add(changes)
     let result = try checks.verify(all)
-    guard !result.concernsDatabase else { return nil }
+    // Such a state can be so old that a server takes a `.snap.db` file instead.
+    guard !result.concernsDatabase, result.parts?.layout.database == part else { return nil }
     return DatabaseChoice(result, changes, [.olderState(transaction: UInt64(older.txid))])
   }
 
   /// Proposes to join what can be read of a database with all other sources; nil if it has none.
   func joinedPlan(_ damaged: Witnesses) throws -> RepairPlan? {
-    guard let path = damaged.layout.database?.path, try fileSystem.exists(path) else { return nil }
+    guard let path = damaged.layout.database?.path, try fileSystem.exists(path),
+      damaged.damage.skippedRestore == nil
+    else { return nil }
     let joined = try JoinedDatabase(damaged, in: lineage, on: fileSystem, progress: progress)
     return try plan(with: DatabaseChoice(joined))
   }

@@ -163,6 +163,7 @@ extension PlanSearch {
       .setPosition(index: log.start.index, term: isOld ? nil : log.start.term),
       .replaceMembers(log.membership, hasConfState: !isOld),
     ]
+    if database.isBumped { plan.edits.append(.bump(to: database.revision)) }
     return plan
   }
 }

@@ -263,7 +263,7 @@ struct PlanSearch {
   /// Tries to salvage single keys.
   private mutating func searchKeys() throws {
     // If the tree is too old or too broken to join them in, a plan drops many keys that can be read.
-    if least != nil {
+    if let least, isOwnDatabaseUsable || !least.dropsLogForOlderDatabase {
       guard lineage.own.isDamaged, droppedKeyCount > 0,
         try droppedKeyCount * 10 > Set(lineage.own.rows().rows.map(\.content.key)).count
       else { return }
@@ -309,6 +309,13 @@ extension RepairPlan {
       false
     case .refused: true
     }
+  }
+
+  /// Whether it takes another database that ends before the WAL begins, and drops all later writes.
+  fileprivate var dropsLogForOlderDatabase: Bool {
+    guard !changes.substitutes.isEmpty, let log, let first = report.parts?.wal?.firstIndex
+    else { return false }
+    return log.lastIndex + 1 < first && losses.contains { $0.isOfEntries && !$0.keys.isEmpty }
   }
 
   /// Lets a server compact the rows when it starts, so that no watcher reads a history with gaps.

@@ -44,6 +44,8 @@ enum DatabaseChange: Equatable, Sendable {
   case delete(DatabaseDeletion)
   /// Begins a compaction, which a server carries out when it starts.
   case compact(revision: Int64)
+  /// Raises the revision, and marks all earlier ones as compacted.
+  case bump(to: Int64)
   /// Sets the consistent index, and its term if the release keeps one.
   case setPosition(index: UInt64, term: UInt64?)
   /// Replaces the members, and raft's ConfState if the release keeps it there.
@@ -121,6 +123,13 @@ package struct RepairPlan: Sendable {
   /// Further paths that were of no use, because nothing shows that they are of this history.
   package var unusedPaths: [String] { sources.filter { !$0.isUsed }.map(\.path) }
 
+  /// The other directories and backups without which the result or its losses would be others.
+  package var neededPaths: [String] {
+    otherReports.map(\.path).filter { path in
+      !unusedPaths.contains(path) || losses.contains { $0.subject == .unusedSource(path) }
+    }
+  }
+
   /// Which state of the cluster the result is.
   var claim: RepairResult.Claim {
     if case .keys(let state) = database { state.claim } else { .latest }
@@ -177,7 +186,7 @@ package struct RepairPlan: Sendable {
   func lockDatabase(_ mode: LockMode, on fileSystem: any WritableFileSystem) throws(FileError) -> (
     any FileLock
   )? {
-    guard let path = report.parts?.layout.database?.path, try fileSystem.exists(path) else {
+    guard let path = report.parts?.layout.lockedDatabase?.path, try fileSystem.exists(path) else {
       return nil
     }
     return try fileSystem.lock(path, mode)

@@ -7,6 +7,7 @@ internal import Histories
 internal import RepairAudit
 package import Replay
 package import SchemaFormat
+internal import SnapFormat
 
 /// Plans the repair of a data directory, or of a single database.
 ///
@@ -62,6 +63,8 @@ package struct RepairPlanner<Runner: WorkRunner> {
     )
     report.addUnreadableSectors(of: fileSystem)
     try report.prove(by: digests, on: fileSystem, runner: runner, progress: progress)
+    // No leader will send again what it has sent to a member that goes on alone.
+    if goal.goesOnAlone { others += report.unusedDatabases.filter { !others.contains($0) } }
     let reports = try others.map { other in
       var found = try known(other) ?? fileSystem.verify(other, goal.scope, runner, progress).report
       found.addUnreadableSectors(of: fileSystem)
@@ -190,6 +193,19 @@ package struct RepairPlanner<Runner: WorkRunner> {
     if let replay, try replay.hasSameDamage(as: try view.open(path), path: path) { return false }
     return try !Verifier(view, runner: runner, progress: progress).verify(path).rootFindings
       .contains { $0.severity == .error && !$0.has(.deletable) && !$0.has(.memberRows) }
+  }
+}
+
+extension TargetReport {
+  /// Paths of the `.snap.db` files that are newer than the database, and that no start installs.
+  fileprivate var unusedDatabases: [String] {
+    guard let parts, let folder = parts.layout.snap?.path else { return [] }
+    return (parts.snap?.files ?? []).compactMap { file in
+      guard case .databaseSnapshot(let index) = file.kind, case let path = "\(folder)/\(file.name)",
+        index > parts.backend?.consistentIndex ?? 0, path != parts.layout.database?.path
+      else { return nil }
+      return path
+    }
   }
 }
 

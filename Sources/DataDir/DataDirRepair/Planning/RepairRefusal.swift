@@ -21,6 +21,8 @@ package enum RepairRefusal: Error, Sendable {
   case unprovenSource(String)
   /// The member is sound, but the named members do not have one history that a quorum can keep.
   case historiesDiffer
+  /// The member is sound, but a backup has writes that a quorum of the members lacks.
+  case behindBackup(String)
   /// Two sources differ, and nothing proves which is right.
   case undecided(DataLoss)
   /// Only a digest shows the damage, and no file has the right values.
@@ -69,6 +71,8 @@ package enum RepairRefusal: Error, Sendable {
     case .noStateProven: "the files prove no state complete that the cluster had"
     case .unprovenSource(let path):
       "\(shown(path)) has later writes, and nothing proves whether it is of this history"
+    case .behindBackup(let path):
+      "the files of this member are sound, but \(shown(path)) has writes that the members lack"
     case .historiesDiffer:
       "the files of this member are sound, but the members do not have the same committed writes"
     case .undecided(let loss) where loss.keys.isEmpty:
@@ -120,10 +124,16 @@ package enum RepairRefusal: Error, Sendable {
       return "name a backup or another member, too: \(repair.adding(digests + ["OTHER"]).text); "
         + "or put the key again with etcdctl, and delete the digest"
     case .noStateProven:
-      return "name a backup, too; or keep the most data, without --consistent: \(repair.text)"
+      let hasBackup = plan.otherReports.contains { $0.kind == .backup && $0.verdict != .errors }
+      return (hasBackup ? "restore a backup with `assay snap restore`" : "name a backup, too")
+        + "; or keep the most data, without --consistent: "
+        + repair.adding(plan.otherReports.map(\.path)).text
     case .unprovenSource(let other):
       let diff = ShellCommand(["assay", "diff", path, other]).text
       return "compare the keys: \(diff); then repair the one to keep, without the other"
+    case .behindBackup:
+      let command = repair.adding(plan.otherReports.map(\.path) + ["--alone"]).text
+      return "let it go on alone with these writes, and then add the others anew: \(command)"
     case .historiesDiffer:
       return "give all of them to `assay verify`, which shows the keys that only each has. To keep "
         + "the history of this member, let it go on alone: \(alone)"

@@ -46,7 +46,7 @@ package enum RepairStep: Equatable, Sendable {
   /// Writes a database with the newest value of each key that any page or entry has.
   case salvageKeys(count: Int)
   /// Takes the database with which a restore began the log, at the index that it gave it.
-  case restoreAgain(from: String, index: UInt64)
+  case restoreAgain(from: String, index: UInt64, bump: Int64)
   /// Takes records of the member's own log from other paths.
   case mendLog(from: [String])
   /// Lets a server compact a history that has gaps.
@@ -134,8 +134,9 @@ extension RepairStep {
     case .salvageKeys(let count):
       return
         "writes a database with the newest value that can be read of \(countedGrouped(count, "key"))"
-    case .restoreAgain(let path, let index):
+    case .restoreAgain(let path, let index, let bump):
       return "takes the database of \(shown(path)) as the one that was restored at entry \(index)"
+        + (bump > 0 ? ", with --bump-revision \(bump)" : "")
     case .mendLog(let paths): return "takes missing records of the WAL from \(listed(paths))"
     case .compact(let revision):
       return "lets etcd compact at revision \(revision) when it starts, which drops old versions"

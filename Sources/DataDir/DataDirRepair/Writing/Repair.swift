@@ -204,7 +204,10 @@ package struct Repair<Runner: WorkRunner>: Sendable {
     for entry in try fileSystem.list(source)
     where entry.status.kind == .file && entry.name.contains(".snap") {
       let path = source + "/" + entry.name
-      guard !plan.changes.hidden.contains(path) else { continue }
+      // The result has a pending `.snap.db` as its `db`.
+      guard !plan.changes.hidden.contains(path), path != details.1.layout.database?.path else {
+        continue
+      }
       try copy(path, to: target + "/" + entry.name, isShared: isShared)
     }
   }
@@ -300,6 +303,7 @@ extension DatabaseChange {
         RevisionKey(revision: Revision(main: revision)).encoded,
         for: .scheduledCompactRev
       )
+    case .bump(let revision): try edit.bump(to: revision)
     case .setPosition(let index, let term):
       try edit.put(index, for: .consistentIndex)
       if let term { try edit.put(term, for: .term) }

@@ -97,7 +97,8 @@ package struct ExportQuery {
 
   private func stored(_ layout: DataDirLayout, at revision: Int64?) throws -> ExportedKeys {
     try ExportedKeys(
-      ofDatabase: layout.path,
+      ofDatabase: layout.database != layout.lockedDatabase
+        ? layout.database?.path ?? layout.path : layout.path,
       interval,
       where: isWanted,
       at: revision,

@@ -58,7 +58,8 @@ package struct ExportedKeys {
     try rows.forEach(progress: progress) { row, value in
       guard row.main <= asked ?? .max else { return true }
       let key = value.extracting(row.view.key)
-      guard interval.contains(key), isWanted(key) else { return true }
+      // The row without a key, which `--bump-revision` writes, is no key of a client.
+      guard key.byteCount > 0, interval.contains(key), isWanted(key) else { return true }
       let bytes = key.array()
       found[bytes] =
         row.at.isTombstone ? nil : Key(bytes: bytes, modified: row.at.revision, place: row.place)
@@ -96,7 +97,9 @@ package struct ExportedKeys {
     (revision, index, databasePath) = (state.revision, state.index, state.basePath)
     var found: [Key] = []
     state.forEachKey(in: interval) { key, modified in
-      if isWanted(key.rawSpan) { found.append(Key(bytes: key, modified: modified, place: nil)) }
+      if !key.isEmpty, isWanted(key.rawSpan) {
+        found.append(Key(bytes: key, modified: modified, place: nil))
+      }
     }
     keys = found
     read = { try state.pair(of: $0.bytes) }

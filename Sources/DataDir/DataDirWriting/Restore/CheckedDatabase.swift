@@ -28,8 +28,11 @@ package struct CheckedDatabase: Sendable {
   /// Errors of a database that lacks rows, and that etcd serves nevertheless.
   package static let missingRows: [Problem] = [.rowChain, .changeNumbers, .missingRevisions]
 
-  /// Errors of rows that the log proves wrong.
-  package static let refutedRows: [Problem] = [.rowChanged, .rowLost, .rowUnmade, .writeLost]
+  /// Errors of rows that another file of the member contradicts.
+  fileprivate static let refutedRows: [Problem] = [
+    .rowChanged, .rowLost, .rowUnmade, .writeLost, .receivedDatabaseUnused, .databaseUnrestored,
+    .writesSkipped, .surplusRevisions, .rowsUnlogged,
+  ]
 
   /// Checks a database.
   ///
@@ -57,7 +60,8 @@ package struct CheckedDatabase: Sendable {
     self.layout = layout
     guard let part = layout.database else { throw DatabaseRefusal.noDatabase(path: path) }
     self.path = part.path
-    lock = try Self.locked(part.path, on: fileSystem)
+    let locked = layout.lockedDatabase?.path ?? part.path
+    lock = try Self.locked(try fileSystem.exists(locked) ? locked : part.path, on: fileSystem)
     let report =
       dropsLog
       ? try ReplayAudit(fileSystem, runner: runner, progress: progress).verify(
@@ -75,8 +79,9 @@ package struct CheckedDatabase: Sendable {
       if finding.isOne(of: accepted) { return false }
       return switch finding.problem.layer {
       case .bolt, .mvcc: finding.severity == .error
+      case .snap where finding.refutesRows: !acceptsLoss
       case .snap: layout.kind == .backup && finding.severity == .error && !ignoresChecksum
-      case .cross: finding.isOne(of: Self.refutedRows) && finding.severity == .error && !acceptsLoss
+      case .cross: finding.refutesRows && !acceptsLoss
       case .wal, .members: false
       }
     }
@@ -149,4 +154,9 @@ package enum DatabaseRefusal: Error, Sendable {
   case inUse(path: String)
   /// The database is damaged.
   case damaged(Finding)
+}
+
+extension Finding {
+  /// Whether another file of the member contradicts rows that are well-formed.
+  package var refutesRows: Bool { severity == .error && isOne(of: CheckedDatabase.refutedRows) }
 }

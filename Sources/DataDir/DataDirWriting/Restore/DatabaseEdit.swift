@@ -79,6 +79,17 @@ package struct DatabaseEdit {
     try put((0..<8).map { UInt8(truncatingIfNeeded: number >> UInt64(56 - 8 * $0)) }, for: key)
   }
 
+  /// Writes a row without a key at a new revision, and schedules the compaction of all others.
+  ///
+  /// The member carries out the compaction when it starts.
+  ///
+  /// > Source: formats.md §4.4; `modifyLatestRevision` in `etcdutl/snapshot`.
+  package func bump(to main: Int64) throws(BoltStoreError) {
+    let key = RevisionKey(revision: Revision(main: main, sub: 0)).encoded
+    try put([], for: key, in: .key)
+    try put(key, for: .scheduledCompactRev)
+  }
+
   /// Opens a database, runs a body that changes it, and commits.
   ///
   /// - Throws: ``MemberFilesError/database(_:)``; the database is then as before, or unknown after

@@ -166,24 +166,13 @@ package struct MemberRestore<Runner: WorkRunner> {
         throw RestoreError.revisionTooHigh
       }
       summary.revision = last + revisionBump
-      try raiseRevision(of: database, to: summary.revision)
+      try DatabaseEdit.run(on: database, of: fileSystem) { edit throws(BoltStoreError) in
+        try edit.bump(to: last + revisionBump)
+      }
     }
     try MemberFiles(of: member.id, in: cluster.members, release: source.release)
       .write(to: path, walPath: walPath, on: fileSystem)
     return summary
-  }
-
-  /// Writes a row without a key at the new revision, and schedules the compaction of all others.
-  ///
-  /// The member carries out the compaction when it starts.
-  ///
-  /// > Source: formats.md §4.4; `modifyLatestRevision` in `etcdutl/snapshot`.
-  private func raiseRevision(of database: String, to main: Int64) throws(MemberFilesError) {
-    let key = RevisionKey(revision: Revision(main: main, sub: 0)).encoded
-    try DatabaseEdit.run(on: database, of: fileSystem) { edit throws(BoltStoreError) in
-      try edit.put([], for: key, in: .key)
-      try edit.put(key, for: .scheduledCompactRev)
-    }
   }
 
   /// Returns whom the new files belong to: the owner of the directory that they are written to, or

@@ -176,6 +176,17 @@ extension Problem {
     traits: .spoilsDatabase,
     redacts: .details
   )
+  /// M10: Kubernetes has seen revisions that the database has not reached.
+  package static let revisionBelowCompactions = Problem(
+    "mvcc.revision-behind-cluster",
+    "M10",
+    "Kubernetes compacts at revisions that this member has not reached",
+    .warning,
+    .mvcc,
+    consequence: "the member has probably missed writes, and serves other data than the others",
+    evidence: .stage(70, reliesOn: [.content, .log]),
+    redacts: .details
+  )
   /// M10: the database has more revisions than the log has changes.
   package static let revisionAboveLog = Problem(
     "mvcc.revision-too-high",

@@ -71,6 +71,17 @@ extension Problem {
     references: ["etcd#15699", "etcd#13509"],
     redacts: .details
   )
+  /// A backup has entries that a quorum of the members lacks.
+  package static let behindBackup = Problem(
+    "members.behind-backup",
+    "N3",
+    "backup has writes that the members lack",
+    .error,
+    .members,
+    consequence: "etcd starts without the writes that only the backup has, as after a disk or a "
+      + "virtual machine was rolled back",
+    redacts: .details
+  )
   /// An older state of a member, whose newer state is in another directory.
   package static let olderCopy = Problem(
     "members.older-copy",

@@ -101,6 +101,23 @@ extension Problem {
     traits: .rowsBeyondLog,
     redacts: .key
   )
+  /// C8: a restore has made the log, but not the database.
+  package static let databaseUnrestored = Problem(
+    "cross.unrestored-database",
+    "C8",
+    "the WAL is from a restore, and the database from before it",
+    .error,
+    .cross,
+    consequence: "etcd skips the entries up to the consistent index, which is one of the old "
+      + "cluster: it serves without the writes since the restore",
+    evidence: .stage(
+      58,
+      loses: [.members, .index, .history, .log],
+      reliesOn: [.database, .pages]
+    ),
+    traits: .spoilsDatabase,
+    redacts: .key
+  )
   /// C8: the log does not name its member or its cluster.
   package static let memberUnnamed = Problem(
     "member.zero-id",

@@ -170,7 +170,7 @@ extension DataLoss {
           : ": keys that they created are missing, and they may have changed any of "
             + countedGrouped(count, "older key"))
     case .unreadableRows(let ranges):
-      "what cannot be read of \(Self.text(ranges)), because pages are damaged"
+      "what cannot be read of \(Self.text(ranges)), because pages are damaged or gone"
     case .rows(let path): "rows that \(shown(path)) has"
     case .keptRows(let doubt): "rows \(doubt.text)"
     case .bucket(.alarm): "an alarm, which etcd raises again if its cause remains"
@@ -230,6 +230,23 @@ extension DataLoss.Doubt {
     case .contradicted: "that the WAL or their other versions contradict"
     case .unwritten: "that a disk which has lost the end of the WAL may have written only in part"
     case .disputed: "that another source has otherwise"
+    }
+  }
+}
+
+extension [DataLoss] {
+  /// The same for people to read: one loss for all small buckets of which nothing is known.
+  package var condensed: [DataLoss] {
+    let nouns: [(bucket: EtcdBucket, noun: String)] = [
+      (.lease, "leases"), (.authUsers, "users"), (.authRoles, "roles"), (.auth, "auth settings"),
+      (.alarm, "alarms"), (.members, "the member list"),
+    ]
+    let found = nouns.map { (loss: DataLoss(.mayBeLost, .bucket($0)), noun: $1) }
+      .filter { contains($0.loss) }
+    guard found.count > 1 else { return self }
+    let all = DataLoss(.mayBeLost, .told("changes of " + listed(found.map(\.noun))))
+    return compactMap { loss in
+      loss == found[0].loss ? all : found.contains { $0.loss == loss } ? nil : loss
     }
   }
 }

@@ -96,7 +96,7 @@ extension RecoveryStep {
     let exitsWithOne = isRepair || purpose == .dropAbsentVoters
     let end = isLast ? "" : exitsWithOne ? " || test $? = 1" : command.isList ? " || exit" : ""
     let status = exitsWithOne && isLast ? " (status 1 means success)" : ""
-    let remarks = losses.map { "LOSES \($0.clause)\($0.keyNote)" } + choices
+    let remarks = losses.condensed.map { "LOSES \($0.clause)\($0.keyNote)" } + choices
     return form.wrap(label + purpose.text + status + hintText, after: "  # ", then: "  # ")
       + remarks.flatMap { form.wrap($0, after: "  # ", then: "  #   ") }
       + ["  " + command.text + end]

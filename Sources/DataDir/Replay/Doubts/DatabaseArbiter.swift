@@ -1,5 +1,6 @@
 internal import Applying
 internal import ByteCoding
+internal import DataDirReading
 internal import EtcdMessages
 internal import SchemaFormat
 

@@ -49,6 +49,8 @@ extension ReplayContext {
     let tail = origins.unmadeTail(isFounding: survey.reachesBack, admitsAll: admitsAll)
     if isReached, let later = try lastEntry(making: tail, after: last, &search.origins) {
       (report.staleIndex, report.provenIndex) = (last, later)
+    } else {
+      report.hasUnmadeTail = isReached && !tail.isEmpty
     }
     return report
   }

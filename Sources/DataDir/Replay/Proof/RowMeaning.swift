@@ -1,7 +1,8 @@
 internal import Applying
 internal import ByteCoding
+internal import DataDirReading
 internal import EtcdMessages
-package import ProtoWire
+internal import ProtoWire
 internal import SchemaFormat
 
 /// Compares a row of a small bucket with that of the replay, where bytes may differ without damage.
@@ -129,12 +130,5 @@ struct RowMeaning {
     else { return false }
     one.ttl = other.ttl
     return one == other
-  }
-}
-
-extension ProtoMessage {
-  /// Decodes the value of a row; nil if it is damaged, which the checks of the database report.
-  package init?(ifValid value: [UInt8]) {
-    do throws(ProtoError) { try self.init(decoding: value.rawSpan) } catch { return nil }
   }
 }

@@ -63,6 +63,8 @@ package struct ReplayReport: Sendable {
   var lostWrites: [LostWrite] = []
   /// Whether a restore has made the log, and no row is from one of its entries.
   var isRestoreUnused = false
+  /// Whether rows that no entry writes follow the last one that seems to be from the log.
+  var hasUnmadeTail = false
   /// Set if the log begins with entry 1, and the database began elsewhere.
   var unlogged: UnloggedRows?
   /// The first rows of bucket `key` that differ, without their contents.

@@ -37,7 +37,7 @@ package final class FrozenFileSystem: Sendable {
     progress: any ProgressSink,
     database: (() throws -> any ReadableFile)? = nil
   ) throws {
-    let copier = layout.database.map { DatabaseCopier($0.path, on: base, progress: progress) }
+    let copier = layout.lockedDatabase.map { DatabaseCopier($0.path, on: base, progress: progress) }
     let member = try PinnedMember(layout, on: base) {
       try database.map { try MaskedFile(withoutFreePages: $0()) } ?? copier?.copy()
     }
@@ -57,7 +57,8 @@ package final class FrozenFileSystem: Sendable {
     // A defragmentation closes the database for a moment, but the last segment stays locked.
     let segment = try layout.wal.flatMap { try PinnedFile.paths(in: $0.path, on: base) }?
       .last { $0.hasSuffix(".wal") }
-    for path in [layout.database?.path, segment].compactMap({ $0 }) where try base.exists(path) {
+    for path in [layout.lockedDatabase?.path, segment].compactMap({ $0 })
+    where try base.exists(path) {
       guard try base.lockHolders(of: path).contains(where: { $0.mode == .exclusive }) else {
         continue
       }
@@ -98,7 +99,7 @@ package final class FrozenFileSystem: Sendable {
   /// - Returns: False if the server is idle, or has not committed within two minutes.
   /// - Throws: `FileError` if a file cannot be read.
   package func awaitCommit(of layout: DataDirLayout) throws -> Bool {
-    guard let path = layout.database?.path,
+    guard let path = layout.lockedDatabase?.path,
       let index = try CommitMarks(of: try open(path))?.consistentIndex
     else { return false }
     let watch = Stopwatch()
@@ -126,7 +127,7 @@ package final class FrozenFileSystem: Sendable {
     of layout: DataDirLayout,
     _ body: () throws -> Value?
   ) throws -> Value? {
-    guard let path = layout.database?.path, let original = try file(path)?.content,
+    guard let path = layout.lockedDatabase?.path, let original = try file(path)?.content,
       let changed = try MaskedFile(original, consistentIndex: index)
     else { return nil }
     frozen.withLock { $0.files[Self.normalized(path)]?.content = changed }

@@ -43,7 +43,7 @@ struct PinnedMember {
     for attempt in 1...Int(Self.patienceSeconds) {
       if attempt > 1 { SystemThread.sleep(seconds: 1) }
       earlier = try openAll()
-      database = try layout.database.flatMap { try PinnedFile($0.path, on: disk) }
+      database = try layout.lockedDatabase.flatMap { try PinnedFile($0.path, on: disk) }
       guard database?.content != nil, let copy = try copyDatabase() else { break }
       database?.content = copy
       index = try CommitMarks(of: copy)?.consistentIndex

@@ -45,6 +45,7 @@ package struct MVCCCheck {
     checkNewerOrphans()
     checkRevisionAgainstLog()
     checkLastWrites()
+    checkCompactions()
     summarize()
     return result
   }

@@ -1,0 +1,89 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import Findings
+internal import Histories
+internal import SchemaFormat
+
+/// A database without a WAL that goes on after the WAL of every named member.
+package struct LaterBackup: Equatable, Sendable {
+  /// Its position on the command line.
+  package var place: Int
+  /// Whether a row or an entry shows that it is of the members' history.
+  package var isProven: Bool
+  /// Whether so many sound voters lack its writes that no quorum can have them.
+  package var isAheadOfQuorum: Bool
+}
+
+extension Comparison {
+  /// Warns of backups that have left the members' history inside their WAL, and so not at a restore.
+  ///
+  /// - Throws: `FileError` if a file can no longer be read.
+  mutating func checkForkedBackups() throws {
+    guard let member = grouping.places.map({ members[$0] }).first(where: \.isSound) else { return }
+    for place in members.indices
+    where grouping.standings[place] == .database && members[place].hasSoundDatabase {
+      let kinship = try Kinship(member.witnesses, members[place].witnesses)
+      guard kinship.kind == .forked, let shared = kinship.sharedRevision,
+        let row = try members[place].witnesses.rows().rows.last(where: {
+          $0.sum.main <= shared && !$0.isTombstone
+        }),
+        try member.witnesses.log().writes.contains(where: { $0.content == row.content })
+      else { continue }
+      report.findings.append(
+        Finding(
+          .behindBackup,
+          at: Place(file: members[place].path),
+          observed: "other writes after revision \(shared)",
+          expected: "those of \(member.path)",
+          severity: .warning,
+          consequence: "the members were rolled back, and have taken other writes since; "
+            + "`assay diff` lists the keys"
+        )
+      )
+    }
+  }
+
+  /// Finds the newest backup that the members have not reached (N3).
+  ///
+  /// - Throws: `FileError` if a file can no longer be read.
+  mutating func checkBackups() throws {
+    let logs = grouping.places.map { members[$0] }
+    guard let last = logs.map({ max($0.lastEntry.index, $0.appliedIndex) }).max() else { return }
+    // An index alone may be one from before a restore.
+    let revision = logs.compactMap(\.database?.revision).max() ?? .max
+    // A stored digest is as old as it is; the member has gone on since.
+    let soundCount = grouping.places.count {
+      grouping.standings[$0] == .voter && members[$0].isSound
+        && members[$0].witnesses.report?.origin?.isConnected != false
+    }
+    let isAheadOfQuorum =
+      soundCount > 0 && grouping.roster.voters.count - soundCount < grouping.roster.quorumCount
+    let found = try members.enumerated().compactMap { place, backup -> LaterBackup? in
+      guard grouping.standings[place] == .database, backup.hasSoundDatabase,
+        backup.damagedLayers.isDisjoint(with: [.snap]), backup.appliedIndex > last
+      else { return nil }
+      let uses = try logs.flatMap { try Lineage($0.witnesses, [backup.witnesses]).relatives }.map(
+        \.use
+      )
+      guard uses.allSatisfy({ $0 == .everything || $0 == .unproven }),
+        case let isProven = uses.contains(.everything),
+        try isProven || backup.witnesses.isLater(thanEntry: last, revision: revision)
+      else { return nil }
+      return LaterBackup(place: place, isProven: isProven, isAheadOfQuorum: isAheadOfQuorum)
+    }
+    report.laterBackup = found.max {
+      members[$0.place].appliedIndex < members[$1.place].appliedIndex
+    }
+    guard let later = report.laterBackup, isAheadOfQuorum else { return }
+    add(
+      .behindBackup,
+      later.place,
+      index: members[later.place].appliedIndex,
+      observed: "entries up to \(members[later.place].appliedIndex)",
+      expected: "at most \(last), the last entry of \(paths(grouping.places))",
+      consequence: later.isProven
+        ? nil : "if it is of their history, etcd starts without the writes that only it has"
+    )
+  }
+}

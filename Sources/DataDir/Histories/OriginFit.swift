@@ -1,0 +1,127 @@
+internal import DataDirCheck
+internal import SchemaFormat
+
+/// How well the transactions of a restored member fit a database that it may have begun with.
+///
+/// Kubernetes changes a key only if its `mod_revision` is the one that it has read. So the first
+/// change of a key names a row of the backup, and the second one the revision that the first has got:
+///
+///     backup at revision 200     a at 180, b at 195
+///     WAL                        put a if 180     put b if 195     put a if 201
+///
+/// An earlier or later backup has some of these rows too, but would not have given 201 to `a`.
+package struct OriginFit: Sendable {
+  /// Number of transactions that expect a row of the database.
+  private(set) var storedCount = 0
+  /// Number of those that expect a row which an earlier entry makes on top of it.
+  private var madeCount = 0
+  private var failedCount = 0
+  /// Number of the failed ones that expect a later revision, which no conflict of clients explains.
+  private var aheadCount = 0
+  /// Whether an entry writes the last put of the database, as in a backup from after the restore.
+  private var endsInLog = false
+  /// Index of the first entry that changes a row of the database.
+  private(set) var firstIndex = UInt64.max
+  /// The `--bump-revision` of the restore; 0 for none.
+  package private(set) var bump: Int64 = 0
+  /// The bump that would explain the first revision which no entry can have reached without one.
+  private var neededBump: Int64?
+
+  /// The higher, the more likely the database is the one.
+  package var score: Int { storedCount + madeCount - failedCount }
+
+  /// Whether the database has the rows and the revision with which the WAL began.
+  ///
+  /// A twin cluster may have written a few keys at the same revisions, and any revision fits some bump.
+  package var isProven: Bool {
+    let count = storedCount + madeCount
+    return bump == 0 && min(storedCount, madeCount) >= 2 && count >= 16
+      && count > max(failedCount, 8 * aheadCount) && !endsInLog
+  }
+
+  /// Compares a database with a WAL; nil unless the first is sound and a restore began the second.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  /// - Complexity: O(*n*) in the rows and writes
+  package init?(_ database: Witnesses, under member: Witnesses) throws {
+    let log = try member.log()
+    guard let start = log.restoreIndex, let run = log.runs.first, run.lowerBound <= start + 1,
+      try database.isSound(), case let revision = try database.revision(), revision < .max / 2
+    else { return nil }
+    let (rows, writes) = (
+      try database.rows().rows, log.writes.prefix { $0.index <= run.upperBound }
+    )
+    self.init(writes, on: rows, at: revision, bump: 0)
+    guard let neededBump else { return }
+    let bumped = Self(writes, on: rows, at: revision, bump: neededBump)
+    if bumped.madeCount > max(madeCount, 1) { self = bumped }
+  }
+
+  private init(
+    _ writes: ArraySlice<WitnessWrite>,
+    on rows: [WitnessRow],
+    at start: Int64,
+    bump: Int64
+  ) {
+    self.bump = bump
+    let last = rows.last { $0.isReached && !$0.isTombstone }
+    endsInLog = writes.contains { $0.content == last?.content }
+    var keys = ModRevisions(rows, at: start + bump)
+    for write in writes {
+      guard let expected = write.expectedRevision, let own = keys[write.content.key] else {
+        keys.apply(write, isCertain: write.condition == .always)
+        continue
+      }
+      guard own == expected else {
+        failedCount += 1
+        if expected > own { aheadCount += 1 }
+        if own > start, expected > start + Int64(writes.count), expected < .max / 2 {
+          neededBump = neededBump ?? expected - own
+        }
+        continue
+      }
+      if own > start {
+        madeCount += 1
+      } else if own > 0 {
+        (storedCount, firstIndex) = (storedCount + 1, min(firstIndex, write.index))
+      }
+      keys.apply(write, isCertain: true)
+    }
+  }
+}
+
+/// The `mod_revision` of each key while writes are applied, as far as their outcomes are certain.
+private struct ModRevisions {
+  private var keys: [UInt64: (revision: Int64?, lease: Int64)] = [:]
+  /// The keys that each lease has had.
+  private var leased: [Int64: [UInt64]] = [:]
+  /// The current revision; nil after an entry that may or may not have made one.
+  private var revision: Int64?
+  private var lastIndex: UInt64 = 0
+
+  init(_ rows: [WitnessRow], at revision: Int64) {
+    self.revision = revision
+    for row in rows where row.isReached {
+      keys[row.content.key] = row.isTombstone ? nil : (row.sum.main, row.lease)
+      if row.lease != 0 { leased[row.lease, default: []].append(row.content.key) }
+    }
+  }
+
+  /// 0 for a key that does not exist; nil if it is not known.
+  subscript(key: UInt64) -> Int64? { keys[key, default: (0, 0)].revision }
+
+  mutating func apply(_ write: WitnessWrite, isCertain: Bool) {
+    let key = write.content.key
+    guard isCertain, write.kind != .range else { return (revision, keys[key]) = (nil, (nil, 0)) }
+    let isPut = write.kind == .put || write.kind == .update
+    let changed =
+      write.kind == .revocation
+      ? (leased.removeValue(forKey: write.lease) ?? []).filter { keys[$0]?.lease == write.lease }
+      : isPut || keys[key] != nil ? [key] : []
+    if !changed.isEmpty, write.index != lastIndex {
+      (revision, lastIndex) = (revision.map { $0 + 1 }, write.index)
+    }
+    for key in changed { keys[key] = isPut ? (revision, write.lease) : nil }
+    if isPut, write.lease != 0 { leased[write.lease, default: []].append(key) }
+  }
+}

@@ -1,0 +1,84 @@
+internal import DataDirCheck
+internal import SchemaFormat
+
+/// How a database stands to the restore that began the WAL beside it.
+extension Witnesses {
+  /// Returns whether the database is sound, and no put of the log has made any of its rows.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func hasNoRowOfItsLog() throws -> Bool {
+    let puts = Set(try log().writes.lazy.filter { $0.kind == .put }.map(\.content))
+    return try !puts.isEmpty && isSound() && !rows().rows.contains { puts.contains($0.content) }
+  }
+
+  /// Returns the puts that no entry writes, after the last row that the log must have made.
+  ///
+  /// An old row can have the content of a put that has failed, but no client expects an even older
+  /// revision again and again.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func rowsAfterLog() throws -> [WitnessRow] {
+    let (log, rows) = (try log(), try rows().rows.filter { $0.isReached && !$0.isTombstone })
+    guard let run = log.runs.last, run.contains(consistentIndex ?? 0) else { return [] }
+    let writes = log.writes.filter { run.contains($0.index) }
+    let expected = Dictionary(writes.lazy.map { ($0.content, $0.expectedRevision ?? 0) }) { $1 }
+    let made = rows.filter { row in
+      expected[row.content].map { $0 > 0 && $0 < row.sum.main } ?? false
+    }
+    guard made.count >= 8, let last = made.last else { return [] }
+    let updated = Set(writes.lazy.filter { $0.kind == .update }.map(\.content.key))
+    return rows.filter {
+      $0.revision > last.revision && expected[$0.content] == nil
+        && !updated.contains($0.content.key)
+    }
+  }
+
+  /// Returns the revisions that the database may have had when a restore began its log.
+  ///
+  /// - Returns: nil if no restore did, or if the rows do not tell.
+  func revisionAtRestore() throws -> ClosedRange<Int64>? {
+    let log = try log()
+    guard let start = log.restoreIndex, let run = log.runs.first, run.lowerBound <= start + 1
+    else { return nil }
+    let writes = log.writes.prefix { $0.index <= run.upperBound }
+    let places = Dictionary(writes.indices.lazy.map { (writes[$0].content, $0) }) { first, _ in
+      first
+    }
+    let rows = try rows().rows.filter { $0.isIntact && !$0.isTombstone }
+    // A put may repeat what the backup had, so the rows of the log are the last ones.
+    let logged = rows.reversed().prefix { places[$0.content] != nil }
+    guard
+      let first = logged.min(by: {
+        (places[$0.content] ?? 0, $1.sum.main) < (places[$1.content] ?? 0, $0.sum.main)
+      }),
+      let place = places[first.content]
+    else {
+      let hasNone = !writes.contains { $0.index <= consistentIndex ?? .max }
+      let showsEnd = try self.rows().shown.last?.upperBound == RowWitnesses.end && !damage.hidesEnds
+      return try hasNone && (!isDamaged || showsEnd) && !rows.isEmpty
+        ? revision()...revision() : nil
+    }
+    let earlier = writes[..<place].filter { $0.index < writes[place].index }
+    let certain = earlier.filter { $0.kind == .put && $0.succeeds(at: -1) == true }
+    let counts = [earlier, log.mayRefuse ? [] : certain].map { Int64(Set($0.map(\.index)).count) }
+    return first.sum.main - 1 - counts[0]...first.sum.main - 1 - counts[1]
+  }
+
+  /// Returns whether the database is from before the restore that began the WAL beside it.
+  ///
+  /// Its consistent index is then one of the old cluster, and a server skips the entries up to it.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func isOlderThanRestore() throws -> Bool {
+    guard let index = consistentIndex, let fit = try OriginFit(self, under: self),
+      case let log = try log(), try hasNoRowOfItsLog() || fit.isProven
+    else { return false }
+    if fit.isProven { return fit.firstIndex <= index }
+    // Up to the end of the WAL, the replay names each write that is missing.
+    guard index > log.runs.last?.upperBound ?? 0, try !log.mayRefuse && !mayRefuse() else {
+      return false
+    }
+    return fit.storedCount >= 2
+      || compactRevision == 0 && log.entries.contains(where: \.isCertainPut)
+  }
+}

@@ -1,0 +1,134 @@
+import Foundation
+import TestRunning
+import TestSupport
+import Testing
+import ToolDriver
+
+/// Sound files of real etcd that are from different times.
+@Suite(.deadline)
+struct MixedOriginTests {
+  @Test(arguments: MixedOutage.all)
+  func `one repair gives back every acknowledged key`(outage: MixedOutage) throws {
+    let desk = try Desk(outage.setup)
+    let words = outage.arguments.split(separator: " ").filter { $0.first != "-" }
+    #expect(try desk.run("assay verify \(words.joined(separator: " "))").status == 4)
+    let repair = try desk.run("assay repair \(outage.arguments) --output out")
+    try #require(repair.status == 1, "\(repair)")
+    #expect(try desk.keys(of: "out") == desk.run("cat \(outage.ledger)").output)
+    let second = try desk.run("assay repair out \(words.dropFirst().joined(separator: " "))")
+    #expect(second.status == 0, "\(second)")
+  }
+
+  @Test func `members that are older than a backup are not told to start`() throws {
+    let desk = try Desk(MixedOutage.unpack("three"))
+    let command = "assay repair m1 m2 m3 later.db --alone"
+    for verb in ["verify", "repair"] {
+      let run = try desk.run("assay \(verb) m1 m2 m3 later.db")
+      #expect(run.status == 4 && run.output.contains(command), "\(run)")
+    }
+    #expect(try desk.run(command + " --accept-loss --output out").status == 1)
+    #expect(try desk.keys(of: "out") == desk.run("cat later.tsv").output)
+  }
+
+  @Test func `one member of three may lag behind a backup, which its way out then names`() throws {
+    let run = try Desk(MixedOutage.unpack("three")).run("assay verify m1 later.db")
+    #expect(run.status == 0 && run.output.contains("assay repair m1 later.db --alone"), "\(run)")
+  }
+
+  @Test func `a newer backup without a common row is offered, and never passed over`() throws {
+    let desk = try Desk(MixedOutage.unpack("rolled"))
+    let run = try desk.run("assay verify old compacted.db")
+    #expect(run.status == 4)
+    let command = try #require(run.output.firstMatch(of: /`(assay snap restore[^`]*)`/)).1
+    #expect(try desk.run(String(command)).status == 0)
+    #expect(try desk.keys(of: "NEW") == desk.run("cat compacted.tsv").output)
+    let text = try desk.run("rm -r old/member/wal; assay verify old compacted.db").output
+    #expect(text.contains("assay repair old compacted.db --in-place"), "\(text)")
+  }
+
+  @Test func `a restored member is healthy beside the backups that it has abandoned`() throws {
+    let desk = try Desk(MixedOutage.unpack("restored"))
+    let run = try desk.run("assay verify aged aged.db backups")
+    #expect(run.status == 0 && run.output.contains("aged was restored from it"), "\(run)")
+    #expect(run.output.ranges(of: /[├└]─/).count == 2, "\(run)")
+    #expect(try desk.run("assay repair aged backups").status == 0)
+  }
+
+  @Test func `a WAL is not dropped in silence for a database without any of its rows`() throws {
+    let desk = try Desk(
+      MixedOutage.unpack("restored") + " && cp backups/*-late.db young/member/snap/db"
+    )
+    let text = try desk.run("assay repair young").output
+    #expect(text.contains("LOSES perhaps entries 1 to 52 of the WAL; 26 keys"), "\(text)")
+  }
+
+  @Test(arguments: [("copied-origin", "m"), ("copied-twin", "m early.db")])
+  func `after writes on a wrong database, each key that is not as acknowledged is named`(
+    folder: String,
+    paths: String
+  ) throws {
+    let desk = try Desk(MixedOutage.unpack(folder))
+    let plan = try desk.run("assay repair \(paths) --accept-loss --output out -w json").output
+    let lines = try [desk.keys(of: "out"), desk.run("cat end.tsv").output].map {
+      Set($0.split(separator: "\n"))
+    }
+    let wrong = lines[0].symmetricDifference(lines[1]).map { $0.prefix { $0 != "\t" } }
+    #expect(!lines[0].isDisjoint(with: lines[1]))
+    #expect(wrong.filter { !plan.contains("\"\($0)\"") } == [])
+  }
+
+  @Test(arguments: ["export m", "snap backup m b.db", "snap restore m --data-dir r"])
+  func `no command ends with 0 on the database of a twin`(command: String) throws {
+    #expect(try Desk(MixedOutage.unpack("copied-twin")).run("assay " + command).status == 4)
+  }
+
+  @Test func `a WAL from before a restore is an error beside the restored database`() throws {
+    let run = try Desk(MixedOutage.unpack("old-wal")).run("assay verify m --wal-dir w -w json")
+    #expect(run.status == 4 && run.output.contains("replay.surplus-revisions"), "\(run)")
+  }
+
+  @Test(arguments: [("three-restored", "m1 m2 m3 early.db"), ("newer-tool", "m later.db")])
+  func `a restored member without a database loses nothing beside its backup`(
+    folder: String,
+    paths: String
+  ) throws {
+    let desk = try Desk(MixedOutage.unpack(folder))
+    let text = try desk.run("assay verify \(paths)").output
+    #expect(text.contains("assay repair m") && !text.contains("snap restore"), "\(text)")
+    #expect(try desk.run("assay repair \(paths) --output out").status == 1)
+    #expect(try desk.keys(of: "out") == desk.run("cat end.tsv").output)
+  }
+
+  @Test func `a member that has gone on after a rollback is warned of its backup`() throws {
+    let run = try Desk(MixedOutage.unpack("forked")).run("assay verify m early.db later.db")
+    #expect(run.status == 0 && run.output.contains("warning later.db: backup has writes"), "\(run)")
+  }
+
+  @Test func `an old backup that equals two databases hides no difference between them`() throws {
+    let flip = "LC_ALL=C sed -i s/val00250-/val00250+/ copy.db"
+    let desk = try Desk(
+      MixedOutage.unpack("rolled") + " && cp old/member/snap/db copy.db && \(flip)"
+    )
+    let run = try desk.run("assay verify old copy.db early.db")
+    #expect(run.status == 4 && run.output.contains("they differ from revision 251"), "\(run)")
+  }
+
+  @Test func `members that a forced start has left behind must not start again`() throws {
+    let text = try Desk(MixedOutage.unpack("three")).run("assay verify forced m2 m3").output
+    #expect(text.contains("Never start etcd on m2 and m3 again"), "\(text)")
+  }
+}
+
+extension Desk {
+  /// Returns the keys of a member with their values, as the lines of a ledger.
+  fileprivate func keys(of path: String) throws -> String {
+    struct Line: Decodable {
+      let text: String
+      let value: Data
+    }
+    return try run("assay export \(path)").output.split(separator: "\n").map {
+      let line = try JSONDecoder().decode(Line.self, from: Data($0.utf8))
+      return "\(line.text)\t\(String(decoding: line.value, as: UTF8.self))\n"
+    }.joined()
+  }
+}

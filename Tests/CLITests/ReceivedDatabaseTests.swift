@@ -1,0 +1,57 @@
+import TestRunning
+import TestSupport
+import Testing
+import ToolDriver
+
+/// Members that stopped while they installed a snapshot from the leader.
+@Suite(.deadline)
+struct ReceivedDatabaseTests {
+  private static let unpack = "tar -xzf '\(Repository.path("Fixtures/lost-rename.tar.gz"))'"
+  /// Without its last commit, the old database is as it was before the rename.
+  private static let pending =
+    unpack + " && cd cut/member/snap && dd if=db of=db bs=16 skip=257 seek=1 count=5 conv=notrunc"
+
+  /// The other members served 26 and 66 keys, and this one 1 and 41.
+  @Test(arguments: [("cut", 26), ("served", 66)])
+  func `a member that has lost the rename of a received database is not clean, and gets its keys`(
+    path: String,
+    keyCount: Int
+  ) throws {
+    let desk = try Desk(Self.unpack)
+    let run = try desk.run("assay verify \(path) -w json")
+    #expect(run.status == 4)
+    #expect(run.output.contains("snap.received-unused"))
+    #expect(try desk.run("assay repair \(path) --alone --accept-loss --output new").status == 1)
+    #expect(try desk.run("assay export new").output.split(separator: "\n").count == keyCount)
+  }
+
+  @Test(arguments: ["export served", "snap backup served b.db", "snap restore served --data-dir r"])
+  func `nothing is taken out of such a member with status 0`(command: String) throws {
+    let run = try Desk(Self.unpack).run("assay " + command)
+    #expect(run.status == 4 && (run.output + run.errors).contains("lacks the writes"), "\(run)")
+  }
+
+  @Test(arguments: [
+    "cp -R cut new", "assay snap backup cut new", "assay snap restore cut --data-dir new",
+    "assay repair cut --alone --accept-loss --output new",
+    "assay repair cut --alone --accept-loss --in-place; mv cut new",
+    "rm cut/member/snap/db; assay snap backup cut new",
+    // The WAL then ends before it has recorded the snapshot.
+    "truncate -s 1360 cut/member/wal/*; assay repair cut --alone --accept-loss --output new",
+  ])
+  func `a member has the keys of the database that it has yet to install`(command: String) throws {
+    let desk = try Desk(Self.pending)
+    let made = try desk.run(command)
+    let run = try desk.run("assay verify new")
+    #expect(run.status == 0 && run.output.contains("revision 27, 26 keys"), "\(made) \(run)")
+  }
+
+  @Test(arguments: ["db", "0000000000000026.snap.db"])
+  func `damage to either database of such a member is an error`(name: String) throws {
+    let desk = try Desk(
+      Self.pending + " && dd if=/dev/zero of=\(name) bs=4096 seek=2 count=3 conv=notrunc"
+    )
+    let run = try desk.run("assay verify cut")
+    #expect(run.status == 4 && run.output.contains("error   member/snap/\(name) page"), "\(run)")
+  }
+}
