@@ -99,9 +99,10 @@ struct MixedOriginTests {
     #expect(try desk.keys(of: "out") == desk.run("cat end.tsv").output)
   }
 
-  @Test func `a member that has gone on after a rollback is warned of its backup`() throws {
+  @Test func `a member that has gone on after a rollback is shown beside its backup`() throws {
     let run = try Desk(MixedOutage.unpack("forked")).run("assay verify m early.db later.db")
-    #expect(run.status == 0 && run.output.contains("warning later.db: backup has writes"), "\(run)")
+    #expect(run.status == 4 && run.output.contains("later.db: backup has writes"), "\(run)")
+    #expect(run.output.contains("Decide which history to keep"), "\(run)")
   }
 
   @Test func `an old backup that equals two databases hides no difference between them`() throws {

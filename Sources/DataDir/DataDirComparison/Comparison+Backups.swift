@@ -15,6 +15,18 @@ package struct LaterBackup: Equatable, Sendable {
   package var isAheadOfQuorum: Bool
 }
 
+extension Kinship {
+  /// Whether a member's WAL has the last put before the fork, as it has not after a restore.
+  ///
+  /// - Throws: `FileError` if a file can no longer be read.
+  func forks(_ backup: Witnesses, insideLogOf member: Witnesses) throws -> Bool {
+    guard kind == .forked, let shared = sharedRevision,
+      let row = try backup.rows().rows.last(where: { $0.sum.main <= shared && !$0.isTombstone })
+    else { return false }
+    return try member.log().writes.contains { $0.content == row.content }
+  }
+}
+
 extension Comparison {
   /// Warns of backups that have left the members' history inside their WAL, and so not at a restore.
   ///
@@ -24,11 +36,8 @@ extension Comparison {
     for place in members.indices
     where grouping.standings[place] == .database && members[place].hasSoundDatabase {
       let kinship = try Kinship(member.witnesses, members[place].witnesses)
-      guard kinship.kind == .forked, let shared = kinship.sharedRevision,
-        let row = try members[place].witnesses.rows().rows.last(where: {
-          $0.sum.main <= shared && !$0.isTombstone
-        }),
-        try member.witnesses.log().writes.contains(where: { $0.content == row.content })
+      guard let shared = kinship.sharedRevision,
+        try kinship.forks(members[place].witnesses, insideLogOf: member.witnesses)
       else { continue }
       report.findings.append(
         Finding(
@@ -37,8 +46,8 @@ extension Comparison {
           observed: "other writes after revision \(shared)",
           expected: "those of \(member.path)",
           severity: .warning,
-          consequence: "the members were rolled back, and have taken other writes since; "
-            + "`assay diff` lists the keys"
+          consequence: "unless the backup is damaged, the members were rolled back and have taken "
+            + "other writes since; `assay diff` lists the keys"
         )
       )
     }

@@ -120,7 +120,9 @@ extension [RowSide] {
   private func areBranches(_ one: Int, _ other: Int) throws -> Bool {
     let both = (self[one].source, self[other].source)
     guard both.0.layout.isSealable || both.1.layout.isSealable else { return false }
-    return try Kinship(both.0, both.1).kind != .same
+    let (member, backup) = both.0.layout.isSealable ? (both.1, both.0) : both
+    let kinship = try Kinship(member, backup)
+    return try kinship.kind != .same && !kinship.forks(backup, insideLogOf: member)
   }
 }
 
