@@ -3,6 +3,9 @@
 
 The library gets a journal, a transport and a clock of this adapter. It is written for TCP, so the
 adapter asks for ordered links.
+
+Its answers to AppendEntries have no term, so a leader counts those from one of its earlier terms,
+and commits without a quorum. The adapter drops such answers.
 """
 import importlib
 import json
@@ -76,7 +79,7 @@ class Node:
             self.stored, self.truncation = count, count + 1
 
     def send(self, peer: Any, message: Fields) -> bool:
-        body = library.pickle.dumps((self.raft.selfNode.id, message)).hex()
+        body = library.pickle.dumps((self.raft.selfNode.id, self.journal.getCurrentTerm(), message)).hex()
         facts = [message[name] for name in ("term", "prevLogIdx", "next_node_idx", "success") if name in message]
         label = " ".join(map(str, [message["type"][:6], *facts]))
         self.outbox.append({"to": peer.id, "label": label, "body": body})
@@ -90,8 +93,9 @@ class Node:
         elif op == "campaign" and not self.raft._isLeader():
             self.now += 2 * self.timeout + 1
         elif op == "step":
-            sender, message = library.pickle.loads(bytes.fromhex(line["body"]))
-            self.transport._onMessageReceived(library.Node(sender), message)
+            sender, term, message = library.pickle.loads(bytes.fromhex(line["body"]))
+            if message["type"] != "next_node_idx" or term == self.journal.getCurrentTerm():
+                self.transport._onMessageReceived(library.Node(sender), message)
         elif op == "propose" and "request" in line:
             self.raft._applyCommand(command(line["request"]), None)
         elif op == "transfer":
