@@ -51,6 +51,29 @@ private final class FaultyNode: RaftNode {
   }
 }
 
+/// Our own node, which asks no quorum for a read once it has begun a transfer.
+private final class CarelessAfterTransfer: RaftNode {
+  private let node: ReferenceNode
+  private var hasTransferred = false
+  private var reads: [UInt64] = []
+
+  init(_ settings: NodeSettings, _ disk: NodeDisk) throws {
+    node = try ReferenceNode(settings, disk)
+  }
+
+  func handle(_ input: NodeInput) throws {
+    if case .transfer = input { hasTransferred = true }
+    if hasTransferred, case .read(let number) = input { return reads.append(number) }
+    try node.handle(input)
+  }
+
+  func ready() throws -> NodeReady {
+    var ready = try node.ready()
+    for number in exchange(&reads, with: []) { ready.reads[number] = ready.commit }
+    return ready
+  }
+}
+
 @Suite(.deadline)
 struct NodeLawTests {
   private static let nodes = RaftNodeLaws.suite { try ReferenceNode($0, $1) }
@@ -62,6 +85,17 @@ struct NodeLawTests {
       .law
     let seed = UInt64.random(in: 0 ... .max)
     #expect(law.run(RunSettings(seed: seed, cases: 25)).isPassed, "laws '\(name)' --seed \(seed)")
+  }
+
+  @Test(arguments: [("reads", true), ("transfers", true), ("together", false)])
+  func `a fault between two features shows only if they are used together`(
+    part: String,
+    holds: Bool
+  ) throws {
+    let laws = RaftNodeLaws.suite { try CarelessAfterTransfer($0, $1) }.members
+    let law = try #require(laws.first { $0.name == "node \(part)" }).law
+    let report = law.run(RunSettings(seed: 1, cases: 15, shrinkRuns: 0))
+    #expect(holds ? report.isPassed : "\(report)".contains("linearizableReads"), "\(report)")
   }
 
   @Test(arguments: FaultyNode.Fault.allCases)

@@ -156,7 +156,7 @@ struct OtherRaftTests {
   {
     let run = try check("python3 '\(Self.example)'", "--cases", "20")
     #expect(run.status == 8 && run.output.hasPrefix("holds   logs"), "\(run)")
-    #expect(run.output.ranges(of: "not tried").count == 5, "\(run)")
+    #expect(run.output.ranges(of: "not tried").count == 6, "\(run)")
   }
 
   @Test(arguments: [

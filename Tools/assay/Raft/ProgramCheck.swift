@@ -18,9 +18,9 @@ extension Command {
       raft; their messages may have any format. A broken law is shrunk and drawn, and the exit
       status is then 4. The manual's page your-implementation.md describes the lines.
 
-      The laws are logs, reads, snapshots, changes, transfers and stability. Each says what its
-      cases have reached. A law whose feature the raft does not have is "not tried", and the exit
-      status is then 8. A first raft needs only `--law logs`.
+      The laws are logs, reads, snapshots, changes, transfers, stability, and together, which
+      mixes them. Each says what its cases have reached. A law whose feature the raft does not
+      have is "not tried", and the exit status is then 8. A first raft needs only `--law logs`.
       """,
     arguments: [program],
     options: checkOptions + [picture],
@@ -148,7 +148,7 @@ private struct ProgramCheck {
       }
     }
     if !open.isEmpty {
-      output.line("no law is broken in its first \(Self.firstCaseCount) cases")
+      output.line("no law is broken in its first \(Self.firstCaseCount) cases; more follow")
       output.flush()
     }
     for (law, var search) in open {

@@ -221,9 +221,10 @@ final class NodeGroup {
   func deliver(_ letter: Letter) throws { try prepareDelivery(of: letter)() }
 
   /// Delivers the late messages of a link; they have passed any partition before it began.
-  func release(from: Int, to: Int) throws {
+  func release(from: Int, to: Int, newestFirst: Bool = false) throws {
     guard nodes[to] != nil else { return }
-    for arrive in network.release(from: from, to: to).map(prepareArrival) { try arrive() }
+    let late = network.release(from: from, to: to)
+    for arrive in (newestFirst ? late.reversed() : late).map(prepareArrival) { try arrive() }
   }
 
   private func prepareDelivery(of letter: Letter) -> () throws -> Void {

@@ -9,14 +9,14 @@ struct NodeRecovery {
   /// Nodes that exchange messages without progress would need minutes to reach the last tick.
   private static let messageCountMax = 50_000
 
-  private let part: RaftNodeLaws.Part
+  private let parts: Set<RaftNodeLaws.Part>
   private let group: NodeGroup
   private let timeout: Int
   private var transferCount = 0
   private var isolationCount = 0
 
-  init(_ part: RaftNodeLaws.Part, _ group: NodeGroup) {
-    (self.part, self.group, timeout) = (part, group, group.settings.electionTicks)
+  init(_ parts: Set<RaftNodeLaws.Part>, _ group: NodeGroup) {
+    (self.parts, self.group, timeout) = (parts, group, group.settings.electionTicks)
   }
 
   /// Returns how often an event has happened in the group.
@@ -49,9 +49,9 @@ struct NodeRecovery {
       if asked.map({ $0.leader != leader || tick >= $0.tick + timeout }) ?? true {
         asked = (leader, tick)
         // A new node may ignore a snapshot whose configuration does not include it.
-        if part == .changes { try group.compact(leader) }
+        if parts.contains(.changes) { try group.compact(leader) }
         try group.propose(leader)
-        if part == .reads { try group.read(leader) }
+        if parts.contains(.reads) { try group.read(leader) }
         try group.exchangeMessages(rounds: 8)
       }
       if group.leader == leader, obstacle(toRequestsFrom: first) == nil { return leader }
@@ -93,15 +93,17 @@ struct NodeRecovery {
   /// Tries the feature of the law that only a healthy group can show.
   mutating func useFeature(of leader: Int) throws {
     let voters = group.nodes.indices
-    guard let follower = voters.first(where: { $0 != leader }) else { return }
-    if part == .transfers {
+    guard !parts.contains(.changes), let follower = voters.first(where: { $0 != leader }) else {
+      return
+    }
+    if parts.contains(.transfers) {
       // Without the transfer, a healthy group would keep its leader.
       try group.transfer(by: leader, to: follower)
       try group.exchangeMessages(rounds: 8)
       for _ in 0..<2 * timeout where group.leader != follower { try group.pass() }
       if group.leader == follower { transferCount += 1 }
       try serve()
-    } else if part == .stability, voters.count > 2 {
+    } else if parts.contains(.stability), voters.count > 2 {
       try checkStability(of: leader, cuttingOff: follower)
       isolationCount += 1
     }
@@ -118,6 +120,11 @@ struct NodeRecovery {
       group.leader == leader && group.referee.records[leader].disk.term == term,
       "leader \(leader + 1) of term \(term) is deposed, although only node \(follower + 1) was cut off"
     )
+    try checkStepDown(of: leader)
+  }
+
+  /// Cuts a leader off from all other voters, and waits until it has stepped down.
+  func checkStepDown(of leader: Int) throws {
     group.split(1 << leader)
     for _ in 0..<Self.stepDownTimeouts * timeout where group.referee.records[leader].isLeader {
       try group.pass()
@@ -141,12 +148,12 @@ struct NodeRecovery {
       session,
       isDrawn: false
     )
-    var recovery = NodeRecovery(part, group)
+    var recovery = NodeRecovery([part], group)
     // The law `logs` shows what is wrong with a group that does not serve at all.
     guard let feature = part.feature,
       case .success(let leader) = Result(catching: {
         for position in 0..<voterCount { try group.restart(position) }
-        return try NodeRecovery(.logs, group).serve()
+        return try NodeRecovery([], group).serve()
       })
     else { return nil }
     // A node that joins needs a snapshot first.

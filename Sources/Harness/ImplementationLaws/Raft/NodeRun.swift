@@ -21,8 +21,9 @@ struct NodeRun {
   ) {
     (self.part, self.choices, steps) = (part, choices, NodeSteps(part, choices))
     var settings = part.settings
+    settings.isStable = steps.parts.contains(.stability)
     (settings.seed, settings.sendsSingleEntries) = (choices.below(1 << 16), choices.bool())
-    let joinerCount = part == .changes ? choices.element(of: 0..<steps.nodeCount) : 0
+    let joinerCount = steps.parts.contains(.changes) ? choices.element(of: 0..<steps.nodeCount) : 0
     group = NodeGroup(
       settings,
       nodeCount: steps.nodeCount,
@@ -45,7 +46,7 @@ struct NodeRun {
       if done < Self.visitedStepCount, let state = group.abstractState { choices.visit(state) }
     }
     group.beginStep()
-    var recovery = NodeRecovery(part, group)
+    var recovery = NodeRecovery(steps.parts, group)
     try recover(&recovery)
     for event in part.events { choices.count(event.noun, recovery.count(of: event)) }
   }
@@ -53,9 +54,13 @@ struct NodeRun {
   private mutating func perform(_ step: NodeStep) throws {
     let node = step.node
     if let side = step.side { group.split(UInt64(side)) }
+    try addLoad()
     switch step.action {
     case .campaign: try group.campaign(node)
     case .elect: try elect(node)
+    // What a leader has begun may time out, while no other clock runs.
+    case .heartbeat where step.noise > 10:
+      for _ in 0...group.settings.electionTicks { try group.tick(node) }
     case .heartbeat: for _ in 0...step.other / 2 { try group.tick(node) }
     case .pass: try group.pass(ticks: step.other + 1)
     case .propose: for _ in 0...step.other / 2 { try group.propose(node) }
@@ -76,7 +81,8 @@ struct NodeRun {
       try group.deliver(group.network.transit.remove(at: place))
     case .release:
       for from in group.nodes.indices where from == step.other || node == step.other {
-        try group.release(from: from, to: node)
+        let isReversed = steps.faults.contains(.reordering) && step.noise % 2 == 1
+        try group.release(from: from, to: node, newestFirst: isReversed)
       }
     }
     try deliver(after: step)
@@ -84,15 +90,24 @@ struct NodeRun {
 
   private func deliver(after step: NodeStep) throws {
     let dice = Dice(seed: step.noise)
-    for _ in 0..<step.rounds {
+    for round in 0..<step.rounds {
       let overtaken = group.withhold {
         step.noise > 0 && dice.oneIn(4) ? dice.element(of: steps.fates) : nil
       }
       try group.exchangeMessages(rounds: 1)
       group.network.transit += overtaken
+      if round < 2, step.noise >> round & 1 == 1 { try addLoad() }
     }
     let waiting = group.withhold { step.fate }
     group.network.transit += waiting
+  }
+
+  private func addLoad() throws {
+    for node in group.nodes.indices where group.referee.records[node].isLeader {
+      if steps.loads.contains(.compactions) { try group.compact(node) }
+      if steps.loads.contains(.writes) { try group.propose(node) }
+      if steps.loads.contains(.reads) { try group.read(node) }
+    }
   }
 
   /// Lets a node try to win an election, and stops at the moment at which it leads.
@@ -133,17 +148,42 @@ struct NodeRun {
     }
   }
 
+  /// Leaves the leader with an entry of its own, and a node with campaigns that nobody has heard of.
+  ///
+  /// Most histories end under a leader. It is harder to recover if the longest log and the highest
+  /// term are on different nodes.
+  private func unsettle(by node: Int, campaignCount: Int) throws {
+    guard campaignCount > 0 else { return }
+    if let leader = group.leader { try group.propose(leader) }
+    for position in group.nodes.indices { group.crash(position) }
+    group.withhold { .lost }
+    try group.startAll()
+    var term: UInt64 { group.referee.records[node].disk.term }
+    for _ in 0..<campaignCount {
+      let before = term
+      try timeOut(node)
+      // With pre-vote, the term rises only after a round trip.
+      for _ in 0..<2 where term == before { try group.exchangeMessages(rounds: 1) }
+      group.withhold { .lost }
+    }
+  }
+
   private func recover(_ recovery: inout NodeRecovery) throws {
     let (servesWithMajority, first) = (choices.chance(1, in: 3), steps.position())
     group.split(0)
     (group.network.delaysAtPartitions, group.network.repeats) = (false, false)
     try group.keepBusy(nil)
     let count = group.nodes.count
-    if servesWithMajority, part != .changes, count > 2 {
+    let hasFixedVoters = !steps.parts.contains(.changes)
+    if servesWithMajority, hasFixedVoters, count > 2 {
+      try unsettle(by: first, campaignCount: choices.int(in: 0...3))
       let order = (0..<count).map { (first + $0) % count }
       for position in order.dropFirst(count / 2 + 1) { group.crash(position) }
       for position in order.prefix(count / 2 + 1) { try group.restart(position) }
       try recovery.serve()
+    } else if group.settings.isStable, hasFixedVoters, count > 1, let leader = group.leader {
+      try recovery.checkStepDown(of: leader)
+      group.split(0)
     }
     try group.startAll()
     for other in group.nodes.indices {

@@ -35,13 +35,18 @@ struct NodeSteps {
     case partitions, crashes, loss, delays, repeats, reordering, batches, timeouts
   }
 
+  /// What leaders get all the time, also while messages are in transit.
+  enum Load { case writes, reads, compactions }
+
   private static let slotCount = 5
 
   let faults: Set<Fault>
+  let loads: Set<Load>
   /// What these faults can do to a single message.
   let fates: [NodeStep.Fate]
   let nodeCount: Int
-  private let part: RaftNodeLaws.Part
+  /// The parts of raft that the case uses.
+  let parts: Set<RaftNodeLaws.Part>
   private let choices: Choices
   /// For each of five slots, the position of its node; nil if the group has no node there.
   private let positions: [Int?]
@@ -49,11 +54,14 @@ struct NodeSteps {
   private let sides: [Int]
 
   init(_ part: RaftNodeLaws.Part, _ choices: Choices) {
-    (self.part, self.choices) = (part, choices)
+    let parts = Set(
+      part == .together ? choices.swarm(RaftNodeLaws.Part.optional, atLeast: 2) : [part]
+    )
+    (self.parts, self.choices) = (parts, choices)
     // Most groups have three or five nodes.
     var isThere = (0..<3).map { _ in choices.chance(29, in: 30) }
     isThere.append(choices.chance(3, in: 5))
-    isThere.append(choices.chance(!isThere[3] ? 1 : part == .changes ? 15 : 25, in: 30))
+    isThere.append(choices.chance(!isThere[3] ? 1 : parts.contains(.changes) ? 15 : 25, in: 30))
     if !isThere.contains(true) { isThere[0] = true }
     nodeCount = isThere.count { $0 }
     let positions = isThere.indices.map { isThere[$0] ? isThere[..<$0].count { $0 } : nil }
@@ -69,6 +77,11 @@ struct NodeSteps {
     self.faults = faults
     let causes: [(Fault, NodeStep.Fate)] = [(.reordering, .stay), (.loss, .lost), (.delays, .late)]
     fates = causes.filter { faults.contains($0.0) }.map(\.1)
+    let odds: [(Load, Int)] = [
+      (.writes, 1), (.reads, parts.contains(.reads) ? 2 : 0),
+      (.compactions, parts.contains(.snapshots) ? 2 : 0),
+    ]
+    loads = Set(odds.filter { choices.chance($0.1, in: 5) }.map(\.0))
   }
 
   func next(in group: NodeGroup) -> NodeStep {
@@ -110,7 +123,7 @@ struct NodeSteps {
   /// Returns the odds of an action; the time right after an election gets more inputs.
   private func weight(of action: NodeStep.Action, in group: NodeGroup, isFresh: Bool) -> Int {
     func with(_ fault: Fault, _ weight: Int) -> Int { faults.contains(fault) ? weight : 0 }
-    func of(_ own: RaftNodeLaws.Part, _ weight: Int) -> Int { part == own ? weight : 0 }
+    func of(_ own: RaftNodeLaws.Part, _ weight: Int) -> Int { parts.contains(own) ? weight : 0 }
     let boost = isFresh ? 2 : 1
     return switch action {
     case .elect: group.leader == nil ? 60 : 16
@@ -143,6 +156,8 @@ struct NodeSteps {
       return record.hasLed ? 20 : 10
     case .campaign, .restart, .deliverOne, .batch, .pass: return 1
     case .crash, .compact, .release: return record.isLeader ? 5 : 1
+    // Only a leader that was deposed without knowing it can give a stale answer.
+    case .read where record.isLeader && node != group.leader: return 48
     case .heartbeat, .propose, .read, .add, .remove, .transfer:
       return node == group.leader ? 24 : record.isLeader ? 12 : 1
     }

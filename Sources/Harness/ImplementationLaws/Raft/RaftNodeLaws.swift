@@ -42,6 +42,11 @@ public enum RaftNodeLaws {
   package enum Part: String, CaseIterable, Sendable {
     /// Each adds its inputs to those of `logs`.
     case logs, reads, snapshots, changes, transfers, stability
+    /// Each case has the inputs of several of them.
+    case together
+
+    /// The parts that a raft may lack.
+    static let optional = allCases.filter { $0.feature != nil }
 
     private var statement: String {
       switch self {
@@ -51,13 +56,14 @@ public enum RaftNodeLaws {
       case .changes: "the laws of raft hold while voters come and go"
       case .transfers: "the laws of raft hold while leaders hand over"
       case .stability: "with pre-vote and check-quorum, a leader leads as long as a quorum hears it"
+      case .together: "the laws of raft hold while its features are used at the same time"
       }
     }
 
-    /// The event that shows that a raft has this part; nil for the part that every raft has.
+    /// The event that shows that a raft has this part; nil if it is no single feature.
     var feature: Event? {
       switch self {
-      case .logs: nil
+      case .logs, .together: nil
       case .reads: .read
       case .snapshots: .snapshot
       case .changes: .change
@@ -81,8 +87,11 @@ public enum RaftNodeLaws {
         CountedLaw.Event($0.noun, fromCases: $0 == .overwriting ? 100 : 1)
       }
       return CountedLaw(rawValue, statement, counting: counted) {
-        guard case .success(let session) = Result(catching: session) else { return nil }
-        return NodeRecovery.lack(of: self, session)
+        for part in self == .together ? Self.optional : [self] {
+          guard case .success(let session) = Result(catching: session) else { return nil }
+          if let lack = NodeRecovery.lack(of: part, session) { return lack }
+        }
+        return nil
       } _: { choices in
         let session = try session()
         guard let (error, chart) = failure(choices, session, isDrawn: choices.keepsNotes) else {
@@ -107,6 +116,7 @@ public enum RaftNodeLaws {
         let facts = [
           "nodes: \(count)" + (voterCount < count ? ", founders: \(voterCount)" : "")
             + (settings.sendsSingleEntries ? ", one entry in a message" : "")
+            + (self == .together && settings.isStable ? ", pre-vote and check-quorum" : "")
         ]
         return (
           error,
@@ -124,8 +134,8 @@ public enum RaftNodeLaws {
     }
   }
 
-  /// Returns the laws `node logs`, `node reads`, `node snapshots`, `node changes`, `node transfers`
-  /// and `node stability`.
+  /// Returns the laws `node logs`, `node reads`, `node snapshots`, `node changes`, `node transfers`,
+  /// `node stability` and `node together`.
   ///
   /// - Parameter start: Starts a node on what its disk holds.
   /// - Returns: The suite `raft node`.
