@@ -25,6 +25,15 @@ struct ReceivedDatabaseTests {
     #expect(try desk.run("assay export new").output.split(separator: "\n").count == keyCount)
   }
 
+  @Test(arguments: [("compacted", true), ("healthy", false)])
+  func `a compaction neither hides a lost rename nor looks like one`(path: String, isLost: Bool)
+    throws
+  {
+    let run = try Desk(Self.unpack).run("assay verify \(path) -w json")
+    #expect(run.status == (isLost ? 4 : 0), "\(run)")
+    #expect(run.output.contains("snap.received-unused") == isLost)
+  }
+
   @Test(arguments: ["export served", "snap backup served b.db", "snap restore served --data-dir r"])
   func `nothing is taken out of such a member with status 0`(command: String) throws {
     let run = try Desk(Self.unpack).run("assay " + command)
@@ -44,6 +53,11 @@ struct ReceivedDatabaseTests {
     let made = try desk.run(command)
     let run = try desk.run("assay verify new")
     #expect(run.status == 0 && run.output.contains("revision 27, 26 keys"), "\(made) \(run)")
+  }
+
+  @Test func `the panic of 3.5.1 after it has installed a database is not called damage`() throws {
+    let text = try Tool.assay("explain", "panic: assertion failed: tx closed").output
+    #expect(text.contains("Start etcd again") && !text.contains("wrong content"), "\(text)")
   }
 
   @Test(arguments: ["db", "0000000000000026.snap.db"])

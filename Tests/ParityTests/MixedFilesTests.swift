@@ -41,6 +41,11 @@ struct MixedFilesTests {
     )
     try cluster.run("assay verify m1 m2 m3")
     try cluster.run("assay repair m3 --alone --accept-loss --output alone")
+    if release == .v3_5 {
+      // 3.5.1 panics once, after it has installed the file (etcd#13501).
+      try cluster.start(2)
+      #expect(throws: PeerError.self) { try cluster.waitForLeader(2) }
+    }
     try cluster.start(0, 1, 2)
     #expect(try cluster.keys(2) == keys)
     cluster.kill()

@@ -50,8 +50,10 @@ struct ReceivedDatabaseCheck {
     if sure <= backend.scheduledCompactRevision ?? 0 {
       // A compaction keeps the last row of a key, or none. One difference may be a flipped bit.
       let theirs = try lastRevisions(at: path, through: sure)
+      guard !theirs.isEmpty, let compacted = try rows(at: path)?.compactRevision else { return nil }
       let missed = try lastRevisions(at: own, through: sure).compactMap { key, revision in
-        theirs[key].flatMap { $0 == revision ? nil : $0 }
+        guard let other = theirs[key] else { return revision > compacted ? revision : nil }
+        return other == revision ? nil : other
       }
       return missed.count > 1 ? missed.max() : nil
     }

@@ -39,6 +39,15 @@ extension Catalogue {
       threads: ["etcd#14569"]
     ),
     Explanation(
+      "transaction-closed",
+      .error,
+      [KnownMessage("assertion failed: tx closed", since: "3.1")],
+      "etcd has used a database that it had closed. That is a bug of etcd, and no sign of damage. "
+        + "3.5.0 and 3.5.1 end so once, if they install a `.snap.db` file at their start.",
+      advice: [Advice("Start etcd again, and upgrade to the newest patch release.")],
+      threads: ["etcd#13501"]
+    ),
+    Explanation(
       "index-never-saved",
       .warning,
       [
