@@ -51,6 +51,12 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     Self("an old tree after an alarm has ended", RepairLaws.alone(), 14036, 5),
     Self("a root from before a restore, and an alarm", RepairLaws.consistent(), 8130, 11),
     Self("a copy of the first sector in the log", RepairLaws.consistent(), 10086, 2),
+    Self("a rollback to the restore", RepairLaws.mixedFiles(), 0x81df_59b8_26f2_f7ac, 21),
+    Self("a log from before a forced start", RepairLaws.alone(), 0x81df_59b8_26f2_f7ad, 26),
+    Self("a fork beside a log without ids", RepairLaws.consistent(), 0x81df_59b8_26f2_f7b9, 2),
+    Self("the directory that a restore has left", RepairLaws.alone(), 0x55ae_c41d_4791_d98f, 5),
+    Self("a learner behind damage", RepairLaws.consistent(), 0x55ae_c41d_4791_d992, 28),
+    Self("a compacted row on an old leaf", RepairLaws.furtherSource(), 0x55ae_c41d_4791_d99c, 4),
     Self("a fork that a compaction hides", RepairLaws.consistent(), 0x8839_62b9_8932_8d01, 3),
     Self(
       "a copy that mends the log, and disputes a row",

@@ -69,6 +69,9 @@ struct RepairTrial {
     }.min()
   }
 
+  /// The number of writes up to the last entry that can be read.
+  private var loggedCount: Int { ledger.count(upTo: traces.entries.max() ?? 0) }
+
   /// The number of writes that a repair must answer for.
   ///
   /// These are all, unless the log ends early and after everything that any file shows.
@@ -188,10 +191,20 @@ struct RepairTrial {
       // The member is sound, and stays as it is.
       losses = [loss]
       try disk.rename("m1", to: "new")
+    case .refused(.unprovenSource(let path))
+    where sources.contains { $0.path == path && $0.kinship != .origin }
+      && loggedCount < ledger.count:
+      losses = [DataLoss(.mayBeLost, .unusedSource(path))]
+      try disk.rename("m1", to: "new")
     case .refused(let refusal):
       reason = refusal
       choices.tally("refused")
       choices.note("refused: \(refusal.reason)")
+      return nil
+    // The files are from before the forced start, and the plan says that they need a quorum.
+    case _
+    where cluster.past == .forced && !goal.goesOnAlone && loggedCount < ledger.count
+      && plan.report.facts.members.count(where: { !$0.isLearner }) > 1:
       return nil
     case .sound:
       choices.tally("sound")

@@ -72,11 +72,12 @@ extension Comparison {
       guard grouping.standings[place] == .database, backup.hasSoundDatabase,
         backup.damagedLayers.isDisjoint(with: [.snap]), backup.appliedIndex > last
       else { return nil }
-      let uses = try logs.flatMap { try Lineage($0.witnesses, [backup.witnesses]).relatives }.map(
-        \.use
-      )
-      guard uses.allSatisfy({ $0 == .everything || $0 == .unproven }),
-        case let isProven = uses.contains(.everything),
+      let views = try logs.flatMap { try Lineage($0.witnesses, [backup.witnesses]).relatives }
+      guard
+        try zip(views, logs).allSatisfy({
+          try $0.use == .everything || $0.mayGoOn(after: revision, of: $1.witnesses)
+        }),
+        case let isProven = views.contains(where: { $0.use == .everything }),
         try isProven || backup.witnesses.isLater(thanEntry: last, revision: revision)
       else { return nil }
       return LaterBackup(place: place, isProven: isProven, isAheadOfQuorum: isAheadOfQuorum)

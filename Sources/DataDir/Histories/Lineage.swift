@@ -201,6 +201,19 @@ extension Lineage.Relative {
   /// Whether it may be of this history, although no witness shows that.
   package var isUnproven: Bool { use == .unproven || use == .origin(isProven: false) }
 
+  /// Returns whether nothing tells if its writes after a revision are of a member's history.
+  ///
+  /// - Throws: `FileError` if the WAL of the member cannot be read.
+  package func mayGoOn(after revision: Int64, of own: Witnesses) throws -> Bool {
+    guard case .rows(let last) = use else { return use == .unproven }
+    guard kinship.kind == .same, source.report?.facts.revision ?? 0 > max(last, revision) else {
+      return false
+    }
+    // Otherwise it would have a row of the member's WAL.
+    return try kinship.sharesLog || source.compactRevision > last
+      || !own.log().writes.contains { $0.kind == .put }
+  }
+
   /// Why not all of it can be used, as a clause; nil if it can.
   package var remark: String? {
     let why = kinship.witness.text

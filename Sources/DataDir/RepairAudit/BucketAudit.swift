@@ -76,6 +76,7 @@ struct BucketAudit {
   private func lostMembers() throws -> DataLoss? {
     if result.claim != .latest, own.layout.kind == .dataDir,
       own.report?.parts?.wal?.segments.isEmpty ?? true
+        || rows.isJoined && own.report?.parts?.wal?.soundPart != nil
     {
       return DataLoss(.mayBeLost, .bucket(.members))
     }

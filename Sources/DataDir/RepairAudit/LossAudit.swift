@@ -139,14 +139,22 @@ package struct LossAudit: Sendable {
   /// The members besides the voter, which a result with another revision cannot keep.
   private var droppedMembers: [DataLoss] {
     guard let parts = own.parts else { return [] }
-    let logged = parts.membership(
-      at: parts.wal?.soundPart?.lastIndex ?? parts.wal?.lastValidIndex ?? 0
-    )
+    let end = parts.wal?.soundPart?.lastIndex ?? parts.wal?.lastValidIndex ?? 0
+    let logged = parts.membership(at: end)
     let loaded = parts.initialMembership.members.values.filter { !logged.removed.contains($0.id) }
     let known = parts.members.isEmpty ? others.flatMap { $0.parts?.members ?? [] } : parts.members
-    let learners = (known + logged.members + loaded).filter(\.isLearner)
+    var learners = (known + logged.members + loaded).filter(\.isLearner).map(\.id)
+    for entry in parts.wal?.keptEntries ?? [] where entry.index > end {
+      guard case .confChange(let change) = entry.payload, change.type == .addLearnerNode else {
+        continue
+      }
+      learners.append(change.nodeID)
+    }
     return learners.isEmpty
-      ? [] : [DataLoss(.lost, .bucket(.members), keys: learners.map { Array($0.idText.utf8) })]
+      ? []
+      : [
+        DataLoss(.lost, .bucket(.members), keys: learners.map { Array(hexadecimal($0).utf8) })
+      ]
   }
 
   /// Whether a result has the member's own rows.
@@ -202,7 +210,8 @@ package struct LossAudit: Sendable {
   /// Returns the sources that may be of this history, and have writes that a result cannot reach.
   private func unusedSources(beside result: RepairResult) throws -> [HashedLoss] {
     try lineage.relatives.filter { relative in
-      guard relative.use == .unproven, result.claim == .latest else { return false }
+      guard try relative.mayGoOn(after: result.revision, of: lineage.own), result.claim == .latest
+      else { return false }
       return try relative.source.isLater(thanEntry: result.lastIndex, revision: result.revision)
     }.map { HashedLoss(.mayBeLost, .unusedSource($0.source.path)) }
   }
@@ -210,10 +219,12 @@ package struct LossAudit: Sendable {
   /// Returns what other members have written in another history, if the result goes on without them.
   private func forksOfRemovedMembers(beside result: RepairResult) throws -> [HashedLoss] {
     guard result.isAlone, let parts = own.parts else { return [] }
+    let voters = parts.members.filter { !$0.isLearner }
+    let owner = parts.wal?.metadata?.nodeID ?? (voters.count == 1 ? voters[0].id : nil)
     return try lineage.relatives.compactMap { relative in
       let (source, log) = (relative.source, try relative.source.log())
       guard relative.kinship.kind == .forked, let id = source.report?.parts?.wal?.metadata?.nodeID,
-        id != parts.wal?.metadata?.nodeID, parts.members.contains(where: { $0.id == id })
+        id != owner, parts.members.contains(where: { $0.id == id })
       else { return nil }
       let keys: [UInt64] =
         switch relative.kinship.witness {

@@ -46,13 +46,14 @@ extension ResultComparison {
     else { return [] }
     let rows = differences.lazy.filter { $0.source == 0 && $0.row.isReached }.map(\.row)
     let revisions = Dictionary(rows.map { ($0.content, $0.sum.main) }) { $1 }
+    let compacted = Set(differences.filter(isCompacted).map(\.row.content))
     let writes = log.writes.prefix { $0.index <= applied }
     var seen: Int64 = 0
     let first = writes.first { write in
       defer { seen = max(seen, write.expectedRevision ?? 0) }
       guard write.kind == .put, let revision = revisions[write.content] else { return false }
       // If clients knew a later revision before, the database had gone back.
-      return own.damage.contradictsLog || revision < seen
+      return own.damage.contradictsLog && !compacted.contains(write.content) || revision < seen
     }
     guard let first else { return [] }
     // Refused transactions leave no row, and may have come first after the last start.
@@ -62,6 +63,12 @@ extension ResultComparison {
     )
     let keys = writes.filter { $0.index >= start && $0.succeeds(at: -1) != true }.map(\.content.key)
     return keys.isEmpty ? [] : [HashedLoss(.mayBeLost, .entries(start...applied), keys: Set(keys))]
+  }
+
+  /// Whether a compaction of the result explains that it lacks a row, which an old leaf still has.
+  private func isCompacted(_ difference: Difference) -> Bool {
+    lineage.own.damage.hasOldLeaf && difference.source == 0 && difference.position == nil
+      && difference.row.sum.main <= bounds.compacted
   }
 
   /// Returns the keys that any source has changed after a revision.
