@@ -57,6 +57,10 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     Self("the directory that a restore has left", RepairLaws.alone(), 0x55ae_c41d_4791_d98f, 5),
     Self("a learner behind damage", RepairLaws.consistent(), 0x55ae_c41d_4791_d992, 28),
     Self("a compacted row on an old leaf", RepairLaws.furtherSource(), 0x55ae_c41d_4791_d99c, 4),
+    Self("a comparison after a refused put", RepairLaws.pages(), 0x784d_2a5d_fef2_1fd4, 7),
+    Self("skipped writes before a later alarm", RepairLaws.mixedFiles(), 0x784d_2a5d_fef2_1fd4, 26),
+    Self("an old leaf beside a lost page", RepairLaws.alone(), 0x784d_2a5d_fef2_1fd6, 2),
+    Self("a wrong value in the last row", RepairLaws.consistent(), 0x784d_2a5d_fef2_1fd6, 11),
     Self("a fork that a compaction hides", RepairLaws.consistent(), 0x8839_62b9_8932_8d01, 3),
     Self(
       "a copy that mends the log, and disputes a row",

@@ -73,7 +73,10 @@ extension Witnesses {
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func revision() throws -> Int64 {
-    let last = try rows().rows.last { [isRootless] in $0.isIntact && ($0.isReached || isRootless) }
+    // In a sound tree, a row with a wrong value still has the right revision.
+    let last = try rows().rows.last { [isRootless, isDamaged] row in
+      row.isIntact ? row.isReached || isRootless : row.isRefuted && row.isReached && !isDamaged
+    }
     return max(last?.sum.main ?? 1, compactRevision)
   }
 

@@ -67,7 +67,7 @@ extension ResultComparison {
 
   /// Whether a compaction of the result explains that it lacks a row, which an old leaf still has.
   private func isCompacted(_ difference: Difference) -> Bool {
-    lineage.own.damage.hasOldLeaf && difference.source == 0 && difference.position == nil
+    lineage.own.isDamaged && difference.source == 0 && difference.position == nil
       && difference.row.sum.main <= bounds.compacted
   }
 
@@ -94,7 +94,10 @@ extension ResultComparison {
     let later = try lineage.logs.flatMap { try $0.log().writes }.filter { write in
       guard write.index > result.consistentIndex, write.kind != .range, write.kind != .revocation
       else { return false }
-      let isFirst = seen.insert(write.content.key).inserted
+      // If it expects a stored row, the earlier writes of its key may have been refused.
+      let expected = write.expectedRevision ?? 0
+      let isFirst =
+        seen.insert(write.content.key).inserted || expected > 0 && expected <= result.revision
       // One other outcome shifts all later revisions, with which other transactions compare.
       if write.expectedRevision != nil, mayBeShifted || !isFirst { return mayBeShifted }
       let row = newest[write.content.key].map { rows[$0] }

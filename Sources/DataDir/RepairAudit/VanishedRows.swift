@@ -169,6 +169,12 @@ struct VanishedRows {
     let distance = UInt64(row.sum.main - comparison.bounds.last)
     let damage = source.witnesses.damage
     if !damage.isDamaged, source.appliedIndex ?? 0 > result.lastIndex { return false }
+    // The entry of such a row counts as applied, so no start writes it again.
+    if !damage.isDamaged, row.isRefuted, row.isReached, !comparison.isCopy,
+      source.appliedIndex == result.consistentIndex
+    {
+      return false
+    }
     // Damage to the revision of a tombstone does not show.
     let count = result.lastIndex - min(result.lastIndex, result.consistentIndex)
     if damage.isDamaged, row.isTombstone, distance > count, distance - count > 1_000 { return true }

@@ -25,10 +25,11 @@ struct AlarmPeriods {
     stored = alarms.map { $0.map { Alarm(member: $0.memberID, type: $0.alarm) } }
   }
 
-  /// Adds the next request about alarms.
-  mutating func take(_ request: AlarmRequest, at index: UInt64) {
+  /// Adds the next request about alarms; `isLater` if the database cannot have its effect.
+  mutating func take(_ request: AlarmRequest, at index: UInt64, isLater: Bool) {
     let alarm = Alarm(member: request.memberID, type: request.alarm)
-    if request.action == .activate, last[alarm]?.hasEnded == true { last[alarm] = (index, false) }
+    let wasOff = last[alarm]?.hasEnded ?? (isLater && stored.isEmpty)
+    if request.action == .activate, wasOff { last[alarm] = (index, false) }
     guard request.action == .deactivate else { return }
     // A second deactivation may mean that the first one has failed, so the period goes on.
     var start = last[alarm]?.start ?? 0

@@ -91,7 +91,13 @@ struct LostWrites {
       let request = InternalRaftRequest(ifValid: data.array())
     else { return }
     if case .authDisable = request.request { authEnd = max(authEnd, index) }
-    if case .alarm(let alarm) = request.request { alarms.take(alarm, at: index) }
+    if case .alarm(let alarm) = request.request {
+      alarms.take(
+        alarm,
+        at: index,
+        isLater: !isApplied && stored.term != nil && stored.damage.isEmpty
+      )
+    }
     guard let (subject, isMade, isCertain) = Self.effect(of: request) else { return }
     let isOpposed = isApplied && isCertain && has(subject) != isMade
     claims[subject] = isOpposed ? Claim(index: index, request: request, isThere: !isMade) : nil
