@@ -61,6 +61,9 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     Self("skipped writes before a later alarm", RepairLaws.mixedFiles(), 0x784d_2a5d_fef2_1fd4, 26),
     Self("an old leaf beside a lost page", RepairLaws.alone(), 0x784d_2a5d_fef2_1fd6, 2),
     Self("a wrong value in the last row", RepairLaws.consistent(), 0x784d_2a5d_fef2_1fd6, 11),
+    Self("a wrong value that a backup outvotes", RepairLaws.moments(), 0x784d_2a5d_fef2_1fe4, 33),
+    Self("skipped writes before a revocation", RepairLaws.mixedFiles(), 0xca37_f404_54e7_ab85, 11),
+    Self("an old tree without a log", RepairLaws.alone(), 0xca37_f404_54e7_aba0, 5),
     Self("a fork that a compaction hides", RepairLaws.consistent(), 0x8839_62b9_8932_8d01, 3),
     Self(
       "a copy that mends the log, and disputes a row",

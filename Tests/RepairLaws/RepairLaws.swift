@@ -158,6 +158,11 @@ package enum RepairLaws {
       }
       guard let before else { return }
       guard let after else { throw Falsified("refused only with \(further.path)") }
+      // What a twin has in common with this history is right only by chance.
+      let twins = trial.sources.filter { $0.kinship == .twin }.map(\.path)
+      guard
+        !before.losses.contains(where: { twins.map { .unprovenSource($0) }.contains($0.subject) })
+      else { return }
       let wrong = Set(trial.wrongItems(in: before))
       for item in trial.wrongItems(in: after) where !wrong.contains(item) {
         let isNamed = after.losses.contains { $0.names(item) }

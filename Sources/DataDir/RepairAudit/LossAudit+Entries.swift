@@ -37,8 +37,19 @@ extension LossAudit {
     {
       losses.append(HashedLoss(.mayBeLost, .entriesAfter(known)))
     }
-    if result.isAlone { losses += writesOfOthers + (try untracedEntries(in: result)) }
+    if result.isAlone {
+      losses += try writesOfOthers + untracedEntries(in: result) + rowsOnFreePages(after: result)
+    }
     return losses
+  }
+
+  /// Without a WAL, nothing tells whether later rows are of an unfinished commit, or the tree is old.
+  private func rowsOnFreePages(after result: RepairResult) -> [HashedLoss] {
+    guard own.kind == .dataDir, own.parts?.wal?.segments.isEmpty ?? true,
+      own.findings.contains(where: { $0.problem == .uncommittedRows }),
+      result.revision == own.parts?.backend?.revision, result.revision < .max
+    else { return [] }
+    return [HashedLoss(.mayBeLost, .unreadableRows([result.revision + 1 ... .max]))]
   }
 
   /// The entries of a WAL that is dropped for a database in which none of them has left a row.

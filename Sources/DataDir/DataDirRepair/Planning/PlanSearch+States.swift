@@ -93,6 +93,14 @@ extension PlanSearch {
     } catch { return nil }
   }
 
+  /// Proposes the wanted revision from the rows of all sources; nil if they do not prove it.
+  func provenPlanOfMoment() throws -> RepairPlan? {
+    guard case .revision(let revision) = goal.moment,
+      var plan = try ifReached({ try provenPlan(at: revision) })
+    else { return nil }
+    return try audit(&plan).isProven ? plan : nil
+  }
+
   /// Proposes to go on from a revision at which the sources prove every key.
   private func provenPlan(at revision: Int64) throws -> RepairPlan {
     let history = try lineage.history()

@@ -113,6 +113,7 @@ struct PlanSearch {
         try consider { search in
           try search.ifReached { try search.plan(keeping: state, on: search.fileSystem) }
         }
+        try consider { try $0.provenPlanOfMoment() }
       }
       return least ?? refused(refusal ?? lastRefusal)
     }

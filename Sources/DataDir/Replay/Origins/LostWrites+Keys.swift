@@ -64,7 +64,8 @@ extension LostWrites {
     }
     guard !keys.isEmpty else { return [] }
     for row in origins.rows { keys[row.key]?.row = row.at.isTombstone ? nil : row }
-    let wide = hasLaterDeletions ? .max : origins.lastWideDeletion
+    let mayBeAhead = stored.term == nil || origins.rows.contains(where: \.at.isTombstone)
+    let wide = hasLaterDeletions && mayBeAhead ? .max : origins.lastWideDeletion
     var suspects: [Suspect] = []
     for attempt in origins.attempts {
       guard let key = keys[attempt.key], key.count < Self.suspectCountMaxOfKey,
