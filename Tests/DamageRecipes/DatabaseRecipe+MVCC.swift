@@ -196,6 +196,9 @@ extension DatabaseRecipe {
       changed("compaction-marks-contradict", .compactionOrder, history: compacted) { image in
         image.setMark("scheduledCompactRev", 30)
       },
+      changed("compaction-beyond-rows", .compactionBeyondRows, history: compacted) { image in
+        image.setMark("finishedCompactRev", 1 << 20)
+      },
       changed("compaction-pending", .compactionPending) { image in
         var history = StoreHistory.sample(compactedAt: 20)
         history.schedule(40)

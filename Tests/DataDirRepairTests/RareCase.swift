@@ -64,6 +64,13 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     Self("a wrong value that a backup outvotes", RepairLaws.moments(), 0x784d_2a5d_fef2_1fe4, 33),
     Self("skipped writes before a revocation", RepairLaws.mixedFiles(), 0xca37_f404_54e7_ab85, 11),
     Self("an old tree without a log", RepairLaws.alone(), 0xca37_f404_54e7_aba0, 5),
+    Self("a stale leaf in a compacted tree", RepairLaws.consistent(), 0xca37_f404_54e7_ab89, 11),
+    Self("a compaction that no entry asks for", RepairLaws.bits(), 0x15, 40),
+    Self("a role that does not decode", RepairLaws.bits(), 0x3, 10),
+    Self("a term that no entry has", RepairLaws.bits(), 0x1e, 53),
+    Self("a role under another name", RepairLaws.bits(), 0x20, 49),
+    Self("a lost alarm before later entries", RepairLaws.bits(), 0x21, 3),
+    Self("a bucket whose count is zero", RepairLaws.bits(), 0x36, 24),
     Self("a fork that a compaction hides", RepairLaws.consistent(), 0x8839_62b9_8932_8d01, 3),
     Self(
       "a copy that mends the log, and disputes a row",

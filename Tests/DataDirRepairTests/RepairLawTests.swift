@@ -17,6 +17,10 @@ struct `repair under damage` {
     try RepairLaws.buckets().sample()
   }
 
+  @Test func `a repair of a flipped bit names all that it has harmed`() throws {
+    try RepairLaws.bits().sample()
+  }
+
   @Test func `a repair of a log that ends early names every write that it loses`() throws {
     try RepairLaws.ends().sample()
   }

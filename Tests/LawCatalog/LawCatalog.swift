@@ -35,7 +35,7 @@ package enum LawCatalog {
         "survivor": RepairLaws.survivor(), "moments": RepairLaws.moments(),
         "sources": RepairLaws.furtherSource(), "consistent": RepairLaws.consistent(),
         "ends": RepairLaws.ends(), "buckets": RepairLaws.buckets(),
-        "mixed": RepairLaws.mixedFiles(),
+        "mixed": RepairLaws.mixedFiles(), "bits": RepairLaws.bits(),
       ]
     ),
     LawSuite(

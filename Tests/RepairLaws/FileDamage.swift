@@ -104,6 +104,19 @@ struct DamagedFiles {
     choices.note("m1 is rolled back")
   }
 
+  /// Flips one bit that has a meaning in the database of `m1`, and returns the kind of its place.
+  mutating func flipBit() -> String {
+    let path = "m1/member/snap/db"
+    let ranges = DatabaseBytes(files[path] ?? []).ranges
+    let bucket = choices.element(of: ["key", "key", "meta", "root", "", ""])
+    let kind = choices.element(of: ranges.keys.filter { $0.hasPrefix(bucket) }.sorted())
+    let offset = choices.element(of: Array(choices.element(of: ranges[kind] ?? [])))
+    let bit = choices.int(in: 0...7)
+    files[path]?[offset] ^= 1 << bit
+    choices.note("bit \(bit) of byte \(offset) is flipped: \(kind)")
+    return kind
+  }
+
   /// Spoils a bucket of `m1` in every root page, so that no earlier commit has it either.
   mutating func spoil(_ bucket: EtcdBucket) {
     let (path, name) = ("m1/member/snap/db", Array(bucket.rawValue.utf8))

@@ -45,6 +45,34 @@ package enum RepairLaws {
     }
   }
 
+  /// Returns the law for one flipped bit in a header, a revision, a key, a user or a mark.
+  package static func bits(cases: Int = 12) -> Law {
+    Law("a repair of a flipped bit names all that it has harmed", cases: cases) { choices in
+      let hasPeers = choices.chance(1, in: 5)
+      let cluster = try LivedCluster(choices, memberCount: hasPeers ? 3 : 1, isOld: choices.bool())
+      var files = DamagedFiles(cluster, choices)
+      let kind = files.flipBit()
+      let sources = hasPeers ? cluster.peers : cluster.sources.filter { _ in choices.bool() }
+      var trial = try RepairTrial(cluster, files, sources: sources, choices)
+      if hasPeers { trial.server = .rejoined(cluster.files) }
+      // An index that is too high looks like a log that has lost its end.
+      let isIndex = kind == "meta consistent_index"
+      // In these, the damage can be well-formed and older than the log. Other members mend only rows.
+      let mayBeUnseen =
+        ["lease value", "authUsers value", "authRoles value", "alarm key"].contains(kind)
+        || kind == "key value" && !hasPeers
+      guard let outcome = try trial.repair() else {
+        return try choices.hold(hasPeers && isIndex, "refused")
+      }
+      if trial.beginsWithFirstWrite && !isIndex || hasPeers && !mayBeUnseen {
+        let wrong = trial.wrongItems(in: outcome).map(\.text)
+        try choices.hold(wrong.isEmpty, "\(wrong) differ, although the files have all")
+      } else if !mayBeUnseen {
+        try trial.checkLosses(of: outcome)
+      }
+    }
+  }
+
   /// Returns the law for a log that loses its end without a torn record.
   package static func ends(cases: Int = 10) -> Law {
     Law("a repair of a log that ends early names every write that it loses", cases: cases) {

@@ -82,6 +82,13 @@ extension Finding {
   /// Whether its problem has a trait.
   package func has(_ trait: Problem.Traits) -> Bool { problem.traits.contains(trait) }
 
+  /// Whether it does no harm to a server that has started.
+  ///
+  /// A user or a role that does not decode makes it panic at the first request that reads it.
+  package var mattersOnlyAtStart: Bool {
+    has(.decidesStart) && (problem != .authMalformed || place.bucket == "auth")
+  }
+
   /// Whether a repair of the files takes it away, if the sources allow one.
   package var isRepairable: Bool { isInLog || problem.remedy(at: severity) == .repair }
 

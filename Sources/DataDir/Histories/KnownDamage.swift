@@ -40,6 +40,8 @@ package struct KnownDamage: Sendable {
   ///
   /// Indexes begin again after a restore, and free pages still have the roots of the old cluster.
   private(set) var trustedIndexMax = UInt64.max
+  /// The lower compaction mark if the other one is damaged.
+  package private(set) var compactRevisionMax = Int64.max
 
   /// Signs of a page that lies in the place of another.
   private static let misplaced: [Problem] = [
@@ -100,8 +102,11 @@ package struct KnownDamage: Sendable {
       noteLostWrites(in: report, hasErrors: !errors.isEmpty)
     }
     if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
+    if errors.contains(where: { $0.problem == .compactionBeyondRows }) {
+      compactRevisionMax = min(compacted, backend?.finishedCompactRevision ?? 0)
+    }
     let wrong: [Problem] = [
-      .rowChain, .rowChanged, .rowUnmade, .indexRebuild, .rowChangedSinceDigest,
+      .changeNumbers, .rowChain, .rowChanged, .rowUnmade, .indexRebuild, .rowChangedSinceDigest,
     ]
     revisions = Set(
       causes.filter { $0.isOne(of: wrong) }.compactMap(\.place.revision?.key?.revision)

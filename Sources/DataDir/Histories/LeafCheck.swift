@@ -109,6 +109,8 @@ struct LeafCheck {
       let view = try KeyValueView(decoding: page.bytes.rawSpan.extracting(element.value))
       // A restore with `--bump-revision` writes a row without a key.
       let isBare = at.isTombstone || element.value.isEmpty
+      // No transaction has as many changes.
+      guard (0...Int64(Int32.max)).contains(at.revision.sub) else { return nil }
       return at.revision.main > 0 && view.modRevision == (isBare ? 0 : at.revision.main)
         ? (at, view) : nil
     } catch {

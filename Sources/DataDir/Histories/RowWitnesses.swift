@@ -166,13 +166,15 @@ package struct RowWitnesses: Sendable {
     spans += trees.spans
     for leaf in leaves {
       let (level, isOfTree) = (trees.compaction(of: leaf.page), trees.leads(to: leaf.page))
-      for position in leaf.rows {
-        (rows[position].isOfOldTree, rows[position].lastAlive) = (isOfTree, level.least)
-      }
       for (start, end) in zip(
         [leaf.rows.lowerBound] + leaf.breaks,
         leaf.breaks + [leaf.rows.upperBound]
       ) {
+        // A compaction removes a row before any later one of its key.
+        let alive = max(level.least, rows[end - 1].sum.main - 1)
+        for position in start..<end {
+          (rows[position].isOfOldTree, rows[position].lastAlive) = (isOfTree, alive)
+        }
         take(neighbors: start...end - 1, compacted: level.most, unfinished: unfinished, ends)
       }
     }

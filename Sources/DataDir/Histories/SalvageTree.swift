@@ -78,11 +78,22 @@ package struct SalvageTree: Sendable {
 }
 
 extension BoltBrowser {
-  /// Finds a bucket of etcd; nil if damage hides it.
+  /// Finds a bucket of etcd, also if one bit of its name is flipped; nil if damage hides it.
   fileprivate func topLevelBucket(_ bucket: EtcdBucket) throws -> BoltBucket? {
+    let name = Array(bucket.rawValue.utf8)
+    if let found = try topLevelBucket(named: name) { return found }
+    for bit in 0..<name.count * 8 where bucket != .meta {
+      var other = name
+      other[bit / 8] ^= 1 << (bit % 8)
+      if let found = try topLevelBucket(named: other) { return found }
+    }
+    return nil
+  }
+
+  private func topLevelBucket(named name: [UInt8]) throws -> BoltBucket? {
     var damage: [BoltDamage] = []
     do {
-      let found = try findBucket([Array(bucket.rawValue.utf8)], damage: &damage)
+      let found = try findBucket([name], damage: &damage)
       // A page with damage to its header may be an old copy, or belong elsewhere.
       return damage.contains { $0.item == nil } ? nil : found
     } catch is BoltBrowserError {

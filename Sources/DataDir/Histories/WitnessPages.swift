@@ -187,13 +187,15 @@ struct WitnessPages: Sendable {
       // Most are overflow pages, of which the first bytes tell enough.
       var bytes = try file.file.bytes(at: Int(number) * size, byteCount: PageHeader.byteCount)
       guard let header = Self.header(bytes.rawSpan), header.id.rawValue == number else { continue }
-      let isLeaf = header.flags == .leaf
+      // Rows prove themselves by their revisions, so a page of no known kind is tried as a leaf.
+      let isLeaf = header.flags == .leaf || !header.flags.isKnown
       let more =
         isLeaf ? min(Int(header.overflow) * size, spareByteCount, Self.leafByteCountMax) : 0
       try file.file.extend(&bytes, from: Int(number) * size, to: size + more)
       spareByteCount -= more
       if header.flags == .branch { branches[number] = Self.branch(bytes.rawSpan) }
       guard isLeaf else { continue }
+      bytes.replaceSubrange(8..<10, with: [UInt8(PageFlags.leaf.rawValue), 0])
       let page = BoltPage(header, bytes, pageByteCount: size)
       let leaf = LeafCheck(page, pageByteCount: size)
       var place = Place(page: number, follows: false)

@@ -57,7 +57,7 @@ package struct WitnessRow: BitwiseCopyable, Sendable {
   package let lease: Int64
   /// Its `create_revision` and `version`.
   package let numbers: VersionNumbers
-  /// A leaf with this row has passed a compaction at this revision, so its key had no change before.
+  /// Up to this revision, a leaf with this row would show any later change of its key.
   var lastAlive: Int64 = 0
   /// The page with its leaf; 0 if the leaf lies inside another page.
   var page: UInt32 = 0

@@ -17,11 +17,18 @@ extension Witnesses {
       return false
     }
     guard damage.isUnknown else { return true }
-    var last = max(compactRevision, 1)
+    var last = Revision(main: max(compactRevision, 1), sub: .max)
     return try rows().rows.allSatisfy { row in
-      defer { last = max(last, row.sum.main) }
-      return row.sum.main - 1 <= last
+      defer { last = max(last, row.revision) }
+      return row.revision <= last || RowSpan.lastMissing(between: last, row.revision) == 0
     }
+  }
+
+  /// Returns the last row of its tree that is no tombstone.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func lastPut() throws -> WitnessRow? {
+    try rows().rows.last { $0.isReached && !$0.isTombstone }
   }
 
   /// Whether its bytes are proven by the SHA-256 of a backup.
@@ -62,12 +69,14 @@ extension Witnesses {
   }
 
   /// The revision of the last compaction that was begun; 0 for none.
-  package var compactRevision: Int64 {
-    max(Int64(clamping: integer(.scheduledCompactRev) ?? 0), finishedCompactRevision)
-  }
+  package var compactRevision: Int64 { max(mark(.scheduledCompactRev), finishedCompactRevision) }
 
   /// The revision of the last compaction that was finished; 0 for none.
-  package var finishedCompactRevision: Int64 { Int64(clamping: integer(.finishedCompactRev) ?? 0) }
+  package var finishedCompactRevision: Int64 { mark(.finishedCompactRev) }
+
+  private func mark(_ key: MetaKey) -> Int64 {
+    min(Int64(clamping: integer(key) ?? 0), damage.compactRevisionMax)
+  }
 
   /// Returns the current revision of the database; 1 without one.
   ///

@@ -32,7 +32,7 @@ struct BucketAudit {
         + (rows.isUnproven ? [DataLoss(.mayBeLost, .bucket(.members))] : [])
         + (isOfRows && !rows.isUnproven ? [try lostMembers()].compactMap { $0 } : [])
     }
-    return try buckets.compactMap(loss)
+    return try (buckets + (result.claim == .latest ? [.alarm] : [])).compactMap(loss)
       + [try lostPasswords(), try lostMembers(), try clearedAlarms()].compactMap { $0 }
   }
 
@@ -51,6 +51,14 @@ struct BucketAudit {
     let errors = (own.report?.findings ?? []).filter { finding in
       finding.severity == .error && finding.place.bucket == bucket.rawValue
         && !finding.has(.deletable)
+    }
+    // The rows of a replay say nothing of the other buckets, which may be those of damaged pages.
+    if rows.isReplay || errors.contains(where: { $0.problem == .stateChanged }),
+      result.claim == .latest, let made = rows.replay.map({ $0.buckets[bucket] ?? [:] }),
+      made != kept, try !isConfirmed(bucket)
+    {
+      let keys = Set(made.keys).union(kept.keys).filter { made[$0] != kept[$0] }
+      return DataLoss(.lost, .bucket(bucket), keys: keys)
     }
     // A replay of the entries up to its moment has made the buckets, or a database of that time.
     let isOfReplay = rows.isReplay || result.claim.isOfEntry
@@ -100,6 +108,8 @@ struct BucketAudit {
     try rows.sources.dropFirst().contains { other in
       guard other.appliedIndex == result.consistentIndex else { return false }
       let found = try other.witnesses.pairs(of: bucket)
+      // The commit before the last may have the very same page.
+      if other.witnesses.path == own.path, try found == own.pairs(of: bucket) { return false }
       return found.isWhole && found.pairs == result.buckets[bucket] ?? [:]
     }
   }

@@ -39,8 +39,23 @@ extension LossAudit {
     }
     if result.isAlone {
       losses += try writesOfOthers + untracedEntries(in: result) + rowsOnFreePages(after: result)
+      losses += try entriesAfterLastRow(of: result)
     }
     return losses
+  }
+
+  /// The last entries of a WAL that is dropped, if only the consistent index lies beyond it.
+  ///
+  /// No row then shows that they were applied, and the index itself may be damaged.
+  private func entriesAfterLastRow(of result: RepairResult) throws -> [HashedLoss] {
+    guard let end = own.parts?.wal?.lastValidIndex, result.consistentIndex > end,
+      result.consistentIndex == lineage.own.consistentIndex,
+      let last = try lineage.own.lastPut(), case let writes = try lineage.own.log().writes,
+      let made = writes.last(where: { $0.content == last.content })?.index, made < end,
+      end - made > result.revision - last.sum.main
+    else { return [] }
+    let keys = writes.filter { $0.index > made && $0.kind != .range && $0.kind != .revocation }
+    return [HashedLoss(.mayBeLost, .entries(made + 1...end), keys: Set(keys.map(\.content.key)))]
   }
 
   /// Without a WAL, nothing tells whether later rows are of an unfinished commit, or the tree is old.
@@ -104,10 +119,10 @@ extension LossAudit {
     }
   }
 
-  /// The entries that a server is still to apply, to leases or users that may be wrong.
+  /// The entries that a server is still to apply, to leases, users or alarms that may be wrong.
   func pendingEntries(of result: RepairResult, after losses: [DataLoss]) throws -> [HashedLoss] {
     let buckets: [DataLoss.Subject] = [
-      .bucket(.lease), .bucket(.auth), .bucket(.authUsers), .bucket(.authRoles),
+      .bucket(.lease), .bucket(.auth), .bucket(.authUsers), .bucket(.authRoles), .bucket(.alarm),
     ]
     guard result.claim == .latest, result.consistentIndex < result.lastIndex,
       losses.contains(where: { buckets.contains($0.subject) })

@@ -172,6 +172,7 @@ package struct LossAudit: Sendable {
     let keepsLog = wal?.firstIndex ?? result.firstIndex == result.firstIndex
     return isOwn(result) && lineage.relatives.isEmpty && !lineage.own.isDamaged
       && !lineage.own.damage.hasWrongRows && !lineage.own.damage.mayBeUnwritten
+      && !own.findings.contains { $0.severity == .error && $0.concernsDatabase }
       && (keepsLog || isReplayed && wal?.soundPart == nil)
   }
 

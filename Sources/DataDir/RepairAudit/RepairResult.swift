@@ -125,9 +125,16 @@ package struct ReplayedLog: Sendable {
   let index: UInt64
   /// The revision after it.
   let revision: Int64
+  /// The pairs of all buckets but `key`.
+  let buckets: [EtcdBucket: [[UInt8]: [UInt8]]]
 
   /// Describes a replay.
-  package init(rowSums: [RowSum], index: UInt64, revision: Int64) {
-    (self.rowSums, self.index, self.revision) = (rowSums, index, revision)
+  package init(
+    rowSums: [RowSum],
+    index: UInt64,
+    revision: Int64,
+    buckets: [EtcdBucket: [[UInt8]: [UInt8]]]
+  ) {
+    (self.rowSums, self.index, self.revision, self.buckets) = (rowSums, index, revision, buckets)
   }
 }

@@ -69,7 +69,9 @@ extension BucketHeader {
     }
     let range = byteCount..<value.byteCount
     let found = try PageHeader(decoding: value.extracting(range))
-    let expected = PageHeader(id: 0, flags: .leaf, count: found.count, overflow: 0)
+    // The value is exactly as long as its items need.
+    let count = max(found.count, value.byteCount > least ? 1 : 0)
+    let expected = PageHeader(id: 0, flags: .leaf, count: count, overflow: 0)
     guard found == expected else {
       throw .inlineHeader(at: byteCount, expected: expected, found: found)
     }

@@ -57,7 +57,7 @@ struct MemberSite {
       case .votersNeverStarted: dropAbsentVoters
       case .noSpaceAlarm: makeSpace
       case .unreachable: defragment
-      case .leaseRow, .termLeftover: delete(at: finding.place)
+      case .leaseRow where !isError, .termLeftover: delete(at: finding.place)
       case .fileTooShort: isError ? fillBackup : nil
       case .backupUnsealed, .backupDigest, .backupSize: restoreBackup ?? fillBackup
       case _: nil

@@ -94,11 +94,16 @@ extension StartSequence {
   // MARK: Users and alarms
 
   private func readUsers(_ backend: BackendFacts) throws(StartEnd) {
+    let names = Set(backend.pairs(.authUsers).map(\.key))
     for pair in backend.pairs(.authUsers) {
       let user: AuthUser
       do throws(ProtoError) {
         user = try AuthUser(decoding: pair.value.rawSpan)
       } catch { throw .panics("failed to unmarshal 'authpb.User'") }
+      // 3.4 reports such a user to a logger that only `--logger=zap` creates.
+      if release.line == .v3_4, !names.contains(user.name) {
+        throw .panics("nil pointer dereference")
+      }
       for role in user.roles {
         guard let value = backend.value(role, in: EtcdBucket.authRoles.rawValue)?.value else {
           continue

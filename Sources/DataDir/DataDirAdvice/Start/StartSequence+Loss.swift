@@ -19,7 +19,7 @@ extension StartSequence {
     }
     return
       findings
-      .filter { $0.severity == .error && !$0.has(.decidesStart) && !$0.has(.isAlarm) }
+      .filter { $0.severity == .error && !$0.mattersOnlyAtStart && !$0.has(.isAlarm) }
       .min { $0.problem.evidence.stage < $1.problem.evidence.stage }
       .map { finding in
         isInLastSegment(finding) ? .endOfLog(after: log.lastIndex) : .damagedData(finding.problem)

@@ -138,7 +138,7 @@ extension Finding {
     missingEntries causes: String
   ) {
     guard severity == .error else { return }
-    guard has(.decidesStart) else { return }
+    guard mattersOnlyAtStart else { return }
     guard own.severity != .error else {
       consequence = own.text + (has(.logEndsEarly) ? "; \(causes)" : "")
       return

@@ -11,10 +11,11 @@ extension EtcdBucket {
       case .lease:
         let lease = try Lease(decoding: value)
         return key.byteCount == 8 && key.bigEndian(at: 0) == UInt64(bitPattern: lease.id)
+          && lease.ttl != 0
       case .alarm: _ = try AlarmMember(decoding: key)
       case .members: _ = try MemberRecord(parsing: value)
-      case .authUsers: _ = try AuthUser(decoding: value)
-      case .authRoles: _ = try AuthRole(decoding: value)
+      case .authUsers: return try AuthUser(decoding: value).name == key.array()
+      case .authRoles: return try AuthRole(decoding: value).name == key.array()
       case .meta: return try Self.acceptsMeta(key, value)
       case .cluster:
         if key.isEqual(to: Array(ClusterKey.clusterVersion.rawValue.utf8).rawSpan) {

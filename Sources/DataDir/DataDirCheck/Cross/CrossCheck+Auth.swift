@@ -64,7 +64,9 @@ extension CrossCheck {
       .authReference,
       at: place,
       observed: "the value has the name \(shown(name))",
-      expected: "the name in the key of the row"
+      expected: "the name in the key of the row",
+      severity: .error,
+      consequence: "one of the two names is damaged, so etcd does not find its permissions"
     )
   }
 

@@ -10,8 +10,9 @@ internal import SchemaFormat
 extension CrossCheck {
   mutating func checkLeases(_ backend: BackendFacts) {
     var known: Set<Int64> = []
+    let used = Set(backend.leaseReferences.map(\.lease))
     for pair in backend.pairs(.lease) {
-      if let id = checkLease(pair, backend.place("lease", pair)) { known.insert(id) }
+      if let id = checkLease(pair, backend.place("lease", pair), used: used) { known.insert(id) }
     }
     let missing = backend.leaseReferences.filter { !known.contains($0.lease) }
     guard backend.isWhole, backend.isComplete(EtcdBucket.lease.rawValue) else {
@@ -40,7 +41,7 @@ extension CrossCheck {
   }
 
   /// Checks one row; returns the id by which a server would know the lease.
-  private mutating func checkLease(_ pair: BucketPair, _ place: Place) -> Int64? {
+  private mutating func checkLease(_ pair: BucketPair, _ place: Place, used: Set<Int64>) -> Int64? {
     let lease: Lease
     do throws(ProtoError) {
       lease = try Lease(decoding: pair.value.rawSpan)
@@ -49,12 +50,16 @@ extension CrossCheck {
       return nil
     }
     let id = hexadecimal(UInt64(bitPattern: lease.id))
-    if pair.key.count != 8 || pair.key.rawSpan.bigEndian(at: 0, as: Int64.self) != lease.id {
+    let key: Int64? = pair.key.count == 8 ? pair.key.rawSpan.bigEndian(at: 0) : nil
+    if key != lease.id {
+      let hasKeys = used.contains(lease.id) || used.contains(key ?? lease.id)
       add(
         .leaseRow,
         at: place,
         observed: "lease \(id)",
-        expected: "the id in the key of the row, 8 bytes big-endian"
+        expected: "the id in the key of the row, 8 bytes big-endian",
+        severity: hasKeys ? .error : nil,
+        consequence: hasKeys ? "one of the two ids is damaged, and its keys may never expire" : nil
       )
     }
     if lease.ttl <= 0 {
@@ -63,7 +68,8 @@ extension CrossCheck {
         at: place,
         observed: "lease \(id) with a time to live of \(lease.ttl) s",
         expected: "at least 1 s",
-        consequence: "etcd raises the time to live to its minimum"
+        severity: lease.ttl == 0 && used.contains(lease.id) ? .error : nil,
+        consequence: "etcd raises the time to live to its minimum, and then deletes its keys"
       )
     }
     return lease.id

@@ -33,6 +33,7 @@ package struct JoinedDatabase: Sendable {
 
   private let rows: JoinedRows
   private let root: SalvageTree
+  private let compacted: Int64
   private let progress: any ProgressSink
 
   /// Number of bytes that are written with one commit.
@@ -62,19 +63,36 @@ package struct JoinedDatabase: Sendable {
     guard let root = own.first, let index = root.consistentIndex else {
       throw RepairRefusal.indexUnreadable
     }
-    (self.root, consistentIndex, term, self.progress) = (root, index, root.term, progress)
+    (self.root, consistentIndex, self.progress) = (root, index, progress)
+    // The term of the entry has a checksum, and that in the database has none.
+    term = root.term.map { damaged.report?.parts?.wal?.term(at: index) ?? $0 }
+    compacted = min(root.compactRevision, damaged.damage.compactRevisionMax)
     let history = try lineage.history().guessed(through: index)
     rows = try JoinedRows(
       history,
       of: lineage,
       at: history.moment(afterEntry: index),
-      compacted: root.compactRevision,
+      compacted: compacted,
       keeping: damaged
     )
-    revision = max(rows.lastRevision, root.compactRevision)
+    revision = max(rows.lastRevision, compacted)
     let peers = try lineage.logs.filter { $0 !== damaged }.compactMap { try trees(of: $0).first }
     let level = peers.filter { $0.consistentIndex == index }
     try readBuckets(from: [root] + level + Array(own.dropFirst()))
+    mendMarks()
+  }
+
+  /// Replaces the values of bucket `meta` that are known to be wrong.
+  private mutating func mendMarks() {
+    if let term, term != root.term {
+      let value = (0..<8).map { UInt8(truncatingIfNeeded: term >> (56 - 8 * $0)) }
+      buckets[.meta]?[Array(MetaKey.term.rawValue.utf8)] = value
+    }
+    for mark in [MetaKey.scheduledCompactRev, .finishedCompactRev]
+    where compacted < root.compactRevision {
+      let value = RevisionKey(revision: Revision(main: compacted)).encoded
+      buckets[.meta]?[Array(mark.rawValue.utf8)] = value
+    }
   }
 
   /// Describes it for the audit.
@@ -89,9 +107,9 @@ package struct JoinedDatabase: Sendable {
     )
     let finished = buckets[.meta]?[Array(MetaKey.finishedCompactRev.rawValue.utf8)]
     result.compaction = (
-      root.compactRevision,
+      compacted,
       finished.map { Int64(clamping: $0.rawSpan.bigEndian(at: 0, as: UInt64.self)) }
-        ?? (buckets[.meta] == nil ? root.compactRevision : 0)
+        ?? (buckets[.meta] == nil ? compacted : 0)
     )
     result.buckets = buckets
     (result.forEachRow, result.witnessRows) = ({ try rows.forEachRow($0) }, rows.witnessRows)

@@ -187,7 +187,9 @@ extension PlanSearch {
     all.add(changes)
     let result = try checks.verify(all)
     // Such a state can be so old that a server takes a `.snap.db` file instead.
-    guard !result.concernsDatabase, result.parts?.layout.database == part else { return nil }
+    guard !result.concernsDatabase, result.parts?.layout.database == part,
+      !result.findings.contains(where: { $0.problem == .keyBounds })
+    else { return nil }
     return DatabaseChoice(result, changes, [.olderState(transaction: UInt64(older.txid))])
   }
 

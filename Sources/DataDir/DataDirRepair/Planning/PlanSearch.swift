@@ -247,7 +247,8 @@ struct PlanSearch {
       auditor.replay = ReplayedLog(
         rowSums: rebuild.rowSums,
         index: rebuild.lastIndex,
-        revision: rebuild.report.revision
+        revision: rebuild.report.revision,
+        buckets: rebuild.smallBuckets.mapValues(RepairPlan.pairs)
       )
       try consider { try $0.plan(with: DatabaseChoice(rebuild)) }
     }

@@ -69,6 +69,7 @@ extension Problem {
     .missingRevisions,
     .compactionRest,
     .compactionMark,
+    .compactionBeyondRows,
     .compactionOrder,
     .compactionPending,
     .indexRebuild,

@@ -145,6 +145,7 @@ extension Problem {
     consequence: "etcd runs, but it may refuse or allow the wrong requests",
     references: ["etcd#11651", "etcd#14571"],
     evidence: .stage(70, reliesOn: [.database, .pages]),
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// C6: cluster version, downgrade or alarm does not decode.

@@ -101,6 +101,18 @@ extension Problem {
     traits: .spoilsDatabase,
     redacts: .details
   )
+  /// M7: one compaction mark is above all rows, and no compaction can have put it there.
+  package static let compactionBeyondRows = Problem(
+    "mvcc.compaction-beyond-rows",
+    "M7",
+    "compact revision is one that the database never had",
+    .error,
+    .mvcc,
+    consequence: "the revision can jump there at a start, and then differs from the other members",
+    evidence: .stage(55, loses: .history, reliesOn: [.database, .pages]),
+    traits: .spoilsDatabase,
+    redacts: .key
+  )
   /// M7: the last finished compaction is above the last scheduled one.
   package static let compactionOrder = Problem(
     "mvcc.compaction-order",

@@ -194,8 +194,11 @@ extension KnownHistory {
     // A compaction has removed the row, so another version has followed it.
     var gone =
       deletion ?? KeyVersion(origin: .hiddenDeletion, revisions: first...max(first, removedBy))
+    if deletion == nil, hasOthers, !unknown.overlaps(gone.revisions) { return [] }
+    guard gone.origin != .hiddenDeletion || rows.mayHideDeletion(after: alive, upTo: removedBy)
+    else { return [gone, version] }
     gone.isCertain = version.isCertain
-    return deletion == nil && hasOthers && !unknown.overlaps(gone.revisions) ? [] : [gone]
+    return [gone]
   }
 
   /// Whether a row is damaged, and the log has the entry that made its revision.

@@ -108,7 +108,11 @@ package struct KnownHistory: Sendable {
       let (database, isMixed) = (source.witnesses, source.witnesses.damage.isMixed)
       let first = isMixed ? database.compactRevision : try database.revision()
       let showsEnd = try !isMixed && database.rows().shown.last?.upperBound == RowWitnesses.end
-      narrow(after: index, from: first, to: showsEnd ? first : EntryMatch.unbounded)
+      // An index beyond the log may be damaged, unless a row is from beyond it, too.
+      let isCredible =
+        try log.runs.last?.upperBound ?? .max >= index
+        || database.lastPut().map { log.hasPut(of: $0.content) } != true
+      narrow(after: index, from: first, to: showsEnd && isCredible ? first : EntryMatch.unbounded)
       for lease in try database.pairs(of: .lease).pairs.keys {
         let id = Int64(bitPattern: lease.rawSpan.bigEndian(at: 0))
         leaseIndexes[id] = max(leaseIndexes[id] ?? 0, index)
@@ -152,6 +156,12 @@ package struct KnownHistory: Sendable {
         // Damage to a value leaves the numbers of its row as they were.
         let damaged = row.flatMap { rows[$0].content == write.content ? nil : rows[$0].numbers }
         numbers[position] = before?.afterPut(at: revisions.lowerBound) ?? damaged
+        // Where only the numbers of two rows disagree, either of them may be the damaged one.
+        if let row, damaged == nil, rows[row].numbers != numbers[position], !isNew,
+          case .row = previous(of: position, number)?.origin
+        {
+          numbers[position] = nil
+        }
       }
     }
     let lostKeys = Set(

@@ -190,6 +190,16 @@ package struct KnownRows: Sendable {
     .map { ($0.revisions.clamped(to: revisions), $0.last) }
   }
 
+  /// Whether a compaction that has removed a row is believed to have removed its tombstone, too.
+  ///
+  /// A stale leaf makes the compaction of its tree look earlier than it was. So where writes were
+  /// lost, some revision up to that compaction must plainly lack a row.
+  func mayHideDeletion(after alive: Int64, upTo compaction: Int64) -> Bool {
+    guard sources.contains(where: \.witnesses.damage.isMixed) else { return true }
+    let place = missing.partitioningIndex { $0.upperBound > alive }
+    return alive < compaction && place < missing.count && missing[place].lowerBound <= compaction
+  }
+
   /// Whether the tree of the member's own database has a row.
   package func isOfOwnTree(_ position: Int) -> Bool {
     copies[position].source == 0 && self[position].isReached

@@ -184,9 +184,10 @@ extension BoltWalk {
     guard options.auditsRows else { return }
     let known = Set(EtcdBucket.names)
     let found = Set(facts.bucketNames)
+    var misspelled: Set<String> = []
     for name in facts.bucketNames where !known.contains(name) && name != EtcdBucket.testBucketName {
-      let missing = EtcdBucket.names.filter { !found.contains($0) }
-      let near = missing.first { Self.differences(name, $0) <= 2 }
+      let near = EtcdBucket.names.first { !found.contains($0) && Self.isSimilar(name, to: $0) }
+      if let near { misspelled.insert(near) }
       add(
         .unknownBucket,
         bucket: name,
@@ -208,16 +209,19 @@ extension BoltWalk {
           at: place,
           observed: "no bucket \"\(name)\"",
           expected: "the buckets that every server creates",
-          severity: isVital ? .error : .warning
+          severity: isVital || misspelled.contains(name) ? .error : .warning
         )
       )
     }
   }
 
-  /// Number of different bytes in two names; the highest integer if their lengths differ.
-  private static func differences(_ left: String, _ right: String) -> Int {
-    guard left.utf8.count == right.utf8.count else { return .max }
-    return zip(left.utf8, right.utf8).reduce(0) { $0 + ($1.0 == $1.1 ? 0 : 1) }
+  /// Whether a name has at most two other bytes than a known one, or one that is printed as `\xNN`.
+  private static func isSimilar(_ name: String, to known: String) -> Bool {
+    var bytes = Array(name.utf8)
+    if bytes.count == known.utf8.count + 3, let escape = bytes.firstIndex(of: UInt8(ascii: "\\")) {
+      bytes.removeSubrange(escape + 1..<min(escape + 4, bytes.count))
+    }
+    return bytes.count == known.utf8.count && zip(bytes, known.utf8).count(where: !=) <= 2
   }
 }
 

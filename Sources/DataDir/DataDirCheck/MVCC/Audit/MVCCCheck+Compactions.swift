@@ -1,8 +1,36 @@
 internal import ByteCoding
 internal import EtcdMessages
 internal import Findings
+internal import SchemaFormat
 
 extension MVCCCheck {
+  /// M7: whether the higher of two compaction marks is damaged.
+  ///
+  /// A compaction can remove the last row, if that is a tombstone (etcd#17780). But it has then been
+  /// scheduled by an entry, and has removed all replaced rows before.
+  func isBeyondRows(finished: Int64, scheduled: Int64) -> Bool {
+    guard backend.isWhole, scheduled > 0, finished != scheduled,
+      max(finished, scheduled) > rows.lastRevision?.main ?? 1
+    else { return false }
+    if finished > scheduled { return true }
+    guard let wal, wal.isWhole, let index = backend.consistentIndex,
+      wal.firstIndex ?? .max <= index, index <= wal.lastValidIndex
+    else { return false }
+    let asked = compactions.map(\.revision)
+    return !asked.contains(scheduled)
+      && (asked.contains(finished) || rows.rowCount > backend.keyCount + 1)
+  }
+
+  /// The compactions in the log.
+  private var compactions: [(index: UInt64, revision: Int64)] {
+    (wal?.keptEntries ?? []).compactMap { entry in
+      guard case .request(let request) = entry.payload,
+        case .compaction(let compaction) = request.request
+      else { return nil }
+      return (entry.index, compaction.revision)
+    }
+  }
+
   /// M10: the database has reached the revisions at which Kubernetes compacts.
   ///
   /// An API server compacts at a revision that some member has answered. A member that has missed a
@@ -13,17 +41,10 @@ extension MVCCCheck {
   /// > Source: Kubernetes, `apiserver/pkg/storage/etcd3/compact.go`.
   mutating func checkCompactions() {
     let key = Array("compact_rev_key".utf8)
-    guard let wal, let applied = backend.consistentIndex, backend.isWhole,
+    guard let applied = backend.consistentIndex, backend.isWhole,
       rows.table.number(of: key.rawSpan, hash: key.rawSpan.tableHash) != nil
     else { return }
-    let last = Array(
-      wal.keptEntries.compactMap { entry -> (index: UInt64, revision: Int64)? in
-        guard entry.index <= applied, case .request(let request) = entry.payload,
-          case .compaction(let compaction) = request.request
-        else { return nil }
-        return (entry.index, compaction.revision)
-      }.suffix(2)
-    )
+    let last = Array(compactions.filter { $0.index <= applied }.suffix(2))
     guard last.count == 2, last[0].revision > backend.revision, last[1].revision > last[0].revision
     else { return }
     result.findings.append(

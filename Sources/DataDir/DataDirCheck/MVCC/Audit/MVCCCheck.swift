@@ -80,7 +80,15 @@ package struct MVCCCheck {
     }
     let finished = backend.finishedCompactRevision ?? 0
     let scheduled = backend.scheduledCompactRevision ?? 0
-    if finished > scheduled {
+    if isBeyondRows(finished: finished, scheduled: scheduled) {
+      if finished > scheduled { result.findings.removeAll { $0.problem == .compactionRest } }
+      add(
+        .compactionBeyondRows,
+        Place(file: backend.file, bucket: EtcdBucket.meta.rawValue),
+        observed: "finished \(finished), scheduled \(scheduled)",
+        expected: "both at or below \(rows.lastRevision?.main ?? 1), the revision of the last row"
+      )
+    } else if finished > scheduled {
       add(
         .compactionOrder,
         Place(file: backend.file, bucket: EtcdBucket.meta.rawValue),
