@@ -68,6 +68,18 @@ struct `what repair makes of lost pages` {
     #expect(named.filter { right[$0] != nil } == [])
   }
 
+  /// Clients were told of entry 151 in `row`, and of entry 530 in `root`. In `version`, the key had
+  /// version 19 at the revision that is offered.
+  @Test func `after a real power cut of a restored member, what free pages show is named`() throws {
+    let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/restored-cuts.tar.gz"))'")
+    for (cut, first) in [("row", "entry 148"), ("root", "entries 522")] {
+      let plan = try desk.run("assay repair \(cut)")
+      #expect(plan.status == 4 && plan.output.contains("LOSES \(first) "), "\(plan.output)")
+    }
+    let plan = try desk.run("assay repair version --consistent -w json").output
+    #expect(plan.contains("/registry/events/ns2/object-2\"") && plan.contains("create_revision"))
+  }
+
   /// A lease has deleted a key, and a compaction has removed the put that gave it this lease.
   @Test func `after a real power cut, each wrong key is named or lies in a lost range`() throws {
     let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/power-cut.tar.gz"))'")

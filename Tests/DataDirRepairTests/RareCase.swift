@@ -71,6 +71,11 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     Self("a role under another name", RepairLaws.bits(), 0x20, 49),
     Self("a lost alarm before later entries", RepairLaws.bits(), 0x21, 3),
     Self("a bucket whose count is zero", RepairLaws.bits(), 0x36, 24),
+    Self("a copied backup with an alarm", RepairLaws.mixedFiles(), 0x1b5c, 15),
+    Self("a copied backup without a permission", RepairLaws.mixedFiles(), 0x1b64, 12),
+    Self("a copied backup without an alarm", RepairLaws.mixedFiles(), 0x1b6c, 22),
+    Self("skipped puts that no compaction hides", RepairLaws.mixedFiles(), 0x1b6e, 21),
+    Self("a copied backup behind a snapshot", RepairLaws.mixedFiles(), 0x1b8d, 3),
     Self("a fork that a compaction hides", RepairLaws.consistent(), 0x8839_62b9_8932_8d01, 3),
     Self(
       "a copy that mends the log, and disputes a row",

@@ -406,6 +406,7 @@ struct DoubtTests {
     let member = try ScriptedMember("3.5.1")
     try member.enableAuth()
     for number in 0..<doubtCount { try member.apply(.grant("u", "q\(number)", "p"), as: "root") }
+    try member.apply(.grant("u", "x", ""), as: "root")
     try member.apply(.grant("u", "x", ""), as: "root", applying: .grant("u", "y", ""))
     let findings = try verified(try member.files()).replayed
     #expect(findings.map(\.problem) == [isProven ? .stateChanged : .outcomesUnknown])

@@ -72,7 +72,8 @@ extension LossAudit {
   /// Later writes may have replaced these rows, or the database was copied here from elsewhere.
   private func untracedEntries(in result: RepairResult) throws -> [HashedLoss] {
     guard let index = own.parts?.backend?.consistentIndex, index == result.consistentIndex,
-      index > own.parts?.wal?.lastValidIndex ?? .max, try lineage.own.hasNoRowOfItsLog(),
+      try index > own.parts?.wal?.lastValidIndex ?? .max || mayBeUnrestored(at: index),
+      try lineage.own.hasNoRowOfItsLog(),
       case let log = try lineage.own.log(), let first = log.runs.first, let last = log.runs.last
     else { return [] }
     let range = min(first.lowerBound, last.upperBound)...last.upperBound
@@ -80,7 +81,19 @@ extension LossAudit {
     return [
       HashedLoss(.mayBeLost, .entries(range), keys: Set(log.writes.map(\.content.key))),
       HashedLoss(.doubtful, .unprovenSource(file)),
-    ]
+    ] + (index <= last.upperBound ? [HashedLoss(.mayBeLost, .bucket(.members))] : [])
+  }
+
+  /// Whether the database of a restored member counts puts as applied, and contradicts its WAL.
+  private func mayBeUnrestored(at index: UInt64) throws -> Bool {
+    // A restore of 3.4 leaves the old members in the database.
+    let hasTerm = own.parts?.backend?.term != nil
+    let isContradicted = own.findings.contains {
+      $0.problem == .databaseBehindSnapshot
+        || hasTerm && $0.has(.memberRows) && $0.severity > .notice
+    }
+    return try isContradicted && own.parts?.wal?.isRestored == true
+      && lineage.own.log().writes.contains { $0.index <= index && $0.kind == .put }
   }
 
   /// What a member that goes on alone may lack: the others can have been a quorum without it.

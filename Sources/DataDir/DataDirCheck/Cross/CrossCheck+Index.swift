@@ -154,8 +154,13 @@ extension BackendFacts {
         || !wal.snapshots.contains(where: { $0.snapshot.index == first - 1 })
     else { return nil }
     let (last, isInterrupted) = (wal.lastKnownIndex, wal.end != .clean || !newerOrphans.isEmpty)
-    let roots = freeRoots.filter { !wal.isRestored || isInterrupted && $0.isAfterRestore }
-    let loose = !wal.isRestored || isInterrupted ? looseIndex(after: wal.restorePoint ?? 0) : nil
+    // No page of the backup has the mark of a compaction that was asked for after the restore.
+    let asked = Set(wal.compactions.map(\.revision))
+    let roots = freeRoots.filter { root in
+      !wal.isRestored
+        || root.isAfterRestore && (isInterrupted || asked.contains(root.compactRevision))
+    }
+    let loose = looseIndex(after: wal.restorePoint ?? 0, margin: isInterrupted ? 1 : 10)
     return (roots.map(\.index) + [loose].compactMap { $0 })
       .filter { $0 > last && $0 - last <= 1_000 }.max()
   }
@@ -163,12 +168,12 @@ extension BackendFacts {
   /// Returns the first entry that can have made the newest row on a free page, if no leaf has it.
   ///
   /// Each entry makes one revision at most. Rows that came with a backup are hardly further ahead
-  /// than the member has come since its restore.
-  private func looseIndex(after start: UInt64) -> UInt64? {
+  /// than the member has come since its restore; `margin` is the factor by which that must hold.
+  private func looseIndex(after start: UInt64, margin: UInt64) -> UInt64? {
     let known = max(revision, newerOrphans.map(\.last).max() ?? 0)
     guard isWhole, looseRevision > known, let index = consistentIndex,
       case let distance = UInt64(looseRevision - revision), index >= start,
-      start == 0 || index - start >= distance
+      start == 0 || (index - start) / margin >= distance
     else { return nil }
     return index &+ distance
   }

@@ -138,6 +138,8 @@ package struct KnownHistory: Sendable {
       case .row(let position) where version.isLive:
         rows[position].isRefuted ? nil : rows[position].numbers
       case .write(let position) where version.isLive: numbers[position]
+      // Among the pages of several commits, a leaf can seem to be compacted earlier than it was.
+      case .hiddenDeletion where rows.sources.contains(where: \.witnesses.damage.isMixed): nil
       case _: VersionNumbers()
       }
     }

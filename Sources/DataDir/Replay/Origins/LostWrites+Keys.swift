@@ -63,17 +63,22 @@ extension LostWrites {
       )
     }
     guard !keys.isEmpty else { return [] }
-    for row in origins.rows { keys[row.key]?.row = row.at.isTombstone ? nil : row }
+    for row in origins.rows { keys[row.key]?.row = row }
     let mayBeAhead = stored.term == nil || origins.rows.contains(where: \.at.isTombstone)
     let wide = hasLaterDeletions && mayBeAhead ? .max : origins.lastWideDeletion
     var suspects: [Suspect] = []
     for attempt in origins.attempts {
-      guard let key = keys[attempt.key], key.count < Self.suspectCountMaxOfKey,
-        key.row.map(origins.lastWrite) ?? max(key.deletion, wide) < attempt.write,
-        isKnown(attempt.key, origins)
+      guard let key = keys[attempt.key], key.count < Self.suspectCountMaxOfKey else { continue }
+      let live = key.row.flatMap { $0.at.isTombstone ? nil : $0 }
+      // Until the next compaction, a key that was deleted again still has its rows.
+      let isUntouched = key.row == nil && !attempt.isDeletion && attempt.write > compactedCount
+      guard
+        isUntouched
+          || live.map(origins.lastWrite) ?? max(key.deletion, wide) < attempt.write
+            && isKnown(attempt.key, origins)
       else { continue }
       keys[attempt.key]?.count += 1
-      suspects.append((attempt.write, attempt.key, key.row?.at))
+      suspects.append((attempt.write, attempt.key, live?.at))
     }
     return suspects.suffix(Self.suspectCountMax)
   }

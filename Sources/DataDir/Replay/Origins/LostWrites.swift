@@ -30,7 +30,7 @@ struct LostWrite: Sendable {
 /// A disk that drops a write leaves an old page, which is well-formed. The state at the beginning
 /// of the log is unknown, but the state at its end is not. If no entry from some entry on can have
 /// made what the database has for a key, then that entry has met exactly this state. If it must
-/// have changed that state, its write is lost. The same holds for users, roles and leases.
+/// have changed that state, its write is lost. The same holds for users, roles, leases and alarms.
 ///
 /// > Source: wire.md §8 to §10, for the requests that a server refuses.
 struct LostWrites {
@@ -41,6 +41,7 @@ struct LostWrites {
     case grant(user: [UInt8], role: [UInt8])
     case permission(role: [UInt8], key: [UInt8], rangeEnd: [UInt8])
     case lease(Int64)
+    case alarm([UInt8])
   }
 
   /// The last entry about a subject, which says the opposite of the database.
@@ -58,7 +59,11 @@ struct LostWrites {
   private(set) var laterKeys: Set<UInt64> = []
   /// Whether such an entry deletes a range or revokes a lease.
   private(set) var hasLaterDeletions = false
+  /// Number of writes before the last compaction that the database may have carried out.
+  private(set) var compactedCount = 0
   private var claims: [Subject: Claim] = [:]
+  /// For each user and role, the last entry that adds it.
+  private var additions: [Subject: UInt64] = [:]
   /// The last index at which authentication may have been on.
   private var authEnd: UInt64
   private var alarms: AlarmPeriods
@@ -86,24 +91,31 @@ struct LostWrites {
         }
       }
     }
-    // Fields up to 7 are about keys.
-    guard LoggedWrite.requestField(of: data) ?? 0 > 7,
+    // Fields up to 6 read and write keys.
+    guard LoggedWrite.requestField(of: data) ?? 0 > 6,
       let request = InternalRaftRequest(ifValid: data.array())
     else { return }
+    if case .compaction(let compaction) = request.request,
+      compaction.revision <= max(stored.scheduledCompactRevision, stored.finishedCompactRevision)
+    {
+      compactedCount = writes.count
+    }
     if case .authDisable = request.request { authEnd = max(authEnd, index) }
     if case .alarm(let alarm) = request.request {
-      alarms.take(
-        alarm,
-        at: index,
-        isLater: !isApplied && stored.term != nil && stored.damage.isEmpty
-      )
+      let isLater = !isApplied && stored.term != nil && stored.damage.isEmpty
+      alarms.take(alarm, at: index, isLater: isLater)
+      if isLater { return }
     }
     guard let (subject, isMade, isCertain) = Self.effect(of: request) else { return }
+    switch subject {
+    case .user, .role: if isMade { additions[subject] = index }
+    case .grant, .permission, .lease, .alarm: break
+    }
     let isOpposed = isApplied && isCertain && has(subject) != isMade
     claims[subject] = isOpposed ? Claim(index: index, request: request, isThere: !isMade) : nil
   }
 
-  /// The lost changes of users, roles and leases, in the order of the log.
+  /// The lost changes of users, roles, leases and alarms, in the order of the log.
   var ofSmallBuckets: [LostWrite] {
     guard stored.damage.isEmpty else { return [] }
     return claims.compactMap { subject, claim in
@@ -132,14 +144,25 @@ struct LostWrites {
   }
 
   private func isAdmitted(_ claim: Claim, about subject: Subject) -> Bool {
-    if case .lease = subject { return admits(claim.request, at: claim.index) }
+    // What the database has, and no later entry adds, has been there since that entry.
+    let existed = { (part: Subject) in has(part) && additions[part] ?? 0 < claim.index }
+    switch subject {
+    case .lease: return admits(claim.request, at: claim.index)
+    case .alarm: return stored.term != nil && claim.index > authEnd
+    case .grant(let user, let role) where !claim.isThere:
+      guard existed(.user(user)), existed(.role(role)) else { return false }
+    case .permission(let role, _, _) where !claim.isThere:
+      guard existed(.role(role)) else { return false }
+    case .user, .role, .grant, .permission: break
+    }
     // User and role `root` cannot go while authentication is on.
     return claim.index > authEnd
       || claim.request.header?.username == AuthKey.rootName
         && Self.row(of: subject).key != AuthKey.rootName.nameBytes
   }
 
-  /// Returns what a request makes or removes, and whether it does so in any state.
+  /// Returns what a request makes or removes, and whether it does so in any state that has the
+  /// user and the role of a grant.
   private static func effect(
     of request: InternalRaftRequest
   ) -> (Subject, isMade: Bool, isCertain: Bool)? {
@@ -152,17 +175,21 @@ struct LostWrites {
     case .authRoleAdd(let add): return (.role(add.name.nameBytes), true, !add.name.isEmpty)
     case .authRoleDelete(let delete): return (.role(delete.role.nameBytes), false, true)
     case .authUserGrantRole(let grant):
-      return (.grant(user: grant.user.nameBytes, role: grant.role.nameBytes), true, false)
+      return (.grant(user: grant.user.nameBytes, role: grant.role.nameBytes), true, true)
     case .authUserRevokeRole(let revoke):
       return (.grant(user: revoke.name.nameBytes, role: revoke.role.nameBytes), false, true)
     case .authRoleGrantPermission(let grant):
       let (key, end) = (grant.perm?.key ?? [], grant.perm?.rangeEnd ?? [])
-      return (.permission(role: grant.name.nameBytes, key: key, rangeEnd: end), true, false)
+      let isValid = !key.isEmpty && (end.isEmpty || key.lexicographicallyPrecedes(end))
+      return (.permission(role: grant.name.nameBytes, key: key, rangeEnd: end), true, isValid)
     case .authRoleRevokePermission(let revoke):
       let role = revoke.role.nameBytes
       return (.permission(role: role, key: revoke.key, rangeEnd: revoke.rangeEnd), false, true)
     case .leaseGrant(let grant): return (.lease(grant.id), true, false)
     case .leaseRevoke(let revoke): return (.lease(revoke.id), false, true)
+    case .alarm(let alarm) where alarm.action == .activate || alarm.action == .deactivate:
+      let key = AlarmMember.with { ($0.memberID, $0.alarm) = (alarm.memberID, alarm.alarm) }
+      return (.alarm(key.encoded(as: .gogo)), alarm.action == .activate, alarm.alarm.rawValue != 0)
     case _: return nil
     }
   }
@@ -172,7 +199,7 @@ struct LostWrites {
     let (bucket, key, _) = Self.row(of: subject)
     guard let value = stored.value(key, in: bucket) else { return false }
     switch subject {
-    case .user, .role, .lease: return true
+    case .user, .role, .lease, .alarm: return true
     case .grant(_, let role):
       return AuthUser(ifValid: value)?.roles.contains { $0.nameBytes == role } ?? false
     case .permission(_, let key, let end):
@@ -187,6 +214,7 @@ struct LostWrites {
     case .role(let name): (.authRoles, name, "role")
     case .grant(let user, _): (.authUsers, user, "role of the user")
     case .permission(let role, _, _): (.authRoles, role, "permission")
+    case .alarm(let key): (.alarm, key, "alarm")
     case .lease(let id):
       (.lease, (0..<8).map { UInt8(truncatingIfNeeded: id >> (56 - 8 * $0)) }, "lease")
     }

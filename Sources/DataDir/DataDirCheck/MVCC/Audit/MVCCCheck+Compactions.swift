@@ -16,19 +16,9 @@ extension MVCCCheck {
     guard let wal, wal.isWhole, let index = backend.consistentIndex,
       wal.firstIndex ?? .max <= index, index <= wal.lastValidIndex
     else { return false }
-    let asked = compactions.map(\.revision)
+    let asked = wal.compactions.map(\.revision)
     return !asked.contains(scheduled)
       && (asked.contains(finished) || rows.rowCount > backend.keyCount + 1)
-  }
-
-  /// The compactions in the log.
-  private var compactions: [(index: UInt64, revision: Int64)] {
-    (wal?.keptEntries ?? []).compactMap { entry in
-      guard case .request(let request) = entry.payload,
-        case .compaction(let compaction) = request.request
-      else { return nil }
-      return (entry.index, compaction.revision)
-    }
   }
 
   /// M10: the database has reached the revisions at which Kubernetes compacts.
@@ -41,10 +31,10 @@ extension MVCCCheck {
   /// > Source: Kubernetes, `apiserver/pkg/storage/etcd3/compact.go`.
   mutating func checkCompactions() {
     let key = Array("compact_rev_key".utf8)
-    guard let applied = backend.consistentIndex, backend.isWhole,
+    guard let wal, let applied = backend.consistentIndex, backend.isWhole,
       rows.table.number(of: key.rawSpan, hash: key.rawSpan.tableHash) != nil
     else { return }
-    let last = Array(compactions.filter { $0.index <= applied }.suffix(2))
+    let last = Array(wal.compactions.filter { $0.index <= applied }.suffix(2))
     guard last.count == 2, last[0].revision > backend.revision, last[1].revision > last[0].revision
     else { return }
     result.findings.append(
@@ -55,5 +45,17 @@ extension MVCCCheck {
         expected: "at least \(last[1].revision), at which this entry compacts"
       )
     )
+  }
+}
+
+extension WALReport {
+  /// The compactions in the log.
+  var compactions: [(index: UInt64, revision: Int64)] {
+    keptEntries.compactMap { entry in
+      guard case .request(let request) = entry.payload,
+        case .compaction(let compaction) = request.request
+      else { return nil }
+      return (entry.index, compaction.revision)
+    }
   }
 }
