@@ -149,10 +149,14 @@ extension BackendFacts {
   /// A database that was restored, or received as a snapshot, has free pages of another log. Those of
   /// an earlier restore hardly lie just above the end of this one.
   package func laterIndex(than wal: WALReport) -> UInt64? {
-    guard let first = wal.firstIndex,
-      first == 1 || wal.isRestored
-        || !wal.snapshots.contains(where: { $0.snapshot.index == first - 1 })
-    else { return nil }
+    guard let first = wal.firstIndex else { return nil }
+    // Nobody sends a snapshot to the only member, but a repair begins its WAL with one.
+    let isPurged = wal.segments.first?.sequence ?? 0 > 0
+    let mayBeReceived = wal.snapshots.map(\.snapshot).contains { snapshot in
+      snapshot.index == first - 1
+        && (!isPurged || snapshot.confState.map { $0.voters.count + $0.learners.count } != 1)
+    }
+    guard first == 1 || wal.isRestored || !mayBeReceived else { return nil }
     let (last, isInterrupted) = (wal.lastKnownIndex, wal.end != .clean || !newerOrphans.isEmpty)
     // No page of the backup has the mark of a compaction that was asked for after the restore.
     let asked = Set(wal.compactions.map(\.revision))
