@@ -68,8 +68,9 @@ struct `what repair makes of lost pages` {
     #expect(named.filter { right[$0] != nil } == [])
   }
 
-  /// Clients were told of entry 151 in `row`, and of entry 530 in `root`. In `version`, the key had
-  /// version 19 at the revision that is offered.
+  /// Clients were told of entry 151 in `row`, and of entry 530 in `root`.
+  ///
+  /// In `version`, the key had version 19 at the revision that is offered.
   @Test func `after a real power cut of a restored member, what free pages show is named`() throws {
     let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/restored-cuts.tar.gz"))'")
     for (cut, first) in [("row", "entry 148"), ("root", "entries 522")] {

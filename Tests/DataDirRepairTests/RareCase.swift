@@ -76,6 +76,11 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     Self("a copied backup without an alarm", RepairLaws.mixedFiles(), 0x1b6c, 22),
     Self("skipped puts that no compaction hides", RepairLaws.mixedFiles(), 0x1b6e, 21),
     Self("a copied backup behind a snapshot", RepairLaws.mixedFiles(), 0x1b8d, 3),
+    Self("a copied backup before an alarm", RepairLaws.mixedFiles(), 0x1b91, 5),
+    Self("a copied backup before several alarms", RepairLaws.mixedFiles(), 0x1ba6, 28),
+    Self("a copy at the index of a copied backup", RepairLaws.mixedFiles(), 0x1b5b, 1),
+    Self("a member that is rolled back to no keys", RepairLaws.mixedFiles(), 0x1bfb, 21),
+    Self("an old index beside a damaged WAL", RepairLaws.furtherSource(), 0x1f53, 25),
     Self("a fork that a compaction hides", RepairLaws.consistent(), 0x8839_62b9_8932_8d01, 3),
     Self(
       "a copy that mends the log, and disputes a row",

@@ -162,6 +162,19 @@ struct RepairTrial {
   }
 
   /// The plan forecasts the audit, no source changes, and a second repair has nothing to do.
+  private func carryOut(_ plan: RepairPlan, on disk: InMemoryFileSystem) throws {
+    let found = try Repair(plan, on: disk, runner: SerialRunner()).write(to: "new")
+    try choices.hold(found == plan.losses, "the written files lose \(found.map(\.clause))")
+    for (path, bytes) in files.files {
+      try choices.hold(
+        try disk.contents(of: path, byteCountMax: .max) == bytes,
+        "\(path) has changed"
+      )
+    }
+    let second = try RepairPlanner(disk, runner: SerialRunner()).plan("new").verdict
+    guard case .sound = second else { throw Falsified("a second repair is needed: \(second)") }
+  }
+
   private func repair(to goal: RepairGoal, _ reason: inout RepairRefusal?) throws -> Outcome? {
     let disk = InMemoryFileSystem(files.files)
     for folder in ["m1", "m1/member", "m1/member/snap"] where try !disk.exists(folder) {
@@ -196,6 +209,13 @@ struct RepairTrial {
       && loggedCount < ledger.count:
       losses = [DataLoss(.mayBeLost, .unusedSource(path))]
       try disk.rename("m1", to: "new")
+    // An old database can end before the fork. The operator is told to choose, and keeps `m1`.
+    case .refused(.unprovenSource(let path))
+    where sources.contains { $0.path == path && $0.kinship == .fork }
+      && files.damages == [.rollBackDatabase]:
+      var chosen = self
+      chosen.sources.removeAll { $0.path == path }
+      return try chosen.repair(to: goal, &reason)
     case .refused(let refusal):
       reason = refusal
       choices.tally("refused")
@@ -212,16 +232,7 @@ struct RepairTrial {
     case .repair(let steps, _):
       choices.note("steps: \(steps.map(\.action))")
       for step in steps { choices.tally(step.name) }
-      let found = try Repair(plan, on: disk, runner: SerialRunner()).write(to: "new")
-      try choices.hold(found == plan.losses, "the written files lose \(found.map(\.clause))")
-      for (path, bytes) in files.files {
-        try choices.hold(
-          try disk.contents(of: path, byteCountMax: .max) == bytes,
-          "\(path) has changed"
-        )
-      }
-      let second = try RepairPlanner(disk, runner: SerialRunner()).plan("new").verdict
-      guard case .sound = second else { throw Falsified("a second repair is needed: \(second)") }
+      try carryOut(plan, on: disk)
     }
     choices.tally("with a loss", if: !plan.losses.isEmpty)
     return Outcome(

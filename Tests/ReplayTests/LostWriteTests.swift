@@ -93,6 +93,19 @@ struct LostWriteTests {
     #expect(found.first?.place.bucket == bucket && found.first?.place.key?.description == key)
   }
 
+  @Test func `a write of a user is lost only if its role has permitted it`() throws {
+    let member = try Self.member("3.5.1", hasAuth: true)
+    let first = member.index + 1
+    try member.apply(.put("c", "before the grant"), as: "v")
+    try member.apply(.grant("r", "c", "d"), as: "root")
+    try member.apply(.put("z", "outside"), as: "v")
+    try member.apply(.put("a-stale", "1"), as: "v", isStale: true)
+    try member.apply(.put("a-lost", "1"), as: "v", applying: .range("a"))
+    try member.putSome(as: "root")
+    let found = try lostWrites(try member.files(), from: first)
+    #expect(found.map(\.place.key?.description) == ["a-lost"])
+  }
+
   @Test func `a write between two alarms is lost, and one under an alarm is refused`() throws {
     let member = try Self.member("3.5.1", hasAuth: false)
     let first = member.index + 1
@@ -132,7 +145,7 @@ struct LostWriteTests {
       let requests = others + Self.changes.map(\.request)
       try member.apply(
         requests[random.below(requests.count)],
-        as: ["", "root", "root", "u"][random.below(4)],
+        as: ["", "root", "root", "u", "v"][random.below(5)],
         isStale: random.below(5) == 0
       )
     }

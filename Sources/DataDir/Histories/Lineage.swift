@@ -205,6 +205,10 @@ extension Lineage.Relative {
   ///
   /// - Throws: `FileError` if the WAL of the member cannot be read.
   package func mayGoOn(after revision: Int64, of own: Witnesses) throws -> Bool {
+    // Whether or not a sound member was restored from it, the member lacks these revisions.
+    if use == .origin(isProven: false), own.report?.verdict != .errors {
+      return source.report?.facts.revision ?? 0 > revision
+    }
     guard case .rows(let last) = use else { return use == .unproven }
     guard kinship.kind == .same, source.report?.facts.revision ?? 0 > max(last, revision) else {
       return false

@@ -74,11 +74,27 @@ extension Witnesses {
       case let log = try log(), try hasNoRowOfItsLog() || fit.isProven
     else { return false }
     if fit.isProven { return fit.firstIndex <= index }
+    if try isBackupWithoutPuts(upTo: index, fit) { return true }
     // Up to the end of the WAL, the replay names each write that is missing.
     guard index > log.runs.last?.upperBound ?? 0, try !log.mayRefuse && !mayRefuse() else {
       return false
     }
     return fit.storedCount >= 2
       || compactRevision == 0 && log.entries.contains(where: \.isCertainPut)
+  }
+
+  /// Returns whether a database without a row of its WAL is a copied backup that should have some.
+  ///
+  /// Auth or an earlier alarm can explain that in a file of the server. Of a backup, it would mean
+  /// that the member had refused every put since its restore.
+  private func isBackupWithoutPuts(upTo index: UInt64, _ fit: OriginFit) throws -> Bool {
+    guard report?.parts?.backend?.hasTrailer == true, let wal = report?.parts?.wal,
+      index <= wal.lastValidIndex, try pairs(of: .alarm).pairs.isEmpty,
+      !wal.compactions.contains(where: { $0.index <= index && $0.revision == compactRevision })
+    else { return false }
+    return try fit.firstIndex <= index
+      || log().writes.contains {
+        $0.index <= index && $0.kind == .put && $0.succeeds(at: -1) == true
+      }
   }
 }

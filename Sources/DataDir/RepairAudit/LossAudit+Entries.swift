@@ -72,7 +72,8 @@ extension LossAudit {
   /// Later writes may have replaced these rows, or the database was copied here from elsewhere.
   private func untracedEntries(in result: RepairResult) throws -> [HashedLoss] {
     guard let index = own.parts?.backend?.consistentIndex, index == result.consistentIndex,
-      try index > own.parts?.wal?.lastValidIndex ?? .max || mayBeUnrestored(at: index),
+      try index > own.parts?.wal?.lastValidIndex ?? .max
+        || result.revision == own.parts?.backend?.revision && mayBeUnrestored(at: index),
       try lineage.own.hasNoRowOfItsLog(),
       case let log = try lineage.own.log(), let first = log.runs.first, let last = log.runs.last
     else { return [] }

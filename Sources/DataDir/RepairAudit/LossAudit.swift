@@ -67,7 +67,8 @@ package struct LossAudit: Sendable {
       verdict.losses = try BucketAudit(result, rows).losses()
       found += try pendingEntries(of: result, after: verdict.losses)
       // Such a database is explained if it is taken for what the restore began with.
-      if rows.usesOwnPages, result.consistentIndex != lineage.own.damage.skippedRestore {
+      let restore = lineage.own.damage.skippedRestore
+      if rows.usesOwnPages || restore != nil && isOwn(result), result.consistentIndex != restore {
         verdict.losses += try unexplainedFindings(isUnchanged: isOwn(result))
       }
       let isCompacted =

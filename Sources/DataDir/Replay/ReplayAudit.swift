@@ -111,7 +111,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
   {
     guard let start = report.parts?.wal?.restorePoint, let backend = report.parts?.backend,
       let index = backend.consistentIndex, index > start,
-      (report.findings + replayed).contains(where: { $0.severity == .error }),
+      backend.hasTrailer || (report.findings + replayed).contains(where: { $0.severity == .error }),
       try Witnesses(report, on: files, progress: progress)?.isOlderThanRestore() == true
     else { return nil }
     return Finding(

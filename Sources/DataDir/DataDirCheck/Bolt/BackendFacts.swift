@@ -1,5 +1,6 @@
 internal import ByteCoding
 package import SchemaFormat
+internal import SnapFormat
 
 /// One key and value of a bucket, copied from the database.
 package struct BucketPair: Equatable, Sendable {
@@ -109,6 +110,10 @@ package struct BackendFacts: Sendable {
   package var isWhole = false
   /// Size of the file in bytes.
   package var fileByteCount = 0
+  /// Whether the file has the size of a backup. A restore cuts the SHA-256 off, and a copy keeps it.
+  package var hasTrailer: Bool {
+    if case .present = BackupTrailer(fileByteCount: fileByteCount) { true } else { false }
+  }
   /// Current revision as etcd would restore it; at least 1.
   package var revision: Int64 = 1
   /// Main revision of the last row in bucket `key`; nil if it has none.

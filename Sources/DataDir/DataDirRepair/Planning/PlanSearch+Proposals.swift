@@ -172,7 +172,7 @@ extension PlanSearch {
   /// Returns the state of a damaged database before its last commit; nil if it is damaged, too.
   func olderState() throws -> DatabaseChoice? {
     guard !isOwnDatabaseUsable, let part = parts.layout.database, parts.backend != nil,
-      !report.findings.contains(where: { $0.problem == .otherTreeDamaged })
+      !report.findings.contains(where: { $0.isOne(of: [.otherTreeDamaged, .databaseUnrestored]) })
     else { return nil }
     let database = try DatabaseFile(try fileSystem.open(part.path), name: part.name)
     guard let active = database.activeMeta, let newer = database.metas[active],

@@ -85,7 +85,8 @@ extension Problem {
       "etcd applies entries again, and its data then differ from those of other members; "
       + "a crash of some releases leaves this (etcd#13766, etcd#14685)",
     references: ["etcd#13766", "etcd#14685"],
-    evidence: .stage(65, loses: [.history, .index], reliesOn: [.database, .pages, .log]),
+    // Valid entries have made the rows, so damage elsewhere in the WAL does not explain them.
+    evidence: .stage(65, loses: [.history, .index], reliesOn: [.database, .pages]),
     traits: [.foundByReplay, .spoilsDatabase],
     redacts: .details
   )

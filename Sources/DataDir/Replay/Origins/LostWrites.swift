@@ -1,3 +1,4 @@
+internal import AuthCore
 internal import ByteCoding
 internal import DataDirReading
 internal import Environment
@@ -66,14 +67,35 @@ struct LostWrites {
   private var additions: [Subject: UInt64] = [:]
   /// The last index at which authentication may have been on.
   private var authEnd: UInt64
+  /// The users and roles of the database; nil if they do not tell what a server has permitted.
+  private let auth: AuthStore?
   private var alarms: AlarmPeriods
 
   /// Begins without entries.
   init(_ stored: StoredDatabase) {
     self.stored = stored
     authEnd = stored.value(AuthKey.authEnabled.rawValue, in: .auth) ?? [0] == [0] ? 0 : .max
+    auth = authEnd == 0 ? nil : Self.auth(of: stored)
     let keys = stored.buckets[.alarm, default: []].map(\.key)
     alarms = AlarmPeriods(stored: keys.map { AlarmMember(ifValid: $0) })
+  }
+
+  private static func auth(of stored: StoredDatabase) -> AuthStore? {
+    // Up to 3.4 the database can have grants of later entries.
+    guard stored.term != nil, stored.damage.isEmpty else { return nil }
+    let rows = [EtcdBucket.auth, .authUsers, .authRoles].flatMap { bucket in
+      stored.buckets[bucket, default: []].map { RowChange(bucket, key: $0.key, value: $0.value) }
+    }
+    var changes: [RowChange] = []
+    do throws(AuthRowError) {
+      // What the strictest rules permit, every release does.
+      let rules = AuthRules { $0.missesInvertedRanges = true }
+      let store = try AuthStore(rules: rules, stored: rows, into: &changes)
+      return store.isEnabled && changes.isEmpty ? store : nil
+    } catch {
+      // C4 reports such a row.
+      return nil
+    }
   }
 
   /// Adds the next normal entry of the log, also one after the consistent index.
@@ -135,12 +157,28 @@ struct LostWrites {
   /// Whether neither an alarm nor authentication can have refused a request about keys.
   func admits(_ request: InternalRaftRequest, at index: UInt64) -> Bool {
     guard !alarms.contains(index) else { return false }
-    if index > authEnd { return true }
+    if index > authEnd || isPermitted(request) { return true }
     // A token is stale if it is older than the auth revision, which only rises.
     guard let header = request.header, header.username == AuthKey.rootName,
       let revision = stored.value(AuthKey.authRevision.rawValue, in: .auth), revision.count == 8
     else { return false }
     return header.authRevision >= max(revision.rawSpan.bigEndian(at: 0, as: UInt64.self), 1)
+  }
+
+  /// Whether no user or role has changed since a request, and they permit it.
+  private func isPermitted(_ request: InternalRaftRequest) -> Bool {
+    guard let auth, let body = request.request else { return false }
+    // The keys that a lease had at that time are not known.
+    var needsLease = false
+    do throws(AuthError) {
+      try auth.check(body, by: AuthInfo(request.header)) { lease in
+        needsLease = needsLease || lease != 0
+        return []
+      }
+      return !needsLease && request.header?.authRevision == auth.revision
+    } catch {
+      return false
+    }
   }
 
   private func isAdmitted(_ claim: Claim, about subject: Subject) -> Bool {

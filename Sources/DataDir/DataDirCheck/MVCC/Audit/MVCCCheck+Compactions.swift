@@ -50,7 +50,7 @@ extension MVCCCheck {
 
 extension WALReport {
   /// The compactions in the log.
-  var compactions: [(index: UInt64, revision: Int64)] {
+  package var compactions: [(index: UInt64, revision: Int64)] {
     keptEntries.compactMap { entry in
       guard case .request(let request) = entry.payload,
         case .compaction(let compaction) = request.request
