@@ -53,6 +53,23 @@ struct `what repair makes of lost pages` {
     #expect(try desk.run("assay verify r").output.contains("--consistent"))
   }
 
+  /// Page 102 is a leaf below the compaction, where any revision may be missing; 8 is the branch.
+  @Test(arguments: [102, 8], [0, 1])
+  func `a count that hides items is an error, and a repair has them all`(page: Int, count: Int)
+    throws
+  {
+    let desk = try Desk(
+      "cp -R '\(Repository.path("Fixtures/etcd-3.5-restored"))' r && printf '\\00\(count)'"
+        + " | dd of=r/member/snap/db bs=1 seek=\(page * 4_096 + 10) conv=notrunc"
+    )
+    let report = try desk.run("assay verify r -w json")
+    #expect(report.status == 4 && report.output.contains("bolt.count-too-low"))
+    // Leaves that no branch leads to look as after lost writes, so the plan has doubts.
+    let repair = try desk.run("assay repair r --output whole \(page == 8 ? "--accept-loss" : "")")
+    try #require(repair.status == 1, "\(repair)")
+    #expect(try desk.run("assay export whole").output == desk.run("assay export backup.db").output)
+  }
+
   /// The free pages have leaves in which a compaction has stopped, and the member has auth.
   @Test func `a whole tree without meta pages keeps its keys, and gets no deleted one back`() throws
   {

@@ -298,6 +298,9 @@ extension DatabaseRecipe {
       database("element-count-wild", .pageLayout, allowing: lostRows) {
         damaged { editor, place in editor.patch(place.page, at: 10, integer: UInt16.max) }
       },
+      database("element-count-zero", .countTooLow, allowing: lostRows) {
+        damaged { editor, place in editor.patch(place.page, at: 10, integer: UInt16(0)) }
+      },
       database("overflow-past-end", .pageLayout, allowing: ["B4"]) {
         damaged { editor, place in editor.patch(place.page, at: 12, integer: UInt32.max) }
       },

@@ -81,6 +81,9 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     Self("a copy at the index of a copied backup", RepairLaws.mixedFiles(), 0x1b5b, 1),
     Self("a member that is rolled back to no keys", RepairLaws.mixedFiles(), 0x1bfb, 21),
     Self("an old index beside a damaged WAL", RepairLaws.furtherSource(), 0x1f53, 25),
+    Self("an origin whose index meets a purged WAL", RepairLaws.furtherSource(), 0x1f6f, 11),
+    Self("a count that hides the last row of a leaf", RepairLaws.bits(), 0x1f81, 8),
+    Self("a later deletion of a key in a lost page", RepairLaws.pages(), 0x1f73, 15),
     Self("a fork that a compaction hides", RepairLaws.consistent(), 0x8839_62b9_8932_8d01, 3),
     Self(
       "a copy that mends the log, and disputes a row",

@@ -22,6 +22,28 @@ struct FlippedBitTests {
     return texts.joined().components(separatedBy: "\n").filter { !$0.contains("RaftTerm") }
   }
 
+  @Test func `etcd serves without the key that a count hides, until a repair`() throws {
+    let scratch = try Scratch()
+    func start(_ name: String) throws -> Peer {
+      try Peer(.v3_5, data: scratch.path(name), options: Self.quick)
+    }
+    let first = try start("m")
+    for key in ["a", "b", "c"] { try first.control("put", key, "1") }
+    try first.control("compact", "4", "--physical")
+    first.kill()
+    let file = URL(filePath: scratch.path("m/member/snap/db"))
+    let inlineLeaf = Array("key".utf8) + [UInt8](repeating: 0, count: 24) + [2, 0]
+    try Data(Array(try Data(contentsOf: file)).replacing(inlineLeaf + [3], with: inlineLeaf + [2]))
+      .write(to: file)
+    let repair = try Tool.assay("repair", scratch.path("m"), "--output", scratch.path("new"))
+    try #require(repair.status == 1, "\(repair)")
+    for (name, keys) in [("m", "a1b1"), ("new", "a1b1c1")] {
+      let server = try start(name)
+      #expect(try server.control("get", "a", "z").filter { !$0.isNewline } == keys)
+      server.kill()
+    }
+  }
+
   @Test(arguments: Lab.isWhole ? Release.allCases : [.v3_4])
   func `after the repair of a flipped bit, etcd serves what it served before`(release: Release)
     throws

@@ -133,7 +133,8 @@ package struct Kinship: Equatable, Sendable {
       return false
     }
     // Only a restore leaves more revisions than entries, and no log tells when it was.
-    if try one.isSound() && other.isSound() && one.log().entries.isEmpty,
+    if try one.isSound() && one.log().entries.isEmpty || revisions.0 == revisions.1,
+      try other.isSound(),
       first < revisions.0 - 1, second >= revisions.1 - 1
     {
       return false

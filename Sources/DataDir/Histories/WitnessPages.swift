@@ -52,7 +52,7 @@ struct WitnessPages: Sendable {
     var (separators, leaf) = (Separators(), LeafCheck())
     let isThere = try walkAhead(.key) { event in
       switch event {
-      case .damage: follows = false
+      case .damage(let found): follows = follows && found.isMended
       case .page(let page, let depth):
         progress.advance(byteCount: page.bytes.count)
         guard damage.isDamaged || damage.isUnknown || damage.mayBeUnwritten else { return }
@@ -121,7 +121,7 @@ struct WitnessPages: Sendable {
   func pairs(of bucket: EtcdBucket) throws -> (pairs: [[UInt8]: [UInt8]], isWhole: Bool) {
     var (pairs, isWhole) = ([[UInt8]: [UInt8]](), true)
     let isThere = try walk(bucket) { event in
-      if case .damage = event { isWhole = false }
+      if case .damage(let found) = event, !found.isMended { isWhole = false }
       // Later commits may have used the pages of an older root again.
       if case .page(let page, _) = event, damage.isRootLost, !page.isInline { isWhole = false }
       guard case .item(let page, _, let element) = event, !element.isBucket else { return }
@@ -196,7 +196,8 @@ struct WitnessPages: Sendable {
       if header.flags == .branch { branches[number] = Self.branch(bytes.rawSpan) }
       guard isLeaf else { continue }
       bytes.replaceSubrange(8..<10, with: [UInt8(PageFlags.leaf.rawValue), 0])
-      let page = BoltPage(header, bytes, pageByteCount: size)
+      var page = BoltPage(header, bytes, pageByteCount: size)
+      page.mendCount()
       let leaf = LeafCheck(page, pageByteCount: size)
       var place = Place(page: number, follows: false)
       for (item, element) in LeafCheck.elements(of: page).enumerated() {

@@ -92,8 +92,12 @@ extension ResultComparison {
   func keysOfLaterComparisons() throws -> Set<UInt64> {
     var (seen, mayBeShifted) = (Set<UInt64>(), false)
     let later = try lineage.logs.flatMap { try $0.log().writes }.filter { write in
-      guard write.index > result.consistentIndex, write.kind != .range, write.kind != .revocation
-      else { return false }
+      guard write.index > result.consistentIndex else { return false }
+      // A deletion makes no revision if it finds no key, and the key may lie in a lost page.
+      let isWide = write.kind == .range || write.kind == .revocation
+      let isUnknown = newest[write.content.key] == nil && !seen.contains(write.content.key)
+      if isWide || write.kind == .deletion && isUnknown { mayBeShifted = true }
+      if isWide { return false }
       // If it expects a stored row, the earlier writes of its key may have been refused.
       let expected = write.expectedRevision ?? 0
       let isFirst =

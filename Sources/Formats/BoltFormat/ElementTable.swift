@@ -45,6 +45,37 @@ package enum ElementTable {
     return Int(header.count)
   }
 
+  /// Returns the number of items that a page was written with, if its header has a lower one.
+  ///
+  /// The first key follows the table, so its position repeats the count. bbolt does not compare the
+  /// two, and leaves out the further items.
+  ///
+  /// > Source: bbolt `internal/common/inode.go`, `WriteInodeToPage`.
+  ///
+  /// - Parameter page: A page with its overflow pages.
+  /// - Returns: nil unless it is a branch or leaf, and all these items follow each other exactly.
+  /// - Complexity: O(1) for a sound page
+  package static func higherCount(in page: RawSpan) -> Int? {
+    guard page.byteCount >= PageHeader.byteCount + elementByteCount else { return nil }
+    let flags = page.littleEndian(at: 8, as: UInt16.self)
+    let isLeaf = flags == PageFlags.leaf.rawValue
+    guard isLeaf || flags == PageFlags.branch.rawValue else { return nil }
+    let first = PageHeader.byteCount + (isLeaf ? 4 : 0)
+    let count = Int(page.littleEndian(at: first, as: UInt32.self)) / elementByteCount
+    guard count > page.littleEndian(at: 10, as: UInt16.self), count <= UInt16.max else {
+      return nil
+    }
+    var end = count * elementByteCount
+    for offset in stride(from: 0, to: end, by: elementByteCount) {
+      guard PageHeader.byteCount + end <= page.byteCount,
+        offset + Int(page.littleEndian(at: first + offset, as: UInt32.self)) == end
+      else { return nil }
+      end += Int(page.littleEndian(at: first + offset + 4, as: UInt32.self))
+      if isLeaf { end += Int(page.littleEndian(at: first + offset + 8, as: UInt32.self)) }
+    }
+    return count
+  }
+
   /// Returns the byte offset of an element, after a check that the element lies inside the page.
   ///
   /// - Throws: ``BoltError/noSuchItem(at:expected:found:)`` if the page has no such element, or

@@ -21,6 +21,7 @@ extension Problem {
     .pageNumber,
     .pageKind,
     .pageLayout,
+    .countTooLow,
     .orphanRows,
     .uncommittedRows,
     .unknownBucket,

@@ -232,6 +232,18 @@ extension Problem {
     traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
+  /// B7: a page has more items than its header says.
+  package static let countTooLow = Problem(
+    "bolt.count-too-low",
+    "B7",
+    "page has more items than its header says",
+    .error,
+    .bolt,
+    consequence: "etcd does not see the further items, and drops them when it writes the page",
+    evidence: .stage(30, loses: .pages, reliesOn: .database),
+    traits: .spoilsDatabase,
+    redacts: .key
+  )
   /// B8: unreachable pages hold rows that the tree does not have.
   package static let orphanRows = Problem(
     "bolt.orphan-rows",

@@ -4,6 +4,18 @@ internal import DataDirReading
 internal import Findings
 
 extension BoltWalk {
+  /// B7: the count hides no child.
+  mutating func checkCount(_ count: Int, in page: RawSpan, _ ref: LeafRef, _ bucket: String) {
+    guard let written = ElementTable.higherCount(in: page) else { return }
+    add(
+      .countTooLow,
+      page: ref.page,
+      bucket: bucket,
+      observed: "count \(count)",
+      expected: "\(written)"
+    )
+  }
+
   /// B7, B4: the page has the right number, and no other page uses its overflow pages.
   ///
   /// - Returns: Number of pages up to the next one that is in use.

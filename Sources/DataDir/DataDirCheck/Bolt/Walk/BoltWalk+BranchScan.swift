@@ -81,6 +81,7 @@ extension BoltWalk {
     var children: [BranchScan.Node] = []
     do throws(BoltError) {
       let count = try BranchPage.count(in: page)
+      checkCount(count, in: page, node.ref, bucket)
       var previous = 0..<0
       for item in 0..<count {
         let element = try BranchPage.element(item, in: page)

@@ -59,6 +59,13 @@ extension LeafScan {
     )
   }
 
+  /// B7: the count hides no item.
+  mutating func checkCount(_ count: Int, in bytes: RawSpan) {
+    guard let written = ElementTable.higherCount(in: bytes) else { return }
+    result.isDamaged = true
+    add(.countTooLow, item: nil, observed: "count \(count)", expected: "\(written)")
+  }
+
   /// Reports B7: a pair begins before the end of the previous one.
   mutating func overlap(_ start: Int, _ end: Int, item: Int) {
     result.isDamaged = true

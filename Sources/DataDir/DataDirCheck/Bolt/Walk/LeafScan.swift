@@ -49,6 +49,7 @@ struct LeafScan {
     } catch {
       return damage(error)
     }
+    checkCount(count, in: bytes)
     let hasRowChecksums = wants.contains(.rows) && startsCompacted(bytes)
     let before = continued(isNext: isNext, hasRowChecksums: hasRowChecksums)
     var sum = PageSum(firstRow: result.batch.rows.count, crc: before ?? 0)

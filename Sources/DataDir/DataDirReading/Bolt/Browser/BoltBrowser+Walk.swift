@@ -47,7 +47,8 @@ extension BoltBrowser {
     _ body: (BoltEvent) -> Bool
   ) throws(FileError) {
     switch tree {
-    case .inline(let page):
+    case .inline(var page):
+      if let damage = page.mendCount(bucket: bucket), !body(.damage(damage)) { return }
       guard body(.page(page, depth: 1)) else { return }
       _ = walkLeaf(page, from: lowerBound, bucket: bucket, body)
     case .page(let root):
@@ -79,7 +80,8 @@ extension BoltBrowser {
         damage.bucket = bucket
         guard body(.damage(page == nil ? reference.blamed(damage) : damage)) else { return }
       }
-      guard let page else { continue }
+      guard var page else { continue }
+      if let damage = page.mendCount(bucket: bucket), !body(.damage(damage)) { return }
       if let number = claim(page, seen: &seen) {
         repeatedPageCount += page.pageCount - Int(number - id.rawValue)
         guard body(.damage(metTwice(PageID(number), bucket: bucket))) else { return }

@@ -16,6 +16,8 @@ package struct BoltDamage: Equatable, Sendable {
   package var observed: String
   /// The expected value.
   package var expected: String
+  /// Whether the walk has the right value, and so leaves nothing out.
+  package var isMended = false
 
   /// Creates damage of a page.
   package init(

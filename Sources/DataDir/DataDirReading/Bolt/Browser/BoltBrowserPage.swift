@@ -22,6 +22,27 @@ extension BoltPage {
   package init(_ header: PageHeader, _ bytes: [UInt8], pageByteCount: Int) {
     self.init(id: header.id, header: header, bytes: bytes, pageCount: bytes.count / pageByteCount)
   }
+
+  /// Raises a count that hides the last items, so that they can be read.
+  ///
+  /// - Parameter bucket: Printable path of the page's bucket.
+  /// - Returns: The damage; nil if the count hides nothing.
+  @discardableResult
+  package mutating func mendCount(bucket: String = "") -> BoltDamage? {
+    guard let count = ElementTable.higherCount(in: bytes.rawSpan) else { return nil }
+    var damage = BoltDamage(
+      page: id,
+      item: Int(header.count),
+      bucket: bucket,
+      field: "count",
+      observed: "\(header.count)",
+      expected: "\(count)"
+    )
+    damage.isMended = true
+    header.count = UInt16(count)
+    bytes.replaceSubrange(10..<12, with: [UInt8(count & 0xff), UInt8(count >> 8)])
+    return damage
+  }
 }
 
 extension BoltBrowser {
