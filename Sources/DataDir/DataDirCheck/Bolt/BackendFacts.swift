@@ -110,7 +110,7 @@ package struct BackendFacts: Sendable {
   package var isWhole = false
   /// Size of the file in bytes.
   package var fileByteCount = 0
-  /// Whether the file has the size of a backup. A restore cuts the SHA-256 off, and a copy keeps it.
+  /// Whether the file has the size of a backup; a restore cuts the SHA-256 off, and a copy keeps it.
   package var hasTrailer: Bool {
     if case .present = BackupTrailer(fileByteCount: fileByteCount) { true } else { false }
   }
