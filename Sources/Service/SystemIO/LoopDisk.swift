@@ -49,6 +49,15 @@ package final class LoopDisk {
       .orThrow(path, "shut down")
     try unmount()
     try mount()
+    let files = DiskFileSystem()
+    guard case .failure = Result(catching: { try files.syncDirectory(path) }) else { return }
+    // A mount namespace that was made meanwhile keeps the dead file system, and `mount` has taken
+    // its loop device again. Another file gets another device.
+    try unmount()
+    try run("cp", "--sparse=always", "--", image, image + ".new")
+    try run("mv", "--", image + ".new", image)
+    try mount()
+    try files.syncDirectory(path)
   }
 
   /// Takes all free space for one file.
