@@ -64,7 +64,7 @@ struct `what repair makes of lost pages` {
     )
     let report = try desk.run("assay verify r -w json")
     #expect(report.status == 4 && report.output.contains("bolt.count-too-low"))
-    // Leaves that no branch leads to look as after lost writes, so the plan has doubts.
+    // Unreachable leaves are also a sign of lost writes, so the plan reports a possible loss.
     let repair = try desk.run("assay repair r --output whole \(page == 8 ? "--accept-loss" : "")")
     try #require(repair.status == 1, "\(repair)")
     #expect(try desk.run("assay export whole").output == desk.run("assay export backup.db").output)
@@ -85,9 +85,9 @@ struct `what repair makes of lost pages` {
     #expect(named.filter { right[$0] != nil } == [])
   }
 
-  /// Clients were told of entry 151 in `row`, and of entry 530 in `root`.
+  /// The last acknowledged entry is 151 in the fixture `row`, and 530 in the fixture `root`.
   ///
-  /// In `version`, the key had version 19 at the revision that is offered.
+  /// In the fixture `version`, the key had version 19 at the revision that `--consistent` writes.
   @Test func `after a real power cut of a restored member, what free pages show is named`() throws {
     let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/restored-cuts.tar.gz"))'")
     for (cut, first) in [("row", "entry 148"), ("root", "entries 522")] {

@@ -3,7 +3,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// A backup that is copied over the database of the member that was restored from it.
+/// An operator restores a member, and later copies the same backup over its `db` file.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct CopiedBackupTests {
   private static let quick = [

@@ -209,7 +209,7 @@ struct RepairTrial {
       && loggedCount < ledger.count:
       losses = [DataLoss(.mayBeLost, .unusedSource(path))]
       try disk.rename("m1", to: "new")
-    // An old database can end before the fork. The operator is told to choose, and keeps `m1`.
+    // Beside an old database, a fork can look like a later backup. As advised, retry without it.
     case .refused(.unprovenSource(let path))
     where sources.contains { $0.path == path && $0.kinship == .fork }
       && files.damages == [.rollBackDatabase]:

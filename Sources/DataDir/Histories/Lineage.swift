@@ -205,7 +205,7 @@ extension Lineage.Relative {
   ///
   /// - Throws: `FileError` if the WAL of the member cannot be read.
   package func mayGoOn(after revision: Int64, of own: Witnesses) throws -> Bool {
-    // Whether or not a sound member was restored from it, the member lacks these revisions.
+    // A backup with a higher revision than a healthy member has writes that the member lacks.
     if use == .origin(isProven: false), own.report?.verdict != .errors {
       return source.report?.facts.revision ?? 0 > revision
     }

@@ -83,10 +83,10 @@ extension Witnesses {
       || compactRevision == 0 && log.entries.contains(where: \.isCertainPut)
   }
 
-  /// Returns whether a database without a row of its WAL is a copied backup that should have some.
+  /// Returns whether the database is a copied backup that lacks puts up to its consistent index.
   ///
-  /// Auth or an earlier alarm can explain that in a file of the server. Of a backup, it would mean
-  /// that the member had refused every put since its restore.
+  /// The caller has found no row that comes from the WAL. A backup taken after the restore looks
+  /// the same only if the member rejected every put, which we assume it did not.
   private func isBackupWithoutPuts(upTo index: UInt64, _ fit: OriginFit) throws -> Bool {
     guard report?.parts?.backend?.hasTrailer == true, let wal = report?.parts?.wal,
       index <= wal.lastValidIndex, try pairs(of: .alarm).pairs.isEmpty,

@@ -47,8 +47,8 @@ package enum ElementTable {
 
   /// Returns the number of items that a page was written with, if its header has a lower one.
   ///
-  /// The first key follows the table, so its position repeats the count. bbolt does not compare the
-  /// two, and leaves out the further items.
+  /// The first key starts right after the element table, so its offset gives the real count. bbolt
+  /// trusts the header, and ignores the remaining items.
   ///
   /// > Source: bbolt `internal/common/inode.go`, `WriteInodeToPage`.
   ///

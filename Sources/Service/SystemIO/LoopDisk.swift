@@ -51,8 +51,8 @@ package final class LoopDisk {
     try mount()
     let files = DiskFileSystem()
     guard case .failure = Result(catching: { try files.syncDirectory(path) }) else { return }
-    // A mount namespace that was made meanwhile keeps the dead file system, and `mount` has taken
-    // its loop device again. Another file gets another device.
+    // Another mount namespace still holds the shut-down file system, so `mount` reused its loop
+    // device. A copy of the image has a new inode, and gets a new loop device.
     try unmount()
     try run("cp", "--sparse=always", "--", image, image + ".new")
     try run("mv", "--", image + ".new", image)

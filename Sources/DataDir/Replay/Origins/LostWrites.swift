@@ -67,7 +67,7 @@ struct LostWrites {
   private var additions: [Subject: UInt64] = [:]
   /// The last index at which authentication may have been on.
   private var authEnd: UInt64
-  /// The users and roles of the database; nil if they do not tell what a server has permitted.
+  /// The stored users and roles; nil if auth is off or they cannot be trusted.
   private let auth: AuthStore?
   private var alarms: AlarmPeriods
 
@@ -81,14 +81,14 @@ struct LostWrites {
   }
 
   private static func auth(of stored: StoredDatabase) -> AuthStore? {
-    // Up to 3.4 the database can have grants of later entries.
+    // In etcd 3.4 and older, the stored permissions can be newer than the consistent index.
     guard stored.term != nil, stored.damage.isEmpty else { return nil }
     let rows = [EtcdBucket.auth, .authUsers, .authRoles].flatMap { bucket in
       stored.buckets[bucket, default: []].map { RowChange(bucket, key: $0.key, value: $0.value) }
     }
     var changes: [RowChange] = []
     do throws(AuthRowError) {
-      // What the strictest rules permit, every release does.
+      // Use the strictest rules: a request that passes them passes in every release.
       let rules = AuthRules { $0.missesInvertedRanges = true }
       let store = try AuthStore(rules: rules, stored: rows, into: &changes)
       return store.isEnabled && changes.isEmpty ? store : nil
@@ -165,10 +165,10 @@ struct LostWrites {
     return header.authRevision >= max(revision.rawSpan.bigEndian(at: 0, as: UInt64.self), 1)
   }
 
-  /// Whether no user or role has changed since a request, and they permit it.
+  /// Whether a request has the current auth revision and passes the permission check.
   private func isPermitted(_ request: InternalRaftRequest) -> Bool {
     guard let auth, let body = request.request else { return false }
-    // The keys that a lease had at that time are not known.
+    // Using a lease needs permission for all its keys, and we do not know which it had then.
     var needsLease = false
     do throws(AuthError) {
       try auth.check(body, by: AuthInfo(request.header)) { lease in

@@ -4,7 +4,7 @@ internal import DataDirReading
 internal import Findings
 
 extension BoltWalk {
-  /// B7: the count hides no child.
+  /// B7: the item count in the header of a branch is not too low.
   mutating func checkCount(_ count: Int, in page: RawSpan, _ ref: LeafRef, _ bucket: String) {
     guard let written = ElementTable.higherCount(in: page) else { return }
     add(

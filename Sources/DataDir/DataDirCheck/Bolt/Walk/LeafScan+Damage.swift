@@ -59,7 +59,7 @@ extension LeafScan {
     )
   }
 
-  /// B7: the count hides no item.
+  /// B7: the item count in the header of a leaf is not too low.
   mutating func checkCount(_ count: Int, in bytes: RawSpan) {
     guard let written = ElementTable.higherCount(in: bytes) else { return }
     result.isDamaged = true

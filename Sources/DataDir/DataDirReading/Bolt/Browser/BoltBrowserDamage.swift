@@ -16,7 +16,7 @@ package struct BoltDamage: Equatable, Sendable {
   package var observed: String
   /// The expected value.
   package var expected: String
-  /// Whether the walk has the right value, and so leaves nothing out.
+  /// Whether the field was corrected in memory, so that all items are still read.
   package var isMended = false
 
   /// Creates damage of a page.

@@ -23,10 +23,10 @@ extension BoltPage {
     self.init(id: header.id, header: header, bytes: bytes, pageCount: bytes.count / pageByteCount)
   }
 
-  /// Raises a count that hides the last items, so that they can be read.
+  /// Corrects an item count that is too low, in memory only, so that all items can be read.
   ///
   /// - Parameter bucket: Printable path of the page's bucket.
-  /// - Returns: The damage; nil if the count hides nothing.
+  /// - Returns: The damage; nil if the count is not too low.
   @discardableResult
   package mutating func mendCount(bucket: String = "") -> BoltDamage? {
     guard let count = ElementTable.higherCount(in: bytes.rawSpan) else { return nil }
