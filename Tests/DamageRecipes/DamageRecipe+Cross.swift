@@ -73,7 +73,7 @@ extension DamageRecipe {
       image in
       image.set("auth", AuthKey.authEnabled.rawValue, [1])
     },
-    DamageRecipe(.authMalformed, .warning, "authEnabled is neither 0 nor 1") { image in
+    DamageRecipe(.authMalformed, .error, "authEnabled is neither 0 nor 1") { image in
       image.set("auth", AuthKey.authEnabled.rawValue, [2])
     },
     DamageRecipe(.authReference, .warning, "a permission's range is empty") { image in

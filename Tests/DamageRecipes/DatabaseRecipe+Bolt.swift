@@ -43,6 +43,11 @@ extension DatabaseRecipe {
         editor.patch(0, at: Meta.pageOffset + 56, [0, 0, 0, 0])
         return editor.bytes
       },
+      database("meta-stale", .metaStale) {
+        var editor = tree.editor
+        editor.updateMeta(0) { $0.txid += 4 }
+        return editor.bytes
+      },
       database("meta-both-invalid", .noMeta) {
         var editor = tree.editor
         for page in [PageID(0), 1] { editor.patch(page, at: Meta.pageOffset + 48, [0xff]) }

@@ -27,17 +27,8 @@ package enum LawCatalog {
     suite("cluster state", "cluster", cluster), suite("v2 store", "v2", storeV2),
     suite("state machine", "apply", apply).times(4), suite("member", "member", member).times(12),
     suite("replay", "replay", ["rows": ReplayLaws.rows()]),
-    suite(
-      "repair under damage",
-      "repair",
-      [
-        "alone": RepairLaws.alone(), "pages": RepairLaws.pages(), "peers": RepairLaws.withPeers(),
-        "survivor": RepairLaws.survivor(), "moments": RepairLaws.moments(),
-        "sources": RepairLaws.furtherSource(), "consistent": RepairLaws.consistent(),
-        "ends": RepairLaws.ends(), "buckets": RepairLaws.buckets(),
-        "mixed": RepairLaws.mixedFiles(), "bits": RepairLaws.bits(),
-      ]
-    ),
+    suite("repair under damage", "repair", repair(.plain)),
+    suite("repair with varied traffic", "varied", repair(.varied)),
     LawSuite(
       "cluster under faults",
       ClusterFocus.allCases.map {
@@ -54,6 +45,22 @@ package enum LawCatalog {
     _ laws: KeyValuePairs<String, Law>
   ) -> LawSuite {
     LawSuite(name, laws.map { LawSuite.Member("\(word) \($0.key)", $0.value) })
+  }
+
+  private static func repair(_ traffic: Traffic) -> KeyValuePairs<String, Law> {
+    [
+      "alone": RepairLaws.alone(traffic),
+      "pages": RepairLaws.pages(traffic),
+      "peers": RepairLaws.withPeers(traffic),
+      "survivor": RepairLaws.survivor(traffic),
+      "moments": RepairLaws.moments(traffic),
+      "sources": RepairLaws.furtherSource(traffic),
+      "consistent": RepairLaws.consistent(traffic),
+      "ends": RepairLaws.ends(traffic),
+      "buckets": RepairLaws.buckets(traffic),
+      "mixed": RepairLaws.mixedFiles(traffic),
+      "bits": RepairLaws.bits(traffic),
+    ]
   }
 
   private static let compaction: KeyValuePairs = [

@@ -114,7 +114,8 @@ struct DamagedFiles {
     let bit = choices.int(in: 0...7)
     files[path]?[offset] ^= 1 << bit
     choices.note("bit \(bit) of byte \(offset) is flipped: \(kind)")
-    return kind
+    // Both values of `authEnabled` are well-formed.
+    return kind == "auth value" && bit == 0 ? "auth switch" : kind
   }
 
   /// Spoils a bucket of `m1` in every root page, so that no earlier commit has it either.

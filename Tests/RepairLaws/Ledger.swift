@@ -15,6 +15,9 @@ package struct Ledger {
       (self.bucket, self.name) = (bucket, Array(name))
     }
 
+    /// Exists while auth is on.
+    static let authEnabled = Self(.auth, "enabled".utf8)
+
     var text: String { "\(bucket.rawValue) \(printable(name))" }
   }
 

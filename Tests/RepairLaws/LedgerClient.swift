@@ -8,18 +8,19 @@ internal import SchemaFormat
 
 /// Makes random requests, and notes in the ledger what each must do.
 struct LedgerClient {
-  private typealias Changes = [Ledger.Item: Ledger.Value?]
+  typealias Changes = [Ledger.Item: Ledger.Value?]
 
   var ledger = Ledger()
-  private let group: MemberGroup
-  private let choices: Choices
+  let group: MemberGroup
+  let choices: Choices
   /// Number of requests in all histories, which makes each value unique.
-  private var number = 0
+  private(set) var number = 0
   /// The revision of the last compaction.
   private(set) var compacted: Int64 = 0
 
   /// Whether most keys are written as Kubernetes does it: again and again, by transactions.
   var isAPIServer = false
+  var features: [Traffic.Feature] = []
 
   init(_ group: MemberGroup, _ choices: Choices) { (self.group, self.choices) = (group, choices) }
 
@@ -27,6 +28,9 @@ struct LedgerClient {
   mutating func write(_ count: ClosedRange<Int>) throws {
     try choices.steps(count) { _ in
       number += 1
+      if !features.isEmpty, choices.chance(1, in: 3) {
+        return try use(choices.element(of: features))
+      }
       let alarm = ledger.items(in: .alarm).first
       switch choices.int(in: 0...24) {
       case 0...17 where alarm != nil && choices.bool(), 24: try switchAlarm()
@@ -55,12 +59,19 @@ struct LedgerClient {
   }
 
   private func ask(_ request: ClientRequest) throws -> ClientAnswer.Body {
-    try group.ask(group.leader ?? 0, request)
+    var user = ledger.state[.authEnabled].map { _ in "root" }
+    switch request {
+    case .request(.put), .request(.txn): user = user.map { _ in "app" }
+    case .status: user = "root"
+    case _: break
+    }
+    return try group.ask(group.leader ?? 0, request, Credentials(commonName: user))
   }
 
-  private mutating func ask(_ request: InternalRaftRequest.Request, _ changes: Changes) throws {
+  mutating func ask(_ request: InternalRaftRequest.Request, _ changes: Changes) throws {
     _ = try ask(.request(request))
-    let isPlain = if case .put(let put) = request { put.lease == 0 } else { false }
+    let isPlain =
+      if case .put(let put) = request { put.lease == 0 && !put.ignoreValue } else { false }
     try note(changes, isConditional: !isPlain)
   }
 
@@ -182,5 +193,5 @@ struct LedgerClient {
 
 extension Ledger.Item {
   /// The name as text.
-  fileprivate var word: String { String(decoding: name, as: UTF8.self) }
+  var word: String { String(decoding: name, as: UTF8.self) }
 }

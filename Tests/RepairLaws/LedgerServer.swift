@@ -29,7 +29,7 @@ package struct LedgerServer: Sendable {
     let files = padded(try disk.storedFiles(in: "new"), "new/")
     let member = try LoneMember(in: InMemoryFileSystem(files), "")
     defer { _ = Result { try member.member.stop() } }
-    return try Ledger.State { try member.ask($0) }
+    return try Ledger.State { try member.ask($0, $1) }
   }
 
   /// Returns our own member, back among the two others, whose files are sound.
@@ -46,7 +46,7 @@ package struct LedgerServer: Sendable {
       }
       defer { for place in all.indices { _ = Result { try group.stop(place) } } }
       group.pass(10_000)
-      return try Ledger.State { try group.ask(0, $0) }
+      return try Ledger.State { try group.ask(0, $0, $1) }
     }
   }
 
@@ -65,8 +65,11 @@ package struct LedgerServer: Sendable {
 
 extension Ledger.State {
   /// Asks a member for all that a ledger has.
-  init(asking ask: (ClientRequest) throws -> ClientAnswer.Body) throws {
+  init(asking send: (ClientRequest, Credentials) throws -> ClientAnswer.Body) throws {
     self.init()
+    func ask(_ request: ClientRequest) throws -> ClientAnswer.Body {
+      try send(request, Credentials(commonName: "root"))
+    }
     let all = RangeRequest.with { ($0.key, $0.rangeEnd) = ([0], [0]) }
     guard case .applied(.range(let range)) = try ask(.request(.range(all))),
       case .leases(let leases) = try ask(.leases),
@@ -75,6 +78,9 @@ extension Ledger.State {
       case .applied(.auth(.userList(let users))) = try ask(.request(.authUserList(.init()))),
       case .applied(.auth(.roleList(let roles))) = try ask(.request(.authRoleList(.init())))
     else { throw Falsified("the member does not answer a read") }
+    if case .failure = Result(catching: { try send(.request(.range(all)), .none) }) {
+      self[.authEnabled] = Value()
+    }
     for pair in range.kvs {
       self[Key(.key, pair.key)] = Value(pair.value, lease: pair.lease, revision: pair.modRevision)
     }
@@ -91,7 +97,7 @@ extension Ledger.State {
     for name in roles.roles {
       let answer = try ask(.request(.authRoleGet(.with { $0.role = name })))
       guard case .applied(.auth(.roleGet(let role))) = answer else { continue }
-      self[Key(.authRoles, name.utf8)] = Value(role.perm.flatMap(\.key))
+      self[Key(.authRoles, name.utf8)] = Value(name == "root" ? [] : role.perm.flatMap(\.key))
     }
   }
 }

@@ -67,6 +67,7 @@ struct LivedCluster {
   ///
   /// - Parameters:
   ///   - choices: Decides all else.
+  ///   - traffic: Which requests the clients send.
   ///   - memberCount: Number of members in the end.
   ///   - past: What happens on the way; only to a member that ends alone.
   ///   - isOld: Whether most of the log is purged, so that many rows are only in the database.
@@ -76,6 +77,7 @@ struct LivedCluster {
   /// - Throws: `Falsified` if the sound member does not serve the ledger's state.
   init(
     _ choices: Choices,
+    _ traffic: Traffic = .plain,
     memberCount: Int,
     past: Past = .nothing,
     isOld: Bool = false,
@@ -92,7 +94,7 @@ struct LivedCluster {
       if isPurged { (options.snapshotCount, options.keptSegmentCount) = (isOld ? 5 : 15, 2) }
     }
     client = LedgerClient(group, choices)
-    client.isAPIServer = isKubernetes
+    (client.isAPIServer, client.features) = (isKubernetes, traffic.features(choices))
     if hasTwin { try liveAsTwin() }
     for phase in 0..<3 {
       try client.write(12...40)
@@ -108,7 +110,7 @@ struct LivedCluster {
     }
     for place in 0..<memberCount { files.merge(try directory(place, as: "m\(place + 1)")) { $1 } }
     if endsWithBackup { try keepBackup("last.db", .own, ledger.count) }
-    let served = try Ledger.State { try group.ask(0, $0) }
+    let served = try Ledger.State { try group.ask(0, $0, $1) }
     try choices.hold(served == ledger.state, "the ledger is not what the sound member serves")
     try stopAll()
   }

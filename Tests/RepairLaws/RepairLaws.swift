@@ -13,18 +13,27 @@ package enum RepairLaws {
   /// Returns the law for a member that is alone, with any sources.
   ///
   /// A server in the place of our own member gets no log that names other hosts.
-  package static func alone(cases: Int = 30, server: LedgerServer? = nil) -> Law {
-    Law("a repair names every acknowledged write that it loses", cases: cases) { choices in
-      var trial = try lone(choices, mayBeForced: server == nil, hasTwin: choices.chance(1, in: 5))
+  package static func alone(
+    _ traffic: Traffic = .plain,
+    cases: Int = 30,
+    server: LedgerServer? = nil
+  ) -> Law {
+    traffic.law("a repair names every acknowledged write that it loses", cases: cases) { choices in
+      var trial = try lone(
+        choices,
+        traffic,
+        mayBeForced: server == nil,
+        hasTwin: choices.chance(1, in: 5)
+      )
       trial.server = server ?? .lone
       try trial.check(mustBeWhole: trial.firstLoggedCount != nil)
     }
   }
 
   /// Returns the law for lost pages without a backup, where rows must often be joined one by one.
-  package static func pages(cases: Int = 15) -> Law {
-    Law("a repair of lost pages names every write that it loses", cases: cases) { choices in
-      let cluster = try LivedCluster(choices, memberCount: 1, isOld: true)
+  package static func pages(_ traffic: Traffic = .plain, cases: Int = 15) -> Law {
+    traffic.law("a repair of lost pages names every write that it loses", cases: cases) { choices in
+      let cluster = try LivedCluster(choices, traffic, memberCount: 1, isOld: true)
       var files = DamagedFiles(cluster, choices)
       choices.steps(2...4) { _ in
         files.apply(choices.weighted([(4, .zeroPage), (1, .losePages), (1, .misdirectPage)]))
@@ -35,9 +44,10 @@ package enum RepairLaws {
   }
 
   /// Returns the law for damage to leases, users or roles, which no row shows.
-  package static func buckets(cases: Int = 6) -> Law {
-    Law("a repair names the leases, users and roles that it loses", cases: cases) { choices in
-      let cluster = try LivedCluster(choices, memberCount: 1, isOld: true)
+  package static func buckets(_ traffic: Traffic = .plain, cases: Int = 6) -> Law {
+    traffic.law("a repair names the leases, users and roles that it loses", cases: cases) {
+      choices in
+      let cluster = try LivedCluster(choices, traffic, memberCount: 1, isOld: true)
       var files = DamagedFiles(cluster, choices)
       files.spoil(choices.element(of: [.lease, .authUsers, .authRoles]))
       let trial = try RepairTrial(cluster, files, sources: [], choices)
@@ -46,10 +56,15 @@ package enum RepairLaws {
   }
 
   /// Returns the law for one flipped bit in a header, a revision, a key, a user or a mark.
-  package static func bits(cases: Int = 12) -> Law {
-    Law("a repair of a flipped bit names all that it has harmed", cases: cases) { choices in
+  package static func bits(_ traffic: Traffic = .plain, cases: Int = 12) -> Law {
+    traffic.law("a repair of a flipped bit names all that it has harmed", cases: cases) { choices in
       let hasPeers = choices.chance(1, in: 5)
-      let cluster = try LivedCluster(choices, memberCount: hasPeers ? 3 : 1, isOld: choices.bool())
+      let cluster = try LivedCluster(
+        choices,
+        traffic,
+        memberCount: hasPeers ? 3 : 1,
+        isOld: choices.bool()
+      )
       var files = DamagedFiles(cluster, choices)
       let kind = files.flipBit()
       let sources = hasPeers ? cluster.peers : cluster.sources.filter { _ in choices.bool() }
@@ -59,7 +74,9 @@ package enum RepairLaws {
       let isIndex = kind == "meta consistent_index"
       // In these, the damage can be well-formed and older than the log. Other members mend only rows.
       let mayBeUnseen =
-        ["lease value", "authUsers value", "authRoles value", "alarm key"].contains(kind)
+        ["lease value", "authUsers value", "authRoles value", "alarm key", "auth switch"].contains(
+          kind
+        )
         || kind == "key value" && !hasPeers
       guard let outcome = try trial.repair() else {
         return try choices.hold(hasPeers && isIndex, "refused")
@@ -74,10 +91,10 @@ package enum RepairLaws {
   }
 
   /// Returns the law for a log that loses its end without a torn record.
-  package static func ends(cases: Int = 10) -> Law {
-    Law("a repair of a log that ends early names every write that it loses", cases: cases) {
+  package static func ends(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
+    traffic.law("a repair of a log that ends early names every write that it loses", cases: cases) {
       choices in
-      let cluster = try LivedCluster(choices, memberCount: 1, isOld: choices.bool())
+      let cluster = try LivedCluster(choices, traffic, memberCount: 1, isOld: choices.bool())
       var files = DamagedFiles(cluster, choices)
       if choices.chance(1, in: 3) { files.apply(.losePages) }
       choices.steps(1...3) { _ in files.apply(choices.element(of: [.rollBackLog, .dropRecords])) }
@@ -86,12 +103,16 @@ package enum RepairLaws {
   }
 
   /// Returns the law for files that are each sound, and do not belong together.
-  package static func mixedFiles(cases: Int = 8) -> Law {
-    Law("a repair of files from different times names every write that it loses", cases: cases) {
+  package static func mixedFiles(_ traffic: Traffic = .plain, cases: Int = 8) -> Law {
+    traffic.law(
+      "a repair of files from different times names every write that it loses",
+      cases: cases
+    ) {
       choices in
       let isRolledBack = choices.chance(1, in: 4)
       let cluster = try LivedCluster(
         choices,
+        traffic,
         memberCount: 1,
         past: choices.element(of: [.restored, .forked, .nothing]),
         isKubernetes: choices.chance(3, in: 4),
@@ -113,9 +134,10 @@ package enum RepairLaws {
   }
 
   /// Returns the law for a member of three whose databases are damaged in different places.
-  package static func withPeers(cases: Int = 8) -> Law {
-    Law("a repair with the other members loses nothing that they have", cases: cases) { choices in
-      let cluster = try LivedCluster(choices, memberCount: 3)
+  package static func withPeers(_ traffic: Traffic = .plain, cases: Int = 8) -> Law {
+    traffic.law("a repair with the other members loses nothing that they have", cases: cases) {
+      choices in
+      let cluster = try LivedCluster(choices, traffic, memberCount: 3)
       var files = DamagedFiles(cluster, choices)
       files.apply(choices.element(of: FileDamage.allCases))
       let arePeersSound = choices.bool()
@@ -127,9 +149,10 @@ package enum RepairLaws {
   }
 
   /// Returns the law for the last member of three, which may be damaged, too.
-  package static func survivor(cases: Int = 6) -> Law {
-    Law("a member that goes on alone names every write that it loses", cases: cases) { choices in
-      let cluster = try LivedCluster(choices, memberCount: 3)
+  package static func survivor(_ traffic: Traffic = .plain, cases: Int = 6) -> Law {
+    traffic.law("a member that goes on alone names every write that it loses", cases: cases) {
+      choices in
+      let cluster = try LivedCluster(choices, traffic, memberCount: 3)
       var files = DamagedFiles(cluster, choices)
       if choices.bool() { files.apply(choices.element(of: FileDamage.allCases)) }
       let sources = choices.bool() ? [cluster.peers[0]] : []
@@ -141,10 +164,10 @@ package enum RepairLaws {
   }
 
   /// Returns the law for a repair that goes back to a revision.
-  package static func moments(cases: Int = 12) -> Law {
-    Law("a repair to a revision has its keys, and names all later changes", cases: cases) {
+  package static func moments(_ traffic: Traffic = .plain, cases: Int = 12) -> Law {
+    traffic.law("a repair to a revision has its keys, and names all later changes", cases: cases) {
       choices in
-      var trial = try lone(choices, damageCount: 0...1, of: FileDamage.ofDatabase)
+      var trial = try lone(choices, traffic, damageCount: 0...1, of: FileDamage.ofDatabase)
       trial.server.buckets = [.key]
       let count = choices.int(in: 0...trial.ledger.count)
       let revision = trial.ledger.writes[count].revision
@@ -169,9 +192,9 @@ package enum RepairLaws {
   }
 
   /// Returns the law that compares a repair with one that has one more source.
-  package static func furtherSource(cases: Int = 10) -> Law {
-    Law("a further source never makes the result worse", cases: cases) { choices in
-      var trial = try lone(choices, hasTwin: choices.bool(), damageCount: 0...2)
+  package static func furtherSource(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
+    traffic.law("a further source never makes the result worse", cases: cases) { choices in
+      var trial = try lone(choices, traffic, hasTwin: choices.bool(), damageCount: 0...2)
       guard !trial.cluster.sources.isEmpty else { try choices.discard() }
       let further = choices.element(of: trial.cluster.sources)
       choices.tally("the further source is \(further.kinship)")
@@ -203,9 +226,9 @@ package enum RepairLaws {
   }
 
   /// Returns the law for `--consistent`.
-  package static func consistent(cases: Int = 15) -> Law {
-    Law("a consistent repair gives a state that existed", cases: cases) { choices in
-      let trial = try lone(choices, hasTwin: choices.chance(1, in: 5))
+  package static func consistent(_ traffic: Traffic = .plain, cases: Int = 15) -> Law {
+    traffic.law("a consistent repair gives a state that existed", cases: cases) { choices in
+      let trial = try lone(choices, traffic, hasTwin: choices.chance(1, in: 5))
       // Nothing may show that the last whole entry was committed.
       let whole = trial.ledger.count(upTo: max(trial.traces.wholeIndex, 1) - 1)
       let proven = trial.beginsWithFirstWrite || trial.firstLoggedCount != nil ? whole : 0
@@ -238,6 +261,7 @@ package enum RepairLaws {
   /// Draws a member that is alone, its damage, and the sources that are named.
   private static func lone(
     _ choices: Choices,
+    _ traffic: Traffic,
     mayBeForced: Bool = true,
     hasTwin: Bool = false,
     damageCount: ClosedRange<Int> = 1...3,
@@ -249,6 +273,7 @@ package enum RepairLaws {
     let isOld = choices.chance(1, in: 3)
     let cluster = try LivedCluster(
       choices,
+      traffic,
       memberCount: 1,
       past: past,
       isOld: isOld,

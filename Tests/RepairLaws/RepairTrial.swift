@@ -58,14 +58,17 @@ struct RepairTrial {
   var firstLoggedCount: Int? {
     guard files.isLogSpared else { return nil }
     if beginsWithFirstWrite { return 0 }
-    // Equal indexes prove nothing: the source must have a value that the log has put.
+    // Equal indexes prove nothing: the source must have a value that the log has put. If the log
+    // has denied puts, up to three such values may be old ones that were written again.
+    let hadAuth = ledger.writes.contains { $0.items.contains(.authEnabled) }
     return sources.filter { $0.kinship == .own }.map(\.count).filter { count in
-      ledger.writes[count].state.keys.contains { item in
-        item.bucket == .key
-          && traces.entries.contains(
-            ledger.writes[ledger.lastChange(of: item, within: count)].index
-          )
-      }
+      (hadAuth ? 3 : 0)
+        < ledger.writes[count].state.keys.count { item in
+          item.bucket == .key
+            && traces.entries.contains(
+              ledger.writes[ledger.lastChange(of: item, within: count)].index
+            )
+        }
     }.min()
   }
 
@@ -120,7 +123,9 @@ struct RepairTrial {
     let live = ledger.items(in: .key).map { ledger.lastChange(of: $0, within: ledger.count) }
     let isFollowed = live.contains { $0 > place && ledger.writes[$0].index <= traces.wholeIndex }
     guard files.isLogSpared || isFollowed else { return false }
-    guard !beginsWithFirstWrite, hadAlarm || ledger.writes[place].isConditional else { return true }
+    guard !beginsWithFirstWrite, couldRefuse || ledger.writes[place].isConditional else {
+      return true
+    }
     return live.count { $0 < place && traces.entries.contains(ledger.writes[$0].index) } > 3
   }
 
@@ -131,15 +136,16 @@ struct RepairTrial {
     guard firstLoggedCount == nil, !beginsWithFirstWrite || write.index > traces.wholeIndex else {
       return false
     }
-    let isProven = traces.entries.contains(write.index) && !write.isConditional && !hadAlarm
+    let isProven = traces.entries.contains(write.index) && !write.isConditional && !couldRefuse
     let isAfterAllRows = files.damages.contains(.losePages) && write.revision > traces.lastRevision
     if !isProven, isAfterAllRows, traces.entries.contains(write.index) { return true }
     return !isProven
       && !traces.hiddenRevisions.isDisjoint(with: [write.revision, served?.revision ?? 0])
   }
 
-  private var hadAlarm: Bool {
-    ledger.writes.contains { $0.items.contains { $0.bucket == .alarm } }
+  /// Whether an alarm or auth was ever on.
+  private var couldRefuse: Bool {
+    ledger.writes.contains { $0.items.contains { $0.bucket == .alarm || $0 == .authEnabled } }
   }
 
   // MARK: Repairs
@@ -212,7 +218,7 @@ struct RepairTrial {
     // Beside an old database, a fork can look like a later backup. As advised, retry without it.
     case .refused(.unprovenSource(let path))
     where sources.contains { $0.path == path && $0.kinship == .fork }
-      && files.damages == [.rollBackDatabase]:
+      && [[.rollBackDatabase], [.losePages]].contains(files.damages):
       var chosen = self
       chosen.sources.removeAll { $0.path == path }
       return try chosen.repair(to: goal, &reason)

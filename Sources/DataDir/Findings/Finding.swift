@@ -84,9 +84,11 @@ extension Finding {
 
   /// Whether it does no harm to a server that has started.
   ///
-  /// A user or a role that does not decode makes it panic at the first request that reads it.
+  /// A user or a role that does not decode makes it panic at the first request that reads it, and
+  /// a damaged `authEnabled` lets every client in.
   package var mattersOnlyAtStart: Bool {
-    has(.decidesStart) && (problem != .authMalformed || place.bucket == "auth")
+    let isAuthRevision = place.bucket == "auth" && place.key?.bytes == Array("authRevision".utf8)
+    return has(.decidesStart) && (problem != .authMalformed || isAuthRevision)
   }
 
   /// Whether a repair of the files takes it away, if the sources allow one.

@@ -48,6 +48,8 @@ package struct Kinship: Equatable, Sendable {
   private(set) var comparedRevision: Int64?
   /// Whether an index means the same entry in both; a restore begins a new log.
   package private(set) var sharesLog = false
+  /// Whether a few rows of one match puts of the other, which may only have repeated old values.
+  private(set) var hasWeakMatch = false
 
   /// Compares two sources.
   ///
@@ -57,6 +59,7 @@ package struct Kinship: Equatable, Sendable {
     var (logs, rows) = (try Self.compareLogs(one, other), Outcome())
     if logs.isSilent {
       logs = try Self.fit(other, into: one)
+      hasWeakMatch = logs.hasWeakMatch
       if logs.isSilent { logs = try Self.fit(one, into: other) }
     }
     // Such a database is a fault of its own directory, and says nothing of that of the log.
@@ -105,6 +108,7 @@ package struct Kinship: Equatable, Sendable {
     /// The last revision that a witness shows both to have.
     var revision: Int64?
     var comparedRevision: Int64?
+    var hasWeakMatch = false
 
     var isSilent: Bool { shared == nil && conflict == nil }
   }
@@ -196,32 +200,40 @@ package struct Kinship: Equatable, Sendable {
   private static func fit(_ database: Witnesses, into source: Witnesses) throws -> Outcome {
     let log = try source.log()
     guard let applied = database.consistentIndex, !log.entries.isEmpty else { return Outcome() }
+    // The backup that was copied over the database of the source is known to be from before its WAL.
+    if source.damage.skippedRestore != nil,
+      applied == source.report?.parts?.backend?.consistentIndex,
+      database.report?.facts.hashKV == source.report?.facts.hashKV
+    {
+      return Outcome()
+    }
     var outcome = Outcome()
     let writes = log.writes.prefix { $0.index <= applied }
     let rows = try database.rows().rows.filter(\.isReached)
-    let puts = Set(writes.lazy.filter { $0.kind == .put }.map(\.content))
-    let lastLogged = rows.lastIndex { puts.contains($0.content) }
+    let made = LoggedRows(rows, log, applied: applied, compacted: database.compactRevision)
+    let lastLogged = try made.isWitness || !database.isSound() ? made.lastPosition : nil
     outcome.revision =
       lastLogged.map { rows[$0].sum.main }
       ?? lastExpected(of: rows, log.writes.dropFirst(writes.count))
+    outcome.hasWeakMatch = outcome.revision == nil && made.lastPosition != nil
     if outcome.revision != nil { outcome.shared = .loggedRows }
     if let term = database.term, let own = log.committedTerm(at: applied), own != term {
       outcome.conflict = .otherEntry(applied)
     }
     guard outcome.conflict == nil, try database.isSound() else { return outcome }
     let run = log.runs.first { $0.contains(applied) }
+    let putCount = Set(writes.lazy.filter { $0.kind == .put }.map(\.content)).count
     var isWrong =
-      lastLogged == nil && puts.count >= 8 && (run != nil || database.compactRevision == 0)
-    if let run {
-      let recent = writes.drop { $0.index < run.lowerBound }
-      // The rows after one that the log has made must be of the log, too.
-      if let lastLogged, recent.contains(where: { $0.content == rows[lastLogged].content }) {
-        let updated = Set(recent.lazy.filter { $0.kind == .update }.map(\.content.key))
-        isWrong = rows[(lastLogged + 1)...].contains {
-          !$0.isTombstone && !updated.contains($0.content.key)
-        }
-      }
-      if try !log.mayRefuse && !database.mayRefuse() { isWrong = isWrong || lacksPut(rows, recent) }
+      made.lastPosition == nil && putCount >= 8 && (run != nil || database.compactRevision == 0)
+    // The rows after one that the log has made must be of the log, too.
+    if let run, let last = made.lastPosition,
+      writes.contains(where: { run.contains($0.index) && $0.content == rows[last].content })
+    {
+      isWrong = made.hasUnloggedTail
+    }
+    // Later entries may have ended an alarm or auth, so only a database within the WAL shows them.
+    if try run != nil && !log.mayRefuse && !database.mayRefuse() {
+      isWrong = isWrong || made.missingCount > 0
     }
     if isWrong { outcome.conflict = .unloggedRows }
     return outcome
@@ -242,26 +254,6 @@ package struct Kinship: Equatable, Sendable {
     }
     // A twin cluster may have written a few keys at the same revisions.
     return matches.count >= 16 && matches.count > 8 * otherCount ? matches.max() : nil
-  }
-
-  /// Whether the last write of some key must have succeeded, and the rows do not have it.
-  private static func lacksPut(_ rows: [WitnessRow], _ writes: ArraySlice<WitnessWrite>) -> Bool {
-    let newest = Dictionary(rows.lazy.map { ($0.content.key, $0) }) { $1 }
-    var seen: Set<UInt64> = []
-    for write in writes.reversed() {
-      if write.kind == .range { break }
-      guard seen.insert(write.content.key).inserted, write.kind == .put else { continue }
-      let row = newest[write.content.key]
-      let revision = row.map { $0.isTombstone ? 0 : $0.sum.main } ?? 0
-      // A key that a lease has deleted since may have existed when it was to be created.
-      if revision == 0, write.expectedRevision != nil,
-        writes.contains(where: { $0.kind == .revocation })
-      {
-        continue
-      }
-      if row?.content != write.content, write.succeeds(at: revision) == true { return true }
-    }
-    return false
   }
 
   // MARK: - Rows

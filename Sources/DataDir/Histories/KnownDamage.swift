@@ -119,7 +119,7 @@ package struct KnownDamage: Sendable {
     let compacted = backend?.scheduledCompactRevision ?? 0
     let isApart =
       backend?.consistentIndex ?? 0 > report.parts?.wal?.lastValidIndex ?? .max
-      || report.findings.contains { $0.problem == .databaseBehindSnapshot }
+      || report.findings.contains { $0.isOne(of: [.databaseBehindSnapshot, .metaStale]) }
     if let wal = report.parts?.wal, let last = wal.segments.last {
       mayBeUnwritten =
         backend?.consistentIndex ?? 0 > wal.lastValidIndex && last.validByteCount < last.byteCount

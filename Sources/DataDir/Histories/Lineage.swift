@@ -214,7 +214,7 @@ extension Lineage.Relative {
       return false
     }
     // Otherwise it would have a row of the member's WAL.
-    return try kinship.sharesLog || source.compactRevision > last
+    return try kinship.sharesLog || kinship.hasWeakMatch || source.compactRevision > last
       || !own.log().writes.contains { $0.kind == .put }
   }
 

@@ -3,7 +3,7 @@ internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 internal import ProtoWire
-internal import SchemaFormat
+package import SchemaFormat
 internal import WALFormat
 
 /// A write that an entry asks for; a transaction asks for those of both its branches.
@@ -81,6 +81,10 @@ package struct LogWitnesses: Sendable {
   private(set) var firstRefusalIndex: UInt64 = 0
   /// Whether the first entry about alarms or auth deactivates an alarm.
   var beginsWithAlarm = false
+  /// The entries that raise or clear an alarm, in order; empty in a digest.
+  private var alarms: [(index: UInt64, term: UInt64, isRaised: Bool)] = []
+  /// The entries that change users, roles or auth, in order; empty in a digest.
+  package private(set) var authChanges: [(index: UInt64, term: UInt64, bucket: EtcdBucket)] = []
   /// Ids of member and cluster.
   var metadata: MemberMetadata?
   /// Index of the snapshot with which a restore began the log; nil if none did.
@@ -141,6 +145,8 @@ package struct LogWitnesses: Sendable {
     }
     ranges = ranges.filter { [self] in term(at: $0.index) == $0.term }
     grants = grants.filter { [self] in term(at: $0.index) == $0.term }
+    alarms = alarms.filter { [self] in term(at: $0.index) == $0.term }
+    authChanges = authChanges.filter { [self] in term(at: $0.index) == $0.term }
     let first = min(valid.baseIndex, commit, .max - 1) + 1
     committed = first..<max(first, min(commit, .max - 1) + 1)
     // A leader never replaces its own entries, so a commit of its term commits those before a gap.
@@ -158,14 +164,7 @@ package struct LogWitnesses: Sendable {
     let hash = entry.term > 1 && data.byteCount > 0 ? data.xxh64 >> 16 | 1 : 0
     var found = Entry(index: entry.index, term: entry.term, hash: hash, isUnique: isUnique)
     guard isUnique, let field = LoggedWrite.requestField(of: data) else { return found }
-    if field == 10, !mayRefuse, case .alarm(let alarm) = Self.request(in: data) {
-      beginsWithAlarm = alarm.action == .deactivate
-    }
-    if [10, 1000, 1011].contains(field) {
-      (firstRefusalIndex, mayRefuse) = (
-        min(mayRefuse ? firstRefusalIndex : .max, entry.index), true
-      )
-    }
+    if field == 10 || field >= 1000 { noteAlarmOrAuth(entry, data, field: Int(field)) }
     if field == 8, case .leaseGrant(let grant) = Self.request(in: data) {
       grants.append((entry.index, entry.term, grant.id))
     }
@@ -221,6 +220,29 @@ package struct LogWitnesses: Sendable {
     return found
   }
 
+  private mutating func noteAlarmOrAuth(_ entry: EntryView, _ data: RawSpan, field: Int) {
+    let request = Self.request(in: data)
+    if case .alarm(let alarm) = request {
+      if !mayRefuse { beginsWithAlarm = alarm.action == .deactivate }
+      if alarm.action == .activate || alarm.action == .deactivate {
+        alarms.append((entry.index, entry.term, alarm.action == .activate))
+      }
+    }
+    if [10, 1000, 1011].contains(field) {
+      firstRefusalIndex = min(mayRefuse ? firstRefusalIndex : .max, entry.index)
+      mayRefuse = true
+    }
+    for bucket in request?.authBuckets ?? [] {
+      authChanges.append((entry.index, entry.term, bucket))
+    }
+  }
+
+  /// Whether the WAL shows that an alarm was active at an entry.
+  func hasAlarm(at index: UInt64) -> Bool {
+    let next = alarms.partitioningIndex { $0.index > index }
+    return next > 0 && alarms[next - 1].isRaised || next < alarms.count && !alarms[next].isRaised
+  }
+
   private static func request(in data: RawSpan) -> InternalRaftRequest.Request? {
     do throws(ProtoError) { return try InternalRaftRequest(decoding: data).request } catch {
       return nil
@@ -236,5 +258,20 @@ package struct LogWitnesses: Sendable {
   func term(at index: UInt64) -> UInt64? {
     let place = entries.partitioningIndex { $0.index >= index }
     return place < entries.count && entries[place].index == index ? entries[place].term : nil
+  }
+}
+
+extension InternalRaftRequest.Request {
+  /// The buckets of auth that the request changes, apart from the auth revision.
+  fileprivate var authBuckets: [EtcdBucket] {
+    switch self {
+    case .authEnable, .authDisable: [.auth]
+    case .authUserAdd, .authUserDelete, .authUserChangePassword, .authUserGrantRole,
+      .authUserRevokeRole:
+      [.authUsers]
+    case .authRoleAdd, .authRoleGrantPermission, .authRoleRevokePermission: [.authRoles]
+    case .authRoleDelete: [.authUsers, .authRoles]
+    case _: []
+    }
   }
 }

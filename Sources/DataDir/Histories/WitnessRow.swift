@@ -60,7 +60,7 @@ package struct WitnessRow: BitwiseCopyable, Sendable {
   /// Up to this revision, a leaf with this row would show any later change of its key.
   var lastAlive: Int64 = 0
   /// The page with its leaf; 0 if the leaf lies inside another page.
-  var page: UInt32 = 0
+  package internal(set) var page: UInt32 = 0
   /// Whether the tree of the database leads to it.
   package internal(set) var isReached = true
   /// Whether the tree of an earlier commit leads to it, and its leaf is whole.

@@ -7,8 +7,17 @@ extension Witnesses {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func hasNoRowOfItsLog() throws -> Bool {
-    let puts = Set(try log().writes.lazy.filter { $0.kind == .put }.map(\.content))
-    return try !puts.isEmpty && isSound() && !rows().rows.contains { puts.contains($0.content) }
+    guard case let log = try log(), log.writes.contains(where: { $0.kind == .put }), try isSound()
+    else { return false }
+    let index = consistentIndex ?? 0
+    // The consistent index may be too low, so try the end of the WAL as well.
+    return try Set([index, max(index, log.runs.last?.upperBound ?? 0)]).allSatisfy {
+      try !loggedRows(upTo: $0).isWitness
+    }
+  }
+
+  private func loggedRows(upTo index: UInt64) throws -> LoggedRows {
+    try LoggedRows(rows().rows, log(), applied: index, compacted: compactRevision)
   }
 
   /// Returns the puts that no entry writes, after the last row that the log must have made.
@@ -46,7 +55,16 @@ extension Witnesses {
     }
     let rows = try rows().rows.filter { $0.isIntact && !$0.isTombstone }
     // A put may repeat what the backup had, so the rows of the log are the last ones.
-    let logged = rows.reversed().prefix { places[$0.content] != nil }
+    var logged =
+      try hasNoRowOfItsLog() ? [] : Array(rows.reversed().prefix { places[$0.content] != nil })
+    // Only a content that is written once tells which entry has made its row.
+    let uses = Dictionary(
+      (logged.map(\.content) + writes.map(\.content)).map { ($0, 1) },
+      uniquingKeysWith: +
+    )
+    if logged.contains(where: { uses[$0.content] == 2 }) {
+      logged.removeAll { uses[$0.content] != 2 }
+    }
     guard
       let first = logged.min(by: {
         (places[$0.content] ?? 0, $1.sum.main) < (places[$1.content] ?? 0, $0.sum.main)
@@ -68,8 +86,16 @@ extension Witnesses {
   ///
   /// Its consistent index is then one of the old cluster, and a server skips the entries up to it.
   ///
+  /// - Parameter lacksWrites: Whether the replay has found an applied entry without its effect.
+  /// - Returns: The answer.
   /// - Throws: `FileError` if a file cannot be read.
-  package func isOlderThanRestore() throws -> Bool {
+  package func isOlderThanRestore(lacksWrites: Bool) throws -> Bool {
+    // A backup of this WAL would have these writes, even if its only puts have repeated old values.
+    if lacksWrites, report?.parts?.backend?.hasTrailer == true, try isSound(),
+      try !loggedRows(upTo: consistentIndex ?? 0).isConvincing
+    {
+      return true
+    }
     guard let index = consistentIndex, let fit = try OriginFit(self, under: self),
       case let log = try log(), try hasNoRowOfItsLog() || fit.isProven
     else { return false }
@@ -83,13 +109,21 @@ extension Witnesses {
       || compactRevision == 0 && log.entries.contains(where: \.isCertainPut)
   }
 
+  /// Returns whether a request in the WAL compacts or expects a revision that the database lacks.
+  private func isBehindClients() throws -> Bool {
+    let last = try revision()
+    return try report?.parts?.wal?.compactions.contains { $0.revision > last } == true
+      || log().writes.contains { $0.expectedRevision ?? 0 > last }
+  }
+
   /// Returns whether the database is a copied backup that lacks puts up to its consistent index.
   ///
   /// The caller has found no row that comes from the WAL. A backup taken after the restore looks
   /// the same only if the member rejected every put, which we assume it did not.
   private func isBackupWithoutPuts(upTo index: UInt64, _ fit: OriginFit) throws -> Bool {
     guard report?.parts?.backend?.hasTrailer == true, let wal = report?.parts?.wal,
-      index <= wal.lastValidIndex, try pairs(of: .alarm).pairs.isEmpty,
+      try index <= wal.lastValidIndex || compactRevision == 0 || isBehindClients(),
+      try pairs(of: .alarm).pairs.isEmpty,
       !wal.compactions.contains(where: { $0.index <= index && $0.revision == compactRevision })
     else { return false }
     return try fit.firstIndex <= index

@@ -47,6 +47,12 @@ struct BucketAudit {
   private func loss(in bucket: EtcdBucket) throws -> DataLoss? {
     let kept = result.buckets[bucket] ?? [:]
     let (old, isWhole) = try own.pairs(of: bucket)
+    let setting = Array(AuthKey.authEnabled.rawValue.utf8)
+    if bucket == .auth, old[setting] == [1], kept[setting] == [0], !result.hasRootUser,
+      own.isDamaged, !rows.isReplay, try !isConfirmed(.auth)
+    {
+      return DataLoss(.lost, .bucket(.auth))
+    }
     let dropped = old.keys.filter { kept[$0] == nil }
     let errors = (own.report?.findings ?? []).filter { finding in
       finding.severity == .error && finding.place.bucket == bucket.rawValue
@@ -84,7 +90,7 @@ struct BucketAudit {
   private func lostMembers() throws -> DataLoss? {
     if result.claim != .latest, own.layout.kind == .dataDir,
       own.report?.parts?.wal?.segments.isEmpty ?? true
-        || rows.isJoined && own.report?.parts?.wal?.soundPart != nil
+        || (rows.isJoined || own.isDamaged) && lacksEntries
     {
       return DataLoss(.mayBeLost, .bucket(.members))
     }
@@ -98,6 +104,13 @@ struct BucketAudit {
     return isLogged && end > 0 ? nil : DataLoss(.mayBeLost, .bucket(.members))
   }
 
+  /// Whether the WAL is damaged or ends early, so that it may lack a change of the members.
+  private var lacksEntries: Bool {
+    guard let report = own.report, let wal = report.parts?.wal else { return false }
+    let marks = report.marks(isAlone: true) + rows.sources.compactMap(\.appliedIndex)
+    return wal.soundPart != nil || marks.contains { $0 > wal.lastValidIndex }
+  }
+
   /// Whether a key has a lease that a damaged database has lost.
   private var lacksLease: Bool {
     own.isDamaged && rows.newest.values.contains(where: rows.hasEndedLease)
@@ -109,9 +122,19 @@ struct BucketAudit {
       guard other.appliedIndex == result.consistentIndex else { return false }
       let found = try other.witnesses.pairs(of: bucket)
       // The commit before the last may have the very same page.
-      if other.witnesses.path == own.path, try found == own.pairs(of: bucket) { return false }
+      // So may the backup that was copied over the database, and that lacks the same writes.
+      if other.witnesses.path == own.path || hasLostWrite(in: bucket),
+        try found == own.pairs(of: bucket)
+      {
+        return false
+      }
       return found.isWhole && found.pairs == result.buckets[bucket] ?? [:]
     }
+  }
+
+  private func hasLostWrite(in bucket: EtcdBucket) -> Bool {
+    own.report?.findings.contains { $0.problem == .writeLost && $0.place.bucket == bucket.rawValue }
+      == true
   }
 
   /// Whether the old bucket is sound, and no entry between the two databases can have changed it.

@@ -29,6 +29,7 @@ extension LossAudit {
       }
       let all = min(own.firstIndexAfterLoss ?? .max, range.lowerBound)...known
       losses.append(HashedLoss(.lost, .entries(all), keys: Set(writes.map(\.content.key))))
+      if result.isAlone { losses += try bucketChanges(in: range) }
     }
     // The log of another member stands for an end that is missing.
     let isProven = !result.isAlone && indexOfPeers > 0
@@ -39,9 +40,28 @@ extension LossAudit {
     }
     if result.isAlone {
       losses += try writesOfOthers + untracedEntries(in: result) + rowsOnFreePages(after: result)
-      losses += try entriesAfterLastRow(of: result)
+      losses += try entriesAfterLastRow(of: result) + rowsAfterStaleTree(of: result)
     }
     return losses
+  }
+
+  /// The changes of leases, users and roles among some lost entries; what they revoked may be back.
+  private func bucketChanges(in range: ClosedRange<UInt64>) throws -> [HashedLoss] {
+    let log = try lineage.own.log()
+    var buckets = log.authChanges.filter { range.contains($0.index) }.map(\.bucket)
+    let leaseChanges =
+      log.grants.map(\.index) + log.writes.filter { $0.kind == .revocation }.map(\.index)
+    if leaseChanges.contains(where: range.contains) { buckets.append(.lease) }
+    return EtcdBucket.allCases.filter(buckets.contains).map { HashedLoss(.mayBeLost, .bucket($0)) }
+  }
+
+  /// The rows that a stale branch page may hide, if the disk has lost writes and no WAL checks them.
+  private func rowsAfterStaleTree(of result: RepairResult) -> [HashedLoss] {
+    guard own.findings.contains(where: { $0.problem == .metaStale }),
+      let backend = own.parts?.backend, result.revision == backend.revision, result.revision < .max,
+      backend.consistentIndex ?? 0 > own.parts?.wal?.lastValidIndex ?? 0
+    else { return [] }
+    return [HashedLoss(.mayBeLost, .unreadableRows([result.revision + 1 ... .max]))]
   }
 
   /// The last entries of a WAL that is dropped, if only the consistent index lies beyond it.
@@ -82,7 +102,8 @@ extension LossAudit {
     return [
       HashedLoss(.mayBeLost, .entries(range), keys: Set(log.writes.map(\.content.key))),
       HashedLoss(.doubtful, .unprovenSource(file)),
-    ] + (index <= last.upperBound ? [HashedLoss(.mayBeLost, .bucket(.members))] : [])
+      HashedLoss(.mayBeLost, .bucket(.members)),
+    ]
   }
 
   /// Whether the database of a restored member counts puts as applied, and contradicts its WAL.
@@ -209,7 +230,7 @@ extension TargetReport {
   /// - Parameter isAlone: Whether the member is the only voter. Another one may have received a
   ///   snapshot without ever using it.
   /// - Returns: The indexes, in no order.
-  fileprivate func marks(isAlone: Bool) -> [UInt64] {
+  func marks(isAlone: Bool) -> [UInt64] {
     let isOwn = !findings.contains { $0.problem == .databaseUnrestored }
     var marks = [isOwn ? parts?.backend?.consistentIndex ?? 0 : 0]
     marks += findings.filter { $0.problem == .behindDigest }.compactMap(\.place.index)

@@ -92,9 +92,8 @@ package struct LossAudit: Sendable {
       if !all.indices.contains(where: { all[$0].absorb(loss) }) { all.append(loss) }
     }
     let names = try keys(Set(found.flatMap(\.keys)), in: result)
-    verdict.losses += found.map {
-      DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] })
-    }
+    let named = found.map { DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] }) }
+    verdict.losses += named.filter { [known = verdict.losses] in !known.contains($0) }
     let all = verdict.losses
     verdict.losses = DataLoss.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
     return verdict
@@ -143,7 +142,10 @@ package struct LossAudit: Sendable {
     let end = parts.wal?.soundPart?.lastIndex ?? parts.wal?.lastValidIndex ?? 0
     let logged = parts.membership(at: end)
     let loaded = parts.initialMembership.members.values.filter { !logged.removed.contains($0.id) }
-    let known = parts.members.isEmpty ? others.flatMap { $0.parts?.members ?? [] } : parts.members
+    let later = others.compactMap(\.parts).filter {
+      parts.members.isEmpty || $0.backend?.consistentIndex ?? 0 > end
+    }
+    let known = parts.members + later.flatMap(\.members)
     var learners = (known + logged.members + loaded).filter(\.isLearner).map(\.id)
     for entry in parts.wal?.keptEntries ?? [] where entry.index > end {
       guard case .confChange(let change) = entry.payload, change.type == .addLearnerNode else {

@@ -102,6 +102,15 @@ package struct RepairResult {
 }
 
 extension RepairResult {
+  /// Whether auth is on.
+  package var isAuthEnabled: Bool {
+    get { buckets[.auth]?[Array(AuthKey.authEnabled.rawValue.utf8)] == [1] }
+    set { buckets[.auth]?[Array(AuthKey.authEnabled.rawValue.utf8)] = [newValue ? 1 : 0] }
+  }
+
+  /// Whether the user `root` exists.
+  package var hasRootUser: Bool { buckets[.authUsers]?[Array(AuthKey.rootName.utf8)] != nil }
+
   /// Returns those of its keys that were not written for the longest time, in key order.
   ///
   /// - Throws: `FileError` if a source cannot be read.

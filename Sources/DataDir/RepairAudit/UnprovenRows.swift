@@ -70,8 +70,11 @@ struct UnprovenRows {
         lost.spans += others.map(\.revisions).filter { $0.count == 1 && $0.lowerBound > 1 }
       } else if !others.isEmpty || state.isCutShort {
         unknown.keys.insert(key)
-        unknown.spans += others.prefix(1).map {
-          max($0.revisions.lowerBound, 2)...max($0.revisions.upperBound, 2)
+        // If the key may never have existed, the revision in doubt is that of its row.
+        let created = position.map { rows[$0].sum.main...rows[$0].sum.main }
+        unknown.spans += others.prefix(1).map { other in
+          let span = other.origin == .nothing ? created ?? other.revisions : other.revisions
+          return max(span.lowerBound, 2)...max(span.upperBound, 2)
         }
       }
     }

@@ -178,8 +178,29 @@ struct VanishedRows {
     // Damage to the revision of a tombstone does not show.
     let count = result.lastIndex - min(result.lastIndex, result.consistentIndex)
     if damage.isDamaged, row.isTombstone, distance > count, distance - count > 1_000 { return true }
+    if damage.isDamaged, row.isTombstone, try isMovedByOneBit(row, of: source.witnesses, comparison)
+    {
+      return true
+    }
     let isExact = row.isIntact && (!row.isReached || damage.isMixed)
     return try pending(comparison).canMake(row, isExact: isExact)
+  }
+
+  /// Whether the result has the same tombstone at a revision that differs in one bit, and that the
+  /// page of the source should have in its place.
+  private func isMovedByOneBit(
+    _ row: WitnessRow,
+    of source: Witnesses,
+    _ comparison: ResultComparison
+  ) throws -> Bool {
+    let (own, rows) = (try source.rows().rows, comparison.rows)
+    return (0..<63).contains { bit in
+      let revision = Revision(main: row.sum.main ^ 1 << bit, sub: row.revision.sub)
+      let kept = rows[rows.partitioningIndex { $0.revision >= revision }...].first
+      guard let kept, kept.revision == revision, kept.content == row.content else { return false }
+      let before = own[..<own.partitioningIndex { $0.revision > revision }].last(where: \.isReached)
+      return before?.page == row.page && before?.revision != revision
+    }
   }
 
   private mutating func pending(_ comparison: ResultComparison) throws -> PendingWrites {
@@ -222,14 +243,16 @@ struct VanishedRows {
     if let deletion = deletions[key], deletion > row.revision, deletion.main <= compacted {
       return false
     }
+    let writes = try writes(comparison)
+    let mayBeDeleted =
+      writes.deleted.contains(key) || writes.hasRange || writes.hasRevocation && row.lease != 0
     guard !source.isDamaged else {
       // An old leaf has rows that were deleted since.
-      let writes = try writes(comparison)
-      let mayBeDeleted =
-        writes.deleted.contains(key) || writes.hasRange || writes.hasRevocation && row.lease != 0
       return isCompacted && !comparison.isCopy && !(source.damage.isMixed && mayBeDeleted)
     }
     if isCompacted { return true }
+    // A transaction may have deleted it at a revision of which the compaction has kept a put.
+    if comparison.isCopy, writes.deleted.contains(key) { return false }
     // It was not deleted if every later revision has rows, and none of them is its tombstone.
     if lastUnseen == nil {
       let seen = Set(comparison.sums.lazy.map(\.main)).union(

@@ -112,7 +112,9 @@ package struct ReplayAudit<Runner: WorkRunner> {
     guard let start = report.parts?.wal?.restorePoint, let backend = report.parts?.backend,
       let index = backend.consistentIndex, index > start,
       backend.hasTrailer || (report.findings + replayed).contains(where: { $0.severity == .error }),
-      try Witnesses(report, on: files, progress: progress)?.isOlderThanRestore() == true
+      try Witnesses(report, on: files, progress: progress)?.isOlderThanRestore(
+        lacksWrites: replayed.contains { $0.problem == .writeLost }
+      ) == true
     else { return nil }
     return Finding(
       .databaseUnrestored,

@@ -24,7 +24,8 @@ extension EtcdBucket {
         _ = try DowngradeRecord(parsing: value)
       case .auth:
         let isRevision = key.isEqual(to: Array(AuthKey.authRevision.rawValue.utf8).rawSpan)
-        return value.byteCount == (isRevision ? 8 : 1)
+        guard !AuthKey.authEnabled.isMisspelled(as: key.array()) else { return false }
+        return isRevision ? value.byteCount == 8 : [[0], [1]].contains(value.array())
       case .key, .membersRemoved: return true
       }
       return true
@@ -44,5 +45,12 @@ extension EtcdBucket {
     case .version: return SemanticVersion(parsing: value) != nil
     }
     return true
+  }
+}
+
+extension AuthKey {
+  /// Whether a key differs from this one in exactly one byte.
+  func isMisspelled(as key: [UInt8]) -> Bool {
+    key.count == rawValue.utf8.count && zip(key, rawValue.utf8).count { $0 != $1 } == 1
   }
 }

@@ -14,6 +14,7 @@ extension CrossCheck {
     let users = readUsers(backend)
     for (user, place) in users { checkRoles(of: user, known: roles, backend, place) }
     checkRevision(backend, hasUsers: !users.isEmpty)
+    checkSettingNames(backend)
     guard isEnabled(backend) else { return }
     let root = users.first { $0.user.name == Array(AuthKey.rootName.utf8) }?.user
     if root?.roles.contains(AuthKey.rootName) != true, backend.isWhole {
@@ -156,6 +157,19 @@ extension CrossCheck {
       observed: revision == nil ? "\(pair.value.count) bytes" : "auth revision 0",
       expected: "8 bytes, at least 1"
     )
+  }
+
+  /// Reports a key that takes the place of `authEnabled`, and differs from it in one byte.
+  private mutating func checkSettingNames(_ backend: BackendFacts) {
+    for pair in backend.pairs(.auth) where AuthKey.authEnabled.isMisspelled(as: pair.key) {
+      add(
+        .authMalformed,
+        at: backend.place("auth", pair),
+        observed: "the key \(shown(pair.key))",
+        expected: "the key authEnabled",
+        consequence: "etcd runs without authentication"
+      )
+    }
   }
 
   private mutating func isEnabled(_ backend: BackendFacts) -> Bool {

@@ -150,11 +150,11 @@ extension BackendFacts {
   /// an earlier restore hardly lie just above the end of this one.
   package func laterIndex(than wal: WALReport) -> UInt64? {
     guard let first = wal.firstIndex else { return nil }
-    // Nobody sends a snapshot to the only member, but a repair begins its WAL with one.
+    // Nobody sends a snapshot to the only voter, but a repair begins its WAL with one.
     let isPurged = wal.segments.first?.sequence ?? 0 > 0
     let mayBeReceived = wal.snapshots.map(\.snapshot).contains { snapshot in
       snapshot.index == first - 1
-        && (!isPurged || snapshot.confState.map { $0.voters.count + $0.learners.count } != 1)
+        && (!isPurged || snapshot.confState?.voters != [wal.metadata?.nodeID ?? 0])
     }
     guard first == 1 || wal.isRestored || !mayBeReceived else { return nil }
     let (last, isInterrupted) = (wal.lastKnownIndex, wal.end != .clean || !newerOrphans.isEmpty)

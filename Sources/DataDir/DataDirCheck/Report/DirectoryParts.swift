@@ -95,7 +95,13 @@ extension DirectoryParts {
   /// this is if one of these entries removed it.
   private var loggedMembers: (current: [UInt64: MemberRecord], removedOwner: MemberRecord?) {
     let (state, removedOwner) = loggedMembership(upTo: .max)
-    return (state.members, removedOwner)
+    guard let wal,
+      state.members.values.filter({ !$0.isLearner }).map(\.id) == [wal.metadata?.nodeID]
+    else { return (state.members, removedOwner) }
+    // A member is not alone until the removal of the others is committed, and that needs their votes.
+    let commit = max(wal.hardState?.commit ?? 0, backend?.consistentIndex ?? 0)
+    let committed = loggedMembership(upTo: commit).state.members
+    return (committed.values.count { !$0.isLearner } > 1 ? committed : state.members, removedOwner)
   }
 
   private func loggedMembership(

@@ -130,6 +130,7 @@ extension RepairPlan {
       )
     }
     for case .compact(let revision) in edits { result.compaction.scheduled = revision }
+    if edits.contains(.disableAuth) { result.isAuthEnabled = false }
     for case .bump(let revision) in edits { result.bump(to: revision) }
     if log == nil, let first = firstIndex ?? report.parts?.wal?.firstIndex {
       result.firstIndex = first

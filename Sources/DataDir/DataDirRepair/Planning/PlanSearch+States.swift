@@ -51,12 +51,22 @@ extension PlanSearch {
   /// - Throws: `FileError` if a file cannot be read.
   func consistentPlan() throws -> RepairPlan? {
     guard isAlone, scope == .everything else { return nil }
+    var proposals = try replayProposals(trustsDatabase: true)
+    if let revision = try lineage.history().lastProvenRevision() {
+      proposals.append((revision, { try provenPlan(at: revision) }))
+    }
+    let best = try newestProven(of: proposals)
+    if let best, best.revision == proposals.map(\.revision).max() { return best.plan }
     // A value of the database may be wrong without a finding.
-    return try consistentPlan(trustsDatabase: true) ?? consistentPlan(trustsDatabase: false)
+    let others = try replayProposals(trustsDatabase: false)
+    return try (newestProven(of: others.filter { $0.revision > best?.revision ?? 0 }) ?? best)?.plan
   }
 
-  private func consistentPlan(trustsDatabase: Bool) throws -> RepairPlan? {
-    var proposals: [(revision: Int64, plan: () throws -> RepairPlan)] = []
+  private typealias Proposal = (revision: Int64, plan: () throws -> RepairPlan)
+
+  /// Proposes the last states that the WAL leads to.
+  private func replayProposals(trustsDatabase: Bool) throws -> [Proposal] {
+    var proposals: [Proposal] = []
     var views: [(Lineage, any FileSystem)] = [(try lineage.withoutUnproven(), fileSystem)]
     if trustsDatabase, let older, let report = older.report {
       let view = ChangedView(base: fileSystem, changes: older.changes)
@@ -76,12 +86,15 @@ extension PlanSearch {
       )
       proposals.append((end.revision, { try plan(keeping: state, on: files) }))
     }
-    if trustsDatabase, let revision = try lineage.history().lastProvenRevision() {
-      proposals.append((revision, { try provenPlan(at: revision) }))
-    }
+    return proposals
+  }
+
+  /// Returns the newest proposal that passes the audit.
+  private func newestProven(of proposals: [Proposal]) throws -> (revision: Int64, plan: RepairPlan)?
+  {
     for proposal in proposals.ordered(by: { $0.revision > $1.revision }) {
       guard var plan = try ifReached(proposal.plan) else { continue }
-      if try audit(&plan).isProven { return plan }
+      if try audit(&plan).isProven { return (proposal.revision, plan) }
     }
     return nil
   }

@@ -154,10 +154,15 @@ struct PlanSearch {
 
   /// Gives a plan the losses that the audit finds in what it is going to write.
   func audit(_ plan: inout RepairPlan) throws -> LossAudit.Verdict {
-    guard case .repair(_, let promise) = plan.verdict else {
+    guard case .repair(let steps, let promise) = plan.verdict else {
       preconditionFailure("the proposal for \(plan.path) is no repair")
     }
-    let result = try plan.result(promise)
+    var result = try plan.result(promise)
+    if result.isAuthEnabled, !result.hasRootUser, lineage.own.isDamaged {
+      plan.verdict = .repair(steps + [.disableAuth], promise)
+      plan.edits.append(.disableAuth)
+      result.isAuthEnabled = false
+    }
     let verdict = try auditor.verdict(on: result)
     (plan.audit, plan.losses) = (auditor, verdict.losses)
     if !result.isAlone, let loss = plan.losses.first(where: \.splitsCluster) {
@@ -210,7 +215,9 @@ struct PlanSearch {
     // Without a root, a log or another source, nothing vouches for the rows of the last commit.
     let isBare = report.kind != .dataDir && peers.isEmpty && parts.backend?.consistentIndex == nil
     if isBare, older != nil { return false }
-    return !isSettled && (!isOwnDatabaseUsable || least.losses.contains { !$0.isOfEntries })
+    // No other database brings back the leases and users that lost entries have changed.
+    return !isSettled
+      && (!isOwnDatabaseUsable || least.losses.contains { !$0.isOfEntries && !$0.isOfUnnamedPairs })
   }
 
   private var lastRefusal: RepairRefusal {
@@ -331,6 +338,9 @@ extension RepairPlan {
 }
 
 extension DataLoss {
+  /// Whether it only says that a bucket besides `key` may lack something.
+  fileprivate var isOfUnnamedPairs: Bool { kind == .mayBeLost && !isOfKeys && keys.isEmpty }
+
   /// Whether the history of some key may lack a change, or have a wrong one.
   fileprivate var leavesGaps: Bool {
     if case .bucket = subject { false } else { !isOfEntries }

@@ -46,6 +46,8 @@ enum DatabaseChange: Equatable, Sendable {
   case compact(revision: Int64)
   /// Raises the revision, and marks all earlier ones as compacted.
   case bump(to: Int64)
+  /// Turns auth off.
+  case disableAuth
   /// Sets the consistent index, and its term if the release keeps one.
   case setPosition(index: UInt64, term: UInt64?)
   /// Replaces the members, and raft's ConfState if the release keeps it there.

@@ -51,6 +51,8 @@ package enum RepairStep: Equatable, Sendable {
   case mendLog(from: [String])
   /// Lets a server compact a history that has gaps.
   case compact(revision: Int64)
+  /// Turns auth off, because the user `root` is lost.
+  case disableAuth
 }
 
 /// How many rows of a joined database come from where.
@@ -86,6 +88,7 @@ extension RepairStep {
     case .restoreAgain: "restore-again"
     case .mendLog: "mend-log"
     case .compact: "compact"
+    case .disableAuth: "disable-auth"
     }
   }
 
@@ -138,6 +141,7 @@ extension RepairStep {
       return "takes the database of \(shown(path)) as the one that was restored at entry \(index)"
         + (bump > 0 ? ", with --bump-revision \(bump)" : "")
     case .mendLog(let paths): return "takes missing records of the WAL from \(listed(paths))"
+    case .disableAuth: return "turns auth off, so that every client can read and write all keys"
     case .compact(let revision):
       return "lets etcd compact at revision \(revision) when it starts, which drops old versions"
     }
@@ -171,6 +175,9 @@ extension RepairStep {
       "one member is a quorum; never start the others on their old directories, but add them anew with `assay member replace`"
     case .restoreAgain: "the WAL has the entries since that restore"
     case .mendLog: "they are this member's, and continue the checksums of its WAL"
+    case .disableAuth:
+      "the user root is lost, and nobody could add users or turn auth off. Keep clients out until "
+        + "you have added the users again and run `etcdctl auth enable`"
     case .compact: "watchers then list again, and do not read a history with gaps"
     case .earlierKeys, .provenKeys, .salvageKeys:
       "the revision goes forward and all older ones count as compacted, so clients list again"

@@ -303,6 +303,7 @@ extension DatabaseChange {
         RevisionKey(revision: Revision(main: revision)).encoded,
         for: .scheduledCompactRev
       )
+    case .disableAuth: try edit.put([0], for: Array(AuthKey.authEnabled.rawValue.utf8), in: .auth)
     case .bump(let revision): try edit.bump(to: revision)
     case .setPosition(let index, let term):
       try edit.put(index, for: .consistentIndex)

@@ -3,7 +3,7 @@
 extension Problem {
   /// Every problem, in the order of the tables.
   package static let catalogue: [Problem] = [
-    .metaInvalid,
+    .metaInvalid, .metaStale,
     .noMeta,
     .noDatabase,
     .otherTreeWhole,

@@ -14,6 +14,20 @@ extension Problem {
     traits: .harmlessAsWarning,
     redacts: .detailsOfKey
   )
+  /// B1: one meta page is several commits older than the other.
+  package static let metaStale = Problem(
+    "bolt.meta-stale",
+    "B1",
+    "one meta page is several commits old",
+    .warning,
+    .bolt,
+    consequence:
+      "etcd uses the newer one, but a synced write is lost, so other pages may be old, too; "
+      + "check the write cache of the disk",
+    evidence: .stage(40, reliesOn: .database),
+    traits: .harmlessAsWarning,
+    redacts: .detailsOfKey
+  )
   /// B1: neither meta is valid.
   package static let noMeta = Problem(
     "bolt.no-valid-meta",

@@ -175,6 +175,8 @@ extension DataLoss {
     case .keptRows(let doubt): "rows \(doubt.text)"
     case .bucket(.alarm): "an alarm, which etcd raises again if its cause remains"
     case .bucket(.lease): "some leases"
+    case .bucket(.auth) where kind == .lost && keys.isEmpty:
+      "authentication: it is off, so every client can read and write all keys"
     case .bucket(.auth): "the setting whether auth is enabled"
     case .bucket(.authUsers): "some users"
     case .bucket(.authRoles): "some roles"

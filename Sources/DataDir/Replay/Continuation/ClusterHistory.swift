@@ -22,6 +22,9 @@ package final class ClusterHistory {
   /// Receives the number of bytes read.
   package let progress: any ProgressSink
 
+  /// Paths of the databases that may be of another history.
+  let unprovenPaths: Set<String>
+
   private var directories: [String: LoggedDirectory] = [:]
   private var revisions: [String: Int64?] = [:]
 
@@ -53,6 +56,7 @@ package final class ClusterHistory {
     (self.files, self.progress) = (files, progress)
     let used = lineage.relatives.filter { $0.use == .everything || $0.use == .unproven }
     layouts = [lineage.own.layout] + used.map(\.source.layout)
+    unprovenPaths = Set(used.filter(\.isUnproven).compactMap(\.source.layout.database?.path))
     remarks = lineage.relatives.filter { $0.use != .everything }.map { relative in
       let reason = relative.remark ?? "it is from before the restore that began this WAL"
       return (relative.source.path, (relative.use == .unproven ? "" : "not used: ") + reason)

@@ -48,9 +48,11 @@ package final class ReplayedState {
         guard case .revision(let wanted) = moment else { return true }
         return try history.revision(of: base) ?? .max <= wanted
       }
-      guard let state = try first(of: early + (log.reachesBack ? [nil] : []), log) else {
-        continue
+      let isUnproven = { (base: StoredDatabase) in history.unprovenPaths.contains(base.browser.path)
       }
+      let proven: [StoredDatabase?] =
+        early.filter { !isUnproven($0) } + (log.reachesBack ? [nil] : [])
+      guard let state = try first(of: proven + early.filter(isUnproven), log) else { continue }
       try state.advance(to: moment)
       return state
     }

@@ -186,7 +186,8 @@ struct LostWrites {
     let existed = { (part: Subject) in has(part) && additions[part] ?? 0 < claim.index }
     switch subject {
     case .lease: return admits(claim.request, at: claim.index)
-    case .alarm: return stored.term != nil && claim.index > authEnd
+    // No release checks permissions when it applies an alarm.
+    case .alarm: return stored.term != nil
     case .grant(let user, let role) where !claim.isThere:
       guard existed(.user(user)), existed(.role(role)) else { return false }
     case .permission(let role, _, _) where !claim.isThere:

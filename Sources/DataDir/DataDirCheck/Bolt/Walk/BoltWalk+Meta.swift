@@ -43,6 +43,7 @@ extension BoltWalk {
   mutating func checkMeta() {
     for finding in database.metaFindings() { collector.add(finding) }
     checkPageSizes()
+    checkTransactionGap()
     let page = UInt64(database.activeMeta ?? 0)
     let size = UInt64(database.pageByteCount)
     let (needed, isTooLarge) = meta.highWaterMark.rawValue.multipliedReportingOverflow(by: size)
@@ -80,6 +81,23 @@ extension BoltWalk {
         expected: "\(database.pageByteCount) bytes"
       )
     }
+  }
+
+  /// B1: commits write the two meta pages in turn, so the older one has the previous transaction.
+  ///
+  /// A backup always has its transaction on page 0, so the first commit after it can leave a gap of 2.
+  ///
+  /// > Source: bbolt, `Meta.Write` and `Tx.WriteTo`.
+  private mutating func checkTransactionGap() {
+    guard let active = database.activeMeta, let older = database.metas[1 - active], older.isValid,
+      older.txid < meta.txid, meta.txid - older.txid > 2
+    else { return }
+    add(
+      .metaStale,
+      page: UInt64(1 - active),
+      observed: "transaction \(older.txid)",
+      expected: "transaction \(meta.txid - 1)"
+    )
   }
 
   /// Reads the stored freelist and marks its pages as reached; nil if there is none or if it is

@@ -1,0 +1,131 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import SchemaFormat
+
+/// Tells whether the rows of a database were written by the entries of a WAL.
+///
+/// A row with the content of a put is not enough, because clients write the same value again: a
+/// heartbeat, or a configuration that is applied twice. A backup from before a restore then has
+/// such rows too. But a database that has applied the entries has their rows next to each other,
+/// in the order of the WAL, and lacks only the puts that were refused:
+///
+///     WAL             put a=1   put b=7   put c=2
+///     its database    … x=0     a=1  b=7  c=2        three rows in order
+///     old backup      … a=1     x=0                  one row, and two puts are missing
+struct LoggedRows {
+  /// Position of the last row that has the content of a put; nil if there is none.
+  let lastPosition: Int?
+  /// Whether a later row has a content that no entry writes.
+  private(set) var hasUnloggedTail = false
+  /// Number of keys that lack a put which neither a comparison nor a known alarm has refused.
+  private(set) var missingCount = 0
+  /// The highest number of different contents in adjacent rows that are in the order of the WAL.
+  private var orderedCount = 0
+  /// Whether the WAL may have created the key of a matching row, or writes different values to it.
+  private var hasChange = false
+
+  /// This number of rows in order is no coincidence, however many puts were refused.
+  private static let convincingCount = 4
+
+  /// Whether the rows show that the database has applied some of the entries.
+  var isWitness: Bool {
+    orderedCount > missingCount && (hasChange || missingCount == 0) || isConvincing
+  }
+  /// Whether they show that even if writes are missing.
+  var isConvincing: Bool { hasChange && orderedCount >= Self.convincingCount }
+
+  /// Compares the rows of a tree with the writes up to its consistent index.
+  ///
+  /// - Complexity: O(*n* log *n*) in the rows and writes
+  init(_ rows: [WitnessRow], _ log: LogWitnesses, applied: UInt64, compacted: Int64) {
+    let writes = log.writes.prefix { $0.index <= applied }
+    let contents = Set(rows.lazy.map(\.content))
+    let stored = writes.indices.filter {
+      writes[$0].kind == .put && contents.contains(writes[$0].content)
+    }
+    let places = Dictionary(grouping: stored) { writes[$0].content }
+    lastPosition = rows.lastIndex { places[$0.content] != nil }
+    // A put that keeps the value or the lease does not show the content of its row.
+    let updated = Set(writes.lazy.filter { $0.kind == .update }.map(\.content.key))
+    let comparable = rows.reversed().lazy.filter {
+      !$0.isTombstone && (places[$0.content] != nil || !updated.contains($0.content.key))
+    }
+    hasUnloggedTail = lastPosition != nil && comparable.first.flatMap { places[$0.content] } == nil
+    countOrdered(comparable, places, writes)
+    let missing =
+      if let run = log.runs.first(where: { $0.contains(applied) }) {
+        Self.missingLastPuts(of: writes.drop { $0.index < run.lowerBound }, in: rows)
+      } else {
+        Self.missingPuts(
+          of: writes.filter { places[$0.content] == nil },
+          in: rows,
+          replacedIn: min(
+            rows.first { places[$0.content] != nil }?.sum.main ?? 0,
+            compacted
+          )..<compacted
+        )
+      }
+    missingCount = Set(missing.lazy.filter { !log.hasAlarm(at: $0.index) }.map(\.content.key)).count
+  }
+
+  /// Matches the rows, the newest first, with ever earlier writes.
+  private mutating func countOrdered(
+    _ rows: some Sequence<WitnessRow>,
+    _ places: [WrittenContent: [Int]],
+    _ writes: ArraySlice<WitnessWrite>
+  ) {
+    var (adjacent, end) = (Set<WrittenContent>(), Int.max)
+    let keys = Dictionary(
+      writes.lazy.map { ($0.content.key, (count: 1, only: Optional($0.content))) }
+    ) {
+      ($0.count + 1, $0.only == $1.only ? $0.only : nil)
+    }
+    for row in rows where !isConvincing {
+      let all = places[row.content] ?? []
+      if all.first ?? .max >= end { (adjacent, end) = ([], .max) }
+      guard let place = all[..<all.partitioningIndex { $0 >= end }].last else { continue }
+      adjacent.insert(row.content)
+      (orderedCount, end) = (max(orderedCount, adjacent.count), place)
+      if let key = keys[row.content.key], key.only == nil || row.numbers.version == key.count {
+        hasChange = true
+      }
+      // A client that repeats the value of this row has read it, and expects no older revision.
+      if let expected = writes[place].expectedRevision, expected > 0, expected < row.sum.main {
+        (orderedCount, hasChange) = (Self.convincingCount, true)
+      }
+    }
+  }
+
+  /// Returns the missing puts if the database has applied no entry after some writes.
+  private static func missingLastPuts(of writes: ArraySlice<WitnessWrite>, in rows: [WitnessRow])
+    -> [WitnessWrite]
+  {
+    let newest = Dictionary(rows.lazy.map { ($0.content.key, $0) }) { $1 }
+    let hasRevocation = writes.contains { $0.kind == .revocation }
+    var seen: Set<UInt64> = []
+    return writes.reversed().prefix { $0.kind != .range }.filter { write in
+      guard seen.insert(write.content.key).inserted, write.kind == .put else { return false }
+      let row = newest[write.content.key]
+      let revision = row.map { $0.isTombstone ? 0 : $0.sum.main } ?? 0
+      // A key that a lease has deleted since may have existed when it was to be created.
+      if revision == 0, write.expectedRevision != nil, hasRevocation { return false }
+      return row?.content != write.content && write.succeeds(at: revision) == true
+    }
+  }
+
+  /// Returns the missing puts if later entries, which the WAL lacks, may have changed any key.
+  ///
+  /// A put without a row is not missing if its key has a later row that a compaction kept instead.
+  private static func missingPuts(
+    of writes: [WitnessWrite],
+    in rows: [WitnessRow],
+    replacedIn compacted: Range<Int64>
+  ) -> [WitnessWrite] {
+    let newest = Dictionary(rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
+    let replaced = Set(rows.lazy.filter { compacted.contains($0.sum.main - 1) }.map(\.content.key))
+    return writes.filter { write in
+      write.kind == .put && !replaced.contains(write.content.key)
+        && write.succeeds(at: newest[write.content.key] ?? 0) == true
+    }
+  }
+}
