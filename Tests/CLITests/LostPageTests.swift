@@ -98,6 +98,19 @@ struct `what repair makes of lost pages` {
     #expect(plan.contains("/registry/events/ns2/object-2\"") && plan.contains("create_revision"))
   }
 
+  @Test func `values that are written again do not hide the state before a real power cut`() throws
+  {
+    let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/repeated-values.tar.gz"))'")
+    let last = try writeConsistentState(of: "cut", desk)
+    var told: [String: Int] = [:]
+    for line in try desk.run("cat ledger.tsv").output.split(separator: "\n") {
+      let fields = line.split(separator: "\t")
+      let revision = try #require(Int(fields[0]))
+      if revision <= last { told[String(fields[1])] = fields[2] == "put" ? revision : nil }
+    }
+    #expect(try keys(of: "state", desk) == told && last > 300)
+  }
+
   /// A lease has deleted a key, and a compaction has removed the put that gave it this lease.
   @Test func `after a real power cut, each wrong key is named or lies in a lost range`() throws {
     let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/power-cut.tar.gz"))'")

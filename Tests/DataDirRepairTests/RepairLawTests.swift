@@ -49,6 +49,10 @@ struct `repair under damage` {
     try RepairLaws.consistent().sample()
   }
 
+  @Test func `auth, repeated values and larger transactions hide no loss`() throws {
+    try RepairLaws.alone(.varied, cases: 10).sample()
+  }
+
   @Test(arguments: RareCase.all)
   func `the laws hold in cases that a random run seldom draws`(rare: RareCase) {
     let failure = rare.law.search(seed: rare.seed, case: rare.number, shrinkRuns: 0)

@@ -217,8 +217,13 @@ package enum RepairLaws {
       let wrong = Set(trial.wrongItems(in: before))
       for item in trial.wrongItems(in: after) where !wrong.contains(item) {
         let isNamed = after.losses.contains { $0.names(item) }
+        // A result that doubts a whole bucket has it right only by chance.
+        let write = trial.ledger.writes[
+          trial.ledger.lastChange(of: item, within: trial.ledger.count)
+        ]
+        let wasLucky = item.bucket != .key && before.losses.contains { $0.names(item) }
         try choices.hold(
-          isNamed,
+          isNamed || wasLucky && after.losses.contains { trial.declares($0, write) },
           "\(item.text) was right without \(further.path), and is not named"
         )
       }

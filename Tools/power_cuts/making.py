@@ -14,6 +14,7 @@ import shutil
 import subprocess
 import tempfile
 import time
+import zlib
 from pathlib import Path
 from typing import Any
 
@@ -33,10 +34,11 @@ SHARES = [0, 0.03, 0.1, 0.1, 0.25, 0.25, 0.5, 0.5, 0.75]
 class Client:
     """Makes random requests, and notes in the ledger what each must do."""
 
-    def __init__(self, life: Life, dice: random.Random) -> None:
+    def __init__(self, life: Life, dice: random.Random, repeats_values: bool) -> None:
         self.writes, self.dice, self.state = life.writes, dice, State()
         self.revision, self.compacted = 1, 0
-        self.key_count = dice.choice([60, 300, 600])
+        self.repeats_values = repeats_values
+        self.key_count = dice.choice([15, 60, 200] if repeats_values else [60, 300, 600])
 
     def write(self, etcd: Etcd, count: int) -> None:
         for _ in range(count):
@@ -84,6 +86,10 @@ class Client:
     def put(self, key: str, write: Write, lease: int = 0) -> dict[str, Any]:
         byte_count = self.dice.randint(1, self.dice.choice([40, 400, 400, 800, 3000]))
         value = f"{len(self.writes)}:{self.dice.randbytes(byte_count).hex()}".encode()
+        if self.repeats_values and zlib.crc32(key.encode()) % 3:
+            # Two keys in three only ever have one of two values.
+            fixed = random.Random(f"{key}{self.dice.random() < 0.2}")
+            value = fixed.randbytes(fixed.randint(1, 500)).hex().encode()
         old, revision = self.state.keys.get(key), self.revision + 1
         write.keys[key] = Row(
             digest(value), lease, old.create_revision if old else revision, revision, old.version + 1 if old else 1)
@@ -132,10 +138,10 @@ def grow_old(life: Life, client: Client, work: Path) -> Path:
     return restored
 
 
-def make_life(life: Life, cut_count: int, folder: Path, work: Path) -> int:
+def make_life(life: Life, cut_count: int, folder: Path, work: Path, repeats_values: bool) -> int:
     """Writes the cuts of one life, and returns how many mixtures no file system recovered from."""
     dice, image, pairs = random.Random(life.seed), work / "disk.img", []
-    client = Client(life, dice)
+    client = Client(life, dice, repeats_values)
     options = ["--snapshot-count", str(dice.choice([100, 300, 100_000])),
                "--backend-batch-limit", str(dice.choice([10, 40, 10_000]))]
     disks.create(image, life.file_system)
@@ -179,7 +185,7 @@ def make_life(life: Life, cut_count: int, folder: Path, work: Path) -> int:
     return failed_count
 
 
-def make_all(folder: Path, cut_count: int, cuts_per_life: int, first_seed: int) -> None:
+def make_all(folder: Path, cut_count: int, cuts_per_life: int, first_seed: int, repeats_values: bool) -> None:
     """Seeds 1 to 3, 4 to 6 and so on have all file systems and ages; 36 have all with each release."""
     # In memory, a sync costs nothing.
     memory = "/dev/shm" if os.access("/dev/shm", os.W_OK) and shutil.disk_usage("/dev/shm").free > 1 << 30 else None
@@ -189,6 +195,6 @@ def make_all(folder: Path, cut_count: int, cuts_per_life: int, first_seed: int) 
         if (folder / name).exists():
             raise SystemExit(f"{folder / name} exists: choose another folder or another --seed")
         with tempfile.TemporaryDirectory(prefix="powercuts.", dir=memory) as work:
-            failed_count = make_life(life, count, folder / name, Path(work))
+            failed_count = make_life(life, count, folder / name, Path(work), repeats_values)
         print(f"seed {seed}: {name}, etcd {life.release}, {len(life.writes)} writes, {count} cuts"
               + (f"; {failed_count} more left no data directory" if failed_count else ""), flush=True)

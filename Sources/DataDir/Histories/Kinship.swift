@@ -136,6 +136,9 @@ package struct Kinship: Equatable, Sendable {
     if isComparable, first != second, (first < second) != (revisions.0 < revisions.1) {
       return false
     }
+    // The compact revision never falls.
+    let (earlier, later) = first < second ? (one, other) : (other, one)
+    if isComparable, later.compactRevision < earlier.compactRevision { return false }
     // Only a restore leaves more revisions than entries, and no log tells when it was.
     if try one.isSound() && one.log().entries.isEmpty || revisions.0 == revisions.1,
       try other.isSound(),
@@ -151,6 +154,7 @@ package struct Kinship: Equatable, Sendable {
         return false
       }
       return !log.writes.contains { $0.index <= index }
+        && !log.authChanges.contains { $0.index <= index }
     }
   }
 

@@ -176,11 +176,13 @@ package struct Lineage: Sendable {
       for place in open { (relatives[place].use, relatives[place].isAdopted) = (.everything, true) }
     }
     var known = relatives.indices.filter { relatives[$0].use == .everything }[...]
+    // Two branches of a fork both continue their common ancestor, so a conflict ends a chain.
+    var conflicting: Set<Int> = []
     while let next = known.popFirst() {
-      for place in open where relatives[place].use == .unproven {
-        guard try Kinship(relatives[next].source, relatives[place].source).sharesLog else {
-          continue
-        }
+      for place in open where relatives[place].use == .unproven && !conflicting.contains(place) {
+        let kinship = try Kinship(relatives[next].source, relatives[place].source)
+        if kinship.kind == .forked || kinship.kind == .unrelated { conflicting.insert(place) }
+        guard kinship.sharesLog else { continue }
         relatives[place].use = .everything
         known.append(place)
       }

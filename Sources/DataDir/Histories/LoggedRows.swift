@@ -102,11 +102,13 @@ struct LoggedRows {
   {
     let newest = Dictionary(rows.lazy.map { ($0.content.key, $0) }) { $1 }
     let hasRevocation = writes.contains { $0.kind == .revocation }
+    let lastRange = writes.last { $0.kind == .range }?.index ?? 0
     var seen: Set<UInt64> = []
-    return writes.reversed().prefix { $0.kind != .range }.filter { write in
+    return writes.reversed().filter { write in
       guard seen.insert(write.content.key).inserted, write.kind == .put else { return false }
       let row = newest[write.content.key]
       let revision = row.map { $0.isTombstone ? 0 : $0.sum.main } ?? 0
+      if revision == 0, write.index <= lastRange { return false }
       // A key that a lease has deleted since may have existed when it was to be created.
       if revision == 0, write.expectedRevision != nil, hasRevocation { return false }
       return row?.content != write.content && write.succeeds(at: revision) == true

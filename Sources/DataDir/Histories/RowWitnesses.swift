@@ -53,14 +53,14 @@ package struct RowWitnesses: Sendable {
   ///   - pages: The database; nil for none.
   ///   - marks: The last compactions that its root page has.
   ///   - count: Number of rows in its tree; 0 if that is not known.
-  ///   - loggedPuts: Returns the contents that the log writes.
+  ///   - writes: Returns the writes of the log.
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in its bytes; keeps 80 bytes for each row
   init(
     _ pages: WitnessPages?,
     compaction marks: (scheduled: Int64, finished: Int64),
     count: Int,
-    loggedPuts: () throws -> Set<WrittenContent>
+    writes: () throws -> [WitnessWrite]
   ) throws {
     guard let pages else { return }
     // An array that grows needs its old memory, too, for a moment.
@@ -89,7 +89,7 @@ package struct RowWitnesses: Sendable {
       compaction = marks
       spans = shown.map { RowSpan($0, compacted: marks.scheduled) }
     }
-    if pages.damage.isDamaged { try take(leaves.all, branches, marks.scheduled, loggedPuts) }
+    if pages.damage.isDamaged { try take(leaves.all, branches, marks.scheduled, writes) }
     guard !zip(rows, rows.dropFirst()).allSatisfy({ $0.revision < $1.revision }) else { return }
     removeCopies()
   }
@@ -130,13 +130,12 @@ package struct RowWitnesses: Sendable {
     _ leaves: [LeafList.Leaf],
     _ branches: [UInt64: OldTrees.Branch],
     _ scheduled: Int64,
-    _ loggedPuts: () throws -> Set<WrittenContent>
+    _ writes: () throws -> [WitnessWrite]
   ) throws {
     for revision in rows.lazy.map(\.revision) where revision.sub > 0 {
       lastSubs[revision.main] = max(lastSubs[revision.main] ?? 0, revision.sub)
     }
-    let puts = branches.isEmpty ? [] : try loggedPuts()
-    let logged = rows.lazy.filter { !$0.isTombstone && puts.contains($0.content) }
+    let firstLogged = branches.isEmpty ? nil : Ties.firstLogged(of: rows, try writes())
     let ends = lastCompactionsThatKeep()
     var parts = leaves.map { leaf in
       var part = leaf.part
@@ -159,7 +158,7 @@ package struct RowWitnesses: Sendable {
     let trees = OldTrees(
       branches,
       zip(leaves.lazy.map(\.page), parts),
-      firstLogged: logged.map(\.revision).min() ?? Self.end,
+      firstLogged: firstLogged ?? Self.end,
       unfinished: unfinished
     )
     leafGaps = trees.spans

@@ -170,7 +170,7 @@ package final class Witnesses: Sendable {
     let marks = (compactRevision, finishedCompactRevision)
     let found = try runner.together { [self] in
       try RowWitnesses(pages, compaction: marks, count: report?.parts?.backend?.rowCount ?? 0) {
-        Set(try log().writes.lazy.map(\.content))
+        try log().writes
       }
     } and: { [self] in
       // The rows of a damaged database are always compared with the entries.

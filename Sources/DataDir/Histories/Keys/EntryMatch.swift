@@ -115,20 +115,11 @@ struct EntryMatch: Sendable {
 
   /// Ties each row whose content only one entry writes, and no other row has.
   mutating func tie(_ rows: some Sequence<WitnessRow>, to log: KnownLog) {
-    var found: [Int: Int64] = [:]
-    // A put that keeps the value or the lease can write any row of its key.
-    for row in rows where !log.updatedKeys.contains(row.content.key) {
-      guard case let write?? = log.puts[row.content] else { continue }
-      found[write] = found[write] == nil ? row.sum.main : 0
-    }
     // A gap counts as many entries as it can make revisions.
     let numbers = steps.reduce(into: [0 as Int64]) {
       $0.append($0[$0.count - 1] + min($1.capacity, 1 << 32))
     }
-    let candidates: [Ties.Tie] = found.map {
-      ($1, numbers[stepCount(through: log.writes[$0].index)])
-    }
-    let ties = Ties(candidates.sorted { ($1.revision, $0.entry) < ($0.revision, $1.entry) })
+    let ties = Ties(rows, log.writes) { numbers[stepCount(through: $0)] }
     for (revision, entry) in ties.all.reversed() {
       tie(numbers.partitioningIndex { $0 >= entry } - 1, to: revision)
     }

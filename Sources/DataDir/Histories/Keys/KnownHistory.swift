@@ -50,7 +50,7 @@ package struct KnownHistory: Sendable {
   init(_ lineage: Lineage) throws {
     let sources = try lineage.sources()
     let log = try KnownLog(lineage.logs, sources)
-    (self.log, rows) = (log, try KnownRows(sources, isLogged: log.hasPut))
+    (self.log, rows) = (log, try KnownRows(sources, log))
     match = EntryMatch(log, marks: sources.compactMap(\.appliedIndex))
     changes = try KeyChanges(rows, log, match, in: lineage)
     likelyEffects = match.steps.map { !$0.isGap }

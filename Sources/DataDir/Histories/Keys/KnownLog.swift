@@ -11,8 +11,8 @@ struct KnownLog: Sendable {
   private(set) var ranges: [(index: UInt64, keys: KeyInterval)] = []
   /// Indexes of the entries that grant each lease, in order.
   private(set) var grants: [Int64: [UInt64]] = [:]
-  /// Position of the only put with some content; nil if there are several.
-  private(set) var puts: [WrittenContent: Int?] = [:]
+  /// The contents of all puts.
+  private var puts: Set<WrittenContent> = []
   /// Keys with puts that keep the old value or lease, so that no entry shows their rows.
   private(set) var updatedKeys: Set<UInt64> = []
   /// Whether a restore began the log.
@@ -54,12 +54,9 @@ struct KnownLog: Sendable {
     let bound = mayRefuse ? try logs.first.map(Self.firstRefusable) ?? 0 : .max
     unrefused = committed.clamped(to: 0..<bound)
     puts.reserveCapacity(writes.count)
-    for (position, write) in writes.enumerated() {
+    for write in writes {
       if write.kind == .update { updatedKeys.insert(write.content.key) }
-      guard write.kind == .put else { continue }
-      if puts.updateValue(position, forKey: write.content) != nil {
-        puts.updateValue(nil, forKey: write.content)
-      }
+      if write.kind == .put { puts.insert(write.content) }
     }
   }
 
@@ -76,5 +73,5 @@ struct KnownLog: Sendable {
   }
 
   /// Whether some entry writes a key with a value.
-  func hasPut(of content: WrittenContent) -> Bool { puts[content] != nil }
+  func hasPut(of content: WrittenContent) -> Bool { puts.contains(content) }
 }

@@ -49,7 +49,7 @@ package struct KnownRows: Sendable {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n* log *n*) in the rows
-  init(_ sources: [HistorySource], isLogged: (WrittenContent) -> Bool) throws {
+  init(_ sources: [HistorySource], _ log: KnownLog) throws {
     self.sources = sources
     let found = try sources.map { try $0.witnesses.rows() }
     all = found.map(\.rows)
@@ -57,15 +57,13 @@ package struct KnownRows: Sendable {
     for (number, source) in sources.enumerated() {
       let last = min(source.lastRevision, Self.lastPlausibleRevision(all[number], source.witnesses))
       let end = min(last, try source.witnesses.revision())
-      let firstLogged = all[number].first { !$0.isTombstone && isLogged($0.content) }?.sum.main
+      let hasLostWrites = source.witnesses.damage.isMixed || source.witnesses.damage.mayBeUnwritten
+      let firstLogged = hasLostWrites ? Ties.firstLogged(of: all[number], log.writes)?.main : nil
       for (position, row) in all[number].enumerated() where row.sum.main <= last {
         var copy = Copy(source: Int32(number), position: Int32(position))
-        copy.isLogged = !row.isTombstone && isLogged(row.content)
+        copy.isLogged = !row.isTombstone && log.hasPut(of: row.content)
         // Lost writes are recent, and may have left a stale overflow page under a sound leaf.
-        let damage = source.witnesses.damage
-        let mayBeStale =
-          (damage.isMixed || damage.mayBeUnwritten) && row.overflows
-          && row.sum.main > firstLogged ?? 0
+        let mayBeStale = hasLostWrites && row.overflows && row.sum.main > firstLogged ?? 0
         copy.isSound = copy.isLogged ? !row.isRefuted : row.isIntact && !mayBeStale
         copy.lastAlive = source.hasAllKeys ? min(found[number].lastAlive(row), end) : 0
         list.append(copy)

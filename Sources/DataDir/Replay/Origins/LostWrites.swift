@@ -67,6 +67,7 @@ struct LostWrites {
   private var additions: [Subject: UInt64] = [:]
   /// The last index at which authentication may have been on.
   private var authEnd: UInt64
+  private var lastAuthDisable: UInt64 = 0
   /// The stored users and roles; nil if auth is off or they cannot be trusted.
   private let auth: AuthStore?
   private var alarms: AlarmPeriods
@@ -122,7 +123,7 @@ struct LostWrites {
     {
       compactedCount = writes.count
     }
-    if case .authDisable = request.request { authEnd = max(authEnd, index) }
+    noteAuthEnd(request, at: index)
     if case .alarm(let alarm) = request.request {
       let isLater = !isApplied && stored.term != nil && stored.damage.isEmpty
       alarms.take(alarm, at: index, isLater: isLater)
@@ -135,6 +136,20 @@ struct LostWrites {
     }
     let isOpposed = isApplied && isCertain && has(subject) != isMade
     claims[subject] = isOpposed ? Claim(index: index, request: request, isThere: !isMade) : nil
+  }
+
+  /// Auth needs the user `root`, so it was on only if the database has that user or an entry deletes it.
+  private mutating func noteAuthEnd(_ request: InternalRaftRequest, at index: UInt64) {
+    switch request.request {
+    case .authDisable:
+      lastAuthDisable = index
+      if has(.user(AuthKey.rootName.nameBytes)) || !stored.damage.isEmpty {
+        authEnd = max(authEnd, index)
+      }
+    case .authUserDelete(let delete) where delete.name == AuthKey.rootName:
+      authEnd = max(authEnd, lastAuthDisable)
+    case _: break
+    }
   }
 
   /// The lost changes of users, roles, leases and alarms, in the order of the log.

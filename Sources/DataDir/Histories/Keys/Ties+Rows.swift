@@ -1,0 +1,75 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import SchemaFormat
+
+/// Finds the ties in a damaged database, where no tie is known to be right.
+///
+/// If a client writes a value again, a row from before or after the WAL can be the only one left
+/// with the content of a put. Such false ties do not fit the true ones, and seldom fit each other.
+extension Ties {
+  /// Fewer ties than this may fit each other by chance.
+  private static let chainCountMin = 4
+
+  /// Ties each row whose content only one put writes, and no row of another revision has.
+  ///
+  /// - Parameters:
+  ///   - rows: The rows, in any order.
+  ///   - writes: The writes of the WAL.
+  ///   - number: Returns the number of an entry by its index.
+  /// - Complexity: O(*n* log *n*) in the rows and writes
+  init(_ rows: some Sequence<WitnessRow>, _ writes: [WitnessWrite], number: (UInt64) -> Int64) {
+    let (unseen, ambiguous) = (0 as Int64, -1 as Int64)
+    var places = [WrittenContent: Int](minimumCapacity: writes.count)
+    var revisions = [Int64](repeating: unseen, count: writes.count)
+    // A put that keeps the value or the lease can write any row of its key.
+    let updated = Set(writes.lazy.filter { $0.kind == .update }.map(\.content.key))
+    for (place, write) in writes.enumerated() where write.kind == .put {
+      if places.updateValue(place, forKey: write.content) != nil { revisions[place] = ambiguous }
+    }
+    for row in rows where !row.isTombstone && !updated.contains(row.content.key) {
+      guard let place = places[row.content], revisions[place] != row.sum.main else { continue }
+      revisions[place] = revisions[place] == unseen ? row.sum.main : ambiguous
+    }
+    func chain(without keys: Set<UInt64>) -> [Tie] {
+      let tied = writes.indices.filter {
+        revisions[$0] > max(writes[$0].expectedRevision ?? 0, 1)
+          && !keys.contains(writes[$0].content.key)
+      }
+      return Self.longestChain(tied.map { (revisions[$0], number(writes[$0].index)) })
+    }
+    var found = chain(without: [])
+    if found.count < Self.chainCountMin {
+      let repeated = writes.indices.filter { revisions[$0] == ambiguous }
+      found = chain(without: Set(repeated.map { writes[$0].content.key }))
+    }
+    self.init(found)
+  }
+
+  /// Returns the most ties that fit each other, the latest first.
+  ///
+  /// From one tie to the next, the number of entries without a revision can only grow.
+  private static func longestChain(_ candidates: [Tie]) -> [Tie] {
+    // In this order, no chain has two entries for one revision.
+    let ties = candidates.sorted { ($0.revision, $1.entry) < ($1.revision, $0.entry) }
+    let idleCounts = ties.map { $0.entry - $0.revision }
+    var (ends, previous) = ([Int](), [Int?]())
+    for (place, count) in idleCounts.enumerated() {
+      let length = ends.partitioningIndex { idleCounts[$0] > count }
+      previous.append(length > 0 ? ends[length - 1] : nil)
+      if length == ends.count { ends.append(place) } else { ends[length] = place }
+    }
+    return ends.last.map { sequence(first: $0) { previous[$0] }.map { ties[$0] } } ?? []
+  }
+
+  /// Returns the revision of the first row that some writes can have made; nil if there is none.
+  static func firstLogged(of rows: [WitnessRow], _ writes: [WitnessWrite]) -> Revision? {
+    let start = writes.first?.index ?? 0
+    let first = Ties(rows, writes) { Int64(clamping: $0 &- start) }.all.first
+    // Each entry before the first tie has made at most one revision.
+    let lowest = first.map { $0.revision - $0.entry } ?? 0
+    let earlier = writes.prefix { first == nil || $0.index &- start <= first?.entry ?? 0 }
+    let puts = Set(earlier.lazy.filter { $0.kind == .put }.map(\.content))
+    return rows.lazy.filter { $0.sum.main >= lowest && puts.contains($0.content) }.map(\.revision)
+      .min()
+  }
+}
