@@ -105,6 +105,8 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     Self("a flipped revision of a tombstone", RepairLaws.bits(.varied), 0xb, 9),
     Self("a fork with a lower compaction", RepairLaws.alone(.varied), 0x61, 17),
     Self("two forks of one backup", RepairLaws.consistent(.varied), 0x57, 29),
+    Self("an old leaf during a pending compaction", RepairLaws.pages(), 0x2391, 4),
+    Self("a later root in the place of a leaf", RepairLaws.ends(.varied), 0x239a, 5),
     Self("a fork that a compaction hides", RepairLaws.consistent(), 0x8839_62b9_8932_8d01, 3),
     Self(
       "a copy that mends the log, and disputes a row",

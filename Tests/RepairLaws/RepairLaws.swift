@@ -208,6 +208,12 @@ package enum RepairLaws {
         try choices.hold(before?.served == after?.served, "a foreign source changes the result")
       }
       guard let before else { return }
+      // If nothing of the member is left, the operator must choose between two histories.
+      if after == nil, !trial.canBeRead, trial.sources.contains(where: { $0.kinship == .fork }),
+        trial.sources.contains(where: { $0.kinship == .own })
+      {
+        return
+      }
       guard let after else { throw Falsified("refused only with \(further.path)") }
       // What a twin has in common with this history is right only by chance.
       let twins = trial.sources.filter { $0.kinship == .twin }.map(\.path)

@@ -36,6 +36,8 @@ package struct KnownDamage: Sendable {
   package var hasWrongRows: Bool { !revisions.isEmpty }
   /// The compact revision of a database without damage that no replay has checked; otherwise nil.
   private(set) var uncheckedCompactRevision: Int64?
+  /// After a lost write, a missing revision above this one is not blamed on a pending compaction.
+  private(set) var gaplessAfter = Int64.max
   /// The highest consistent index that is not suspect.
   ///
   /// Indexes begin again after a restore, and free pages still have the roots of the old cluster.
@@ -135,6 +137,9 @@ package struct KnownDamage: Sendable {
       $0.problem == .keyBounds && $0.severity == .warning
     }
     if hasLeftover && hasErrors || startsLate && !isDamaged { noteOldLeaf() }
+    if report.findings.contains(where: { $0.problem == .metaStale }) {
+      gaplessAfter = backend?.finishedCompactRevision ?? 0
+    }
     if isApart, !isDamaged, compacted > 0 { uncheckedCompactRevision = compacted }
   }
 

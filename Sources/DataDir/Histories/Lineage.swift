@@ -167,8 +167,7 @@ package struct Lineage: Sendable {
   private mutating func followChains() throws {
     let open = relatives.indices.filter { relatives[$0].use == .unproven }
     // Where nothing can be read, there is nothing to mix: the others only have to agree.
-    if let first = open.first, try !own.rows().rows.contains(where: \.isIntact),
-      try !own.log().entries.contains(where: \.isUnique),
+    if let first = open.first, try own.isBlank(),
       try open.dropFirst().allSatisfy({
         try Kinship(relatives[first].source, relatives[$0].source).sharesLog
       })

@@ -98,8 +98,13 @@ struct WitnessPages: Sendable {
   /// keys before its first row and after its last one is likely to be only a part.
   func hasOldLeaf(upTo last: Int64) throws -> Bool {
     var (newest, ends) = ([UInt64: Revision](), ClosedRange<Revision>?.none)
+    var lastGap: Int64 = 0
     try forEachRow { row, _, _, _ in
       guard let row, row.isReached else { return }
+      // The revisions that `--bump-revision` skips never had a row.
+      if let ends, row.content.key != WrittenContent.emptyKey {
+        lastGap = max(lastGap, RowSpan.lastMissing(between: ends.upperBound, row.revision))
+      }
       newest[row.content.key] = row.revision
       ends = min(ends?.lowerBound ?? row.revision, row.revision)...row.revision
     }
@@ -110,7 +115,7 @@ struct WitnessPages: Sendable {
       isAhead = isAhead || known ?? row.revision < row.revision
       if known == nil, ends?.contains(row.revision) != true { outside.insert(row.content.key) }
     }
-    return isAhead || outside.count > newest.count
+    return isAhead || lastGap > damage.gaplessAfter || outside.count > newest.count
   }
 
   private var allPages: Range<UInt64> {

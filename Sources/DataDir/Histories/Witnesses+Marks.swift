@@ -24,6 +24,13 @@ extension Witnesses {
     }
   }
 
+  /// Returns whether it has no row and no request that could be compared with another source.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func isBlank() throws -> Bool {
+    try !rows().rows.contains(where: \.isIntact) && !log().entries.contains(where: \.isUnique)
+  }
+
   /// Returns the last row of its tree that is no tombstone.
   ///
   /// - Throws: `FileError` if the database cannot be read.

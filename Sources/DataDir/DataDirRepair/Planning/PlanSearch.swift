@@ -266,7 +266,9 @@ struct PlanSearch {
     for primary in [lineage.own] + peers.filter({ !$0.hasSoundDatabase }).map(\.relative.source) {
       try consider { try $0.joinedPlan(primary) }
     }
-    if refusal == nil { refusal = .noDatabase(failure) }
+    let isUndecided =
+      try lineage.relatives.count { $0.use == .unproven } > 1 && lineage.own.isBlank()
+    if refusal == nil { refusal = isUndecided ? .historyUnknown : .noDatabase(failure) }
   }
 
   /// Tries to salvage single keys.

@@ -13,6 +13,8 @@ package enum RepairRefusal: Error, Sendable {
   case databaseFirst(Problem?)
   /// No database can be used, and the log does not make one.
   case noDatabase(ReplayError?)
+  /// The member has no usable database, and nothing tells which of several sources has its history.
+  case historyUnknown
   /// No page of the database tells which entries it has applied.
   case indexUnreadable
   /// No state that the cluster had is complete in the files.
@@ -66,6 +68,8 @@ package enum RepairRefusal: Error, Sendable {
       "the WAL is not all that is wrong" + (problem.map { ": \($0.title) (\($0.id))" } ?? "")
     case .noDatabase(let error):
       "no database can be used" + (error.map { ", and \($0.reason)" } ?? "")
+    case .historyUnknown:
+      "no database can be used, and nothing proves which other path has this history"
     case .indexUnreadable:
       "the database is damaged, and no page of it tells which entries it has applied"
     case .noStateProven: "the files prove no state complete that the cluster had"
@@ -117,6 +121,9 @@ package enum RepairRefusal: Error, Sendable {
     case .notWhole:
       return "name the directory that holds `member`, with --wal-dir if its WAL is elsewhere"
     case .databaseFirst: return "repair all of it: \(repair.text)"
+    case .historyUnknown:
+      let verify = ShellCommand(["assay", "verify"] + plan.otherReports.map(\.path)).text
+      return "compare their histories: \(verify); then name only those of the history to keep"
     case .noDatabase, .indexUnreadable:
       return "name a backup or another member, too: \(repair.adding(["OTHER"]).text)"
     case .noRightValue:

@@ -3,7 +3,8 @@
 extension Problem {
   /// Every problem, in the order of the tables.
   package static let catalogue: [Problem] = [
-    .metaInvalid, .metaStale,
+    .metaInvalid,
+    .metaStale,
     .noMeta,
     .noDatabase,
     .otherTreeWhole,

@@ -174,6 +174,12 @@ extension BoltWalk {
       }
     }
     if let failure { throw failure }
+    // The root of another commit may have been reached in the place of a leaf.
+    for nested in facts.nestedBuckets where nested.name.elementsEqual(EtcdBucket.meta.rawValue.utf8)
+    {
+      facts.freeRoots += try scan.scan(nested.page..<nested.page + 1, readingTo: nested.page + 1)
+        .roots
+    }
   }
 
   private static func pageCount(_ runs: [Range<UInt64>]) -> Int {
