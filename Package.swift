@@ -188,7 +188,7 @@ let package = Package(
     module("DataDir/DataDirComparison", formats + directory),
     module("DataDir/Explaining", formats + ["Findings"]),
     module("DataDir/ReportDrawing", formats + directory + ["DataDirComparison"]),
-    module("DataDir/Replay", engines + directory),
+    module("DataDir/Replay", engines + directory + ["Cryptography"]),
     module("DataDir/DataDirWriting", member + directory + ["Replay"]),
     module("DataDir/KubernetesObjects", cores + ["Cryptography", "DataDirReading"]),
     module(

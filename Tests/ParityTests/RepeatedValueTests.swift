@@ -8,12 +8,8 @@ import ToolDriver
 struct RepeatedValueTests {
   @Test func `a backup of the abandoned history never replaces the writes after a restore`() throws
   {
-    let desk = try Scratch()
-    func start(_ name: String) throws -> Peer {
-      let quick = ["--heartbeat-interval", "20", "--election-timeout", "200"]
-      return try Peer(.v3_5, data: desk.path(name), options: quick)
-    }
-    var server = try start("first")
+    let desk = try OutageFolder()
+    var server = try desk.start("first")
     func runJob() throws {
       for key in "abcde" { try server.control("put", String(key), "setting") }
     }
@@ -24,19 +20,15 @@ struct RepeatedValueTests {
     try server.control("compact", "17", "--physical")
     try server.control("snapshot", "save", desk.path("abandoned.db"))
     server.kill()
-    let restore = ["snapshot", "restore", desk.path("origin.db"), "--data-dir", desk.path("m")]
-    try #require(try Tool.run(server.program("etcdutl"), restore).status == 0)
+    try desk.restore("origin.db", as: "m")
 
-    server = try start("m")
+    server = try desk.start("m")
     try server.control("put", "order", "acknowledged")
     try runJob()
     server.kill()
     try FileManager.default.removeItem(atPath: desk.path("m/member/snap/db"))
-    let sources = ["m", "abandoned.db", "origin.db"].map { desk.path($0) }
-    let repair = try Tool.assay(
-      ["repair", "--accept-loss", "--output", desk.path("new")] + sources
-    )
+    let repair = try desk.repair("m", "abandoned.db", "origin.db", acceptsLoss: true)
     try #require(repair.status == 1, "\(repair)")
-    #expect(try start("new").control("get", "order") == "order\nacknowledged\n", "\(repair)")
+    #expect(try desk.start("new").control("get", "order") == "order\nacknowledged\n", "\(repair)")
   }
 }

@@ -155,7 +155,7 @@ struct BucketAudit {
     }
   }
 
-  /// In 3.4 each member hashes a password itself, so only its database has the hash.
+  /// Users who cannot log in: a WAL of 3.4 has no hashes, and making them can fail.
   private func lostPasswords() throws -> DataLoss? {
     guard rows.isReplay || result.claim.isOfEntry else { return nil }
     let old = try own.pairs(of: .authUsers).pairs

@@ -20,8 +20,6 @@ package struct DatabaseRebuild: Sendable {
   /// What the database will hold; compared with what can be read of the old one.
   package let report: ReplayReport
   /// The rows that it will have in all buckets but `key`.
-  ///
-  /// In 3.4 each member hashes the passwords itself, so the hashes come from the old database.
   package let smallBuckets: [EtcdBucket: [StoredRow]]
   /// The keys whose newest row the old database lacks or has otherwise; nil if that is not known.
   package let renewedKeys: [(key: [UInt8], revision: Int64)]?
@@ -152,6 +150,9 @@ package struct DatabaseRebuild: Sendable {
   private func replay(to send: (RebuiltFile.Part) -> Bool) throws {
     let run = try ReplayRun(context, assumptions)
     guard try run.copy(remainingRows, through: lastIndex, to: { send(.rows($0)) }) else { return }
-    _ = send(.smallBuckets(try run.smallBuckets()))
+    var buckets = try run.smallBuckets()
+    // These have their password hashes already.
+    buckets[.authUsers] = smallBuckets[.authUsers]
+    _ = send(.smallBuckets(buckets))
   }
 }

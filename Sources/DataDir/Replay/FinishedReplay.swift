@@ -1,3 +1,4 @@
+internal import Applying
 internal import DataDirCheck
 internal import DataDirReading
 package import Environment
@@ -16,6 +17,7 @@ package struct FinishedReplay {
   /// The replay; nil if it was given up to free memory.
   private(set) var run: ReplayRun?
   private var lastBuckets: [EtcdBucket: [StoredRow]] = [:]
+  private var lastPasswords: [[UInt8]: PlainPassword] = [:]
   private var lastRows: RemainingRows?
 
   init(
@@ -32,7 +34,7 @@ package struct FinishedReplay {
 
   /// Frees most of the memory; the replay cannot proceed then.
   package mutating func giveUpRun() throws {
-    lastBuckets = try smallBuckets()
+    if let run { (lastBuckets, lastPasswords) = (try run.smallBuckets(), run.plainPasswords) }
     if !context.endsWithDatabase { lastRows = remainingRows() }
     run = nil
     context.verified?.rowSums = []
@@ -60,7 +62,11 @@ package struct FinishedReplay {
 
   /// Returns the rows of all buckets but `key`, as of the last entry.
   func smallBuckets() throws -> [EtcdBucket: [StoredRow]] {
-    try run?.smallBuckets() ?? lastBuckets
+    var buckets = try run?.smallBuckets() ?? lastBuckets
+    let index = context.stored?.consistentIndex ?? 0
+    PasswordHashes(passwords: run?.plainPasswords ?? lastPasswords, hashedIndex: index)
+      .fill(in: &buckets)
+    return buckets
   }
 
   /// Returns which rows of bucket `key` are left after the last entry.

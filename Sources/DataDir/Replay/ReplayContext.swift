@@ -51,7 +51,7 @@ struct ReplayContext {
   var endsWithDatabase: Bool { verified != nil }
 
   /// The most common release that writes such a database.
-  var rules: ApplyRules { .common(minor: isOld ? 4 : stored?.schema?.minor ?? 5) }
+  var rules: ApplyRules { isOld ? .common(minor: 4) : .common(in: stored?.schema, survey) }
 
   /// Applies the log with other outcomes of the entries in doubt, until the rows match.
   ///
@@ -113,15 +113,8 @@ struct ReplayContext {
 
   /// Whether 3.4 wrote the directory, in cases where the schema does not show it.
   ///
-  /// Only 3.4 leaves a database with members and without a consistent index. Without a database,
-  /// the snapshots in the log tell the release.
+  /// Only 3.4 leaves a database with members and without a consistent index.
   private var isOld: Bool {
-    guard let stored else { return hasBareSnapshots }
-    return stored.consistentIndex == 0 && stored.buckets[.members]?.isEmpty == false
-  }
-
-  /// Whether the log has snapshots without membership, as 3.4 writes them.
-  private var hasBareSnapshots: Bool {
-    survey.snapshots.contains { $0.index > 0 && $0.confState == nil }
+    stored?.consistentIndex == 0 && stored?.buckets[.members]?.isEmpty == false
   }
 }

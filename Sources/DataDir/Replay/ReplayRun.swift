@@ -145,6 +145,9 @@ final class ReplayRun {
     return buckets
   }
 
+  /// The passwords that the entries so far have set without a hash.
+  var plainPasswords: [[UInt8]: PlainPassword] { machine.plainPasswords }
+
   /// Returns which rows of bucket `key` are left after the last entry.
   func remainingRows() -> RemainingRows { rows.remaining(compactRevision: machine.compactRevision) }
 

@@ -68,7 +68,9 @@ extension StateMachine {
       {
         auth.rules.overlooksLastNames = outcome(of: .overlookedUser, at: index) > 0
       }
-      return try applyWithEarlyLeases(request, at: index)
+      let response = try applyWithEarlyLeases(request, at: index)
+      notePassword(of: request, id: header?.id ?? 0, at: index)
+      return response
     } catch {
       guard case .refused(let refusal) = error, case .txn(let txn) = request,
         let rest = withoutRanges(txn, header, refusedFor: refusal)

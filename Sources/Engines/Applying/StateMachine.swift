@@ -56,6 +56,8 @@ package final class StateMachine {
   var chain = ApplierChain()
   /// Hashes passwords.
   let hasher: any PasswordHasher & Sendable
+  /// In a replay, the last password of each user whose entry has no hash; empty in a server.
+  package internal(set) var plainPasswords: [[UInt8]: PlainPassword] = [:]
   /// Quota of the database; nil for none.
   package let quota: Quota?
   /// The releases that may have applied the log, in a replay; nil in a server.

@@ -6,7 +6,7 @@ internal import CLibraries
 /// > Source: wire.md §9; `golang.org/x/crypto/bcrypt`.
 package struct BcryptHasher: PasswordHasher, Sendable {
   /// Longest password; bcrypt ignores what comes after it, so longer ones are refused.
-  private static let byteCountMax = 72
+  package static let byteCountMax = 72
 
   /// The cost factor: bcrypt runs 2 to the power of `cost` rounds.
   private let cost: Int
@@ -25,11 +25,16 @@ package struct BcryptHasher: PasswordHasher, Sendable {
   /// The missing library or function; nil if the library can be used.
   private static let missing = unsafe open_crypt().map { unsafe String(cString: $0) }
 
-  package func hash(of password: [UInt8]) -> [UInt8]? {
+  package func hash(of password: [UInt8]) -> [UInt8]? { hash(of: password, salt: nil) }
+
+  /// Hashes a password with the first 16 bytes of a salt, or else a random one; nil if that fails.
+  package func hash(of password: [UInt8], salt: [UInt8]?) -> [UInt8]? {
     guard password.count <= Self.byteCountMax else { return nil }
     var setting = [CChar](repeating: 0, count: Int(CRYPT_GENSALT_OUTPUT_SIZE))
     // Without random bytes, the library takes those of the system.
-    guard unsafe crypt_gensalt_rn("$2a$", UInt(cost), nil, 0, &setting, Int32(setting.count)) != nil
+    let random = salt?.map { CChar(bitPattern: $0) }
+    let counts = (Int32(random?.count ?? 0), Int32(setting.count))
+    guard unsafe crypt_gensalt_rn("$2a$", UInt(cost), random, counts.0, &setting, counts.1) != nil
     else { return nil }
     return Self.crypt(password, setting)
   }

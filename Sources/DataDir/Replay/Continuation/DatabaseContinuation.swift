@@ -7,7 +7,6 @@ package import Environment
 internal import EtcdMessages
 package import KeyIndexing
 internal import MVCCStore
-internal import ProtoWire
 package import SchemaFormat
 
 /// What the log of a member adds to its database.
@@ -45,7 +44,7 @@ package struct DatabaseContinuation {
     package var buckets: [EtcdBucket: [StoredRow]]
     /// The rows that the last compaction leaves; nil if none was carried out.
     package var compaction: Compaction?
-    /// Users whose password is in the log only as plain text, as in 3.4; their hash is empty.
+    /// Users whose plain password in a WAL of 3.4 could not be hashed.
     package var usersWithoutPassword: [String]
     /// The current revision.
     package var revision: Int64
@@ -122,12 +121,8 @@ package struct DatabaseContinuation {
     let machine = try directory.machine(after: database, storage: rows, in: memory)
     // The database and its transactions refer to each other; closing it breaks the reference cycle.
     defer { _ = Result { try machine.close() } }
-    var users: [String] = []
     let first = try directory.firstNeeded(after: consistentIndex)
     try directory.forEachEntry(from: first) { entry, data, _ in
-      if entry.index > consistentIndex, machine.rules.hashesAtApply {
-        users += Self.userWithPassword(entry, data)
-      }
       do throws(ApplyError) {
         _ = try machine.apply(entry, data, isAnswered: false)
       } catch {
@@ -146,9 +141,10 @@ package struct DatabaseContinuation {
     if let revision { try compact(machine, at: revision) }
     if carriesOutCompactions { try machine.finishCompactions() }
     try machine.commit()
-    let result = try StoredDatabase(try memory.open("db"), path: "db", name: "db")
+    var buckets = try StoredDatabase(try memory.open("db"), path: "db", name: "db").buckets
+    let users = PasswordHashes(passwords: machine.plainPasswords).fill(in: &buckets)
     return Outcome(
-      buckets: result.buckets,
+      buckets: buckets,
       compaction: rows.compaction,
       usersWithoutPassword: users,
       revision: machine.store.currentRevision,
@@ -161,21 +157,6 @@ package struct DatabaseContinuation {
       try machine.store.compact(at: revision)
     } catch {
       throw ReplayError.failed(path: directory.path, index: survey.lastIndex, .store(error))
-    }
-  }
-
-  /// Returns the user whose plain password an entry of 3.4 holds; empty for any other entry.
-  private static func userWithPassword(_ entry: EntryView, _ data: RawSpan) -> [String] {
-    do throws(ProtoError) {
-      guard case .request(let request) = try EntryPayload(decoding: data, type: entry.type)
-      else { return [] }
-      switch request.request {
-      case .authUserAdd(let add): return [add.name]
-      case .authUserChangePassword(let change): return [change.name]
-      default: return []
-      }
-    } catch {
-      return []
     }
   }
 }

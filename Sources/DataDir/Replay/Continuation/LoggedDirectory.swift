@@ -159,9 +159,7 @@ struct LoggedDirectory {
 extension ApplyRules {
   /// The rules of the most common patch release that writes such a database or log.
   static func common(in schema: SchemaVersion?, _ survey: LogSurvey) -> ApplyRules {
-    // Snapshots without membership are those of 3.4.
-    let isOld = survey.snapshots.contains { $0.index > 0 && $0.confState == nil }
-    return .common(minor: schema?.minor ?? (isOld ? 4 : 5))
+    .common(minor: schema?.minor ?? (survey.isOfOldRelease ? 4 : 5))
   }
 }
 

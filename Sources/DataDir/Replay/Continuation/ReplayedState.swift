@@ -247,6 +247,8 @@ extension ReplayedState {
   package func buckets() throws -> [EtcdBucket: [StoredRow]] {
     try machine.finishCompactions()
     try machine.commit()
-    return try StoredDatabase(try memory.open("db"), path: "db", name: "db").buckets
+    var buckets = try StoredDatabase(try memory.open("db"), path: "db", name: "db").buckets
+    PasswordHashes(passwords: machine.plainPasswords).fill(in: &buckets)
+    return buckets
   }
 }

@@ -45,6 +45,7 @@ package struct EntryLog: Sendable {
     survey.entries = wal.entries
     survey.commit = wal.hardState?.commit ?? 0
     survey.snapshots = wal.snapshots.map(\.snapshot)
+    for entry in wal.keptEntries { survey.takeVersion(of: entry.payload) }
     return survey
   }
 

@@ -1,5 +1,7 @@
+internal import DataDirCheck
 package import DataDirReading
 package import EtcdMessages
+internal import SchemaFormat
 
 /// What a replay needs to know of a log before it reads the entries.
 package struct LogSurvey: Sendable {
@@ -29,6 +31,9 @@ package struct LogSurvey: Sendable {
   ///
   /// > Source: formats.md §4.4, step 5.
   package internal(set) var isRestored = false
+
+  /// Minor number of the last cluster version that an entry sets; nil for none.
+  private var clusterMinor: Int?
 
   /// Whether the log ends in a torn write, as a crash leaves it.
   package internal(set) var isTorn = false
@@ -79,6 +84,19 @@ package struct LogSurvey: Sendable {
     var survey = self
     survey.entries = entries.prefix(through: commit)
     return survey
+  }
+
+  /// Whether 3.4 or an earlier release wrote the log; their snapshots have no membership.
+  var isOfOldRelease: Bool {
+    clusterMinor.map { $0 < 5 } ?? snapshots.contains { $0.index > 0 && $0.confState == nil }
+  }
+
+  /// Notes the cluster version if an entry sets it.
+  mutating func takeVersion(of payload: EntryPayload) {
+    // A new cluster of any release may begin with 3.0.0.
+    guard let version = payload.clusterVersion.flatMap({ SemanticVersion($0) }), version.minor > 0
+    else { return }
+    clusterMinor = version.minor
   }
 
   /// Whether the log has entry 1 and no earlier state exists.

@@ -68,6 +68,7 @@ struct LogSurveyor {
         return meet("an entry that may not be what was written", at: place)
       }
       take(entry, at: place)
+      takeVersion(from: data.extracting(entry.data ?? 0..<0), entry.type)
     case .state:
       let state = try HardState(decoding: data)
       self.state = state
@@ -85,6 +86,18 @@ struct LogSurveyor {
       if survey.metadata == nil { survey.metadata = try MemberMetadata(decoding: data) }
     case .crc: tail?.write.takeOther(.crc, at: record.offset)
     }
+  }
+
+  private mutating func takeVersion(from data: RawSpan, _ type: EntryType) {
+    // Decoding every entry would be slow; these are short, and have a text such as 3.4.0.
+    let dot = UInt8(ascii: ".")
+    guard (5...96).contains(data.byteCount),
+      (0..<data.byteCount - 2).contains(where: {
+        data.byte(at: $0) == dot && data.byte(at: $0 + 2) == dot
+      })
+    else { return }
+    // The replay reports an entry that does not decode.
+    do { survey.takeVersion(of: try EntryPayload(decoding: data, type: type)) } catch { return }
   }
 
   private mutating func meet(_ observed: String, at place: LogPlace) {

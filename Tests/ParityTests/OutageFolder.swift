@@ -1,0 +1,57 @@
+import Foundation
+import Testing
+import ToolDriver
+
+/// A folder in which lone members of real etcd are started, backed up, restored and damaged.
+struct OutageFolder {
+  private let scratch: Scratch
+  private let release: Release
+
+  init(_ release: Release = .v3_5) throws { (scratch, self.release) = (try Scratch(), release) }
+
+  func path(_ name: String) -> String { scratch.path(name) }
+
+  func start(_ name: String) throws -> Peer {
+    let quick = ["--heartbeat-interval", "20", "--election-timeout", "200", "--bcrypt-cost", "4"]
+    return try Peer(release, data: path(name), options: quick)
+  }
+
+  func restore(_ backup: String, as name: String) throws {
+    let words = ["snapshot", "restore", path(backup), "--data-dir", path(name)]
+    try #require(try Tool.run(release.program("etcdutl"), words).status == 0)
+  }
+
+  /// Changes the bytes of a member's database.
+  func damage(_ name: String, _ change: (inout [UInt8]) -> Void) throws {
+    let file = URL(filePath: path("\(name)/member/snap/db"))
+    var bytes = Array(try Data(contentsOf: file))
+    change(&bytes)
+    try Data(bytes).write(to: file)
+  }
+
+  /// Zeroes each page of a member's database that has a text.
+  func zeroPages(of name: String, with text: String) throws {
+    try damage(name) { bytes in
+      for page in Set(bytes.ranges(of: Array(text.utf8)).map { $0.lowerBound / 4096 }) {
+        bytes.replaceSubrange(page * 4096..<(page + 1) * 4096, with: repeatElement(0, count: 4096))
+      }
+    }
+  }
+
+  func verify(_ names: String...) throws -> Run { try Tool.assay(["verify"] + names.map(path)) }
+
+  /// Repairs the first of some sources into the directory `new`.
+  func repair(_ names: String..., acceptsLoss: Bool = false) throws -> Run {
+    let options = ["--output", path("new")] + (acceptsLoss ? ["--accept-loss"] : [])
+    return try Tool.assay(["repair"] + names.map(path) + options)
+  }
+}
+
+extension Peer {
+  /// Turns auth on; the login is `root:x`.
+  func enableAuth() throws {
+    try control("user", "add", "root:x")
+    try control("user", "grant-role", "root", "root")
+    try control("auth", "enable")
+  }
+}
