@@ -36,7 +36,7 @@ extension Comparison {
     for place in members.indices
     where grouping.standings[place] == .database && members[place].hasSoundDatabase {
       let kinship = try Kinship(member.witnesses, members[place].witnesses)
-      guard let shared = kinship.sharedRevision,
+      guard let shared = kinship.sharedRevision, try members[place].witnesses.revision() > shared,
         try kinship.forks(members[place].witnesses, insideLogOf: member.witnesses)
       else { continue }
       report.findings.append(

@@ -16,6 +16,12 @@ extension MembersReport {
       lines += form.wrap(history.text, after: label("history"))
       lines += history.keyLines.map { label("") + "  " + $0 }
     }
+    if histories.count > 2 {
+      lines += form.wrap(
+        "keys that two histories share are not listed; `assay diff` compares any two",
+        after: label("")
+      )
+    }
     if !findings.isEmpty { lines.append("") }
     for finding in findings { lines += finding.lines(form) }
     for text in unproven { lines += form.wrap(text, after: "unproven  ") }
@@ -60,6 +66,7 @@ extension MembersReport {
       return "no difference in what compactions have left up to revision \(commonRevision)"
     }
     return "the same up to revision \(commonRevision)" + (commonHash.map { ", hash \($0)" } ?? "")
+      + (isUndecided ? ", within one of the histories" : "")
   }
 
   /// One line for each directory that a recovery could use, the best first.

@@ -108,6 +108,9 @@ extension RecoverySource {
       )
       if source.method == .database, try !members[place].isIndexed(like: logs) {
         (source.keptIndex, source.onlyRevision) = (0, members[place].database?.revision)
+        if let fork = try members[place].forkRevision(from: logs) {
+          source.method = .unusable("it has another history from revision \(fork) on")
+        }
       }
       if let tail = tails[place] { source.keptIndex = min(source.keptIndex, tail - 1) }
       source.lostEntryCount = last > source.keptIndex ? last - source.keptIndex : 0
@@ -158,6 +161,18 @@ extension RecoverySource {
 }
 
 extension ComparedMember {
+  /// The revision at which it has another row than these members; nil if any of them may agree.
+  fileprivate func forkRevision(from logs: [ComparedMember]) throws -> Int64? {
+    let forks = try logs.compactMap { member -> Int64? in
+      if case .otherRow(let revision) = try Kinship(member.witnesses, witnesses).witness {
+        revision
+      } else {
+        nil
+      }
+    }
+    return forks.count == logs.count ? forks.min() : nil
+  }
+
   /// Whether its consistent index refers to these members' WAL; a restore resets the raft index.
   fileprivate func isIndexed(like logs: [ComparedMember]) throws -> Bool {
     try log != nil || logs.contains { try Kinship($0.witnesses, witnesses).sharesLog }

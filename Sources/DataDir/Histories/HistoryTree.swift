@@ -72,26 +72,46 @@ package struct HistoryTree: Sendable {
     return groups
   }
 
-  /// Puts the sources that agree with all others on the trunk, and divides the rest.
+  /// Puts the sources from before the first fork on the trunk, and divides the rest.
   private func branch(_ places: [Int]) -> Branch {
     func conflicts(_ place: Int) -> [Kinship] {
-      places.filter { $0 != place }.map { kinship($0, place) }
-        .filter { [.forked, .unrelated].contains($0.kind) }
+      places.filter { $0 != place }.map { kinship($0, place) }.filter(\.isConflict)
     }
-    let rest = places.filter { !conflicts($0).isEmpty }
     var branch = Branch()
-    branch.stops = places.filter { !rest.contains($0) }.map { stops[$0] }
-      .ordered {
-        ($0.revision ?? .max, $0.lastIndex ?? 0) < ($1.revision ?? .max, $1.lastIndex ?? 0)
+    branch.forkRevision = places.flatMap(conflicts).compactMap(\.sharedRevision).min()
+    var ways = ways(of: places.filter { !conflicts($0).isEmpty }, after: branch.forkRevision ?? 0)
+    for place in places where conflicts(place).isEmpty {
+      let own = ways.indices.filter { ways[$0].contains { kinship($0, place).sharesLog } }
+      if own.count == 1, stops[place].revision ?? .max > branch.forkRevision ?? 0 {
+        ways[own[0]].append(place)
+      } else {
+        branch.stops.append(stops[place])
       }
-    guard !rest.isEmpty else { return branch }
-    let fork = rest.flatMap(conflicts).map { $0.sharedRevision ?? 0 }.min() ?? 0
-    let ways = groups(of: rest) {
-      $0.kind == .same || $0.kind == .forked && $0.sharedRevision ?? 0 > fork
     }
-    branch.forkRevision = fork > 0 ? fork : nil
-    branch.branches = (ways.count > 1 ? ways : rest.map { [$0] }).map(self.branch)
+    branch.stops = branch.stops.ordered {
+      ($0.revision ?? .max, $0.lastIndex ?? 0) < ($1.revision ?? .max, $1.lastIndex ?? 0)
+    }
+    branch.branches = ways.map { self.branch($0.sorted()) }
     return branch
+  }
+
+  /// Groups the sources that went on together after a fork; one WAL is the strongest sign of that.
+  private func ways(of places: [Int], after fork: Int64) -> [[Int]] {
+    var ways = places.map { [$0] }
+    let links: [(Kinship) -> Bool] = [\.sharesLog, { $0.kind == .same || $0.kind == .forked }]
+    for isLinked in links {
+      for later in ways.indices.reversed() {
+        let earlier = ways[..<later].firstIndex { way in
+          let all = way.flatMap { one in ways[later].map { kinship(one, $0) } }
+          return all.contains(where: isLinked)
+            && !all.contains { $0.isConflict && $0.sharedRevision ?? 0 <= fork }
+        }
+        guard let earlier else { continue }
+        let joined = ways.remove(at: later)
+        ways[earlier] += joined
+      }
+    }
+    return ways
   }
 }
 
@@ -99,6 +119,9 @@ extension Lineage.Relative {
   /// What it can give to the first source, as a clause.
   fileprivate func help(for own: Witnesses) throws -> String {
     if let remark { return remark }
+    if isAdopted {
+      return "it may be of this history: nothing in \(shown(own.path)) can be compared"
+    }
     guard use == .everything else { return "\(shown(own.path)) was restored from it" }
     let (first, end) = (try own.log().runs.first?.lowerBound, source.consistentIndex ?? 0)
     guard source.layout.isSealable, let first else { return "the same history" }
@@ -115,9 +138,17 @@ extension HistoryTree {
     return all.enumerated().flatMap { place, root in
       (all.count > 1
         ? ["history \(place + 1) of \(all.count)"]
-        : [root.branches.isEmpty ? "one history" : "one history that forks"])
+        : [root.branches.isEmpty ? unforkedText : "one history that forks"])
         + lines(of: root, first: "", then: "")
     } + [emptyText].compactMap { $0 }
+  }
+
+  private var unforkedText: String {
+    let hasRestore = kinships.joined().contains { kinship in
+      if case .otherEntry = kinship.witness { kinship.kind == .same } else { false }
+    }
+    return hasRestore
+      ? "one history of keys, in which a restore has begun a new WAL" : "one history"
   }
 
   /// The roots without those of which nothing can be read.

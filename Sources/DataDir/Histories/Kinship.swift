@@ -30,6 +30,8 @@ package struct Kinship: Equatable, Sendable {
     case expectedRows
     /// They have different entries or rows, or the rows of one are not what the other writes.
     case otherEntry(UInt64), otherRow(Int64), unloggedRows
+    /// They share no row, and have one that differs no more than it would by damage.
+    case similarRow(Int64)
     /// Keys have another `create_revision` in each.
     case otherCreations
     /// Their logs have different cluster ids, or they have no member in common.
@@ -50,6 +52,9 @@ package struct Kinship: Equatable, Sendable {
   package private(set) var sharesLog = false
   /// Whether a few rows of one match puts of the other, which may only have repeated old values.
   private(set) var hasWeakMatch = false
+
+  /// Whether they cannot be of one history.
+  var isConflict: Bool { kind == .forked || kind == .unrelated }
 
   /// Compares two sources.
   ///
@@ -86,6 +91,7 @@ package struct Kinship: Equatable, Sendable {
     if kind == .untold, try Self.haveOtherCreations(one, other) {
       (kind, witness) = (.unrelated, .otherCreations)
     }
+    if kind == .untold, let revision = rows.similarRevision { witness = .similarRow(revision) }
   }
 
   /// Corrects the verdict on a database from before a restore, whose index is of another log.
@@ -108,6 +114,7 @@ package struct Kinship: Equatable, Sendable {
     /// The last revision that a witness shows both to have.
     var revision: Int64?
     var comparedRevision: Int64?
+    var similarRevision: Int64?
     var hasWeakMatch = false
 
     var isSilent: Bool { shared == nil && conflict == nil }
@@ -326,7 +333,8 @@ package struct Kinship: Equatable, Sendable {
       shared: shared.map(Witness.sameRow),
       conflict: conflict,
       revision: shared,
-      comparedRevision: compared
+      comparedRevision: compared,
+      similarRevision: fork == nil ? pairs.last?.left.sum.main : nil
     )
   }
 }
@@ -342,6 +350,8 @@ extension Kinship.Witness {
     case .otherEntry(let index): "they have different entries at index \(index)"
     case .otherRow(let revision): "they have different rows at revision \(revision)"
     case .unloggedRows: "the rows of one are not what the WAL of the other writes"
+    case .similarRow(let revision):
+      "they share no row, and differ at revision \(revision) as they would by damage"
     case .otherCreations: "they have created keys at different revisions"
     case .otherCluster: "they are of different clusters"
     case .none: "they have no row and no entry to compare"

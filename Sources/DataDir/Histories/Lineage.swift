@@ -53,6 +53,7 @@ package struct Lineage: Sendable {
       relatives.append(Relative(source: other, kinship: kinship, use: try use(of: other, kinship)))
     }
     try followChains()
+    try doubtRivalOrigins()
   }
 
   /// Returns the same without the sources whose last state is not proven to be of this history.
@@ -96,7 +97,9 @@ package struct Lineage: Sendable {
         // An alarm blocks puts, so a later backup can have the same revision.
         let hadAlarm = try own.log().beginsWithAlarm || !other.pairs(of: .alarm).pairs.isEmpty
         let isSame = (isExpected || known == revision...revision) && !hadAlarm
-        return .origin(isProven: kinship.sharedRevision != nil && isSame)
+        return .origin(
+          isProven: try kinship.sharedRevision != nil && isSame && OriginBuckets(other).fits(own)
+        )
       }
     }
     if let shared = kinship.sharedRevision {
@@ -163,6 +166,14 @@ package struct Lineage: Sendable {
     }
   }
 
+  /// Takes the proof from backups that all fit the restore, but differ in leases, users or roles.
+  private mutating func doubtRivalOrigins() throws {
+    let places = relatives.indices.filter { relatives[$0].use == .origin(isProven: true) }
+    let buckets = try places.map { try OriginBuckets(relatives[$0].source) }
+    guard buckets.contains(where: { !$0.isSame(as: buckets[0]) }) else { return }
+    for place in places { relatives[place].use = .origin(isProven: false) }
+  }
+
   /// Relates the sources that have nothing to compare with the first one through the others.
   private mutating func followChains() throws {
     let open = relatives.indices.filter { relatives[$0].use == .unproven }
@@ -180,7 +191,7 @@ package struct Lineage: Sendable {
     while let next = known.popFirst() {
       for place in open where relatives[place].use == .unproven && !conflicting.contains(place) {
         let kinship = try Kinship(relatives[next].source, relatives[place].source)
-        if kinship.kind == .forked || kinship.kind == .unrelated { conflicting.insert(place) }
+        if kinship.isConflict { conflicting.insert(place) }
         guard kinship.sharesLog else { continue }
         relatives[place].use = .everything
         known.append(place)
@@ -201,6 +212,17 @@ extension Lineage.Relative {
 
   /// Whether it may be of this history, although no witness shows that.
   package var isUnproven: Bool { use == .unproven || use == .origin(isProven: false) }
+
+  /// Whether its whole database may be of this WAL, although only its earlier rows are proven.
+  package var mayBeWhole: Bool {
+    if case .rows = use { kinship.sharesLog } else { false }
+  }
+
+  /// Whether its rows after ``lastRevision`` may be of this history.
+  package var mayHaveLaterRows: Bool {
+    if case .otherRow = kinship.witness { return false }
+    return use == .origin(isProven: false) || lastRevision > 0
+  }
 
   /// Returns whether nothing tells if its writes after a revision are of a member's history.
   ///

@@ -84,7 +84,12 @@ package struct LogWitnesses: Sendable {
   /// The entries that raise or clear an alarm, in order; empty in a digest.
   private var alarms: [(index: UInt64, term: UInt64, isRaised: Bool)] = []
   /// The entries that change users, roles or auth, in order; empty in a digest.
-  package private(set) var authChanges: [(index: UInt64, term: UInt64, bucket: EtcdBucket)] = []
+  ///
+  /// The name is the changed key of the bucket; nil if it may be any.
+  package private(set) var authChanges:
+    [(index: UInt64, term: UInt64, bucket: EtcdBucket, name: [UInt8]?)] = []
+  /// Index of the first login, which a server logs only while auth is on; nil in a digest.
+  private(set) var firstLoginIndex: UInt64?
   /// Ids of member and cluster.
   var metadata: MemberMetadata?
   /// Index of the snapshot with which a restore began the log; nil if none did.
@@ -232,8 +237,9 @@ package struct LogWitnesses: Sendable {
       firstRefusalIndex = min(mayRefuse ? firstRefusalIndex : .max, entry.index)
       mayRefuse = true
     }
-    for bucket in request?.authBuckets ?? [] {
-      authChanges.append((entry.index, entry.term, bucket))
+    if case .authenticate = request { firstLoginIndex = firstLoginIndex ?? entry.index }
+    for (bucket, name) in request?.authKeys ?? [] {
+      authChanges.append((entry.index, entry.term, bucket, name?.nameBytes))
     }
   }
 
@@ -262,15 +268,19 @@ package struct LogWitnesses: Sendable {
 }
 
 extension InternalRaftRequest.Request {
-  /// The buckets of auth that the request changes, apart from the auth revision.
-  fileprivate var authBuckets: [EtcdBucket] {
+  /// The keys of the auth buckets that the request changes, apart from the auth revision.
+  fileprivate var authKeys: [(EtcdBucket, String?)] {
     switch self {
-    case .authEnable, .authDisable: [.auth]
-    case .authUserAdd, .authUserDelete, .authUserChangePassword, .authUserGrantRole,
-      .authUserRevokeRole:
-      [.authUsers]
-    case .authRoleAdd, .authRoleGrantPermission, .authRoleRevokePermission: [.authRoles]
-    case .authRoleDelete: [.authUsers, .authRoles]
+    case .authEnable, .authDisable: [(.auth, AuthKey.authEnabled.rawValue)]
+    case .authUserAdd(let add): [(.authUsers, add.name)]
+    case .authUserDelete(let delete): [(.authUsers, delete.name)]
+    case .authUserChangePassword(let change): [(.authUsers, change.name)]
+    case .authUserGrantRole(let grant): [(.authUsers, grant.user)]
+    case .authUserRevokeRole(let revoke): [(.authUsers, revoke.name)]
+    case .authRoleAdd(let add): [(.authRoles, add.name)]
+    case .authRoleGrantPermission(let grant): [(.authRoles, grant.name)]
+    case .authRoleRevokePermission(let revoke): [(.authRoles, revoke.role)]
+    case .authRoleDelete(let delete): [(.authUsers, nil), (.authRoles, delete.role)]
     case _: []
     }
   }

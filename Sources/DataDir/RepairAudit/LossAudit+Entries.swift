@@ -45,6 +45,14 @@ extension LossAudit {
     return losses
   }
 
+  /// The entries up to a root page that may be from before a restore, or else shows a cut WAL.
+  func entriesOfSuspectRoot(after result: RepairResult) throws -> [HashedLoss] {
+    guard result.claim == .latest, let root = lineage.own.consistentIndex, root > result.lastIndex,
+      try lineage.own.isRootSuspect()
+    else { return [] }
+    return [HashedLoss(.mayBeLost, .entries(result.lastIndex + 1...root))]
+  }
+
   /// The changes of leases, users and roles among some lost entries; what they revoked may be back.
   private func bucketChanges(in range: ClosedRange<UInt64>) throws -> [HashedLoss] {
     let log = try lineage.own.log()

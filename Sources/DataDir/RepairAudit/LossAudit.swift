@@ -23,6 +23,8 @@ package struct LossAudit: Sendable {
     package var isProven = true
     /// Number of keys whose newest row can be read, and is not in the result.
     package var droppedKeyCount = 0
+    /// Number of keys of lost revisions that an unproven backup has, and the result has not.
+    package var omittedKeyCount = 0
   }
 
   /// What is repaired, and all other sources.
@@ -64,6 +66,14 @@ package struct LossAudit: Sendable {
       var rows = try ResultComparison(result, lineage, replay)
       found += try rows.losses()
       (verdict.isProven, verdict.droppedKeyCount) = (rows.isProven, rows.droppedKeyCount)
+      if rows.isJoined, !rows.isUnproven {
+        verdict.omittedKeyCount = try rows.keysOfUnprovenRows(
+          in: found.flatMap(\.revisions).merged()
+        ) {
+          $0.use == .origin(isProven: false) || $0.mayBeWhole
+        }.count
+      }
+      if rows.isUnproven { found += try entriesOfSuspectRoot(after: result) }
       verdict.losses = try BucketAudit(result, rows).losses()
       found += try pendingEntries(of: result, after: verdict.losses)
       // Such a database is explained if it is taken for what the restore began with.
@@ -261,6 +271,14 @@ struct HashedLoss {
 
   init(_ kind: DataLoss.Kind, _ subject: DataLoss.Subject, keys: Set<UInt64> = []) {
     (self.kind, self.subject, self.keys) = (kind, subject, keys)
+  }
+
+  /// The revisions that it is about.
+  fileprivate var revisions: [ClosedRange<Int64>] {
+    switch subject {
+    case .revisions(let ranges, _), .unreadableRows(let ranges): ranges
+    case _: []
+    }
   }
 
   /// Takes in another loss if both are about revisions in the same way; returns whether they are.

@@ -28,6 +28,22 @@ extension ResultComparison {
     return Set(dropped.map(\.content.key) + guessed.map(\.0.content.key))
   }
 
+  /// Returns the keys that some lost revisions have changed, if the unproven rows of sources are right.
+  func keysOfUnprovenRows(
+    in revisions: [ClosedRange<Int64>],
+    of isWanted: (Lineage.Relative) -> Bool
+  ) throws -> Set<UInt64> {
+    var keys: Set<UInt64> = []
+    for relative in lineage.relatives where isWanted(relative) {
+      for row in try relative.source.rows().rows
+      where row.sum.main > relative.lastRevision && row.isIntact && revisions.holds(row.sum.main) {
+        let isNewer = newest[row.content.key].map { rows[$0].revision < row.revision }
+        if isNewer ?? !row.isTombstone { keys.insert(row.content.key) }
+      }
+    }
+    return keys
+  }
+
   /// Returns the keys that are not as the last applied entry about them asks.
   func keysWithoutLastWrite() throws -> Set<UInt64> {
     let writes = try lineage.own.log().writes.lazy.filter { $0.index <= result.consistentIndex }

@@ -102,25 +102,7 @@ struct ResultComparison {
         && replay.index == result.consistentIndex
     }
     try compare(HistorySource(lineage.own))
-    // Among several members, the others tell whether a source is of their cluster.
-    let isUnproven = { (relative: Lineage.Relative) in
-      relative.isUnproven || relative.isAdopted && result.isAlone
-    }
-    for relative in lineage.relatives where relative.lastRevision > 0 && !isUnproven(relative) {
-      try compare(try lineage.source(relative))
-    }
-    for relative in lineage.relatives where isUnproven(relative) {
-      var source = try lineage.source(relative)
-      // Other sources may have its rows, but not its leases, users and alarms.
-      let isOrigin =
-        try relative.use == .origin(isProven: false) && original == nil
-        && result.consistentIndex == lineage.own.log().restoreIndex
-      if try isOrigin || givesRows(relative.source) {
-        unprovenPaths.append(relative.source.path)
-        source.lastRevision = .max
-      }
-      if source.lastRevision > 0 { try compare(source) }
-    }
+    try compareRelatives()
     // A database that was copied under a restored log need not be its origin.
     if result.consistentIndex < lineage.own.report?.parts?.backend?.consistentIndex ?? 0,
       !lineage.own.isDamaged,
@@ -141,10 +123,61 @@ struct ResultComparison {
     }
   }
 
-  /// Whether the result has rows of a source that no other has.
-  private func givesRows(_ source: Witnesses) throws -> Bool {
+  /// Compares the further sources, and notes the unproven ones that the result rests on.
+  private mutating func compareRelatives() throws {
+    // Among several members, the others tell whether a source is of their cluster.
+    let isUnproven = { [sums, result] (relative: Lineage.Relative) in
+      try relative.isUnproven || relative.isAdopted && result.isAlone
+        || relative.mayBeWhole && relative.source.consistentIndex == result.consistentIndex
+          && relative.source.rows().rows.elementsEqual(sums) { $0.sum.isEqual(to: $1) }
+    }
+    for relative in lineage.relatives where try relative.lastRevision > 0 && !isUnproven(relative) {
+      try compare(try lineage.source(relative))
+    }
+    // Several backups can have the rows of the result; its other buckets tell which one it is.
+    let unproven = try lineage.relatives.filter(isUnproven).map {
+      ($0, try differenceCount(of: $0.source))
+    }
+    for (relative, _) in unproven.ordered(by: { $0.1 < $1.1 }) {
+      var source = try lineage.source(relative)
+      // Other sources may have its rows, but not its leases, users and alarms.
+      let isOrigin =
+        try relative.use == .origin(isProven: false) && original == nil
+        && result.consistentIndex == lineage.own.log().restoreIndex
+      if try isOrigin
+        || givesRows(relative.source, after: relative.isAdopted ? 0 : relative.lastRevision)
+      {
+        unprovenPaths.append(relative.source.path)
+        source.lastRevision = .max
+        if relative.mayBeWhole { source.appliedIndex = result.consistentIndex }
+      }
+      if source.lastRevision > 0 { try compare(source) } else { try dispute(by: relative) }
+    }
+  }
+
+  /// Counts in how many of revision, leases, users, roles and alarms a source differs from the result.
+  private func differenceCount(of source: Witnesses) throws -> Int {
+    let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles, .alarm]
+    return try buckets.count { try source.pairs(of: $0).pairs != result.buckets[$0] ?? [:] }
+      + (source.revision() == result.revision ? 0 : 1)
+  }
+
+  /// Puts the rows in doubt that a source has otherwise, if damage alone may make it look unproven.
+  private mutating func dispute(by relative: Lineage.Relative) throws {
+    guard case .similarRow = relative.kinship.witness else { return }
+    for row in try relative.source.rows().rows where row.isIntact {
+      guard let position = position(of: row.sum), !isSame(position, row.sum),
+        !support[position].isReplayed, support[position].votes < 2
+      else { continue }
+      support[position].doubt = .disputed
+    }
+  }
+
+  /// Whether the result has rows of a source, after a revision, that no other has.
+  private func givesRows(_ source: Witnesses, after revision: Int64) throws -> Bool {
     try source.rows().rows.contains { row in
-      guard let position = position(of: row.sum), isSame(position, row.sum) else { return false }
+      guard row.sum.main > revision, let position = position(of: row.sum), isSame(position, row.sum)
+      else { return false }
       return support[position].votes == 0 && !support[position].isReplayed
     }
   }

@@ -90,6 +90,9 @@ struct UnprovenRows {
       rows[$0].sum.main <= holes.last?.upperBound ?? 0 && !rows[$0].isTombstone
         && rows[$0].content.key != WrittenContent.emptyKey
     }
+    unknown.keys.formUnion(
+      try comparison.keysOfUnprovenRows(in: (rest + holes).merged(), of: \.mayHaveLaterRows)
+    )
     if rest.isEmpty { lost.keys.formUnion(unknown.keys) }
     let losses = [
       HashedLoss(.lost, .revisions(lost.spans.merged(), olderKeyCount: older), keys: lost.keys),

@@ -122,10 +122,18 @@ struct ClusterRecovery {
       let steps = damaged.compactMap { repairs[$0] }
       let end = steps.allSatisfy(\.losses.isEmpty) ? "nothing is lost" : "that loses least"
       let others = members.indices.filter { members[$0].seat != nil && !damaged.contains($0) }
-      let rest = others.isEmpty ? "" : ", and \(names(others)) if stopped"
+      // If each member has a directory already, one without a WAL is a second copy.
+      let hasCopy =
+        !others.isEmpty && damaged.contains { members[$0].seat == nil }
+        && comparison.roster.allSatisfy { place(of: $0) != nil }
+      let warning =
+        hasCopy
+        ? " Never start the other directory of that member again."
+        : ""
+      let rest = others.isEmpty || hasCopy ? "" : ", and \(names(others)) if stopped"
       return RecoveryPlan(
         summary: "Repair \(names(damaged)), then start \(steps.count > 1 ? "them" : "it")\(rest): "
-          + "\(end).\(absentClause)",
+          + "\(end).\(warning)\(absentClause)",
         steps: steps
       )
     }

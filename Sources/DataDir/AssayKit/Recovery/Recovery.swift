@@ -61,7 +61,12 @@ package struct Recovery {
     (self.reports, self.comparison, self.setting) = (reports, comparison, setting)
     for place in reports.indices {
       guard let site = MemberSite(reports[place]) else { continue }
-      self.reports[place].revise { if $0.steps.isEmpty { $0.steps = site.steps(for: $0) } }
+      // Beside a member, the alarm of a backup says nothing about the running cluster.
+      let isPast = reports[place].kind != .dataDir && reports.contains { $0.kind == .dataDir }
+      self.reports[place].revise { finding in
+        guard finding.steps.isEmpty, !isPast || finding.problem != .noSpaceAlarm else { return }
+        finding.steps = site.steps(for: finding)
+      }
     }
     let decided = try decideForCluster()
     for place in reports.indices {

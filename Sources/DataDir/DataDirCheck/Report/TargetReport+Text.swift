@@ -101,7 +101,10 @@ extension TargetReport {
     let groups = groups
     let worst = groups.first?.first.severity
     let verdict = form.paint(groups.verdictText, worst)
-    if let steps = groups.lazy.map(\.steps).first(where: { !$0.isEmpty }) {
+    // While an error has no repair, the step for a warning is not what comes next.
+    let isRefused = worst == .error && groups.first?.first.refusal != nil
+    let urgent = groups.filter { !isRefused || $0.first.severity == .error }
+    if let steps = urgent.lazy.map(\.steps).first(where: { !$0.isEmpty }) {
       if steps == form.laterSteps { return verdict }
       // A step that only waits comes with the request to stop etcd, which is no command.
       guard case .waitUntilStopped(_, isStopped: false) = steps[0].purpose else {

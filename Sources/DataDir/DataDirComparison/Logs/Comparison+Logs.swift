@@ -112,25 +112,31 @@ extension Comparison {
       observed: "an entry of term \(terms[0])",
       expected: "the one of term \(terms[1]) that \(paths(main.sorted())) "
         + (main.count == 1 ? "has" : "have"),
-      consequence: reason(place, at: index) ?? reason(other, at: index)
+      consequence: reason([place, other], at: index)
     )
   }
 
-  /// Why a member's log differs from the others; nil if the log does not show the cause.
-  private func reason(_ place: Int, at index: UInt64) -> String? {
-    guard let log = members[place].log else { return nil }
-    let path = members[place].path
-    let isForced = log.keptEntries.contains { entry in
-      guard case .confChange(let change) = entry.payload else { return false }
-      return entry.index >= index && entry.term > 1 && change.type == .removeNode
+  /// Why the logs of two members differ; nil if neither shows the cause.
+  private func reason(_ places: [Int], at index: UInt64) -> String? {
+    let both = places.map { members[$0] }
+    let forced = both.first { member in
+      (member.log?.keptEntries ?? []).contains { entry in
+        guard case .confChange(let change) = entry.payload else { return false }
+        // `member remove` gives its change a request id, and `--force-new-cluster` does not.
+        return entry.index >= index && change.type == .removeNode && change.id == 0
+      }
     }
-    if isForced {
-      return "\(path) removed the other members, as --force-new-cluster does, and continued "
-        + "alone; the two can never be joined again"
+    let end = "continued alone; the two can never be joined again"
+    if let forced {
+      return "\(forced.path) removed the other members, as --force-new-cluster does, and \(end)"
     }
-    guard members[place].log?.restorePoint != nil else { return nil }
-    return
-      "\(path) was restored from a backup and continued alone; the two can never be joined again"
+    // Members that were restored together have published their names before they parted.
+    let restored = both.first { member in
+      guard let log = member.log, let start = log.restorePoint else { return false }
+      return both.contains { $0.log?.restorePoint == nil }
+        || !log.keptEntries.contains { $0.index > start && $0.index < index }
+    }
+    return restored.map { "\($0.path) was restored from a backup and \(end)" }
   }
 }
 

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import Histories
 internal import SchemaFormat
 
@@ -19,6 +20,7 @@ extension Comparison {
         || members[place].lastEntry.term <= 1 && members[place].hasSoundDatabase
       if isApart, keys?.isEmpty != true { addRival(place) }
     }
+    try placeDatabases()
     let groups = rivalGroups
     guard groups.count > 1, !grouping.places.isEmpty else { return }
     for group in groups {
@@ -31,6 +33,27 @@ extension Comparison {
           ownKeys: try keys(onlyIn: group, besides: groups.filter { $0 != group })
         )
       )
+    }
+  }
+
+  /// Puts each database without a WAL into the history whose WAL it belongs to.
+  ///
+  /// As a history of its own, it would hide the keys that only the two have.
+  private mutating func placeDatabases() throws {
+    for place in members.indices where grouping.standings[place] == .database {
+      let groups = rivalGroups
+      let isApart = groups.contains([place])
+      let isLeftOut =
+        members[place].parts.layout.kind == .dataDir && !groups.joined().contains(place)
+      guard groups.count > 1, isApart || isLeftOut else { continue }
+      let own = try groups.filter { group in
+        // Its rows differ from those that are trusted.
+        try !(faults[place] != nil && group.contains(where: hasComparableRows))
+          && group.contains {
+            try $0 != place && Kinship(members[$0].witnesses, members[place].witnesses).sharesLog
+          }
+      }
+      if own.count == 1 { rivals.append(own[0] + [place]) }
     }
   }
 

@@ -42,7 +42,13 @@ struct RowSide: Sendable {
     if compactRevision <= boundary {
       rows += theirs.lazy.filter { own[$0.key] == nil }.map(\.value)
     }
-    return rows.min { ($0.revision, $0.content.key) < ($1.revision, $1.content.key) }
+    let oldest = rows.min { ($0.revision, $0.content.key) < ($1.revision, $1.content.key) }
+    // After a fork, one side may have deleted and compacted a row that both once had.
+    guard let oldest, own[oldest.content.key] == nil || theirs[oldest.content.key] == nil,
+      case .otherRow(let fork) = try Kinship(source, other.source).witness
+    else { return oldest }
+    return rows.filter { $0.sum.main == fork }
+      .min { ($0.revision, $0.content.key) < ($1.revision, $1.content.key) } ?? oldest
   }
 
   /// Returns the first row that differs after one revision, and up to another.

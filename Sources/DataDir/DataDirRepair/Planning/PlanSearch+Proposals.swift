@@ -106,8 +106,12 @@ extension PlanSearch {
 
   /// Returns the undamaged databases of the sources with the same log, the newest first.
   func databasesOfPeers(areFar: Bool) throws -> [DatabaseChoice] {
-    try peers.filter { $0.hasSoundDatabase && $0.relative.source.isFar == areFar }.compactMap {
-      source in
+    try databases(of: peers.filter { $0.relative.source.isFar == areFar })
+  }
+
+  /// Returns the undamaged databases of some sources, the newest first.
+  func databases(of sources: [Source]) throws -> [DatabaseChoice] {
+    try sources.filter(\.hasSoundDatabase).compactMap { source in
       guard let index = source.parts.backend?.consistentIndex else { return nil }
       let step = RepairStep.copyDatabase(from: source.report.path, index: index)
       return DatabaseChoice(source.report, try substitution(by: source.report), [step])
@@ -124,6 +128,7 @@ extension PlanSearch {
     guard report.kind == .dataDir, let index = try own.log().restoreIndex else { return [] }
     func named(isProven: Bool) -> [Witnesses] {
       sources.filter { $0.relative.use == .origin(isProven: isProven) && $0.hasSoundDatabase }
+        .ordered { $0.parts.backend?.consistentIndex ?? 0 > $1.parts.backend?.consistentIndex ?? 0 }
         .ordered { $0.parts.backend?.revision ?? 0 > $1.parts.backend?.revision ?? 0 }
         .map(\.relative.source)
     }

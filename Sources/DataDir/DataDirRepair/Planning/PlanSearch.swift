@@ -50,6 +50,8 @@ struct PlanSearch {
   private var least: RepairPlan?
   /// Number of keys whose newest row can be read, and that this plan drops.
   private var droppedKeyCount = 0
+  /// How much this plan loses.
+  private var leastSizes = (certain: 0.0, possible: 0.0)
   /// The first reason why a proposal was not safe.
   private var refusal: RepairRefusal?
   private var auditor: LossAudit
@@ -263,12 +265,19 @@ struct PlanSearch {
       try consider { try $0.plan(refounding: origin) }
     }
     guard !isOwnDatabaseUsable || least != nil else { return }
+    // A join would be an empty database.
+    if try lineage.relatives.count(where: { $0.use == .unproven }) > 1 && lineage.own.isBlank() {
+      return refusal = refusal ?? .historyUnknown
+    }
     for primary in [lineage.own] + peers.filter({ !$0.hasSoundDatabase }).map(\.relative.source) {
       try consider { try $0.joinedPlan(primary) }
     }
-    let isUndecided =
-      try lineage.relatives.count { $0.use == .unproven } > 1 && lineage.own.isBlank()
-    if refusal == nil { refusal = isUndecided ? .historyUnknown : .noDatabase(failure) }
+    if isAlone, !isOwnDatabaseUsable, !isSettled {
+      for database in try databases(of: sources.filter(\.relative.mayBeWhole)) {
+        try consider { try $0.plan(with: database) }
+      }
+    }
+    if refusal == nil { refusal = .noDatabase(failure) }
   }
 
   /// Tries to salvage single keys.
@@ -302,9 +311,11 @@ struct PlanSearch {
         $0.log == nil && plan.log != nil && $0.losses.contains(where: \.isOfEntries)
           && $0.losses == plan.losses
       }
-      if leavesMarks == true || least.map({ DataLoss.isLess(plan.losses, than: $0.losses) }) ?? true
-      {
-        (least, droppedKeyCount) = (plan, verdict.droppedKeyCount)
+      // A key that is missing weighs more than one that is in doubt.
+      var sizes = DataLoss.sizes(of: plan.losses)
+      sizes.certain += Double(verdict.omittedKeyCount)
+      if leavesMarks == true || least == nil || sizes < leastSizes {
+        (least, leastSizes, droppedKeyCount) = (plan, sizes, verdict.droppedKeyCount)
       }
     } catch let reason as RepairRefusal {
       refusal = refusal ?? reason

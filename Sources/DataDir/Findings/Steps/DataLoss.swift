@@ -125,15 +125,12 @@ package struct DataLoss: Equatable, Sendable {
     }
   }
 
-  /// Returns whether some losses are smaller than others: first what is certain, then the rest.
-  package static func isLess(_ left: [DataLoss], than right: [DataLoss]) -> Bool {
-    func sizes(_ losses: [DataLoss]) -> (Double, Double) {
-      losses.reduce(into: (0, 0)) { sum, loss in
-        let isCertain = loss.kind == .lost || loss.kind == .changed || loss.size == .infinity
-        if isCertain { sum.0 += loss.size } else { sum.1 += loss.size }
-      }
+  /// Returns about how many writes some losses concern: for certain, and perhaps.
+  package static func sizes(of losses: [DataLoss]) -> (certain: Double, possible: Double) {
+    losses.reduce(into: (0, 0)) { sum, loss in
+      let isCertain = loss.kind == .lost || loss.kind == .changed || loss.size == .infinity
+      if isCertain { sum.0 += loss.size } else { sum.1 += loss.size }
     }
-    return sizes(left) < sizes(right)
   }
 }
 
@@ -169,6 +166,8 @@ extension DataLoss {
           ? ""
           : ": keys that they created are missing, and they may have changed any of "
             + countedGrouped(count, "older key"))
+    case .unreadableRows([2 ... .max]):
+      "changes of any revision: no file proves that the rows are complete"
     case .unreadableRows(let ranges):
       "what cannot be read of \(Self.text(ranges)), because pages are damaged or gone"
     case .rows(let path): "rows that \(shown(path)) has"
@@ -183,7 +182,7 @@ extension DataLoss {
     case .bucket(.members): "changes of the member list"
     case .bucket(let bucket): "a part of bucket \(bucket.rawValue)"
     case .told(let text): text
-    case .passwords: "the passwords of users, which the WAL does not have"
+    case .passwords: "the passwords of users: they are empty, or libcrypt is needed to hash them"
     case .v2Keys: "keys of the v2 API that no usable snapshot has"
     case .database(let problem): "all rows: \(problem.title) (\(problem.id))"
     case .unprovenSource(let path):

@@ -1,0 +1,100 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import Findings
+internal import SchemaFormat
+
+/// Whether a restored member can have begun with the leases, users and roles of a backup.
+///
+/// These change without a new revision, so backups with the same rows can differ in them. On the
+/// wrong one, etcd refuses puts of the WAL that it had acknowledged.
+struct OriginBuckets {
+  private typealias Pairs = [[UInt8]: [UInt8]]
+
+  private static let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles]
+  private static let setting = Array(AuthKey.authEnabled.rawValue.utf8)
+
+  private let stored: [EtcdBucket: Pairs]
+
+  /// Reads the buckets of a backup.
+  init(_ backup: Witnesses) throws {
+    stored = Dictionary(
+      uniqueKeysWithValues: try Self.buckets.map {
+        ($0, Self.meaning(try backup.pairs(of: $0).pairs, in: $0))
+      }
+    )
+  }
+
+  /// Leaves out what changes without a request: the rest of a TTL, and the auth revision.
+  private static func meaning(_ pairs: Pairs, in bucket: EtcdBucket) -> Pairs {
+    if bucket == .auth { return pairs.filter { $0 == setting && $1 == [1] } }
+    return bucket == .lease ? pairs.mapValues { _ in [] } : pairs
+  }
+
+  /// Whether another backup has the same leases, users and roles.
+  func isSame(as other: OriginBuckets) -> Bool { stored == other.stored }
+
+  /// Returns whether they fit the requests in the member's WAL, and what is left of its database.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  func fits(_ member: Witnesses) throws -> Bool {
+    let log = try member.log()
+    var compared: Set<EtcdBucket> = []
+    for bucket in Self.buckets where try isComparable(bucket, of: member) {
+      let (pairs, isWhole) = try member.pairs(of: bucket)
+      let (own, theirs) = (Self.meaning(pairs, in: bucket), stored[bucket] ?? [:])
+      var different = Set(own.keys).union(isWhole ? theirs.keys : own.keys).filter {
+        own[$0] != theirs[$0]
+      }
+      // The deletion of a role changes the users that had it.
+      if bucket == .authUsers,
+        log.authChanges.contains(where: { $0.bucket == bucket && $0.name == nil })
+      {
+        different = different.filter { own[$0] == nil || theirs[$0] == nil }
+      }
+      guard different.isSubset(of: changedKeys(in: bucket, log)) else { return false }
+      if isWhole { compared.insert(bucket) }
+    }
+    return fitsLeases(of: log, areCompared: compared.contains(.lease))
+      && fitsAuth(of: log, isCompared: !compared.isDisjoint(with: [.authUsers, .authRoles]))
+  }
+
+  /// Whether a bucket of the member is undamaged, and the WAL has every entry that led to it.
+  private func isComparable(_ bucket: EtcdBucket, of member: Witnesses) throws -> Bool {
+    let hasError = member.report?.findings.contains {
+      $0.severity == .error && $0.place.bucket == bucket.rawValue
+    }
+    return try hasError != true && !member.isFar && !member.isRootSuspect()
+      && member.consistentIndex ?? .max <= member.log().runs.first?.upperBound ?? 0
+  }
+
+  private func changedKeys(in bucket: EtcdBucket, _ log: LogWitnesses) -> Set<[UInt8]> {
+    guard bucket == .lease else {
+      return Set(log.authChanges.filter { $0.bucket == bucket }.compactMap(\.name))
+    }
+    return Set((log.grants.map(\.lease) + revoked(in: log)).map(Self.key))
+  }
+
+  private func revoked(in log: LogWitnesses) -> [Int64] {
+    log.writes.filter { $0.kind == .revocation }.map(\.lease)
+  }
+
+  private static func key(ofLease id: Int64) -> [UInt8] {
+    (0..<8).reversed().map { UInt8(truncatingIfNeeded: id >> (8 * $0)) }
+  }
+
+  /// Whether the lease of each put exists, or the member is known to have lacked it, too.
+  private func fitsLeases(of log: LogWitnesses, areCompared: Bool) -> Bool {
+    let end = log.runs.first?.upperBound ?? 0
+    let used = Set(log.writes.lazy.filter { $0.kind == .put && $0.index <= end }.map(\.lease))
+    let unknown = used.subtracting(log.grants.map(\.lease) + [0])
+      .filter { stored[.lease]?[Self.key(ofLease: $0)] == nil }
+    return areCompared ? unknown.isDisjoint(with: revoked(in: log)) : unknown.isEmpty
+  }
+
+  /// Whether auth is on for the first login; if it is, only the member's own users prove the rest.
+  private func fitsAuth(of log: LogWitnesses, isCompared: Bool) -> Bool {
+    if stored[.auth]?.isEmpty == false { return isCompared }
+    guard let login = log.firstLoginIndex else { return true }
+    return log.authChanges.contains { $0.bucket == .auth && $0.index < login }
+  }
+}
