@@ -352,8 +352,9 @@ let package = Package(
       "DataDirRepair",
       formats + directory + [
         "DamageRecipes", "DataDirRepair", "FileImages", "PropertyTesting", "RepairAudit",
-        "RepairLaws", "Replay", "SystemIO",
-      ]
+        "LawCatalog", "RepairLaws", "Replay", "SystemIO",
+      ],
+      exclude: ["rare-cases.txt"]
     ),
     tests(
       "DataDirWriting",

@@ -53,7 +53,7 @@ struct `repair under damage` {
     try RepairLaws.alone(.varied, cases: 10).sample()
   }
 
-  @Test(arguments: RareCase.all)
+  @Test(arguments: try RareCase.sample())
   func `the laws hold in cases that a random run seldom draws`(rare: RareCase) {
     let failure = rare.law.search(seed: rare.seed, case: rare.number, shrinkRuns: 0)
     #expect(failure == nil)
