@@ -101,15 +101,18 @@ struct AfterRestoreTests {
     try restoreAndWrite()
     try abandon()
     let run = try desk.verify("m", "old", "abandoned.db")
-    #expect(run.lines.count { $0.hasPrefix("history ") } == 2, "\(run)")
-    #expect(run.lines.count { $0.contains(/^ +abandoned\d$/) } == 8, "\(run)")
+    #expect(run.output.split(separator: "\n").count { $0.hasPrefix("history ") } == 2, "\(run)")
+    #expect(
+      run.output.split(separator: "\n").count { $0.contains(/^ +abandoned\d$/) } == 8,
+      "\(run)"
+    )
   }
 
   @Test func `no plan starts two directories of one member`() throws {
     try desk.restore("early.db", as: "m")
     try abandon()
     try removeWAL()
-    let advice = try #require(try desk.verify("m", "old").lines.last)
+    let advice = try #require(try desk.verify("m", "old").output.split(separator: "\n").last)
     #expect(advice.contains("Never start the other directory") && !advice.contains("if stopped"))
   }
 }

@@ -82,7 +82,7 @@ package struct Kinship: Equatable, Sendable {
     } else if let shared = logs.shared ?? rows.shared {
       (kind, witness) = (.same, shared)
       sharedRevision = [rows.revision, logs.revision].compactMap { $0 }.max()
-      sharesLog = try !isForeign && (logs.shared != nil || Self.mayShareLog(one, other))
+      sharesLog = try !isForeign && Self.shareLog(one, other, by: logs.shared)
     }
     if !sharesLog, rows.conflict == nil {
       try noteRestore(of: one, from: other)
@@ -135,6 +135,19 @@ package struct Kinship: Equatable, Sendable {
       || other.revisionAtRestore()?.upperBound ?? 0 >= one.revision()
   }
 
+  /// Whether two sources of one history count their entries in the same log.
+  private static func shareLog(_ one: Witnesses, _ other: Witnesses, by witness: Witness?) throws
+    -> Bool
+  {
+    guard let witness else { return try mayShareLog(one, other) }
+    // A restored database also has the rows that the WAL from before the restore has made.
+    guard witness == .loggedRows, try !one.log().entries.isEmpty && !other.log().entries.isEmpty
+    else { return true }
+    return try [(one, other), (other, one)].allSatisfy {
+      try !$0.isSound() || canContinue($0, in: $1)
+    }
+  }
+
   /// Whether the indexes of two databases with the same rows can be those of one log.
   private static func mayShareLog(_ one: Witnesses, _ other: Witnesses) throws -> Bool {
     guard let first = one.consistentIndex, let second = other.consistentIndex else { return false }
@@ -171,9 +184,13 @@ package struct Kinship: Equatable, Sendable {
   private static func fitsWrites(_ database: Witnesses, of source: Witnesses) throws -> Bool {
     let (log, index) = (try source.log(), database.consistentIndex ?? 0)
     guard try database.isSound() else { return true }
-    guard !log.writes.contains(where: { $0.index <= index && $0.kind == .put }) else {
-      return false
-    }
+    return try !log.writes.contains { $0.index <= index && $0.kind == .put }
+      && canContinue(database, in: source)
+  }
+
+  /// Whether the entries of a source, applied to a database, can give the rows of that source.
+  private static func canContinue(_ database: Witnesses, in source: Witnesses) throws -> Bool {
+    let (log, index) = (try source.log(), database.consistentIndex ?? 0)
     guard let run = log.runs.first(where: { index < $0.upperBound && $0.lowerBound <= index + 1 })
     else { return true }
     let writes = log.writes.filter { $0.index > index && $0.index <= run.upperBound }

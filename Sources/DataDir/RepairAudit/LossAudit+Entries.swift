@@ -53,13 +53,17 @@ extension LossAudit {
     return [HashedLoss(.mayBeLost, .entries(result.lastIndex + 1...root))]
   }
 
-  /// The changes of leases, users and roles among some lost entries; what they revoked may be back.
+  /// The changes besides those of keys among some lost entries; what they revoked may be back.
   private func bucketChanges(in range: ClosedRange<UInt64>) throws -> [HashedLoss] {
     let log = try lineage.own.log()
     var buckets = log.authChanges.filter { range.contains($0.index) }.map(\.bucket)
     let leaseChanges =
       log.grants.map(\.index) + log.writes.filter { $0.kind == .revocation }.map(\.index)
     if leaseChanges.contains(where: range.contains) { buckets.append(.lease) }
+    for entry in own.parts?.wal?.keptEntries ?? [] where range.contains(entry.index) {
+      if entry.payload.kind == .confChange { buckets.append(.members) }
+      if entry.payload.kind == .alarm { buckets.append(.alarm) }
+    }
     return EtcdBucket.allCases.filter(buckets.contains).map { HashedLoss(.mayBeLost, .bucket($0)) }
   }
 
@@ -79,11 +83,18 @@ extension LossAudit {
     guard let end = own.parts?.wal?.lastValidIndex, result.consistentIndex > end,
       result.consistentIndex == lineage.own.consistentIndex,
       let last = try lineage.own.lastPut(), case let writes = try lineage.own.log().writes,
-      let made = writes.last(where: { $0.content == last.content })?.index, made < end,
-      end - made > result.revision - last.sum.main
+      let made = writes.last(where: { $0.content == last.content })?.index,
+      let first = writes.first(where: { $0.content == last.content })?.index, first < end
     else { return [] }
+    let lacksRows = made < end && end - made > result.revision - last.sum.main
+    // If the rows of these entries had to be added, their other changes may be missing.
+    let changes =
+      try lacksRows || result.revision > lineage.own.revision()
+      ? bucketChanges(in: first + 1...end) : []
+    guard lacksRows else { return changes }
     let keys = writes.filter { $0.index > made && $0.kind != .range && $0.kind != .revocation }
     return [HashedLoss(.mayBeLost, .entries(made + 1...end), keys: Set(keys.map(\.content.key)))]
+      + changes
   }
 
   /// Without a WAL, nothing tells whether later rows are of an unfinished commit, or the tree is old.
