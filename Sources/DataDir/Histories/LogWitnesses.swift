@@ -90,6 +90,8 @@ package struct LogWitnesses: Sendable {
     [(index: UInt64, term: UInt64, bucket: EtcdBucket, name: [UInt8]?)] = []
   /// Index of the first login, which a server logs only while auth is on; nil in a digest.
   private(set) var firstLoginIndex: UInt64?
+  /// The entries that `--force-new-cluster` has dropped; their writes count, with an unknown outcome.
+  package private(set) var droppedByForce: [ClosedRange<UInt64>] = []
   /// Ids of member and cluster.
   var metadata: MemberMetadata?
   /// Index of the snapshot with which a restore began the log; nil if none did.
@@ -118,7 +120,12 @@ package struct LogWitnesses: Sendable {
             valid.takeDamage()
             break
           }
-          valid.take(entry.index...entry.index, term: entry.term, ordinal: all.count)
+          valid.take(
+            entry.index...entry.index,
+            term: entry.term,
+            ordinal: all.count,
+            isConfChange: entry.type != .normal
+          )
           firstWrites.append(allWrites.count)
           all.append(take(entry, bytes.extracting(entry.data ?? 0..<0), into: &allWrites))
         case .state:
@@ -148,10 +155,11 @@ package struct LogWitnesses: Sendable {
         writes += allWrites[firstWrites[ordinals.lowerBound]..<firstWrites[ordinals.upperBound]]
       }
     }
-    ranges = ranges.filter { [self] in term(at: $0.index) == $0.term }
-    grants = grants.filter { [self] in term(at: $0.index) == $0.term }
-    alarms = alarms.filter { [self] in term(at: $0.index) == $0.term }
-    authChanges = authChanges.filter { [self] in term(at: $0.index) == $0.term }
+    for piece in valid.droppedByForce {
+      let (first, end) = (piece.ordinals.lowerBound, piece.ordinals.upperBound)
+      takeDropped(piece.indexes, allWrites[firstWrites[first]..<firstWrites[end]])
+    }
+    removeReplacedRequests()
     let first = min(valid.baseIndex, commit, .max - 1) + 1
     committed = first..<max(first, min(commit, .max - 1) + 1)
     // A leader never replaces its own entries, so a commit of its term commits those before a gap.
@@ -160,6 +168,38 @@ package struct LogWitnesses: Sendable {
       else { break }
       committed = run.lowerBound..<committed.upperBound
     }
+  }
+
+  /// Adds the writes of dropped entries, up to the first index that has another write now.
+  private mutating func takeDropped(
+    _ indexes: ClosedRange<UInt64>,
+    _ dropped: ArraySlice<WitnessWrite>
+  ) {
+    let place = writes.partitioningIndex { $0.index >= indexes.lowerBound }
+    let end = place < writes.count ? writes[place].index : .max
+    guard end > indexes.lowerBound, term(at: indexes.lowerBound) != nil else { return }
+    let kept = dropped.filter { $0.index < end && term(at: $0.index) != nil }.map {
+      WitnessWrite(
+        index: $0.index,
+        content: $0.content,
+        condition: $0.condition == .branching ? .branching : .unknown,
+        kind: $0.kind,
+        lease: $0.lease
+      )
+    }
+    writes.insert(contentsOf: kept, at: place)
+    droppedByForce = (droppedByForce + [indexes.lowerBound...min(indexes.upperBound, end - 1)])
+      .merged()
+  }
+
+  private mutating func removeReplacedRequests() {
+    let counts = { [self] (index: UInt64, own: UInt64) in
+      term(at: index) == own || droppedByForce.holds(index)
+    }
+    ranges = ranges.filter { counts($0.index, $0.term) }
+    grants = grants.filter { counts($0.index, $0.term) }
+    alarms = alarms.filter { counts($0.index, $0.term) }
+    authChanges = authChanges.filter { counts($0.index, $0.term) }
   }
 
   private mutating func take(_ entry: EntryView, _ data: RawSpan, into writes: inout [WitnessWrite])

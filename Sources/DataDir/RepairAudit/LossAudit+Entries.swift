@@ -13,6 +13,7 @@ extension LossAudit {
   /// Returns the losses of entries.
   func entryLosses(of result: RepairResult) throws -> [HashedLoss] {
     var losses = lostV2Keys(in: result)
+    if case .earlier(_, let index?) = result.claim { losses += try bucketChanges(after: index) }
     guard result.claim == .latest else { return losses }
     let reached = max(result.lastIndex, result.consistentIndex)
     // The last root may lie on a free page.
@@ -54,7 +55,7 @@ extension LossAudit {
   }
 
   /// The changes besides those of keys among some lost entries; what they revoked may be back.
-  private func bucketChanges(in range: ClosedRange<UInt64>) throws -> [HashedLoss] {
+  func bucketChanges(in range: ClosedRange<UInt64>) throws -> [HashedLoss] {
     let log = try lineage.own.log()
     var buckets = log.authChanges.filter { range.contains($0.index) }.map(\.bucket)
     let leaseChanges =
@@ -65,6 +66,20 @@ extension LossAudit {
       if entry.payload.kind == .alarm { buckets.append(.alarm) }
     }
     return EtcdBucket.allCases.filter(buckets.contains).map { HashedLoss(.mayBeLost, .bucket($0)) }
+  }
+
+  /// The changes of leases, users and roles that an earlier state gives up; they have no revision.
+  private func bucketChanges(after index: UInt64) throws -> [HashedLoss] {
+    let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles]
+    let all = buckets.map { HashedLoss(.mayBeLost, .bucket($0)) }
+    let last = ([own] + others).flatMap { $0.marks(isAlone: true) }.max() ?? 0
+    guard index < .max, own.parts?.wal?.isWhole == true,
+      try lineage.own.log().runs.contains(where: {
+        $0.lowerBound <= index + 1 && $0.upperBound >= last
+      })
+    else { return all }
+    let logged = try bucketChanges(in: index + 1 ... .max).map(\.subject)
+    return all.filter { logged.contains($0.subject) }
   }
 
   /// The rows that a stale branch page may hide, if the disk has lost writes and no WAL checks them.

@@ -74,6 +74,7 @@ package struct LossAudit: Sendable {
         }.count
       }
       if rows.isUnproven { found += try entriesOfSuspectRoot(after: result) }
+      found += try droppedEntries(in: result, rows)
       verdict.losses = try BucketAudit(result, rows).losses()
       found += try pendingEntries(of: result, after: verdict.losses)
       // Such a database is explained if it is taken for what the restore began with.
@@ -87,6 +88,7 @@ package struct LossAudit: Sendable {
         verdict.losses = [DataLoss(.lost, .history(before: result.compaction.scheduled))]
       }
     } else {
+      found += try droppedEntries(in: result, nil)
       verdict.losses = try unexplainedFindings(isUnchanged: true)
     }
     // Entries that are applied to such a database undo the restore, and so does any other database.
@@ -103,7 +105,7 @@ package struct LossAudit: Sendable {
     }
     let names = try keys(Set(found.flatMap(\.keys)), in: result)
     let named = found.map { DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] }) }
-    verdict.losses += named.filter { [known = verdict.losses] in !known.contains($0) }
+    for loss in named where !verdict.losses.contains(loss) { verdict.losses.append(loss) }
     let all = verdict.losses
     verdict.losses = DataLoss.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
     return verdict

@@ -26,6 +26,7 @@ extension ResultComparison {
       $1.votes == 0 && !$1.isOnFreePage || !own.contains($0.revision)
     }
     return Set(dropped.map(\.content.key) + guessed.map(\.0.content.key))
+      .union(try keysWithoutLastWrite().filter { newest[$0] == nil })
   }
 
   /// Returns the keys that some lost revisions have changed, if the unproven rows of sources are right.

@@ -56,6 +56,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
   }
 
   private func run(on report: inout TargetReport, _ early: EarlyReplay) throws -> FinishedReplay? {
+    if let finding = report.parts?.findingOfUnappliedDrop { report.addReplayed([finding]) }
     guard let parts = report.parts, parts.backend != nil, parts.wal?.segments.isEmpty == false
     else { return nil }
     report.addReplayed(try findingsOfFreePages(report))
@@ -78,6 +79,9 @@ package struct ReplayAudit<Runner: WorkRunner> {
     if replay.hasUnmadeTail, found.isEmpty { found = try findingsOfLaterRows(report) }
     // The differences from the log then say nothing about the pages.
     report.addReplayed(try findingOfUnrestored(report, beside: found).map { [$0] } ?? found)
+    if let index = replay.droppedIndex {
+      report.addReplayed([parts.findingOfAppliedDrop(at: index)])
+    }
     if let text = replay.unprovenText { report.addUnproven(text) }
     if replay.rows.proven > 0 { report.summaries.append((.cross, replay.provenText)) }
     return finished

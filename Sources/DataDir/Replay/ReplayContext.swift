@@ -24,7 +24,7 @@ package struct ApplyFlags: Equatable, Sendable {
 struct ReplayContext {
   let path: String
   let log: EntryLog
-  let survey: LogSurvey
+  var survey: LogSurvey
   let stored: StoredDatabase?
   let base: ReplayBase
   /// The v2 store to begin with; nil for an empty one.

@@ -101,8 +101,11 @@ package struct Replayer {
       progress: progress
     )
     context.showsContents = showsContents
+    let dropped = try context.followDroppedEntries()
     if case .database = base, let database = stored.database {
-      return (try context.replayLater(than: database, early), nil)
+      var report = try context.replayLater(than: database, early)
+      report.droppedIndex = dropped
+      return (report, nil)
     }
     var replay = try context.replayFollowingDatabase(early)
     if let untraced = replay.report.untraced, let database = stored.database {
@@ -113,6 +116,7 @@ package struct Replayer {
       return (report, nil)
     }
     var report = replay.report
+    report.droppedIndex = dropped
     report.differences = try context.differences(of: &replay)
     if let database = stored.database, report.rows.different > 0, !report.endsBeforeDatabase,
       report.drift > 0 || report.rows.proven == 0, survey.reachesBack, verified != nil
@@ -196,6 +200,7 @@ package struct Replayer {
       progress: progress
     )
     if stored == nil { context.flags = flags }
+    try context.followDroppedEntries()
     context.knownAssumptions = replay?.assumptions.withoutDroppedRanges
     var found = try context.replayFollowingDatabase()
     if !found.report.refusedWrites.isEmpty {

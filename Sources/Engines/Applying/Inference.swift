@@ -28,6 +28,8 @@ struct Inference {
   private(set) var startCount = 0
   /// The lowest minor version that the cluster has had.
   private(set) var oldestMinor: Int
+  /// The consistent index with which the replay has begun.
+  var baseIndex: UInt64 = 0
   /// Leases that a put has found before the entry that grants them.
   var earlyLeases: Set<Int64> = []
   /// The leases with negative ids that requests have named.

@@ -49,7 +49,10 @@ extension StateMachine {
     case .normal where data.isEmpty: break
     case .normal:
       try applyNormal(data, isNew: isNew, isAnswered, &applied)
-    case .confChange, .confChangeV2: try applyConfChange(entry, data, isNew: isNew, &applied)
+    case .confChange, .confChangeV2:
+      // In a replay, `--force-new-cluster` can have given it the index of an applied entry.
+      let isForced = entry.index > inference?.baseIndex ?? .max
+      try applyConfChange(entry, data, isNew: isNew || isForced, &applied)
     default: throw .undecodable("an entry of type \(entry.type.rawValue)")
     }
     if isNew { consistentIndex.finishApplying() }

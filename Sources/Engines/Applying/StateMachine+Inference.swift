@@ -29,6 +29,7 @@ extension StateMachine {
   /// Hands the decisions to an arbiter.
   func beginInference(by arbiter: any Arbiter) {
     inference = Inference(arbiter, rules, alarms)
+    inference?.baseIndex = consistentIndex.position.index
     inference?.learnerCountMax = cluster.rules.learnerCountMax
     if let version = cluster.version { inference?.clusterVersionChanged(to: version) }
     auth.deferRoles()

@@ -88,7 +88,11 @@ extension DirectoryParts {
         members[member.id] = member
       } catch { continue }
     }
-    return members
+    // A forced removal at the index of an applied entry changes only the ConfState.
+    guard let first = wal?.entries.droppedByForce.last?.firstIndex, let state = backend?.confState,
+      first <= backend?.consistentIndex ?? 0, state.voters.contains(wal?.metadata?.nodeID ?? 0)
+    else { return members }
+    return members.filter { (state.voters + state.learners).contains($0.key) }
   }
 
   /// Members after the entries that follow the snapshot are applied, and the member whose directory

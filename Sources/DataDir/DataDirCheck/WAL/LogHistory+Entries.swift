@@ -20,7 +20,12 @@ extension LogHistory {
     }
     isAfterDamage = false
     let ordinal = entryCount + run.ordinal
-    switch report.entries.take(run.firstIndex...run.lastIndex, term: run.term, ordinal: ordinal) {
+    switch report.entries.take(
+      run.firstIndex...run.lastIndex,
+      term: run.term,
+      ordinal: ordinal,
+      isConfChange: run.beginsWithConfChange
+    ) {
     case .follow, .none: break
     case .replace(let index):
       report.hasOverwrites = true

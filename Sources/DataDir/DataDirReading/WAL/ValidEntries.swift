@@ -41,6 +41,11 @@ package struct ValidEntries: Equatable, Sendable {
     package var firstIndex: UInt64
     /// Positions among all entry records of the log.
     package var ordinals: Range<Int>
+
+    /// Indexes of the entries.
+    package var indexes: ClosedRange<UInt64> {
+      firstIndex...firstIndex + UInt64(ordinals.count - 1)
+    }
   }
 
   /// Entries without a gap.
@@ -74,6 +79,9 @@ package struct ValidEntries: Equatable, Sendable {
   ///
   /// It is that of the last entry written, valid or not, or of a snapshot beyond it.
   package private(set) var writtenIndex: UInt64?
+
+  /// The entries that `--force-new-cluster` has replaced, although the member may have applied them.
+  package private(set) var droppedByForce: [Piece] = []
 
   /// Creates the entries of an empty log.
   package init() {}
@@ -123,6 +131,15 @@ package struct ValidEntries: Equatable, Sendable {
     return entries
   }
 
+  /// Lets the first entries of a dropped piece count, before those that have their indexes now.
+  package mutating func restore(_ count: Int, of piece: Piece) {
+    guard
+      let place = pieces.firstIndex(where: { $0.ordinals.lowerBound > piece.ordinals.lowerBound })
+    else { return }
+    let kept = Piece(firstIndex: piece.firstIndex, ordinals: piece.ordinals.prefix(count))
+    parts[partPosition].pieces.insert(kept, at: place)
+  }
+
   /// Returns the term of the entry before an index, if that is the last one written.
   package func term(before index: UInt64) -> UInt64? {
     guard let last = parts.last, last.lastIndex == index &- 1 else { return nil }
@@ -135,13 +152,15 @@ package struct ValidEntries: Equatable, Sendable {
   ///   - indexes: Their indexes.
   ///   - term: Their term.
   ///   - ordinal: Position of the first among all entry records of the log.
+  ///   - isConfChange: Whether the first is a membership change.
   /// - Returns: What they did to the entries before.
   /// - Complexity: O(1), amortized
   @discardableResult
   package mutating func take(
     _ indexes: ClosedRange<UInt64>,
     term: UInt64,
-    ordinal: Int
+    ordinal: Int,
+    isConfChange: Bool = false
   ) -> Effect {
     let ignored = max(snapshotIndex, parts.last?.baseIndex ?? 0)
     // Nothing can follow the greatest number, so no log gets that far.
@@ -165,6 +184,10 @@ package struct ValidEntries: Equatable, Sendable {
       append(piece, term)
       choosePart()
       return .begin
+    }
+    // A new leader begins its term with an empty entry instead.
+    if isConfChange, first > commit, let part = parts.last, part.term(at: first) ?? .max <= term {
+      droppedByForce += part.pieces(from: first)
     }
     if first <= last { parts[parts.count - 1].removeEntries(from: first) }
     append(piece, term)
@@ -225,6 +248,17 @@ extension ValidEntries.Part {
   fileprivate func term(at index: UInt64) -> UInt64? {
     guard index > baseIndex, index <= lastIndex else { return nil }
     return termRuns.last { $0.firstIndex <= index }?.term
+  }
+
+  /// Returns the places of the entries from an index on.
+  fileprivate func pieces(from index: UInt64) -> [ValidEntries.Piece] {
+    pieces.reversed().prefix { $0.indexes.upperBound >= index }.reversed().map { piece in
+      let first = max(piece.firstIndex, index)
+      return .init(
+        firstIndex: first,
+        ordinals: piece.ordinals.dropFirst(Int(first - piece.firstIndex))
+      )
+    }
   }
 
   /// Returns the part that begins after an index, with the entries that were written last.

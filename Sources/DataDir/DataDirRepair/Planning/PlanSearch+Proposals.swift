@@ -228,7 +228,10 @@ extension PlanSearch {
       let edits = isOwn ? deletions + (changesMembers ? [] : memberEdits(report)) : []
       plan.edits = edits.map(\.0)
       steps += edits.map(\.1) + logSteps
-      if changesMembers || database.isJoined {
+      let hasStaleMember =
+        parts.wal?.entries.droppedByForce.isEmpty == false
+        && database.facts?.pairs(.members).count ?? 0 > log.membership.members.count
+      if changesMembers || database.isJoined || hasStaleMember {
         plan.edits.append(.replaceMembers(log.membership, hasConfState: report.release != .v3_4))
         plan.mustMatchOthers = changesMembers && log.membership.members.count > 1
       }

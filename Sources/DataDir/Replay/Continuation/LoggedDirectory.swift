@@ -83,6 +83,10 @@ struct LoggedDirectory {
     if survey.baseIndex > consistentIndex {
       return "the WAL lacks entries \(consistentIndex + 1) to \(survey.baseIndex)"
     }
+    if let piece = survey.entries.droppedByForce.first(where: { $0.firstIndex > consistentIndex }) {
+      return
+        "--force-new-cluster has dropped entry \(piece.firstIndex), which may have been acknowledged"
+    }
     switch survey.ending {
     case .log: break
     case .damage(let place, let observed), .gap(let place, let observed):

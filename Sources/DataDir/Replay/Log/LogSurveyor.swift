@@ -107,7 +107,12 @@ struct LogSurveyor {
 
   private mutating func take(_ entry: EntryView, at place: LogPlace) {
     let last = survey.entries.writtenIndex
-    switch survey.entries.take(entry.index...entry.index, term: entry.term, ordinal: ordinal) {
+    switch survey.entries.take(
+      entry.index...entry.index,
+      term: entry.term,
+      ordinal: ordinal,
+      isConfChange: entry.type != .normal
+    ) {
     case .none: break
     case .begin:
       if let damage {

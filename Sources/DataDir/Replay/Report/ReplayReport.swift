@@ -61,6 +61,8 @@ package struct ReplayReport: Sendable {
   package var refusedWrites: [UInt64] = []
   /// Entries that count as applied and have left no trace, if the log begins later.
   var lostWrites: [LostWrite] = []
+  /// The first entry that the database has applied, and that `--force-new-cluster` has dropped.
+  var droppedIndex: UInt64?
   /// Whether a restore has made the log, and no row is from one of its entries.
   var isRestoreUnused = false
   /// Whether rows that no entry writes follow the last one that seems to be from the log.
