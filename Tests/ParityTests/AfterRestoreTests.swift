@@ -108,6 +108,18 @@ struct AfterRestoreTests {
     )
   }
 
+  @Test func `the keys of a history include those that only its WAL has`() throws {
+    try restoreAndWrite()
+    try abandon()
+    let early = try Data(contentsOf: URL(filePath: desk.path("early.db")))
+    try desk.damage("old") { $0 = Array(early.dropLast(32)) }
+    let run = try desk.verify("m", "old")
+    #expect(
+      run.output.split(separator: "\n").count { $0.contains(/^ +abandoned\d$/) } == 8,
+      "\(run)"
+    )
+  }
+
   @Test func `no plan starts two directories of one member`() throws {
     try desk.restore("early.db", as: "m")
     try abandon()

@@ -13,7 +13,7 @@ struct ForcedAfterKillTests {
 
   init() throws { scratch = try Scratch() }
 
-  private func forced(_ release: Release) throws -> PeerCluster {
+  private func forced(_ release: Release, writesLater: Bool = true) throws -> PeerCluster {
     let cluster = PeerCluster(release, in: scratch.path, names: ["m1", "m2"])
     try cluster.start(0, 1)
     // The cluster version is the last entry that the members write by themselves.
@@ -22,7 +22,7 @@ struct ForcedAfterKillTests {
     try waitForDatabase(with: "acknowledged")
     cluster.kill()
     try start(cluster, ["--force-new-cluster"])
-    try cluster.control(0, "put", "later", "value")
+    if writesLater { try cluster.control(0, "put", "later", "value") }
     try cluster.control(0, "snapshot", "save", scratch.path("later.db"))
     return cluster
   }
@@ -61,13 +61,26 @@ struct ForcedAfterKillTests {
       )
       cluster.kill()
     }
+    let earlier = try Tool.assay(
+      "repair",
+      scratch.path("sound"),
+      "--revision",
+      "2",
+      "--accept-loss",
+      "--output",
+      scratch.path("earlier")
+    )
+    try #require(earlier.status == 1, "\(earlier)")
+    try cluster.run("rm -r m1 && mv earlier m1")
+    try start(cluster)
+    #expect(try cluster.keys(0) == ["dropped"])
     let plan = try Tool.assay("repair", scratch.path("broken"))
     #expect(plan.status == 4 && plan.output.contains(/LOSES.*\n +dropped\n/), "\(plan)")
   }
 
   @Test(arguments: [false, true])
   func `a member that joins gets the write only after a restore`(restores: Bool) throws {
-    let cluster = try forced(.v3_5)
+    let cluster = try forced(.v3_5, writesLater: false)
     if restores {
       cluster.kill()
       let url = cluster.members[0].peerURL
@@ -81,6 +94,10 @@ struct ForcedAfterKillTests {
     try cluster.control(0, "member", "add", "m2", "--peer-urls", cluster.members[1].peerURL)
     try cluster.start(1, options: Self.quick + ["--initial-cluster-state", "existing"])
     try cluster.waitForLeader(1)
-    #expect(try cluster.keys(1) == (restores ? ["dropped", "later"] : ["later"]))
+    #expect(try cluster.keys(1) == (restores ? ["dropped"] : []))
+    try cluster.control(1, "defrag")
+    cluster.kill()
+    let run = try Tool.assay("verify", scratch.path("m1"), scratch.path("m2"))
+    #expect(run.status == (restores ? 0 : 4), "\(run)")
   }
 }

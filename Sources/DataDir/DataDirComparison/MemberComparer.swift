@@ -47,6 +47,7 @@ package struct MemberComparer {
     }
     try compareRows(&state)
     state.checkRevisions()
+    try state.checkDroppedWrites()
     try compareBuckets(&state)
     try state.compareHistories()
     state.checkLogsAlone()

@@ -224,7 +224,12 @@ package final class Witnesses: Sendable {
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func name(of row: WitnessRow) throws -> [UInt8] {
-    try pair(of: row)?.key ?? Array(("#" + hexadecimal(row.content.key, digits: 16)).utf8)
+    try pair(of: row)?.key ?? Self.name(ofHash: row.content.key)
+  }
+
+  /// Returns what stands for a key of which only the hash is known.
+  package static func name(ofHash hash: UInt64) -> [UInt8] {
+    Array(("#" + hexadecimal(hash, digits: 16)).utf8)
   }
 
   /// Returns the encoded values of all rows in the leaf of one row.

@@ -22,7 +22,7 @@ extension LossAudit {
       }
       guard isPending || isReplayed else { return [] }
       let isFollowed =
-        !isPending && result.claim == .latest
+        !isPending
         && own.parts?.backend?.consistentIndex ?? 0 >= range.lowerBound
       let buckets = try bucketChanges(in: range).filter { loss in
         guard case .bucket(let bucket) = loss.subject, bucket != .members else { return false }

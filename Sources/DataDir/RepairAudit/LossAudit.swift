@@ -244,7 +244,10 @@ package struct LossAudit: Sendable {
       else { return nil }
       let keys: [UInt64] =
         switch relative.kinship.witness {
-        case .otherEntry(let index): log.writes.filter { $0.index >= index }.map(\.content.key)
+        case .otherEntry(let index):
+          log.writes.filter { $0.index >= index && !log.droppedByForce.holds($0.index) }.map(
+            \.content.key
+          )
         case _:
           try source.rows().rows.filter { $0.sum.main > relative.lastRevision }.map(\.content.key)
         }

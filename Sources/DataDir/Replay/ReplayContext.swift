@@ -33,7 +33,7 @@ struct ReplayContext {
   /// entry.
   var verified: DirectoryParts?
   /// Index of the last entry to apply.
-  let lastIndex: UInt64
+  var lastIndex: UInt64
   let files: any FileSystem
   let runner: any WorkRunner
   let progress: any ProgressSink
@@ -116,5 +116,33 @@ struct ReplayContext {
   /// Only 3.4 leaves a database with members and without a consistent index.
   private var isOld: Bool {
     stored?.consistentIndex == 0 && stored?.buckets[.members]?.isEmpty == false
+  }
+}
+
+extension ReplayContext {
+  /// Describes a replay of a whole log from the best state that a search finds.
+  ///
+  /// - Throws: ``ReplayError`` if there is none; `FileError`.
+  init(
+    path: String,
+    _ log: EntryLog,
+    _ search: BaseSearch,
+    stored: StoredDatabase?,
+    runner: any WorkRunner = SerialRunner(),
+    progress: any ProgressSink
+  ) throws {
+    let base = try search.choose(path: path)
+    self.init(
+      path: path,
+      log: log,
+      survey: search.survey,
+      stored: stored,
+      base: base,
+      snapshot: try search.snapshot(for: base),
+      lastIndex: .max,
+      files: search.files,
+      runner: runner,
+      progress: progress
+    )
   }
 }

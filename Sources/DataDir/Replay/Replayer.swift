@@ -86,23 +86,18 @@ package struct Replayer {
     let survey = try known ?? log.survey(progress: progress)
     let stored = try storedDatabase(layout)
     let search = BaseSearch(files: files, layout: layout, survey: survey)
-    let base = try search.choose(path: path)
-    var context = ReplayContext(
+    var context = try ReplayContext(
       path: path,
-      log: log,
-      survey: survey,
+      log,
+      search,
       stored: stored.database,
-      base: base,
-      snapshot: try search.snapshot(for: base),
-      verified: verified,
-      lastIndex: .max,
-      files: files,
       runner: runner,
       progress: progress
     )
+    context.verified = verified
     context.showsContents = showsContents
     let dropped = try context.followDroppedEntries()
-    if case .database = base, let database = stored.database {
+    if case .database = context.base, let database = stored.database {
       var report = try context.replayLater(than: database, early)
       report.droppedIndex = dropped
       return (report, nil)
@@ -184,21 +179,15 @@ package struct Replayer {
     let survey = try log.survey(progress: progress)
     let stored = try storedDatabase(layout).database
     let search = BaseSearch(files: files, layout: layout, survey: survey, usesOwnDatabase: false)
-    let base = try search.choose(path: path)
-    let applied = min(stored?.consistentIndex ?? 0, survey.lastIndex)
-    var context = ReplayContext(
+    var context = try ReplayContext(
       path: path,
-      log: log,
-      survey: survey,
+      log,
+      search,
       stored: stored,
-      base: base,
-      snapshot: try search.snapshot(for: base),
-      verified: nil,
-      lastIndex: max(survey.commit, applied),
-      files: files,
       runner: runner,
       progress: progress
     )
+    context.lastIndex = max(survey.commit, min(stored?.consistentIndex ?? 0, survey.lastIndex))
     if stored == nil { context.flags = flags }
     try context.followDroppedEntries()
     context.knownAssumptions = replay?.assumptions.withoutDroppedRanges

@@ -25,12 +25,18 @@ extension Comparison {
     guard groups.count > 1, !grouping.places.isEmpty else { return }
     for group in groups {
       let members = group.map { self.members[$0] }
+      let others = groups.filter { $0 != group }
+      let ownKeys = try keys(onlyIn: group, besides: others).map {
+        Set(try $0 + unappliedKeys(of: group, besides: others)).sorted {
+          $0.lexicographicallyPrecedes($1)
+        }
+      }
       report.histories.append(
         MembersReport.History(
           paths: members.map(\.path),
           lastIndex: members.map { max($0.lastEntry.index, $0.appliedIndex) }.max() ?? 0,
           revision: newestDatabase(of: group)?.database?.revision,
-          ownKeys: try keys(onlyIn: group, besides: groups.filter { $0 != group })
+          ownKeys: ownKeys
         )
       )
     }
@@ -73,6 +79,29 @@ extension Comparison {
     }
     return try rows.values.ordered { $0.revision < $1.revision }.map(own.name)
       .sorted { $0.lexicographicallyPrecedes($1) }
+  }
+
+  /// The keys of the entries that only one group has, and that none of its databases has applied.
+  ///
+  /// A killed member has acknowledged such writes, and applies them again when it starts.
+  private func unappliedKeys(of group: [Int], besides others: [[Int]]) throws -> [[UInt8]] {
+    let (source, applied) = (
+      members[group[0]].witnesses, newestDatabase(of: group)?.appliedIndex ?? 0
+    )
+    let foreign = Set(
+      try others.joined().flatMap { try members[$0].witnesses.log().entries.map(\.hash) }
+    )
+    let log = try source.log()
+    let own = Set(
+      log.entries.filter { $0.index > applied && !foreign.contains($0.hash) }.map(\.index)
+    )
+    let writes = log.writes.filter {
+      own.contains($0.index) && $0.kind != .range && $0.kind != .revocation
+    }
+    let hashes = Set(writes.map(\.content.key))
+    let names =
+      source.report?.origin?.isConnected == false ? [:] : try Lineage(source, []).keys(hashes)
+    return hashes.map { names[$0] ?? Witnesses.name(ofHash: $0) }
   }
 
   /// Notes that a directory holds another history than the rest of the cluster.

@@ -1,6 +1,7 @@
 internal import DataDirCheck
 internal import EtcdMessages
 internal import Findings
+internal import Histories
 internal import SchemaFormat
 
 /// Checks that the revisions of two databases fit the entries between them.
@@ -28,6 +29,38 @@ extension Comparison {
         observed: "revision \(revision) after entry \(members[place].appliedIndex)",
         expected: "\(expected), calculated from \(members[other].path)"
       )
+    }
+  }
+
+  /// Reports members that have joined from a WAL from which `--force-new-cluster` has dropped a write.
+  ///
+  /// Until the next write, no row differs, and the revisions are within the slack.
+  mutating func checkDroppedWrites() throws {
+    let sound = grouping.places.filter { faults[$0] == nil && members[$0].hasSoundDatabase }
+    for forced in sound.map({ members[$0] }) {
+      guard let revision = forced.database?.revision,
+        forced.witnesses.report?.findings.contains(where: {
+          $0.problem == .overwrittenByForce && $0.severity == .warning
+        }) == true
+      else { continue }
+      for place in sound where faults[place] == nil && grouping.standings[place].isMember {
+        let (applied, log) = (members[place].appliedIndex, try members[place].witnesses.log())
+        guard let own = members[place].database?.revision, own < revision,
+          log.runs.contains(where: {
+            $0.lowerBound <= applied && $0.upperBound >= forced.appliedIndex
+          }),
+          !log.writes.contains(where: { $0.index > applied && $0.index <= forced.appliedIndex })
+        else { continue }
+        faults[place] = "it lacks a write that --force-new-cluster has dropped"
+        addRival(place)
+        add(
+          .revisionsDiffer,
+          place,
+          index: forced.appliedIndex,
+          observed: "revision \(own) after entry \(forced.appliedIndex)",
+          expected: "revision \(revision), as in \(forced.path)"
+        )
+      }
     }
   }
 

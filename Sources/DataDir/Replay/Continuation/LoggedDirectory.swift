@@ -18,6 +18,8 @@ struct LoggedDirectory {
   let log: EntryLog?
   /// Which entries of the log are valid.
   private(set) var survey: LogSurvey
+  /// Up to this index, the database has shown which dropped entries were applied.
+  private var decidedIndex: UInt64 = 0
   private let layout: DataDirLayout
   private let files: any FileSystem
   private let progress: any ProgressSink
@@ -48,6 +50,16 @@ struct LoggedDirectory {
     self.layout = layout
     self.files = files
     self.progress = progress
+    guard let log, !survey.entries.droppedByForce.isEmpty, let stored = try ownDatabase() else {
+      return
+    }
+    do {
+      var context = try ReplayContext(path: path, log, search, stored: stored, progress: progress)
+      try context.followDroppedEntries()
+      (survey, decidedIndex) = (context.survey, stored.consistentIndex)
+    } catch is ReplayError {
+      // Then `missing(after:)` names these entries.
+    }
   }
 
   private var search: BaseSearch { BaseSearch(files: files, layout: layout, survey: survey) }
@@ -83,7 +95,9 @@ struct LoggedDirectory {
     if survey.baseIndex > consistentIndex {
       return "the WAL lacks entries \(consistentIndex + 1) to \(survey.baseIndex)"
     }
-    if let piece = survey.entries.droppedByForce.first(where: { $0.firstIndex > consistentIndex }) {
+    if let piece = survey.entries.droppedByForce.first(where: {
+      $0.firstIndex > max(consistentIndex, decidedIndex)
+    }) {
       return
         "--force-new-cluster has dropped entry \(piece.firstIndex), which may have been acknowledged"
     }
