@@ -22,6 +22,18 @@ struct DamagedAuthTests {
     try desk.damage("m") { $0.replace(Array(text.utf8), with: Array(other.utf8)) }
   }
 
+  @Test func `a damaged role of root is an error, and after the repair root can get it again`()
+    throws
+  {
+    try damage("\u{1a}\u{4}root", into: "\u{1a}\u{4}rnot")
+    #expect(try desk.verify("m").status == 4 && desk.repair("m").status == 4)
+    try #require(try desk.repair("m", acceptsLoss: true).status == 1)
+    let server = try desk.start("new")
+    try server.control("user", "grant-role", "root", "root")
+    try server.control("auth", "enable")
+    #expect(try server.control("get", "key", user: "root:x") == "key\nvalue\n")
+  }
+
   @Test func `a repair that loses root turns auth off, but only if that loss is accepted`() throws {
     try damage("root\n\u{4}root", into: "root\0\u{4}root")
     let repair = ["repair", desk.path("m"), "--output", desk.path("new")]

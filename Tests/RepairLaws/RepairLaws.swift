@@ -209,7 +209,8 @@ package enum RepairLaws {
       }
       guard let before else { return }
       // If nothing of the member is left, the operator must choose between two histories.
-      if after == nil, !trial.canBeRead, trial.sources.contains(where: { $0.kinship == .fork }),
+      if after == nil, !trial.canBeRead,
+        trial.sources.contains(where: { [.fork, .twin].contains($0.kinship) }),
         trial.sources.contains(where: { $0.kinship == .own })
       {
         return

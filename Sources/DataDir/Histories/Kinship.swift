@@ -302,6 +302,17 @@ package struct Kinship: Equatable, Sendable {
     return wrong.count > 1
   }
 
+  /// Whether a member without a WAL and another source have values that no flipped bit explains.
+  private static func isOtherWrite(_ rows: (source: Witnesses, row: WitnessRow)...) throws -> Bool {
+    guard rows.allSatisfy({ !$0.row.overflows && !$0.source.isFar }),
+      try rows.contains(where: {
+        try $0.source.layout.kind == .dataDir && $0.source.log().entries.isEmpty
+      })
+    else { return false }
+    let values = try rows.map { try $0.source.pair(of: $0.row)?.value ?? [] }
+    return zip(values[0], values[1]).count { $0 != $1 && $0 != 0 && $1 != 0 } > 1
+  }
+
   /// Compares the rows that two databases have at the same revisions.
   ///
   /// Pages have no checksums, so a difference may be damage. That hits few rows, keeps their size,
@@ -325,7 +336,7 @@ package struct Kinship: Equatable, Sendable {
       pairs.isEmpty ? [] : Set(try source.log().writes.lazy.map(\.content))
     }
     let (areSound, all) = (try one.isSound() && other.isSound(), try [one.rows(), other.rows()])
-    let fork = pairs.indices.first { place in
+    let fork = try pairs.indices.first { place in
       let (left, right, before, _) = pairs[place]
       let isNear =
         left.content.key == right.content.key || left.content.value == right.content.value
@@ -338,6 +349,9 @@ package struct Kinship: Equatable, Sendable {
         row.isReached || rows.copies(at: row.revision).count == 1
       }
       let count = pairs.count - place
+      if areSound, before == sameCount, try isOtherWrite((one, left), (other, right)) {
+        return true
+      }
       return areProven
         || !isLikeDamage && (areSound || areOnly && !isNear)
         || count >= 3 && count > sameCount - before

@@ -229,7 +229,10 @@ extension Lineage.Relative {
   /// - Throws: `FileError` if the WAL of the member cannot be read.
   package func mayGoOn(after revision: Int64, of own: Witnesses) throws -> Bool {
     // A backup with a higher revision than a healthy member has writes that the member lacks.
-    if use == .origin(isProven: false), own.report?.verdict != .errors {
+    // So may one beside a WAL without any put, which cannot show that the backup is abandoned.
+    if use == .origin(isProven: false),
+      try own.report?.verdict != .errors || !own.log().writes.contains(where: { $0.kind == .put })
+    {
       return source.report?.facts.revision ?? 0 > revision
     }
     guard case .rows(let last) = use else { return use == .unproven }
@@ -239,6 +242,16 @@ extension Lineage.Relative {
     // Otherwise it would have a row of the member's WAL.
     return try kinship.sharesLog || kinship.hasWeakMatch || source.compactRevision > last
       || !own.log().writes.contains { $0.kind == .put }
+  }
+
+  /// Returns whether it may be a later backup of a sound member that has changed no key since.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func mayHaveLaterBuckets(than own: Witnesses) throws -> Bool {
+    try use == .origin(isProven: false) && kinship.hasWeakMatch && own.report?.verdict != .errors
+      && source.revision() == own.revision()
+      && source.consistentIndex ?? 0 > own.log().runs.last?.upperBound ?? .max
+      && !OriginBuckets(source).fits(own)
   }
 
   /// Why not all of it can be used, as a clause; nil if it can.

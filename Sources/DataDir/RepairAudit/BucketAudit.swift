@@ -32,8 +32,23 @@ struct BucketAudit {
         + (rows.isUnproven ? [DataLoss(.mayBeLost, .bucket(.members))] : [])
         + (isOfRows && !rows.isUnproven ? [try lostMembers()].compactMap { $0 } : [])
     }
+    if try mayBeFromBeforeRestore(), let index = own.consistentIndex, index < result.consistentIndex
+    {
+      let different = try (buckets + [.alarm, .members]).filter {
+        try own.pairs(of: $0).pairs != result.buckets[$0] ?? [:]
+      }
+      return different.map { DataLoss(.mayBeLost, .bucket($0)) }
+        + [DataLoss(.mayBeLost, .entries(index + 1...result.consistentIndex))]
+    }
     return try (buckets + (result.claim == .latest ? [.alarm] : [])).compactMap(loss)
       + [try lostPasswords(), try lostMembers(), try clearedAlarms()].compactMap { $0 }
+  }
+
+  /// Whether another database replaces a sound one, and only its index says that it is the later.
+  private func mayBeFromBeforeRestore() throws -> Bool {
+    try result.claim == .latest && result.isAlone && rows.original ?? 0 > 0
+      && own.log().entries.isEmpty
+      && own.isSound() && result.revision == own.revision()
   }
 
   /// An earlier state has no alarms.

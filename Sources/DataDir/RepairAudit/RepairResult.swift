@@ -108,8 +108,11 @@ extension RepairResult {
     set { buckets[.auth]?[Array(AuthKey.authEnabled.rawValue.utf8)] = [newValue ? 1 : 0] }
   }
 
-  /// Whether the user `root` exists.
-  package var hasRootUser: Bool { buckets[.authUsers]?[Array(AuthKey.rootName.utf8)] != nil }
+  /// Whether the user `root` exists, and has the role `root`.
+  package var hasRootUser: Bool {
+    let row = buckets[.authUsers]?[Array(AuthKey.rootName.utf8)]
+    return row.flatMap { AuthUser(ifValid: $0) }?.roles.contains(AuthKey.rootName) == true
+  }
 
   /// Returns those of its keys that were not written for the longest time, in key order.
   ///

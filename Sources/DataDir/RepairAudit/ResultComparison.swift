@@ -118,6 +118,10 @@ struct ResultComparison {
     {
       let before = (sources, support, differences)
       try compare(HistorySource(older))
+      // Both trees can lead to the same page, which has only one vote.
+      for place in support.indices {
+        support[place].votes = max(before.1[place].votes, min(support[place].votes, 1))
+      }
       if original == nil { (sources, support, differences) = before }
       if lineage.own.damage.hasOldLeaf { original = nil }
     }

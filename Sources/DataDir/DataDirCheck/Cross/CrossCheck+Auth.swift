@@ -18,8 +18,14 @@ extension CrossCheck {
     guard isEnabled(backend) else { return }
     let root = users.first { $0.user.name == Array(AuthKey.rootName.utf8) }?.user
     if root?.roles.contains(AuthKey.rootName) != true, backend.isWhole {
+      // A role with nearly that name, which does not exist, is what damage leaves.
+      let name = AuthKey.rootName.utf8
+      let isDamaged = (root?.roles ?? []).map(\.nameBytes).contains { role in
+        role.count == name.count && zip(role, name).count { $0 != $1 } == 1
+          && !backend.pairs(.authRoles).contains { $0.key == role }
+      }
       add(
-        .authReference,
+        isDamaged ? .authMalformed : .authReference,
         at: Place(file: backend.file, bucket: "authUsers", key: Place.Key(AuthKey.rootName)),
         observed: root == nil ? "no user root" : "user root without the role root",
         expected: "user root with the role root, because authentication is on",
