@@ -51,7 +51,12 @@ struct ReplayContext {
   var endsWithDatabase: Bool { verified != nil }
 
   /// The most common release that writes such a database.
-  var rules: ApplyRules { isOld ? .common(minor: 4) : .common(in: stored?.schema, survey) }
+  ///
+  /// The WAL decides only without a database: beside one, a replay begins before the WAL is surveyed.
+  var rules: ApplyRules {
+    guard let stored else { return .common(in: nil, survey) }
+    return .common(minor: isOld ? 4 : stored.schema?.minor ?? 5)
+  }
 
   /// Applies the log with other outcomes of the entries in doubt, until the rows match.
   ///
