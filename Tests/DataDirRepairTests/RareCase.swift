@@ -11,7 +11,7 @@ struct RareCase: CustomTestStringConvertible, Sendable {
   let seed: UInt64
   let number: Int
 
-  /// Reads a line with the two words of a law's name, a seed, a case and a description.
+  /// Parses a line of the form `SUITE LAW SEED CASE DESCRIPTION`.
   private init(_ line: Substring) throws {
     let words = line.split(separator: " ")
     let name = words.prefix(2).joined(separator: " ")

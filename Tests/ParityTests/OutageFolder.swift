@@ -2,7 +2,7 @@ import Foundation
 import Testing
 import ToolDriver
 
-/// A folder in which lone members of real etcd are started, backed up, restored and damaged.
+/// A temporary directory for tests that start, restore and damage single-member etcd clusters.
 struct OutageFolder {
   private let scratch: Scratch
   private let release: Release

@@ -53,7 +53,7 @@ package struct Kinship: Equatable, Sendable {
   /// Whether a few rows of one match puts of the other, which may only have repeated old values.
   private(set) var hasWeakMatch = false
 
-  /// Whether they cannot be of one history.
+  /// Whether the two sources have diverged or are unrelated.
   var isConflict: Bool { kind == .forked || kind == .unrelated }
 
   /// Compares two sources.
@@ -135,7 +135,7 @@ package struct Kinship: Equatable, Sendable {
       || other.revisionAtRestore()?.upperBound ?? 0 >= one.revision()
   }
 
-  /// Whether two sources of one history count their entries in the same log.
+  /// Whether a raft index means the same entry in both sources.
   private static func shareLog(_ one: Witnesses, _ other: Witnesses, by witness: Witness?) throws
     -> Bool
   {

@@ -166,7 +166,7 @@ package struct Lineage: Sendable {
     }
   }
 
-  /// Takes the proof from backups that all fit the restore, but differ in leases, users or roles.
+  /// Marks the possible restore sources as unproven if they differ in leases, users or roles.
   private mutating func doubtRivalOrigins() throws {
     let places = relatives.indices.filter { relatives[$0].use == .origin(isProven: true) }
     let buckets = try places.map { try OriginBuckets(relatives[$0].source) }
@@ -229,7 +229,7 @@ extension Lineage.Relative {
   /// - Throws: `FileError` if the WAL of the member cannot be read.
   package func mayGoOn(after revision: Int64, of own: Witnesses) throws -> Bool {
     // A backup with a higher revision than a healthy member has writes that the member lacks.
-    // So may one beside a WAL without any put, which cannot show that the backup is abandoned.
+    // Assume the same if the WAL has no put, because then nothing rules the backup out.
     if use == .origin(isProven: false),
       try own.report?.verdict != .errors || !own.log().writes.contains(where: { $0.kind == .put })
     {
@@ -244,7 +244,7 @@ extension Lineage.Relative {
       || !own.log().writes.contains { $0.kind == .put }
   }
 
-  /// Returns whether it may be a later backup of a sound member that has changed no key since.
+  /// Returns whether this may be a newer backup that differs only in leases, users or roles.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func mayHaveLaterBuckets(than own: Witnesses) throws -> Bool {

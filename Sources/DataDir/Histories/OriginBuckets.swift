@@ -91,7 +91,7 @@ struct OriginBuckets {
     return areCompared ? unknown.isDisjoint(with: revoked(in: log)) : unknown.isEmpty
   }
 
-  /// Whether auth is on for the first login; if it is, only the member's own users prove the rest.
+  /// Whether the auth setting allows the WAL's logins; with auth on, users must also be compared.
   private func fitsAuth(of log: LogWitnesses, isCompared: Bool) -> Bool {
     if stored[.auth]?.isEmpty == false { return isCompared }
     guard let login = log.firstLoginIndex else { return true }

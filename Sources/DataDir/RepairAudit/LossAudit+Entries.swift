@@ -54,7 +54,7 @@ extension LossAudit {
     return [HashedLoss(.mayBeLost, .entries(result.lastIndex + 1...root))]
   }
 
-  /// The changes besides those of keys among some lost entries; what they revoked may be back.
+  /// Returns the buckets other than `key` that some lost entries have changed.
   func bucketChanges(in range: ClosedRange<UInt64>) throws -> [HashedLoss] {
     let log = try lineage.own.log()
     var buckets = log.authChanges.filter { range.contains($0.index) }.map(\.bucket)

@@ -42,7 +42,7 @@ extension LossAudit {
 }
 
 extension ResultComparison {
-  /// Whether a page of the member has a row of the result that only entries from an index on write.
+  /// Whether the member's pages confirm a row that was written at or after `index`.
   fileprivate func sharesRow(from index: UInt64, of log: LogWitnesses) throws -> Bool {
     let puts = log.writes.lazy.filter { $0.kind == .put }
     let first = Dictionary(puts.map { ($0.content, $0.index) }) { first, _ in first }

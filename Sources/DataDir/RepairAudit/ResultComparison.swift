@@ -144,7 +144,7 @@ struct ResultComparison {
     }
     for (relative, _) in unproven.ordered(by: { $0.1 < $1.1 }) {
       var source = try lineage.source(relative)
-      // Other sources may have its rows, but not its leases, users and alarms.
+      // Even if other sources confirm this backup's rows, its leases, users and alarms are unproven.
       let isOrigin =
         try relative.use == .origin(isProven: false) && original == nil
         && result.consistentIndex == lineage.own.log().restoreIndex
@@ -159,14 +159,14 @@ struct ResultComparison {
     }
   }
 
-  /// Counts in how many of revision, leases, users, roles and alarms a source differs from the result.
+  /// Counts the buckets that differ between a source and the result, plus one if the revision does.
   private func differenceCount(of source: Witnesses) throws -> Int {
     let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles, .alarm]
     return try buckets.count { try source.pairs(of: $0).pairs != result.buckets[$0] ?? [:] }
       + (source.revision() == result.revision ? 0 : 1)
   }
 
-  /// Puts the rows in doubt that a source has otherwise, if damage alone may make it look unproven.
+  /// Marks rows as disputed if an unproven source has a different value that may be the right one.
   private mutating func dispute(by relative: Lineage.Relative) throws {
     guard case .similarRow = relative.kinship.witness else { return }
     for row in try relative.source.rows().rows where row.isIntact {

@@ -18,7 +18,7 @@ extension CrossCheck {
     guard isEnabled(backend) else { return }
     let root = users.first { $0.user.name == Array(AuthKey.rootName.utf8) }?.user
     if root?.roles.contains(AuthKey.rootName) != true, backend.isWhole {
-      // A role with nearly that name, which does not exist, is what damage leaves.
+      // An undefined role whose name differs from "root" in one byte indicates corruption.
       let name = AuthKey.rootName.utf8
       let isDamaged = (root?.roles ?? []).map(\.nameBytes).contains { role in
         role.count == name.count && zip(role, name).count { $0 != $1 } == 1

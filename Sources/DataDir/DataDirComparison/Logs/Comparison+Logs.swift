@@ -130,7 +130,7 @@ extension Comparison {
     if let forced {
       return "\(forced.path) removed the other members, as --force-new-cluster does, and \(end)"
     }
-    // Members that were restored together have published their names before they parted.
+    // If both logs share entries after their restore, the restore did not cause the divergence.
     let restored = both.first { member in
       guard let log = member.log, let start = log.restorePoint else { return false }
       return both.contains { $0.log?.restorePoint == nil }

@@ -53,7 +53,7 @@ extension Comparison {
         members[place].parts.layout.kind == .dataDir && !groups.joined().contains(place)
       guard groups.count > 1, isApart || isLeftOut else { continue }
       let own = try groups.filter { group in
-        // Its rows differ from those that are trusted.
+        // A database with conflicting rows must not join the group that it conflicts with.
         try !(faults[place] != nil && group.contains(where: hasComparableRows))
           && group.contains {
             try $0 != place && Kinship(members[$0].witnesses, members[place].witnesses).sharesLog

@@ -34,7 +34,7 @@ extension Comparison {
 
   /// Reports members that have joined from a WAL from which `--force-new-cluster` has dropped a write.
   ///
-  /// Until the next write, no row differs, and the revisions are within the slack.
+  /// The other checks miss this until the next write: they allow revisions to differ by one.
   mutating func checkDroppedWrites() throws {
     let sound = grouping.places.filter { faults[$0] == nil && members[$0].hasSoundDatabase }
     for forced in sound.map({ members[$0] }) {

@@ -131,7 +131,7 @@ package struct ValidEntries: Equatable, Sendable {
     return entries
   }
 
-  /// Lets the first entries of a dropped piece count, before those that have their indexes now.
+  /// Reinserts the first `count` dropped entries before the entries that overwrote them.
   package mutating func restore(_ count: Int, of piece: Piece) {
     guard
       let place = pieces.firstIndex(where: { $0.ordinals.lowerBound > piece.ordinals.lowerBound })
@@ -185,7 +185,7 @@ package struct ValidEntries: Equatable, Sendable {
       choosePart()
       return .begin
     }
-    // A new leader begins its term with an empty entry instead.
+    // This is `--force-new-cluster`: after an election, the first new entry would be a no-op.
     if isConfChange, first > commit, let part = parts.last, part.term(at: first) ?? .max <= term {
       droppedByForce += part.pieces(from: first)
     }

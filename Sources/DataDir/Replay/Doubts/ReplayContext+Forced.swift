@@ -9,7 +9,7 @@ internal import Findings
 ///
 /// > Source: problems.md, "What decides the outcome of an entry".
 extension ReplayContext {
-  /// An idle member has applied only its last few entries beyond that index, and a busy one none.
+  /// Each candidate costs a replay, so only prefixes up to this length, and all entries, are tried.
   private static let triedCountMax = 7
 
   /// Adds the dropped entries to the survey that the database has applied.

@@ -91,9 +91,9 @@ package struct LogSurvey: Sendable {
     clusterMinor.map { $0 < 5 } ?? snapshots.contains { $0.index > 0 && $0.confState == nil }
   }
 
-  /// Notes the cluster version if an entry sets it.
+  /// Records the cluster version if the entry sets it.
   mutating func takeVersion(of payload: EntryPayload) {
-    // A new cluster of any release may begin with 3.0.0.
+    // Ignore 3.0.0: any release may set it as the initial cluster version.
     guard let version = payload.clusterVersion.flatMap({ SemanticVersion($0) }), version.minor > 0
     else { return }
     clusterMinor = version.minor
