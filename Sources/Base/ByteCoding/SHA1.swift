@@ -20,8 +20,7 @@ package enum SHA1 {
   private static func padded(_ message: [UInt8]) -> [UInt8] {
     let zeros = (119 - message.count % 64) % 64
     let bitCount = UInt64(message.count) * 8
-    let length = (0..<8).map { UInt8(truncatingIfNeeded: bitCount >> UInt64(56 - 8 * $0)) }
-    return message + [0x80] + [UInt8](repeating: 0, count: zeros) + length
+    return message + [0x80] + [UInt8](repeating: 0, count: zeros) + bitCount.bigEndianBytes
   }
 
   private static func mix(block bytes: [UInt8], at start: Int, into state: inout [UInt32]) {

@@ -133,8 +133,7 @@ extension AuthStore {
   }
 
   private var revisionRow: RowChange {
-    let bytes = (0..<8).map { UInt8(truncatingIfNeeded: revision >> UInt64(56 - 8 * $0)) }
-    return RowChange(.auth, key: Self.revisionKey, value: bytes)
+    RowChange(.auth, key: Self.revisionKey, value: revision.bigEndianBytes)
   }
 
   mutating func put(_ user: AuthUser, into changes: inout [RowChange]) {

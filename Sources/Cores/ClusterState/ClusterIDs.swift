@@ -17,11 +17,7 @@ package enum ClusterIDs {
 
   /// Id of a cluster, from its initial members; later members do not change it.
   package static func cluster(members: [UInt64]) -> UInt64 {
-    id(
-      members.sorted().flatMap { member in
-        (0..<8).map { UInt8(truncatingIfNeeded: member >> UInt64(56 - 8 * $0)) }
-      }
-    )
+    id(members.sorted().flatMap(\.bigEndianBytes))
   }
 
   private static func sorted(_ urls: [String]) -> [UInt8] {

@@ -1,3 +1,4 @@
+internal import ByteCoding
 package import EtcdMessages
 internal import ProtoWire
 
@@ -30,10 +31,7 @@ package enum LeaseChange: Equatable, Sendable {
   /// The row key of a lease: its id, eight bytes big-endian.
   ///
   /// > Source: formats.md §6.1; upstream `server/storage/schema/lease.go`, `leaseIDToBytes`.
-  package static func key(of id: LeaseID) -> [UInt8] {
-    let pattern = UInt64(bitPattern: id.rawValue)
-    return (0..<8).map { UInt8(truncatingIfNeeded: pattern >> (56 - 8 * $0)) }
-  }
+  package static func key(of id: LeaseID) -> [UInt8] { id.rawValue.bigEndianBytes }
 }
 
 /// Everything that must change when a lease is revoked, in one transaction.

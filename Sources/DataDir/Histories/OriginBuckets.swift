@@ -71,15 +71,11 @@ struct OriginBuckets {
     guard bucket == .lease else {
       return Set(log.authChanges.filter { $0.bucket == bucket }.compactMap(\.name))
     }
-    return Set((log.grants.map(\.lease) + revoked(in: log)).map(Self.key))
+    return Set((log.grants.map(\.lease) + revoked(in: log)).map(\.bigEndianBytes))
   }
 
   private func revoked(in log: LogWitnesses) -> [Int64] {
     log.writes.filter { $0.kind == .revocation }.map(\.lease)
-  }
-
-  private static func key(ofLease id: Int64) -> [UInt8] {
-    (0..<8).reversed().map { UInt8(truncatingIfNeeded: id >> (8 * $0)) }
   }
 
   /// Whether the lease of each put exists, or the member is known to have lacked it, too.
@@ -87,7 +83,7 @@ struct OriginBuckets {
     let end = log.runs.first?.upperBound ?? 0
     let used = Set(log.writes.lazy.filter { $0.kind == .put && $0.index <= end }.map(\.lease))
     let unknown = used.subtracting(log.grants.map(\.lease) + [0])
-      .filter { stored[.lease]?[Self.key(ofLease: $0)] == nil }
+      .filter { stored[.lease]?[$0.bigEndianBytes] == nil }
     return areCompared ? unknown.isDisjoint(with: revoked(in: log)) : unknown.isEmpty
   }
 

@@ -150,13 +150,6 @@ package final class ConsistentIndex {
   }
 }
 
-extension UInt64 {
-  /// The value as eight bytes, big-endian.
-  var bigEndianBytes: [UInt8] {
-    (0..<8).map { UInt8(truncatingIfNeeded: self >> (56 - 8 * UInt64($0))) }
-  }
-}
-
 extension MetaKey {
   /// The key as bytes of the database.
   var nameBytes: [UInt8] { Array(rawValue.utf8) }

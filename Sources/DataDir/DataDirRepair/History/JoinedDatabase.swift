@@ -85,8 +85,7 @@ package struct JoinedDatabase: Sendable {
   /// Replaces the values of bucket `meta` that are known to be wrong.
   private mutating func mendMarks() {
     if let term, term != root.term {
-      let value = (0..<8).map { UInt8(truncatingIfNeeded: term >> (56 - 8 * $0)) }
-      buckets[.meta]?[Array(MetaKey.term.rawValue.utf8)] = value
+      buckets[.meta]?[Array(MetaKey.term.rawValue.utf8)] = term.bigEndianBytes
     }
     for mark in [MetaKey.scheduledCompactRev, .finishedCompactRev]
     where compacted < root.compactRevision {

@@ -76,7 +76,7 @@ package struct DatabaseEdit {
 
   /// Puts a number into bucket `meta`.
   package func put(_ number: UInt64, for key: MetaKey) throws(BoltStoreError) {
-    try put((0..<8).map { UInt8(truncatingIfNeeded: number >> UInt64(56 - 8 * $0)) }, for: key)
+    try put(number.bigEndianBytes, for: key)
   }
 
   /// Writes a row without a key at a new revision, and schedules the compaction of all others.

@@ -269,8 +269,7 @@ struct LostWrites {
     case .grant(let user, _): (.authUsers, user, "role of the user")
     case .permission(let role, _, _): (.authRoles, role, "permission")
     case .alarm(let key): (.alarm, key, "alarm")
-    case .lease(let id):
-      (.lease, (0..<8).map { UInt8(truncatingIfNeeded: id >> (56 - 8 * $0)) }, "lease")
+    case .lease(let id): (.lease, id.bigEndianBytes, "lease")
     }
   }
 }

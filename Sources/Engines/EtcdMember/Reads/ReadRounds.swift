@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import LeaseCore
 internal import RaftCore
 
@@ -36,7 +37,7 @@ struct ReadRounds {
 
   /// Returns the context under which the current round asks raft for its index.
   mutating func ask(requestID: UInt64, now: Instant) -> [UInt8] {
-    let context = (0..<8).map { UInt8(truncatingIfNeeded: requestID >> UInt64(56 - 8 * $0)) }
+    let context = requestID.bigEndianBytes
     contexts.append(context)
     retry = now.adding(milliseconds: Self.retryMilliseconds)
     return context
