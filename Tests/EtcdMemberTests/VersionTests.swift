@@ -24,6 +24,21 @@ struct VersionTests {
 
   private func version(_ text: String) -> SemanticVersion? { SemanticVersion(text) }
 
+  @Test func `the first cluster version is proposed once, even if its commit is slow`() throws {
+    let group = try MemberGroup(3)
+    let leader = try #require(group.members[group.leader ?? 0])
+    let index = leader.status.appliedIndex
+    group.losesAppends = true
+    for _ in 0..<5 {
+      leader.learnVersions(group.options.map(\.release))
+      group.pass(20)
+    }
+    group.losesAppends = false
+    group.pass(1_000)
+    #expect(leader.cluster.version == version("3.5.0"))
+    #expect(leader.status.appliedIndex == index + 1)
+  }
+
   @Test func `a cluster goes down by one minor version and tells when it is there`() throws {
     let lone = try member("3.6.11")
     lone.member.learnVersions([version("3.6.11")])

@@ -1,7 +1,9 @@
 internal import Applying
 internal import ClusterState
 internal import EtcdMessages
+internal import LeaseCore
 internal import ProtoWire
+internal import RaftCore
 package import SchemaFormat
 
 // The cluster version, and downgrades.
@@ -23,6 +25,15 @@ extension Member {
         announce(.downgraded(version: clusterVersionText))
       }
       guard let version = monitor.decideClusterVersion(servers: servers) else { return }
+      if machine.cluster.version == nil {
+        // A new cluster is asked every 20 ms, which can be less than the time of a commit.
+        if let last = versionProposal, last.version == version, last.term == node.raft.term,
+          now.milliseconds(since: last.time) < 4_000
+        {
+          return
+        }
+        versionProposal = (version, node.raft.term, now)
+      }
       if machine.rules.hasV2Store {
         proposeV2("/0/version", Array(version.description.utf8))
       } else {

@@ -121,6 +121,8 @@ package final class Member {
   var publication: UInt64 = 0
   /// Whether that has been applied since the start; from then on the member can serve clients.
   package internal(set) var isPublished = false
+  /// The last proposal of the first cluster version.
+  var versionProposal: (version: SemanticVersion, term: UInt64, time: Instant)?
   /// When this member applied its own removal; nil if it belongs to the cluster.
   var removal: Instant?
   var timers: Timers
