@@ -29,6 +29,10 @@ struct `repair under damage` {
     try RepairLaws.mixedFiles().sample()
   }
 
+  @Test func `a repair after a restore or a forced start names every write that it loses`() throws {
+    try RepairLaws.hiddenPast().sample()
+  }
+
   @Test func `a member that goes on alone names every write that it loses`() throws {
     try RepairLaws.survivor().sample()
   }

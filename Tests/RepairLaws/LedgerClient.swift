@@ -47,6 +47,20 @@ struct LedgerClient {
     try ask(.compaction(.with { $0.revision = compacted }), [:])
   }
 
+  /// Changes leases, users, roles or the auth setting, which makes no revision.
+  mutating func writeWithoutRevision() throws {
+    try choices.steps(1...3) { _ in
+      number += 1
+      switch choices.int(in: 0...3) {
+      case 0 where ledger.items(in: .alarm).isEmpty: try grantLease()
+      case 1 where features.contains(.auth): try use(.auth)
+      case 2: try changeRole()
+      case _: try changeUser()
+      }
+    }
+    group.pass(200)
+  }
+
   /// Goes on from an earlier state.
   mutating func goBack(to count: Int) {
     ledger.goBack(to: count)
@@ -111,11 +125,15 @@ struct LedgerClient {
       try ask(.txn(txn), kind == 8 ? [:] : changes)
     case 10:
       put.lease = Int64(number)
-      let lease = Ledger.Item(.lease, "\(number)".utf8)
-      try ask(.leaseGrant(.with { ($0.id, $0.ttl) = (put.lease, 3600) }), [lease: Ledger.Value()])
+      try grantLease()
       try ask(.put(put), changes)
     case _: try ask(.put(put), changes)
     }
+  }
+
+  private mutating func grantLease() throws {
+    let (id, lease) = (Int64(number), Ledger.Item(.lease, "\(number)".utf8))
+    try ask(.leaseGrant(.with { ($0.id, $0.ttl) = (id, 3600) }), [lease: Ledger.Value()])
   }
 
   private mutating func revokeLease() throws {

@@ -19,6 +19,10 @@ struct LivedCluster {
     case forked
     /// It is what `--force-new-cluster` has left of three, of which the others may have gone on.
     case forced
+    /// Like ``forked``, beside backups with the same keys and other leases, users or roles.
+    case restoredAmongRivals
+    /// Like ``forced``, after a kill: the WAL has lost the last entry that the database has applied.
+    case forcedAfterKill
   }
 
   /// A directory or backup that can be named beside member `m1`.
@@ -57,7 +61,9 @@ struct LivedCluster {
   /// The revision of the last compaction; 0 for none.
   var compactRevision: Int64 { client.compacted }
   /// Whether the log has never had the first writes.
-  var isRestored: Bool { past == .restored || past == .forked }
+  var isRestored: Bool { [.restored, .forked, .restoredAmongRivals].contains(past) }
+  /// Whether it was started with `--force-new-cluster`.
+  var isForced: Bool { past == .forced || past == .forcedAfterKill }
 
   private let group: MemberGroup
   private let choices: Choices
@@ -88,7 +94,8 @@ struct LivedCluster {
     (self.choices, self.memberCount, self.past) = (choices, memberCount, past)
     let isPurged = isOld || choices.bool()
     choices.note("\(memberCount) members, \(isPurged ? "purged" : "whole") log, past: \(past)")
-    group = try MemberGroup(past == .forced ? 3 : memberCount) { options in
+    group = try MemberGroup([.forced, .forcedAfterKill].contains(past) ? 3 : memberCount) {
+      options in
       options.checksReconfiguration = false
       options.segmentByteCount = isOld ? 2 << 10 : isPurged ? 12 << 10 : 1 << 20
       if isPurged { (options.snapshotCount, options.keptSegmentCount) = (isOld ? 5 : 15, 2) }
@@ -102,7 +109,7 @@ struct LivedCluster {
       // The database is committed, and old segments are purged.
       group.pass(isPurged && phase == 1 ? 31_000 : 200)
       if phase == 0, isRestored { try restore() }
-      if phase == 0, past == .forced { try force() }
+      if phase == 0, isForced { try force() }
       guard phase < 2 else { break }
       earlierFiles.append(try directory(0, as: "m1"))
       if choices.chance(1, in: 3) { try keepBackup("backup\(phase).db", .own, ledger.count) }
@@ -130,9 +137,17 @@ struct LivedCluster {
 
   /// Goes on with a new cluster from a backup, which has the same ids.
   private mutating func restore() throws {
+    if past == .restoredAmongRivals {
+      try keepBackup("early.db", .fork, ledger.count)
+      try client.writeWithoutRevision()
+    }
     let count = ledger.count
     try keepBackup("origin.db", .origin, count)
-    if past == .forked {
+    if past == .restoredAmongRivals {
+      try client.writeWithoutRevision()
+      try keepBackup("late.db", .fork, count)
+    }
+    if past != .restored {
       try client.write(4...60)
       group.pass(200)
       try keepBackup("abandoned.db", .fork, count)
@@ -158,7 +173,7 @@ struct LivedCluster {
   /// Lets the first member go on alone, perhaps after the others have written without it.
   private mutating func force() throws {
     let count = ledger.count
-    try group.stop(0)
+    if past == .forcedAfterKill { try group.killAndDropUncommitted(0) } else { try group.stop(0) }
     if choices.bool() {
       group.pass(5_000)
       try client.write(4...60)

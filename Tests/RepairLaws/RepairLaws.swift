@@ -133,6 +133,32 @@ package enum RepairLaws {
     }
   }
 
+  /// Returns the law for a member whose WAL does not show all that its database began with.
+  package static func hiddenPast(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
+    traffic.law(
+      "a repair after a restore or a forced start names every write that it loses",
+      cases: cases
+    ) { choices in
+      let cluster = try LivedCluster(
+        choices,
+        traffic,
+        memberCount: 1,
+        past: choices.element(of: [.restoredAmongRivals, .forcedAfterKill]),
+        isKubernetes: choices.bool()
+      )
+      var files = DamagedFiles(cluster, choices)
+      choices.steps(0...2) { _ in
+        files.apply(
+          choices.element(of: choices.bool() ? FileDamage.ofDatabase : FileDamage.allCases)
+        )
+      }
+      let sources = cluster.sources.filter { _ in choices.bool() }
+      try RepairTrial(cluster, files, sources: sources, choices).check(
+        mustBeWhole: files.damages.isEmpty
+      )
+    }
+  }
+
   /// Returns the law for a member of three whose databases are damaged in different places.
   package static func withPeers(_ traffic: Traffic = .plain, cases: Int = 8) -> Law {
     traffic.law("a repair with the other members loses nothing that they have", cases: cases) {

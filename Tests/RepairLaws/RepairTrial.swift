@@ -161,7 +161,7 @@ struct RepairTrial {
     switch refusal {
     case .ownerUnknown, .membersUnknown:
       goal.member = MemberRecord(id: 0, peerURLs: ["http://m1:2380"], name: "m1")
-    case _: guard !goal.goesOnAlone, hadLearner || cluster.past == .forced else { return nil }
+    case _: guard !goal.goesOnAlone, hadLearner || cluster.isForced else { return nil }
     }
     goal.goesOnAlone = true
     return try repair(to: goal, &refusal)
@@ -229,7 +229,7 @@ struct RepairTrial {
       return nil
     // The files are from before the forced start, and the plan says that they need a quorum.
     case _
-    where cluster.past == .forced && !goal.goesOnAlone && loggedCount < ledger.count
+    where cluster.isForced && !goal.goesOnAlone && loggedCount < ledger.count
       && plan.report.facts.members.count(where: { !$0.isLearner }) > 1:
       return nil
     case .sound:

@@ -98,7 +98,8 @@ package struct Lineage: Sendable {
         let hadAlarm = try own.log().beginsWithAlarm || !other.pairs(of: .alarm).pairs.isEmpty
         let isSame = (isExpected || known == revision...revision) && !hadAlarm
         return .origin(
-          isProven: try kinship.sharedRevision != nil && isSame && OriginBuckets(other).fits(own)
+          isProven: try kinship.sharedRevision != nil && isSame
+            && OriginBuckets(other).fit(own) == .consistent
         )
       }
     }
@@ -251,7 +252,7 @@ extension Lineage.Relative {
     try use == .origin(isProven: false) && kinship.hasWeakMatch && own.report?.verdict != .errors
       && source.revision() == own.revision()
       && source.consistentIndex ?? 0 > own.log().runs.last?.upperBound ?? .max
-      && !OriginBuckets(source).fits(own)
+      && OriginBuckets(source).fit(own) != .consistent
   }
 
   /// Why not all of it can be used, as a clause; nil if it can.

@@ -90,6 +90,8 @@ package struct LogWitnesses: Sendable {
     [(index: UInt64, term: UInt64, bucket: EtcdBucket, name: [UInt8]?)] = []
   /// Index of the first login, which a server logs only while auth is on; nil in a digest.
   private(set) var firstLoginIndex: UInt64?
+  /// The first request after a restore that has an auth revision in its header; nil in a digest.
+  private(set) var firstAuthRevision: (index: UInt64, revision: UInt64)?
   /// The entries that `--force-new-cluster` has dropped; their writes count, with an unknown outcome.
   package private(set) var droppedByForce: [ClosedRange<UInt64>] = []
   /// Ids of member and cluster.
@@ -155,9 +157,8 @@ package struct LogWitnesses: Sendable {
         writes += allWrites[firstWrites[ordinals.lowerBound]..<firstWrites[ordinals.upperBound]]
       }
     }
-    for piece in valid.droppedByForce {
-      let (first, end) = (piece.ordinals.lowerBound, piece.ordinals.upperBound)
-      takeDropped(piece.indexes, allWrites[firstWrites[first]..<firstWrites[end]])
+    takeDropped(valid.droppedByForce) {
+      allWrites[firstWrites[$0.lowerBound]..<firstWrites[$0.upperBound]]
     }
     removeReplacedRequests()
     let first = min(valid.baseIndex, commit, .max - 1) + 1
@@ -172,24 +173,27 @@ package struct LogWitnesses: Sendable {
 
   /// Adds the writes of dropped entries, up to the first index that has another write now.
   private mutating func takeDropped(
-    _ indexes: ClosedRange<UInt64>,
-    _ dropped: ArraySlice<WitnessWrite>
+    _ pieces: [ValidEntries.Piece],
+    writesAt: (Range<Int>) -> ArraySlice<WitnessWrite>
   ) {
-    let place = writes.partitioningIndex { $0.index >= indexes.lowerBound }
-    let end = place < writes.count ? writes[place].index : .max
-    guard end > indexes.lowerBound, term(at: indexes.lowerBound) != nil else { return }
-    let kept = dropped.filter { $0.index < end && term(at: $0.index) != nil }.map {
-      WitnessWrite(
-        index: $0.index,
-        content: $0.content,
-        condition: $0.condition == .branching ? .branching : .unknown,
-        kind: $0.kind,
-        lease: $0.lease
-      )
+    var added: [WitnessWrite] = []
+    for piece in pieces {
+      let first = piece.firstIndex
+      let end = writes[writes.partitioningIndex { $0.index >= first }...].first?.index ?? .max
+      guard end > first, term(at: first) != nil, added.last?.index ?? 0 < first else { continue }
+      added += writesAt(piece.ordinals).filter { $0.index < end && term(at: $0.index) != nil }.map {
+        WitnessWrite(
+          index: $0.index,
+          content: $0.content,
+          condition: $0.condition == .branching ? .branching : .unknown,
+          kind: $0.kind,
+          lease: $0.lease
+        )
+      }
+      droppedByForce.append(first...min(piece.indexes.upperBound, end - 1))
     }
-    writes.insert(contentsOf: kept, at: place)
-    droppedByForce = (droppedByForce + [indexes.lowerBound...min(indexes.upperBound, end - 1)])
-      .merged()
+    droppedByForce = droppedByForce.merged()
+    if !added.isEmpty { writes = (writes + added).ordered { $0.index < $1.index } }
   }
 
   private mutating func removeReplacedRequests() {
@@ -210,6 +214,9 @@ package struct LogWitnesses: Sendable {
     var found = Entry(index: entry.index, term: entry.term, hash: hash, isUnique: isUnique)
     guard isUnique, let field = LoggedWrite.requestField(of: data) else { return found }
     if field == 10 || field >= 1000 { noteAlarmOrAuth(entry, data, field: Int(field)) }
+    if restoreIndex != nil, firstAuthRevision == nil {
+      firstAuthRevision = Self.authRevision(in: data).map { (entry.index, $0) }
+    }
     if field == 8, case .leaseGrant(let grant) = Self.request(in: data) {
       grants.append((entry.index, entry.term, grant.id))
     }
@@ -293,6 +300,24 @@ package struct LogWitnesses: Sendable {
     do throws(ProtoError) { return try InternalRaftRequest(decoding: data).request } catch {
       return nil
     }
+  }
+
+  /// Reads `header.auth_revision` without decoding the request; nil if it has none.
+  private static func authRevision(in data: RawSpan) -> UInt64? {
+    do throws(ProtoError) {
+      var reader = ProtoReader(data)
+      while !reader.isAtEnd {
+        let tag = try reader.tag(data)
+        if tag.number == 100, tag.wireType == .lengthDelimited {
+          let header = try RequestHeader(
+            decoding: data.extracting(try reader.lengthDelimited(data))
+          )
+          return header.authRevision > 0 ? header.authRevision : nil
+        }
+        try reader.skip(tag, data)
+      }
+      return nil
+    } catch { return nil }
   }
 
   /// Returns the term of an entry that is known to be committed; otherwise nil.

@@ -7,16 +7,31 @@ internal import SchemaFormat
 ///
 /// These change without a new revision, so backups with the same rows can differ in them. On the
 /// wrong one, etcd refuses puts of the WAL that it had acknowledged.
-struct OriginBuckets {
+package struct OriginBuckets {
+  /// How well a backup fits.
+  package enum Fit {
+    /// The member's database or WAL shows other leases, users or roles.
+    case contradicted
+    /// Auth is on, and the member's users and roles cannot be read.
+    case unknown
+    /// Everything that can be compared agrees.
+    case consistent
+  }
+
   private typealias Pairs = [[UInt8]: [UInt8]]
 
   private static let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles]
   private static let setting = Array(AuthKey.authEnabled.rawValue.utf8)
 
   private let stored: [EtcdBucket: Pairs]
+  /// Counts the changes of users and roles; etcd refuses a request with a lower one.
+  private let authRevision: UInt64
 
   /// Reads the buckets of a backup.
-  init(_ backup: Witnesses) throws {
+  ///
+  /// - Throws: `FileError` if it cannot be read.
+  package init(_ backup: Witnesses) throws {
+    authRevision = try Self.authRevision(of: backup) ?? 1
     stored = Dictionary(
       uniqueKeysWithValues: try Self.buckets.map {
         ($0, Self.meaning(try backup.pairs(of: $0).pairs, in: $0))
@@ -24,19 +39,26 @@ struct OriginBuckets {
     )
   }
 
-  /// Leaves out what changes without a request: the rest of a TTL, and the auth revision.
+  private static func authRevision(of source: Witnesses) throws -> UInt64? {
+    let value = try source.pairs(of: .auth).pairs[Array(AuthKey.authRevision.rawValue.utf8)] ?? []
+    return value.count == 8 ? max(value.rawSpan.bigEndian(at: 0, as: UInt64.self), 1) : nil
+  }
+
+  /// Leaves out the remaining TTL of each lease, and the auth revision.
   private static func meaning(_ pairs: Pairs, in bucket: EtcdBucket) -> Pairs {
     if bucket == .auth { return pairs.filter { $0 == setting && $1 == [1] } }
     return bucket == .lease ? pairs.mapValues { _ in [] } : pairs
   }
 
   /// Whether another backup has the same leases, users and roles.
-  func isSame(as other: OriginBuckets) -> Bool { stored == other.stored }
+  func isSame(as other: OriginBuckets) -> Bool {
+    stored == other.stored && authRevision == other.authRevision
+  }
 
-  /// Returns whether they fit the requests in the member's WAL, and what is left of its database.
+  /// Returns how they fit the requests in the member's WAL, and what is left of its database.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  func fits(_ member: Witnesses) throws -> Bool {
+  package func fit(_ member: Witnesses) throws -> Fit {
     let log = try member.log()
     var compared: Set<EtcdBucket> = []
     for bucket in Self.buckets where try isComparable(bucket, of: member) {
@@ -51,11 +73,27 @@ struct OriginBuckets {
       {
         different = different.filter { own[$0] == nil || theirs[$0] == nil }
       }
-      guard different.isSubset(of: changedKeys(in: bucket, log)) else { return false }
+      guard different.isSubset(of: changedKeys(in: bucket, log)) else { return .contradicted }
       if isWhole { compared.insert(bucket) }
     }
-    return fitsLeases(of: log, areCompared: compared.contains(.lease))
-      && fitsAuth(of: log, isCompared: !compared.isDisjoint(with: [.authUsers, .authRoles]))
+    var seen = [log.firstAuthRevision].compactMap { $0 }
+    if compared.contains(.auth), let revision = try Self.authRevision(of: member) {
+      seen.append((log.runs.first?.upperBound ?? 0, revision))
+    }
+    guard fitsLeases(of: log, areCompared: compared.contains(.lease)), allowsLogins(of: log),
+      seen.allSatisfy({ canReach($0.revision, at: $0.index, of: log) })
+    else { return .contradicted }
+    return isAuthEnabled && compared.isDisjoint(with: [.authUsers, .authRoles])
+      ? .unknown : .consistent
+  }
+
+  private var isAuthEnabled: Bool { stored[.auth]?.isEmpty == false }
+
+  /// Whether the entries up to an index can lead from the backup's auth revision to another one.
+  private func canReach(_ revision: UInt64, at index: UInt64, of log: LogWitnesses) -> Bool {
+    guard revision >= authRevision else { return false }
+    return index > log.runs.first?.upperBound ?? 0
+      || revision - authRevision <= Set(log.authChanges.map(\.index)).count { $0 <= index }
   }
 
   /// Whether a bucket of the member is undamaged, and the WAL has every entry that led to it.
@@ -87,10 +125,9 @@ struct OriginBuckets {
     return areCompared ? unknown.isDisjoint(with: revoked(in: log)) : unknown.isEmpty
   }
 
-  /// Whether the auth setting allows the WAL's logins; with auth on, users must also be compared.
-  private func fitsAuth(of log: LogWitnesses, isCompared: Bool) -> Bool {
-    if stored[.auth]?.isEmpty == false { return isCompared }
-    guard let login = log.firstLoginIndex else { return true }
+  /// Whether auth can have been on at the WAL's first login.
+  private func allowsLogins(of log: LogWitnesses) -> Bool {
+    guard !isAuthEnabled, let login = log.firstLoginIndex else { return true }
     return log.authChanges.contains { $0.bucket == .auth && $0.index < login }
   }
 }

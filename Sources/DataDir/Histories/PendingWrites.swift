@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import EtcdMessages
 internal import SchemaFormat
 
 /// The writes that a server applies when it starts on a database, and the rows that they can make.
@@ -66,6 +67,29 @@ package struct PendingWrites {
 }
 
 extension Witnesses {
+  /// Returns the hashes of the stored keys that some entries delete by a range or with a lease.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func keys(inWideDeletionsAt indexes: Set<UInt64>) throws -> Set<UInt64> {
+    let log = try log()
+    let ranges = log.ranges.filter { indexes.contains($0.index) }.map(\.keys)
+    let revocations = log.writes.filter { $0.kind == .revocation && indexes.contains($0.index) }
+    let leases = Set(revocations.map(\.lease)).subtracting([0])
+    guard !ranges.isEmpty || !leases.isEmpty else { return [] }
+    var deleted: Set<UInt64> = []
+    try forEachRow { row, view, value in
+      guard row.isReached else { return }
+      deleted.remove(row.content.key)
+      let key = value.array(view.key)
+      if !row.isTombstone,
+        leases.contains(row.lease) || ranges.contains(where: { $0.contains(key.rawSpan) })
+      {
+        deleted.insert(row.content.key)
+      }
+    }
+    return deleted
+  }
+
   /// Returns the later rows on some free pages that the unapplied entries cannot have made.
   ///
   /// - Parameter pages: Their numbers.

@@ -1,3 +1,4 @@
+internal import Applying
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
@@ -73,9 +74,10 @@ final class EarlyReplay: CheckFollower {
     }
   }
 
-  /// Returns the replay if all entries that it has applied are valid in the final survey.
-  func takeRun(for survey: LogSurvey) -> (ReplayRun, EntryLog.Cursor)? {
-    guard case .run(let run) = takeWork(for: survey), survey.reachesBack else { return nil }
+  /// Returns the replay if it has applied only valid entries, by the rules of the right release.
+  func takeRun(for final: ReplayContext) -> (ReplayRun, EntryLog.Cursor)? {
+    let isUsable = final.survey.reachesBack && final.rules == context?.rules
+    guard case .run(let run) = takeWork(for: final.survey), isUsable else { return nil }
     return (run, cursor)
   }
 

@@ -50,13 +50,8 @@ struct ReplayContext {
   /// Whether entries after the database's consistent index are left out.
   var endsWithDatabase: Bool { verified != nil }
 
-  /// The most common release that writes such a database.
-  ///
-  /// The WAL decides only without a database: beside one, a replay begins before the WAL is surveyed.
-  var rules: ApplyRules {
-    guard let stored else { return .common(in: nil, survey) }
-    return .common(minor: isOld ? 4 : stored.schema?.minor ?? 5)
-  }
+  /// The most common release that writes such a database, or else such a WAL.
+  var rules: ApplyRules { isOld ? .common(minor: 4) : .common(in: stored?.schema, survey) }
 
   /// Applies the log with other outcomes of the entries in doubt, until the rows match.
   ///
@@ -65,7 +60,7 @@ struct ReplayContext {
   /// - Throws: ``ReplayError`` or `FileError`.
   func replayFollowingDatabase(_ early: EarlyReplay? = nil) throws -> FinishedReplay {
     var best =
-      if let (run, cursor) = early?.takeRun(for: survey) {
+      if let (run, cursor) = early?.takeRun(for: self) {
         FinishedReplay(self, Assumptions(), try run.run(in: self, from: cursor), run)
       } else {
         try replay(knownAssumptions ?? Assumptions())

@@ -18,7 +18,7 @@ extension StateMachine {
   func notePassword(of request: InternalRaftRequest.Request, id: UInt64, at index: UInt64) {
     func note(_ user: String, _ plain: String, hashed: String) {
       plainPasswords[user.nameBytes] =
-        plain.isEmpty || !hashed.isEmpty
+        plain.isEmpty && !rules.hashesAtApply || !hashed.isEmpty
         ? nil : PlainPassword(bytes: Array(plain.utf8), index: index, requestID: id)
     }
     if case .authUserAdd(let add) = request {

@@ -98,7 +98,7 @@ extension Comparison {
     let writes = log.writes.filter {
       own.contains($0.index) && $0.kind != .range && $0.kind != .revocation
     }
-    let hashes = Set(writes.map(\.content.key))
+    let hashes = Set(writes.map(\.content.key)).union(try source.keys(inWideDeletionsAt: own))
     let names =
       source.report?.origin?.isConnected == false ? [:] : try Lineage(source, []).keys(hashes)
     return hashes.map { names[$0] ?? Witnesses.name(ofHash: $0) }

@@ -121,8 +121,8 @@ extension PlanSearch {
   /// Returns the databases with which a restore may have begun the log, the proven ones first.
   ///
   /// The member's own is among them if it has no row of its log: the backup was copied over it.
-  /// Of those without a proof, only the ones count that the transactions of the log fit best; the
-  /// newest comes first.
+  /// Of those without a proof, only the ones count that fit best: by the transactions of the log,
+  /// and then by their leases, users and roles. The newest comes first.
   func origins() throws -> [DatabaseChoice] {
     let own = lineage.own
     guard report.kind == .dataDir, let index = try own.log().restoreIndex else { return [] }
@@ -140,10 +140,13 @@ extension PlanSearch {
       (source: $0, fit: try OriginFit($0, under: own))
     }
     let best = all.compactMap(\.fit?.score).max()
+    let likely = all.filter { $0.fit?.score == best }.map(\.source)
+    let fitting = try likely.filter { try OriginBuckets($0).fit(own) != .contradicted }
+    let chosen = proven + (fitting.isEmpty ? likely : fitting)
     return try all.compactMap { source, fit in
-      guard let origin = source.report,
-        fit?.score == best || proven.contains(where: { $0 === source })
-      else { return nil }
+      guard let origin = source.report, chosen.contains(where: { $0 === source }) else {
+        return nil
+      }
       var choice = DatabaseChoice(
         origin: try substitution(by: origin),
         .restoreAgain(from: origin.path, index: index, bump: fit?.bump ?? 0),

@@ -36,7 +36,7 @@ extension PlanSearch {
       try state.read(in: files, progress: progress)
     }
     let keys = try read()
-    guard keys.damage.isEmpty else { throw RepairRefusal.noDatabase(nil) }
+    guard !keys.lacksRows else { throw RepairRefusal.noDatabase(nil) }
     let claim = RepairResult.Claim.earlier(revision: keys.revision, index: keys.index)
     let step = RepairStep.earlierKeys(revision: keys.revision, from: keys.databasePath)
     return try plan(keeping: KeptState(claim: claim, read: read), at: keys.revision, step)

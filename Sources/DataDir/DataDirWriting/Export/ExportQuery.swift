@@ -70,14 +70,14 @@ package struct ExportQuery {
     history.layouts.filter { !history.distrustedPaths.contains($0.database?.path ?? "") }
   }
 
-  /// Returns the first result without damage, or else the first with damage.
+  /// Returns the first result that has all its rows, or else the first result.
   private func firstWhole(of attempts: [() throws -> ExportedKeys]) throws -> ExportedKeys {
     var damaged: ExportedKeys?
     var failures: [any Error] = []
     for attempt in attempts {
       do {
         let keys = try attempt()
-        if keys.damage.isEmpty { return keys }
+        if !keys.lacksRows { return keys }
         damaged = damaged ?? keys
       } catch ReplayError.noLog {
         continue

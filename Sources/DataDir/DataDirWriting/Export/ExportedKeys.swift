@@ -23,6 +23,8 @@ package struct ExportedKeys {
   package private(set) var keys: [Key]
   /// Rows that could not be read and writes that may be missing, one line each.
   package internal(set) var damage: [String] = []
+  /// Whether some rows of the database could not be read.
+  package private(set) var lacksRows = false
   /// Raft index of the last entry up to that moment; nil if it is not known.
   package private(set) var index: UInt64?
   /// Path of the database that was read, or continued; nil if the log has everything.
@@ -76,7 +78,7 @@ package struct ExportedKeys {
       )
     }
     keys = found.values.sorted { $0.bytes.rawSpan.compare($1.bytes.rawSpan) < 0 }
-    damage = rows.damage.map(\.line)
+    (damage, lacksRows) = (rows.damage.map(\.line), !rows.damage.isEmpty)
     (index, databasePath) = (asked == nil ? rows.consistentIndex : nil, browser.path)
     read = { key in
       guard let place = key.place else { return nil }
@@ -104,6 +106,7 @@ package struct ExportedKeys {
     keys = found
     read = { try state.pair(of: $0.bytes) }
     readBuckets = { try state.buckets() }
+    if let reason = state.undecidedDrop { damage = ["writes may be missing: \(reason)"] }
   }
 
   /// Takes keys that are in memory, each with the revision of its row, and the other buckets.

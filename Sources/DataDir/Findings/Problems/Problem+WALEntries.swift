@@ -76,8 +76,8 @@ extension Problem {
     "entries overwritten by a membership change in the same term",
     .notice,
     .wal,
-    consequence: "--force-new-cluster does this; this member must never be connected to other "
-      + "members of the old cluster",
+    consequence: "--force-new-cluster does this; the old entries may be acknowledged writes, and "
+      + "`assay wal dump` still shows them; never connect this member to the old cluster",
     evidence: .stage(0, reliesOn: .log),
     redacts: .detailsOfKey
   )

@@ -89,18 +89,20 @@ struct LoggedDirectory {
     try databases().first { $0.browser.path == layout.database?.path }
   }
 
+  /// Names the first dropped entry in a range, unless the database shows whether it was applied.
+  func undecidedDrop(after index: UInt64, through last: UInt64 = .max) -> String? {
+    survey.entries.droppedByForce.lazy.map(\.firstIndex)
+      .first { $0 > max(index, decidedIndex) && $0 <= last }
+      .map { "--force-new-cluster has dropped entry \($0), which may have been acknowledged" }
+  }
+
   /// Which entries the log lacks although clients may rely on them; nil if it is whole.
   func missing(after consistentIndex: UInt64) -> String? {
     guard log != nil else { return Self.noLog }
     if survey.baseIndex > consistentIndex {
       return "the WAL lacks entries \(consistentIndex + 1) to \(survey.baseIndex)"
     }
-    if let piece = survey.entries.droppedByForce.first(where: {
-      $0.firstIndex > max(consistentIndex, decidedIndex)
-    }) {
-      return
-        "--force-new-cluster has dropped entry \(piece.firstIndex), which may have been acknowledged"
-    }
+    if let text = undecidedDrop(after: consistentIndex) { return text }
     switch survey.ending {
     case .log: break
     case .damage(let place, let observed), .gap(let place, let observed):

@@ -22,6 +22,8 @@ package final class ReplayedState {
   /// Path of the database that the replay began with; nil if it began with the first entry.
   package let basePath: String?
 
+  /// Why the state may lack a write that `--force-new-cluster` has dropped; nil if it cannot.
+  package var undecidedDrop: String? { directory.undecidedDrop(after: first - 1, through: index) }
   private let directory: LoggedDirectory
   private let rows: ReplayedRows
   private let machine: StateMachine
