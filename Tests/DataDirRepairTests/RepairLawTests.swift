@@ -33,6 +33,10 @@ struct `repair under damage` {
     try RepairLaws.hiddenPast().sample()
   }
 
+  @Test func `a repaired member forgets no entry that a quorum relies on`() throws {
+    try RepairLaws.laggingPeer().sample()
+  }
+
   @Test func `a member that goes on alone names every write that it loses`() throws {
     try RepairLaws.survivor().sample()
   }

@@ -60,6 +60,7 @@ package enum LawCatalog {
       "buckets": RepairLaws.buckets(traffic),
       "mixed": RepairLaws.mixedFiles(traffic),
       "bits": RepairLaws.bits(traffic),
+      "lagging": RepairLaws.laggingPeer(traffic),
       "past": RepairLaws.hiddenPast(traffic),
     ]
   }

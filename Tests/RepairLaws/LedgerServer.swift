@@ -33,7 +33,7 @@ package struct LedgerServer: Sendable {
   }
 
   /// Returns our own member, back among the two others, whose files are sound.
-  static func rejoined(_ files: [String: [UInt8]]) -> Self {
+  static func rejoined(_ files: [String: [UInt8]], startsSecond: Bool = true) -> Self {
     Self(lone.buckets) { disk in
       let group = try MemberGroup(3)
       let repaired = padded(try disk.storedFiles(in: "new"), "new/")
@@ -42,7 +42,7 @@ package struct LedgerServer: Sendable {
       for (place, directory) in all.enumerated() {
         try group.disks[place].rename("member", to: "unused")
         for (path, bytes) in directory { group.disks[place].set(path, bytes) }
-        try group.start(place)
+        if place != 1 || startsSecond { try group.start(place) }
       }
       defer { for place in all.indices { _ = Result { try group.stop(place) } } }
       group.pass(10_000)

@@ -23,6 +23,8 @@ struct LivedCluster {
     case restoredAmongRivals
     /// Like ``forced``, after a kill: the WAL has lost the last entry that the database has applied.
     case forcedAfterKill
+    /// The third of three members was down during the last writes.
+    case thirdLags
   }
 
   /// A directory or backup that can be named beside member `m1`.
@@ -75,7 +77,7 @@ struct LivedCluster {
   ///   - choices: Decides all else.
   ///   - traffic: Which requests the clients send.
   ///   - memberCount: Number of members in the end.
-  ///   - past: What happens on the way; only to a member that ends alone.
+  ///   - past: What happens on the way.
   ///   - isOld: Whether most of the log is purged, so that many rows are only in the database.
   ///   - hasTwin: Whether a cluster with the same ids has lived before, and was wiped.
   ///   - isKubernetes: Whether most writes are transactions that compare a revision.
@@ -104,8 +106,12 @@ struct LivedCluster {
     (client.isAPIServer, client.features) = (isKubernetes, traffic.features(choices))
     if hasTwin { try liveAsTwin() }
     for phase in 0..<3 {
+      if phase == 2, past == .thirdLags {
+        try group.stop(2)
+        group.pass(10_000)
+      }
       try client.write(12...40)
-      if phase == 2, choices.bool() { break }
+      if phase == 2, past != .thirdLags, choices.bool() { break }
       // The database is committed, and old segments are purged.
       group.pass(isPurged && phase == 1 ? 31_000 : 200)
       if phase == 0, isRestored { try restore() }

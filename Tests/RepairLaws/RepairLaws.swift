@@ -147,15 +147,19 @@ package enum RepairLaws {
         isKubernetes: choices.bool()
       )
       var files = DamagedFiles(cluster, choices)
-      choices.steps(0...2) { _ in
+      let isCopied = cluster.isRestored && choices.chance(1, in: 4)
+      if isCopied {
+        files.replaceDatabase(by: choices.element(of: ["early.db", "origin.db", "abandoned.db"]))
+      }
+      choices.steps(isCopied ? 0...0 : 0...2) { _ in
         files.apply(
           choices.element(of: choices.bool() ? FileDamage.ofDatabase : FileDamage.allCases)
         )
       }
       let sources = cluster.sources.filter { _ in choices.bool() }
-      try RepairTrial(cluster, files, sources: sources, choices).check(
-        mustBeWhole: files.damages.isEmpty
-      )
+      let trial = try RepairTrial(cluster, files, sources: sources, choices)
+      let outcome = try trial.check(mustBeWhole: files.damages.isEmpty)
+      if outcome?.losses.isEmpty == false { try checkConsistent(trial, atLeast: 0) }
     }
   }
 
@@ -171,6 +175,20 @@ package enum RepairLaws {
       var trial = try RepairTrial(cluster, files, sources: cluster.peers, choices)
       trial.server = .rejoined(cluster.files)
       try trial.check(mustBeWhole: arePeersSound)
+    }
+  }
+
+  /// Returns the law for a damaged member that was a quorum with only one of the two others.
+  package static func laggingPeer(_ traffic: Traffic = .plain, cases: Int = 6) -> Law {
+    traffic.law("a repaired member forgets no entry that a quorum relies on", cases: cases) {
+      choices in
+      let cluster = try LivedCluster(choices, traffic, memberCount: 3, past: .thirdLags)
+      var files = DamagedFiles(cluster, choices)
+      files.apply(choices.element(of: [.cutLog, .zeroLogTail, .flipLog, .removeLog, .dropRecords]))
+      if choices.bool() { files.apply(choices.element(of: FileDamage.ofDatabase)) }
+      var trial = try RepairTrial(cluster, files, sources: cluster.peers, choices)
+      trial.server = .rejoined(cluster.files, startsSecond: false)
+      try trial.check(mustBeWhole: true)
     }
   }
 
@@ -270,30 +288,36 @@ package enum RepairLaws {
       // Nothing may show that the last whole entry was committed.
       let whole = trial.ledger.count(upTo: max(trial.traces.wholeIndex, 1) - 1)
       let proven = trial.beginsWithFirstWrite || trial.firstLoggedCount != nil ? whole : 0
-      guard let outcome = try trial.repair({ $0.isConsistent = true }) else {
-        return try choices.hold(
-          proven == 0,
-          "refused, although the log has the first \(proven) writes"
-        )
-      }
-      // The members are those of today.
-      var past = outcome
-      past.buckets = past.buckets.filter { bucket in
-        bucket == .key
-          || bucket != .members && !outcome.losses.contains { $0.subject == .bucket(bucket) }
-      }
-      let distances = (0...trial.ledger.count).map { trial.wrongItems(in: past, after: $0) }
-      guard let count = distances.lastIndex(where: \.isEmpty) else {
-        let nearest = distances.min { $0.count < $1.count } ?? []
-        throw Falsified("the state never existed; the nearest differs in \(nearest.map(\.text))")
-      }
-      let (found, wanted) = (trial.ledger.writes[count], trial.ledger.writes[proven])
-      try choices.hold(
-        found.revision >= wanted.revision,
-        "the state is that of revision \(found.revision), and the log leads to \(wanted.revision)"
-      )
-      try trial.checkLosses(of: outcome)
+      try checkConsistent(trial, atLeast: proven)
     }
+  }
+
+  /// Requires `--consistent` to give a state of the ledger, with at least a number of writes.
+  private static func checkConsistent(_ trial: RepairTrial, atLeast proven: Int) throws {
+    let choices = trial.choices
+    guard let outcome = try trial.repair({ $0.isConsistent = true }) else {
+      return try choices.hold(
+        proven == 0,
+        "refused, although the log has the first \(proven) writes"
+      )
+    }
+    // The members are those of today.
+    var past = outcome
+    past.buckets = past.buckets.filter { bucket in
+      bucket == .key
+        || bucket != .members && !outcome.losses.contains { $0.subject == .bucket(bucket) }
+    }
+    let distances = (0...trial.ledger.count).map { trial.wrongItems(in: past, after: $0) }
+    guard let count = distances.lastIndex(where: \.isEmpty) else {
+      let nearest = distances.min { $0.count < $1.count } ?? []
+      throw Falsified("the state never existed; the nearest differs in \(nearest.map(\.text))")
+    }
+    let (found, wanted) = (trial.ledger.writes[count], trial.ledger.writes[proven])
+    try choices.hold(
+      found.revision >= wanted.revision,
+      "the state is that of revision \(found.revision), and the log leads to \(wanted.revision)"
+    )
+    try trial.checkLosses(of: outcome)
   }
 
   /// Draws a member that is alone, its damage, and the sources that are named.

@@ -66,6 +66,9 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
   let keys = try query.run()
   let damage = keys.damage.isEmpty ? try contradictions(of: keys, in: history) : keys.damage
   for line in damage { output.remark(line) }
+  if kind == "db", interval == .all, let keys = try v2Keys(in: history.layouts[0], output) {
+    output.remark("a database leaves out \(keys)")
+  }
   try write(arguments.has(.redact) ? keys.redacted : keys, as: kind, to: target, output)
   if kind == "etcdctl", moment != .end {
     let now = try ExportQuery(history, interval, at: .end).run()

@@ -188,7 +188,8 @@ struct Comparison {
       standings: grouping.standings,
       faults: faults,
       tails: tails,
-      committedIndex: max(committedIndex, backup.map { members[$0.place].appliedIndex } ?? 0)
+      committedIndex: max(committedIndex, backup.map { members[$0.place].appliedIndex } ?? 0),
+      voterCount: grouping.roster.voters.count
     )
   }
 

@@ -33,6 +33,8 @@ package struct RecoverySource: Equatable, Sendable {
   package var lostSeconds: Int64?
   /// The revision of a database whose index may be that of another WAL, as before a restore.
   fileprivate var onlyRevision: Int64?
+  /// The last entry that any file shows, if a quorum has lost the ends of its WALs; otherwise nil.
+  fileprivate var lastKnownIndex: UInt64?
 
   /// Whether a recovery can use the directory.
   package var isUsable: Bool {
@@ -49,7 +51,10 @@ package struct RecoverySource: Equatable, Sendable {
 
   /// What a recovery from the directory loses.
   package var losses: [DataLoss] {
-    guard let onlyRevision else { return lostEntries.map { [DataLoss(.lost, .entries($0))] } ?? [] }
+    guard let onlyRevision else {
+      let later = lastKnownIndex.map { DataLoss(.mayBeLost, .entriesAfter($0)) }
+      return [lostEntries.map { DataLoss(.lost, .entries($0)) }, later].compactMap { $0 }
+    }
     return [
       DataLoss(.lost, .revisions([min(onlyRevision, .max - 1) + 1 ... .max], olderKeyCount: 0))
     ]
@@ -61,7 +66,10 @@ package struct RecoverySource: Equatable, Sendable {
   /// What the directory lacks, as text after "which".
   package var lossClause: String {
     if let onlyRevision { return "lacks all that was written after revision \(onlyRevision)" }
-    guard let lostEntries else { return "has every entry" }
+    guard let lostEntries else {
+      return lastKnownIndex.map { "may lack entries after \($0)" }
+        ?? "has every entry"
+    }
     return "lacks \(DataLoss.text(ofEntries: lostEntries))"
       + (lostSeconds.map { " (written in \($0) s, by the Lease objects of Kubernetes)" } ?? "")
   }
@@ -82,6 +90,7 @@ extension RecoverySource {
   ///     position.
   ///   - tails: Index of the first entry that was never committed, by position.
   ///   - committedIndex: The highest index that any of them knows to be committed.
+  ///   - voterCount: Number of voters in the cluster.
   /// - Returns: One source for each directory in `places`.
   /// - Throws: `FileError` if a file can no longer be read.
   static func ranked(
@@ -90,7 +99,8 @@ extension RecoverySource {
     standings: [MemberStanding],
     faults: [Int: String],
     tails: [Int: UInt64],
-    committedIndex: UInt64
+    committedIndex: UInt64,
+    voterCount: Int
   ) throws -> [RecoverySource] {
     let trusted = places.filter { faults[$0] == nil }.map { members[$0] }
     let newest = trusted.map(\.lastEntry).max()
@@ -99,6 +109,9 @@ extension RecoverySource {
       .filter { $0 < WALReport.indexBound }
     let last = max(newest?.index ?? 0, committedIndex, hidden.max() ?? 0)
     let logs = places.map { members[$0] }.filter { $0.log != nil }
+    let voters = places.filter { standings[$0] == .voter }.map { members[$0] }
+    let wholeCount = voters.count { !$0.lacksEndOfLog }
+    let isEndUnknown = wholeCount < voters.count && voterCount - wholeCount > voterCount / 2
     let sources = try places.map { place in
       var source = RecoverySource(
         members[place],
@@ -114,6 +127,7 @@ extension RecoverySource {
       }
       if let tail = tails[place] { source.keptIndex = min(source.keptIndex, tail - 1) }
       source.lostEntryCount = last > source.keptIndex ? last - source.keptIndex : 0
+      if isEndUnknown { source.lastKnownIndex = last }
       return source
     }
     return sources.ordered { $0.rank.lexicographicallyPrecedes($1.rank) }

@@ -43,7 +43,8 @@ package struct HistoryTree: Sendable {
     for (place, source) in sources.enumerated() {
       let relative = place == 0 ? nil : lineage.relatives[place - 1]
       let later = try sources[..<place].dropFirst().map { try Kinship($0, source) }
-      kinships.append([relative?.kinship].compactMap { $0 } + later)
+      let first = relative?.rivalPath == nil ? relative?.kinship : try Kinship(sources[0], source)
+      kinships.append([first].compactMap { $0 } + later)
       stops.append(
         Stop(
           path: source.path,

@@ -29,11 +29,13 @@ package struct Lineage: Sendable {
     /// Its rows and entries.
     package let source: Witnesses
     /// What it has in common with the first source.
-    package let kinship: Kinship
+    package fileprivate(set) var kinship: Kinship
     /// What it can give.
     package internal(set) var use: Use
     /// Whether it is used without any witness, because nothing can be read of the first source.
     package fileprivate(set) var isAdopted = false
+    /// An earlier source that continues the first one differently; ``kinship`` is then with that.
+    package fileprivate(set) var rivalPath: String?
   }
 
   /// The source that is named first.
@@ -53,6 +55,7 @@ package struct Lineage: Sendable {
       relatives.append(Relative(source: other, kinship: kinship, use: try use(of: other, kinship)))
     }
     try followChains()
+    try separateBranches()
     try doubtRivalOrigins()
   }
 
@@ -90,8 +93,10 @@ package struct Lineage: Sendable {
       return isShown ? .everything : .rows(through: shared)
     }
     if try mayBeOrigin(other, kinship) {
-      let known = try own.revisionAtRestore()
-      let isOpen = try kinship.sharedRevision != nil || !own.rows().rows.contains(where: \.isIntact)
+      let known = own.damage.skippedRestore == nil ? try own.revisionAtRestore() : nil
+      let isOpen =
+        try kinship.sharedRevision != nil || own.damage.skippedRestore != nil
+        || !own.rows().rows.contains(where: \.isIntact)
       let isExpected = kinship.witness == .expectedRows
       if isExpected || known?.contains(revision) ?? isOpen {
         // An alarm blocks puts, so a later backup can have the same revision.
@@ -138,8 +143,11 @@ package struct Lineage: Sendable {
     guard let start = log.restoreIndex, log.runs.first?.lowerBound ?? 0 <= start + 1,
       try other.isSound(), try other.log().entries.isEmpty, other.consistentIndex != nil
     else { return false }
-    if case .otherRow = kinship.witness { return false }
-    if kinship.witness == .otherCreations { return false }
+    // A database that was copied over the restored one rules out no other backup.
+    if own.damage.skippedRestore == nil {
+      if case .otherRow = kinship.witness { return false }
+      if kinship.witness == .otherCreations { return false }
+    }
     if let fit = try OriginFit(other, under: own), fit.bump > 0 || fit.isProven { return true }
     // Unless a bump explains them, no replay from the backup reaches such revisions.
     let highest = try other.revision() &+ Int64(log.writes.count) &+ 1
@@ -164,6 +172,27 @@ package struct Lineage: Sendable {
     for row in theirs { live[row.content.key] = nil }
     return live.values.contains { row in
       row.isIntact && !row.isTombstone && (row.sum.main >= first || first <= own.compactRevision)
+    }
+  }
+
+  /// Keeps the first branch if other sources fork after the end of the first source.
+  private mutating func separateBranches() throws {
+    func end(of source: Witnesses) throws -> UInt64 {
+      max(try source.log().runs.last?.upperBound ?? 0, source.consistentIndex ?? 0)
+    }
+    var longest: Witnesses?
+    for place in relatives.indices where relatives[place].use == .everything {
+      let source = relatives[place].source
+      guard try end(of: source) > end(of: own) else { continue }
+      if let longest, case let kinship = try Kinship(longest, source), kinship.isConflict,
+        try kinship.witness.isOfEntries || longest.isSound() && source.isSound()
+      {
+        let shared = kinship.sharedRevision ?? relatives[place].kinship.sharedRevision
+        relatives[place].use = .rows(through: shared ?? 0)
+        (relatives[place].kinship, relatives[place].rivalPath) = (kinship, longest.path)
+      } else if try end(of: source) > end(of: longest ?? own) {
+        longest = source
+      }
     }
   }
 
@@ -255,9 +284,28 @@ extension Lineage.Relative {
       && OriginBuckets(source).fit(own) != .consistent
   }
 
+  /// Returns the hashes of the keys that it has written since it has forked; empty if it has not.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func keysAfterFork() throws -> Set<UInt64> {
+    guard kinship.kind == .forked || rivalPath != nil else { return [] }
+    let log = try source.log()
+    var (keys, first) = ([UInt64](), (source.consistentIndex ?? 0) &+ 1)
+    if case .otherEntry(let index) = kinship.witness, !log.entries.isEmpty {
+      first = index
+    } else {
+      keys = try source.rows().rows.filter { $0.sum.main > lastRevision }.map(\.content.key)
+    }
+    let writes = log.writes.filter { $0.index >= first && !log.droppedByForce.holds($0.index) }
+    return Set(keys + writes.map(\.content.key))
+  }
+
   /// Why not all of it can be used, as a clause; nil if it can.
   package var remark: String? {
     let why = kinship.witness.text
+    if let rivalPath {
+      return "it has another history than \(shown(rivalPath)), which is named before it: \(why)"
+    }
     switch use {
     case .everything, .origin(isProven: true): return nil
     case .rows(let last) where kinship.kind == .forked:

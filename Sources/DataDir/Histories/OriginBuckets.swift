@@ -101,7 +101,8 @@ package struct OriginBuckets {
     let hasError = member.report?.findings.contains {
       $0.severity == .error && $0.place.bucket == bucket.rawValue
     }
-    return try hasError != true && !member.isFar && !member.isRootSuspect()
+    return try hasError != true && member.damage.skippedRestore == nil && !member.isFar
+      && !member.isRootSuspect()
       && member.consistentIndex ?? .max <= member.log().runs.first?.upperBound ?? 0
   }
 

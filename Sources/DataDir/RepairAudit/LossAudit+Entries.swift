@@ -21,7 +21,7 @@ extension LossAudit {
       try result.isAlone && !lineage.own.isRootSuspect() ? lineage.own.consistentIndex ?? 0 : 0
     let marks =
       own.marks(isAlone: result.isAlone) + [root]
-      + (result.isAlone ? others.flatMap { $0.marks(isAlone: false) } : [])
+      + (result.isAlone ? others.flatMap { $0.marks(isAlone: false) } : [commitWithoutQuorum])
     let known = max(marks.filter { $0 < WALReport.indexBound }.max() ?? 0, reached)
     if known > reached {
       let range = reached + 1...known
@@ -164,6 +164,31 @@ extension LossAudit {
     return [
       HashedLoss(.mayBeLost, .writesOfOthers(rest.map { $0.name.isEmpty ? $0.idText : $0.name }))
     ]
+  }
+
+  /// The highest commit index of another member that has no quorum without this one; 0 for none.
+  ///
+  /// Without these entries, this member could help to elect a leader that overwrites them.
+  package var commitWithoutQuorum: UInt64 {
+    // Running members are read at different times.
+    guard let parts = own.parts, let wal = parts.wal,
+      !others.contains(where: { $0.findings.contains { $0.problem == .inUse } })
+    else { return 0 }
+    let voters = parts.members.filter { !$0.isLearner }.map(\.id)
+    // A member whose directory is not named may have every entry.
+    let ends = voters.filter { $0 != wal.metadata?.nodeID }.map { id in
+      others.filter { $0.parts?.wal?.metadata?.nodeID == id }.flatMap { $0.marks(isAlone: true) }
+        .max() ?? .max
+    }
+    let commits = others.flatMap { peer -> [UInt64] in
+      guard let log = peer.parts?.wal, log.isWhole, case let marks = peer.marks(isAlone: false),
+        marks.allSatisfy({ $0 <= log.lastValidIndex }),
+        // With other voters, another quorum has counted.
+        peer.parts?.members.filter({ !$0.isLearner }).map(\.id) == voters
+      else { return [] }
+      return marks
+    }
+    return commits.filter { commit in ends.count { $0 >= commit } <= voters.count / 2 }.max() ?? 0
   }
 
   /// The last index that another member can send.

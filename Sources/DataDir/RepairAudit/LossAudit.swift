@@ -241,20 +241,13 @@ package struct LossAudit: Sendable {
     let voters = parts.members.filter { !$0.isLearner }
     let owner = parts.wal?.metadata?.nodeID ?? (voters.count == 1 ? voters[0].id : nil)
     return try lineage.relatives.compactMap { relative in
-      let (source, log) = (relative.source, try relative.source.log())
-      guard relative.kinship.kind == .forked, let id = source.report?.parts?.wal?.metadata?.nodeID,
-        id != owner, parts.members.contains(where: { $0.id == id })
+      let id = relative.source.report?.parts?.wal?.metadata?.nodeID
+      // The first source does not choose between two branches that both continue it.
+      guard
+        relative.rivalPath != nil || id != owner && parts.members.contains(where: { $0.id == id }),
+        case let keys = try relative.keysAfterFork(), !keys.isEmpty
       else { return nil }
-      let keys: [UInt64] =
-        switch relative.kinship.witness {
-        case .otherEntry(let index):
-          log.writes.filter { $0.index >= index && !log.droppedByForce.holds($0.index) }.map(
-            \.content.key
-          )
-        case _:
-          try source.rows().rows.filter { $0.sum.main > relative.lastRevision }.map(\.content.key)
-        }
-      return keys.isEmpty ? nil : HashedLoss(.lost, .rows(of: source.path), keys: Set(keys))
+      return HashedLoss(.lost, .rows(of: relative.source.path), keys: keys)
     }
   }
 
@@ -289,14 +282,14 @@ struct HashedLoss {
     }
   }
 
-  /// Takes in another loss if both are about revisions in the same way; returns whether they are.
+  /// Takes in another loss of the same kind and subject, or about revisions; returns whether it did.
   fileprivate mutating func absorb(_ other: HashedLoss) -> Bool {
     switch (subject, other.subject) {
     case (.revisions(let own, let count), .revisions(let more, let otherCount)):
       subject = .revisions((own + more).merged(), olderKeyCount: max(count, otherCount))
     case (.unreadableRows(let own), .unreadableRows(let more)):
       subject = .unreadableRows((own + more).merged())
-    case (_, _): return false
+    case (_, _): guard kind == other.kind, subject == other.subject else { return false }
     }
     keys.formUnion(other.keys)
     return true

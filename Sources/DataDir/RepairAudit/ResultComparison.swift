@@ -103,13 +103,7 @@ struct ResultComparison {
     }
     try compare(HistorySource(lineage.own))
     try compareRelatives()
-    // A database that was copied under a restored log need not be its origin.
-    if result.consistentIndex < lineage.own.report?.parts?.backend?.consistentIndex ?? 0,
-      !lineage.own.isDamaged,
-      try result.consistentIndex == lineage.own.log().restoreIndex,
-      !differences.contains(where: { $0.source == 0 }),
-      try OriginFit(lineage.own, under: lineage.own)?.isProven != true
-    {
+    if try restsOnCopiedDatabase() {
       unprovenPaths.append(lineage.own.layout.database?.path ?? lineage.own.path)
     }
     let isTouched = support.contains { $0.doubt == .damagedPage || $0.doubt == .contradicted }
@@ -125,6 +119,18 @@ struct ResultComparison {
       if original == nil { (sources, support, differences) = before }
       if lineage.own.damage.hasOldLeaf { original = nil }
     }
+  }
+
+  /// Whether the result has rows of a database that was copied under a restored WAL without a proof.
+  private func restsOnCopiedDatabase() throws -> Bool {
+    let own = lineage.own
+    let isOrigin =
+      try result.consistentIndex < own.report?.parts?.backend?.consistentIndex ?? 0
+      && !own.isDamaged
+      && result.consistentIndex == own.log().restoreIndex
+      && !differences.contains { $0.source == 0 }
+    let isJoinedWithLog = result.claim != .latest && isJoined && own.damage.skippedRestore != nil
+    return try (isOrigin || isJoinedWithLog) && OriginFit(own, under: own)?.isProven != true
   }
 
   /// Compares the further sources, and notes the unproven ones that the result rests on.

@@ -58,7 +58,9 @@ struct VanishedRows {
           continue
         }
       } else if row.sum.main <= bounds.compacted {
-        guard try isMissed(row, of: source, comparison) else { continue }
+        guard try isMissed(row, of: comparison.sources[difference.source], comparison) else {
+          continue
+        }
       } else if !row.isIntact || row.isTombstone && source.isDamaged && comparison.isCopy {
         continue
       }
@@ -226,11 +228,13 @@ struct VanishedRows {
   /// back what a tombstone has deleted.
   private mutating func isMissed(
     _ row: WitnessRow,
-    of source: Witnesses,
+    of relative: HistorySource,
     _ comparison: ResultComparison
   ) throws -> Bool {
     let (key, compacted) = (row.content.key, comparison.bounds.compacted)
-    let isCompacted = source.finishedCompactRevision >= compacted
+    // A row that a fork has kept may have been replaced in this history after the fork.
+    let (source, shared) = (relative.witnesses, relative.lastRevision)
+    let isCompacted = min(source.finishedCompactRevision, shared) >= compacted
     guard !comparison.isReplay else { return isCompacted && !source.isDamaged && !row.isTombstone }
     guard row.isIntact, !comparison.isCopy || !source.isDamaged || !row.isTombstone else {
       return false
@@ -260,6 +264,6 @@ struct VanishedRows {
       )
       lastUnseen = sequence(first: compacted) { $0 - 1 }.first { !seen.contains($0) }
     }
-    return max(row.sum.main, source.compactRevision) >= lastUnseen ?? .max
+    return max(row.sum.main, min(source.compactRevision, shared)) >= lastUnseen ?? .max
   }
 }

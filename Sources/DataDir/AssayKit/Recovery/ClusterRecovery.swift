@@ -59,7 +59,11 @@ struct ClusterRecovery {
       guard let first = own.first(where: { $0.root != nil }) else {
         return own.first.map { ShellCommand.restore($0.source, to: "NEW").text }
       }
-      return repairCommand(of: first, alone: true).text
+      // A repair would take the later entries from a member that has the same WAL.
+      let isRollback =
+        history.lastIndex < comparison.committedIndex
+        && comparison.findings.contains { $0.problem == .commitOnMinority }
+      return repairCommand(of: first, alone: true, among: isRollback ? own : sites).text
     }
     return RecoveryPlan(
       summary: "Decide which history to keep, and start no member before. The directory that is "
@@ -69,9 +73,11 @@ struct ClusterRecovery {
     )
   }
 
-  /// Returns the command that plans the repair of a member with all other paths.
-  private func repairCommand(of site: MemberSite, alone: Bool) -> ShellCommand {
-    let others = sites.filter {
+  /// Returns the command that plans the repair of a member with some paths; by default with all.
+  private func repairCommand(of site: MemberSite, alone: Bool, among some: [MemberSite]? = nil)
+    -> ShellCommand
+  {
+    let others = (some ?? sites).filter {
       $0.report.path != site.report.path && $0.report.origin?.isConnected != false
     }
     return ShellCommand(["assay", "repair", site.directory] + others.map(\.source))
@@ -118,27 +124,12 @@ struct ClusterRecovery {
       )
     }
     let hasStranger = members.contains { $0.seat != nil && !$0.standing.isMember }
-    if !damaged.isEmpty, repairs.count == damaged.count, !hasStranger {
-      let steps = damaged.compactMap { repairs[$0] }
-      let end = steps.allSatisfy(\.losses.isEmpty) ? "nothing is lost" : "that loses least"
-      let others = members.indices.filter { members[$0].seat != nil && !damaged.contains($0) }
-      // If each member has a directory already, one without a WAL is a second copy.
-      let hasCopy =
-        !others.isEmpty && damaged.contains { members[$0].seat == nil }
-        && comparison.roster.allSatisfy { place(of: $0) != nil }
-      let warning =
-        hasCopy
-        ? " Never start the other directory of that member again."
-        : ""
-      let rest = others.isEmpty || hasCopy ? "" : ", and \(names(others)) if stopped"
-      return RecoveryPlan(
-        summary: "Repair \(names(damaged)), then start \(steps.count > 1 ? "them" : "it")\(rest): "
-          + "\(end).\(warning)\(absentClause)",
-        steps: steps
-      )
-    }
     let usable = members.indices.filter { members[$0].standing == .voter && isUsable($0) }
     let complete = usable.filter { members[$0].source?.keptIndex ?? 0 >= comparison.committedIndex }
+    let isSafe = voters.count <= 1 || usable.count - complete.count < quorumCount
+    if !damaged.isEmpty, repairs.count == damaged.count, !hasStranger, isSafe {
+      return planToRepair
+    }
     // Members that lack committed entries must not be able to elect a leader among themselves. A
     // new member has no vote before the leader has committed that it was added.
     if usable.count >= quorumCount, usable.count - complete.count + absent.count < quorumCount {
@@ -152,6 +143,15 @@ struct ClusterRecovery {
     if !absent.isEmpty, voters.count - complete.count - absent.count < quorumCount {
       let names = absent.map { "\($0.shownName) (\($0.idText))" }.joined(separator: " and ")
       let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
+      let unseated = damaged.filter { members[$0].seat == nil }
+      if unseated.count >= absent.count, let voter {
+        return RecoveryPlan(
+          summary:
+            "Without the WAL of \(self.names(unseated)) there is no quorum. If it is lost, and not "
+            + "under a --wal-dir, let one member go on alone: "
+            + "`\(repairCommand(of: sites[voter.place], alone: true).text)`."
+        )
+      }
       let alone = voter.map { sites[$0.place] }.flatMap { site in
         comparison.laterBackup == nil ? site.goOnAlone : repairCommand(of: site, alone: true)
       }
@@ -168,6 +168,26 @@ struct ClusterRecovery {
       )
     }
     return best.method == .database ? planToRestore(from: best) : planToFill(from: best, complete)
+  }
+
+  private var planToRepair: RecoveryPlan {
+    let steps = damaged.compactMap { repairs[$0] }
+    let end = steps.allSatisfy(\.losses.isEmpty) ? "nothing is lost" : "that loses least"
+    let others = members.indices.filter { members[$0].seat != nil && !damaged.contains($0) }
+    // If each member has a directory already, one without a WAL is a second copy.
+    let hasCopy =
+      !others.isEmpty && damaged.contains { members[$0].seat == nil }
+      && comparison.roster.allSatisfy { place(of: $0) != nil }
+    let warning =
+      hasCopy
+      ? " Never start the other directory of that member again."
+      : ""
+    let rest = others.isEmpty || hasCopy ? "" : ", and \(names(others)) if stopped"
+    return RecoveryPlan(
+      summary: "Repair \(names(damaged)), then start \(steps.count > 1 ? "them" : "it")\(rest): "
+        + "\(end).\(warning)\(absentClause)",
+      steps: steps
+    )
   }
 
   /// What to do about a member that is not named; empty unless the others are a quorum without it.

@@ -35,6 +35,8 @@ extension TargetReport {
     if worst.problem == .noSpaceAlarm { return .noSpace }
     if worst.problem == .noSegments { return .noLog }
     if worst.has(.logEndsEarly) { return .shortLog }
+    // Later rows on free pages do not show whether the tree is too old or the WAL too short.
+    if worst.problem == .orphanRows, case .torn = parts?.wal?.end { return .other(worst.problem) }
     if worst.has(.hasOwnSteps) || worst.has(.deletable) { return .other(worst.problem) }
     if case .torn = parts?.wal?.end, worst.problem.layer == .wal { return .tornLog }
     guard worst.severity == .error else { return .other(worst.problem) }

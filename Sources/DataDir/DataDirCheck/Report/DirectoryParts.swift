@@ -88,9 +88,14 @@ extension DirectoryParts {
         members[member.id] = member
       } catch { continue }
     }
-    // A forced removal at the index of an applied entry changes only the ConfState.
-    guard let first = wal?.entries.droppedByForce.last?.firstIndex, let state = backend?.confState,
-      first <= backend?.consistentIndex ?? 0, state.voters.contains(wal?.metadata?.nodeID ?? 0)
+    // A forced removal at the index of an applied entry changes only the ConfState. A restore
+    // leaves an outdated ConfState instead, but no removed member.
+    guard let backend, let state = backend.confState else { return members }
+    let isForced =
+      wal?.entries.droppedByForce.last?.firstIndex ?? .max <= backend.consistentIndex ?? 0
+      || state.voters.count == 1 && !backend.pairs(.membersRemoved).isEmpty
+    guard isForced, let id = wal?.metadata?.nodeID ?? state.voters.first, state.voters.contains(id),
+      members[id] != nil
     else { return members }
     return members.filter { (state.voters + state.learners).contains($0.key) }
   }
@@ -194,6 +199,12 @@ extension DirectoryParts {
       return Membership(members: founders.ordered { $0.id < $1.id }, removed: [], version: nil)
     }
     var members = storedMembers
+    // A restore of 3.4 leaves the members of the old cluster in the database. A later snapshot
+    // lists every member that this cluster has had.
+    if index < start, snap?.loaded?.isConsistent == true, snap?.loaded?.membership != nil {
+      let later = initialMembership
+      members = members.filter { later.members[$0.key] != nil || later.removed.contains($0.key) }
+    }
     if let state = backend?.confState {
       for id in members.keys { members[id]?.isLearner = state.learners.contains(id) }
     }
@@ -211,6 +222,12 @@ extension DirectoryParts {
 }
 
 extension BackendFacts {
+  /// Whether the database has more members than a membership, or other voters in its ConfState.
+  package func isOutdated(by membership: Membership) -> Bool {
+    pairs(.members).count > membership.members.count
+      || confState.map { Set($0.voters) != Set(membership.confState.voters) } == true
+  }
+
   /// Raft's membership in the database; nil if it has none, or none that can be read.
   var confState: ConfState? {
     guard let pair = meta(.confState) else { return nil }

@@ -71,6 +71,7 @@ extension Comparison {
   {
     guard let own = newestDatabase(of: group)?.witnesses, !others.isEmpty else { return nil }
     var rows = try own.liveRows(at: .max)
+    rows[WrittenContent.emptyKey] = nil
     for other in others {
       guard let theirs = try newestDatabase(of: other)?.witnesses.liveRows(at: .max) else {
         return nil

@@ -135,9 +135,11 @@ extension RepairPlan {
     if log == nil, let first = firstIndex ?? report.parts?.wal?.firstIndex {
       result.firstIndex = first
     }
-    // Entries after the beginning of a new log may remove the other members.
-    let known = [log?.membership.members ?? [], report.parts?.members ?? []].filter { !$0.isEmpty }
-    let voterCount = known.map { $0.count { !$0.isLearner } }.min() ?? 0
+    let members = report.parts?.members ?? []
+    let counts = [
+      try log?.remainingVoterCount(), members.isEmpty ? nil : members.count { !$0.isLearner },
+    ]
+    let voterCount = counts.compactMap { $0 }.min() ?? 0
     result.isAlone = report.kind != .dataDir || voterCount <= 1
     return result
   }

@@ -7,6 +7,7 @@ internal import Environment
 internal import EtcdMessages
 internal import Findings
 internal import Histories
+internal import RepairAudit
 internal import Replay
 internal import SchemaFormat
 internal import SnapFormat
@@ -173,15 +174,28 @@ extension PlanSearch {
     _ membership: Membership
   ) throws -> EntrySource {
     let own = try ownEntries(after: start)
-    guard leavesOthers || own.missing != nil else { return own }
+    // The member may have acknowledged entries that were cut off its WAL.
+    let isCut =
+      parts.wal?.end != .clean || report.findings.contains { $0.has(.logEndsEarly) }
+      || auditor.commitWithoutQuorum > own.lastIndex
+    let isBehind =
+      isCut
+      && witnesses.contains {
+        $0.lastEntry > (own.lastTerm, own.lastIndex) && $0.lastEntry.index > start
+      }
+    guard leavesOthers || isBehind || own.missing != nil else { return own }
     let newestFirst = try witnesses.sorted { $0.lastEntry > $1.lastEntry }.compactMap { witness in
       try witness.parts.entries(from: start, on: fileSystem).map { log, survey in
         (witness, log, survey.after(snapshot: start))
       }
     }.filter { $0.2.baseIndex <= start }
-    // A single-member cluster has no leader to catch up from, so copy the missing entries now.
-    if leavesOthers, let (witness, log, survey) = newestFirst.first, survey.lastIndex > start,
-      witness.lastEntry > (own.lastTerm, own.lastIndex)
+    // A more up-to-date WAL has every committed entry of this one (Raft, section 5.4.1).
+    let isComplete =
+      own.missing == nil
+      || hasQuorum(without: metadata.nodeID, of: membership)
+        && newestFirst.count == witnesses.count
+    if leavesOthers || isBehind && isComplete, let (witness, log, survey) = newestFirst.first,
+      survey.lastIndex > start, witness.lastEntry > (own.lastTerm, own.lastIndex)
     {
       let owner = RepairStep.Entries.newestLog(of: witnesses.count)
       return EntrySource(entries: (log, survey), lastIndex: survey.lastIndex, owner: owner)

@@ -142,7 +142,12 @@ extension PlanSearch {
     let best = all.compactMap(\.fit?.score).max()
     let likely = all.filter { $0.fit?.score == best }.map(\.source)
     let fitting = try likely.filter { try OriginBuckets($0).fit(own) != .contradicted }
-    let chosen = proven + (fitting.isEmpty ? likely : fitting)
+    var chosen = fitting.isEmpty ? likely : fitting
+    // If nothing tells them apart, the copied backup is the most likely one.
+    if chosen.contains(where: { $0 === own }) {
+      chosen.removeAll { $0.report?.facts.hashKV != report.facts.hashKV }
+    }
+    chosen += proven
     return try all.compactMap { source, fit in
       guard let origin = source.report, chosen.contains(where: { $0 === source }) else {
         return nil
@@ -232,8 +237,8 @@ extension PlanSearch {
       plan.edits = edits.map(\.0)
       steps += edits.map(\.1) + logSteps
       let hasStaleMember =
-        parts.wal?.entries.droppedByForce.isEmpty == false
-        && database.facts?.pairs(.members).count ?? 0 > log.membership.members.count
+        (scope == .everything || parts.wal?.entries.droppedByForce.isEmpty == false)
+        && database.facts?.isOutdated(by: log.membership) == true
       if changesMembers || database.isJoined || hasStaleMember {
         plan.edits.append(.replaceMembers(log.membership, hasConfState: report.release != .v3_4))
         plan.mustMatchOthers = changesMembers && log.membership.members.count > 1

@@ -54,7 +54,7 @@ struct PlanSearch {
   private var leastSizes = (certain: 0.0, possible: 0.0)
   /// The first reason why a proposal was not safe.
   private var refusal: RepairRefusal?
-  private var auditor: LossAudit
+  private(set) var auditor: LossAudit
   /// The database before its last commit, if that is sound and the later one is not.
   private(set) var older: DatabaseChoice?
   /// What the log leads to from its first entry on.
@@ -125,8 +125,9 @@ struct PlanSearch {
       plan.audit = auditor
       let result = try plan.result(RepairPromise(report))
       let losses = try auditor.verdict(on: result).losses
-      // The leader sends a member the entries that it lacks.
-      doubts = losses.filter { result.isAlone || !$0.isOfEntries }
+      // The leader sends a member the entries that it lacks, if a quorum has them.
+      let needsEntries = result.isAlone || auditor.commitWithoutQuorum > result.lastIndex
+      doubts = losses.filter { needsEntries || !$0.isOfEntries }
       if doubts.isEmpty { return plan }
       // A sound member can stay as it is; one whose log had to be mended needs a result.
       if auditor.lastIndexBeforeMending != nil,

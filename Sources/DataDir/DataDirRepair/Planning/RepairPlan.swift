@@ -128,7 +128,8 @@ package struct RepairPlan: Sendable {
   /// The other directories and backups without which the result or its losses would be others.
   package var neededPaths: [String] {
     otherReports.map(\.path).filter { path in
-      !unusedPaths.contains(path) || losses.contains { $0.subject == .unusedSource(path) }
+      !unusedPaths.contains(path)
+        || losses.contains { [.unusedSource(path), .rows(of: path)].contains($0.subject) }
     }
   }
 

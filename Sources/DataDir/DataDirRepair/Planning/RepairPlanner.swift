@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
@@ -130,13 +131,14 @@ package struct RepairPlanner<Runner: WorkRunner> {
     )
     plan.add(mending)
     plan.otherReports = others
-    plan.sources = others.map { other in
+    plan.sources = try others.map { other in
       if mending.paths.contains(other.path) { return SourceUse(path: other.path, isUsed: true) }
       let relative = lineage.relatives.first { $0.source.path == other.path }
       let reason =
         other.parts == nil
         ? "it has no whole record that the member's WAL lacks" : "it is what is repaired"
-      return relative.map(plan.use) ?? SourceUse(path: other.path, isUsed: false, reason: reason)
+      return try relative.map(plan.use)
+        ?? SourceUse(path: other.path, isUsed: false, reason: reason)
     }
     plan.sources += report.digests.map { digest in
       SourceUse(path: digest.path, isUsed: digest.rowCount > 0, reason: digest.doubt)
@@ -223,14 +225,23 @@ extension RepairPlan {
   }
 
   /// Says what the plan makes of a source.
-  fileprivate func use(of relative: Lineage.Relative) -> SourceUse {
+  fileprivate func use(of relative: Lineage.Relative) throws -> SourceUse {
     let path = relative.source.path
     var isUsed = relative.use == .everything || relative.use == .origin(isProven: true)
     if case .joined(let joined) = database, joined.counts.others > 0 {
       isUsed = isUsed || relative.lastRevision > 0
     }
     isUsed = isUsed || losses.contains { $0.subject == .unprovenSource(path) }
-    return SourceUse(path: path, isUsed: isUsed, reason: relative.remark)
+    let count = isUsed ? 0 : try relative.keysAfterFork().count
+    var reason = relative.remark
+    if case .rows = relative.use, count > 0 {
+      reason? += "; the result lacks its writes to \(countedGrouped(count, "key")) since then"
+    } else if !isUsed, relative.use == .origin(isProven: false),
+      report.findings.contains(where: { $0.problem == .databaseUnrestored })
+    {
+      reason? += "; if it was, move member/snap/db away and repair again"
+    }
+    return SourceUse(path: path, isUsed: isUsed, reason: reason)
   }
 }
 

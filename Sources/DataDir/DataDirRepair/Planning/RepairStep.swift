@@ -161,8 +161,8 @@ extension RepairStep {
     case .newLog(_, _, .matchingLog(let index)):
       "\(applied), and entry \(index) has the same term there, so all entries before it are the same"
     case .newLog(_, _, .newestLog(let count)):
-      "\(applied), and it is the most up-to-date of \(count) other members, and whatever this "
-        + "member and a majority had acknowledged is in it"
+      "\(applied), and it is the most up-to-date of \(count) other members, so it has every "
+        + "committed entry of their WALs"
     case .olderState: "its pages are whole"
     case .copyDatabase: "all members make the same database from the same entries"
     case .rebuild(_, let proof): proof

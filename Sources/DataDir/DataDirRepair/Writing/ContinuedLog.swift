@@ -43,6 +43,23 @@ struct ContinuedLog {
 
   private var confState: ConfState { membership.confState }
 
+  /// Returns the number of voters after the committed entries; a lone member stays alone.
+  func remainingVoterCount() throws(FileError) -> Int {
+    var voters = Set(confState.voters)
+    guard voters.count > 1, let entries else { return voters.count }
+    try entries.log.forEach(of: entries.survey) { entry, data, _ in
+      guard entry.index <= state.commit else { return false }
+      if entry.index > start.index, entry.type == .confChange,
+        let change = ConfChange(ifValid: data.array())
+      {
+        if change.type == .removeNode { voters.remove(change.nodeID) }
+        if change.type == .addNode { voters.insert(change.nodeID) }
+      }
+      return true
+    }
+    return voters.count
+  }
+
   /// Writes the snapshot and the log; both are durable afterwards.
   ///
   /// - Parameters:

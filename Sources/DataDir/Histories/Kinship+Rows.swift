@@ -1,0 +1,108 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import EtcdMessages
+internal import SchemaFormat
+
+/// The witnesses in the rows of two databases.
+extension Kinship {
+  /// Whether the later database has kept keys alive that the earlier one has deleted or made anew.
+  ///
+  /// A `create_revision` outlasts every compaction. One difference may be a flipped bit.
+  static func haveOtherCreations(_ one: Witnesses, _ other: Witnesses) throws -> Bool {
+    guard try one.isSound() && other.isSound() else { return false }
+    let both = try one.revision() < other.revision() ? [one, other] : [other, one]
+    let created = try both.map { source in
+      Dictionary(try source.rows().rows.lazy.map { ($0.content.key, $0.numbers.createRevision) }) {
+        $1
+      }
+    }
+    let end = try both[0].revision()
+    let wrong = created[1].filter { $1 > 0 && $1 <= end && created[0][$0] ?? $1 != $1 }
+    return wrong.count > 1
+  }
+
+  /// Whether a member without a WAL and another source have values that no flipped bit explains.
+  private static func isOtherWrite(_ rows: (source: Witnesses, row: WitnessRow)...) throws -> Bool {
+    guard rows.allSatisfy({ !$0.row.overflows && !$0.source.isFar }),
+      try rows.contains(where: {
+        try $0.source.layout.kind == .dataDir && $0.source.log().entries.isEmpty
+      })
+    else { return false }
+    let values = try rows.map { try $0.source.pair(of: $0.row)?.value ?? [] }
+    return zip(values[0], values[1]).count { $0 != $1 && $0 != 0 && $1 != 0 } > 1
+  }
+
+  /// Compares the rows that two databases have at the same revisions.
+  ///
+  /// Pages have no checksums, so a difference may be damage. That hits few rows, keeps their size,
+  /// and leaves their key or their value.
+  static func compareRows(_ one: Witnesses, _ other: Witnesses) throws -> Outcome {
+    var rest = try other.rows().rows[...]
+    var pairs: [(left: WitnessRow, right: WitnessRow, sameCount: Int, shared: Int64?)] = []
+    var (sameCount, shared) = (0, Int64?.none)
+    for row in try one.rows().rows where row.isIntact {
+      rest = rest.drop { $0.revision < row.revision }
+      let matches = rest.prefix { $0.revision == row.revision }.filter(\.isIntact)
+      if matches.contains(where: { $0.sum.isEqual(to: row.sum) }) {
+        (sameCount, shared) = (sameCount + 1, row.sum.main)
+      } else if let match = matches.first(where: \.isReached) ?? matches.first {
+        // Nothing but its place proves the revision of a tombstone.
+        if row.isTombstone && one.isDamaged || match.isTombstone && other.isDamaged { continue }
+        pairs.append((row, match, sameCount, shared))
+      }
+    }
+    let proofs = try [one, other].map { source in
+      pairs.isEmpty ? [] : Set(try source.log().writes.lazy.map(\.content))
+    }
+    let (areSound, all) = (try one.isSound() && other.isSound(), try [one.rows(), other.rows()])
+    let fork = try pairs.indices.first { place in
+      let (left, right, before, _) = pairs[place]
+      let isNear =
+        left.content.key == right.content.key || left.content.value == right.content.value
+      let isLikeDamage = isNear && left.sum.byteCount == right.sum.byteCount
+      let areProven =
+        (one.isSealed || proofs[0].contains(left.content))
+        && (other.isSealed || proofs[1].contains(right.content)) && left.content != right.content
+      // A free page may have a row of the server that a backup came from, beside the right one.
+      let areOnly = zip([left, right], all).allSatisfy { row, rows in
+        row.isReached || rows.copies(at: row.revision).count == 1
+      }
+      let count = pairs.count - place
+      if areSound, before == sameCount, try isOtherWrite((one, left), (other, right)) {
+        return true
+      }
+      return areProven
+        || !isLikeDamage && (areSound || areOnly && !isNear)
+        || count >= 3 && count > sameCount - before
+    }
+    if let fork { shared = pairs[fork].shared }
+    let conflict = fork.map { Witness.otherRow(pairs[$0].left.sum.main) }
+    let near = pairs.last { $0.left.content.key == $0.right.content.key }?.left.sum.main
+    let compared = fork == nil ? shared.map { max($0, near ?? 0) } : nil
+    return Outcome(
+      shared: shared.map(Witness.sameRow),
+      conflict: conflict,
+      revision: shared,
+      comparedRevision: compared,
+      similarRevision: fork == nil ? pairs.last?.left.sum.main : nil
+    )
+  }
+
+  /// Returns the first write after a shared revision that the later of two sound databases never had.
+  ///
+  /// After a compaction or a bump, forks have no revision in common. But a compaction never keeps
+  /// an older row of a key in the place of a newer one. One such key may be a flipped bit.
+  static func firstUndoneWrite(_ one: Witnesses, _ other: Witnesses, after shared: Int64) throws
+    -> Int64?
+  {
+    guard try one.isSound() && other.isSound() else { return nil }
+    let both = try one.revision() < other.revision() ? [one, other] : [other, one]
+    guard try both[0].revision() > shared else { return nil }
+    let newest = try both.map { source in
+      Dictionary(try source.rows().rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
+    }
+    let undone = newest[0].filter { $1 > shared && newest[1][$0] ?? .max < $1 }
+    return undone.count > 1 ? undone.values.min() : nil
+  }
+}
