@@ -61,6 +61,7 @@ package enum LawCatalog {
       "mixed": RepairLaws.mixedFiles(traffic),
       "bits": RepairLaws.bits(traffic),
       "lagging": RepairLaws.laggingPeer(traffic),
+      "users": RepairLaws.users(traffic),
       "past": RepairLaws.hiddenPast(traffic),
     ]
   }

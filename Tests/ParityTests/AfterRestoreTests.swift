@@ -110,10 +110,12 @@ struct AfterRestoreTests {
 
   @Test func `the keys of a history include those that only its WAL has`() throws {
     try restoreAndWrite()
+    try old.control("del", "first", "--prefix")
     try abandon()
     let early = try Data(contentsOf: URL(filePath: desk.path("early.db")))
     try desk.damage("old") { $0 = Array(early.dropLast(32)) }
     let run = try desk.verify("m", "old")
+    #expect(run.output.contains("16 keys"), "\(run)")
     #expect(
       run.output.split(separator: "\n").count { $0.contains(/^ +abandoned\d$/) } == 8,
       "\(run)"
@@ -126,5 +128,43 @@ struct AfterRestoreTests {
     try removeWAL()
     let advice = try #require(try desk.verify("m", "old").output.split(separator: "\n").last)
     #expect(advice.contains("Never start the other directory") && !advice.contains("if stopped"))
+  }
+
+  @Test func `a copied backup and a WAL of another history make no consistent state`() throws {
+    let served = try restoreAndWrite()
+    try abandon()
+    let copied = try Data(contentsOf: URL(filePath: desk.path("abandoned.db")))
+    try desk.damage("m") { $0 = Array(copied) }
+    let options = ["--consistent", "--accept-loss", "--output", desk.path("new")]
+    let mixed = try Tool.assay(["repair", desk.path("m"), desk.path("origin.db")] + options)
+    try #require(mixed.status == 4 && mixed.errors.contains("move member/snap/db away"), "\(mixed)")
+    try FileManager.default.removeItem(atPath: desk.path("m/member/snap/db"))
+    try #require(try desk.repair("m", "origin.db", acceptsLoss: true).status == 1)
+    #expect(try desk.start("new").control("get", "", "--prefix") == served)
+  }
+
+  @Test func `a compacted fork gives a healthy member nothing to repair`() throws {
+    try desk.restore("early.db", as: "m")
+    let server = try desk.start("m")
+    for number in 1...4 { try server.control("put", "first\(number)", "replaced") }
+    try server.control("compact", "13", "--physical")
+    try server.control("defrag")
+    server.kill()
+    try write("abandoned", to: old)
+    try old.control("compact", "17", "--physical")
+    try old.control("snapshot", "save", desk.path("abandoned.db"))
+    let repair = try desk.repair("m", "abandoned.db")
+    #expect(repair.status == 0 && repair.errors.contains("8 keys"), "\(repair)")
+  }
+
+  @Test func `a backup with a later auth revision is not taken for the origin`() throws {
+    try old.enableAuth()
+    let served = try restoreAndWrite(user: "root:x")
+    for verb in ["add", "delete"] { try old.control("role", verb, "brief", user: "root:x") }
+    try old.control("snapshot", "save", desk.path("late.db"), user: "root:x")
+    try desk.zeroPages(of: "m", with: "row of later8")
+    let repair = try desk.repair("m", "late.db", "origin.db")
+    try #require(repair.status == 1, "\(repair)")
+    #expect(try desk.start("new").control("get", "", "--prefix", user: "root:x") == served)
   }
 }

@@ -74,6 +74,8 @@ struct ForcedAfterKillTests {
     try cluster.run("rm -r m1 && mv earlier m1")
     try start(cluster)
     #expect(try cluster.keys(0) == ["dropped"])
+    let export = try Tool.assay("export", scratch.path("broken"), "--revision", "2")
+    #expect(export.status == 4 && export.errors.contains("--force-new-cluster"), "\(export)")
     let plan = try Tool.assay("repair", scratch.path("broken"))
     #expect(plan.status == 4 && plan.output.contains(/LOSES.*\n +dropped\n/), "\(plan)")
   }

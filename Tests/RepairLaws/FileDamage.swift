@@ -105,10 +105,10 @@ struct DamagedFiles {
   }
 
   /// Flips one bit that has a meaning in the database of `m1`, and returns the kind of its place.
-  mutating func flipBit() -> String {
+  mutating func flipBit(in prefixes: [String]) -> String {
     let path = "m1/member/snap/db"
     let ranges = DatabaseBytes(files[path] ?? []).ranges
-    let bucket = choices.element(of: ["key", "key", "meta", "root", "", ""])
+    let bucket = choices.element(of: prefixes)
     let kind = choices.element(of: ranges.keys.filter { $0.hasPrefix(bucket) }.sorted())
     let offset = choices.element(of: Array(choices.element(of: ranges[kind] ?? [])))
     let bit = choices.int(in: 0...7)

@@ -66,7 +66,7 @@ package enum RepairLaws {
         isOld: choices.bool()
       )
       var files = DamagedFiles(cluster, choices)
-      let kind = files.flipBit()
+      let kind = files.flipBit(in: ["key", "key", "meta", "root", "", ""])
       let sources = hasPeers ? cluster.peers : cluster.sources.filter { _ in choices.bool() }
       var trial = try RepairTrial(cluster, files, sources: sources, choices)
       if hasPeers { trial.server = .rejoined(cluster.files) }
@@ -87,6 +87,22 @@ package enum RepairLaws {
       } else if !mayBeUnseen {
         try trial.checkLosses(of: outcome)
       }
+    }
+  }
+
+  /// Returns the law for a flipped bit in a user, where the rows are right and the WAL is whole.
+  package static func users(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
+    traffic.law("a repair takes a damaged user from a whole WAL", cases: cases) { choices in
+      let cluster = try LivedCluster(choices, traffic, memberCount: 1)
+      let ranges = DatabaseBytes(cluster.files["m1/member/snap/db"] ?? []).ranges
+      guard ranges["authUsers value"] != nil else { try choices.discard() }
+      var files = DamagedFiles(cluster, choices)
+      _ = files.flipBit(in: ["authUsers value"])
+      let trial = try RepairTrial(cluster, files, sources: [], choices)
+      guard trial.beginsWithFirstWrite else { try choices.discard() }
+      guard let outcome = try trial.repair() else { throw Falsified("refused") }
+      let wrong = trial.wrongItems(in: outcome).map(\.text)
+      try choices.hold(wrong.isEmpty, "\(wrong) differ, although the files have all")
     }
   }
 
@@ -185,6 +201,7 @@ package enum RepairLaws {
       let cluster = try LivedCluster(choices, traffic, memberCount: 3, past: .thirdLags)
       var files = DamagedFiles(cluster, choices)
       files.apply(choices.element(of: [.cutLog, .zeroLogTail, .flipLog, .removeLog, .dropRecords]))
+      if choices.bool() { files.apply(.removeDatabase) }
       if choices.bool() { files.apply(choices.element(of: FileDamage.ofDatabase)) }
       var trial = try RepairTrial(cluster, files, sources: cluster.peers, choices)
       trial.server = .rejoined(cluster.files, startsSecond: false)

@@ -135,9 +135,15 @@ extension LossAudit {
     let file = lineage.own.layout.database?.path ?? own.path
     return [
       HashedLoss(.mayBeLost, .entries(range), keys: Set(log.writes.map(\.content.key))),
-      HashedLoss(.doubtful, .unprovenSource(file)),
-      HashedLoss(.mayBeLost, .bucket(.members)),
+      HashedLoss(
+        .doubtful,
+        .unprovenSource(file),
+        keys: Set(try lineage.own.rows().rows.map(\.content.key))
+      ),
     ]
+      + [.lease, .auth, .authUsers, .authRoles, .alarm, .members].map {
+        HashedLoss(.mayBeLost, .bucket($0))
+      }
   }
 
   /// Whether the database of a restored member counts puts as applied, and contradicts its WAL.

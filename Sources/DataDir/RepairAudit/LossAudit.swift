@@ -74,7 +74,9 @@ package struct LossAudit: Sendable {
         }.count
       }
       if rows.isUnproven { found += try entriesOfSuspectRoot(after: result) }
-      found += try droppedEntries(in: result, rows)
+      let dropped = try droppedEntries(in: result, rows)
+      if dropped.contains(where: { !$0.keys.isEmpty }) { verdict.isProven = false }
+      found += dropped
       verdict.losses = try BucketAudit(result, rows).losses()
       found += try pendingEntries(of: result, after: verdict.losses)
       // Such a database is explained if it is taken for what the restore began with.

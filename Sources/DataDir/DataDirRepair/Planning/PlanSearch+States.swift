@@ -85,6 +85,16 @@ extension PlanSearch {
         trustsDatabase: trustsDatabase
       )
       proposals.append((end.revision, { try plan(keeping: state, on: files) }))
+      // After an entry that `--force-new-cluster` has dropped, the WAL alone proves no state.
+      guard let dropped = parts.wal?.entries.droppedByForce.first?.firstIndex else { continue }
+      let before = EarlierState(
+        at: .index(dropped - 1),
+        of: lineage,
+        trustsDatabase: trustsDatabase
+      )
+      if let keys = try ifReached({ try before.read(in: files, progress: progress) }) {
+        proposals.append((keys.revision, { try plan(keeping: before, on: files) }))
+      }
     }
     return proposals
   }

@@ -1,0 +1,86 @@
+import Foundation
+import TestRunning
+import Testing
+import ToolDriver
+
+/// `m3` is down while `m1` and `m2` commit the key `acknowledged`; then these two are killed.
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
+struct LaggingMemberTests {
+  private let scratch: Scratch
+  private let cluster: PeerCluster
+
+  init() throws {
+    scratch = try Scratch()
+    cluster = PeerCluster(.v3_5, in: scratch.path, names: ["m1", "m2", "m3"])
+    // `m3` starts last, so that it is not the leader.
+    try cluster.start(0, 1)
+    try cluster.waitForLeader(0)
+    try cluster.start(2)
+    try cluster.waitForLeader(2)
+    try cluster.control(2, "put", "first", "value")
+    cluster.kill(2)
+    try cluster.control(0, "put", "second", "value")
+    try cluster.control(0, "snapshot", "save", scratch.path("early.db"))
+    for _ in 1...3 { try cluster.control(0, "put", "acknowledged", "value") }
+    for place in 0...1 { try cluster.control(place, "defrag") }
+    cluster.kill()
+  }
+
+  /// Cuts the WAL of a member inside the entry that first writes a key.
+  private func cutWAL(of name: String, at key: String) throws {
+    try cluster.run(
+      "set -- \(name)/member/wal/*.wal && truncate -s $(grep -abo \(key) $1 | head -n 1 | cut -d: -f1) $1"
+    )
+  }
+
+  private func assay(_ verb: String, _ names: String..., options: [String] = []) throws -> Run {
+    try Tool.assay([verb] + names.map(scratch.path) + options)
+  }
+
+  @Test(arguments: ["second", "acknowledged"])
+  func `a member whose WAL was cut gets the committed entries back before it votes`(key: String)
+    throws
+  {
+    try cutWAL(of: "m1", at: key)
+    try cluster.run("head -c -32 early.db >m1/member/snap/db")
+    let repair = try assay("repair", "m1", "m2", "m3", options: ["--in-place"])
+    try #require(repair.status == 1, "\(repair)")
+    try cluster.start(0, 2)
+    try cluster.waitForLeader(2)
+    #expect(try cluster.keys(2) == ["first", "second", "acknowledged"])
+  }
+
+  @Test func `if a quorum has lost the ends of its WALs, the plan says that writes may be lost`()
+    throws
+  {
+    #expect(try assay("repair", "m3", "m1", "m2").status == 0)
+    for name in ["m1", "m2"] { try cutWAL(of: name, at: "acknowledged") }
+    let run = try assay("verify", "m1", "m2", "m3")
+    #expect(
+      run.output.contains("LOSES perhaps later writes") && !run.output.contains("every entry\n"),
+      "\(run)"
+    )
+  }
+
+  @Test func `a member from before a fork takes the first branch, and names the keys of the other`()
+    throws
+  {
+    for place in 0...1 {
+      try cluster.start(place, options: ["--force-new-cluster"])
+      try cluster.waitForLeader(place)
+      try cluster.control(place, "put", "only-m\(place + 1)", "value")
+      cluster.kill()
+    }
+    let repair = try assay(
+      "repair",
+      "m3",
+      "m1",
+      "m2",
+      options: ["--alone", "--in-place", "--accept-loss"]
+    )
+    try #require(repair.status == 1 && repair.output.contains("only-m2"), "\(repair)")
+    try cluster.start(2)
+    try cluster.waitForLeader(2)
+    #expect(try cluster.keys(2) == ["first", "second", "acknowledged", "only-m1"])
+  }
+}
