@@ -37,6 +37,14 @@ struct `repair under damage` {
     try RepairLaws.laggingPeer().sample()
   }
 
+  @Test func `a repair keeps no entry that a later leader has overwritten`() throws {
+    try RepairLaws.deposedLeader().sample()
+  }
+
+  @Test func `a repair takes a damaged user from a whole WAL`() throws {
+    try RepairLaws.users().sample()
+  }
+
   @Test func `a member that goes on alone names every write that it loses`() throws {
     try RepairLaws.survivor().sample()
   }

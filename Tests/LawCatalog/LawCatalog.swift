@@ -62,6 +62,7 @@ package enum LawCatalog {
       "bits": RepairLaws.bits(traffic),
       "lagging": RepairLaws.laggingPeer(traffic),
       "users": RepairLaws.users(traffic),
+      "deposed": RepairLaws.deposedLeader(traffic),
       "past": RepairLaws.hiddenPast(traffic),
     ]
   }

@@ -167,4 +167,17 @@ struct AfterRestoreTests {
     try #require(repair.status == 1, "\(repair)")
     #expect(try desk.start("new").control("get", "", "--prefix", user: "root:x") == served)
   }
+
+  @Test func `repair and undelete report a database that comes from another cluster`() throws {
+    let twin = try desk.start("m")
+    for prefix in ["twin", "more"] { try write(prefix, to: twin) }
+    try twin.control("del", "more1")
+    twin.kill()
+    let copied = try Data(contentsOf: URL(filePath: desk.path("early.db")))
+    try desk.damage("m") { $0 = Array(copied.dropLast(32)) }
+    let repair = try desk.repair("m")
+    #expect(repair.status == 4 && repair.output.contains("first1"), "\(repair)")
+    #expect(try Tool.assay("wal", "repair", desk.path("m")).status == 4)
+    #expect(try Tool.assay("undelete", "more", desk.path("m")).status == 4)
+  }
 }

@@ -5,8 +5,10 @@ internal import DataDirCheck
 internal import DataDirWriting
 internal import Environment
 internal import EtcdMember
+internal import EtcdMessages
 internal import MemberDriver
 internal import PropertyTesting
+internal import ProtoWire
 
 /// The files of real members after a random life, with a ledger of what clients were told.
 struct LivedCluster {
@@ -25,6 +27,8 @@ struct LivedCluster {
     case forcedAfterKill
     /// The third of three members was down during the last writes.
     case thirdLags
+    /// The first of three was cut off as the leader, and has entries that were never committed.
+    case firstIsDeposed
   }
 
   /// A directory or backup that can be named beside member `m1`.
@@ -110,6 +114,7 @@ struct LivedCluster {
         try group.stop(2)
         group.pass(10_000)
       }
+      if phase == 2, past == .firstIsDeposed { try deposeFirst() }
       try client.write(12...40)
       if phase == 2, past != .thirdLags, choices.bool() { break }
       // The database is committed, and old segments are purged.
@@ -123,7 +128,7 @@ struct LivedCluster {
     }
     for place in 0..<memberCount { files.merge(try directory(place, as: "m\(place + 1)")) { $1 } }
     if endsWithBackup { try keepBackup("last.db", .own, ledger.count) }
-    let served = try Ledger.State { try group.ask(0, $0, $1) }
+    let served = try Ledger.State { try group.ask(past == .firstIsDeposed ? 1 : 0, $0, $1) }
     try choices.hold(served == ledger.state, "the ledger is not what the sound member serves")
     try stopAll()
   }
@@ -191,6 +196,21 @@ struct LivedCluster {
     group.pass(10_000)
     client.goBack(to: count)
     try client.dropLearners()
+  }
+
+  /// Makes the first member the leader, lets it log puts without a quorum, and stops it.
+  private func deposeFirst() throws {
+    let root = Credentials(commonName: "root")
+    if let leader = group.leader, leader != 0, let id = group.members[0]?.id {
+      _ = try group.ask(leader, .moveLeader(id), root)
+    }
+    group.setCut(0, true)
+    for number in 1...choices.int(in: 1...50) {
+      let put = PutRequest.with { $0.key = Array("/k/uncommitted\(number)".utf8) }
+      _ = group.send(0, .request(.put(put)), root)
+    }
+    try group.stop(0)
+    group.pass(10_000)
   }
 
   private func stopAll() throws { for place in group.members.indices { try group.stop(place) } }

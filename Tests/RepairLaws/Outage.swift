@@ -13,4 +13,12 @@ package enum Outage {
     }
     for path in [folder, ThisProcess.environment("ASSAY_KEEP")] { try path.map(files.write) }
   }
+
+  /// Draws a healthy cluster in which `m3` lags, or `m1` has entries that were never committed.
+  package static func writeUndamaged(to folder: String, _ choices: Choices) throws {
+    let past: LivedCluster.Past = choices.weighted([(3, .firstIsDeposed), (1, .thirdLags)])
+    try DamagedFiles(try LivedCluster(choices, memberCount: 3, past: past), choices).write(
+      to: folder
+    )
+  }
 }

@@ -84,9 +84,10 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
 }
 
 /// Says if the keys are from the database of a stopped member whose other files contradict it.
-private func contradictions(of keys: ExportedKeys, in history: ClusterHistory) throws -> [String] {
+func contradictions(of states: ExportedKeys..., in history: ClusterHistory) throws -> [String] {
   try history.layouts.compactMap { layout in
-    guard layout.kind == .dataDir, layout.database?.path == keys.databasePath,
+    guard layout.kind == .dataDir,
+      states.contains(where: { $0.databasePath == layout.database?.path }),
       !frozenFiles.isFrozen(layout)
     else { return nil }
     let audit = ReplayAudit(

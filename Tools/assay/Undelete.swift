@@ -50,7 +50,8 @@ private func undeleteKeys(_ arguments: ParsedArguments, _ output: Output) throws
   if moment == .end { moment = try beforeLastDeletion(in: interval, history, output) }
   let then = try ExportQuery(history, interval, at: moment).run()
   let now = try ExportQuery(history, interval, at: .end).run()
-  for line in then.damage + now.damage { output.remark(line) }
+  let damage = try then.damage + now.damage + contradictions(of: then, now, in: history)
+  for line in damage { output.remark(line) }
   let undeletion = Undeletion(from: then, to: now)
   for key in try undeletion.recreated() {
     output.line("kept, because it was written since: \(output.name(of: key))")
@@ -85,7 +86,7 @@ private func undeleteKeys(_ arguments: ParsedArguments, _ output: Output) throws
   if undeletion.missing.contains(where: { ObjectKey.title(of: $0.bytes) != nil }) {
     output.remark("these are keys of Kubernetes; `assay kube undelete` goes through its API server")
   }
-  return leftOutCount == 0 && then.damage.isEmpty && now.damage.isEmpty ? .clean : .errorsFound
+  return leftOutCount == 0 && damage.isEmpty ? .clean : .errorsFound
 }
 
 /// Returns the moment before the last deletion, and says how to undo earlier ones too.

@@ -254,7 +254,9 @@ package struct Kinship: Equatable, Sendable {
       outcome.conflict = .otherEntry(applied)
     }
     guard outcome.conflict == nil, try database.isSound() else { return outcome }
-    let run = log.runs.first { $0.contains(applied) }
+    // A later leader may have overwritten the entries that are not known to be committed.
+    let isOverwritten = database.term ?? 0 > log.term(at: applied) ?? .max
+    let run = log.runs.first { $0.contains(applied) && !isOverwritten }
     let putCount = Set(writes.lazy.filter { $0.kind == .put }.map(\.content)).count
     var isWrong =
       made.lastPosition == nil && putCount >= 8 && (run != nil || database.compactRevision == 0)

@@ -19,8 +19,9 @@ extension LossAudit {
     // The last root may lie on a free page.
     let root =
       try result.isAlone && !lineage.own.isRootSuspect() ? lineage.own.consistentIndex ?? 0 : 0
+    let overwritten = try own.parts?.wal?.isWhole == true ? lineage.firstOverwrittenIndex() : nil
     let marks =
-      own.marks(isAlone: result.isAlone) + [root]
+      own.marks(isAlone: result.isAlone && overwritten == nil) + [root]
       + (result.isAlone ? others.flatMap { $0.marks(isAlone: false) } : [commitWithoutQuorum])
     let known = max(marks.filter { $0 < WALReport.indexBound }.max() ?? 0, reached)
     if known > reached {
@@ -32,8 +33,7 @@ extension LossAudit {
       losses.append(HashedLoss(.lost, .entries(all), keys: Set(writes.map(\.content.key))))
       if result.isAlone { losses += try bucketChanges(in: range) }
     }
-    // The log of another member stands for an end that is missing.
-    let isProven = !result.isAlone && indexOfPeers > 0
+    let isProven = !result.isAlone && isEveryQuorumNamed
     if !isProven,
       try own.isEndMissing(in: result, root: root) || endsWithCopy || hasCommitBehindTear(result)
     {
@@ -172,36 +172,6 @@ extension LossAudit {
     ]
   }
 
-  /// The highest commit index of another member that has no quorum without this one; 0 for none.
-  ///
-  /// Without these entries, this member could help to elect a leader that overwrites them.
-  package var commitWithoutQuorum: UInt64 {
-    // Running members are read at different times.
-    guard let parts = own.parts, let wal = parts.wal,
-      !others.contains(where: { $0.findings.contains { $0.problem == .inUse } })
-    else { return 0 }
-    let voters = parts.members.filter { !$0.isLearner }.map(\.id)
-    // A member whose directory is not named may have every entry.
-    let ends = voters.filter { $0 != wal.metadata?.nodeID }.map { id in
-      others.filter { $0.parts?.wal?.metadata?.nodeID == id }.flatMap { $0.marks(isAlone: true) }
-        .max() ?? .max
-    }
-    let commits = others.flatMap { peer -> [UInt64] in
-      guard let log = peer.parts?.wal, log.isWhole, case let marks = peer.marks(isAlone: false),
-        marks.allSatisfy({ $0 <= log.lastValidIndex }),
-        // With other voters, another quorum has counted.
-        peer.parts?.members.filter({ !$0.isLearner }).map(\.id) == voters
-      else { return [] }
-      return marks
-    }
-    return commits.filter { commit in ends.count { $0 >= commit } <= voters.count / 2 }.max() ?? 0
-  }
-
-  /// The last index that another member can send.
-  private var indexOfPeers: UInt64 {
-    others.compactMap { $0.parts?.wal?.lastValidIndex }.max() ?? 0
-  }
-
   /// Whether a hard state behind a torn write says that later entries were committed.
   ///
   /// It may be a part of that write, or the disk has lost a sector of writes that it had synced.
@@ -293,7 +263,7 @@ extension TargetReport {
   /// Indexes of entries that are known to have existed.
   ///
   /// - Parameter isAlone: Whether the member is the only voter. Another one may have received a
-  ///   snapshot without ever using it.
+  ///   snapshot without ever using it; its `.snap.db` file is then still there.
   /// - Returns: The indexes, in no order.
   func marks(isAlone: Bool) -> [UInt64] {
     let isOwn = !findings.contains { $0.problem == .databaseUnrestored }
@@ -304,9 +274,12 @@ extension TargetReport {
       if isAlone { marks += wal.segments.map { max($0.firstIndexInName, 1) - 1 } }
       if isAlone, isOwn, let later = parts?.backend?.laterIndex(than: wal) { marks.append(later) }
     }
-    for file in parts?.snap?.files ?? [] where isAlone {
+    for file in parts?.snap?.files ?? [] {
+      guard case .snapshot(_, let index) = file.kind,
+        isAlone || file.metadata != nil && parts?.snap?.hasDatabaseSnapshot(index: index) == false
+      else { continue }
       // The name counts only if the file is damaged: it has no checksum.
-      if case .snapshot(_, let index) = file.kind { marks.append(file.metadata?.index ?? index) }
+      marks.append(file.metadata?.index ?? index)
     }
     return marks
   }

@@ -31,8 +31,6 @@ package struct LossAudit: Sendable {
   let lineage: Lineage
   /// The report on what is repaired.
   let own: TargetReport
-  /// Whether that report has compared the rows with a replay of the log.
-  private let isReplayed: Bool
   /// What the member's log leads to; nil if it does not reach back, or was not applied.
   package var replay: ReplayedLog?
   /// The last entry of its log before records of other sources were put in; nil if none were.
@@ -41,9 +39,9 @@ package struct LossAudit: Sendable {
   package var mayDropMembers = false
 
   /// Prepares an audit.
-  package init(_ lineage: Lineage, isReplayed: Bool = true) {
+  package init(_ lineage: Lineage) {
     guard let report = lineage.own.report else { preconditionFailure("the source is not verified") }
-    (self.lineage, own, self.isReplayed) = (lineage, report, isReplayed)
+    (self.lineage, own) = (lineage, report)
   }
 
   /// Reports on the other sources with the same log.
@@ -190,7 +188,7 @@ package struct LossAudit: Sendable {
     return isOwn(result) && lineage.relatives.isEmpty && !lineage.own.isDamaged
       && !lineage.own.damage.hasWrongRows && !lineage.own.damage.mayBeUnwritten
       && !own.findings.contains { $0.severity == .error && $0.concernsDatabase }
-      && (keepsLog || isReplayed && wal?.soundPart == nil)
+      && (keepsLog || wal?.soundPart == nil)
   }
 
   /// Errors which say that the rows as a whole are not what they should be.

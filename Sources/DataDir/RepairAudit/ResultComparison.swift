@@ -292,7 +292,10 @@ struct ResultComparison {
         HashedLoss(.lost, .revisions([revision + 1 ... .max], olderKeyCount: 0), keys: later)
       )
     }
-    if isReplay { vanished.addOwn(try changesBeyondDatabase()) }
+    if isReplay {
+      vanished.addOwn(try changesBeyondDatabase())
+      try vanished.addForeignRows(&self)
+    }
     losses += vanished.losses(of: self) + (try entriesWithOtherOutcomes())
     guard !isReplay || support.contains(where: { $0.doubt == .disputed }) else { return losses }
     try readResult()

@@ -46,6 +46,8 @@ private func undeleteObject(_ arguments: ParsedArguments, _ output: Output) thro
   let search = DeletionSearch(history: history, key: key, reader: reader)
   let (moment, isExact) = try search.moment(now.keys, output)
   let before = try ClusterObjects(history, at: moment, reader, output)
+  let doubts = try contradictions(of: before.keys, now.keys, in: history)
+  for line in doubts { output.remark(line) }
   output.line(
     isExact
       ? "the deletion of \(word) began after revision \(before.keys.revision)"
@@ -58,7 +60,7 @@ private func undeleteObject(_ arguments: ParsedArguments, _ output: Output) thro
   } else {
     output.line("nothing was written; give --output NEW")
   }
-  return isExact && now.status == .clean ? before.status : .errorsFound
+  return isExact && doubts.isEmpty && now.status == .clean ? before.status : .errorsFound
 }
 
 private func remarkOnVolumes(

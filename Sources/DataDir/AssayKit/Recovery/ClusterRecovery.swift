@@ -326,7 +326,9 @@ struct ClusterRecovery {
       losses += all.flatMap { sites[$0].lossOfUnloggedRows }.prefix(1)
     }
     let layout = own.map { sites[$0].parts.layout }
-    return NewMember(member: member, cluster: comparison.roster, old: layout, losses: losses)
+    var new = NewMember(member: member, cluster: comparison.roster, old: layout, losses: losses)
+    new.needsName = !member.name.isEmpty && own.flatMap { sites[$0].parts.owner } == nil
+    return new
   }
 }
 

@@ -14,6 +14,8 @@ struct NewMember {
   let old: DataDirLayout?
   /// What only the old directory has, as far as the named sources show.
   let losses: [DataLoss]
+  /// Whether the old directory alone does not tell the member's name.
+  var needsName = false
 
   private var name: String { member.shownName }
   private var directory: String { old.map { $0.rootPath ?? $0.path } ?? "\(name).etcd" }
@@ -33,6 +35,7 @@ struct NewMember {
   /// These steps need no deployment; ``Supervision`` shortens them if there is one.
   func replacing(_ control: Control, isRemoved: Bool = false) -> [RecoveryStep] {
     let command = ShellCommand(["assay", "member", "replace", directory])
+      .adding(needsName ? ["--name", member.name] : [])
       .adding((old?.logOption ?? []) + control.options)
       .adding((losses.isEmpty ? [] : ["--accept-loss"]) + ["--no-start", "--yes"])
     let purpose: Purpose = isRemoved ? .addRemovedMember(name: name) : .replaceMember(name: name)

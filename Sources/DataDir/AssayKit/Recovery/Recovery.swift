@@ -171,6 +171,12 @@ extension Recovery {
       )
       guard found.voterCount <= 1 || !offer.losesData && last >= owed else { continue }
       repairs[number] = step(for: offer, of: reports[place])
+      // A torn tail beside other damage may have held entries that only an unnamed member has.
+      if Set(found.members.compactMap(\.seat)).count < found.voterCount,
+        let torn = MemberSite(reports[place])?.lossOfTornTail
+      {
+        repairs[number]?.losses.append(torn)
+      }
       if !offer.losesData { found.noteRepair(of: number, upTo: last) }
       try describe(place, by: offer)
     }

@@ -226,7 +226,9 @@ extension Comparison {
       )
       // A damaged member may have had the entries. Sound ones that never did are a cluster of
       // their own, if they can elect a leader.
-      let others = voters.filter { !missing.holders.contains($0) && members[$0].isSound }
+      let others = voters.filter {
+        !missing.holders.contains($0) && members[$0].isSound && members[$0].log?.end == .clean
+      }
       if others.count >= grouping.roster.quorumCount { rivals += [missing.holders, others] }
     }
     if let missing = check.missingVote() {

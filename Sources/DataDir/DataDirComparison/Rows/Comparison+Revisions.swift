@@ -128,7 +128,7 @@ extension Comparison {
       // Index before the first entry.
       let first = logs[place]?.indexes?.lowerBound
       let base = first.map { $0 - 1 } ?? members[place].lastEntry.index
-      return base <= start && members[place].lastEntry.index >= end
+      return base <= start && members[place].lastEntry.index >= end && tails[place] ?? .max > end
     }
   }
 }

@@ -176,8 +176,7 @@ extension PlanSearch {
     let own = try ownEntries(after: start)
     // The member may have acknowledged entries that were cut off its WAL.
     let isCut =
-      parts.wal?.end != .clean || report.findings.contains { $0.has(.logEndsEarly) }
-      || auditor.commitWithoutQuorum > own.lastIndex
+      report.mayHaveLostEntries || auditor.commitWithoutQuorum > own.lastIndex
     let isBehind =
       isCut
       && witnesses.contains {
@@ -253,8 +252,12 @@ extension PlanSearch {
     }.compactMap(
       \.place.index
     )
-    let end = invalid.filter { $0 > start }.min() ?? .max
+    let overwritten = try lineage.firstOverwrittenIndex() ?? .max
+    let end = min(invalid.filter { $0 > start }.min() ?? .max, overwritten)
     let last = max(min(survey.lastIndex, end - 1), start)
+    if overwritten - 1 <= last, wal.isWhole {
+      return EntrySource(entries: (log, survey), lastIndex: last)
+    }
     // The log may have lost entries that the damaged database had already applied.
     let applied = lineage.own.damage.skippedRestore ?? parts.backend?.consistentIndex ?? 0
     let missing =

@@ -77,7 +77,7 @@ struct PlanSearch {
     sources = lineage.relatives.compactMap(Source.init)
     witnesses = sources.compactMap { PeerLog($0, for: parts) }
     logChanges = try WALChanges(parts, on: fileSystem)
-    auditor = LossAudit(lineage, isReplayed: goal.scope == .everything)
+    auditor = LossAudit(lineage)
     (auditor.mayDropMembers, auditor.lastIndexBeforeMending) = (goal.goesOnAlone, unmended)
   }
 

@@ -58,7 +58,6 @@ package struct RepairPlanner<Runner: WorkRunner> {
     var (report, replay) = try fileSystem.verify(
       path,
       walDirectory: walDirectory,
-      goal.scope,
       runner,
       progress
     )
@@ -67,7 +66,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     // No leader will send again what it has sent to a member that goes on alone.
     if goal.goesOnAlone { others += report.unusedDatabases.filter { !others.contains($0) } }
     let reports = try others.map { other in
-      var found = try known(other) ?? fileSystem.verify(other, goal.scope, runner, progress).report
+      var found = try known(other) ?? fileSystem.verify(other, runner, progress).report
       found.addUnreadableSectors(of: fileSystem)
       try found.prove(by: digests, on: fileSystem, runner: runner, progress: progress)
       return found
@@ -109,7 +108,6 @@ package struct RepairPlanner<Runner: WorkRunner> {
       (mended, finished) = try files.verify(
         report.path,
         walDirectory: own.layout.outerLogPath,
-        goal.scope,
         runner,
         progress
       )
@@ -154,7 +152,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     _ goal: RepairGoal
   ) throws -> RepairPlan {
     var replay = finished.take()
-    let (path, layout, scope) = (lineage.own.path, lineage.own.layout, goal.scope)
+    let (path, layout) = (lineage.own.path, lineage.own.layout)
     let walDirectory = layout.outerLogPath
     var last: (changes: FileChanges, report: TargetReport)?
     let checks = PlanSearch.Checks { changes in
@@ -162,7 +160,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
       // Two replays at the same time would need too much memory.
       try replay?.giveUpRun()
       let view = ChangedView(base: fileSystem, changes: changes)
-      let result = try view.verify(path, walDirectory: walDirectory, scope, runner, progress).report
+      let result = try view.verify(path, walDirectory: walDirectory, runner, progress).report
       last = (changes, result)
       return result
     } isDatabaseSound: { changes in
@@ -279,21 +277,16 @@ package enum RepairScope: Sendable {
 }
 
 extension FileSystem {
-  /// Verifies a directory, and compares its rows with its log if they may be repaired.
+  /// Verifies a directory, and compares its rows with its log.
   ///
   /// - Returns: The report, and the replay if the log can give the whole database.
   func verify(
     _ path: String,
     walDirectory: String? = nil,
-    _ scope: RepairScope,
     _ runner: some WorkRunner,
     _ progress: any ProgressSink
   ) throws -> (report: TargetReport, replay: FinishedReplay?) {
-    guard scope == .everything else {
-      let verifier = Verifier(self, runner: runner, progress: progress)
-      return (try verifier.verify(path, walDirectory: walDirectory), nil)
-    }
-    return try ReplayAudit(self, runner: runner, showsContents: false, progress: progress)
+    try ReplayAudit(self, runner: runner, showsContents: false, progress: progress)
       .verify(path, walDirectory: walDirectory)
   }
 }

@@ -271,7 +271,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
   private func verify(_ path: String, _ promise: RepairPromise) throws -> TargetReport {
     let result =
       promise.hashKV == nil
-      ? try fileSystem.verify(path, .everything, runner, progress).report
+      ? try fileSystem.verify(path, runner, progress).report
       : try Verifier(fileSystem, runner: runner, progress: progress).verify(
         path,
         follower: RowSumKeeper()

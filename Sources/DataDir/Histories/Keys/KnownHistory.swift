@@ -49,7 +49,7 @@ package struct KnownHistory: Sendable {
   /// - Complexity: O(*n* log *n*) in the rows and writes
   init(_ lineage: Lineage) throws {
     let sources = try lineage.sources()
-    let log = try KnownLog(lineage.logs, sources)
+    let log = try KnownLog(lineage.logs, sources, overwritten: lineage.firstOverwrittenIndex())
     (self.log, rows) = (log, try KnownRows(sources, log))
     match = EntryMatch(log, marks: sources.compactMap(\.appliedIndex))
     changes = try KeyChanges(rows, log, match, in: lineage)

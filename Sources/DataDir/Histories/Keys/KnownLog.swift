@@ -27,15 +27,15 @@ struct KnownLog: Sendable {
   /// - Parameters:
   ///   - logs: The sources with a log of this history, the member itself first.
   ///   - sources: All sources with rows.
+  ///   - overwritten: The first entry of the member's log that does not count; nil if all do.
   /// - Throws: `FileError` if a file cannot be read.
-  init(_ logs: [Witnesses], _ sources: [HistorySource]) throws {
+  init(_ logs: [Witnesses], _ sources: [HistorySource], overwritten: UInt64? = nil) throws {
     var mayRefuse = try sources.contains { try $0.witnesses.mayRefuse() }
     var (first, end) = (0 as UInt64, (sources.compactMap(\.appliedIndex).max() ?? 0) &+ 1)
     for (place, source) in logs.enumerated() {
       let (log, known) = (try source.log(), runs)
-      func isNew(_ index: UInt64) -> Bool {
-        place == 0 || log.committed.contains(index) && !known.holds(index)
-      }
+      let valid = place == 0 ? 0..<(overwritten ?? .max) : log.committed
+      func isNew(_ index: UInt64) -> Bool { valid.contains(index) && !known.holds(index) }
       if place == 0 { (first, isRestored) = (log.committed.lowerBound, log.restoreIndex != nil) }
       (mayRefuse, end) = (mayRefuse || log.mayRefuse, max(end, log.committed.upperBound))
       writes += log.writes.filter { isNew($0.index) }
@@ -43,7 +43,7 @@ struct KnownLog: Sendable {
       for grant in log.grants where isNew(grant.index) {
         grants[grant.lease, default: []].append(grant.index)
       }
-      runs = (runs + log.runs.compactMap { place == 0 ? $0 : $0.clipped(to: log.committed) })
+      runs = (runs + log.runs.compactMap { $0.clipped(to: valid) })
         .merged()
     }
     if logs.count > 1 {
