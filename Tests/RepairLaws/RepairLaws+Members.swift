@@ -1,5 +1,6 @@
 internal import DataDirRepair
 package import PropertyTesting
+internal import SchemaFormat
 
 /// The laws for a member of three.
 extension RepairLaws {
@@ -29,6 +30,8 @@ extension RepairLaws {
       if choices.bool() { files.apply(choices.element(of: FileDamage.ofDatabase)) }
       var trial = try RepairTrial(cluster, files, sources: cluster.peers, choices)
       trial.server = .rejoined(cluster.files, startsSecond: false)
+      // A member that catches up raises its own alarm when it applies a refused put.
+      trial.server.buckets.remove(.alarm)
       try trial.check(mustBeWhole: true)
     }
   }
@@ -58,6 +61,7 @@ extension RepairLaws {
       var trial = try RepairTrial(cluster, files, sources: cluster.peers, choices)
       let goesOnAlone = choices.bool()
       if !goesOnAlone { trial.server = .rejoined(cluster.files) }
+      trial.server.buckets.remove(.alarm)
       try trial.check(mustBeWhole: true) { $0.goesOnAlone = goesOnAlone }
     }
   }

@@ -75,7 +75,10 @@ struct ComparedMember: Sendable {
   }
 
   /// Whether its WAL has lost its last entries, so that nothing shows how many there were.
-  var lacksEndOfLog: Bool { log?.end.isCorrupt == true || appliedIndex > log?.lastKnownIndex ?? 0 }
+  var lacksEndOfLog: Bool {
+    log?.end.isCorrupt == true
+      || max(appliedIndex, parts.snap?.lastUsedIndex ?? 0) > log?.lastKnownIndex ?? 0
+  }
 
   /// Term of the last hard state.
   var term: UInt64 { log?.hardState?.term ?? 0 }

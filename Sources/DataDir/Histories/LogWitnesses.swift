@@ -82,7 +82,7 @@ package struct LogWitnesses: Sendable {
   /// Whether the first entry about alarms or auth deactivates an alarm.
   var beginsWithAlarm = false
   /// The entries that raise or clear an alarm, in order; empty in a digest.
-  private var alarms: [(index: UInt64, term: UInt64, isRaised: Bool)] = []
+  package private(set) var alarms: [(index: UInt64, term: UInt64, isRaised: Bool)] = []
   /// The entries that change users, roles or auth, in order; empty in a digest.
   ///
   /// The name is the changed key of the bucket; nil if it may be any.

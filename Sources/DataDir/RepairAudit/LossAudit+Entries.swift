@@ -63,8 +63,8 @@ extension LossAudit {
     if leaseChanges.contains(where: range.contains) { buckets.append(.lease) }
     for entry in own.parts?.wal?.keptEntries ?? [] where range.contains(entry.index) {
       if entry.payload.kind == .confChange { buckets.append(.members) }
-      if entry.payload.kind == .alarm { buckets.append(.alarm) }
     }
+    if log.alarms.contains(where: { range.contains($0.index) }) { buckets.append(.alarm) }
     return EtcdBucket.allCases.filter(buckets.contains).map { HashedLoss(.mayBeLost, .bucket($0)) }
   }
 
@@ -263,7 +263,7 @@ extension TargetReport {
   /// Indexes of entries that are known to have existed.
   ///
   /// - Parameter isAlone: Whether the member is the only voter. Another one may have received a
-  ///   snapshot without ever using it; its `.snap.db` file is then still there.
+  ///   snapshot without ever using it.
   /// - Returns: The indexes, in no order.
   func marks(isAlone: Bool) -> [UInt64] {
     let isOwn = !findings.contains { $0.problem == .databaseUnrestored }
@@ -274,13 +274,11 @@ extension TargetReport {
       if isAlone { marks += wal.segments.map { max($0.firstIndexInName, 1) - 1 } }
       if isAlone, isOwn, let later = parts?.backend?.laterIndex(than: wal) { marks.append(later) }
     }
-    for file in parts?.snap?.files ?? [] {
-      guard case .snapshot(_, let index) = file.kind,
-        isAlone || file.metadata != nil && parts?.snap?.hasDatabaseSnapshot(index: index) == false
-      else { continue }
+    for file in parts?.snap?.files ?? [] where isAlone {
       // The name counts only if the file is damaged: it has no checksum.
-      marks.append(file.metadata?.index ?? index)
+      if case .snapshot(_, let index) = file.kind { marks.append(file.metadata?.index ?? index) }
     }
+    marks.append(parts?.snap?.lastUsedIndex ?? 0)
     return marks
   }
 }

@@ -32,8 +32,11 @@ extension LossAudit {
         try log.writes.contains { range.contains($0.index) }
         && (isPending || rows?.sharesRow(from: range.lowerBound, of: log) != true)
       guard mayLackRows || !buckets.isEmpty else { return [] }
+      // An alarm or a permission can decide the outcome of any later write.
+      let decidesAll = log.mayRefuse && buckets.contains { $0.subject != .bucket(.lease) }
       let open = log.writes.filter {
-        range.contains($0.index) || $0.index > range.upperBound && $0.succeeds(at: -1) != true
+        range.contains($0.index)
+          || $0.index > range.upperBound && (decidesAll || $0.succeeds(at: -1) != true)
       }
       let all = range.lowerBound...max(range.upperBound, open.last?.index ?? 0)
       return buckets + [HashedLoss(.mayBeLost, .entries(all), keys: Set(open.map(\.content.key)))]

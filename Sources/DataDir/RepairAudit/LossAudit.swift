@@ -25,6 +25,8 @@ package struct LossAudit: Sendable {
     package var droppedKeyCount = 0
     /// Number of keys of lost revisions that an unproven backup has, and the result has not.
     package var omittedKeyCount = 0
+    /// Whether it is a replay, and the old database has rows that the WAL has never written.
+    package var hasForeignRows = false
   }
 
   /// What is repaired, and all other sources.
@@ -64,6 +66,7 @@ package struct LossAudit: Sendable {
       var rows = try ResultComparison(result, lineage, replay)
       found += try rows.losses()
       (verdict.isProven, verdict.droppedKeyCount) = (rows.isProven, rows.droppedKeyCount)
+      verdict.hasForeignRows = rows.hasForeignRows
       if rows.isJoined, !rows.isUnproven {
         verdict.omittedKeyCount = try rows.keysOfUnprovenRows(
           in: found.flatMap(\.revisions).merged()

@@ -53,6 +53,8 @@ struct ResultComparison {
   private(set) var isProven = true
   /// Number of keys whose newest row the member's own pages have, and the result has not.
   private(set) var droppedKeyCount = 0
+  /// Whether the member's tree has rows of another history, which the replay replaces.
+  var hasForeignRows = false
   private(set) var differences: [Difference] = []
   /// Sources that the result has rows of, although nothing proves that they are of this history.
   private var unprovenPaths: [String] = []
@@ -130,7 +132,12 @@ struct ResultComparison {
       && result.consistentIndex == own.log().restoreIndex
       && !differences.contains { $0.source == 0 }
     let isJoinedWithLog = result.claim != .latest && isJoined && own.damage.skippedRestore != nil
-    return try (isOrigin || isJoinedWithLog) && OriginFit(own, under: own)?.isProven != true
+    let isUntracedBackup =
+      try result.claim != .latest && own.report?.parts?.backend?.hasTrailer == true
+      && own.consistentIndex ?? 0 > own.log().runs.last?.upperBound ?? .max
+      && bounds.last == own.revision() && own.hasNoRowOfItsLog()
+    return try (isOrigin || isJoinedWithLog || isUntracedBackup)
+      && OriginFit(own, under: own)?.isProven != true
   }
 
   /// Compares the further sources, and notes the unproven ones that the result rests on.

@@ -100,6 +100,7 @@ struct VanishedRows {
     guard
       foreign.count(where: { $0.position.map { rows[$0].content.key } != $0.row.content.key }) > 2
     else { return }
+    comparison.hasForeignRows = !comparison.lineage.own.damage.contradictsLog
     addOwn(Set(foreign.map(\.row.content.key)))
   }
 

@@ -161,6 +161,17 @@ struct ClusterRecovery {
           + (alone.map { " If it is lost, let one member go on alone: `\($0.text)`." } ?? "")
       )
     }
+    // The steps would wipe a member that may have what all named ones lack.
+    let unnamed = comparison.roster.filter { place(of: $0) == nil }
+    if let best, best.lostEntryCount > 0, sites[best.place].root != nil,
+      unnamed.count > emptyPaths.count + damaged.count(where: { members[$0].seat == nil })
+    {
+      return RecoveryPlan(
+        summary: "Before you change anything, verify the directory of \(names(unnamed)) too: "
+          + "\(names([best.place])) \(best.lossClause). If it is lost, let one member go on alone: "
+          + "`\(repairCommand(of: sites[best.place], alone: true).text)`."
+      )
+    }
     guard let best else {
       return RecoveryPlan(
         summary: "No directory can be used as it is. Name a backup, too; or see what one member "

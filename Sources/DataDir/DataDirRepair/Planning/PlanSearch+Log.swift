@@ -36,8 +36,11 @@ extension PlanSearch {
     let start = database.index
     var joined = parts
     if let facts = database.facts { joined.database = .read(facts) }
-    let found = ([joined] + peers.map(\.parts)).lazy.map { $0.membership(at: start) }
-      .first { !$0.confState.voters.isEmpty }
+    let isOverwritten = try lineage.firstOverwrittenIndex() ?? .max <= start
+    let found = ((isOverwritten ? [] : [joined]) + peers.map(\.parts)).lazy.map {
+      $0.membership(at: start)
+    }
+    .first { !$0.confState.voters.isEmpty }
     let old = try found ?? lastKnownMembership()
     let metadata = try metadata(old)
     let source = try entries(after: start, metadata, old)
@@ -66,7 +69,7 @@ extension PlanSearch {
     state.term = term
     state.commit = max(start, min(state.commit, source.lastIndex))
     let startTerm =
-      database.term ?? wal?.term(at: start)
+      database.term ?? (isOverwritten ? nil : wal?.term(at: start))
       ?? witnesses.lazy.compactMap { $0.parts.wal?.term(at: start) }.first
       ?? (isAlone ? term : nil)
     guard let startTerm else {

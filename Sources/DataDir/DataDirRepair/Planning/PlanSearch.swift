@@ -48,8 +48,8 @@ struct PlanSearch {
 
   /// The plan that loses least so far.
   private var least: RepairPlan?
-  /// Number of keys whose newest row can be read, and that this plan drops.
-  private var droppedKeyCount = 0
+  /// The audit of this plan.
+  private var leastVerdict: LossAudit.Verdict?
   /// How much this plan loses.
   private var leastSizes = (certain: 0.0, possible: 0.0)
   /// The first reason why a proposal was not safe.
@@ -144,7 +144,7 @@ struct PlanSearch {
     if scope == .everything, needsNewDatabase { try searchNewDatabases() }
     // Of another host, single rows are fetched rather than the whole database.
     if scope == .everything, !isSettled { try search(databasesOfPeers(areFar: true)) }
-    if scope == .everything, doubts.isEmpty, !isSettled { try searchKeys() }
+    if scope == .everything, doubts.isEmpty, !isSettled, !dropsOnlyForeignRows { try searchKeys() }
     // Such a repair would only write the wrong values again.
     if isOnlyChangedSinceDigest, !isSettled, !changesMembers, sources.isEmpty {
       return refused(.noRightValue)
@@ -212,6 +212,11 @@ struct PlanSearch {
 
   private var isSettled: Bool { least?.losses.isEmpty == true }
 
+  /// Whether a replay of the whole WAL lacks only rows of another history, which a join would keep.
+  private var dropsOnlyForeignRows: Bool {
+    leastVerdict?.hasForeignRows == true && least?.losses.count == 1
+  }
+
   /// Whether the database is why there is no plan without a loss.
   private var needsNewDatabase: Bool {
     guard let least else { return true }
@@ -261,6 +266,7 @@ struct PlanSearch {
         buckets: rebuild.smallBuckets.mapValues(RepairPlan.pairs)
       )
       try consider { try $0.plan(with: DatabaseChoice(rebuild)) }
+      if dropsOnlyForeignRows { return }
     }
     for origin in isSettled ? [] : try origins() {
       try consider { try $0.plan(refounding: origin) }
@@ -285,6 +291,7 @@ struct PlanSearch {
   private mutating func searchKeys() throws {
     // If the tree is too old or too broken to join them in, a plan drops many keys that can be read.
     if let least, isOwnDatabaseUsable || !least.dropsLogForOlderDatabase {
+      let droppedKeyCount = leastVerdict?.droppedKeyCount ?? 0
       guard lineage.own.isDamaged, droppedKeyCount > 0,
         try droppedKeyCount * 10 > Set(lineage.own.rows().rows.map(\.content.key)).count
       else { return }
@@ -316,7 +323,7 @@ struct PlanSearch {
       var sizes = DataLoss.sizes(of: plan.losses)
       sizes.certain += Double(verdict.omittedKeyCount)
       if leavesMarks == true || least == nil || sizes < leastSizes {
-        (least, leastSizes, droppedKeyCount) = (plan, sizes, verdict.droppedKeyCount)
+        (least, leastSizes, leastVerdict) = (plan, sizes, verdict)
       }
     } catch let reason as RepairRefusal {
       refusal = refusal ?? reason
