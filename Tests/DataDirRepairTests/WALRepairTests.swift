@@ -1,10 +1,13 @@
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import DataDirReading
 import DataDirRepair
 import Environment
+import FileImages
 import Findings
 import RepairAudit
+import Replay
 import SystemIO
 import TestRunning
 import TestSupport
@@ -27,7 +30,11 @@ struct WALRepairTests {
   private static let cuts = Self.log.current.frameOffsets[2]..<Self.log.current.bytes.count
 
   /// The member's database after the first entry, which every recipe's log has.
-  private static let database = EtcdImage(StoreHistory(), consistentIndex: 1).encoded
+  private static let database: [UInt8] = {
+    var image = EtcdImage(StoreHistory(), consistentIndex: 1).bolt
+    image.buckets = image.buckets.map { $0.name == Array("lease".utf8) ? .init("lease") : $0 }
+    return image.encoded()
+  }()
 
   /// A member without a database yet, so that only the log matters.
   private func disk(_ files: [String: [UInt8]]) -> InMemoryFileSystem {
@@ -86,7 +93,17 @@ struct WALRepairTests {
     let disk = disk(recipe.make())
     disk.set("/demo/member/snap/db", Self.database)
     let before = disk.files
-    let plan = try RepairPlan(ofLog: "/demo", on: disk)
+    // The first entry of some recipes is a put, which a replay would miss in this database.
+    func planWithoutReplay(_ path: String) throws -> RepairPlan {
+      var replay: FinishedReplay?
+      return try RepairPlanner(disk, runner: SerialRunner()).plan(
+        try Verifier(disk, runner: SerialRunner()).verify(path),
+        continuing: &replay,
+        others: [],
+        goal: RepairGoal { $0.scope = .log }
+      )
+    }
+    let plan = try planWithoutReplay("/demo")
     if recipe.severity == "error" {
       #expect(try LogCut(plan, on: disk) == nil, "\(plan.verdict)")
       try #require(!plan.isRefused, "\(plan.verdict)")
@@ -96,7 +113,7 @@ struct WALRepairTests {
       try plan.cut(on: disk).write(to: "/repaired")
     }
     #expect(before.allSatisfy { disk.files[$0.key] == $0.value })
-    #expect(try RepairPlan(ofLog: "/repaired", on: disk).isSound)
+    #expect(try planWithoutReplay("/repaired").isSound)
   }
 
   @Test func `existing files are never overwritten`() throws {
