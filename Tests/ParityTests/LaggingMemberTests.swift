@@ -22,7 +22,11 @@ struct LaggingMemberTests {
     try cluster.control(0, "put", "second", "value")
     try cluster.control(0, "snapshot", "save", scratch.path("early.db"))
     for _ in 1...3 { try cluster.control(0, "put", "acknowledged", "value") }
-    for place in 0...1 { try cluster.control(place, "defrag") }
+    for place in 0...1 {
+      // The read waits for the entries, and the backup commits the database.
+      try cluster.control(place, "get", "acknowledged")
+      try cluster.control(place, "snapshot", "save", scratch.path("late.db"))
+    }
     cluster.kill()
   }
 
@@ -57,7 +61,8 @@ struct LaggingMemberTests {
     for name in ["m1", "m2"] { try cutWAL(of: name, at: "acknowledged") }
     let run = try assay("verify", "m1", "m2", "m3")
     #expect(
-      run.output.contains("LOSES perhaps later writes") && !run.output.contains("every entry\n"),
+      run.output.contains("LOSES perhaps later writes")
+        && !run.output.contains("; has every entry"),
       "\(run)"
     )
   }
