@@ -148,24 +148,27 @@ private final class AccessTable {
     _ runner: ClientRunner,
     _ client: ClientCore
   ) {
-    func outcome(of request: some RPCRequest, _ token: String?, _ milliseconds: Int64) -> Outcome {
+    /// Returns nil if the server has not decided about the request.
+    func outcome(of request: some RPCRequest, _ token: String?, _ milliseconds: Int64) -> Outcome? {
       let options = CallOptions(.milliseconds(milliseconds), as: .token(token))
       guard case .failure(let failure) = runner.call(request, with: client, options) else {
         return .served
       }
       let texts = ["user name is empty", "permission denied", "invalid auth token"]
-      let isOfCaller = texts.contains { failure.error.message.contains($0) }
-      return isOfCaller || failure.isTemporary ? .denied : .failed
+      if texts.contains(where: failure.error.message.contains) { return .denied }
+      return failure.isTemporary ? nil : .failed
     }
-    let isConnected = outcome(of: StatusRequest(), tokens["root"] ?? nil, 2_000) == .served
+    // A busy machine must not make a valid certificate look refused.
+    let patience: Int64 =
+      ["client", "elsewhere"].contains(where: caller.hasSuffix) ? 60_000 : 2_000
+    let isConnected = outcome(of: StatusRequest(), tokens["root"] ?? nil, patience) == .served
     outcomes["\(caller), handshake"] = isConnected ? .served : .denied
     for (name, token) in tokens where isConnected {
       for (number, request) in Self.requests.enumerated() {
-        outcomes["\(caller), token \(name), \(number) \(request.method.path)"] = outcome(
-          of: request,
-          token,
-          60_000
-        )
+        // Raft may drop a membership change that closely follows another one (etcd#14040).
+        let answer =
+          outcome(of: request, token, 10_000) ?? outcome(of: request, token, 60_000) ?? .denied
+        outcomes["\(caller), token \(name), \(number) \(request.method.path)"] = answer
       }
     }
   }
