@@ -19,6 +19,17 @@ let strict: [SwiftSetting] = [
   .enableUpcomingFeature("MemberImportVisibility"),
 ]
 
+/// With `ASSAY_OPTIMIZE`, a debug build optimizes all but the test suites, and keeps its assertions.
+///
+/// That pays for long runs of tests and laws, which then need no second build.
+let optimization = [
+  "-O", "-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2",
+  "-assert-config", "Debug", "-Xfrontend", "-gnone",
+]
+let settings =
+  Context.environment["ASSAY_OPTIMIZE"] == nil
+  ? strict : strict + [.unsafeFlags(optimization, .when(configuration: .debug))]
+
 /// For modules that lend views of their bytes.
 let lifetimes = SwiftSetting.enableExperimentalFeature("Lifetimes")
 
@@ -31,7 +42,7 @@ func module(_ path: String, _ imports: [Target.Dependency], _ more: SwiftSetting
     name: name,
     dependencies: imports,
     path: "Sources/" + path,
-    swiftSettings: strict + more
+    swiftSettings: settings + more
   )
 }
 
@@ -47,7 +58,7 @@ func tool(
     dependencies: imports,
     path: "Tools/" + name,
     exclude: exclude,
-    swiftSettings: strict,
+    swiftSettings: settings,
     linkerSettings: linking
   )
 }
@@ -59,7 +70,7 @@ let staticRuntime = LinkerSetting.unsafeFlags(["-static-stdlib"], .when(configur
 
 /// What several suites share, in a folder of `Tests`.
 func support(_ name: String, _ imports: [Target.Dependency]) -> Target {
-  .target(name: name, dependencies: imports, path: "Tests/" + name, swiftSettings: strict)
+  .target(name: name, dependencies: imports, path: "Tests/" + name, swiftSettings: settings)
 }
 
 /// A suite in `Tests/<name>Tests`.

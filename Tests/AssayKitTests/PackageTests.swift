@@ -27,6 +27,7 @@ struct AssayKitPackageTests {
     _ = try scratch.write(files.mapValues { Array($0.utf8) }, below: "doctor")
     let script = """
       set -e
+      unset ASSAY_OPTIMIZE
       mkdir "$WORK/assay"
       cd "$CHECKOUT"
       cp -R Package.swift Sources Tests Tools "$WORK/assay"

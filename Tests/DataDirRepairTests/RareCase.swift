@@ -21,7 +21,7 @@ struct RareCase: CustomTestStringConvertible, Sendable {
     testDescription = words[4...].joined(separator: " ")
   }
 
-  /// Returns every eighth case; `Tools/check laws` runs all of them, in a release build.
+  /// Returns every eighth case; `Tools/check laws` runs all of them, in an optimized build.
   static func sample() throws -> [RareCase] {
     let path = Repository.path("Tests/DataDirRepairTests/rare-cases.txt")
     let all = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").map(

@@ -4,7 +4,7 @@ import SystemIO
 extension Law {
   /// Runs a law of the catalog as a test, with a twentieth of its cases.
   ///
-  /// `Tools/check laws` runs all cases in a release build, and requires the states to reach. The
+  /// `Tools/check laws` runs all cases in an optimized build, and requires the states to reach. The
   /// variables of `check` work here too.
   package func sample(fileID: String = #fileID, function: String = #function) throws {
     var environment = CheckEnvironment.real
