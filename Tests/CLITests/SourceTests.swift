@@ -20,6 +20,13 @@ struct SourceTests {
     #expect(try desk.run("find d | sort | cmp - before").status == 0)
   }
 
+  @Test func `no output lands in the WAL beside a single database`() throws {
+    let desk = try Desk("true")
+    let run = try desk.run("assay export d/member/snap/db --output d/member/wal/x")
+    #expect(run.status == 8 && run.errors.contains("lies inside"), "\(run.errors)")
+    #expect(try desk.run("test -e d/member/wal/x").status == 1)
+  }
+
   @Test func `a folder that only holds a source takes outputs`() throws {
     let desk = try Desk("rm backup.db")
     #expect(try desk.run("assay verify . --html report.html && test -s report.html").status == 0)

@@ -139,6 +139,13 @@ struct StoredFormTests {
     #expect(try shell("\"$ASSAY\" verify new && cmp m.tar before").status == 0)
   }
 
+  @Test func `a path into an archive can be spelled as tar lists it`() throws {
+    let moves = "mkdir -p var/lib && mv etcd/member/wal var/lib/etcd-wal && mv etcd var/lib"
+    #expect(try shell("\(moves) && tar -cf m.tar var").status == 0)
+    let run = try shell("\"$ASSAY\" verify m.tar/var/lib/etcd --wal-dir m.tar/var/lib/etcd-wal")
+    #expect(run.status == 0 && run.output.contains("checked WAL"), "\(run)")
+  }
+
   @Test func `a path in Latin-1 opens, and control bytes are shown as escapes`() throws {
     let name = #"N=$(printf 'caf\351\033[2J\nx'); mkdir "$N" && mv etcd "$N/$N" && "#
     let run = try shell(name + #""$ASSAY" verify "$N" backup.db; s=$?; rm -r "$N"; exit $s"#)

@@ -33,11 +33,14 @@ package struct ArchiveTree: Sendable {
   /// Creates a tree that is one file, or an empty folder.
   init(_ entry: Entry = Entry(.directory)) { entries = [entry] }
 
-  /// The entry at a path below the root; nil if there is none.
+  /// The entry at a path below the root, or as the archive lists it; nil if there is none.
   package subscript(path: [UInt8]) -> Entry? {
-    Self.components(of: path).reduce(entries[root]) { (entry: Entry?, name) in
-      entry?.children[name].map { entries[$0] }
+    func entry(below start: Int) -> Entry? {
+      Self.components(of: path).reduce(entries[start]) { (entry: Entry?, name) in
+        entry?.children[name].map { entries[$0] }
+      }
     }
+    return entry(below: root) ?? entry(below: 0)
   }
 
   /// Lists a folder, sorted by the bytes of the names.

@@ -140,6 +140,9 @@ extension Command {
       else { continue }
       // A part can be a link to another disk.
       paths += [layout.path] + [layout.wal, layout.snap].compactMap { $0?.path }
+      // A new file beside a single database is harmless, but not one among its WAL.
+      let folder = try userFiles.realPath(layout.path).parentDirectory
+      if folder.hasSuffix("/member/snap") { paths.append(folder.parentDirectory + "/wal") }
     }
     let existing = try paths.filter(userFiles.exists)
     for output in outputs { try userFiles.require(output, outside: existing) }
