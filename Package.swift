@@ -194,7 +194,10 @@ let package = Package(
     ),
     module("DataDir/Findings", formats + ["DataDirReading"]),
     module("DataDir/DataDirCheck", formats + ["DataDirReading", "Findings"]),
-    module("DataDir/Histories", formats + ["DataDirReading", "Findings", "DataDirCheck"]),
+    module(
+      "DataDir/Histories",
+      formats + ["StoreV2", "DataDirReading", "Findings", "DataDirCheck"]
+    ),
     module("DataDir/DataDirAdvice", formats + ["DataDirReading", "Findings", "DataDirCheck"]),
     module("DataDir/DataDirComparison", formats + directory),
     module("DataDir/Explaining", formats + ["Findings"]),

@@ -105,4 +105,11 @@ struct SourceTests {
     #expect(try desk.run("assay verify d --fail-on warning").status == (row.isBeyond ? 4 : 0))
     #expect(try desk.run("assay repair d").output.contains("LOSES") == row.isBeyond)
   }
+
+  @Test func `a WAL that is named beside its member leads to --wal-dir, and to no repair`() throws {
+    let desk = try Desk("mv d/member/wal w")
+    let output = try desk.run("assay verify d w").output
+    #expect(output.contains("assay verify d --wal-dir w") && !output.contains("--accept-loss"))
+    #expect(try desk.run("assay verify d --wal-dir w").status == 0)
+  }
 }

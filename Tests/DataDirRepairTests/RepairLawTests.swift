@@ -29,6 +29,10 @@ struct `repair under damage` {
     try RepairLaws.mixedFiles().sample()
   }
 
+  @Test func `a repair of a foreign database names every write that it loses`() throws {
+    try RepairLaws.foreignDatabase().sample()
+  }
+
   @Test func `a repair after a restore or a forced start names every write that it loses`() throws {
     try RepairLaws.hiddenPast().sample()
   }

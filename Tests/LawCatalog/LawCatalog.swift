@@ -63,6 +63,7 @@ package enum LawCatalog {
       "lagging": RepairLaws.laggingPeer(traffic),
       "users": RepairLaws.users(traffic),
       "deposed": RepairLaws.deposedLeader(traffic),
+      "foreign": RepairLaws.foreignDatabase(traffic),
       "past": RepairLaws.hiddenPast(traffic),
     ]
   }

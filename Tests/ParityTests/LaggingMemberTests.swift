@@ -88,4 +88,12 @@ struct LaggingMemberTests {
     try cluster.waitForLeader(2)
     #expect(try cluster.keys(2) == ["first", "second", "acknowledged", "only-m1"])
   }
+
+  @Test func `two sound members of three are started as they are, also if one lags`() throws {
+    let run = try assay("verify", "m1", "m3")
+    #expect(run.output.contains("no committed entry is missing") && !run.output.contains("--alone"))
+    try cluster.start(0, 2)
+    try cluster.waitForLeader(2)
+    #expect(try cluster.keys(2) == ["first", "second", "acknowledged"])
+  }
 }

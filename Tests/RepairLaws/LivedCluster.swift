@@ -25,6 +25,8 @@ struct LivedCluster {
     case restoredAmongRivals
     /// Like ``forced``, after a kill: the WAL has lost the last entry that the database has applied.
     case forcedAfterKill
+    /// A cluster that was restored from its backup has gone on beside it, with the same ids.
+    case branched
     /// The third of three members was down during the last writes.
     case thirdLags
     /// The first of three was cut off as the leader, and has entries that were never committed.
@@ -120,6 +122,7 @@ struct LivedCluster {
       // The database is committed, and old segments are purged.
       group.pass(isPurged && phase == 1 ? 31_000 : 200)
       if phase == 0, isRestored { try restore() }
+      if phase == 0, past == .branched { try branch() }
       if phase == 0, isForced { try force() }
       guard phase < 2 else { break }
       earlierFiles.append(try directory(0, as: "m1"))
@@ -164,10 +167,32 @@ struct LivedCluster {
       try keepBackup("abandoned.db", .fork, count)
     }
     try keepDirectory(0, "abandoned", .fork, count)
+    staleIndexes = Set(Traces.consistentIndexes(in: files["origin.db"] ?? []))
+    try startRestored(after: count)
+    client.ledger.beginLog()
+  }
+
+  /// Writes to a restored cluster, keeps its backup, and goes on with the files from before.
+  private mutating func branch() throws {
+    let count = ledger.count
+    try keepBackup("origin.db", .own, count)
+    try startRestored(after: count)
+    try client.write(20...140)
+    group.pass(200)
+    try keepBackup("branch.db", .fork, count)
+    try stopAll()
+    try group.disks[0].rename("member", to: "branch")
+    try group.disks[0].rename("old", to: "member")
+    try group.start(0)
+    group.pass(10_000)
+    client.goBack(to: count)
+  }
+
+  /// Moves the files of the member to `old`, and starts it on a restore of `origin.db`.
+  private mutating func startRestored(after count: Int) throws {
     try stopAll()
     let (disk, cluster) = (group.disks[0], try InitialCluster(parsing: "m1=http://m1:2380"))
     disk.set("origin.db", files["origin.db"] ?? [])
-    staleIndexes = Set(Traces.consistentIndexes(in: files["origin.db"] ?? []))
     let source = try CheckedDatabase("origin.db", on: disk, runner: SerialRunner())
     defer { source.close() }
     try MemberRestore(source, as: cluster, on: disk, runner: SerialRunner())
@@ -178,7 +203,6 @@ struct LivedCluster {
     group.pass(10_000)
     client.goBack(to: count)
     try client.dropLearners()
-    client.ledger.beginLog()
   }
 
   /// Lets the first member go on alone, perhaps after the others have written without it.

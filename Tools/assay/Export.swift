@@ -84,10 +84,12 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
 }
 
 /// Says if the keys are from the database of a stopped member whose other files contradict it.
+///
+/// Keys from the WAL alone lack the rows that the database has from another history.
 func contradictions(of states: ExportedKeys..., in history: ClusterHistory) throws -> [String] {
   try history.layouts.compactMap { layout in
-    guard layout.kind == .dataDir,
-      states.contains(where: { $0.databasePath == layout.database?.path }),
+    let isRead = states.contains { $0.databasePath == layout.database?.path }
+    guard layout.kind == .dataDir, isRead || layout == history.layouts[0],
       !frozenFiles.isFrozen(layout)
     else { return nil }
     let audit = ReplayAudit(
@@ -97,7 +99,7 @@ func contradictions(of states: ExportedKeys..., in history: ClusterHistory) thro
       progress: history.progress
     )
     let findings = try audit.verify(layout.path, walDirectory: layout.outerLogPath).report.findings
-    return findings.first(where: \.refutesRows).map {
+    return findings.first { isRead ? $0.refutesRows : $0.problem == .rowsUnlogged }.map {
       "\(shown(layout.path)): \($0.problem.title); `assay repair` may give better keys"
     }
   }

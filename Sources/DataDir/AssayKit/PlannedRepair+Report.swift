@@ -12,7 +12,7 @@ extension PlannedRepair {
   /// The text form, without line ends.
   package var lines: [String] {
     let stale = "before you repair, -w json lists these older keys as staleKeys"
-    return resultLines + (staleKeys.isEmpty ? [] : [stale]) + secondResult
+    return resultLines + (staleKeys.isEmpty ? [] : [stale]) + secondResult + otherWays
   }
 
   /// The same without the second result, for a repair that is carried out.
@@ -41,12 +41,22 @@ extension PlannedRepair {
     return ["it needs a quorum; if the other members are lost for good: \(command.text)"]
   }
 
+  /// What the operator may have to do instead of this repair.
+  private var otherWays: [String] {
+    guard case .repair = plan.verdict, plan.losesData else { return [] }
+    let lacksLog = plan.report.kind == .dataDir && plan.report.parts?.wal == nil
+    return lacksLog
+      ? ["if etcd runs with --wal-dir, the WAL may not be lost: give that option here, too"]
+      : plan.report.choiceOfHistory.map(\.text)
+  }
+
   /// The state that the cluster really had, and what it gives up; empty if none is offered.
   private var secondResult: [String] {
     guard let consistent = plan.consistent, consistent.losses != plan.losses else { return [] }
     if case .sound = plan.verdict { return [] }
     // The first result is that state too, once etcd has applied the later entries.
-    if case .repair(_, let promise) = plan.verdict, plan.losses.allSatisfy(\.isOfEntries),
+    if case .repair(_, let promise) = plan.verdict,
+      plan.losses.allSatisfy({ $0.isOfEntries || consistent.losses.contains($0) }),
       promise.revision == consistent.revision
         || promise.revision < consistent.revision && promise.lastIndex > promise.consistentIndex
     {

@@ -26,6 +26,8 @@ package struct KnownDamage: Sendable {
   package private(set) var mayBeUnwritten = false
   /// Whether its rows as a whole are not what the log beside it makes.
   package private(set) var contradictsLog = false
+  /// The first revision with a row of another history than that of the log; nil for none.
+  package private(set) var firstForeignRevision: Int64?
   /// The entry at which a restore began the log, if the database is from before it; otherwise nil.
   package private(set) var skippedRestore: UInt64?
   /// Whether a tool has put pairs among the rows, which hide none of them.
@@ -103,6 +105,8 @@ package struct KnownDamage: Sendable {
     } else {
       noteLostWrites(in: report, hasErrors: !errors.isEmpty)
     }
+    let foreign = errors.first { $0.problem == .rowsUnlogged }
+    firstForeignRevision = foreign?.place.revision?.key?.revision.main
     if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
     if errors.contains(where: { $0.problem == .compactionBeyondRows }) {
       compactRevisionMax = min(compacted, backend?.finishedCompactRevision ?? 0)

@@ -23,7 +23,7 @@ package final class Witnesses: Sendable {
   package let report: TargetReport?
   /// What `verify` has found wrong with the database.
   package let damage: KnownDamage
-  private let fileSystem: any FileSystem
+  let fileSystem: any FileSystem
   /// Reads and works on them, possibly in parallel.
   package let runner: any WorkRunner
   private let progress: any ProgressSink
@@ -255,12 +255,17 @@ package final class Witnesses: Sendable {
   ///
   /// Segments before the one with an index are left out.
   func forEachWrite(from index: UInt64, _ body: (LoggedWrite, RawSpan) -> Void) throws(FileError) {
+    try forEachEntry(from: index) { _, data in LoggedWrite.visit(data) { body($0, data) } }
+  }
+
+  /// The same with each entry that can be read, also one that was overwritten later.
+  func forEachEntry(from index: UInt64, _ body: (EntryView, RawSpan) -> Void) throws(FileError) {
     _ = try walk(from: index)?.forEach(progress: progress) { _, step, window in
       guard case .record(let record) = step, record.kind == .entry else { return true }
       let bytes = window.extracting(record.data ?? 0..<0)
       do throws(ProtoError) {
-        let data = bytes.extracting(try EntryView(decoding: bytes).data ?? 0..<0)
-        LoggedWrite.visit(data) { body($0, data) }
+        let entry = try EntryView(decoding: bytes)
+        body(entry, bytes.extracting(entry.data ?? 0..<0))
       } catch {
         return true
       }

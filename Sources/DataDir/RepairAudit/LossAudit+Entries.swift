@@ -12,7 +12,7 @@ internal import WALFormat
 extension LossAudit {
   /// Returns the losses of entries.
   func entryLosses(of result: RepairResult) throws -> [HashedLoss] {
-    var losses = lostV2Keys(in: result)
+    var losses = try lostV2Keys(in: result)
     if case .earlier(_, let index?) = result.claim { losses += try bucketChanges(after: index) }
     guard result.claim == .latest else { return losses }
     let reached = max(result.lastIndex, result.consistentIndex)
@@ -36,6 +36,7 @@ extension LossAudit {
     let isProven = !result.isAlone && isEveryQuorumNamed
     if !isProven,
       try own.isEndMissing(in: result, root: root) || endsWithCopy || hasCommitBehindTear(result)
+        || lineage.own.damage.firstForeignRevision != nil && own.parts?.wal?.end != .clean
     {
       losses.append(HashedLoss(.mayBeLost, .entriesAfter(known)))
     }
@@ -121,43 +122,6 @@ extension LossAudit {
     return [HashedLoss(.mayBeLost, .unreadableRows([result.revision + 1 ... .max]))]
   }
 
-  /// The entries of a WAL that is dropped for a database in which none of them has left a row.
-  ///
-  /// Later writes may have replaced these rows, or the database was copied here from elsewhere.
-  private func untracedEntries(in result: RepairResult) throws -> [HashedLoss] {
-    guard let index = own.parts?.backend?.consistentIndex, index == result.consistentIndex,
-      try index > own.parts?.wal?.lastValidIndex ?? .max
-        || result.revision == own.parts?.backend?.revision && mayBeUnrestored(at: index),
-      try lineage.own.hasNoRowOfItsLog(),
-      case let log = try lineage.own.log(), let first = log.runs.first, let last = log.runs.last
-    else { return [] }
-    let range = min(first.lowerBound, last.upperBound)...last.upperBound
-    let file = lineage.own.layout.database?.path ?? own.path
-    return [
-      HashedLoss(.mayBeLost, .entries(range), keys: Set(log.writes.map(\.content.key))),
-      HashedLoss(
-        .doubtful,
-        .unprovenSource(file),
-        keys: Set(try lineage.own.rows().rows.map(\.content.key))
-      ),
-    ]
-      + [.lease, .auth, .authUsers, .authRoles, .alarm, .members].map {
-        HashedLoss(.mayBeLost, .bucket($0))
-      }
-  }
-
-  /// Whether the database of a restored member counts puts as applied, and contradicts its WAL.
-  private func mayBeUnrestored(at index: UInt64) throws -> Bool {
-    // A restore of 3.4 leaves the old members in the database.
-    let hasTerm = own.parts?.backend?.term != nil
-    let isContradicted = own.findings.contains {
-      $0.problem == .databaseBehindSnapshot
-        || hasTerm && $0.has(.memberRows) && $0.severity > .notice
-    }
-    return try isContradicted && own.parts?.wal?.isRestored == true
-      && lineage.own.log().writes.contains { $0.index <= index && $0.kind == .put }
-  }
-
   /// What a member that goes on alone may lack: the others can have been a quorum without it.
   private var writesOfOthers: [HashedLoss] {
     guard own.kind == .dataDir, let parts = own.parts else { return [] }
@@ -202,18 +166,18 @@ extension LossAudit {
     return [HashedLoss(.mayBeLost, .entries(range), keys: Set(writes.map(\.content.key)))]
   }
 
-  /// A new log has the v2 store of a snapshot, without the requests between the two.
-  private func lostV2Keys(in result: RepairResult) -> [HashedLoss] {
-    let files = (own.parts?.snap?.candidates ?? []).filter { $0.fault == nil }
-    let keepsLog = result.firstIndex == own.parts?.wal?.firstIndex
-    let last = files.first { $0.metadata?.index ?? .max <= result.consistentIndex }
-    let index = last?.metadata?.index ?? 0
-    let isLost =
-      own.parts?.wal?.clientV2Requests.contains { $0.index > index && $0.index < result.firstIndex }
-      == true
-      || index == 0 && files.contains { $0.store?.customLeafCount ?? 0 > 0 }
-      || result.v2KeyCount ?? .max < last?.store?.customLeafCount ?? 0
-    return isLost && !keepsLog ? [HashedLoss(.lost, .v2Keys)] : []
+  /// The snapshot of a new log must have the v2 requests of all entries before it.
+  private func lostV2Keys(in result: RepairResult) throws -> [HashedLoss] {
+    let wal = own.parts?.wal
+    let keepsLog =
+      wal?.firstIndex.map { $0 == result.firstIndex }
+      ?? (own.verdict != .errors && result.lastIndex == wal?.lastValidIndex)
+    guard own.kind == .dataDir, !keepsLog, result.firstIndex == result.consistentIndex &+ 1 else {
+      return []
+    }
+    let known = try V2History(of: lineage, through: result.consistentIndex)
+    if result.v2KeyCount ?? .max < known.keyCount { return [HashedLoss(.lost, .v2Keys)] }
+    return known.mayLackRequests ? [HashedLoss(.mayBeLost, .v2Keys)] : []
   }
 }
 

@@ -176,7 +176,7 @@ package struct LossAudit: Sendable {
   }
 
   /// Whether a result has the member's own rows.
-  private func isOwn(_ result: RepairResult) -> Bool {
+  func isOwn(_ result: RepairResult) -> Bool {
     guard let backend = own.parts?.backend, result.hasDatabase else { return !result.hasDatabase }
     return result.hashKV != nil && result.hashKV == own.facts.hashKV && result.claim == .latest
       && result.consistentIndex == backend.consistentIndex ?? 0

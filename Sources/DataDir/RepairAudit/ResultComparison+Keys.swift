@@ -25,8 +25,23 @@ extension ResultComparison {
     let guessed = zip(rows, support).filter {
       $1.votes == 0 && !$1.isOnFreePage || !own.contains($0.revision)
     }
-    return Set(dropped.map(\.content.key) + guessed.map(\.0.content.key))
-      .union(try keysWithoutLastWrite().filter { newest[$0] == nil })
+    let unlogged = try mayHaveForeignRows() ? rowsThatNoEntryWrites() : []
+    return Set(
+      unlogged.map(\.content.key) + dropped.map(\.content.key) + guessed.map(\.0.content.key)
+    )
+    .union(try keysWithoutLastWrite().filter { newest[$0] == nil })
+  }
+
+  /// Whether a row that no entry writes is suspect: the WAL has all entries, or another history.
+  private func mayHaveForeignRows() throws -> Bool {
+    let (report, log) = (lineage.own.report, try lineage.own.log())
+    return log.runs.first?.lowerBound == 1 && log.restoreIndex == nil
+      || report?.findings.contains { $0.isOne(of: [.indexTerm, .databaseForeign]) } == true
+  }
+
+  private func rowsThatNoEntryWrites() throws -> [WitnessRow] {
+    let written = Set(try lineage.own.log().writes.lazy.map(\.content))
+    return rows.filter { !written.contains($0.content) }
   }
 
   /// Returns the keys that some lost revisions have changed, if the unproven rows of sources are right.

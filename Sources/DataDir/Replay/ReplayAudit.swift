@@ -60,7 +60,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
     guard let parts = report.parts, parts.backend != nil, parts.wal?.segments.isEmpty == false
     else { return nil }
     report.addReplayed(try findingsOfFreePages(report))
-    let replay: ReplayReport
+    var replay: ReplayReport
     let finished: FinishedReplay?
     do {
       (replay, finished) = try replayer.replay(
@@ -75,6 +75,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
       return nil
     }
     report.unproven.removeAll { $0 == TargetReport.unreplayed }
+    replay.unlogged = try unloggedRows(of: report, replay)
     var found = replay.findings(in: parts.layout.database?.name)
     if replay.hasUnmadeTail, found.isEmpty { found = try findingsOfLaterRows(report) }
     // The differences from the log then say nothing about the pages.
@@ -85,6 +86,36 @@ package struct ReplayAudit<Runner: WorkRunner> {
     if let text = replay.unprovenText { report.addUnproven(text) }
     if replay.rows.proven > 0 { report.summaries.append((.cross, replay.provenText)) }
     return finished
+  }
+
+  /// C2: a WAL from entry 1 on has made every row up to its last committed entry.
+  private func unloggedRows(of report: TargetReport, _ replay: ReplayReport) throws -> UnloggedRows?
+  {
+    // The replay is content with a few rows, which damage can explain too.
+    let isDamaged = report.findings.contains {
+      $0.severity == .error && [.bolt, .wal].contains($0.problem.layer)
+    }
+    if let found = replay.unlogged, !isDamaged { return found }
+    guard replay.firstIndex == 1, replay.logFirstIndex == nil,
+      replay.rows.different - replay.rows.missing > 1,
+      let witnesses = try Witnesses(report, on: files, progress: progress)
+    else { return nil }
+    let log = try witnesses.log()
+    let index = replay.provenIndex ?? 0
+    let uncommittedCount = log.writes.count {
+      $0.index <= index && !log.committed.contains($0.index)
+    }
+    // The replay ends with the database; each later put that nothing can refuse makes a revision.
+    let laterCount = log.entries.count {
+      $0.index > index && $0.index <= log.runs.first?.upperBound ?? 0
+        && log.committed.contains($0.index)
+        && $0.isCertainPut && !log.mayRefuse
+    }
+    let last = replay.provenRevision + Int64(laterCount - uncommittedCount)
+    // With another term at the consistent index, no lost end of the WAL explains the later rows.
+    let hasOtherTerm = report.findings.contains { $0.problem == .indexTerm }
+    let rows = try witnesses.foreignRows(upTo: hasOtherTerm ? .max : last)
+    return rows.first.map { UnloggedRows(count: rows.count, first: $0.sum.at) }
   }
 
   /// C2: after a row that an entry of the log has made, all rows are from that log.

@@ -123,6 +123,7 @@ struct ClusterRecovery {
         summary: "First do what is said for \(names(waiting)); then verify again."
       )
     }
+    if let plan = planForSeparateLog { return plan }
     let hasStranger = members.contains { $0.seat != nil && !$0.standing.isMember }
     let usable = members.indices.filter { members[$0].standing == .voter && isUsable($0) }
     let complete = usable.filter { members[$0].source?.keptIndex ?? 0 >= comparison.committedIndex }
@@ -135,13 +136,16 @@ struct ClusterRecovery {
     if usable.count >= quorumCount, usable.count - complete.count + absent.count < quorumCount {
       return planToKeep(usable)
     }
+    if damaged.isEmpty, !hasStranger, usable.count >= quorumCount, isSafe {
+      return planToKeep(usable, before: absent)
+    }
     if !isPlanned, damaged.contains(where: { sites[$0].report.isLogSound }) {
       let command = ShellCommand(["assay", "verify"] + members.map(\.path)).text
       return RecoveryPlan(summary: "Verify with the replay, which plans the repairs: \(command)")
     }
     let best = comparison.sources.first { $0.isUsable }
     if !absent.isEmpty, voters.count - complete.count - absent.count < quorumCount {
-      let names = absent.map { "\($0.shownName) (\($0.idText))" }.joined(separator: " and ")
+      let names = listed(absent.map { "\($0.shownName) (\($0.idText))" })
       let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
       let unseated = damaged.filter { members[$0].seat == nil }
       if unseated.count >= absent.count, let voter {
@@ -179,6 +183,15 @@ struct ClusterRecovery {
       )
     }
     return best.method == .database ? planToRestore(from: best) : planToFill(from: best, complete)
+  }
+
+  /// The instructions for a directory without a WAL that is named beside only a WAL; otherwise nil.
+  private var planForSeparateLog: RecoveryPlan? {
+    guard sites.count == 2, let log = sites.first(where: { $0.report.kind == .walDir }),
+      let bare = sites.first(where: { $0.root != nil && $0.parts.wal == nil })
+    else { return nil }
+    let command = ShellCommand(["assay", "verify", bare.directory, "--wal-dir", log.report.path])
+    return RecoveryPlan(summary: "These may be the two parts of one member: `\(command.text)`.")
   }
 
   private var planToRepair: RecoveryPlan {
@@ -233,14 +246,17 @@ struct ClusterRecovery {
   private func names(_ places: [Int]) -> String { listed(places.map { shown(members[$0].path) }) }
 
   private func names(_ members: [MemberRecord]) -> String {
-    members.map(\.shownName).joined(separator: " and ")
+    listed(members.map(\.shownName))
   }
 
-  private func planToKeep(_ usable: [Int]) -> RecoveryPlan {
+  /// Starts the usable members; those that come later might outvote them with a lagging one.
+  private func planToKeep(_ usable: [Int], before later: [MemberRecord] = []) -> RecoveryPlan {
     let lost = comparison.roster.filter { place(of: $0).map { !isUsable($0) } ?? false }
     let (first, steps) = repair(repairs.keys.sorted(), thenStart: usable)
     guard !lost.isEmpty else {
-      let summary = "\(first) \(names(usable)): no committed entry is missing.\(absentClause)"
+      let order = later.isEmpty ? "" : " Start \(names(later)) only when they serve."
+      let summary =
+        "\(first) \(names(usable)): no committed entry is missing.\(order)\(absentClause)"
       return RecoveryPlan(summary: summary, steps: steps)
     }
     let running = comparison.roster.filter { place(of: $0).map(usable.contains) ?? false }

@@ -114,7 +114,12 @@ package struct Recovery {
     let purpose = Purpose.repair(text.joined(separator: "; "), isInPlace: isInPlace)
     let mayMix = !offer.prospect.losses.allSatisfy(\.isOfEntries)
     let hints: [RecoveryStep.Hint] = mayMix ? [.orConsistent] : []
-    return RecoveryStep(command, purpose, hints: hints, loses: offer.prospect.losses).on(root)
+    return RecoveryStep(
+      command,
+      purpose,
+      hints: report.choiceOfHistory + hints,
+      loses: offer.prospect.losses
+    ).on(root)
   }
 
   /// Sets the first line of a report from the repair that it offers.
@@ -305,6 +310,15 @@ extension Finding {
 }
 
 extension TargetReport {
+  /// How to choose, if the database and the WAL have different histories; otherwise empty.
+  var choiceOfHistory: [RecoveryStep.Hint] {
+    guard findings.contains(where: { $0.isOne(of: [.rowsUnlogged, .databaseRestored]) }),
+      let database = parts?.layout.database, let wal = parts?.layout.wal,
+      facts.members.count(where: { !$0.isLearner }) <= 1
+    else { return [] }
+    return [.chooseHistory(database: database.path, wal: wal.path)]
+  }
+
   /// Findings that ask for something first that no repair does, such as to stop a running server.
   fileprivate var firstThings: [Finding] {
     findings.filter { finding in

@@ -268,7 +268,10 @@ extension Comparison {
       key: .text(key, limit: 120),
       observed: words.own,
       expected: "\(words.other), as in \(members[right].path)"
-        + (proof.map { ": \($0)" } ?? "; it is not known which of the two is right")
+        + (proof.map { ": \($0)" } ?? "; it is not known which of the two is right"),
+      consequence: members[wrong].parts.layout.kind == .backup && !grouping.places.isEmpty
+        ? "a restore of this backup gives other data than the members have; if it is of an earlier "
+          + "cluster or an abandoned history, verify again without it" : nil
     )
     let divergence = MembersReport.Divergence(
       revision: revision,

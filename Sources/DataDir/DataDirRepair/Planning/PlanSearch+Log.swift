@@ -41,7 +41,7 @@ extension PlanSearch {
       $0.membership(at: start)
     }
     .first { !$0.confState.voters.isEmpty }
-    let old = try found ?? lastKnownMembership()
+    let old = try membershipBesideForeignDatabase ?? found ?? lastKnownMembership()
     let metadata = try metadata(old)
     let source = try entries(after: start, metadata, old)
     // A learner would keep the old keys.
@@ -84,7 +84,7 @@ extension PlanSearch {
       entries: source.entries,
       lastIndex: source.lastIndex,
       release: report.release,
-      olderStore: try newestStore(upTo: start),
+      store: try V2History(of: lineage, through: start).store,
       dropsMemberChanges: leavesOthers
     )
     let others =
@@ -95,6 +95,15 @@ extension PlanSearch {
       move?.1, .newLog(after: start, entryCount: source.lastIndex - start, from: source.owner),
     ]
     return (log, steps.compactMap { $0 })
+  }
+
+  /// The lone member of the WAL, if the database has the members of another cluster; otherwise nil.
+  var membershipBesideForeignDatabase: Membership? {
+    guard let wal = parts.wal, peers.isEmpty,
+      report.findings.contains(where: { $0.problem == .databaseForeign && $0.severity == .error })
+    else { return nil }
+    let logged = parts.membership(at: wal.soundPart?.lastIndex ?? wal.lastValidIndex)
+    return logged.members.map(\.id) == [wal.metadata?.nodeID] ? logged : nil
   }
 
   /// Returns the membership if no part has that of the database's last entry.
@@ -267,28 +276,6 @@ extension PlanSearch {
       wal.loss(after: last)
       ?? (applied > last ? DataLoss(.lost, .entries(last + 1...applied)) : nil)
     return EntrySource(entries: (log, survey), lastIndex: last, missing: missing)
-  }
-
-  // MARK: - Snapshot
-
-  /// Returns the v2 store of the newest snapshot that can be read and is not newer than an index.
-  private func newestStore(upTo index: UInt64) throws(FileError) -> (
-    store: V2LiveStore, index: UInt64
-  )? {
-    guard let snap = parts.snap, let layout = parts.layout.snap else { return nil }
-    for file in snap.candidates where file.fault == nil && file.metadata?.index ?? .max <= index {
-      let bytes = try fileSystem.contents(
-        of: "\(layout.path)/\(file.name)",
-        byteCountMax: SnapFile.byteCountMax
-      )
-      do {
-        let data = try SnapFile(decoding: bytes.rawSpan).snapshot.data ?? []
-        return (try V2LiveStore(recovering: data.rawSpan), file.metadata?.index ?? 0)
-      } catch {
-        continue
-      }
-    }
-    return nil
   }
 }
 

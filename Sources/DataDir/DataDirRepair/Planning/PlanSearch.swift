@@ -141,6 +141,7 @@ struct PlanSearch {
       }
     }
     try searchFiles()
+    if let plan = try planOfOneHistory() { return plan }
     if scope == .everything, needsNewDatabase { try searchNewDatabases() }
     // Of another host, single rows are fetched rather than the whole database.
     if scope == .everything, !isSettled { try search(databasesOfPeers(areFar: true)) }
@@ -251,13 +252,31 @@ struct PlanSearch {
     for database in databases { try consider { try $0.plan(with: database) } }
   }
 
-  /// Tries a replay of the log, the backup that a restore began it with, and then what can be read
-  /// of each damaged database.
-  private mutating func searchNewDatabases() throws {
-    var failure: ReplayError?
-    if report.kind == .dataDir {
-      do { rebuild = try checks.rebuild() } catch let error as ReplayError { failure = error }
+  /// Keeps either the database or the WAL, if they have different histories; otherwise nil.
+  ///
+  /// The database stays if clients have written to it here, or if the WAL has no later write.
+  private mutating func planOfOneHistory() throws -> RepairPlan? {
+    guard scope == .everything, isAlone, !isSettled, lineage.own.damage.firstForeignRevision != nil
+    else { return nil }
+    let hasServed = try lineage.own.hasServedForeignRows()
+    let isAhead = try lineage.own.log().writes.last?.index ?? 0 <= lineage.own.consistentIndex ?? 0
+    if hasServed || isAhead && least == nil, let database = DatabaseChoice(report),
+      try checks.isDatabaseSound(FileChanges())
+    {
+      least = nil
+      try consider { try $0.plan(refounding: database) }
+      if let least { return least }
     }
+    // Clients have seen both histories together, so a join of a damaged database mixes nothing new.
+    guard !hasServed else { return nil }
+    _ = try searchReplay()
+    return least
+  }
+
+  /// Tries a replay of the log, and returns why there is none.
+  private mutating func searchReplay() throws -> ReplayError? {
+    guard report.kind == .dataDir, rebuild == nil else { return nil }
+    do { rebuild = try checks.rebuild() } catch let error as ReplayError { return error }
     if let rebuild, rebuild.lastIndex > 0 {
       auditor.replay = ReplayedLog(
         rowSums: rebuild.rowSums,
@@ -266,12 +285,21 @@ struct PlanSearch {
         buckets: rebuild.smallBuckets.mapValues(RepairPlan.pairs)
       )
       try consider { try $0.plan(with: DatabaseChoice(rebuild)) }
-      if dropsOnlyForeignRows { return }
     }
+    return nil
+  }
+
+  /// Tries a replay of the log, the backup that a restore began it with, and then what can be read
+  /// of each damaged database.
+  private mutating func searchNewDatabases() throws {
+    let failure = try searchReplay()
+    if dropsOnlyForeignRows { return }
     for origin in isSettled ? [] : try origins() {
       try consider { try $0.plan(refounding: origin) }
     }
     guard !isOwnDatabaseUsable || least != nil else { return }
+    // A join would put the writes of this WAL among the rows of another cluster.
+    if least != nil, membershipBesideForeignDatabase != nil, !lineage.own.isDamaged { return }
     // A join would be an empty database.
     if try lineage.relatives.count(where: { $0.use == .unproven }) > 1 && lineage.own.isBlank() {
       return refusal = refusal ?? .historyUnknown
@@ -328,48 +356,5 @@ struct PlanSearch {
     } catch let reason as RepairRefusal {
       refusal = refusal ?? reason
     }
-  }
-}
-
-extension RepairPlan {
-  /// Whether there is no repair, although the member needs one.
-  fileprivate var isDeadEnd: Bool {
-    switch verdict {
-    case .refused(.undecided), .refused(.unprovenSource), .refused(.noRightValue), .sound, .repair:
-      false
-    case .refused: true
-    }
-  }
-
-  /// Whether it takes another database that ends before the WAL begins, and drops all later writes.
-  fileprivate var dropsLogForOlderDatabase: Bool {
-    guard !changes.substitutes.isEmpty, let log, let first = report.parts?.wal?.firstIndex
-    else { return false }
-    return log.lastIndex + 1 < first && losses.contains { $0.isOfEntries && !$0.keys.isEmpty }
-  }
-
-  /// Lets a server compact the rows when it starts, so that no watcher reads a history with gaps.
-  fileprivate mutating func compact() {
-    guard case .repair(let steps, let promise) = verdict,
-      log?.membership.confState.voters.count ?? 1 == 1
-    else { return }
-    verdict = .repair(steps + [.compact(revision: promise.revision)], promise)
-    edits.append(.compact(revision: promise.revision))
-  }
-}
-
-extension DataLoss {
-  /// Whether it only says that a bucket besides `key` may lack something.
-  fileprivate var isOfUnnamedPairs: Bool { kind == .mayBeLost && !isOfKeys && keys.isEmpty }
-
-  /// Whether the history of some key may lack a change, or have a wrong one.
-  fileprivate var leavesGaps: Bool {
-    if case .bucket = subject { false } else { !isOfEntries }
-  }
-
-  /// Whether a member with this loss would forget entries, or answer other than the others.
-  fileprivate var splitsCluster: Bool {
-    guard kind == .lost || kind == .mayBeLost else { return false }
-    return subject != .passwords && subject != .v2Keys
   }
 }

@@ -122,7 +122,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     }
     var plan = try search(
       lineage,
-      unmended: mending.changes.isEmpty ? nil : report.parts?.wal?.lastValidIndex,
+      unmended: mending.changes.isEmpty ? nil : report.parts?.wal?.lastIndexAtItsEnd,
       on: files,
       &finished,
       goal
@@ -190,9 +190,20 @@ package struct RepairPlanner<Runner: WorkRunner> {
     _ replay: FinishedReplay?
   ) throws -> Bool {
     guard let path = layout.database?.path else { return false }
-    if let replay, try replay.hasSameDamage(as: try view.open(path), path: path) { return false }
+    if !view.changes.isEmpty, let replay,
+      try replay.hasSameDamage(as: try view.open(path), path: path)
+    {
+      return false
+    }
     return try !Verifier(view, runner: runner, progress: progress).verify(path).rootFindings
       .contains { $0.severity == .error && !$0.has(.deletable) && !$0.has(.memberRows) }
+  }
+}
+
+extension WALReport {
+  /// Index of the last entry; one behind damage counts if the WAL has a clean end after it.
+  fileprivate var lastIndexAtItsEnd: UInt64 {
+    max(lastValidIndex, end == .clean ? entries.writtenIndex ?? 0 : 0)
   }
 }
 

@@ -114,9 +114,15 @@ package enum RepairRefusal: Error, Sendable {
     let repair = ShellCommand(["assay", "repair", path] + log)
     let alone = repair.adding(["--alone"]).text
     let replace = ShellCommand(["assay", "member", "replace", path] + log + ["--no-start"]).text
+    let named = plan.otherReports.filter { $0.kind == .dataDir }.map(\.path)
+    let unnamedCount = named.isEmpty ? 2 : plan.report.facts.members.count - 1 - named.count
+    let all = repair.adding(named + repeatElement("OTHER", count: max(unnamedCount, 0))).text
+    let verify = ShellCommand(["assay", "verify", path] + named + log).text
     let others =
-      "name the directories of the other members, too: \(repair.adding(["OTHER", "OTHER"]).text); "
-      + "or, while they have a quorum, replace this member: \(replace)"
+      (unnamedCount > 0
+        ? "name the directories of the other members, too: \(all)"
+        : "follow the plan for all members: \(verify)")
+      + "; or, while they have a quorum, replace this member: \(replace)"
     switch self {
     case .notWhole:
       return "name the directory that holds `member`, with --wal-dir if its WAL is elsewhere"

@@ -36,8 +36,8 @@ struct ContinuedLog {
   let lastIndex: UInt64
   /// The release that will start with the files.
   let release: WALRelease
-  /// Contents of the newest snapshot file, from which keys of the v2 API are kept; nil for none.
-  let olderStore: (store: V2LiveStore, index: UInt64)?
+  /// The v2 store after entry `start`.
+  let store: V2LiveStore
   /// Whether configuration changes are replaced by empty entries.
   let dropsMemberChanges: Bool
 
@@ -128,7 +128,7 @@ struct ContinuedLog {
   // MARK: - Snapshot
 
   private func snapshot() throws(V2Error) -> RaftSnapshot {
-    var store = olderStore?.store ?? V2LiveStore()
+    var store = store
     try putMembership(into: &store)
     let metadata = SnapshotMetadata(confState: confState, index: start.index, term: start.term)
     return RaftSnapshot(data: store.saved, metadata: metadata)

@@ -70,7 +70,7 @@ extension Problem {
     .cross,
     consequence: "a database that was restored or copied under an existing WAL looks like this; "
       + "a member that joins may get only the WAL, and then lacks these rows",
-    evidence: .stage(62, loses: .history, reliesOn: [.content, .log]),
+    evidence: .stage(62, loses: .history, reliesOn: .members),
     traits: [.rowsBeyondLog, .foundByReplay],
     redacts: .key
   )

@@ -169,7 +169,8 @@ extension DataLoss {
     case .unreadableRows([2 ... .max]):
       "changes of any revision: no file proves that the rows are complete"
     case .unreadableRows(let ranges):
-      "what cannot be read of \(Self.text(ranges)), because pages are damaged or gone"
+      "what cannot be read of \(Self.text(ranges)), because pages are damaged or gone: "
+        + "keys may be missing or out of date"
     case .rows(let path): "rows that \(shown(path)) has"
     case .keptRows(let doubt): "rows \(doubt.text)"
     case .bucket(.alarm): "an alarm, which etcd raises again if its cause remains"
@@ -183,7 +184,9 @@ extension DataLoss {
     case .bucket(let bucket): "a part of bucket \(bucket.rawValue)"
     case .told(let text): text
     case .passwords: "the passwords of users: they are empty, or libcrypt is needed to hash them"
-    case .v2Keys: "keys of the v2 API that no usable snapshot has"
+    case .v2Keys: "keys of the v2 API that no usable snapshot or entry has"
+    case .database(.databaseRestored):
+      "all rows: this undoes the restore that has made the database"
     case .database(let problem): "all rows: \(problem.title) (\(problem.id))"
     case .unprovenSource(let path):
       "what comes from \(shown(path)): nothing proves that it is of this history"

@@ -31,11 +31,16 @@ package struct RecoveryStep: Equatable, Sendable {
     case nameBackups
     /// The repair keeps the most data, which may be a state that never existed.
     case orConsistent
+    /// The database and the WAL at these paths have different histories.
+    case chooseHistory(database: String, wal: String)
     /// The repaired member does not serve without the others.
     case needsQuorum
 
     /// Whether it names another way, which the text form shows on a line of its own.
-    fileprivate var isChoice: Bool { [.nameBackups, .orConsistent, .needsQuorum].contains(self) }
+    fileprivate var isChoice: Bool {
+      if case .chooseHistory = self { return true }
+      return [.nameBackups, .orConsistent, .needsQuorum].contains(self)
+    }
   }
 
   /// The command, with the paths, names and ids of the directory.
@@ -114,7 +119,7 @@ extension RecoveryStep {
 
 extension RecoveryStep.Hint {
   /// The hint as it follows the purpose.
-  fileprivate var text: String {
+  package var text: String {
     switch self {
     case .replaceEndpoint: "; replace ENDPOINT by the client URL of one of them"
     case .addCertificates: " (add --cacert, --cert and --key)"
@@ -133,6 +138,9 @@ extension RecoveryStep.Hint {
       ". It takes \(listed(names.map { "--" + $0 })) out of the flags, for a member that joins"
     case .nameBackups:
       "If you have a backup, name it after the directory: the loss may then be smaller"
+    case .chooseHistory(let database, let wal):
+      "The database and the WAL have different histories. To keep only the database, first move "
+        + "the files in \(shown(wal)) away; to keep only the WAL, move \(shown(database)) away"
     case .needsQuorum:
       "It serves only with a quorum. Only if the other members are lost for good, add --alone: "
         + "it then asks you to accept the loss of any writes that only they had"

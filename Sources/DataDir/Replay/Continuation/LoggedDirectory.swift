@@ -4,6 +4,7 @@ internal import ByteCoding
 package import DataDirReading
 package import Environment
 internal import EtcdMessages
+internal import Histories
 internal import MVCCStore
 internal import ProtoWire
 internal import SchemaFormat
@@ -195,13 +196,9 @@ extension DataDirLayout {
       .snapshot(upTo: .max - 1)
     var store = snapshot?.store ?? V2LiveStore()
     try directory.forEachEntry(from: (snapshot?.index ?? 0) + 1) { entry, data, _ in
-      // The method of a v2 request has the same field as a v2 request inside another one.
-      guard entry.type == .normal, LoggedWrite.requestField(of: data) == 2 else { return true }
-      var request = V2Request(ifValid: data.array())
-      if case .v2(let inner) = InternalRaftRequest(ifValid: data.array())?.request {
-        request = inner
+      if let request = V2Request(of: entry, data) {
+        _ = store.apply(request, now: V2Time(unixNanoseconds: request.time))
       }
-      if let request { _ = store.apply(request, now: V2Time(unixNanoseconds: request.time)) }
       return true
     }
     return store.nodes.customLeafCount

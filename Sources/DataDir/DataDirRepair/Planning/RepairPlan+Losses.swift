@@ -1,0 +1,50 @@
+internal import DataDirCheck
+internal import DataDirReading
+internal import DataDirWriting
+internal import EtcdMessages
+internal import Findings
+internal import SchemaFormat
+
+/// What a search asks about a plan and its losses.
+extension RepairPlan {
+  /// Whether there is no repair, although the member needs one.
+  var isDeadEnd: Bool {
+    switch verdict {
+    case .refused(.undecided), .refused(.unprovenSource), .refused(.noRightValue), .sound, .repair:
+      false
+    case .refused: true
+    }
+  }
+
+  /// Whether it takes another database that ends before the WAL begins, and drops all later writes.
+  var dropsLogForOlderDatabase: Bool {
+    guard !changes.substitutes.isEmpty, let log, let first = report.parts?.wal?.firstIndex
+    else { return false }
+    return log.lastIndex + 1 < first && losses.contains { $0.isOfEntries && !$0.keys.isEmpty }
+  }
+
+  /// Lets a server compact the rows when it starts, so that no watcher reads a history with gaps.
+  mutating func compact() {
+    guard case .repair(let steps, let promise) = verdict,
+      log?.membership.confState.voters.count ?? 1 == 1
+    else { return }
+    verdict = .repair(steps + [.compact(revision: promise.revision)], promise)
+    edits.append(.compact(revision: promise.revision))
+  }
+}
+
+extension DataLoss {
+  /// Whether it only says that a bucket besides `key` may lack something.
+  var isOfUnnamedPairs: Bool { kind == .mayBeLost && !isOfKeys && keys.isEmpty }
+
+  /// Whether the history of some key may lack a change, or have a wrong one.
+  var leavesGaps: Bool {
+    if case .bucket = subject { false } else { !isOfEntries }
+  }
+
+  /// Whether a member with this loss would forget entries, or answer other than the others.
+  var splitsCluster: Bool {
+    guard kind == .lost || kind == .mayBeLost else { return false }
+    return subject != .passwords && subject != .v2Keys
+  }
+}

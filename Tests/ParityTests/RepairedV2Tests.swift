@@ -1,0 +1,66 @@
+import TestRunning
+import Testing
+import ToolDriver
+
+/// No database has the keys of the v2 API, so a new WAL needs a snapshot with them.
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
+struct RepairedV2Tests {
+  private let scratch: Scratch
+
+  init() throws { scratch = try Scratch() }
+
+  private func start(_ name: String, _ release: Release) throws -> Peer {
+    try Peer(release, data: scratch.path(name), options: ["--enable-v2"])
+  }
+
+  @discardableResult
+  private func ask(_ server: Peer, _ words: String...) throws -> Set<Substring> {
+    let run = try Tool.run(
+      server.program("etcdctl"),
+      ["--endpoints", server.endpoint, "--no-sync", "--total-timeout=60s", "--timeout=60s"] + words,
+      environment: ["ETCDCTL_API": "2"]
+    )
+    try #require(run.status == 0, "\(run)")
+    return Set(run.output.split(separator: "\n"))
+  }
+
+  /// Writes v2 keys to `m`, keeps a copy, runs a line of the shell, and returns what it prints.
+  private func afterWrites(_ release: Release, _ line: String) throws -> String {
+    let server = try start("m", release)
+    for key in ["/first", "/deleted", "/middle", "/last"] { try ask(server, "set", key, "value") }
+    try ask(server, "rm", "/deleted")
+    try server.control("put", "v3", "value")
+    try server.control("snapshot", "save", scratch.path("commit.db"))
+    server.kill()
+    let run = try Tool.shell("cd '\(scratch.path)' && cp -a m copy && \(line)")
+    try #require(run.status == 1, "\(run)")
+    return run.output
+  }
+
+  @Test(arguments: [Release.v3_4, .v3_5])
+  func `a damaged record loses only its own v2 key, and the plan says so`(release: Release) throws {
+    let plan = try afterWrites(
+      release,
+      #"sed -i s/middle/muddle/ m/member/wal/*.wal && "$ASSAY" repair m --output new --accept-loss"#
+    )
+    #expect(plan.contains("LOSES perhaps keys of the v2 API"))
+    #expect(try ask(start("new", release), "ls") == ["/first", "/last"])
+  }
+
+  @Test func `a member without a WAL gets the v2 keys from another source`() throws {
+    let plan = try afterWrites(
+      .v3_5,
+      #"rm -r m/member/wal && "$ASSAY" repair m copy --output new --accept-loss"#
+    )
+    #expect(!plan.contains("v2 API"))
+    #expect(try ask(start("new", .v3_5), "ls") == ["/first", "/middle", "/last"])
+  }
+
+  @Test func `a copy that fills a damaged record leaves no loss`() throws {
+    _ = try afterWrites(
+      .v3_5,
+      #"sed -i s/middle/muddle/ m/member/wal/*.wal && "$ASSAY" repair m copy --output new"#
+    )
+    #expect(try ask(start("new", .v3_5), "ls") == ["/first", "/middle", "/last"])
+  }
+}
