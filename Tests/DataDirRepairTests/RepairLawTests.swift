@@ -33,6 +33,10 @@ struct `repair under damage` {
     try RepairLaws.foreignDatabase().sample()
   }
 
+  @Test func `the audit names whatever is taken out of a result`() throws {
+    try RepairLaws.audit().sample()
+  }
+
   @Test func `a repair after a restore or a forced start names every write that it loses`() throws {
     try RepairLaws.hiddenPast().sample()
   }

@@ -187,5 +187,5 @@ struct BucketAudit {
 }
 
 extension RepairResult.Claim {
-  fileprivate var isOfEntry: Bool { if case .earlier(_, _?) = self { true } else { false } }
+  var isOfEntry: Bool { if case .earlier(_, _?) = self { true } else { false } }
 }

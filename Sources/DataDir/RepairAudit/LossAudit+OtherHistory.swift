@@ -15,12 +15,16 @@ extension LossAudit {
     let end = max(last, result.consistentIndex)
     let isAll = writes.count == log.writes.count
     let first = isAll ? start : writes.first?.index ?? end
-    let traced = Set(log.writes.lazy.prefix { $0.index < first }.map(\.content))
-    let rows = try lineage.own.rows().rows.filter { $0.isTombstone || !traced.contains($0.content) }
+    let (traced, rows) = (log.writes.prefix { $0.index < first }, try lineage.own.rows().rows)
+    let contents = Set(traced.lazy.map(\.content))
+    let changed = rows.filter { $0.isTombstone || !contents.contains($0.content) }
+    // After a compaction, a key that the other history has deleted has no row.
+    let kinds = Dictionary(traced.lazy.map { ($0.content.key, $0.kind) }) { $1 }
+    let deleted = Set(kinds.filter { $1 == .put }.keys).subtracting(rows.map(\.content.key))
     let file = lineage.own.layout.database?.path ?? own.path
     return [
       HashedLoss(.mayBeLost, .entries(min(first, end)...end), keys: Set(writes.map(\.content.key))),
-      HashedLoss(.doubtful, .unprovenSource(file), keys: Set(rows.map(\.content.key))),
+      HashedLoss(.doubtful, .unprovenSource(file), keys: deleted.union(changed.map(\.content.key))),
     ]
       + [.lease, .auth, .authUsers, .authRoles, .alarm, .members].map {
         HashedLoss(.mayBeLost, .bucket($0))

@@ -137,8 +137,10 @@ struct VanishedRows {
       guard found.hasResult, let position = difference.position else { continue }
       asked.insert(comparison.rows[position].content.key)
     }
+    var applied = comparison.result.consistentIndex
+    if case .earlier(_, let index?) = comparison.result.claim { applied = index }
     for write in try comparison.lineage.logs.map({ try $0.log().writes }).joined() {
-      let (key, isApplied) = (write.content.key, write.index <= comparison.result.consistentIndex)
+      let (key, isApplied) = (write.content.key, write.index <= applied)
       found.hasRange = found.hasRange || isApplied && write.kind == .range
       found.hasRevocation = found.hasRevocation || isApplied && write.kind == .revocation
       guard asked.contains(key) || asked.contains(write.content.value) else { continue }
@@ -281,7 +283,9 @@ struct VanishedRows {
     }
     if isCompacted { return true }
     // A transaction may have deleted it at a revision of which the compaction has kept a put.
-    if comparison.isCopy, writes.deleted.contains(key) { return false }
+    if comparison.isCopy || comparison.result.claim.isOfEntry, writes.deleted.contains(key) {
+      return false
+    }
     // It was not deleted if every later revision has rows, and none of them is its tombstone.
     if lastUnseen == nil {
       let seen = Set(comparison.sums.lazy.map(\.main)).union(

@@ -106,7 +106,7 @@ struct PlanSearch {
       return refused(.removed(member: member))
     }
     if try hasUnloggedVoters() { return refused(.othersJoined) }
-    if parts.isUnstarted, !report.isServable { return refused(.unstarted) }
+    if parts.isUnstarted, !report.isServable, witnesses.isEmpty { return refused(.unstarted) }
     if goal.moment != .end {
       let state = EarlierState(at: goal.moment, of: lineage)
       try consider { try $0.plan(keeping: state, on: $0.fileSystem) }
