@@ -84,4 +84,27 @@ struct ForeignDatabaseTests {
     try run("mkdir aside && mv m/member/wal/* aside")
     #expect(try repairedCounts() == ["shared": 3])
   }
+
+  @Test(arguments: [1, 4])
+  func `writes that etcd has skipped on a cut WAL are in no result`(count: Int) throws {
+    var member = try desk.start("m")
+    try put("shared", count: 3, to: member)
+    try run("cp -a m/member/wal early")
+    try put("own", count: 12, to: member)
+    member.kill()
+    try run("rm -r m/member/wal && mv early m/member/wal")
+    member = try desk.start("m")
+    for number in 1...count {
+      #expect(throws: PeerError.self) {
+        try member.control("put", "skipped\(number)", "never \(number)", "--command-timeout=1s")
+      }
+    }
+    member.kill()
+    #expect(try repairedCounts() == ["shared": 3, "own": 12])
+    let consistent = try run("\"$ASSAY\" repair m --consistent --accept-loss --output past")
+    try #require([1, 4].contains(consistent.status))
+    if consistent.status == 1 {
+      #expect(try !desk.start("past").control("get", "a", "z").contains("skipped"))
+    }
+  }
 }

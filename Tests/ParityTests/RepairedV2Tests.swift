@@ -47,13 +47,22 @@ struct RepairedV2Tests {
     #expect(try ask(start("new", release), "ls") == ["/first", "/last"])
   }
 
-  @Test func `a member without a WAL gets the v2 keys from another source`() throws {
-    let plan = try afterWrites(
-      .v3_5,
+  @Test(arguments: [Release.v3_4, .v3_5])
+  func `a member without a WAL gets the v2 keys and their index from a source`(release: Release)
+    throws
+  {
+    _ = try afterWrites(
+      release,
       #"rm -r m/member/wal && "$ASSAY" repair m copy --output new --accept-loss"#
     )
-    #expect(!plan.contains("v2 API"))
-    #expect(try ask(start("new", .v3_5), "ls") == ["/first", "/middle", "/last"])
+    let repaired = try start("new", release)
+    #expect(try ask(repaired, "ls") == ["/first", "/middle", "/last"])
+    // In-order keys are named after the index of the store.
+    let queues = try [repaired, start("copy", release)].map { server in
+      try ask(server, "mk", "--in-order", "/queue", "value")
+      return try ask(server, "ls", "/queue")
+    }
+    #expect(queues[0] == queues[1] && queues[0].count == 1)
   }
 
   @Test func `a copy that fills a damaged record leaves no loss`() throws {

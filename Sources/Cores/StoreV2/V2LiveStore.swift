@@ -52,6 +52,19 @@ package struct V2LiveStore: Sendable {
   /// The events in the history, oldest first.
   package var history: [V2Event] { hub.history.events }
 
+  /// Makes one write that no entry asks for, and leaves the index and the events as they were.
+  ///
+  /// Requests compare indexes and name keys after them, so all members must count alike. Only a
+  /// store without any write gets an index.
+  package mutating func writeUncounted(_ write: (inout Self) throws(V2Error) -> Void)
+    throws(V2Error)
+  {
+    let before = (max(currentIndex, 1), hub)
+    defer { (currentIndex, hub) = before }
+    currentIndex = before.0 - 1
+    try write(&self)
+  }
+
   /// Creates missing namespaces.
   mutating func addNamespaces() {
     for path in namespaces {

@@ -105,8 +105,7 @@ package struct KnownDamage: Sendable {
     } else {
       noteLostWrites(in: report, hasErrors: !errors.isEmpty)
     }
-    let foreign = errors.first { $0.problem == .rowsUnlogged }
-    firstForeignRevision = foreign?.place.revision?.key?.revision.main
+    firstForeignRevision = Self.firstForeignRevision(in: report, errors)
     if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
     if errors.contains(where: { $0.problem == .compactionBeyondRows }) {
       compactRevisionMax = min(compacted, backend?.finishedCompactRevision ?? 0)
@@ -117,6 +116,21 @@ package struct KnownDamage: Sendable {
     revisions = Set(
       causes.filter { $0.isOne(of: wrong) }.compactMap(\.place.revision?.key?.revision)
     )
+  }
+
+  /// Returns where the rows leave the history of the log; nil if damage explains all differences.
+  private static func firstForeignRevision(in report: TargetReport, _ errors: [Finding]) -> Int64? {
+    func revisions(_ problems: Problem...) -> [Int64] {
+      errors.filter { $0.isOne(of: problems) }.compactMap(\.place.revision?.key?.revision.main)
+    }
+    if let first = revisions(.rowsUnlogged).first { return first }
+    // If etcd has run on a WAL without its end, new entries lie in the place of those of the rows.
+    guard let backend = report.parts?.backend,
+      backend.consistentIndex ?? 0 > report.parts?.wal?.lastValidIndex ?? .max,
+      !errors.contains(where: { [.bolt, .mvcc, .wal].contains($0.problem.layer) }),
+      revisions(.rowUnmade).contains(where: { $0 > backend.scheduledCompactRevision ?? 0 })
+    else { return nil }
+    return revisions(.rowUnmade, .rowChanged, .rowLost).min()
   }
 
   /// Notes the signs of writes that the disk has lost, in a tree that looks whole.

@@ -7,34 +7,38 @@ internal import ProtoWire
 internal import SnapFormat
 package import StoreV2
 
-/// The v2 store after an entry, from the snapshot files and WALs of one history.
+/// What makes the v2 store after an entry, from the snapshot files and WALs of one history.
 ///
 /// No database has the keys of the v2 API. A server gets them from its newest snapshot file and the
 /// entries after it, so a WAL that begins later needs a snapshot with both.
-package struct V2History {
-  /// The store.
-  package private(set) var store = V2LiveStore()
-  /// Number of its keys that clients have stored.
-  package var keyCount: Int { store.nodes.customLeafCount }
+package struct V2History: Sendable {
+  /// The store of the newest snapshot before that entry.
+  package private(set) var snapshot = V2LiveStore()
+  /// The later v2 requests and changes of the cluster, in order; none unless the API is used.
+  package private(set) var requests: [EntryPayload] = []
+  /// Whether any file shows a client of the v2 API.
+  package let isUsed: Bool
+  /// Number of clients' keys in the snapshot if no request follows; otherwise nil.
+  package var keyCount: Int? { requests.isEmpty ? snapshot.nodes.customLeafCount : nil }
   /// Whether clients use the v2 API, and some entry since the snapshot cannot be read.
   package private(set) var mayLackRequests = false
 
-  /// Applies the v2 requests up to an entry to the newest snapshot before it.
+  /// Reads the snapshot, and the requests up to an entry.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the bytes of the WALs after that snapshot, if they have such requests
   package init(of lineage: Lineage, through index: UInt64) throws {
     let all = [lineage.own] + lineage.relatives.filter { $0.use == .everything }.map(\.source)
-    let isUsed = all.contains(where: \.usesV2)
+    isUsed = all.contains(where: \.usesV2)
     let sources = isUsed ? all.filter { $0.report?.origin?.isConnected != false } : [lineage.own]
     var applied: UInt64 = 0
     for source in sources {
       if let found = try source.v2Snapshot(upTo: index), found.index > applied {
-        (store, applied) = found
+        (snapshot, applied) = found
       }
     }
     guard isUsed, applied < index else { return }
-    var (open, requests) = ([applied + 1...index], [UInt64: V2Request]())
+    var (open, found) = ([applied + 1...index], [UInt64: EntryPayload]())
     for source in sources where !open.isEmpty {
       let log = try source.log()
       // The member's own entries count unless a later leader has overwritten them.
@@ -47,26 +51,22 @@ package struct V2History {
         guard open.holds(entry.index), runs.holds(entry.index),
           log.term(at: entry.index) == entry.term
         else { return }
-        requests[entry.index] = V2Request(of: entry, data)
+        found[entry.index] = EntryPayload(forV2Store: entry, data)
       }
       open = open.flatMap { $0.subtracting(runs) }
     }
     mayLackRequests = !open.isEmpty
-    for (_, request) in requests.sorted(by: { $0.key < $1.key }) {
-      _ = store.apply(request, now: V2Time(unixNanoseconds: request.time))
-    }
+    requests = found.sorted { $0.key < $1.key }.map(\.value)
   }
 }
 
-extension V2Request {
-  /// Decodes the v2 request of an entry; nil if it has none.
-  package init?(of entry: EntryView, _ data: RawSpan) {
-    // The method of a v2 request has the same field as a v2 request inside another one.
-    guard entry.type == .normal, LoggedWrite.requestField(of: data) == 2 else { return nil }
-    var request = V2Request(ifValid: data.array())
-    if case .v2(let inner) = InternalRaftRequest(ifValid: data.array())?.request { request = inner }
-    guard let request else { return nil }
-    self = request
+extension EntryPayload {
+  /// Decodes an entry that can change the v2 store; nil for any other.
+  package init?(forV2Store entry: EntryView, _ data: RawSpan) {
+    // Field 2 is a v2 request or its method; 1300 and 1301 set the version and a member's attributes.
+    guard entry.type != .normal || [2, 1300, 1301].contains(LoggedWrite.requestField(of: data))
+    else { return nil }
+    do throws(ProtoError) { self = try Self(decoding: data, type: entry.type) } catch { return nil }
   }
 }
 

@@ -176,8 +176,10 @@ extension LossAudit {
       return []
     }
     let known = try V2History(of: lineage, through: result.consistentIndex)
-    if result.v2KeyCount ?? .max < known.keyCount { return [HashedLoss(.lost, .v2Keys)] }
-    return known.mayLackRequests ? [HashedLoss(.mayBeLost, .v2Keys)] : []
+    if result.v2KeyCount ?? .max < known.keyCount ?? 0 { return [HashedLoss(.lost, .v2Keys)] }
+    let lacksEnd = result.isAlone && own.isEndMissing(in: result, root: 0)
+    return known.mayLackRequests || known.isUsed && lacksEnd
+      ? [HashedLoss(.mayBeLost, .v2Keys)] : []
   }
 }
 

@@ -32,6 +32,23 @@ extension ResultComparison {
     .union(try keysWithoutLastWrite().filter { newest[$0] == nil })
   }
 
+  /// Returns the keys that differ since the member's database has left the history of the result.
+  ///
+  /// - Returns: The keys; nil if it has not up to the revision of the result.
+  func foreignKeys() -> Set<UInt64>? {
+    let own = differences.filter { $0.source == 0 && $0.row.isReached }
+    // Damage leaves the key or the value of a row.
+    let other = own.first { difference in
+      guard let position = difference.position, !lineage.own.isDamaged else { return false }
+      let (kept, stored) = (rows[position].content, difference.row.content)
+      return kept.key != stored.key && kept.value != stored.value
+    }
+    guard let fork = lineage.own.damage.firstForeignRevision ?? other?.row.sum.main,
+      fork <= bounds.last
+    else { return nil }
+    return Set((own.map(\.row) + rows).filter { $0.sum.main >= fork }.map(\.content.key))
+  }
+
   /// Whether a row that no entry writes is suspect: the WAL has all entries, or another history.
   private func mayHaveForeignRows() throws -> Bool {
     let (report, log) = (lineage.own.report, try lineage.own.log())

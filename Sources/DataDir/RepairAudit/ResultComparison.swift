@@ -298,6 +298,11 @@ struct ResultComparison {
       losses.append(
         HashedLoss(.lost, .revisions([revision + 1 ... .max], olderKeyCount: 0), keys: later)
       )
+      if let foreign = foreignKeys() {
+        losses.append(HashedLoss(.lost, .rows(of: lineage.own.path), keys: foreign))
+        // etcd skips the entries up to the consistent index, so their state may never have existed.
+        if lineage.own.consistentIndex ?? 0 >= index ?? 0 { isProven = false }
+      }
     }
     if isReplay {
       vanished.addOwn(try changesBeyondDatabase())

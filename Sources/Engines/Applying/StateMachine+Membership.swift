@@ -1,14 +1,14 @@
 internal import BackendStore
 internal import ByteCoding
 internal import ClusterState
-internal import EtcdMessages
+package import EtcdMessages
 internal import LeaseCore
 internal import MVCCStore
 internal import ProtoWire
 internal import RaftCore
 internal import SchemaFormat
 internal import SnapFormat
-internal import StoreV2
+package import StoreV2
 
 /// Membership and cluster version.
 ///
@@ -174,6 +174,30 @@ extension StateMachine {
 }
 
 extension V2LiveStore {
+  /// Applies entries to this store alone; changes of the membership raise its index, too.
+  package mutating func replay(_ payloads: [EntryPayload]) {
+    var cluster = RaftCluster(nodes.membership, ClusterRules())
+    for payload in payloads {
+      var (effects, request) = (ClusterEffects(), InternalRaftRequest.Request?.none)
+      do throws(MembershipError) {
+        switch payload {
+        case .confChange(let change): _ = try cluster.apply(change, into: &effects)
+        case .request(let outer): request = outer.request
+        case .v2(let inner): request = .v2(inner)
+        case .empty, .confChangeV2: break
+        }
+        if let request, try !cluster.apply(request, into: &effects), case .v2(let own) = request {
+          _ = apply(own, now: V2Time(unixNanoseconds: own.time))
+        }
+      } catch {
+        continue
+      }
+      for write in effects.storeWrites {
+        do throws(V2Error) { try carryOut(write) } catch { continue }
+      }
+    }
+  }
+
   /// Applies a write that records the membership.
   fileprivate mutating func carryOut(_ write: StoreWrite) throws(V2Error) {
     let now = V2Time(unixNanoseconds: 0)

@@ -84,7 +84,7 @@ extension PlanSearch {
       entries: source.entries,
       lastIndex: source.lastIndex,
       release: report.release,
-      store: try V2History(of: lineage, through: start).store,
+      v2: try V2History(of: lineage, through: start),
       dropsMemberChanges: leavesOthers
     )
     let others =

@@ -307,6 +307,13 @@ struct PlanSearch {
     for primary in [lineage.own] + peers.filter({ !$0.hasSoundDatabase }).map(\.relative.source) {
       try consider { try $0.joinedPlan(primary) }
     }
+    // A join cuts the rows to fit the WAL, which says nothing about a database outside it.
+    if isAlone, !lineage.own.isDamaged, leastVerdict?.droppedKeyCount ?? 0 > 0,
+      let database = DatabaseChoice(report), parts.wal?.term(at: database.index) == nil,
+      lineage.own.damage.skippedRestore == nil
+    {
+      try consider { try $0.plan(refounding: database) }
+    }
     if isAlone, !isOwnDatabaseUsable, !isSettled {
       for database in try databases(of: sources.filter(\.relative.mayBeWhole)) {
         try consider { try $0.plan(with: database) }

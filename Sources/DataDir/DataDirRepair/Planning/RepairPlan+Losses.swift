@@ -45,6 +45,6 @@ extension DataLoss {
   /// Whether a member with this loss would forget entries, or answer other than the others.
   var splitsCluster: Bool {
     guard kind == .lost || kind == .mayBeLost else { return false }
-    return subject != .passwords && subject != .v2Keys
+    return subject != .passwords
   }
 }

@@ -1,8 +1,10 @@
+internal import Applying
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
+internal import Histories
 internal import ProtoWire
 internal import Replay
 internal import SchemaFormat
@@ -36,8 +38,8 @@ struct ContinuedLog {
   let lastIndex: UInt64
   /// The release that will start with the files.
   let release: WALRelease
-  /// The v2 store after entry `start`.
-  let store: V2LiveStore
+  /// What makes the v2 store after entry `start`.
+  let v2: V2History
   /// Whether configuration changes are replaced by empty entries.
   let dropsMemberChanges: Bool
 
@@ -128,7 +130,8 @@ struct ContinuedLog {
   // MARK: - Snapshot
 
   private func snapshot() throws(V2Error) -> RaftSnapshot {
-    var store = store
+    var store = v2.snapshot
+    store.replay(v2.requests)
     try putMembership(into: &store)
     let metadata = SnapshotMetadata(confState: confState, index: start.index, term: start.term)
     return RaftSnapshot(data: store.saved, metadata: metadata)
@@ -141,25 +144,32 @@ struct ContinuedLog {
     let now = V2Time(unixNanoseconds: 0)
     for path in [V2Path.members, V2Path.removedMembers, V2Path.version] {
       do throws(V2Error) {
-        _ = try store.delete(path, directory: true, recursive: true, now: now)
+        try store.writeUncounted { store throws(V2Error) in
+          _ = try store.delete(path, directory: true, recursive: true, now: now)
+        }
       } catch {
         guard error.code == .keyNotFound else { throw error }
+      }
+    }
+    func create(_ path: String, _ value: String) throws(V2Error) {
+      try store.writeUncounted { store throws(V2Error) in
+        _ = try store.create(path, value: value, now: now)
       }
     }
     for member in membership.members {
       let directory = V2Path.members + "/" + member.idText
       let raft = String(decoding: member.encodedRaftAttributes, as: UTF8.self)
-      _ = try store.create("\(directory)/\(V2Path.raftAttributes)", value: raft, now: now)
+      try create("\(directory)/\(V2Path.raftAttributes)", raft)
       guard !member.name.isEmpty else { continue }
       let own = String(decoding: member.encodedAttributes, as: UTF8.self)
-      _ = try store.create("\(directory)/\(V2Path.attributes)", value: own, now: now)
+      try create("\(directory)/\(V2Path.attributes)", own)
     }
     for id in membership.removed {
       let path = "\(V2Path.removedMembers)/\(hexadecimal(id))"
-      _ = try store.create(path, value: "removed", now: now)
+      try create(path, "removed")
     }
     if let version = membership.version {
-      _ = try store.create(V2Path.version, value: version, now: now)
+      try create(V2Path.version, version)
     }
   }
 }

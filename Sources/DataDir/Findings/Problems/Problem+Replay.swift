@@ -68,8 +68,8 @@ extension Problem {
     "the database has rows that no entry of its WAL has made",
     .error,
     .cross,
-    consequence: "a database that was restored or copied under an existing WAL looks like this; "
-      + "a member that joins may get only the WAL, and then lacks these rows",
+    consequence: "the database was copied under another WAL, or etcd has run on a WAL without its "
+      + "end; a member that joins may get only the WAL, and then lacks these rows",
     evidence: .stage(62, loses: .history, reliesOn: .members),
     traits: [.rowsBeyondLog, .foundByReplay],
     redacts: .key

@@ -195,12 +195,12 @@ extension DataDirLayout {
     let snapshot = try BaseSearch(files: files, layout: self, survey: directory.survey)
       .snapshot(upTo: .max - 1)
     var store = snapshot?.store ?? V2LiveStore()
+    var requests: [EntryPayload] = []
     try directory.forEachEntry(from: (snapshot?.index ?? 0) + 1) { entry, data, _ in
-      if let request = V2Request(of: entry, data) {
-        _ = store.apply(request, now: V2Time(unixNanoseconds: request.time))
-      }
+      if let request = EntryPayload(forV2Store: entry, data) { requests.append(request) }
       return true
     }
+    store.replay(requests)
     return store.nodes.customLeafCount
   }
 }
