@@ -44,6 +44,7 @@ struct RepairedV2Tests {
       #"sed -i s/middle/muddle/ m/member/wal/*.wal && "$ASSAY" repair m --output new --accept-loss"#
     )
     #expect(plan.contains("LOSES perhaps keys of the v2 API"))
+    #expect(plan.ranges(of: "LOSES").count == 1, "\(plan)")
     #expect(try ask(start("new", release), "ls") == ["/first", "/last"])
   }
 
@@ -71,5 +72,21 @@ struct RepairedV2Tests {
       #"sed -i s/middle/muddle/ m/member/wal/*.wal && "$ASSAY" repair m copy --output new"#
     )
     #expect(try ask(start("new", .v3_5), "ls") == ["/first", "/middle", "/last"])
+  }
+
+  @Test func `reads through the WAL, as of a health check, are no v2 keys to lose`() throws {
+    let server = try start("m", .v3_4)
+    for key in ["first", "middle", "last"] {
+      try ask(server, "ls", "--quorum")
+      try server.control("put", key, "value")
+    }
+    try server.control("snapshot", "save", scratch.path("commit.db"))
+    server.kill()
+    let run = try Tool.shell(
+      #"cd '\#(scratch.path)' && sed -i s/middle/muddle/ m/member/wal/*.wal && "#
+        + #""$ASSAY" repair m --output new"#
+    )
+    try #require(run.status == 1, "\(run)")
+    #expect(try start("new", .v3_4).control("get", "middle").contains("value"))
   }
 }

@@ -94,6 +94,8 @@ package struct LogWitnesses: Sendable {
   private(set) var firstAuthRevision: (index: UInt64, revision: UInt64)?
   /// The entries that `--force-new-cluster` has dropped; their writes count, with an unknown outcome.
   package private(set) var droppedByForce: [ClosedRange<UInt64>] = []
+  /// Whether a client writes with the v2 API; false in a digest.
+  private(set) var hasV2Writes = false
   /// Ids of member and cluster.
   var metadata: MemberMetadata?
   /// Index of the snapshot with which a restore began the log; nil if none did.
@@ -213,6 +215,9 @@ package struct LogWitnesses: Sendable {
     let hash = entry.term > 1 && data.byteCount > 0 ? data.xxh64 >> 16 | 1 : 0
     var found = Entry(index: entry.index, term: entry.term, hash: hash, isUnique: isUnique)
     guard isUnique, let field = LoggedWrite.requestField(of: data) else { return found }
+    if field == 2, !hasV2Writes {
+      hasV2Writes = EntryPayload(forV2Store: entry, data)?.isV2Write == true
+    }
     if field == 10 || field >= 1000 { noteAlarmOrAuth(entry, data, field: Int(field)) }
     if restoreIndex != nil, firstAuthRevision == nil {
       firstAuthRevision = Self.authRevision(in: data).map { (entry.index, $0) }

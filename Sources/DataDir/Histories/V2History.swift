@@ -29,7 +29,7 @@ package struct V2History: Sendable {
   /// - Complexity: O(*n*) in the bytes of the WALs after that snapshot, if they have such requests
   package init(of lineage: Lineage, through index: UInt64) throws {
     let all = [lineage.own] + lineage.relatives.filter { $0.use == .everything }.map(\.source)
-    isUsed = all.contains(where: \.usesV2)
+    isUsed = try all.contains { try $0.usesV2() }
     let sources = isUsed ? all.filter { $0.report?.origin?.isConnected != false } : [lineage.own]
     var applied: UInt64 = 0
     for source in sources {
@@ -61,6 +61,15 @@ package struct V2History: Sendable {
 }
 
 extension EntryPayload {
+  /// Whether it writes a client's key of the v2 API.
+  var isV2Write: Bool {
+    var found: V2Request?
+    if case .v2(let request) = self { found = request }
+    if case .request(let outer) = self, case .v2(let request) = outer.request { found = request }
+    guard let found, ["PUT", "POST"].contains(found.method) else { return false }
+    return !found.path.utf8.starts(with: "/0/".utf8)
+  }
+
   /// Decodes an entry that can change the v2 store; nil for any other.
   package init?(forV2Store entry: EntryView, _ data: RawSpan) {
     // Field 2 is a v2 request or its method; 1300 and 1301 set the version and a member's attributes.
@@ -71,10 +80,13 @@ extension EntryPayload {
 }
 
 extension Witnesses {
-  /// Whether a snapshot file or an entry shows a client of the v2 API.
-  fileprivate var usesV2: Bool {
-    report?.parts?.wal?.clientV2Requests.isEmpty == false
-      || report?.parts?.snap?.candidates.contains { $0.store?.customLeafCount ?? 0 > 0 } == true
+  /// Returns whether a snapshot file or an entry shows that a client has written with the v2 API.
+  ///
+  /// A health check reads through the WAL (`QGET`), also if no client uses that API.
+  fileprivate func usesV2() throws(FileError) -> Bool {
+    let files = report?.parts?.snap?.candidates ?? []
+    if files.contains(where: { $0.store?.customLeafCount ?? 0 > 0 }) { return true }
+    return report?.parts?.wal?.clientV2Requests.isEmpty == false ? try log().hasV2Writes : false
   }
 
   /// Returns the store of the newest snapshot file that can be read and is not newer than an index.

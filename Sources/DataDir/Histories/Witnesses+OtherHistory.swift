@@ -50,7 +50,7 @@ extension Witnesses {
     }
     let (log, rows) = (try log(), try rows().rows)
     let index = log.writes.last { $0.content == made.content }?.index ?? .max
-    let later = log.writes.filter { $0.index > index }
+    let later = log.writes.filter { $0.index > index && $0.index <= consistentIndex ?? 0 }
     let newest = Dictionary(rows.lazy.map { ($0.content.key, $0) }) { $1 }
     let (contents, isCompacted) = (Set(rows.lazy.map(\.content)), compactRevision > made.sum.main)
     let undone = later.filter { write in

@@ -12,7 +12,8 @@ extension LossAudit {
       let start = log.runs.first?.lowerBound, let last = log.runs.last?.upperBound
     else { return [] }
     // A WAL that was cut may have had entries up to the index of the other history.
-    let end = max(last, result.consistentIndex)
+    let mayBeCut = own.parts?.wal?.end != .clean || lineage.own.damage.firstForeignRevision != nil
+    let end = mayBeCut ? max(last, result.consistentIndex) : last
     let isAll = writes.count == log.writes.count
     let first = isAll ? start : writes.first?.index ?? end
     let (traced, rows) = (log.writes.prefix { $0.index < first }, try lineage.own.rows().rows)
@@ -39,7 +40,10 @@ extension LossAudit {
       index == result.consistentIndex
     else { return nil }
     let isAhead = index > own.parts?.wal?.lastValidIndex ?? .max
-    if try isAhead || result.revision == backend.revision && mayBeUnrestored(at: index),
+    // A restore has made such a database, and nothing shows that it was the one of this WAL.
+    let isApart = backend.revision - 1 > index && index &+ 1 < own.parts?.wal?.firstIndex ?? 0
+    if try isAhead || isApart && isOwn(result)
+      || result.revision == backend.revision && mayBeUnrestored(at: index),
       try lineage.own.hasNoRowOfItsLog()
     {
       return try lineage.own.log().writes

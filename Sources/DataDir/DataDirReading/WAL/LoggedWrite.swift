@@ -26,6 +26,8 @@ package enum LoggedWrite: Equatable {
       while !reader.isAtEnd {
         let tag = try reader.tag(data)
         switch (tag.number, tag.wireType) {
+        // The method of a v2 request, whose value has the field number of a put.
+        case (2, .lengthDelimited): return
         case (4, .lengthDelimited): body(try put(try reader.nested(data), data))
         case (5, .lengthDelimited): body(try deletion(try reader.nested(data), data))
         case (6, .lengthDelimited): try visitTxn(try reader.nested(data), data, body)
