@@ -14,7 +14,7 @@ struct ForeignDatabaseTests {
     for number in 1...count {
       try server.control("put", "\(name)\(number)", "of \(name) \(number)")
     }
-    // A backup commits the database.
+    // `snapshot save` forces a backend commit, so the puts are in `db` before the kill.
     try server.control("snapshot", "save", desk.path("\(name).db"))
   }
 

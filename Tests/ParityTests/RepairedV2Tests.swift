@@ -58,7 +58,7 @@ struct RepairedV2Tests {
     )
     let repaired = try start("new", release)
     #expect(try ask(repaired, "ls") == ["/first", "/middle", "/last"])
-    // In-order keys are named after the index of the store.
+    // etcd uses the store index as the name of an in-order key, so equal names prove equal indexes.
     let queues = try [repaired, start("copy", release)].map { server in
       try ask(server, "mk", "--in-order", "/queue", "value")
       return try ask(server, "ls", "/queue")

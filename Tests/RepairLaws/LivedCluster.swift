@@ -172,7 +172,7 @@ struct LivedCluster {
     client.ledger.beginLog()
   }
 
-  /// Writes to a restored cluster, keeps its backup, and goes on with the files from before.
+  /// Forks the history: writes to a restored copy, saves it as `branch.db`, and restarts the original.
   private mutating func branch() throws {
     let count = ledger.count
     try keepBackup("origin.db", .own, count)
@@ -188,7 +188,7 @@ struct LivedCluster {
     client.goBack(to: count)
   }
 
-  /// Moves the files of the member to `old`, and starts it on a restore of `origin.db`.
+  /// Renames `member` to `old`, restores `origin.db` in its place, and starts the member.
   private mutating func startRestored(after count: Int) throws {
     try stopAll()
     let (disk, cluster) = (group.disks[0], try InitialCluster(parsing: "m1=http://m1:2380"))

@@ -52,10 +52,10 @@ package struct V2LiveStore: Sendable {
   /// The events in the history, oldest first.
   package var history: [V2Event] { hub.history.events }
 
-  /// Makes one write that no entry asks for, and leaves the index and the events as they were.
+  /// Performs one local write without advancing the store index or recording a watch event.
   ///
-  /// Requests compare indexes and name keys after them, so all members must count alike. Only a
-  /// store without any write gets an index.
+  /// Compare-and-swap and in-order keys use the index, so it must be equal on all members.
+  /// An index of 0 becomes 1, because a node needs a positive index.
   package mutating func writeUncounted(_ write: (inout Self) throws(V2Error) -> Void)
     throws(V2Error)
   {

@@ -118,13 +118,13 @@ package struct KnownDamage: Sendable {
     )
   }
 
-  /// Returns where the rows leave the history of the log; nil if damage explains all differences.
+  /// Returns the first revision at which database and WAL diverge; nil if damage explains it.
   private static func firstForeignRevision(in report: TargetReport, _ errors: [Finding]) -> Int64? {
     func revisions(_ problems: Problem...) -> [Int64] {
       errors.filter { $0.isOne(of: problems) }.compactMap(\.place.revision?.key?.revision.main)
     }
     if let first = revisions(.rowsUnlogged).first { return first }
-    // If etcd has run on a WAL without its end, new entries lie in the place of those of the rows.
+    // If etcd was restarted on a truncated WAL, new entries reuse indexes that were already applied.
     guard let backend = report.parts?.backend,
       backend.consistentIndex ?? 0 > report.parts?.wal?.lastValidIndex ?? .max,
       !errors.contains(where: { [.bolt, .mvcc, .wal].contains($0.problem.layer) }),

@@ -7,12 +7,12 @@ internal import ProtoWire
 internal import SnapFormat
 package import StoreV2
 
-/// What makes the v2 store after an entry, from the snapshot files and WALs of one history.
+/// The snapshot and WAL entries that are needed to rebuild the v2 store at a raft index.
 ///
 /// No database has the keys of the v2 API. A server gets them from its newest snapshot file and the
 /// entries after it, so a WAL that begins later needs a snapshot with both.
 package struct V2History: Sendable {
-  /// The store of the newest snapshot before that entry.
+  /// The v2 store of the newest snapshot at or before that index.
   package private(set) var snapshot = V2LiveStore()
   /// The later v2 requests and changes of the cluster, in order; none unless the API is used.
   package private(set) var requests: [EntryPayload] = []
@@ -20,10 +20,10 @@ package struct V2History: Sendable {
   package let isUsed: Bool
   /// Number of clients' keys in the snapshot if no request follows; otherwise nil.
   package var keyCount: Int? { requests.isEmpty ? snapshot.nodes.customLeafCount : nil }
-  /// Whether clients use the v2 API, and some entry since the snapshot cannot be read.
+  /// Whether v2 writes may be missing: the API is in use, and the WAL has a gap after the snapshot.
   package private(set) var mayLackRequests = false
 
-  /// Reads the snapshot, and the requests up to an entry.
+  /// Loads the newest snapshot, and collects the later v2 requests up to `index`.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the bytes of the WALs after that snapshot, if they have such requests

@@ -62,12 +62,12 @@ extension Witnesses {
       let revision = isOlder ? row.map { $0.isTombstone ? 0 : $0.sum.main } ?? 0 : -1
       return (isOlder || !isCompacted) && write.succeeds(at: revision) == true
     }
-    // The put that has raised an alarm comes before it, and auth refuses any number.
+    // Tolerate rejected puts: one that triggered NOSPACE, or a few with auth or alarms.
     let refusedCount = try log.mayRefuse || mayRefuse() ? Self.foreignRunCountMin : 1
     return Set(undone.map(\.content.key)).count > refusedCount ? later : []
   }
 
-  /// Returns the puts of the tree that an entry must show, each with whether one does.
+  /// Returns the put rows that can be compared with the WAL, and whether each has a matching entry.
   private func comparablePuts() throws -> [(row: WitnessRow, isLogged: Bool)] {
     let writes = try log().writes
     let contents = Set(writes.lazy.map(\.content))

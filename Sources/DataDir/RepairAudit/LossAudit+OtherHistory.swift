@@ -40,7 +40,7 @@ extension LossAudit {
       index == result.consistentIndex
     else { return nil }
     let isAhead = index > own.parts?.wal?.lastValidIndex ?? .max
-    // A restore has made such a database, and nothing shows that it was the one of this WAL.
+    // A restored database (more revisions than entries) that ends before the WAL may be foreign.
     let isApart = backend.revision - 1 > index && index &+ 1 < own.parts?.wal?.firstIndex ?? 0
     if try isAhead || isApart && isOwn(result)
       || result.revision == backend.revision && mayBeUnrestored(at: index),

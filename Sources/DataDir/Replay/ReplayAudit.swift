@@ -91,7 +91,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
   /// C2: a WAL from entry 1 on has made every row up to its last committed entry.
   private func unloggedRows(of report: TargetReport, _ replay: ReplayReport) throws -> UnloggedRows?
   {
-    // The replay is content with a few rows, which damage can explain too.
+    // The replay's own check needs only a few rows, so it is not reliable on damaged files.
     let isDamaged = report.findings.contains {
       $0.severity == .error && [.bolt, .wal].contains($0.problem.layer)
     }
@@ -105,14 +105,14 @@ package struct ReplayAudit<Runner: WorkRunner> {
     let uncommittedCount = log.writes.count {
       $0.index <= index && !log.committed.contains($0.index)
     }
-    // The replay ends with the database; each later put that nothing can refuse makes a revision.
+    // The replay stops at the consistent index. Each later put that cannot fail adds one revision.
     let laterCount = log.entries.count {
       $0.index > index && $0.index <= log.runs.first?.upperBound ?? 0
         && log.committed.contains($0.index)
         && $0.isCertainPut && !log.mayRefuse
     }
     let last = replay.provenRevision + Int64(laterCount - uncommittedCount)
-    // With another term at the consistent index, no lost end of the WAL explains the later rows.
+    // A term mismatch at the consistent index rules out a truncated WAL, so check all rows.
     let hasOtherTerm = report.findings.contains { $0.problem == .indexTerm }
     let rows = try witnesses.foreignRows(upTo: hasOtherTerm ? .max : last)
     return rows.first.map { UnloggedRows(count: rows.count, first: $0.sum.at) }

@@ -249,7 +249,7 @@ struct ClusterRecovery {
     listed(members.map(\.shownName))
   }
 
-  /// Starts the usable members; those that come later might outvote them with a lagging one.
+  /// Starts the usable members before `later`, which might form a quorum with a lagging member.
   private func planToKeep(_ usable: [Int], before later: [MemberRecord] = []) -> RecoveryPlan {
     let lost = comparison.roster.filter { place(of: $0).map { !isUsable($0) } ?? false }
     let (first, steps) = repair(repairs.keys.sorted(), thenStart: usable)

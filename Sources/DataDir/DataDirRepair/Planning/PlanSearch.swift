@@ -273,7 +273,7 @@ struct PlanSearch {
     return least
   }
 
-  /// Tries a replay of the log, and returns why there is none.
+  /// Tries to rebuild the database by replaying the WAL; returns the error if that fails.
   private mutating func searchReplay() throws -> ReplayError? {
     guard report.kind == .dataDir, rebuild == nil else { return nil }
     do { rebuild = try checks.rebuild() } catch let error as ReplayError { return error }
@@ -289,8 +289,8 @@ struct PlanSearch {
     return nil
   }
 
-  /// Tries a replay of the log, the backup that a restore began it with, and then what can be read
-  /// of each damaged database.
+  /// Tries to build a database from a WAL replay, then from the backup that the member was restored
+  /// from, then from the readable rows of each damaged database.
   private mutating func searchNewDatabases() throws {
     let failure = try searchReplay()
     if dropsOnlyForeignRows { return }
@@ -307,7 +307,7 @@ struct PlanSearch {
     for primary in [lineage.own] + peers.filter({ !$0.hasSoundDatabase }).map(\.relative.source) {
       try consider { try $0.joinedPlan(primary) }
     }
-    // A join cuts the rows to fit the WAL, which says nothing about a database outside it.
+    // A join drops rows to fit the WAL. If the consistent index is outside the WAL, try keeping all.
     if isAlone, !lineage.own.isDamaged, leastVerdict?.droppedKeyCount ?? 0 > 0,
       let database = DatabaseChoice(report), parts.wal?.term(at: database.index) == nil,
       lineage.own.damage.skippedRestore == nil

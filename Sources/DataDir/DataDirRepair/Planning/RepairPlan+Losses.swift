@@ -7,7 +7,7 @@ internal import SchemaFormat
 
 /// What a search asks about a plan and its losses.
 extension RepairPlan {
-  /// Whether there is no repair, although the member needs one.
+  /// Whether the member needs a repair and the planner has refused it.
   var isDeadEnd: Bool {
     switch verdict {
     case .refused(.undecided), .refused(.unprovenSource), .refused(.noRightValue), .sound, .repair:

@@ -38,7 +38,7 @@ struct ContinuedLog {
   let lastIndex: UInt64
   /// The release that will start with the files.
   let release: WALRelease
-  /// What makes the v2 store after entry `start`.
+  /// The input for rebuilding the v2 store at entry `start`.
   let v2: V2History
   /// Whether configuration changes are replaced by empty entries.
   let dropsMemberChanges: Bool
