@@ -33,6 +33,10 @@ struct `repair under damage` {
     try RepairLaws.foreignDatabase().sample()
   }
 
+  @Test func `a repair keeps the history that is chosen, and names the other`() throws {
+    try RepairLaws.keptHistory().sample()
+  }
+
   @Test func `the audit names whatever is taken out of a result`() throws {
     try RepairLaws.audit().sample()
   }

@@ -64,6 +64,7 @@ package enum LawCatalog {
       "users": RepairLaws.users(traffic),
       "deposed": RepairLaws.deposedLeader(traffic),
       "foreign": RepairLaws.foreignDatabase(traffic),
+      "keep": RepairLaws.keptHistory(traffic),
       "audit": RepairLaws.audit(traffic),
       "past": RepairLaws.hiddenPast(traffic),
     ]

@@ -27,6 +27,8 @@ struct DamagedFiles {
   private(set) var badSectors: [String: [Int]] = [:]
   /// What has happened to `m1`.
   private(set) var damages: [FileDamage] = []
+  /// Whether a backup was copied over its database.
+  private(set) var hasCopiedDatabase = false
   private let sound: [String: [UInt8]]
   private let earlierFiles: [[String: [UInt8]]]
   private let choices: Choices
@@ -91,7 +93,7 @@ struct DamagedFiles {
   /// Copies a backup over the database of `m1`.
   mutating func replaceDatabase(by backup: String) {
     damages.append(.rollBackDatabase)
-    files["m1/member/snap/db"] = files[backup]
+    (files["m1/member/snap/db"], hasCopiedDatabase) = (files[backup], true)
     choices.note("\(backup) is copied over the database")
   }
 

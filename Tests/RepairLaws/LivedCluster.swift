@@ -27,6 +27,8 @@ struct LivedCluster {
     case forcedAfterKill
     /// A cluster that was restored from its backup has gone on beside it, with the same ids.
     case branched
+    /// Like ``branched``, so late that a purged WAL may still have entries from before the fork.
+    case branchedLate
     /// The third of three members was down during the last writes.
     case thirdLags
     /// The first of three was cut off as the leader, and has entries that were never committed.
@@ -59,6 +61,8 @@ struct LivedCluster {
   private(set) var earlierFiles: [[String: [UInt8]]] = []
   /// What lies around besides the members.
   private(set) var sources: [Source] = []
+  /// The ledger of each source, which differs from that of the member after a fork.
+  private(set) var ledgers: [String: Ledger] = [:]
   /// The consistent indexes that the database had before a restore, which free pages still show.
   private(set) var staleIndexes: Set<UInt64> = []
   /// Number of members.
@@ -122,7 +126,7 @@ struct LivedCluster {
       // The database is committed, and old segments are purged.
       group.pass(isPurged && phase == 1 ? 31_000 : 200)
       if phase == 0, isRestored { try restore() }
-      if phase == 0, past == .branched { try branch() }
+      if phase == 0 && past == .branched || phase == 1 && past == .branchedLate { try branch() }
       if phase == 0, isForced { try force() }
       guard phase < 2 else { break }
       earlierFiles.append(try directory(0, as: "m1"))
@@ -261,6 +265,7 @@ struct LivedCluster {
     choices.note("\(source.path): \(source.kinship), at revision \(ledger.revision)")
     files.merge(found) { $1 }
     sources.append(source)
+    ledgers[source.path] = ledger
   }
 
   /// Returns the files of a member as a kill would leave them.

@@ -179,34 +179,6 @@ package enum RepairLaws {
     }
   }
 
-  /// Returns the law for a database of another history under the WAL, with further damage.
-  package static func foreignDatabase(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
-    traffic.law("a repair of a foreign database names every write that it loses", cases: cases) {
-      choices in
-      let isTwin = choices.chance(1, in: 3)
-      let cluster = try LivedCluster(
-        choices,
-        traffic,
-        memberCount: 1,
-        past: isTwin ? .nothing : .branched,
-        hasTwin: isTwin,
-        isKubernetes: choices.bool()
-      )
-      var files = DamagedFiles(cluster, choices)
-      files.replaceDatabase(by: isTwin ? "twin.db" : "branch.db")
-      choices.steps(0...1) { _ in files.apply(choices.element(of: [.cutLog, .zeroPage])) }
-      let trial = try RepairTrial(cluster, files, sources: [], choices)
-      // Beside a cut WAL, only revisions that both still have show that the database is foreign.
-      let fork = cluster.sources.first { $0.kinship != .own }?.count ?? 0
-      let logged = trial.ledger.writes[trial.ledger.count(upTo: trial.traces.wholeIndex)].revision
-      let sharedCount = min(logged, trial.traces.lastRevision) - trial.ledger.writes[fork].revision
-      guard trial.beginsWithFirstWrite,
-        files.isLogSpared || sharedCount >= 10 && cluster.compactRevision == 0
-      else { try choices.discard() }
-      try trial.check(mustBeWhole: false)
-    }
-  }
-
   /// Returns the law for a repair that goes back to a revision.
   package static func moments(_ traffic: Traffic = .plain, cases: Int = 12) -> Law {
     traffic.law("a repair to a revision has its keys, and names all later changes", cases: cases) {

@@ -204,6 +204,11 @@ struct RepairTrial {
     for loss in plan.losses {
       choices.note("loses \(loss.clause): \(loss.keys.map { printable($0) })")
     }
+    let isCalledForeign = plan.report.findings.contains { $0.problem == .rowsUnlogged }
+    try choices.hold(
+      files.hasCopiedDatabase || !isCalledForeign && plan.keptHistory == nil,
+      "the member's own database is taken for a foreign one"
+    )
     var losses = plan.losses
     switch plan.verdict {
     case .refused(.undecided(let loss)):
@@ -311,7 +316,7 @@ struct RepairTrial {
     case .revisions(let ranges, _), .unreadableRows(let ranges):
       return ranges.contains { $0.contains(revision) }
     case .entries(let range): return range.contains(write.index)
-    case .entriesAfter(let index): return write.index > index
+    case .entriesAfter(let index), .truncatedWrites(let index): return write.index > index
     case .writesOfOthers, .unusedSource: return write.index > traces.entries.max() ?? 0
     case _: return false
     }

@@ -49,6 +49,9 @@ extension Command {
       may mix times. --consistent writes the second: the newest state that the cluster really
       had. Its revision goes forward by a billion, so that clients with a cache notice.
 
+      --keep is for a database that has another history than the WAL, as after a copy of `db`.
+      The result has the keys of only that part, and the loss lists those of the other one.
+
       --alone is for the survivor of a lost quorum: it becomes the only member of its cluster,
       and starts with its usual flags. Then add new members one by one.
 
@@ -68,7 +71,7 @@ extension Command {
       errors remain or nothing was written, and 8 if PATH cannot be read.
       """,
     arguments: [path, others],
-    options: [outputDirectory, inPlace, .acceptRepairLoss, consistent, alone] + Option.moments
+    options: [outputDirectory, inPlace, .acceptRepairLoss, consistent, alone, keep] + Option.moments
       + [peerURLs, .logDirectory, .deployment, .unit, .writeOut] + Option.hosts,
     examples: [
       Example("repair demo.etcd", "shows the plan"),
@@ -91,6 +94,7 @@ private let path = Argument(
 )
 private let consistent = Option.flag("consistent", "keep only a state that the cluster really had")
 private let alone = Option.flag("alone", "make it the only member of its cluster")
+private let keep = Option.choice("keep", ["database", "wal"], "keep only the history of this part")
 private let others = Argument(
   "OTHER",
   "other members and backups, as further sources",
@@ -122,6 +126,7 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
   }
   (options.walDirectory, options.point) = (arguments.text(.logDirectory), try arguments.point())
   (options.goesOnAlone, options.isConsistent) = (arguments.has(alone), arguments.has(consistent))
+  options.keptHistory = arguments.text(keep).map { $0 == "wal" ? .wal : .database }
   options.peerURLs = try movedMembers(arguments)
   if arguments.has(inPlace), let place = given.first.flatMap(RemotePath.init),
     options.deployment ?? options.unit == nil
@@ -132,7 +137,8 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
   do throws(AssayError) {
     repair = try Assay(userFiles, progress: output.progress).planRepair(given, options: options)
   } catch {
-    let ofMembers = error == .needsDirectory ? [peerURLs, alone, consistent] + Option.moments : []
+    let ofMembers =
+      error == .needsDirectory ? [peerURLs, alone, consistent, keep] + Option.moments : []
     try arguments.refuse(ofMembers, with: "a single database")
     throw error
   }
@@ -145,7 +151,7 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
   let command = ShellCommand(["assay", "repair"] + given)
     .adding(
       arguments.words(
-        of: [consistent, alone, peerURLs, .deployment, .unit] + Option.moments + Option.hosts
+        of: [consistent, alone, keep, peerURLs, .deployment, .unit] + Option.moments + Option.hosts
       )
     )
   let target = arguments.text(outputDirectory)

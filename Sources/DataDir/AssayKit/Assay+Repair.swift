@@ -58,6 +58,7 @@ extension Assay {
       )
       let changesMember =
         goal.goesOnAlone || goal.isConsistent || goal.moment != .end || !goal.peerURLs.isEmpty
+        || goal.keptHistory != nil
       if changesMember, repair.plan.report.kind != .dataDir { throw AssayError.needsDirectory }
       repair.remarks = member.remarks
       return repair

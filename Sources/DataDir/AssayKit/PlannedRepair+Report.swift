@@ -34,7 +34,8 @@ extension PlannedRepair {
 
   /// What a member of several needs besides sound files; empty for any other result.
   package var quorumLines: [String] {
-    guard !goesOnAlone, let site = MemberSite(plan.report), site.needsOthers,
+    guard !goesOnAlone, plan.keptHistory?.part != .database, let site = MemberSite(plan.report),
+      site.needsOthers,
       let alone = site.goOnAlone
     else { return [] }
     let command = alone.adding(plan.otherReports.filter { $0.kind != .dataDir }.map(\.path))
@@ -44,10 +45,14 @@ extension PlannedRepair {
   /// What the operator may have to do instead of this repair.
   private var otherWays: [String] {
     guard case .repair = plan.verdict, plan.losesData else { return [] }
+    if let kept = plan.keptHistory, kept.isAsked {
+      let doubt = "nothing proves that the histories differ; without --keep, a repair may lose less"
+      return kept.isProven ? [] : [doubt]
+    }
     let lacksLog = plan.report.kind == .dataDir && plan.report.parts?.wal == nil
     return lacksLog
       ? ["if etcd runs with --wal-dir, the WAL may not be lost: give that option here, too"]
-      : plan.report.choiceOfHistory.map(\.text)
+      : plan.choiceOfHistory.map(\.text)
   }
 
   /// The state that the cluster really had, and what it gives up; empty if none is offered.
@@ -145,7 +150,7 @@ extension DataLoss {
 
   private func name(of key: [UInt8]) -> String {
     guard subject == .bucket(.lease), key.count == 8 else { return printable(key) }
-    return hexadecimal(key.rawSpan.bigEndian(at: 0))
+    return hexadecimal(key.rawSpan.bigEndian(at: 0), digits: 16)
   }
 
   fileprivate func writeFields(to writer: inout JSONWriter) {
@@ -155,13 +160,14 @@ extension DataLoss {
     case .entries(let range):
       writer.field("firstIndex", range.lowerBound)
       writer.field("lastIndex", range.upperBound)
-    case .entriesAfter(let index): writer.field("firstIndex", index + 1)
+    case .entriesAfter(let index), .truncatedWrites(let index):
+      writer.field("firstIndex", index + 1)
     case .revisions(let ranges, _), .unreadableRows(let ranges):
       writer.objects("revisions", ranges) { writer, range in
         writer.field("first", range.lowerBound)
         writer.field("last", range.upperBound == .max ? nil : range.upperBound)
       }
-    case .rows(let path): writer.field("source", path)
+    case .rows(let path), .otherHistory(let path): writer.field("source", path)
     case .keptRows(let doubt): writer.field("doubt", doubt.rawValue)
     case .bucket(let bucket): writer.field("bucket", bucket.rawValue)
     case .passwords: writer.field("bucket", EtcdBucket.authUsers.rawValue)

@@ -1,5 +1,6 @@
 internal import ClusterState
 internal import DataDirRepair
+internal import Findings
 package import Replay
 internal import SchemaFormat
 
@@ -15,6 +16,14 @@ public struct RepairOptions: Sendable {
     case beforeDeletion(of: [UInt8])
   }
 
+  /// A part of a member that records its history.
+  public enum History: Sendable {
+    /// The file `db`.
+    case database
+    /// The WAL with its snapshot files.
+    case wal
+  }
+
   /// Directory of the WAL, if the server runs with `--wal-dir`.
   public var walDirectory: String?
   /// Path of the file that starts the member, which also gives its directory and its flags.
@@ -27,6 +36,8 @@ public struct RepairOptions: Sendable {
   public var isConsistent = false
   /// The state to go back to, which loses the later writes; nil for the newest.
   public var point: Point?
+  /// The part whose history stays if the two differ; nil lets the repair choose.
+  public var keptHistory: History?
   /// New peer URLs of members whose hosts have moved, as `NAME=URL,...`.
   public var peerURLs: String?
 
@@ -40,6 +51,7 @@ public struct RepairOptions: Sendable {
       (goal.goesOnAlone, goal.isConsistent, goal.moment) = (
         goesOnAlone, isConsistent, LogMoment(point)
       )
+      goal.keptHistory = keptHistory.map { $0 == .wal ? .wal : .database }
       if case .revision(...0) = point { throw AssayError(description: "a revision is at least 1") }
       guard point == nil || !isConsistent else {
         throw AssayError(description: "an earlier state is always consistent; ask for only one")

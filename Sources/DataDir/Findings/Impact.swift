@@ -8,6 +8,8 @@ package struct Impact: Equatable, Sendable {
     case pages(Int)
     /// The database is missing, truncated, cannot be opened, or has wrong or missing rows.
     case noDatabase, shortDatabase, unreadableDatabase, rows
+    /// The database has another history than the log.
+    case otherHistory
     /// The log is missing, damaged, torn, or shorter than other parts say.
     case noLog, log, tornLog, shortLog
     /// A snapshot file or the backup is damaged.
@@ -69,6 +71,7 @@ extension Impact.Harm {
     case .shortDatabase: "the database file is truncated"
     case .unreadableDatabase: "the database cannot be opened"
     case .rows: "the database has wrong or missing data"
+    case .otherHistory: "the database and the WAL have different histories"
     case .noLog: "the WAL is missing"
     case .log: "the WAL is damaged"
     case .tornLog: "the last write to the WAL is incomplete"

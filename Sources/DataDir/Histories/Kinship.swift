@@ -36,6 +36,8 @@ package struct Kinship: Equatable, Sendable {
     case otherCreations
     /// Their logs have different cluster ids, or they have no member in common.
     case otherCluster
+    /// One has a row of the database that is set aside, at this revision.
+    case rejectedRow(Int64)
     /// There is none.
     case none
   }
@@ -55,6 +57,9 @@ package struct Kinship: Equatable, Sendable {
 
   /// Whether the two sources have diverged or are unrelated.
   var isConflict: Bool { kind == .forked || kind == .unrelated }
+
+  /// Describes a source with the last row of a database that is set aside.
+  init(copyOfRejectedAt revision: Int64) { (kind, witness) = (.unrelated, .rejectedRow(revision)) }
 
   /// Compares two sources.
   ///
@@ -310,6 +315,7 @@ extension Kinship.Witness {
       "they share no row, and differ at revision \(revision) as they would by damage"
     case .otherCreations: "they have created keys at different revisions"
     case .otherCluster: "they are of different clusters"
+    case .rejectedRow(let revision): "it has revision \(revision) of the database that is not kept"
     case .none: "they have no row and no entry to compare"
     }
   }

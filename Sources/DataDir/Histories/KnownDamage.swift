@@ -26,8 +26,8 @@ package struct KnownDamage: Sendable {
   package private(set) var mayBeUnwritten = false
   /// Whether its rows as a whole are not what the log beside it makes.
   package private(set) var contradictsLog = false
-  /// The first revision with a row of another history than that of the log; nil for none.
-  package private(set) var firstForeignRevision: Int64?
+  /// Whether it is proven to have another history than the log.
+  package private(set) var hasOtherHistory = false
   /// The entry at which a restore began the log, if the database is from before it; otherwise nil.
   package private(set) var skippedRestore: UInt64?
   /// Whether a tool has put pairs among the rows, which hide none of them.
@@ -105,7 +105,7 @@ package struct KnownDamage: Sendable {
     } else {
       noteLostWrites(in: report, hasErrors: !errors.isEmpty)
     }
-    firstForeignRevision = Self.firstForeignRevision(in: report, errors)
+    hasOtherHistory = errors.contains { $0.problem == .rowsUnlogged }
     if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
     if errors.contains(where: { $0.problem == .compactionBeyondRows }) {
       compactRevisionMax = min(compacted, backend?.finishedCompactRevision ?? 0)
@@ -116,21 +116,6 @@ package struct KnownDamage: Sendable {
     revisions = Set(
       causes.filter { $0.isOne(of: wrong) }.compactMap(\.place.revision?.key?.revision)
     )
-  }
-
-  /// Returns the first revision at which database and WAL diverge; nil if damage explains it.
-  private static func firstForeignRevision(in report: TargetReport, _ errors: [Finding]) -> Int64? {
-    func revisions(_ problems: Problem...) -> [Int64] {
-      errors.filter { $0.isOne(of: problems) }.compactMap(\.place.revision?.key?.revision.main)
-    }
-    if let first = revisions(.rowsUnlogged).first { return first }
-    // If etcd was restarted on a truncated WAL, new entries reuse indexes that were already applied.
-    guard let backend = report.parts?.backend,
-      backend.consistentIndex ?? 0 > report.parts?.wal?.lastValidIndex ?? .max,
-      !errors.contains(where: { [.bolt, .mvcc, .wal].contains($0.problem.layer) }),
-      revisions(.rowUnmade).contains(where: { $0 > backend.scheduledCompactRevision ?? 0 })
-    else { return nil }
-    return revisions(.rowUnmade, .rowChanged, .rowLost).min()
   }
 
   /// Notes the signs of writes that the disk has lost, in a tree that looks whole.

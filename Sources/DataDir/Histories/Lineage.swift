@@ -77,6 +77,29 @@ package struct Lineage: Sendable {
     return copy
   }
 
+  /// Returns the same with no use for the sources that have the history of a rejected database.
+  ///
+  /// If nothing proves that database foreign, its copy still counts when there is no other source.
+  ///
+  /// - Throws: `FileError` if a database cannot be read.
+  package func withoutCopies(of database: Witnesses) throws -> Lineage {
+    guard let last = try database.lastPut() else { return self }
+    let copies = try relatives.indices.filter { place in
+      let (source, use) = (relatives[place].source, relatives[place].use)
+      return try (database.damage.hasOtherHistory || use == .origin(isProven: false))
+        && source.rows().copies(at: last.revision).contains { $0.sum.isEqual(to: last.sum) }
+    }
+    let hasOther = relatives.indices.contains { !copies.contains($0) && relatives[$0].mayBeginLog }
+    guard database.damage.hasOtherHistory || hasOther else { return self }
+    var copy = self
+    copy.cache = HistoryCache()
+    for place in copies {
+      copy.relatives[place].use = .nothing
+      copy.relatives[place].kinship = Kinship(copyOfRejectedAt: last.sum.main)
+    }
+    return copy
+  }
+
   private func use(of other: Witnesses, _ kinship: Kinship) throws -> Use {
     let revision = try other.revision()
     if kinship.kind == .same, try lacksKeys(other) {
@@ -239,6 +262,9 @@ extension Lineage.Relative {
     case .origin(isProven: false), .unproven, .nothing: kinship.sharedRevision ?? 0
     }
   }
+
+  /// Whether the WAL may continue its database.
+  package var mayBeginLog: Bool { if case .origin = use { true } else { use == .everything } }
 
   /// Whether it may be of this history, although no witness shows that.
   package var isUnproven: Bool { use == .unproven || use == .origin(isProven: false) }

@@ -43,6 +43,9 @@ package struct WitnessWrite: BitwiseCopyable, Sendable {
       ? nil : true
   }
 
+  /// Whether it deletes keys that it does not name.
+  package var isWide: Bool { kind == .range || kind == .revocation }
+
   /// The `mod_revision` that it expects of its key; nil for none.
   package var expectedRevision: Int64? { condition.modRevision }
 }

@@ -1,4 +1,5 @@
 internal import DataDirCheck
+internal import Findings
 internal import SchemaFormat
 
 /// How a database stands to the restore that began the WAL beside it.
@@ -101,6 +102,12 @@ extension Witnesses {
     else { return false }
     if fit.isProven { return fit.firstIndex <= index }
     if try isBackupWithoutPuts(upTo: index, fit) { return true }
+    // A restore writes its members into the database, and not every put is refused.
+    if report?.findings.contains(where: { $0.problem == .databaseForeign }) == true, term != nil,
+      log.writes.count(where: { $0.kind == .put && $0.index <= index }) >= 8
+    {
+      return true
+    }
     // Up to the end of the WAL, the replay names each write that is missing.
     guard index > log.runs.last?.upperBound ?? 0, try !log.mayRefuse && !mayRefuse() else {
       return false

@@ -27,7 +27,7 @@ extension LossAudit {
     if known > reached {
       let range = reached + 1...known
       let writes = try lineage.logs.flatMap { try $0.log().writes }.filter { write in
-        range.contains(write.index) && write.kind != .range && write.kind != .revocation
+        range.contains(write.index) && !write.isWide
       }
       let all = min(own.firstIndexAfterLoss ?? .max, range.lowerBound)...known
       losses.append(HashedLoss(.lost, .entries(all), keys: Set(writes.map(\.content.key))))
@@ -36,12 +36,11 @@ extension LossAudit {
     let isProven = !result.isAlone && isEveryQuorumNamed
     if !isProven,
       try own.isEndMissing(in: result, root: root) || endsWithCopy || hasCommitBehindTear(result)
-        || lineage.own.damage.firstForeignRevision != nil && own.parts?.wal?.end != .clean
     {
       losses.append(HashedLoss(.mayBeLost, .entriesAfter(known)))
     }
     if result.isAlone {
-      losses += try writesOfOthers + untracedEntries(in: result) + rowsOnFreePages(after: result)
+      losses += writesOfOthers + rowsOnFreePages(after: result)
       losses += try entriesAfterLastRow(of: result) + rowsAfterStaleTree(of: result)
     }
     return losses
@@ -108,7 +107,7 @@ extension LossAudit {
       try lacksRows || result.revision > lineage.own.revision()
       ? bucketChanges(in: first + 1...end) : []
     guard lacksRows else { return changes }
-    let keys = writes.filter { $0.index > made && $0.kind != .range && $0.kind != .revocation }
+    let keys = writes.filter { $0.index > made && !$0.isWide }
     return [HashedLoss(.mayBeLost, .entries(made + 1...end), keys: Set(keys.map(\.content.key)))]
       + changes
   }

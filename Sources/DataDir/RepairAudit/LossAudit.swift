@@ -25,8 +25,6 @@ package struct LossAudit: Sendable {
     package var droppedKeyCount = 0
     /// Number of keys of lost revisions that an unproven backup has, and the result has not.
     package var omittedKeyCount = 0
-    /// Whether it is a replay, and the old database has rows that the WAL has never written.
-    package var hasForeignRows = false
   }
 
   /// What is repaired, and all other sources.
@@ -39,6 +37,8 @@ package struct LossAudit: Sendable {
   package var lastIndexBeforeMending: UInt64?
   /// Whether the operator has asked for a member without the others.
   package var mayDropMembers = false
+  /// The audit of the part that ``lineage`` leaves out because of its history; nil for none.
+  package var setAside: SetAsideAudit?
 
   /// Prepares an audit.
   package init(_ lineage: Lineage) {
@@ -59,14 +59,14 @@ package struct LossAudit: Sendable {
   /// - Complexity: O(*n* log *n*) in the rows and writes of all sources; O(1) for the member's own
   ///   sound database with its own log
   package func verdict(on result: RepairResult) throws -> Verdict {
-    var verdict = Verdict()
+    var (verdict, usesOwnRows) = (Verdict(), true)
     var found = try entryLosses(of: result) + unusedSources(beside: result)
     found += try forksOfRemovedMembers(beside: result)
     if !hasNothingToCompare(result) {
       var rows = try ResultComparison(result, lineage, replay)
       found += try rows.losses()
       (verdict.isProven, verdict.droppedKeyCount) = (rows.isProven, rows.droppedKeyCount)
-      verdict.hasForeignRows = rows.hasForeignRows
+      usesOwnRows = rows.usesOwnPages || result.claim == .mixed
       if rows.isJoined, !rows.isUnproven {
         verdict.omittedKeyCount = try rows.keysOfUnprovenRows(
           in: found.flatMap(\.revisions).merged()
@@ -94,6 +94,12 @@ package struct LossAudit: Sendable {
       found += try droppedEntries(in: result, nil)
       verdict.losses = try unexplainedFindings(isUnchanged: true)
     }
+    if usesOwnRows {
+      found += try doubtsAboutHistory(
+        of: result,
+        isLossy: !found.isEmpty || !verdict.losses.isEmpty
+      )
+    }
     // Entries that are applied to such a database undo the restore, and so does any other database.
     let isSame =
       result.revision == own.parts?.backend?.revision
@@ -109,6 +115,12 @@ package struct LossAudit: Sendable {
     let names = try keys(Set(found.flatMap(\.keys)), in: result)
     let named = found.map { DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] }) }
     for loss in named where !verdict.losses.contains(loss) { verdict.losses.append(loss) }
+    if let setAside {
+      verdict.losses.removeAll(where: setAside.replaces)
+      verdict.losses += try setAside.losses(of: result, members: own.facts.members).filter {
+        !verdict.losses.contains($0)
+      }
+    }
     let all = verdict.losses
     verdict.losses = DataLoss.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
     return verdict
@@ -275,6 +287,12 @@ struct HashedLoss {
 
   init(_ kind: DataLoss.Kind, _ subject: DataLoss.Subject, keys: Set<UInt64> = []) {
     (self.kind, self.subject, self.keys) = (kind, subject, keys)
+  }
+
+  /// The doubt about leases, users, roles, the auth setting, alarms and members.
+  static let ofAllBuckets = [EtcdBucket.lease, .auth, .authUsers, .authRoles, .alarm, .members].map
+  {
+    Self(.mayBeLost, .bucket($0))
   }
 
   /// The revisions that it is about.

@@ -114,6 +114,14 @@ extension RepairResult {
     return row.flatMap { AuthUser(ifValid: $0) }?.roles.contains(AuthKey.rootName) == true
   }
 
+  /// Returns the rows of bucket `key`, without their bytes.
+  func rows() throws -> [WitnessRow] {
+    if let witnessRows { return try witnessRows() }
+    var rows: [WitnessRow] = []
+    try forEachRow { rows.append(WitnessRow($0, ResultComparison.view($1), in: $1)) }
+    return rows
+  }
+
   /// Returns those of its keys that were not written for the longest time, in key order.
   ///
   /// - Throws: `FileError` if a source cannot be read.

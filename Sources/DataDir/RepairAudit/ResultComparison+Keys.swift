@@ -25,7 +25,7 @@ extension ResultComparison {
     let guessed = zip(rows, support).filter {
       $1.votes == 0 && !$1.isOnFreePage || !own.contains($0.revision)
     }
-    let unlogged = try mayHaveForeignRows() ? rowsThatNoEntryWrites() : []
+    let unlogged = try rowsThatMayBeForeign()
     return Set(
       unlogged.map(\.content.key) + dropped.map(\.content.key) + guessed.map(\.0.content.key)
     )
@@ -43,21 +43,15 @@ extension ResultComparison {
       let (kept, stored) = (rows[position].content, difference.row.content)
       return kept.key != stored.key && kept.value != stored.value
     }
-    guard let fork = lineage.own.damage.firstForeignRevision ?? other?.row.sum.main,
-      fork <= bounds.last
-    else { return nil }
+    guard let fork = other?.row.sum.main, fork <= bounds.last else { return nil }
     return Set((own.map(\.row) + rows).filter { $0.sum.main >= fork }.map(\.content.key))
   }
 
-  /// Whether a row that no entry writes is suspect: the WAL has all entries, or another history.
-  private func mayHaveForeignRows() throws -> Bool {
-    let (report, log) = (lineage.own.report, try lineage.own.log())
-    return log.runs.first?.lowerBound == 1 && log.restoreIndex == nil
-      || report?.findings.contains { $0.isOne(of: [.indexTerm, .databaseForeign]) } == true
-  }
-
-  private func rowsThatNoEntryWrites() throws -> [WitnessRow] {
-    let written = Set(try lineage.own.log().writes.lazy.map(\.content))
+  /// Returns the rows that no entry writes, if the WAL has all entries from the first.
+  private func rowsThatMayBeForeign() throws -> [WitnessRow] {
+    let log = try lineage.own.log()
+    guard log.runs.first?.lowerBound == 1, log.restoreIndex == nil else { return [] }
+    let written = Set(log.writes.lazy.map(\.content))
     return rows.filter { !written.contains($0.content) }
   }
 
@@ -129,7 +123,7 @@ extension ResultComparison {
       let writes = try source.log().writes
       // Without a sound database, nothing tells the entry of the revision but the rows.
       let last = index ?? applied ?? writes.last { kept.contains($0.content) }?.index ?? 0
-      let later = writes.filter { $0.index > last && $0.kind != .range && $0.kind != .revocation }
+      let later = writes.filter { $0.index > last && !$0.isWide }
       keys.formUnion(later.map(\.content.key))
     }
     return keys
@@ -143,10 +137,9 @@ extension ResultComparison {
     let later = try lineage.logs.flatMap { try $0.log().writes }.filter { write in
       guard write.index > result.consistentIndex else { return false }
       // A deletion makes no revision if it finds no key, and the key may lie in a lost page.
-      let isWide = write.kind == .range || write.kind == .revocation
       let isUnknown = newest[write.content.key] == nil && !seen.contains(write.content.key)
-      if isWide || write.kind == .deletion && isUnknown { mayBeShifted = true }
-      if isWide { return false }
+      if write.isWide || write.kind == .deletion && isUnknown { mayBeShifted = true }
+      if write.isWide { return false }
       // If it expects a stored row, the earlier writes of its key may have been refused.
       let expected = write.expectedRevision ?? 0
       let isFirst =

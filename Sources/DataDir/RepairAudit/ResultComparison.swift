@@ -53,8 +53,6 @@ struct ResultComparison {
   private(set) var isProven = true
   /// Number of keys whose newest row the member's own pages have, and the result has not.
   private(set) var droppedKeyCount = 0
-  /// Whether the member's tree has rows of another history, which the replay replaces.
-  var hasForeignRows = false
   private(set) var differences: [Difference] = []
   /// Sources that the result has rows of, although nothing proves that they are of this history.
   private var unprovenPaths: [String] = []
@@ -201,10 +199,7 @@ struct ResultComparison {
 
   mutating func readResult() throws {
     guard rows.isEmpty else { return }
-    var rows = try result.witnessRows?() ?? []
-    if result.witnessRows == nil {
-      try result.forEachRow { rows.append(WitnessRow($0, Self.view($1), in: $1)) }
-    }
+    let rows = try result.rows()
     (self.rows, sums) = (rows, rows.map(\.sum))
     leases = Set(
       (result.buckets[.lease] ?? [:]).keys.map { Int64(bitPattern: $0.rawSpan.bigEndian(at: 0)) }
@@ -304,10 +299,7 @@ struct ResultComparison {
         if lineage.own.consistentIndex ?? 0 >= index ?? 0 { isProven = false }
       }
     }
-    if isReplay {
-      vanished.addOwn(try changesBeyondDatabase())
-      try vanished.addForeignRows(&self)
-    }
+    if isReplay { vanished.addOwn(try changesBeyondDatabase()) }
     losses += vanished.losses(of: self) + (try entriesWithOtherOutcomes())
     guard !isReplay || support.contains(where: { $0.doubt == .disputed }) else { return losses }
     try readResult()

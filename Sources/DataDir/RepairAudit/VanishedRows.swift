@@ -81,29 +81,6 @@ struct VanishedRows {
     if !changed.isEmpty { keys[0, default: []].formUnion(changed) }
   }
 
-  /// Adds the keys of rows in the member's tree that a WAL with all entries has never written.
-  ///
-  /// Damage leaves the key or the value of a row. These have neither, so they come from elsewhere.
-  mutating func addForeignRows(_ comparison: inout ResultComparison) throws {
-    var foreign = comparison.differences.filter {
-      $0.source == 0 && $0.row.isReached && !$0.row.isTombstone && !$0.row.isTouched
-        && $0.row.sum.main <= comparison.bounds.last
-    }
-    guard foreign.count > 2, try comparison.lineage.own.log().runs.first?.lowerBound == 1 else {
-      return
-    }
-    let written = try writes(comparison).parts
-    foreign.removeAll { written.contains($0.row.content.value) }
-    guard foreign.count > 2 else { return }
-    try comparison.readResult()
-    let rows = comparison.rows
-    guard
-      foreign.count(where: { $0.position.map { rows[$0].content.key } != $0.row.content.key }) > 2
-    else { return }
-    comparison.hasForeignRows = !comparison.lineage.own.damage.contradictsLog
-    addOwn(Set(foreign.map(\.row.content.key)))
-  }
-
   /// Returns the losses.
   func losses(of comparison: ResultComparison) -> [HashedLoss] {
     let sources = comparison.sources

@@ -57,8 +57,13 @@ package struct ReplayAudit<Runner: WorkRunner> {
 
   private func run(on report: inout TargetReport, _ early: EarlyReplay) throws -> FinishedReplay? {
     if let finding = report.parts?.findingOfUnappliedDrop { report.addReplayed([finding]) }
-    guard let parts = report.parts, parts.backend != nil, parts.wal?.segments.isEmpty == false
-    else { return nil }
+    guard let parts = report.parts, parts.wal?.segments.isEmpty == false else { return nil }
+    guard parts.backend != nil else {
+      if case .unreadable = parts.database {
+        report.addReplayed(try otherHistory(of: report).findings)
+      }
+      return nil
+    }
     report.addReplayed(try findingsOfFreePages(report))
     var replay: ReplayReport
     let finished: FinishedReplay?
@@ -72,14 +77,13 @@ package struct ReplayAudit<Runner: WorkRunner> {
     } catch let error as ReplayError {
       report.unproven.removeAll { $0 == TargetReport.unreplayed }
       report.addUnproven("whether the rows match the WAL: \(error.reason) (C2)")
+      if report.verdict == .errors { report.addReplayed(try otherHistory(of: report).findings) }
       return nil
     }
     report.unproven.removeAll { $0 == TargetReport.unreplayed }
-    replay.unlogged = try unloggedRows(of: report, replay)
     var found = replay.findings(in: parts.layout.database?.name)
     if replay.hasUnmadeTail, found.isEmpty { found = try findingsOfLaterRows(report) }
-    // The differences from the log then say nothing about the pages.
-    report.addReplayed(try findingOfUnrestored(report, beside: found).map { [$0] } ?? found)
+    report.addReplayed(try findingsOfHistory(report, replay, beside: found))
     if let index = replay.droppedIndex {
       report.addReplayed([parts.findingOfAppliedDrop(at: index)])
     }
@@ -88,34 +92,36 @@ package struct ReplayAudit<Runner: WorkRunner> {
     return finished
   }
 
-  /// C2: a WAL from entry 1 on has made every row up to its last committed entry.
-  private func unloggedRows(of report: TargetReport, _ replay: ReplayReport) throws -> UnloggedRows?
+  /// Adds what the differences from the log say about the database as a whole.
+  private func findingsOfHistory(
+    _ report: TargetReport,
+    _ replay: ReplayReport,
+    beside found: [Finding]
+  )
+    throws -> [Finding]
   {
-    // The replay's own check needs only a few rows, so it is not reliable on damaged files.
-    let isDamaged = report.findings.contains {
-      $0.severity == .error && [.bolt, .wal].contains($0.problem.layer)
+    let hasError = (report.findings + found).contains { $0.severity == .error }
+    let isSuspect =
+      hasError ? replay.mayShowOtherHistory : replay.rows.proven == 0 && replay.hasUntracedEnd
+    let other = isSuspect ? try otherHistory(of: report, replay) : (proof: nil, findings: [])
+    // Only comparisons tell a foreign database from a copied backup, or from refused puts.
+    if other.proof == .comparedRevisions { return other.findings + found }
+    // Beside a copied backup, the differences from the log say nothing about the pages.
+    if let copied = try findingOfUnrestored(report, beside: found) { return [copied] }
+    return (hasError ? other.findings : []) + found
+  }
+
+  /// C2: the database and the WAL have one history.
+  private func otherHistory(of report: TargetReport, _ replay: ReplayReport? = nil) throws
+    -> (proof: Divergence.Proof?, findings: [Finding])
+  {
+    let replayed = replay.flatMap { replay in
+      replay.logFirstIndex == nil ? replay.provenIndex.map { ($0, replay.provenRevision) } : nil
     }
-    if let found = replay.unlogged, !isDamaged { return found }
-    guard replay.firstIndex == 1, replay.logFirstIndex == nil,
-      replay.rows.different - replay.rows.missing > 1,
-      let witnesses = try Witnesses(report, on: files, progress: progress)
-    else { return nil }
-    let log = try witnesses.log()
-    let index = replay.provenIndex ?? 0
-    let uncommittedCount = log.writes.count {
-      $0.index <= index && !log.committed.contains($0.index)
-    }
-    // The replay stops at the consistent index. Each later put that cannot fail adds one revision.
-    let laterCount = log.entries.count {
-      $0.index > index && $0.index <= log.runs.first?.upperBound ?? 0
-        && log.committed.contains($0.index)
-        && $0.isCertainPut && !log.mayRefuse
-    }
-    let last = replay.provenRevision + Int64(laterCount - uncommittedCount)
-    // A term mismatch at the consistent index rules out a truncated WAL, so check all rows.
-    let hasOtherTerm = report.findings.contains { $0.problem == .indexTerm }
-    let rows = try witnesses.foreignRows(upTo: hasOtherTerm ? .max : last)
-    return rows.first.map { UnloggedRows(count: rows.count, first: $0.sum.at) }
+    guard let member = try Witnesses(report, on: files, progress: progress),
+      let found = try Divergence(of: member, replayed: replayed)
+    else { return (nil, []) }
+    return (found.proof, [found.finding(in: member.layout.database?.name)])
   }
 
   /// C2: after a row that an entry of the log has made, all rows are from that log.
@@ -146,7 +152,10 @@ package struct ReplayAudit<Runner: WorkRunner> {
   {
     guard let start = report.parts?.wal?.restorePoint, let backend = report.parts?.backend,
       let index = backend.consistentIndex, index > start,
-      backend.hasTrailer || (report.findings + replayed).contains(where: { $0.severity == .error }),
+      backend.hasTrailer
+        || (report.findings + replayed).contains(where: {
+          $0.severity == .error || $0.problem == .databaseForeign
+        }),
       try Witnesses(report, on: files, progress: progress)?.isOlderThanRestore(
         lacksWrites: replayed.contains { $0.problem == .writeLost }
       ) == true
@@ -185,6 +194,12 @@ package struct ReplayAudit<Runner: WorkRunner> {
 }
 
 extension ReplayReport {
+  /// Whether a second pass for foreign rows can pay; one damaged row or page does not need it.
+  fileprivate var mayShowOtherHistory: Bool {
+    rows.different - rows.missing > 1 || rows.different > 0 && (drift > 0 || endsBeforeDatabase)
+      || rows.proven < 4 || hasUnmadeTail || hasUntracedEnd || lostWrites.count > 1
+  }
+
   /// The summary of the rows that match the log.
   fileprivate var provenText: String {
     let total = rows.storedCount
@@ -214,19 +229,9 @@ extension ReplayReport {
     return text + first + ", and has all entries from revision \(main) on (C2)"
   }
 
-  /// Returns the findings about rows without an entry, and entries without a trace.
+  /// Returns the findings about entries without a trace.
   private func findingsOfOrigins(in file: String?) -> [Finding] {
     var collector = FindingCollector()
-    if let unlogged {
-      collector.add(
-        Finding(
-          .rowsUnlogged,
-          at: Place(file: file, bucket: EtcdBucket.key.rawValue, revision: .at(unlogged.first)),
-          observed: "\(countedGrouped(unlogged.count, "row")) that no entry writes",
-          expected: "none, because the WAL begins with entry 1 and no restore has made it"
-        )
-      )
-    }
     for lost in lostWrites {
       let place = Place(
         file: file,

@@ -113,11 +113,6 @@ package struct Replayer {
     var report = replay.report
     report.droppedIndex = dropped
     report.differences = try context.differences(of: &replay)
-    if let database = stored.database, report.rows.different > 0, !report.endsBeforeDatabase,
-      report.drift > 0 || report.rows.proven == 0, survey.reachesBack, verified != nil
-    {
-      report.unlogged = try context.unloggedRows(of: database, drift: report.drift)
-    }
     if let fault = stored.fault { report.faults.append(fault) }
     return (report, replay)
   }

@@ -106,18 +106,19 @@ package struct Recovery {
       ["assay", "repair", root] + digests + (offer.plan?.neededPaths ?? [])
     )
     .adding(options + layout.logOption)
+    .adding(offer.plan?.keptHistory.map { ["--keep", $0.part.rawValue] } ?? [])
     .adding(isInPlace ? ["--in-place"] : ["--output", "repaired.etcd"])
     .adding(offer.losesData ? ["--accept-loss"] : [])
     let text = offer.prospect.actions.reduce(into: [String]()) {
       if !$0.contains($1) { $0.append($1) }
     }
     let purpose = Purpose.repair(text.joined(separator: "; "), isInPlace: isInPlace)
-    let mayMix = !offer.prospect.losses.allSatisfy(\.isOfEntries)
+    let mayMix = offer.plan?.keptHistory == nil && !offer.prospect.losses.allSatisfy(\.isOfEntries)
     let hints: [RecoveryStep.Hint] = mayMix ? [.orConsistent] : []
     return RecoveryStep(
       command,
       purpose,
-      hints: report.choiceOfHistory + hints,
+      hints: (offer.plan?.choiceOfHistory ?? []) + hints,
       loses: offer.prospect.losses
     ).on(root)
   }
@@ -131,6 +132,14 @@ package struct Recovery {
 }
 
 extension RepairPlan {
+  /// How to choose, if the database and the WAL may have different histories; otherwise empty.
+  var choiceOfHistory: [RecoveryStep.Hint] {
+    let undoesRestore = losses.contains { $0.subject == .database(.databaseRestored) }
+    if keptHistory != nil || undoesRestore { return [.chooseHistory] }
+    let doubt = DataLoss.Subject.unprovenSource(report.parts?.layout.database?.path ?? path)
+    return losses.contains { $0.subject == doubt } ? [.mayChooseHistory] : []
+  }
+
   fileprivate var prospect: RepairProspect {
     var found = RepairProspect()
     found.losses = losses
@@ -310,15 +319,6 @@ extension Finding {
 }
 
 extension TargetReport {
-  /// How to choose, if the database and the WAL have different histories; otherwise empty.
-  var choiceOfHistory: [RecoveryStep.Hint] {
-    guard findings.contains(where: { $0.isOne(of: [.rowsUnlogged, .databaseRestored]) }),
-      let database = parts?.layout.database, let wal = parts?.layout.wal,
-      facts.members.count(where: { !$0.isLearner }) <= 1
-    else { return [] }
-    return [.chooseHistory(database: database.path, wal: wal.path)]
-  }
-
   /// Findings that ask for something first that no repair does, such as to stop a running server.
   fileprivate var firstThings: [Finding] {
     findings.filter { finding in

@@ -32,6 +32,7 @@ extension TargetReport {
     guard
       let worst = groups.first(where: { $0.first.severity == .error || !$0.steps.isEmpty })?.first
     else { return nil }
+    if findings.contains(where: { $0.problem == .rowsUnlogged }) { return .otherHistory }
     if worst.problem == .noSpaceAlarm { return .noSpace }
     if worst.problem == .noSegments { return .noLog }
     if worst.has(.logEndsEarly) { return .shortLog }

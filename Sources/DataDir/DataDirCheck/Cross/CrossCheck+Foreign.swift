@@ -12,10 +12,15 @@ internal import SnapFormat
 ///
 /// > Source: formats.md §4.4, §6.1, §9.6.
 extension CrossCheck {
-  mutating func checkForeignDatabase(_ backend: BackendFacts, _ rows: [MemberRecord]) {
+  mutating func checkForeignDatabase(
+    _ backend: BackendFacts,
+    _ rows: [MemberRecord],
+    removed: Set<UInt64>
+  ) {
     guard let wal, let owner = wal.metadata?.nodeID, !rows.isEmpty else { return }
     let named = membersNamed(by: wal).union([owner])
-    guard named.isDisjoint(with: rows.map(\.id)) else { return }
+    // If the log is truncated, all the members that it names may have left since.
+    guard named.isDisjoint(with: rows.map(\.id) + removed) else { return }
     let index = backend.consistentIndex ?? 0
     let isOutside = index > wal.lastValidIndex || index < snap?.loaded?.index ?? 0
     // After a restore by 3.4 the database still has the members of the old cluster.

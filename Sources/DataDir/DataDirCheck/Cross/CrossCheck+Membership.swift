@@ -25,7 +25,7 @@ extension CrossCheck {
         expected: "an owner that is a member of the cluster"
       )
     }
-    checkForeignDatabase(backend, rows)
+    checkForeignDatabase(backend, rows, removed: removed)
     guard let states else { return }
     checkMembers(backend, rows, states)
     checkConfState(backend, states)

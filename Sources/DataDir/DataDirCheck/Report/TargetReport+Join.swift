@@ -68,7 +68,7 @@ extension TargetReport {
     let place =
       wal.term(at: index).map { "is in the WAL at term \($0)" } ?? "is not among the WAL's entries"
     summaries.append((.cross, "consistent index \(index) \(place)"))
-    guard let last = wal.lastIndex, last > index else { return }
+    guard let last = wal.lastIndex, last > index, index &+ 1 >= wal.firstIndex ?? 0 else { return }
     let count = last - index
     let later = count == 1 ? "1 later entry is" : "\(grouped(count)) later entries are"
     summaries.append((.cross, "\(later) applied at start"))

@@ -29,9 +29,15 @@ private struct EntrySource {
 extension PlanSearch {
   /// Returns the log with which a member continues from a database, and the steps that make it.
   ///
+  /// - Parameters:
+  ///   - database: The database.
+  ///   - takesEntries: Whether the later entries are of its history.
+  /// - Returns: The log and the steps.
   /// - Throws: ``RepairRefusal`` if the member might forget something on which the others rely;
   ///   `FileError`.
-  func continuedLog(after database: DatabaseChoice) throws -> (ContinuedLog, [RepairStep]) {
+  func continuedLog(after database: DatabaseChoice, takesEntries: Bool = true) throws -> (
+    ContinuedLog, [RepairStep]
+  ) {
     let wal = parts.wal
     let start = database.index
     var joined = parts
@@ -43,7 +49,10 @@ extension PlanSearch {
     .first { !$0.confState.voters.isEmpty }
     let old = try membershipBesideForeignDatabase ?? found ?? lastKnownMembership()
     let metadata = try metadata(old)
-    let source = try entries(after: start, metadata, old)
+    let source =
+      takesEntries
+      ? try entries(after: start, metadata, old)
+      : EntrySource(lastIndex: start, missing: DataLoss(.mayBeLost, .entriesAfter(start)))
     // A learner would keep the old keys.
     let leavesOthers =
       leavesOthers
@@ -84,7 +93,11 @@ extension PlanSearch {
       entries: source.entries,
       lastIndex: source.lastIndex,
       release: report.release,
-      v2: try V2History(of: lineage, through: start),
+      // No database has the keys of the v2 API, so they stay as this member has served them.
+      v2: try V2History(
+        of: lineage,
+        through: takesEntries ? start : max(start, wal?.lastValidIndex ?? 0)
+      ),
       dropsMemberChanges: leavesOthers
     )
     let others =

@@ -230,7 +230,7 @@ extension PlanSearch {
       plan.changes.add(logChanges.files)
       (steps, lastIndex) = (logChanges.steps + steps, parts.wal?.lastValidIndex ?? 0)
     } else if report.kind == .dataDir {
-      let (log, logSteps) = try continuedLog(after: database)
+      let (log, logSteps) = try choice?.newLog?(database) ?? continuedLog(after: database)
       (plan.log, lastIndex) = (log, log.lastIndex)
       let isOwn = database.steps.isEmpty && scope == .everything
       let edits = isOwn ? deletions + (changesMembers ? [] : memberEdits(report)) : []
@@ -239,7 +239,9 @@ extension PlanSearch {
       let hasStaleMember =
         (scope == .everything || parts.wal?.entries.droppedByForce.isEmpty == false)
         && database.facts?.isOutdated(by: log.membership) == true
-      if changesMembers || database.isJoined || hasStaleMember {
+      if choice?.kept.part == .database {
+        plan.edits += refounding(for: log)
+      } else if changesMembers || database.isJoined || hasStaleMember {
         plan.edits.append(.replaceMembers(log.membership, hasConfState: report.release != .v3_4))
         plan.mustMatchOthers = changesMembers && log.membership.members.count > 1
       }

@@ -24,7 +24,10 @@ struct KeptState: Sendable {
 extension PlanSearch {
   /// Whether the member is the only voter afterwards.
   var isAlone: Bool {
-    report.kind == .dataDir && (goal.goesOnAlone || parts.members.count { !$0.isLearner } <= 1)
+    // A database that is kept without its WAL may list the members of another cluster.
+    report.kind == .dataDir
+      && (goal.goesOnAlone || choice?.kept.part == .database
+        || parts.members.count { !$0.isLearner } <= 1)
   }
 
   /// Proposes to go on from the keys of an earlier moment.
@@ -189,12 +192,17 @@ extension PlanSearch {
   func plan(refounding database: DatabaseChoice) throws -> RepairPlan {
     var plan = try plan(with: database)
     guard let log = plan.log else { preconditionFailure("\(report.path) keeps its WAL") }
+    plan.edits = refounding(for: log)
+    if database.isBumped { plan.edits.append(.bump(to: database.revision)) }
+    return plan
+  }
+
+  /// Returns the changes that give a database the index and the members of a new log.
+  func refounding(for log: ContinuedLog) -> [DatabaseChange] {
     let isOld = report.release == .v3_4
-    plan.edits = [
+    return [
       .setPosition(index: log.start.index, term: isOld ? nil : log.start.term),
       .replaceMembers(log.membership, hasConfState: !isOld),
     ]
-    if database.isBumped { plan.edits.append(.bump(to: database.revision)) }
-    return plan
   }
 }

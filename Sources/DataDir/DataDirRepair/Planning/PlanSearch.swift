@@ -46,6 +46,9 @@ struct PlanSearch {
   /// What a plan may change.
   var scope: RepairScope { goal.scope }
 
+  /// The history that is kept, if the directory has two; the search sees only that one.
+  var choice: HistoryChoice?
+
   /// The plan that loses least so far.
   private var least: RepairPlan?
   /// The audit of this plan.
@@ -86,9 +89,10 @@ struct PlanSearch {
   /// - Throws: `FileError` if a file cannot be read.
   mutating func result() throws -> RepairPlan {
     var plan = try best()
-    guard goal.isConsistent || goal.offersConsistent else { return plan }
-    guard plan.losesData || plan.isDeadEnd, goal.moment == .end else { return plan }
-    let consistent = try consistentPlan()
+    let needsSecond = (plan.losesData || plan.isDeadEnd) && goal.moment == .end
+    plan = try withChoice(plan)
+    guard needsSecond, goal.isConsistent || goal.offersConsistent else { return plan }
+    let consistent = try consistentPlan().map(withChoice)
     if goal.isConsistent { plan = consistent ?? refused(isAlone ? .noStateProven : .notAlone) }
     if let consistent, case .earlier(let revision, _) = consistent.claim {
       plan.consistent = ConsistentResult(revision: revision, losses: consistent.losses)
@@ -96,7 +100,20 @@ struct PlanSearch {
     return plan
   }
 
-  private func refused(_ reason: RepairRefusal) -> RepairPlan {
+  /// Adds the choice of a history to a plan, with the losses of the other one.
+  private func withChoice(_ plan: RepairPlan) throws -> RepairPlan {
+    guard let choice, case .repair(let steps, let promise) = plan.verdict else { return plan }
+    var plan = plan
+    (plan.verdict, plan.keptHistory) = (
+      .repair([.keep(choice.kept.part)] + steps, promise), choice.kept
+    )
+    plan.audit?.setAside = choice.audit
+    plan.losses = try plan.audit?.verdict(on: plan.result(promise)).losses ?? plan.losses
+    return plan
+  }
+
+  /// Returns a plan that does nothing, for a reason.
+  func refused(_ reason: RepairRefusal) -> RepairPlan {
     RepairPlan(report, on: fileSystem, .refused(reason))
   }
 
@@ -120,7 +137,7 @@ struct PlanSearch {
       return least ?? refused(refusal ?? lastRefusal)
     }
     var (doubts, mended) = ([DataLoss](), RepairPlan?.none)
-    if !changesMembers, needsNoRepair {
+    if !changesMembers, needsNoRepair, choice == nil {
       var plan = RepairPlan(report, on: fileSystem, .sound)
       plan.audit = auditor
       let result = try plan.result(RepairPromise(report))
@@ -141,11 +158,10 @@ struct PlanSearch {
       }
     }
     try searchFiles()
-    if let plan = try planOfOneHistory() { return plan }
     if scope == .everything, needsNewDatabase { try searchNewDatabases() }
     // Of another host, single rows are fetched rather than the whole database.
     if scope == .everything, !isSettled { try search(databasesOfPeers(areFar: true)) }
-    if scope == .everything, doubts.isEmpty, !isSettled, !dropsOnlyForeignRows { try searchKeys() }
+    if scope == .everything, doubts.isEmpty, !isSettled { try searchKeys() }
     // Such a repair would only write the wrong values again.
     if isOnlyChangedSinceDigest, !isSettled, !changesMembers, sources.isEmpty {
       return refused(.noRightValue)
@@ -213,11 +229,6 @@ struct PlanSearch {
 
   private var isSettled: Bool { least?.losses.isEmpty == true }
 
-  /// Whether a replay of the whole WAL lacks only rows of another history, which a join would keep.
-  private var dropsOnlyForeignRows: Bool {
-    leastVerdict?.hasForeignRows == true && least?.losses.count == 1
-  }
-
   /// Whether the database is why there is no plan without a loss.
   private var needsNewDatabase: Bool {
     guard let least else { return true }
@@ -252,27 +263,6 @@ struct PlanSearch {
     for database in databases { try consider { try $0.plan(with: database) } }
   }
 
-  /// Keeps either the database or the WAL, if they have different histories; otherwise nil.
-  ///
-  /// The database stays if clients have written to it here, or if the WAL has no later write.
-  private mutating func planOfOneHistory() throws -> RepairPlan? {
-    guard scope == .everything, isAlone, !isSettled, lineage.own.damage.firstForeignRevision != nil
-    else { return nil }
-    let hasServed = try lineage.own.hasServedForeignRows()
-    let isAhead = try lineage.own.log().writes.last?.index ?? 0 <= lineage.own.consistentIndex ?? 0
-    if hasServed || isAhead && least == nil, let database = DatabaseChoice(report),
-      try checks.isDatabaseSound(FileChanges())
-    {
-      least = nil
-      try consider { try $0.plan(refounding: database) }
-      if let least { return least }
-    }
-    // Clients have seen both histories together, so a join of a damaged database mixes nothing new.
-    guard !hasServed else { return nil }
-    _ = try searchReplay()
-    return least
-  }
-
   /// Tries to rebuild the database by replaying the WAL; returns the error if that fails.
   private mutating func searchReplay() throws -> ReplayError? {
     guard report.kind == .dataDir, rebuild == nil else { return nil }
@@ -293,7 +283,6 @@ struct PlanSearch {
   /// from, then from the readable rows of each damaged database.
   private mutating func searchNewDatabases() throws {
     let failure = try searchReplay()
-    if dropsOnlyForeignRows { return }
     for origin in isSettled ? [] : try origins() {
       try consider { try $0.plan(refounding: origin) }
     }

@@ -28,6 +28,16 @@ package struct ConsistentResult: Equatable, Sendable {
   package var losses: [DataLoss]
 }
 
+/// The choice between the history of the database and that of the WAL.
+package struct KeptHistory: Sendable {
+  /// The part that stays.
+  package let part: HistoryPart
+  /// Whether the operator has chosen it.
+  package let isAsked: Bool
+  /// Whether the files show that the two differ.
+  package let isProven: Bool
+}
+
 /// What a repair makes of a further path.
 package struct SourceUse: Equatable, Sendable {
   /// The path, as it was given.
@@ -97,6 +107,8 @@ package struct RepairPlan: Sendable {
   package internal(set) var otherReports: [TargetReport] = []
   /// Whether the same must be done to all members before one starts, because peer URLs change.
   package internal(set) var mustMatchOthers = false
+  /// The history that the result has, if that of the other part is set aside; otherwise nil.
+  package internal(set) var keptHistory: KeptHistory?
   /// Changes to files that stay.
   var changes = FileChanges()
   /// Where the database comes from.

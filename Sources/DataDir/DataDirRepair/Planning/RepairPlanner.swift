@@ -3,7 +3,7 @@ internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
 package import Environment
-internal import Findings
+package import Findings
 internal import Histories
 internal import RepairAudit
 package import Replay
@@ -101,32 +101,29 @@ package struct RepairPlanner<Runner: WorkRunner> {
     var lineage = try Lineage(own, relatives)
     let loose = others.filter { $0.kind == .segment }.map(\.path)
     let mending = try LogMending(lineage, loose: loose, on: fileSystem)
+    func view(_ changes: FileChanges) throws -> HistoryChoice.View {
+      var all = mending.changes
+      all.add(changes)
+      return try self.view(of: own, with: all, beside: relatives)
+    }
     var files: any FileSystem = fileSystem
     if !mending.changes.isEmpty {
-      files = ChangedView(base: fileSystem, changes: mending.changes)
-      var mended: TargetReport
-      (mended, finished) = try files.verify(
-        report.path,
-        walDirectory: own.layout.outerLogPath,
-        runner,
-        progress
-      )
-      mended.addUnreadableSectors(of: fileSystem)
-      var paths = report.digests.map(\.path)
-      let digests = try Digest.take(from: &paths, on: fileSystem)
-      try mended.prove(by: digests, on: files, runner: runner, progress: progress)
-      lineage = try Lineage(
-        try Witnesses(mended, on: files, runner: runner, progress: progress) ?? own,
-        relatives
-      )
+      let mended = try view(FileChanges())
+      (files, lineage, finished) = (mended.files, mended.lineage, mended.replay)
     }
-    var plan = try search(
-      lineage,
-      unmended: mending.changes.isEmpty ? nil : report.parts?.wal?.lastIndexAtItsEnd,
-      on: files,
-      &finished,
-      goal
-    )
+    let unmended = mending.changes.isEmpty ? nil : report.parts?.wal?.lastIndexAtItsEnd
+    var search = try search(lineage, unmended: unmended, on: files, &finished, goal)
+    var plan: RepairPlan
+    do {
+      if case (let choice, var kept)? = try search.historyChoice(view) {
+        lineage = kept.lineage
+        search = try self.search(lineage, unmended: unmended, on: kept.files, &kept.replay, goal)
+        search.choice = choice
+      }
+      plan = try search.result()
+    } catch let reason as RepairRefusal {
+      plan = search.refused(reason)
+    }
     plan.add(mending)
     plan.otherReports = others
     plan.sources = try others.map { other in
@@ -144,13 +141,36 @@ package struct RepairPlanner<Runner: WorkRunner> {
     return plan
   }
 
+  /// Verifies a directory again, as it would be after some changes.
+  private func view(of own: Witnesses, with changes: FileChanges, beside others: [Witnesses]) throws
+    -> HistoryChoice.View
+  {
+    let files = ChangedView(base: fileSystem, changes: changes)
+    var (report, replay) = try files.verify(
+      own.path,
+      walDirectory: own.layout.outerLogPath,
+      runner,
+      progress
+    )
+    report.addUnreadableSectors(of: fileSystem)
+    var paths = own.report?.digests.map(\.path) ?? []
+    let digests = try Digest.take(from: &paths, on: fileSystem)
+    try report.prove(by: digests, on: files, runner: runner, progress: progress)
+    let changed = try Witnesses(report, on: files, runner: runner, progress: progress) ?? own
+    return HistoryChoice.View(
+      files: files,
+      lineage: try Lineage(changed, others),
+      replay: replay.take()
+    )
+  }
+
   private func search(
     _ lineage: Lineage,
     unmended: UInt64?,
     on fileSystem: any FileSystem,
     _ finished: inout FinishedReplay?,
     _ goal: RepairGoal
-  ) throws -> RepairPlan {
+  ) throws -> PlanSearch {
     var replay = finished.take()
     let (path, layout) = (lineage.own.path, lineage.own.layout)
     let walDirectory = layout.outerLogPath
@@ -170,7 +190,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
       return try Replayer(fileSystem, runner: runner, progress: progress)
         .rebuild(layout, path: path, continuing: replay, flags: goal.flags)
     }
-    var search = try PlanSearch(
+    return try PlanSearch(
       lineage,
       goal,
       unmended: unmended,
@@ -178,7 +198,6 @@ package struct RepairPlanner<Runner: WorkRunner> {
       checks,
       progress: progress
     )
-    return try search.result()
   }
 
   /// Checks a database alone, as it would be after some changes.
@@ -248,7 +267,7 @@ extension RepairPlan {
     } else if !isUsed, relative.use == .origin(isProven: false),
       report.findings.contains(where: { $0.problem == .databaseUnrestored })
     {
-      reason? += "; if it was, move member/snap/db away and repair again"
+      reason? += "; if it was, add --keep wal"
     }
     return SourceUse(path: path, isUsed: isUsed, reason: reason)
   }
@@ -264,6 +283,8 @@ package struct RepairGoal: Sendable {
   package var peerURLs: [MemberRecord] = []
   /// Whether the member is to be the only one of its cluster, because the others are lost.
   package var goesOnAlone = false
+  /// The part whose history stays; nil to choose one only if they are proven to differ.
+  package var keptHistory: HistoryPart?
   /// The state to go on from.
   package var moment = LogMoment.end
   /// Whether only a state that the cluster really had will do, if something must be lost.

@@ -33,6 +33,10 @@ package enum RepairRefusal: Error, Sendable {
   case wouldDiffer(DataLoss)
   /// A member of several would forget entries that it may have acknowledged.
   case wouldForget(DataLoss)
+  /// The history of the log is to be kept, and there is no log.
+  case noLogToKeep
+  /// A member of several is to keep its database without its log.
+  case needsOwnLog
   /// The log may have lost the last vote of a member of several.
   case voteUnknown
   /// No log shows the last entry that the database says it has applied.
@@ -88,6 +92,8 @@ package enum RepairRefusal: Error, Sendable {
       "this member would forget entries on which the others may rely"
     case .wouldDiffer: "without some rows this member would answer other than the others"
     case .wouldForget(let loss): "the others rely on this member to know \(loss.text)"
+    case .noLogToKeep: "there is no WAL whose history could be kept"
+    case .needsOwnLog: "the others rely on the votes and entries in this member's WAL"
     case .voteUnknown: "the WAL may have lost the member's last vote"
     case .indexUnproven(let index):
       "nothing proves that there is an entry \(index), the last one that the database says it has "
@@ -154,6 +160,11 @@ package enum RepairRefusal: Error, Sendable {
       return "name a third member or a backup, too; `assay diff` lists the keys that differ"
     case .wouldDiffer, .wouldForget, .voteUnknown, .indexUnproven, .termUnknown, .othersJoined:
       return "\(others). If the others are lost, let it go on alone: \(alone)"
+    case .noLogToKeep: return "if etcd runs with --wal-dir, give that option; or leave out --keep"
+    case .needsOwnLog:
+      let keeping = repair.adding(["--keep", "database", "--alone"]).text
+      return "\(others). To make the database that of the whole cluster, let this member go on "
+        + "alone, and add the others anew: \(keeping)"
     case .joinedLater: return others
     case .removed: return "if no other member is left, let it go on alone: \(alone)"
     case .unstarted:

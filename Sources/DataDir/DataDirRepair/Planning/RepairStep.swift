@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirReading
+package import Findings
 
 /// One step of a repair.
 ///
@@ -15,6 +16,8 @@ package enum RepairStep: Equatable, Sendable {
     case newestLog(of: Int)
   }
 
+  /// Keeps the history of one part, and sets the other part aside.
+  case keep(HistoryPart)
   /// Copies the files without the sectors that cannot be read.
   case copyReadable
   /// Leaves out the first segments, up to a damaged one.
@@ -71,6 +74,7 @@ extension RepairStep {
   /// Stable name of the kind of step.
   package var name: String {
     switch self {
+    case .keep(let part): "keep-\(part.rawValue)"
     case .copyReadable: "copy-readable"
     case .dropSegments: "drop-segments"
     case .cutTail: "cut-tail"
@@ -95,6 +99,8 @@ extension RepairStep {
   /// What is done.
   package var action: String {
     switch self {
+    case .keep(.database): return "keeps the history of the database, and not that of the WAL"
+    case .keep(.wal): return "keeps the history of the WAL, and not that of the database"
     case .copyReadable: return "copies the files, with zeros for the sectors that cannot be read"
     case .dropSegments(let count, let last):
       let segments = count == 1 ? "the first segment" : "the first \(count) segments"
@@ -151,6 +157,7 @@ extension RepairStep {
   package var proof: String {
     let applied = "the database holds what the entries before have written"
     return switch self {
+    case .keep: "if the two differ, keys of both are a state that never existed"
     case .copyReadable: "the checks find nothing wrong without them"
     case .dropSegments(let count, _):
       "a snapshot covers all that \(count == 1 ? "it" : "they") held"

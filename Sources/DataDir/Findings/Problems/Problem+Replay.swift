@@ -61,7 +61,7 @@ extension Problem {
     traits: [.foundByReplay, .spoilsDatabase],
     redacts: .details
   )
-  /// C2: the log begins with the cluster, but the database began elsewhere.
+  /// C2: the database has another history than the log.
   package static let rowsUnlogged = Problem(
     "replay.rows-unlogged",
     "C2",

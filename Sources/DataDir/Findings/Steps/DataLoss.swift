@@ -21,6 +21,8 @@ package struct DataLoss: Equatable, Sendable {
     case entries(ClosedRange<UInt64>)
     /// Whatever was written after an entry.
     case entriesAfter(UInt64)
+    /// The same, if a WAL without any sign of damage was truncated at a record.
+    case truncatedWrites(after: UInt64)
     /// Writes that only members have whose logs are not at hand; with their names.
     case writesOfOthers([String])
     /// Revisions of which changes are missing; so many keys were last written before their end.
@@ -29,6 +31,8 @@ package struct DataLoss: Equatable, Sendable {
     case unreadableRows([ClosedRange<Int64>])
     /// Rows that the database at a path has.
     case rows(of: String)
+    /// The keys as the database or the WAL at a path has them, whose history is not kept.
+    case otherHistory(String)
     /// Rows of the result with a doubt.
     case keptRows(Doubt)
     /// Pairs of a bucket besides `key`.
@@ -94,9 +98,11 @@ package struct DataLoss: Equatable, Sendable {
   /// Whether it is about the log, so that another database cannot make up for it.
   package var isOfEntries: Bool {
     switch subject {
-    case .entries, .entriesAfter, .writesOfOthers, .v2Keys, .unusedSource, .tornWrites: true
+    case .entries, .entriesAfter, .writesOfOthers, .v2Keys, .unusedSource, .tornWrites,
+      .truncatedWrites:
+      true
     case .revisions, .unreadableRows, .rows, .keptRows, .bucket, .passwords, .database,
-      .unprovenSource, .mixedTimes, .unloggedRows, .history, .backup, .told:
+      .unprovenSource, .mixedTimes, .unloggedRows, .history, .backup, .told, .otherHistory:
       false
     }
   }
@@ -119,8 +125,10 @@ package struct DataLoss: Equatable, Sendable {
     case .revisions(let ranges, _):
       ranges.reduce(0) { $0 + Double($1.upperBound - $1.lowerBound) + 1 }
     case .database, .mixedTimes: .infinity
-    case .entriesAfter, .writesOfOthers, .unreadableRows, .rows, .keptRows, .bucket, .passwords,
-      .v2Keys, .unprovenSource, .unusedSource, .tornWrites, .unloggedRows, .history, .backup, .told:
+    case .entriesAfter, .truncatedWrites, .writesOfOthers, .unreadableRows, .rows, .keptRows,
+      .bucket, .passwords,
+      .v2Keys, .unprovenSource, .unusedSource, .tornWrites, .unloggedRows, .history, .backup, .told,
+      .otherHistory:
       Double(max(keys.count, 1))
     }
   }
@@ -159,6 +167,7 @@ extension DataLoss {
     case .entries(let range): Self.text(ofEntries: range) + " of the WAL"
     case .entriesAfter(let index):
       "later writes: the end of the WAL is missing, and no file shows an entry after \(index)"
+    case .truncatedWrites(let index): "later writes, if the WAL was truncated after entry \(index)"
     case .writesOfOthers(let names): "the last writes, which only \(listed(names.map(shown))) had"
     case .revisions(let ranges, let count):
       "the changes of \(Self.text(ranges))"
@@ -172,6 +181,7 @@ extension DataLoss {
       "what cannot be read of \(Self.text(ranges)), because pages are damaged or gone: "
         + "keys may be missing or out of date"
     case .rows(let path): "rows that \(shown(path)) has"
+    case .otherHistory(let path): "the keys as \(shown(path)) has them"
     case .keptRows(let doubt): "rows \(doubt.text)"
     case .bucket(.alarm): "an alarm, which etcd raises again if its cause remains"
     case .bucket(.lease): "some leases"

@@ -31,15 +31,16 @@ package struct RecoveryStep: Equatable, Sendable {
     case nameBackups
     /// The repair keeps the most data, which may be a state that never existed.
     case orConsistent
-    /// The database and the WAL at these paths have different histories.
-    case chooseHistory(database: String, wal: String)
+    /// The database and the WAL have different histories.
+    case chooseHistory
+    /// Nothing shows whether they have.
+    case mayChooseHistory
     /// The repaired member does not serve without the others.
     case needsQuorum
 
     /// Whether it names another way, which the text form shows on a line of its own.
     fileprivate var isChoice: Bool {
-      if case .chooseHistory = self { return true }
-      return [.nameBackups, .orConsistent, .needsQuorum].contains(self)
+      [.nameBackups, .orConsistent, .needsQuorum, .chooseHistory, .mayChooseHistory].contains(self)
     }
   }
 
@@ -138,9 +139,12 @@ extension RecoveryStep.Hint {
       ". It takes \(listed(names.map { "--" + $0 })) out of the flags, for a member that joins"
     case .nameBackups:
       "If you have a backup, name it after the directory: the loss may then be smaller"
-    case .chooseHistory(let database, let wal):
-      "The database and the WAL have different histories. To keep only the database, first move "
-        + "the files in \(shown(wal)) away; to keep only the WAL, move \(shown(database)) away"
+    case .chooseHistory:
+      "The database and the WAL have different histories. Before you choose, compare the losses of "
+        + "--keep database and --keep wal, each without --accept-loss"
+    case .mayChooseHistory:
+      "If the database is a copy from another cluster or an abandoned history, this repair can mix "
+        + "its keys with those of the WAL. Only then add --keep database or --keep wal"
     case .needsQuorum:
       "It serves only with a quorum. Only if the other members are lost for good, add --alone: "
         + "it then asks you to accept the loss of any writes that only they had"

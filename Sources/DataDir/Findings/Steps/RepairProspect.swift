@@ -30,3 +30,11 @@ extension RepairProspect: JSONRecord {
     fields("example", &keys.example)
   }
 }
+
+/// One of the two parts of a member that record its history.
+package enum HistoryPart: String, CaseIterable, Sendable {
+  /// The file `db`.
+  case database
+  /// The WAL with its snapshot files.
+  case wal
+}

@@ -93,8 +93,7 @@ extension Lineage {
         if let key = try source.pair(of: row)?.key { take(key.rawSpan) }
       }
       let first = try source.log().writes.first { write in
-        write.kind != .range && write.kind != .revocation
-          && seen?.contains(write.content.key) == false
+        !write.isWide && seen?.contains(write.content.key) == false
       }
       if goesOn, let first { try source.forEachWrittenKey(from: first.index, take) }
     }

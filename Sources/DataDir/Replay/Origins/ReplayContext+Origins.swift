@@ -46,6 +46,9 @@ extension ReplayContext {
       report.lostWrites = (areRowsSound ? try lost.ofKeys(origins, self) : []) + lost.ofSmallBuckets
       report.isRestoreUnused = survey.isRestored && verdict.proven == 0
     }
+    report.hasUntracedEnd = origins.attempts.suffix(8).contains {
+      !$0.isDeletion && origins.writeCount - $0.write < 8
+    }
     let tail = origins.unmadeTail(isFounding: survey.reachesBack, admitsAll: admitsAll)
     if isReached, let later = try lastEntry(making: tail, after: last, &search.origins) {
       (report.staleIndex, report.provenIndex) = (last, later)
@@ -70,25 +73,6 @@ extension ReplayContext {
     }
     if !isAsSurveyed { throw UnexpectedEntries() }
     return search
-  }
-
-  /// Counts the puts of a database that no entry of a log from entry 1 on has made.
-  ///
-  /// - Returns: Their number and the first of them; nil unless they show that the database began
-  ///   elsewhere, because damage can change a few rows, too.
-  func unloggedRows(of stored: StoredDatabase, drift: Int64) throws -> UnloggedRows? {
-    var origins = try RowOrigins(of: stored.file, runner, progress: progress)
-    try log.forEach(of: survey, progress: progress) { entry, data, _ in
-      if entry.type == .normal { origins.take(data) }
-      return true
-    }
-    let puts = origins.rows.filter { !$0.at.isTombstone && !origins.updatedKeys.contains($0.key) }
-    let unmade = puts.filter { !origins.isMade($0) }
-    // Such rows at the end are those of entries that the log has lost.
-    guard origins.isWhole, let first = puts.prefix(8).first(where: { !origins.isMade($0) }),
-      drift > 0 || unmade.count == puts.count && puts.count > 1
-    else { return nil }
-    return UnloggedRows(count: unmade.count, first: first.at)
   }
 
   /// Returns the entry up to which the log writes some rows that no applied entry writes.

@@ -67,8 +67,8 @@ package struct ReplayReport: Sendable {
   var isRestoreUnused = false
   /// Whether rows that no entry writes follow the last one that seems to be from the log.
   var hasUnmadeTail = false
-  /// Set if the log begins with entry 1, and the database began elsewhere.
-  var unlogged: UnloggedRows?
+  /// Whether one of the last applied puts has no row, if the log begins later.
+  var hasUntracedEnd = false
   /// The first rows of bucket `key` that differ, without their contents.
   var mismatches: [RowMismatch] = []
   /// The first rows that differ: of bucket `key` in revision order, then one of each other bucket.
@@ -98,14 +98,6 @@ package struct ReplayReport: Sendable {
     faults.isEmpty && differentCount == 0 && staleIndex == nil && refusedWrites.isEmpty
       && untraced == nil && lostWrites.isEmpty
   }
-}
-
-/// Rows that no entry of the log has made.
-struct UnloggedRows: Sendable {
-  /// Number of the rows.
-  var count: Int
-  /// The first of them.
-  var first: RevisionKey
 }
 
 /// Revisions that differ from those of the log, which entries in doubt may explain.

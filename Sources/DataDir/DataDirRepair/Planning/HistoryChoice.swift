@@ -1,0 +1,109 @@
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirReading
+internal import Environment
+internal import Findings
+internal import Histories
+internal import RepairAudit
+internal import Replay
+
+/// The decision to keep only the database or only the WAL, because they have different histories.
+///
+/// The search then runs on a view of the directory without the other part, so no proposal can mix
+/// the two. Only the audit sees that part, and names what it had.
+struct HistoryChoice {
+  /// Returns the WAL that continues a database, and the steps that make it.
+  typealias NewLog = (DatabaseChoice) throws -> (ContinuedLog, [RepairStep])
+
+  /// The directory as the search sees it.
+  struct View {
+    /// The file system without the other part.
+    let files: any FileSystem
+    /// What the further sources can give to the kept part.
+    var lineage: Lineage
+    /// The replay that was part of its check; nil if there is none.
+    var replay: FinishedReplay?
+  }
+
+  /// The part that stays.
+  let kept: KeptHistory
+  /// Names the losses of the other part.
+  let audit: SetAsideAudit
+  /// Makes the new WAL, with this member's ids and vote; nil if the WAL is kept.
+  let newLog: NewLog?
+}
+
+extension PlanSearch {
+  /// Chooses one history if there are two, or if the goal does; otherwise nil.
+  ///
+  /// - Parameter view: Verifies the directory without some of its files.
+  /// - Returns: The choice, and the directory with only that history.
+  /// - Throws: ``RepairRefusal`` if the member has no WAL, or may not give it up; `FileError`.
+  func historyChoice(_ view: (FileChanges) throws -> HistoryChoice.View) throws -> (
+    HistoryChoice, HistoryChoice.View
+  )? {
+    let (asked, isProven) = (goal.keptHistory, lineage.own.damage.hasOtherHistory)
+    guard scope == .everything, report.kind == .dataDir, asked != nil || isProven else {
+      return nil
+    }
+    guard let wal = parts.wal, !wal.segments.isEmpty else {
+      if asked == .wal { throw RepairRefusal.noLogToKeep }
+      return nil
+    }
+    let hasServed = try lineage.own.hasServedForeignRows()
+    // The other members may serve the same rows, so only a comparison can decide.
+    if asked == nil, !isAlone, hasServed { return nil }
+    func choice(_ part: HistoryPart, newLog: HistoryChoice.NewLog? = nil) -> HistoryChoice {
+      HistoryChoice(
+        kept: KeptHistory(part: part, isAsked: asked != nil, isProven: isProven),
+        audit: SetAsideAudit(keeping: part, of: lineage),
+        newLog: newLog
+      )
+    }
+    if asked != .database {
+      if !isAlone, !isProven, witnesses.isEmpty, let applied = lineage.own.consistentIndex,
+        applied > wal.lastValidIndex
+      {
+        throw RepairRefusal.wouldForget(DataLoss(.lost, .entries(wal.lastValidIndex + 1...applied)))
+      }
+      var ofLog = try view(without(.database))
+      if !hasServed { ofLog.lineage = try ofLog.lineage.withoutCopies(of: lineage.own) }
+      if try asked == .wal || !isAlone || prefersLog(ofLog.lineage, hasServed: hasServed) {
+        return (choice(.wal), ofLog)
+      }
+    }
+    guard isAlone else { throw RepairRefusal.needsOwnLog }
+    let ofDatabase = choice(.database) { database in
+      // Once etcd has run on the database, the later entries are of its history.
+      let isOwn = database.changes.substitutes.isEmpty && !database.isNewState
+      return try continuedLog(after: database, takesEntries: hasServed && isOwn)
+    }
+    return (ofDatabase, try view(without(.wal)))
+  }
+
+  /// Whether the WAL is the better one to keep: clients know it, and it leads to a whole state.
+  private func prefersLog(_ ofLog: Lineage, hasServed: Bool) throws -> Bool {
+    let isFounding = parts.wal?.beginsWithoutDatabase == true
+    let hasBase = try ofLog.relatives.contains { try $0.mayBeginLog && $0.source.isSound() }
+    if hasServed { return hasBase && !(isFounding && parts.backend?.isWhole == true) }
+    // If etcd has run on a truncated WAL, it has skipped the entries up to the consistent index.
+    let last = try lineage.own.log().writes.last?.index ?? 0
+    return hasBase || isFounding && last > lineage.own.consistentIndex ?? 0
+  }
+
+  /// Returns the changes that hide a part.
+  private func without(_ part: HistoryPart) -> FileChanges {
+    let layout = parts.layout
+    let paths: [String?] =
+      switch part {
+      case .database: [layout.database?.path, layout.lockedDatabase?.path]
+      case .wal:
+        (parts.wal?.segments ?? []).map { segment in layout.wal.map { "\($0.path)/\(segment.name)" }
+        }
+          + (parts.snap?.files ?? []).filter { $0.name.contains(".snap") }.map { file in
+            layout.snap.map { "\($0.path)/\(file.name)" }
+          }
+      }
+    return FileChanges(hidden: Set(paths.compactMap { $0 }))
+  }
+}

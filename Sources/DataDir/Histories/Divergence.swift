@@ -1,0 +1,100 @@
+internal import DataDirCheck
+internal import DataDirReading
+package import Findings
+internal import SchemaFormat
+
+/// The proof that a database has another history than the WAL beside it.
+///
+/// That happens if `db` is copied from elsewhere, or if etcd runs on a truncated WAL.
+///
+///     WAL        a  b  c  d  e
+///     database   a  b  x  y  z      x, y and z are foreign rows
+///
+/// A row that no entry writes proves nothing by itself: it may be older or newer than the WAL, or
+/// have a flipped bit.
+package struct Divergence: Sendable {
+  /// Why the rows cannot be of the WAL's history.
+  package enum Proof: Sendable {
+    /// The WAL has the entries that have made these revisions.
+    case loggedRevisions
+    /// Transactions in the WAL have found other keys at these revisions.
+    case comparedRevisions
+    /// The database counts puts as applied, and has these rows in their place.
+    case skippedPuts
+  }
+
+  /// The foreign rows, in order; at least one.
+  private let rows: [WitnessRow]
+  /// Why they are foreign.
+  package let proof: Proof
+
+  /// Compares the database of a directory with its WAL; nil if they may be of one history.
+  ///
+  /// - Parameters:
+  ///   - member: The directory.
+  ///   - replayed: An entry, and the revision that a replay from entry 1 has reached with it.
+  /// - Throws: `FileError` if a file cannot be read.
+  /// - Complexity: O(*n* log *n*) in the rows and writes
+  package init?(of member: Witnesses, replayed: (index: UInt64, revision: Int64)?) throws {
+    let search = try ForeignRowSearch(member)
+    if case let found = search.rowsAtComparedRevisions(), !found.isEmpty {
+      (rows, proof) = (found, .comparedRevisions)
+    } else if case let found = search.rowsAtLoggedRevisions(replayed: replayed), !found.isEmpty {
+      (rows, proof) = (found, .loggedRevisions)
+    } else if case let found = search.rowsInPlaceOfPuts(), !found.isEmpty {
+      (rows, proof) = (found, .skippedPuts)
+    } else {
+      return nil
+    }
+  }
+
+  /// Returns it as a finding about a database file.
+  package func finding(in file: String?) -> Finding {
+    let expected =
+      switch proof {
+      case .loggedRevisions: "none, because the WAL has the entries of these revisions"
+      case .comparedRevisions: "the keys that transactions in the WAL have found at these revisions"
+      case .skippedPuts: "the rows of the WAL's last puts"
+      }
+    return Finding(
+      .rowsUnlogged,
+      at: Place(file: file, bucket: EtcdBucket.key.rawValue, revision: .at(rows[0].sum.at)),
+      observed: "\(countedGrouped(rows.count, "row")) that no entry writes",
+      expected: expected
+    )
+  }
+}
+
+extension Witnesses {
+  /// Returns whether the last rows come from the WAL, so that etcd has served the foreign ones.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func hasServedForeignRows() throws -> Bool { try ForeignRowSearch(self).endsInLog }
+
+  /// Returns a revision up to which a database and its WAL have one history; 0 if none is known.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func lastSharedRevision() throws -> Int64 {
+    let search = try ForeignRowSearch(self)
+    return search.endsInLog ? 0 : search.ties.first?.revision ?? 0
+  }
+}
+
+extension Lineage {
+  /// Returns the last revision and entry that the member's database and WAL are known to share, if
+  /// there are signs of a fork that are too weak for a ``Divergence``; otherwise nil.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func possibleFork() throws -> Ties.Tie? {
+    guard let fork = try ForeignRowSearch(own).possibleFork else { return nil }
+    // Another source may have both the database's rows and those of the WAL.
+    let isLinked = relatives.contains { relative in
+      switch relative.kinship.witness {
+      case .sameEntry, .loggedRows: relative.use == .everything
+      case .expectedRows: relative.use == .origin(isProven: true)
+      case _: false
+      }
+    }
+    return fork.revision == 0 && isLinked ? nil : fork
+  }
+}

@@ -1,0 +1,256 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import Findings
+internal import SchemaFormat
+
+/// The rows of a database, set against the entries of its WAL.
+struct ForeignRowSearch {
+  private let member: Witnesses
+  private let log: LogWitnesses
+  /// The rows that count, with tombstones.
+  private let rows: [WitnessRow]
+  /// Those that an entry must show if it has made them, and whether one does.
+  private let puts: [(row: WitnessRow, isLogged: Bool)]
+  /// The rows that are tied to their entries.
+  private let chain: [Ties.Tie]
+  /// The same without the first ones, which may be older rows whose values were written again.
+  var ties: ArraySlice<Ties.Tie> { chain.dropFirst(countMin - 1) }
+  /// Whether auth or an alarm may have refused any write.
+  private let mayRefuse: Bool
+  /// Whether the database has an alarm that no entry has raised.
+  private let hasOldAlarm: Bool
+  /// Whether the tree has all its rows, and no page of another commit is known.
+  private let isWhole: Bool
+
+  /// Neither damage nor refused requests explain so many signs.
+  private let countMin = 4
+  private var applied: UInt64 { member.consistentIndex ?? 0 }
+
+  init(_ member: Witnesses) throws {
+    let (log, all) = (try member.log(), try member.rows().rows)
+    let contents = Set(log.writes.lazy.map(\.content))
+    let updated = Set(log.writes.lazy.filter { $0.kind == .update }.map(\.content.key))
+    // A backup has free pages with later rows of its server, and this WAL has replaced those.
+    let lastLogged = all.last { !$0.isTombstone && contents.contains($0.content) }?.sum.main ?? 0
+    let isWhole = member.report?.hasWholeTree == true
+    rows = all.filter { row in
+      row.isReached
+        || row.isIntact && (contents.contains(row.content) || !isWhole && row.sum.main > lastLogged)
+    }
+    puts = rows.compactMap { row in
+      guard !row.isTombstone, row.content.key != WrittenContent.emptyKey else { return nil }
+      if contents.contains(row.content) { return (row, true) }
+      // An overflow page has no header, so a lost write of one does not show.
+      let mayDiffer = row.isTouched || row.overflows && !isWhole
+      return mayDiffer || updated.contains(row.content.key) ? nil : (row, false)
+    }
+    chain = Ties(rows, log.writes) { Int64(clamping: $0) }.all
+    mayRefuse = try log.mayRefuse || member.mayRefuse()
+    hasOldAlarm =
+      try log.alarms.isEmpty && log.runs.first?.lowerBound != 1
+      && !member.pairs(of: .alarm).pairs.isEmpty
+    (self.member, self.log, self.isWhole) = (member, log, isWhole)
+  }
+
+  /// Whether the last put is that of the last applied entry which cannot have failed, or a later one.
+  var endsInLog: Bool {
+    guard let last = puts.last(where: { $0.row.isReached || !isWhole }), last.isLogged,
+      !member.hasError(.indexTerm)
+    else { return false }
+    let writes = log.writes.prefix { $0.index <= member.consistentIndex ?? .max }
+    guard let made = writes.last(where: { $0.content == last.row.content }) else { return false }
+    return !isWhole || leastRevisionCount(after: made.index, through: applied) == 0
+  }
+
+  /// Returns the rows that no entry writes, among revisions of which the WAL has every entry.
+  func rowsAtLoggedRevisions(replayed: (index: UInt64, revision: Int64)?) -> [WitnessRow] {
+    guard let logged = loggedRevisions(replayed: replayed) else { return [] }
+    let later = puts.drop { $0.row.sum.main < logged.lowerBound }
+    let found = later.filter { !$0.isLogged && logged.contains($0.row.sum.main) }.map(\.row)
+    // Damage leaves the key or the value of a row, and does not hit several neighbors.
+    let parts = Set(log.writes.lazy.flatMap { [$0.content.key, $0.content.value] })
+    let strangers = found.filter { parts.isDisjoint(with: [$0.content.key, $0.content.value]) }
+    var runCount = 0
+    let isRun = later.contains { row, isLogged in
+      runCount = isLogged || runCount == 0 && !logged.contains(row.sum.main) ? 0 : runCount + 1
+      return runCount >= min(countMin, puts.count)
+    }
+    // A single row may stand in the place of a refused put at the end of a truncated WAL.
+    let isFirst = isWhole && strangers.count == 1 && strangers[0].revision == puts[0].row.revision
+    guard strangers.count > 1 || isRun && found.count > 1 || isFirst else { return [] }
+    return puts.filter { !$0.isLogged && $0.row.revision >= found[0].revision }.map(\.row)
+  }
+
+  /// Returns the revisions whose entries lie in one part of the WAL without a gap.
+  private func loggedRevisions(replayed: (index: UInt64, revision: Int64)?) -> ClosedRange<Int64>? {
+    let isFounding = log.runs.first?.lowerBound == 1 && log.restoreIndex == nil
+    let first = isFounding ? (revision: 1, entry: 1) : ties.first
+    // Then the applied entries have made the last rows, unless a forced start has dropped some.
+    if isWhole, log.droppedByForce.isEmpty, let last = rows.last?.sum.main, last < .max,
+      let run = log.runs.first(where: { $0.contains(applied) }),
+      run.lowerBound <= first?.entry ?? .max
+    {
+      // The first puts may have been refused because of an alarm that the WAL no longer shows.
+      let count = leastRevisionCount(after: run.lowerBound &- 1, through: applied) - countMin / 2
+      let next = max(last, member.compactRevision) &+ 1
+      return min(first?.revision ?? .max, next &- Int64(max(count, 0))) ... .max
+    }
+    guard let first, let run = log.runs.first(where: { $0.contains(UInt64(first.entry)) }) else {
+      return nil
+    }
+    var known = [ties.last { run.contains(UInt64($0.entry)) } ?? first].map {
+      (index: UInt64($0.entry), revision: $0.revision)
+    }
+    if isFounding, let (index, revision) = replayed {
+      let uncommitted = log.writes.count { $0.index <= index && !log.committed.contains($0.index) }
+      known.append((index, revision - Int64(uncommitted)))
+    }
+    let reached =
+      known.map {
+        $0.revision &+ Int64(leastRevisionCount(after: $0.index, through: run.upperBound))
+      }
+      + comparisons(in: run).map(\.revision)
+    return first.revision...reached.reduce(first.revision, max)
+  }
+
+  /// Returns how many revisions some committed entries have made at least.
+  private func leastRevisionCount(after first: UInt64, through last: UInt64) -> Int {
+    let certain = log.writes.filter { write in
+      write.index > first && write.index <= last && mayCount(write)
+        && write.succeeds(at: -1) == true
+    }
+    let count = Set(certain.map(\.index)).count
+    return mayRefuse ? max(0, min(count, Set(certain.map(\.content.key)).count) - countMin) : count
+  }
+
+  /// Whether a write is a committed put that no known alarm has refused.
+  private func mayCount(_ write: WitnessWrite) -> Bool {
+    write.kind == .put && log.committed.contains(write.index) && !log.hasAlarm(at: write.index)
+      && !hasOldAlarm
+  }
+
+  /// Returns revisions that keys have had, according to the transactions in a part of the WAL.
+  ///
+  /// A client may compare with any number. But if the next write of the key expects a higher
+  /// revision, the first has most likely succeeded.
+  private func comparisons(in run: ClosedRange<UInt64>) -> [(key: UInt64, revision: Int64)] {
+    var expected: [UInt64: Int64] = [:]
+    return log.writes.compactMap { write in
+      guard run.contains(write.index) else { return nil }
+      let (key, next) = (write.content.key, write.expectedRevision ?? 0)
+      guard let last = expected.updateValue(next, forKey: key), last > 1, last < next else {
+        return nil
+      }
+      return (key, last)
+    }
+  }
+
+  /// Returns the rows that contradict the revisions with which transactions have compared keys.
+  func rowsAtComparedRevisions() -> [WitnessRow] {
+    let newest = Dictionary(rows.lazy.filter(\.isReached).map { ($0.content.key, $0) }) { $1 }
+    let (compacted, last) = (member.compactRevision, rows.last?.sum.main ?? 0)
+    var (found, matches) = ([Revision: WitnessRow](), [Int64]())
+    for (key, revision) in log.runs.flatMap(comparisons) where revision <= last {
+      let there = rows[rows.partitioningIndex { $0.sum.main >= revision }...]
+        .prefix { $0.sum.main == revision }
+      if there.contains(where: { $0.content.key == key }) {
+        matches.append(revision)
+      } else if revision > compacted, member.consistentIndex != nil || there.count == 1,
+        let row = there.first, !row.isTouched, !row.isTombstone || isWhole
+      {
+        found[row.revision] = row
+      } else if isWhole, let row = newest[key], row.sum.main < revision {
+        // No compaction removes a row and keeps an older one of its key.
+        found[row.revision] = row
+      }
+    }
+    let foreign = found.values.sorted { $0.revision < $1.revision }
+    let laterCount = matches.count { $0 > foreign.first?.sum.main ?? 0 }
+    return foreign.count >= max(countMin, laterCount / countMin) ? foreign : []
+  }
+
+  /// Returns the last rows of a whole tree, if they stand in the place of applied puts.
+  func rowsInPlaceOfPuts() -> [WitnessRow] {
+    let tail = puts.reversed().prefix { !$0.isLogged }.map(\.row).reversed()
+    guard !tail.isEmpty else { return [] }
+    if tail.count < puts.count {
+      // The put that reaches the quota is refused before the alarm is logged.
+      return undoneCount > (mayRefuse ? countMin : 1) ? Array(tail) : []
+    }
+    // The backup that a restore began with has no row of the WAL either.
+    guard log.restoreIndex == nil, log.writes.contains(where: { $0.kind == .put }) else {
+      return []
+    }
+    let missing = LoggedRows(rows, log, applied: applied, compacted: member.compactRevision)
+    // Later entries may have deleted the keys, and a compaction their rows.
+    let isTraced = log.term(at: applied) != nil || member.compactRevision == 0
+    let isSkipped = isWhole && isTraced && missing.missingCount >= countMin * (mayRefuse ? 2 : 1)
+    let isOther =
+      member.hasError(.databaseForeign) || member.hasError(.indexTerm) && missing.missingCount > 1
+    return isSkipped || isOther ? tail.suffix(max(missing.missingCount, 1)) : []
+  }
+
+  /// The last tie before rows that may be foreign, with 0 for none; nil if nothing suggests a fork.
+  ///
+  /// A database without a row of the WAL may be an older or a later one, or was copied here.
+  var possibleFork: Ties.Tie? {
+    guard puts.last?.isLogged == false, let end = log.runs.last?.upperBound else { return nil }
+    let written = log.writes.filter { $0.kind == .put }
+    let isLinked = [applied, max(applied, end)].contains { index in
+      LoggedRows(rows, log, applied: index, compacted: member.compactRevision).isWitness
+    }
+    guard isLinked || !ties.isEmpty else {
+      // No put has been applied yet, or the damage has taken the rows of a few.
+      let isBefore =
+        applied < written.first?.index ?? 0 && member.report?.parts?.wal?.term(at: applied) != nil
+      let isShort = Set(written.map(\.content)).count < (isWhole ? 1 : countMin)
+      let isContradicted = member.hasError(.indexTerm) || member.hasError(.databaseBehindSnapshot)
+      return isShort || (isBefore || applied == log.restoreIndex) && !isContradicted ? nil : (0, 0)
+    }
+    if applied > end, let wrong = puts.first(where: \.row.isRefuted) {
+      return chain.last { $0.revision < wrong.row.sum.main } ?? (0, 0)
+    }
+    let tie = chain.last ?? (0, 0)
+    // Without a root, nothing else compares the last rows with the WAL.
+    let isOutside = tie.entry > applied && written.last?.index ?? 0 > tie.entry
+    return isOutside || undoneCount > 0 || member.hasError(.indexTerm) ? tie : nil
+  }
+
+  /// The number of keys that lack a put after the last tie, in a whole tree that is ahead of the WAL.
+  private var undoneCount: Int {
+    guard isWhole, applied > log.runs.last?.upperBound ?? 0, let made = chain.last else { return 0 }
+    let newest = Dictionary(rows.lazy.map { ($0.content.key, $0) }) { $1 }
+    let contents = Set(rows.lazy.map(\.content))
+    let isCompacted = member.compactRevision > made.revision
+    let undone = log.writes.filter { write in
+      guard write.index > made.entry, mayCount(write), !contents.contains(write.content) else {
+        return false
+      }
+      // No compaction removes a row and keeps an older one of its key.
+      let row = newest[write.content.key]
+      let isOlder = row.map { $0.sum.main <= made.revision } ?? !isCompacted
+      let revision = isOlder ? row.map { $0.isTombstone ? 0 : $0.sum.main } ?? 0 : -1
+      return (isOlder || !isCompacted) && write.succeeds(at: revision) == true
+    }
+    return Set(undone.map(\.content.key)).count
+  }
+}
+
+extension Witnesses {
+  fileprivate func hasError(_ problem: Problem) -> Bool {
+    report?.findings.contains { $0.problem == problem && $0.severity == .error } == true
+  }
+}
+
+extension TargetReport {
+  /// Whether the database has no error in itself, and no sign of a write that the disk has lost.
+  fileprivate var hasWholeTree: Bool {
+    let ofLog: [Problem] = [.revisionAboveLog, .revisionBelowLog, .lastWritesMissing, .tornCopy]
+    return parts?.backend?.isWhole == true && parts?.backend?.consistentIndex != nil
+      && !findings.contains { finding in
+        finding.isOne(of: [.metaStale, .keyBounds, .compactionRest])
+          || finding.severity == .error && [.bolt, .mvcc].contains(finding.problem.layer)
+            && !finding.isOne(of: ofLog) && !finding.has(.deletable)
+      }
+  }
+}

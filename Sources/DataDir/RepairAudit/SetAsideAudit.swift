@@ -1,0 +1,171 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+package import Findings
+package import Histories
+internal import SchemaFormat
+
+/// Compares a result with the part of a directory that is set aside because of its other history.
+///
+/// Revisions and indexes mean something in one history only, so this compares what clients read:
+/// the last value of each key, the leases, the users and the roles.
+package struct SetAsideAudit: Sendable {
+  /// The part whose history the result has.
+  package let kept: HistoryPart
+  /// The whole directory, and the further sources.
+  private let whole: Lineage
+  private var own: Witnesses { whole.own }
+
+  /// Prepares an audit.
+  package init(keeping kept: HistoryPart, of whole: Lineage) {
+    (self.kept, self.whole) = (kept, whole)
+  }
+
+  /// Whether a loss only says that there is no WAL, which the kept part alone makes it seem.
+  func replaces(_ loss: DataLoss) -> Bool {
+    guard kept == .database else { return false }
+    switch loss.subject {
+    case .writesOfOthers, .v2Keys, .bucket(.members): return true
+    // Damage to the database may hide its last commits.
+    case .entriesAfter: return own.report?.findings.contains { $0.problem.layer == .bolt } == false
+    case _: return false
+    }
+  }
+
+  /// Returns what the other part has, and the result lacks or has otherwise.
+  ///
+  /// - Parameters:
+  ///   - result: The result.
+  ///   - members: The members that the kept part lists.
+  /// - Returns: The losses.
+  /// - Throws: `FileError` if a file cannot be read.
+  /// - Complexity: O(*n*) in the rows and writes
+  func losses(of result: RepairResult, members: [MemberRecord]) throws -> [DataLoss] {
+    let served = Self.liveRows(try result.rows())
+    let pending = { (index: UInt64) in index > result.consistentIndex && index <= result.lastIndex }
+    var found =
+      try kept == .wal ? ofDatabase(served, isPending: pending) : ofLog(served, isPending: pending)
+    guard let wal = own.report?.parts?.wal else { return try named(found) }
+    if result.isAlone, wal.end != .clean {
+      found.append(HashedLoss(.mayBeLost, .entriesAfter(wal.lastValidIndex)))
+    } else if result.isAlone, own.report?.marks(isAlone: true).max() ?? 0 > wal.lastValidIndex {
+      found.append(HashedLoss(.mayBeLost, .truncatedWrites(after: wal.lastValidIndex)))
+    }
+    return try named(found) + (kept == .wal ? bucketLosses(of: result, members) : [])
+  }
+
+  private func named(_ losses: [HashedLoss]) throws -> [DataLoss] {
+    let names = try whole.keys(Set(losses.flatMap(\.keys)))
+    return losses.map { DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] }) }
+  }
+
+  /// Returns the newest row of each key that exists.
+  private static func liveRows(_ rows: some Sequence<WitnessRow>) -> [UInt64: WitnessRow] {
+    rows.reduce(into: [:]) { live, row in
+      if row.content.key != WrittenContent.emptyKey {
+        live[row.content.key] = row.isTombstone ? nil : row
+      }
+    }
+  }
+
+  /// Returns the keys that the database has otherwise.
+  private func ofDatabase(_ served: [UInt64: WitnessRow], isPending: (UInt64) -> Bool) throws
+    -> [HashedLoss]
+  {
+    let isWhole = own.report?.parts?.backend?.isWhole == true
+    let stored = Self.liveRows(try own.rows().rows.lazy.filter { $0.isReached || !isWhole })
+    var keys = Set(stored.keys.filter { served[$0]?.content != stored[$0]?.content })
+    if isWhole { keys.formUnion(served.keys.filter { stored[$0] == nil }) }
+    let pending = try own.log().writes.filter { isPending($0.index) }
+    keys = try self.keys(differingFrom: stored, after: pending, before: keys)
+    var losses: [HashedLoss] = []
+    if !keys.isEmpty || own.damage.hasOtherHistory {
+      losses = [HashedLoss(.lost, .otherHistory(own.layout.database?.path ?? own.path), keys: keys)]
+    }
+    if own.report?.findings.contains(where: { $0.problem == .databaseRestored }) == true {
+      losses.append(HashedLoss(.changed, .database(.databaseRestored)))
+    }
+    return losses
+  }
+
+  /// Returns the leases, users, roles and members that the database has otherwise.
+  private func bucketLosses(of result: RepairResult, _ members: [MemberRecord]) throws -> [DataLoss]
+  {
+    let setting = Array(AuthKey.authEnabled.rawValue.utf8)
+    return try [EtcdBucket.lease, .auth, .authUsers, .authRoles, .members].compactMap { bucket in
+      let (old, new) = (try own.pairs(of: bucket), result.buckets[bucket] ?? [:])
+      let keys = old.pairs.filter { key, value in
+        switch bucket {
+        case .auth: key == setting && value != new[key] ?? [0]
+        case .lease: new[key] == nil
+        case .members: !members.contains { $0.idText.utf8.elementsEqual(key) }
+        case _: new[key] != value
+        }
+      }.keys
+      if !keys.isEmpty { return DataLoss(.lost, .bucket(bucket), keys: keys) }
+      // Entries that a server is still to apply may change them.
+      let mayDiffer =
+        !old.isWhole || result.consistentIndex < result.lastIndex && !old.pairs.isEmpty
+      return mayDiffer && bucket != .members ? DataLoss(.mayBeLost, .bucket(bucket)) : nil
+    }
+  }
+
+  /// Returns the keys that the WAL has written otherwise, and those that it has never written.
+  private func ofLog(_ served: [UInt64: WitnessRow], isPending: (UInt64) -> Bool) throws
+    -> [HashedLoss]
+  {
+    let log = try own.log()
+    let writes = log.writes.filter { !isPending($0.index) }
+    let lost = try keys(differingFrom: served, after: writes)
+    let (written, shared) = (Set(writes.lazy.map(\.content)), try own.lastSharedRevision())
+    let foreign = served.values.filter { $0.sum.main > shared && !written.contains($0.content) }
+    var losses = [
+      HashedLoss(.lost, .otherHistory(own.layout.wal?.path ?? own.path), keys: lost),
+      HashedLoss(
+        .doubtful,
+        .unprovenSource(own.layout.database?.path ?? own.path),
+        keys: Set(foreign.map(\.content.key))
+      ),
+    ].filter { !$0.keys.isEmpty }
+    if log.runs.count != 1 || log.runs[0].lowerBound > 1 || log.restoreIndex != nil {
+      losses.append(HashedLoss(.mayBeLost, .unreadableRows([2 ... .max])))
+    }
+    let v2 = try V2History(
+      of: whole,
+      through: max(log.runs.last?.upperBound ?? 0, own.consistentIndex ?? 0)
+    )
+    if v2.mayLackRequests { losses.append(HashedLoss(.mayBeLost, .v2Keys)) }
+    return losses + HashedLoss.ofAllBuckets
+  }
+}
+
+extension SetAsideAudit {
+  /// Returns the keys that differ from some rows after some writes.
+  ///
+  /// - Parameters:
+  ///   - rows: The newest row of each key in the other history.
+  ///   - writes: The writes, in order.
+  ///   - before: The keys that differ before them.
+  /// - Returns: The keys; also those whose last write may have failed.
+  /// - Throws: `FileError` if a file cannot be read.
+  private func keys(
+    differingFrom rows: [UInt64: WitnessRow],
+    after writes: [WitnessWrite],
+    before: Set<UInt64> = []
+  ) throws -> Set<UInt64> {
+    let mayRefuse = try own.log().mayRefuse || own.mayRefuse()
+    var (keys, expected) = (before, [UInt64: Int64]())
+    for write in writes where !write.isWide {
+      let key = write.content.key
+      // A comparison with an outdated revision expects no more than the write before it.
+      let last = expected.updateValue(write.expectedRevision ?? .max, forKey: key)
+      let isDone = write.succeeds(at: -1) == true || write.expectedRevision ?? 0 > last ?? .max
+      if rows[key]?.content != (write.kind == .deletion ? nil : write.content) {
+        keys.insert(key)
+      } else if write.kind == .put || isDone && !mayRefuse {
+        keys.remove(key)
+      }
+    }
+    return keys.union(try own.keys(inWideDeletionsAt: Set(writes.filter(\.isWide).map(\.index))))
+  }
+}
