@@ -19,6 +19,34 @@ struct MixedOriginTests {
     #expect(second.status == 0, "\(second)")
   }
 
+  @Test(arguments: ["etcd-3.4", "etcd-3.5", "etcd-3.5-three-members/m2"].sampled(oneIn: 2))
+  func `a database is not called foreign, wherever its own WAL is truncated`(member: String) throws
+  {
+    let desk = try Desk("cp -R '\(Repository.path("Fixtures/" + member))' m")
+    let verdicts = try desk.run(
+      "W=$(ls m/member/wal/*.wal | tail -1); for size in $(seq 90000 -10000 10000); do "
+        + "truncate -s $size $W; assay verify m | head -1; done"
+    ).output.split(separator: "\n")
+    #expect(
+      verdicts.count == 9 && verdicts.allSatisfy { $0.contains("end of the WAL is missing") },
+      "\(verdicts)"
+    )
+  }
+
+  @Test func `a history cannot be kept if the others rely on the WAL, or there is none`() throws {
+    let desk = try Desk("cp -R '\(Repository.path("Fixtures/etcd-3.5-three-members/m2"))' m")
+    let ofSeveral = try desk.run("assay repair m --keep database --accept-loss --output new")
+    #expect(
+      ofSeveral.status == 4 && ofSeveral.output.contains("--keep database --alone"),
+      "\(ofSeveral)"
+    )
+    #expect(try desk.run("assay repair m/member/snap/db --keep wal").status == 16)
+    let cut = try desk.run("truncate -s 30000 m/member/wal/*.wal; assay repair m --keep wal")
+    #expect(cut.status == 4 && cut.output.contains("the others rely on this member"), "\(cut)")
+    let without = try desk.run("rm m/member/wal/*; assay repair m --keep wal")
+    #expect(without.status == 4 && without.output.contains("there is no WAL"), "\(without)")
+  }
+
   @Test func `members that are older than a backup are not told to start`() throws {
     let desk = try Desk(MixedOutage.unpack("three"))
     let command = "assay repair m1 m2 m3 later.db --alone"

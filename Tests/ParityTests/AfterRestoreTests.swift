@@ -137,9 +137,11 @@ struct AfterRestoreTests {
     try desk.damage("m") { $0 = Array(copied) }
     let options = ["--consistent", "--accept-loss", "--output", desk.path("new")]
     let mixed = try Tool.assay(["repair", desk.path("m"), desk.path("origin.db")] + options)
-    try #require(mixed.status == 4 && mixed.errors.contains("move member/snap/db away"), "\(mixed)")
-    try FileManager.default.removeItem(atPath: desk.path("m/member/snap/db"))
-    try #require(try desk.repair("m", "origin.db", acceptsLoss: true).status == 1)
+    try #require(mixed.status == 4 && mixed.errors.contains("add --keep wal"), "\(mixed)")
+    let paths = [desk.path("m"), desk.path("origin.db")]
+    try #require(
+      try Tool.assay(["repair", "--keep", "wal"] + paths + options.dropFirst()).status == 1
+    )
     #expect(try desk.start("new").control("get", "", "--prefix") == served)
   }
 

@@ -37,9 +37,9 @@ struct ForeignDatabaseTests {
   }
 
   /// Returns how many keys of each name etcd serves after a repair.
-  private func repairedCounts() throws -> [String: Int] {
-    // Without a database, etcd itself applies a whole WAL.
-    if try desk.repair("m", acceptsLoss: true).status == 0 { try run("mv m new") }
+  private func repairedCounts(_ options: String = "") throws -> [String: Int] {
+    let repair = try run("\"$ASSAY\" repair m \(options) --accept-loss --output new")
+    try #require(repair.status == 1, "\(repair)")
     #expect(try desk.verify("new").status == 0)
     let keys = try desk.start("new").control("get", "a", "z", "--keys-only").split(separator: "\n")
     return Dictionary(keys.map { (String($0.prefix(while: \.isLetter)), 1) }, uniquingKeysWith: +)
@@ -69,21 +69,131 @@ struct ForeignDatabaseTests {
     #expect(try desk.start("new").control("get", "a", "z") == served)
   }
 
-  @Test(arguments: [("snap/db", ["shared": 3, "own": 12]), ("wal", ["shared": 3, "other": 8])])
-  func `the operator chooses by moving one part away`(part: String, counts: [String: Int]) throws {
+  @Test(arguments: [("wal", "own", 12, "other", 8), ("database", "other", 8, "own", 12)])
+  func `the operator chooses a history, and the plan names the keys of the other`(
+    choice: (part: String, kept: String, keptCount: Int, lost: String, lostCount: Int)
+  ) throws {
     try copyDatabase(withOtherKeys: 8)
-    #expect(try run("\"$ASSAY\" repair m").output.contains("m/member/\(part) "))
-    try run("mkdir aside && mv $(find m/member/\(part) -type f) aside")
-    #expect(try repairedCounts() == counts)
+    #expect(try run("\"$ASSAY\" repair m").output.contains("--keep \(choice.part)"))
+    let plan = try run("\"$ASSAY\" repair m --keep \(choice.part) -w json").output
+    for number in 1...choice.lostCount { #expect(plan.contains("\"\(choice.lost)\(number)\"")) }
+    #expect(!plan.contains("\"shared1\""))
+    #expect(
+      try repairedCounts("--keep \(choice.part)") == ["shared": 3, choice.kept: choice.keptCount]
+    )
   }
 
-  @Test func `a restore under the old WAL stays if that is moved away, as the steps say`() throws {
+  @Test func `the printed steps keep one history in place`() throws {
+    try copyDatabase(withOtherKeys: 8)
+    let last = try #require(try run("\"$ASSAY\" verify m").output.split(separator: "\n").last)
+    let command = try #require(last.split(separator: "next: assay ").last)
+    try #require(command.contains("--keep wal") && (try run("\"$ASSAY\" \(command)").status == 1))
+    let keys = try desk.start("m").control("get", "a", "z", "--keys-only")
+    #expect(keys.contains("own12") && !keys.contains("other"))
+    #expect(try run("cmp other/member/snap/db m/member.before-repair/snap/db").status == 0)
+  }
+
+  @Test func `a restore under the old WAL stays if the database is kept, as the steps say`() throws
+  {
     try copyDatabase(withOtherKeys: 1)
     try desk.restore("shared.db", as: "restored")
     try run("cp restored/member/snap/* m/member/snap")
-    #expect(try desk.verify("m").output.contains("To keep only the database"))
-    try run("mkdir aside && mv m/member/wal/* aside")
-    #expect(try repairedCounts() == ["shared": 3])
+    #expect(try desk.verify("m").output.contains("--keep database"))
+    #expect(try repairedCounts("--keep database") == ["shared": 3])
+  }
+
+  /// Restores `m` from `shared.db`, which has 3 keys, and keeps a later backup as `other.db`.
+  private func restoreEarlierBackup() throws -> Peer {
+    let first = try desk.start("first")
+    try put("shared", count: 3, to: first)
+    try put("other", count: 20, to: first)
+    first.kill()
+    try desk.restore("shared.db", as: "m")
+    return try desk.start("m")
+  }
+
+  @Test(arguments: [
+    ("", ["shared": 3, "other": 20]), ("shared.db other.db", ["shared": 3, "own": 1]),
+  ])
+  func `transactions prove that a copied backup is not the one that was restored`(
+    sources: String,
+    counts: [String: Int]
+  ) throws {
+    let member = try restoreEarlierBackup()
+    let control = "'\(member.program("etcdctl"))' --endpoints \(member.endpoint)"
+    for revision in [0] + (5...14) {
+      let txn = #"printf 'mod("own") = "\#(revision)"\n\nput own \#(revision)\n\n\n'"#
+      try #require(try run("\(txn) | \(control) txn").output.contains("SUCCESS"))
+    }
+    member.kill()
+    try run("cp other.db m/member/snap/db")
+    #expect(try desk.verify("m").output.contains("have different histories;"))
+    #expect(try repairedCounts(sources) == counts)
+  }
+
+  @Test func `the kept WAL does not begin with the backup that was copied over its database`()
+    throws
+  {
+    let member = try restoreEarlierBackup()
+    try put("own", count: 12, to: member)
+    member.kill()
+    try run("cp other.db m/member/snap/db")
+    #expect(try run("\"$ASSAY\" repair m").output.contains("can mix"))
+    #expect(try repairedCounts("other.db shared.db --keep wal") == ["shared": 3, "own": 12])
+  }
+
+  @Test func `a database of another cluster is an error, although its auth may explain the WAL`()
+    throws
+  {
+    let member = try restoreEarlierBackup()
+    try put("own", count: 30, to: member)
+    member.kill()
+    let other = try Peer(
+      .v3_5,
+      data: desk.path("other"),
+      name: "other",
+      options: ["--bcrypt-cost", "4"]
+    )
+    try put("foreign", count: 12, to: other)
+    try other.enableAuth()
+    try other.control("snapshot", "save", desk.path("commit.db"), user: "root:x")
+    other.kill()
+    try run("cp other/member/snap/db m/member/snap/db")
+    #expect(try desk.verify("m").status == 4)
+    #expect(try repairedCounts("shared.db --keep wal") == ["shared": 3, "own": 30])
+  }
+
+  @Test func `a founder whose WAL ends before others joined does not become a second cluster`()
+    throws
+  {
+    let founder = try Peer(.v3_5, data: desk.path("m"))
+    try put("shared", count: 3, to: founder)
+    try run("cp -a m/member/wal early")
+    let url = "http://127.0.0.1:\(Ports.takeTwo())"
+    let added = try founder.control("member", "add", "second", "--peer-urls", url)
+    let cluster = try #require(added.firstMatch(of: /ETCD_INITIAL_CLUSTER="(.*)"/)?.1)
+    let joins = ["--initial-cluster", String(cluster), "--initial-cluster-state", "existing"]
+    let urls = ["--listen-peer-urls", url, "--initial-advertise-peer-urls", url]
+    let second = try Peer(.v3_5, data: desk.path("second"), name: "second", options: joins + urls)
+    let id = String(try founder.identity()[1], radix: 16)
+    func refusal(withDatabaseOf server: Peer) throws -> String {
+      try server.control("snapshot", "save", desk.path("commit.db"))
+      try run(
+        "rm -rf cut; mkdir -p cut/member/snap; cp -a early cut/member/wal; cp commit.db cut/member/snap/db"
+      )
+      let repair = try run("\"$ASSAY\" repair cut --accept-loss --output new")
+      try #require(repair.status == 4, "\(repair)")
+      return repair.output
+    }
+    try put("own", count: 1, to: founder)
+    #expect(try refusal(withDatabaseOf: founder).contains("other members joined"))
+    // etcd refuses the change until the members have been connected for five seconds.
+    let remove = "'\(second.program("etcdctl"))' --endpoints \(second.endpoint) member remove \(id)"
+    try #require(
+      try run("for _ in $(seq 60); do \(remove) && exit; sleep 1; done; false").status == 0
+    )
+    #expect(try refusal(withDatabaseOf: second).contains("no member \(id) any more"))
+    withExtendedLifetime(founder) {}
   }
 
   @Test(arguments: [1, 4])
@@ -103,9 +213,8 @@ struct ForeignDatabaseTests {
     member.kill()
     #expect(try repairedCounts() == ["shared": 3, "own": 12])
     let consistent = try run("\"$ASSAY\" repair m --consistent --accept-loss --output past")
-    try #require([1, 4].contains(consistent.status))
-    if consistent.status == 1 {
-      #expect(try !desk.start("past").control("get", "a", "z").contains("skipped"))
-    }
+    try #require(consistent.status == 1, "\(consistent)")
+    let served = try desk.start("past").control("get", "a", "z")
+    #expect(served.contains("own12") && !served.contains("skipped"))
   }
 }

@@ -181,6 +181,21 @@ struct RepairTrial {
     guard case .sound = second else { throw Falsified("a second repair is needed: \(second)") }
   }
 
+  /// Notes what a plan says; only a copied database may be called foreign.
+  private func examine(_ plan: RepairPlan) throws {
+    choices.note(
+      "findings: \(plan.report.groups.map(\.first.problem)); unused: \(plan.unusedPaths)"
+    )
+    for loss in plan.losses {
+      choices.note("loses \(loss.clause): \(loss.keys.map { printable($0) })")
+    }
+    let isCalledForeign = plan.report.findings.contains { $0.problem == .rowsUnlogged }
+    try choices.hold(
+      files.hasCopiedDatabase || !isCalledForeign && plan.keptHistory == nil,
+      "the member's own database is taken for a foreign one"
+    )
+  }
+
   private func repair(to goal: RepairGoal, _ reason: inout RepairRefusal?) throws -> Outcome? {
     let disk = InMemoryFileSystem(files.files)
     for folder in ["m1", "m1/member", "m1/member/snap"] where try !disk.exists(folder) {
@@ -198,17 +213,7 @@ struct RepairTrial {
       choices.note("\(error)")
       return nil
     }
-    choices.note(
-      "findings: \(plan.report.groups.map(\.first.problem)); unused: \(plan.unusedPaths)"
-    )
-    for loss in plan.losses {
-      choices.note("loses \(loss.clause): \(loss.keys.map { printable($0) })")
-    }
-    let isCalledForeign = plan.report.findings.contains { $0.problem == .rowsUnlogged }
-    try choices.hold(
-      files.hasCopiedDatabase || !isCalledForeign && plan.keptHistory == nil,
-      "the member's own database is taken for a foreign one"
-    )
+    try examine(plan)
     var losses = plan.losses
     switch plan.verdict {
     case .refused(.undecided(let loss)):

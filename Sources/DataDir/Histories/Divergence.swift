@@ -87,14 +87,15 @@ extension Lineage {
   /// - Throws: `FileError` if a file cannot be read.
   package func possibleFork() throws -> Ties.Tie? {
     guard let fork = try ForeignRowSearch(own).possibleFork else { return nil }
-    // Another source may have both the database's rows and those of the WAL.
-    let isLinked = relatives.contains { relative in
+    // A source that the WAL continues ties the rows up to its own revision to this history.
+    let linked = try relatives.filter { relative in
       switch relative.kinship.witness {
       case .sameEntry, .loggedRows: relative.use == .everything
       case .expectedRows: relative.use == .origin(isProven: true)
       case _: false
       }
-    }
-    return fork.revision == 0 && isLinked ? nil : fork
+    }.map { try $0.source.revision() }.max()
+    guard fork.revision == 0, let linked else { return fork }
+    return try own.rows().rows.last?.sum.main ?? 0 > linked ? (linked, 0) : nil
   }
 }

@@ -15,6 +15,8 @@ struct ForeignRowSearch {
   private let chain: [Ties.Tie]
   /// The same without the first ones, which may be older rows whose values were written again.
   var ties: ArraySlice<Ties.Tie> { chain.dropFirst(countMin - 1) }
+  /// Whether the WAL begins with the first write of its cluster.
+  private let isFounding: Bool
   /// Whether auth or an alarm may have refused any write.
   private let mayRefuse: Bool
   /// Whether the database has an alarm that no entry has raised.
@@ -44,7 +46,13 @@ struct ForeignRowSearch {
       let mayDiffer = row.isTouched || row.overflows && !isWhole
       return mayDiffer || updated.contains(row.content.key) ? nil : (row, false)
     }
-    chain = Ties(rows, log.writes) { Int64(clamping: $0) }.all
+    let isFounding = log.runs.first?.lowerBound == 1 && log.restoreIndex == nil
+    // A row from after a truncated WAL can repeat a short value, at a revision that is out of reach.
+    chain = Ties(rows, log.writes) { Int64(clamping: $0) }.all.filter { tie in
+      !isFounding || log.runs.count > 1
+        || tie.revision - 1 <= log.writes.partitioningIndex { $0.index > tie.entry }
+    }
+    self.isFounding = isFounding
     mayRefuse = try log.mayRefuse || member.mayRefuse()
     hasOldAlarm =
       try log.alarms.isEmpty && log.runs.first?.lowerBound != 1
@@ -52,13 +60,19 @@ struct ForeignRowSearch {
     (self.member, self.log, self.isWhole) = (member, log, isWhole)
   }
 
-  /// Whether the last put is that of the last applied entry which cannot have failed, or a later one.
+  /// Whether the last rows are those of the last applied puts.
   var endsInLog: Bool {
     guard let last = puts.last(where: { $0.row.isReached || !isWhole }), last.isLogged,
       !member.hasError(.indexTerm)
     else { return false }
     let writes = log.writes.prefix { $0.index <= member.consistentIndex ?? .max }
     guard let made = writes.last(where: { $0.content == last.row.content }) else { return false }
+    // The other history may have repeated a value from before the fork.
+    let stored = Set(puts.lazy.filter(\.isLogged).map(\.row.content))
+    let firstIndexes = Dictionary(log.writes.lazy.map { ($0.content, $0.index) }) { first, _ in
+      first
+    }
+    guard stored.allSatisfy({ firstIndexes[$0] ?? 0 <= made.index }) else { return false }
     return !isWhole || leastRevisionCount(after: made.index, through: applied) == 0
   }
 
@@ -75,22 +89,26 @@ struct ForeignRowSearch {
       runCount = isLogged || runCount == 0 && !logged.contains(row.sum.main) ? 0 : runCount + 1
       return runCount >= min(countMin, puts.count)
     }
-    // A single row may stand in the place of a refused put at the end of a truncated WAL.
-    let isFirst = isWhole && strangers.count == 1 && strangers[0].revision == puts[0].row.revision
-    guard strangers.count > 1 || isRun && found.count > 1 || isFirst else { return [] }
+    // Otherwise a single row may stand in the place of a refused put at the end of a truncated WAL.
+    let isAlone =
+      isWhole && !strangers.isEmpty
+      && (isRun && !mayRefuse || strangers[0].revision == puts[0].row.revision)
+    guard strangers.count > 1 || isRun && found.count > 1 || isAlone else { return [] }
     return puts.filter { !$0.isLogged && $0.row.revision >= found[0].revision }.map(\.row)
   }
 
   /// Returns the revisions whose entries lie in one part of the WAL without a gap.
   private func loggedRevisions(replayed: (index: UInt64, revision: Int64)?) -> ClosedRange<Int64>? {
-    let isFounding = log.runs.first?.lowerBound == 1 && log.restoreIndex == nil
     let first = isFounding ? (revision: 1, entry: 1) : ties.first
-    // Then the applied entries have made the last rows, unless a forced start has dropped some.
-    if isWhole, log.droppedByForce.isEmpty, let last = rows.last?.sum.main, last < .max,
+    // The applied entries have made the last rows of a whole tree, unless a forced start has dropped
+    // some. A tree without any row of the WAL may be an old one that a lost write has left.
+    if isWhole, log.droppedByForce.isEmpty,
+      first != nil || endsInLog || member.hasError(.indexTerm),
+      let last = rows.last?.sum.main, last < .max,
       let run = log.runs.first(where: { $0.contains(applied) }),
       run.lowerBound <= first?.entry ?? .max
     {
-      // The first puts may have been refused because of an alarm that the WAL no longer shows.
+      // The margin allows for puts that a quota has refused before its alarm was logged.
       let count = leastRevisionCount(after: run.lowerBound &- 1, through: applied) - countMin / 2
       let next = max(last, member.compactRevision) &+ 1
       return min(first?.revision ?? .max, next &- Int64(max(count, 0))) ... .max
@@ -135,8 +153,8 @@ struct ForeignRowSearch {
   /// revision, the first has most likely succeeded.
   private func comparisons(in run: ClosedRange<UInt64>) -> [(key: UInt64, revision: Int64)] {
     var expected: [UInt64: Int64] = [:]
-    return log.writes.compactMap { write in
-      guard run.contains(write.index) else { return nil }
+    let first = log.writes.partitioningIndex { $0.index >= run.lowerBound }
+    return log.writes[first...].prefix { $0.index <= run.upperBound }.compactMap { write in
       let (key, next) = (write.content.key, write.expectedRevision ?? 0)
       guard let last = expected.updateValue(next, forKey: key), last > 1, last < next else {
         return nil
@@ -169,25 +187,23 @@ struct ForeignRowSearch {
     return foreign.count >= max(countMin, laterCount / countMin) ? foreign : []
   }
 
-  /// Returns the last rows of a whole tree, if they stand in the place of applied puts.
+  /// Returns the last rows if they stand in the place of applied puts, and no lost write explains that.
   func rowsInPlaceOfPuts() -> [WitnessRow] {
     let tail = puts.reversed().prefix { !$0.isLogged }.map(\.row).reversed()
     guard !tail.isEmpty else { return [] }
     if tail.count < puts.count {
+      let isTied = isFounding && log.runs.count == 1 || !ties.isEmpty
       // The put that reaches the quota is refused before the alarm is logged.
-      return undoneCount > (mayRefuse ? countMin : 1) ? Array(tail) : []
+      return isTied && undoneCount > (mayRefuse ? countMin : 1) ? Array(tail) : []
     }
     // The backup that a restore began with has no row of the WAL either.
     guard log.restoreIndex == nil, log.writes.contains(where: { $0.kind == .put }) else {
       return []
     }
     let missing = LoggedRows(rows, log, applied: applied, compacted: member.compactRevision)
-    // Later entries may have deleted the keys, and a compaction their rows.
-    let isTraced = log.term(at: applied) != nil || member.compactRevision == 0
-    let isSkipped = isWhole && isTraced && missing.missingCount >= countMin * (mayRefuse ? 2 : 1)
     let isOther =
       member.hasError(.databaseForeign) || member.hasError(.indexTerm) && missing.missingCount > 1
-    return isSkipped || isOther ? tail.suffix(max(missing.missingCount, 1)) : []
+    return isOther ? tail.suffix(max(missing.missingCount, 1)) : []
   }
 
   /// The last tie before rows that may be foreign, with 0 for none; nil if nothing suggests a fork.
@@ -211,7 +227,7 @@ struct ForeignRowSearch {
       return chain.last { $0.revision < wrong.row.sum.main } ?? (0, 0)
     }
     let tie = chain.last ?? (0, 0)
-    // Without a root, nothing else compares the last rows with the WAL.
+    // The consistent index is missing, or is one of another WAL.
     let isOutside = tie.entry > applied && written.last?.index ?? 0 > tie.entry
     return isOutside || undoneCount > 0 || member.hasError(.indexTerm) ? tie : nil
   }

@@ -100,6 +100,16 @@ package struct Lineage: Sendable {
     return copy
   }
 
+  /// Returns the same without trust in sources that only count because the first one is blank.
+  package func withoutAdopted() -> Lineage {
+    var copy = self
+    copy.cache = HistoryCache()
+    for place in relatives.indices where relatives[place].isAdopted {
+      (copy.relatives[place].use, copy.relatives[place].isAdopted) = (.unproven, false)
+    }
+    return copy
+  }
+
   private func use(of other: Witnesses, _ kinship: Kinship) throws -> Use {
     let revision = try other.revision()
     if kinship.kind == .same, try lacksKeys(other) {

@@ -133,9 +133,15 @@ extension Witnesses {
       try pairs(of: .alarm).pairs.isEmpty,
       !wal.compactions.contains(where: { $0.index <= index && $0.revision == compactRevision })
     else { return false }
-    return try fit.firstIndex <= index
-      || log().writes.contains {
-        $0.index <= index && $0.kind == .put && $0.succeeds(at: -1) == true
+    let (applied, keys) = (
+      try log().writes.prefix { $0.index <= index }, Set(try rows().rows.lazy.map(\.content.key))
+    )
+    let hasDeletion = applied.contains { $0.kind == .deletion || $0.isWide }
+    return fit.firstIndex <= index
+      || applied.contains { write in
+        // A transaction creates a key that does not exist, and only a deletion hides that.
+        let isAbsent = !hasDeletion && !keys.contains(write.content.key)
+        return write.kind == .put && write.succeeds(at: isAbsent ? 0 : -1) == true
       }
   }
 }

@@ -42,10 +42,10 @@ extension PlanSearch {
   func historyChoice(_ view: (FileChanges) throws -> HistoryChoice.View) throws -> (
     HistoryChoice, HistoryChoice.View
   )? {
-    let (asked, isProven) = (goal.keptHistory, lineage.own.damage.hasOtherHistory)
-    guard scope == .everything, report.kind == .dataDir, asked != nil || isProven else {
-      return nil
-    }
+    guard scope == .everything, report.kind == .dataDir else { return nil }
+    let asked = goal.keptHistory
+    let isProven = try lineage.own.damage.hasOtherHistory || isRefutedBySource(view)
+    guard asked != nil || isProven else { return nil }
     guard let wal = parts.wal, !wal.segments.isEmpty else {
       if asked == .wal { throw RepairRefusal.noLogToKeep }
       return nil
@@ -78,7 +78,24 @@ extension PlanSearch {
       let isOwn = database.changes.substitutes.isEmpty && !database.isNewState
       return try continuedLog(after: database, takesEntries: hasServed && isOwn)
     }
-    return (ofDatabase, try view(without(.wal)))
+    var kept = try view(without(.wal))
+    kept.lineage = kept.lineage.withoutAdopted()
+    return (ofDatabase, kept)
+  }
+
+  /// Whether the database has no row of the WAL, and contradicts a source that has some.
+  private func isRefutedBySource(_ view: (FileChanges) throws -> HistoryChoice.View) throws -> Bool
+  {
+    let rivals = lineage.relatives.indices.filter { place in
+      if case .otherRow = lineage.relatives[place].kinship.witness { true } else { false }
+    }
+    guard !rivals.isEmpty, report.verdict == .errors, try lineage.possibleFork()?.entry == 0 else {
+      return false
+    }
+    let ofLog = try view(without(.database)).lineage.relatives
+    return rivals.contains {
+      ofLog[$0].use == .everything && ofLog[$0].kinship.witness == .loggedRows
+    }
   }
 
   /// Whether the WAL is the better one to keep: clients know it, and it leads to a whole state.
@@ -94,16 +111,13 @@ extension PlanSearch {
   /// Returns the changes that hide a part.
   private func without(_ part: HistoryPart) -> FileChanges {
     let layout = parts.layout
-    let paths: [String?] =
-      switch part {
-      case .database: [layout.database?.path, layout.lockedDatabase?.path]
-      case .wal:
-        (parts.wal?.segments ?? []).map { segment in layout.wal.map { "\($0.path)/\(segment.name)" }
-        }
-          + (parts.snap?.files ?? []).filter { $0.name.contains(".snap") }.map { file in
-            layout.snap.map { "\($0.path)/\(file.name)" }
-          }
-      }
-    return FileChanges(hidden: Set(paths.compactMap { $0 }))
+    var paths = [layout.database, layout.lockedDatabase].compactMap { $0?.path }
+    if part == .wal, let wal = layout.wal, let snap = layout.snap {
+      let snapshots = (parts.snap?.files ?? []).filter { $0.name.contains(".snap") }
+      paths =
+        (parts.wal?.segments ?? []).map { "\(wal.path)/\($0.name)" }
+        + snapshots.map { "\(snap.path)/\($0.name)" }
+    }
+    return FileChanges(hidden: Set(paths))
   }
 }

@@ -67,20 +67,11 @@ extension PlanSearch {
     guard isVoteKnown || isAlone || hasQuorum(without: metadata.nodeID, of: membership) else {
       throw RepairRefusal.voteUnknown
     }
-    var state = wal?.hardState ?? HardState()
-    let terms =
-      witnesses.compactMap(\.parts.wal?.hardState?.term) + [source.lastTerm, database.term ?? 1]
-    let term = max(state.term, terms.max() ?? 1)
-    if term > state.term || !isVoteKnown {
-      // The member may have voted in this term; a vote for itself keeps it from voting again.
-      state.vote = metadata.nodeID
-    }
-    state.term = term
-    state.commit = max(start, min(state.commit, source.lastIndex))
+    let state = hardState(of: metadata.nodeID, after: database, source)
     let startTerm =
       database.term ?? (isOverwritten ? nil : wal?.term(at: start))
       ?? witnesses.lazy.compactMap { $0.parts.wal?.term(at: start) }.first
-      ?? (isAlone ? term : nil)
+      ?? (isAlone ? state.term : nil)
     guard let startTerm else {
       throw RepairRefusal.termUnknown(start)
     }
@@ -108,6 +99,23 @@ extension PlanSearch {
       move?.1, .newLog(after: start, entryCount: source.lastIndex - start, from: source.owner),
     ]
     return (log, steps.compactMap { $0 })
+  }
+
+  /// Returns term, vote and commit index for a new log.
+  private func hardState(of member: UInt64, after database: DatabaseChoice, _ source: EntrySource)
+    -> HardState
+  {
+    var state = parts.wal?.hardState ?? HardState()
+    let terms =
+      witnesses.compactMap(\.parts.wal?.hardState?.term) + [source.lastTerm, database.term ?? 1]
+    let term = max(state.term, terms.max() ?? 1)
+    if term > state.term || parts.wal?.isHardStateCertain != true {
+      // The member may have voted in this term; a vote for itself keeps it from voting again.
+      state.vote = member
+    }
+    state.term = term
+    state.commit = max(database.index, min(state.commit, source.lastIndex))
+    return state
   }
 
   /// The lone member of the WAL, if the database has the members of another cluster; otherwise nil.

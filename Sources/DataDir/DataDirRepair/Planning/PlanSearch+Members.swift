@@ -1,6 +1,8 @@
+internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
+internal import Histories
 internal import SchemaFormat
 
 // etcd changes its members only with a quorum. There is none if most members are lost, or if their
@@ -78,5 +80,30 @@ extension PlanSearch {
     }
     if let later, !leavesOthers { throw .membersChange(index: later.index) }
     return (result, .movePeers(goal.peerURLs.map(\.name)))
+  }
+}
+
+extension PlanSearch {
+  /// Returns the refusal for a member that only seems to be alone, because its log ends too early.
+  ///
+  /// Repaired as a lone member, it would serve beside the others under the same cluster id.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  func unloggedVoters() throws -> RepairRefusal? {
+    guard isAlone, !goal.goesOnAlone, peers.isEmpty, let wal = parts.wal,
+      let id = wal.metadata?.nodeID, let index = lineage.own.consistentIndex,
+      index > wal.lastValidIndex
+    else { return nil }
+    var membership = parts.membership(at: index)
+    if parts.backend == nil {
+      membership.members = try lineage.own.pairs(of: .members).pairs.values.compactMap { value in
+        do throws(RecordError) { return try MemberRecord(parsing: value.rawSpan) } catch {
+          return nil
+        }
+      }
+    }
+    let voters = membership.confState.voters
+    if membership.removed.contains(id), !voters.isEmpty { return .removed(member: id) }
+    return voters.count > 1 && voters.contains(id) ? .othersJoined : nil
   }
 }

@@ -20,6 +20,11 @@ extension PlanSearch {
     guard scope == .everything, report.kind == .dataDir, !changesMembers,
       !lineage.own.damage.isMixed
     else { return nil }
+    // At the index of an entry that a forced start has replaced, the WAL has other members.
+    let index = parts.backend?.consistentIndex ?? 0
+    if parts.wal?.entries.droppedByForce.contains(where: { $0.indexes.contains(index) }) == true {
+      return nil
+    }
     let edits = memberEdits(report) + deletions
     let rest = report.rootFindings.filter {
       ($0.severity == .error || $0.isRepairable) && !$0.has(.memberRows)

@@ -122,7 +122,7 @@ struct PlanSearch {
     if scope == .everything, !goal.goesOnAlone, let member = removedMember {
       return refused(.removed(member: member))
     }
-    if try hasUnloggedVoters() { return refused(.othersJoined) }
+    if let reason = try unloggedVoters() { return refused(reason) }
     if parts.isUnstarted, !report.isServable, witnesses.isEmpty { return refused(.unstarted) }
     if goal.moment != .end {
       let state = EarlierState(at: goal.moment, of: lineage)
@@ -203,22 +203,6 @@ struct PlanSearch {
     guard isOwnDatabaseUsable, !forecasts.isEmpty, forecasts.allSatisfy({ $0.outcome == .removed })
     else { return nil }
     return parts.wal?.metadata?.nodeID
-  }
-
-  /// Whether the member only seems to be alone, because neither its log nor a meta page leads to the
-  /// others.
-  ///
-  /// Repaired as a lone member, it would serve beside them under the same cluster id.
-  private func hasUnloggedVoters() throws -> Bool {
-    guard isAlone, !goal.goesOnAlone, parts.backend == nil, peers.isEmpty, let wal = parts.wal,
-      let id = wal.metadata?.nodeID, lineage.own.consistentIndex ?? 0 > wal.lastValidIndex
-    else { return false }
-    let voters = try lineage.own.pairs(of: .members).pairs.values.compactMap { value in
-      do throws(RecordError) { return try MemberRecord(parsing: value.rawSpan) } catch {
-        return nil
-      }
-    }.filter { (member: MemberRecord) in !member.isLearner }
-    return voters.count > 1 && voters.contains { $0.id == id }
   }
 
   /// Whether a server starts on the files, and only a digest shows that rows are wrong.
