@@ -109,7 +109,7 @@ struct AdviceTests {
     let names = try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
     let url = URL(fileURLWithPath: folder + (try #require(names.first { $0.hasSuffix(".wal") })))
     var bytes = Array(try Data(contentsOf: url))
-    let end = try #require(bytes.lastIndex { $0 != 0 })
+    let end = bytes.countBeforeZeros - 1
     bytes[end / 2] ^= 0xff
     try Data(bytes).write(to: url)
   }

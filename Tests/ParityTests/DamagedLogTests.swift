@@ -84,8 +84,8 @@ struct DamagedLogTests {
     server.kill()
     // What is preallocated stays, as far as a write may reach.
     let log = try FileHandle(forUpdating: URL(fileURLWithPath: path + "/" + segment))
-    let bytes = try log.readToEnd() ?? Data()
-    try log.truncate(atOffset: UInt64((bytes.lastIndex { $0 != 0 } ?? 0) + 16_384))
+    let bytes = Array(try log.readToEnd() ?? Data())
+    try log.truncate(atOffset: UInt64(bytes.countBeforeZeros - 1 + 16_384))
     try log.close()
     return path
   }
@@ -93,7 +93,7 @@ struct DamagedLogTests {
   private static func carryOut(_ damage: Damage, on log: String) throws {
     let url = URL(fileURLWithPath: log)
     var bytes = Array(try Data(contentsOf: url))
-    let end = (bytes.lastIndex { $0 != 0 } ?? 0) + 1
+    let end = bytes.countBeforeZeros
     let start = end * damage.place / 1000
     func zero(_ range: Range<Int>) {
       let range = range.clamped(to: 0..<bytes.count)

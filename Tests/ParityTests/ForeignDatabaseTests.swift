@@ -186,7 +186,7 @@ struct ForeignDatabaseTests {
       return repair.output
     }
     try put("own", count: 1, to: founder)
-    #expect(try refusal(withDatabaseOf: founder).contains("other members joined"))
+    #expect(try refusal(withDatabaseOf: founder).contains("let it go on alone"))
     // etcd refuses the change until the members have been connected for five seconds.
     let remove = "'\(second.program("etcdctl"))' --endpoints \(second.endpoint) member remove \(id)"
     try #require(

@@ -47,8 +47,7 @@ struct RepairedDirectoryTests {
     let names = try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
     let name = try #require(names.last { $0.hasSuffix(".wal") })
     let url = URL(fileURLWithPath: folder + name)
-    var bytes = Array(try Data(contentsOf: url))
-    while bytes.last == 0 { bytes.removeLast() }
-    try Data(bytes.dropLast(byteCount)).write(to: url)
+    let bytes = Array(try Data(contentsOf: url))
+    try Data(bytes[..<bytes.countBeforeZeros].dropLast(byteCount)).write(to: url)
   }
 }

@@ -78,7 +78,7 @@ struct DamagedMember: Sendable {
   /// Changes the records of a segment, without the preallocated zeros behind them.
   func editRecords(_ file: String, _ change: (inout [UInt8]) throws -> Void) throws {
     try edit(file) { bytes in
-      while bytes.last == 0 { bytes.removeLast() }
+      bytes = Array(bytes[..<bytes.countBeforeZeros])
       bytes += [UInt8](repeating: 0, count: (8 - bytes.count % 8) % 8)
       try change(&bytes)
     }
