@@ -181,7 +181,7 @@ struct RepairTrial {
     guard case .sound = second else { throw Falsified("a second repair is needed: \(second)") }
   }
 
-  /// Notes what a plan says; only a copied database may be called foreign.
+  /// Logs the plan, and fails if it reports the member's own database as foreign.
   private func examine(_ plan: RepairPlan) throws {
     choices.note(
       "findings: \(plan.report.groups.map(\.first.problem)); unused: \(plan.unusedPaths)"

@@ -20,7 +20,7 @@ public struct RepairOptions: Sendable {
   public enum History: Sendable {
     /// The file `db`.
     case database
-    /// The WAL with its snapshot files.
+    /// The WAL segments and the `.snap` files.
     case wal
   }
 

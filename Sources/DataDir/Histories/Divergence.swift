@@ -87,7 +87,7 @@ extension Lineage {
   /// - Throws: `FileError` if a file cannot be read.
   package func possibleFork() throws -> Ties.Tie? {
     guard let fork = try ForeignRowSearch(own).possibleFork else { return nil }
-    // A source that the WAL continues ties the rows up to its own revision to this history.
+    // If the WAL continues a backup, the rows up to that backup's revision are shared.
     let linked = try relatives.filter { relative in
       switch relative.kinship.witness {
       case .sameEntry, .loggedRows: relative.use == .everything

@@ -9,7 +9,7 @@ struct ForeignRowSearch {
   private let log: LogWitnesses
   /// The rows that count, with tombstones.
   private let rows: [WitnessRow]
-  /// Those that an entry must show if it has made them, and whether one does.
+  /// The put rows that can be compared with the WAL, and whether each has a matching entry.
   private let puts: [(row: WitnessRow, isLogged: Bool)]
   /// The rows that are tied to their entries.
   private let chain: [Ties.Tie]
@@ -24,7 +24,7 @@ struct ForeignRowSearch {
   /// Whether the tree has all its rows, and no page of another commit is known.
   private let isWhole: Bool
 
-  /// Neither damage nor refused requests explain so many signs.
+  /// Minimum number of mismatches; fewer may come from corruption or rejected requests.
   private let countMin = 4
   private var applied: UInt64 { member.consistentIndex ?? 0 }
 
@@ -32,7 +32,7 @@ struct ForeignRowSearch {
     let (log, all) = (try member.log(), try member.rows().rows)
     let contents = Set(log.writes.lazy.map(\.content))
     let updated = Set(log.writes.lazy.filter { $0.kind == .update }.map(\.content.key))
-    // A backup has free pages with later rows of its server, and this WAL has replaced those.
+    // Free pages of a restored database can hold rows that were written after its backup.
     let lastLogged = all.last { !$0.isTombstone && contents.contains($0.content) }?.sum.main ?? 0
     let isWhole = member.report?.hasWholeTree == true
     rows = all.filter { row in
@@ -147,10 +147,10 @@ struct ForeignRowSearch {
       && !hasOldAlarm
   }
 
-  /// Returns revisions that keys have had, according to the transactions in a part of the WAL.
+  /// Returns each key and `mod_revision` that a transaction in a range of entries has compared.
   ///
-  /// A client may compare with any number. But if the next write of the key expects a higher
-  /// revision, the first has most likely succeeded.
+  /// A compare can fail, so its revision may be wrong. If the next write of the key expects a higher
+  /// `mod_revision`, the earlier compare has most likely succeeded.
   private func comparisons(in run: ClosedRange<UInt64>) -> [(key: UInt64, revision: Int64)] {
     var expected: [UInt64: Int64] = [:]
     let first = log.writes.partitioningIndex { $0.index >= run.lowerBound }

@@ -77,9 +77,9 @@ package struct Lineage: Sendable {
     return copy
   }
 
-  /// Returns the same with no use for the sources that have the history of a rejected database.
+  /// Returns the lineage with the copies of a discarded database marked as unusable.
   ///
-  /// If nothing proves that database foreign, its copy still counts when there is no other source.
+  /// A copy stays usable if it is the only source and the divergence is not proven.
   ///
   /// - Throws: `FileError` if a database cannot be read.
   package func withoutCopies(of database: Witnesses) throws -> Lineage {
@@ -100,7 +100,7 @@ package struct Lineage: Sendable {
     return copy
   }
 
-  /// Returns the same without trust in sources that only count because the first one is blank.
+  /// Returns the lineage with sources marked as unproven if only an empty member made them usable.
   package func withoutAdopted() -> Lineage {
     var copy = self
     copy.cache = HistoryCache()

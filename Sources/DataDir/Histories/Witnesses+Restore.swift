@@ -102,7 +102,7 @@ extension Witnesses {
     else { return false }
     if fit.isProven { return fit.firstIndex <= index }
     if try isBackupWithoutPuts(upTo: index, fit) { return true }
-    // A restore writes its members into the database, and not every put is refused.
+    // The members are those of another cluster, and so many puts are unlikely to be all rejected.
     if report?.findings.contains(where: { $0.problem == .databaseForeign }) == true, term != nil,
       log.writes.count(where: { $0.kind == .put && $0.index <= index }) >= 8
     {
@@ -139,7 +139,7 @@ extension Witnesses {
     let hasDeletion = applied.contains { $0.kind == .deletion || $0.isWide }
     return fit.firstIndex <= index
       || applied.contains { write in
-        // A transaction creates a key that does not exist, and only a deletion hides that.
+        // A create-if-absent transaction leaves a row, unless the key is deleted later.
         let isAbsent = !hasDeletion && !keys.contains(write.content.key)
         return write.kind == .put && write.succeeds(at: isAbsent ? 0 : -1) == true
       }

@@ -5,7 +5,7 @@ package import Findings
 package import Histories
 internal import SchemaFormat
 
-/// Compares a result with the part of a directory that is set aside because of its other history.
+/// Finds the data that is lost when a repair discards the database or the WAL.
 ///
 /// Revisions and indexes mean something in one history only, so this compares what clients read:
 /// the last value of each key, the leases, the users and the roles.
@@ -21,7 +21,7 @@ package struct SetAsideAudit: Sendable {
     (self.kept, self.whole) = (kept, whole)
   }
 
-  /// Whether a loss only says that there is no WAL, which the kept part alone makes it seem.
+  /// Whether a loss is reported only because the WAL was hidden from the planner.
   func replaces(_ loss: DataLoss) -> Bool {
     guard kept == .database else { return false }
     switch loss.subject {
@@ -39,7 +39,7 @@ package struct SetAsideAudit: Sendable {
   ///   - members: The members that the kept part lists.
   /// - Returns: The losses.
   /// - Throws: `FileError` if a file cannot be read.
-  /// - Complexity: O(*n*) in the rows and writes
+  /// - Complexity: O(*n* + *r* · *d*) for *n* writes, *r* rows and *d* range deletions
   func losses(of result: RepairResult, members: [MemberRecord]) throws -> [DataLoss] {
     let served = Self.liveRows(try result.rows())
     let pending = { (index: UInt64) in index > result.consistentIndex && index <= result.lastIndex }

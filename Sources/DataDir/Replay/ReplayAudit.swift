@@ -106,7 +106,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
     let other = isSuspect ? try otherHistory(of: report, replay) : (proof: nil, findings: [])
     // Only comparisons tell a foreign database from a copied backup, or from refused puts.
     if other.proof == .comparedRevisions { return other.findings + found }
-    // Beside a copied backup, the differences from the log say nothing about the pages.
+    // A copied backup explains all differences from the WAL, so report only that.
     if let copied = try findingOfUnrestored(report, beside: found) { return [copied] }
     return (hasError ? other.findings : []) + found
   }
@@ -194,7 +194,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
 }
 
 extension ReplayReport {
-  /// Whether a second pass for foreign rows can pay; one damaged row or page does not need it.
+  /// Whether the replay suggests a divergence, which takes a second pass to check.
   fileprivate var mayShowOtherHistory: Bool {
     rows.different - rows.missing > 1 || rows.different > 0 && (drift > 0 || endsBeforeDatabase)
       || rows.proven < 4 || hasUnmadeTail || hasUntracedEnd || lostWrites.count > 1

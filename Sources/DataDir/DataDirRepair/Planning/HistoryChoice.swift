@@ -34,7 +34,7 @@ struct HistoryChoice {
 }
 
 extension PlanSearch {
-  /// Chooses one history if there are two, or if the goal does; otherwise nil.
+  /// Chooses the database or the WAL if they have diverged or `--keep` is given; otherwise nil.
   ///
   /// - Parameter view: Verifies the directory without some of its files.
   /// - Returns: The choice, and the directory with only that history.
@@ -98,7 +98,7 @@ extension PlanSearch {
     }
   }
 
-  /// Whether the WAL is the better one to keep: clients know it, and it leads to a whole state.
+  /// Whether to keep the WAL by default, which needs all entries from index 1 or a backup.
   private func prefersLog(_ ofLog: Lineage, hasServed: Bool) throws -> Bool {
     let isFounding = parts.wal?.beginsWithoutDatabase == true
     let hasBase = try ofLog.relatives.contains { try $0.mayBeginLog && $0.source.isSound() }

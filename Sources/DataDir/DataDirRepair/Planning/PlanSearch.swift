@@ -46,7 +46,7 @@ struct PlanSearch {
   /// What a plan may change.
   var scope: RepairScope { goal.scope }
 
-  /// The history that is kept, if the directory has two; the search sees only that one.
+  /// Whether the database or the WAL is kept; nil if the search uses both.
   var choice: HistoryChoice?
 
   /// The plan that loses least so far.

@@ -283,7 +283,7 @@ package struct RepairGoal: Sendable {
   package var peerURLs: [MemberRecord] = []
   /// Whether the member is to be the only one of its cluster, because the others are lost.
   package var goesOnAlone = false
-  /// The part whose history stays; nil to choose one only if they are proven to differ.
+  /// The value of `--keep`; if nil, the planner chooses only after a proven divergence.
   package var keptHistory: HistoryPart?
   /// The state to go on from.
   package var moment = LogMoment.end

@@ -31,7 +31,7 @@ package struct DataLoss: Equatable, Sendable {
     case unreadableRows([ClosedRange<Int64>])
     /// Rows that the database at a path has.
     case rows(of: String)
-    /// The keys as the database or the WAL at a path has them, whose history is not kept.
+    /// Keys that differ in the discarded database or WAL at this path.
     case otherHistory(String)
     /// Rows of the result with a doubt.
     case keptRows(Doubt)

@@ -33,7 +33,7 @@ package struct RecoveryStep: Equatable, Sendable {
     case orConsistent
     /// The database and the WAL have different histories.
     case chooseHistory
-    /// Nothing shows whether they have.
+    /// They may have different histories, but nothing proves it.
     case mayChooseHistory
     /// The repaired member does not serve without the others.
     case needsQuorum

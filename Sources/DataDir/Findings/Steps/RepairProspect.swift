@@ -35,6 +35,6 @@ extension RepairProspect: JSONRecord {
 package enum HistoryPart: String, CaseIterable, Sendable {
   /// The file `db`.
   case database
-  /// The WAL with its snapshot files.
+  /// The WAL segments and the `.snap` files.
   case wal
 }
