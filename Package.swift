@@ -19,17 +19,6 @@ let strict: [SwiftSetting] = [
   .enableUpcomingFeature("MemberImportVisibility"),
 ]
 
-/// With `ASSAY_OPTIMIZE`, a debug build optimizes all but the test suites, and keeps its assertions.
-///
-/// That pays for long runs of tests and laws, which then need no second build.
-let optimization = [
-  "-O", "-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2",
-  "-assert-config", "Debug", "-Xfrontend", "-gnone",
-]
-let settings =
-  Context.environment["ASSAY_OPTIMIZE"] == nil
-  ? strict : strict + [.unsafeFlags(optimization, .when(configuration: .debug))]
-
 /// For modules that lend views of their bytes.
 let lifetimes = SwiftSetting.enableExperimentalFeature("Lifetimes")
 
@@ -42,7 +31,7 @@ func module(_ path: String, _ imports: [Target.Dependency], _ more: SwiftSetting
     name: name,
     dependencies: imports,
     path: "Sources/" + path,
-    swiftSettings: settings + more
+    swiftSettings: strict + more
   )
 }
 
@@ -58,7 +47,7 @@ func tool(
     dependencies: imports,
     path: "Tools/" + name,
     exclude: exclude,
-    swiftSettings: settings,
+    swiftSettings: strict,
     linkerSettings: linking
   )
 }
@@ -70,7 +59,7 @@ let staticRuntime = LinkerSetting.unsafeFlags(["-static-stdlib"], .when(configur
 
 /// What several suites share, in a folder of `Tests`.
 func support(_ name: String, _ imports: [Target.Dependency]) -> Target {
-  .target(name: name, dependencies: imports, path: "Tests/" + name, swiftSettings: settings)
+  .target(name: name, dependencies: imports, path: "Tests/" + name, swiftSettings: strict)
 }
 
 /// A suite in `Tests/<name>Tests`.
@@ -469,4 +458,25 @@ if named != nil {
     }
   }
   package.targets.removeAll { !$0.isTest && !used.contains($0.name) }
+}
+
+// With `ASSAY_OPTIMIZE`, a debug build is made for one long run of tests and laws. It compiles each
+// module in one piece, without debug information, and optimizes it, but keeps the assertions.
+if Context.environment["ASSAY_OPTIMIZE"] != nil {
+  // These take longer to optimize than all tests spend in them.
+  let unoptimized: Set = [
+    "AssayKit", "Chaos", "ClientAPIV2", "ClientV3", "Conformance", "DataDirAdvice",
+    "DataDirComparison", "DataDriven", "Deployments", "Discovery", "Explaining", "Findings",
+    "LawCatalog", "LoadGeneration", "Monitoring", "Proxying", "RaftInteraction", "ReportDrawing",
+    "ServerProgram", "TestedPrograms", "ToolDriver",
+  ]
+  let whole = [
+    "-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2", "-Xfrontend",
+    "-gnone",
+  ]
+  for target in package.targets where target.swiftSettings != nil {
+    let isOptimized = target.type == .regular && !unoptimized.contains(target.name)
+    let flags = whole + (isOptimized ? ["-O", "-assert-config", "Debug"] : [])
+    target.swiftSettings?.append(.unsafeFlags(flags, .when(configuration: .debug)))
+  }
 }
