@@ -45,6 +45,10 @@ struct `repair under damage` {
     try RepairLaws.hiddenPast().sample()
   }
 
+  @Test func `a repair after a start on the damage names every key that it loses`() throws {
+    try RepairLaws.restarted().sample()
+  }
+
   @Test func `a repaired member forgets no entry that a quorum relies on`() throws {
     try RepairLaws.laggingPeer().sample()
   }

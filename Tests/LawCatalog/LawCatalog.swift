@@ -67,6 +67,7 @@ package enum LawCatalog {
       "keep": RepairLaws.keptHistory(traffic),
       "audit": RepairLaws.audit(traffic),
       "past": RepairLaws.hiddenPast(traffic),
+      "restarted": RepairLaws.restarted(traffic),
     ]
   }
 

@@ -29,6 +29,8 @@ struct DamagedFiles {
   private(set) var damages: [FileDamage] = []
   /// Whether a backup was copied over its database.
   private(set) var hasCopiedDatabase = false
+  /// Whether a server has run on the damaged files.
+  private(set) var hasRun = false
   private let sound: [String: [UInt8]]
   private let earlierFiles: [[String: [UInt8]]]
   private let choices: Choices
@@ -95,6 +97,12 @@ struct DamagedFiles {
     damages.append(.rollBackDatabase)
     (files["m1/member/snap/db"], hasCopiedDatabase) = (files[backup], true)
     choices.note("\(backup) is copied over the database")
+  }
+
+  /// Takes the files that a server has left of the damaged `m1`.
+  mutating func replaceMember(by left: [String: [UInt8]]) {
+    files = files.filter { !$0.key.hasPrefix("m1/") }.merging(left) { $1 }
+    hasRun = true
   }
 
   /// Takes all files of `m1` back to one earlier moment, as the snapshot of a disk does.

@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import Environment
 
 extension InMemoryFileSystem {
@@ -16,6 +17,18 @@ extension InMemoryFileSystem {
       var end = 0
       while let data = try file.nextData(from: end) { end = data.upperBound }
       found[path] = try file.bytes(at: 0, byteCount: min(file.byteCount, end + 8192))
+    }
+    return found
+  }
+
+  /// Returns the files of a member as a kill would leave them, under the name of a folder.
+  func leftByKill(as folder: String) throws -> [String: [UInt8]] {
+    var found: [String: [UInt8]] = [:]
+    for (path, bytes) in try afterKill().storedFiles(in: "member") where !path.hasSuffix(".tmp") {
+      // Most of the zeros that a server has allocated ahead only take time.
+      var end = bytes.count
+      while end > 8192, bytes.rawSpan.isZero(end - 8192..<end) { end -= 4096 }
+      found[folder + "/" + path] = Array(bytes[..<end])
     }
     return found
   }

@@ -53,7 +53,7 @@ package struct LedgerServer: Sendable {
   /// Returns the files of a folder, with zeros after the database.
   ///
   /// Unlike etcd, our member refuses a file whose unused end is cut off. Zeros are no less wrong.
-  private static func padded(_ files: [String: [UInt8]], _ folder: String) -> [String: [UInt8]] {
+  static func padded(_ files: [String: [UInt8]], _ folder: String) -> [String: [UInt8]] {
     var found: [String: [UInt8]] = [:]
     for (path, bytes) in files where path.hasPrefix(folder) {
       let count = path.hasSuffix("/db") && !bytes.isEmpty ? (1 << 16) - bytes.count % 4096 : 0
@@ -64,6 +64,14 @@ package struct LedgerServer: Sendable {
 }
 
 extension Ledger.State {
+  /// Takes the keys of an answer.
+  init(_ pairs: [KeyValue]) {
+    self.init()
+    for pair in pairs {
+      self[Key(.key, pair.key)] = Value(pair.value, lease: pair.lease, revision: pair.modRevision)
+    }
+  }
+
   /// Asks a member for all that a ledger has.
   init(asking send: (ClientRequest, Credentials) throws -> ClientAnswer.Body) throws {
     self.init()
@@ -81,9 +89,7 @@ extension Ledger.State {
     if case .failure = Result(catching: { try send(.request(.range(all)), .none) }) {
       self[.authEnabled] = Value()
     }
-    for pair in range.kvs {
-      self[Key(.key, pair.key)] = Value(pair.value, lease: pair.lease, revision: pair.modRevision)
-    }
+    merge(Self(range.kvs)) { $1 }
     for lease in leases { self[Key(.lease, "\(lease.rawValue)".utf8)] = Value() }
     for alarm in alarms.alarms { self[Key(.alarm, "\(alarm.memberID)".utf8)] = Value() }
     for learner in members where learner.isLearner {

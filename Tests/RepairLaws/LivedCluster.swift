@@ -129,11 +129,13 @@ struct LivedCluster {
       if phase == 0 && past == .branched || phase == 1 && past == .branchedLate { try branch() }
       if phase == 0, isForced { try force() }
       guard phase < 2 else { break }
-      earlierFiles.append(try directory(0, as: "m1"))
+      earlierFiles.append(try group.disks[0].leftByKill(as: "m1"))
       if choices.chance(1, in: 3) { try keepBackup("backup\(phase).db", .own, ledger.count) }
       if choices.chance(1, in: 4) { try keepDirectory(0, "copy\(phase)", .own, ledger.count) }
     }
-    for place in 0..<memberCount { files.merge(try directory(place, as: "m\(place + 1)")) { $1 } }
+    for place in 0..<memberCount {
+      files.merge(try group.disks[place].leftByKill(as: "m\(place + 1)")) { $1 }
+    }
     if endsWithBackup { try keepBackup("last.db", .own, ledger.count) }
     let served = try Ledger.State { try group.ask(past == .firstIsDeposed ? 1 : 0, $0, $1) }
     try choices.hold(served == ledger.state, "the ledger is not what the sound member serves")
@@ -258,7 +260,10 @@ struct LivedCluster {
     _ kinship: Source.Kinship,
     _ count: Int
   ) throws {
-    keep(try directory(place, as: path), Source(path: path, kinship: kinship, count: count))
+    keep(
+      try group.disks[place].leftByKill(as: path),
+      Source(path: path, kinship: kinship, count: count)
+    )
   }
 
   private mutating func keep(_ found: [String: [UInt8]], _ source: Source) {
@@ -266,18 +271,5 @@ struct LivedCluster {
     files.merge(found) { $1 }
     sources.append(source)
     ledgers[source.path] = ledger
-  }
-
-  /// Returns the files of a member as a kill would leave them.
-  private func directory(_ place: Int, as folder: String) throws -> [String: [UInt8]] {
-    var found: [String: [UInt8]] = [:]
-    for (path, bytes) in try group.disks[place].afterKill().storedFiles(in: "member")
-    where !path.hasSuffix(".tmp") {
-      // Most of the zeros that a server has allocated ahead only take time.
-      var end = bytes.count
-      while end > 8192, bytes.rawSpan.isZero(end - 8192..<end) { end -= 4096 }
-      found[folder + "/" + path] = Array(bytes[..<end])
-    }
-    return found
   }
 }

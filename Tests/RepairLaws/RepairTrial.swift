@@ -144,7 +144,7 @@ struct RepairTrial {
   }
 
   /// Whether an alarm or auth was ever on.
-  private var couldRefuse: Bool {
+  var couldRefuse: Bool {
     ledger.writes.contains { $0.items.contains { $0.bucket == .alarm || $0 == .authEnabled } }
   }
 
@@ -191,7 +191,7 @@ struct RepairTrial {
     }
     let isCalledForeign = plan.report.findings.contains { $0.problem == .rowsUnlogged }
     try choices.hold(
-      files.hasCopiedDatabase || !isCalledForeign && plan.keptHistory == nil,
+      files.hasCopiedDatabase || files.hasRun || !isCalledForeign && plan.keptHistory == nil,
       "the member's own database is taken for a foreign one"
     )
   }

@@ -51,6 +51,7 @@ extension Command {
 
       --keep is for a database that has another history than the WAL, as after a copy of `db`.
       The result has the keys of only that part, and the loss lists those of the other one.
+      With --keep wal, name only backups that the WAL continues: the result begins with one.
 
       --alone is for the survivor of a lost quorum: it becomes the only member of its cluster,
       and starts with its usual flags. Then add new members one by one.

@@ -56,10 +56,9 @@ extension Assay {
         mayLackLog: member.isLogOfDeployment,
         goal: goal
       )
-      let changesMember =
-        goal.goesOnAlone || goal.isConsistent || goal.moment != .end || !goal.peerURLs.isEmpty
-        || goal.keptHistory != nil
-      if changesMember, repair.plan.report.kind != .dataDir { throw AssayError.needsDirectory }
+      if !goal.options.isEmpty, repair.plan.report.kind != .dataDir {
+        throw AssayError.needsDirectory
+      }
       repair.remarks = member.remarks
       return repair
     }
@@ -109,7 +108,6 @@ extension Assay {
       return PlannedRepair(
         plan: plan,
         staleKeys: try plan.staleKeys(),
-        goesOnAlone: goal.goesOnAlone,
         fileSystem: fileSystem,
         progress: progress
       )

@@ -34,7 +34,8 @@ extension PlannedRepair {
 
   /// What a member of several needs besides sound files; empty for any other result.
   package var quorumLines: [String] {
-    guard !goesOnAlone, plan.keptHistory?.part != .database, let site = MemberSite(plan.report),
+    guard !plan.goal.goesOnAlone, plan.keptHistory?.part != .database,
+      let site = MemberSite(plan.report),
       site.needsOthers,
       let alone = site.goOnAlone
     else { return [] }
@@ -150,7 +151,7 @@ extension DataLoss {
 
   private func name(of key: [UInt8]) -> String {
     guard subject == .bucket(.lease), key.count == 8 else { return printable(key) }
-    return hexadecimal(key.rawSpan.bigEndian(at: 0), digits: 16)
+    return hexadecimal(key.rawSpan.bigEndian(at: 0))
   }
 
   fileprivate func writeFields(to writer: inout JSONWriter) {

@@ -27,8 +27,6 @@ public struct PlannedRepair: Sendable {
   public internal(set) var remarks: [String] = []
   /// The keys that may be out of date, because a later revision is lost; in order.
   public let staleKeys: [[UInt8]]
-  /// Whether the result is the only member of its cluster, because that was asked for.
-  let goesOnAlone: Bool
   let fileSystem: UnpackingFileSystem
   let progress: any ProgressSink
 

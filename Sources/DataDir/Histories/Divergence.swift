@@ -1,7 +1,7 @@
 internal import DataDirCheck
 internal import DataDirReading
 package import Findings
-internal import SchemaFormat
+package import SchemaFormat
 
 /// The proof that a database has another history than the WAL beside it.
 ///
@@ -10,8 +10,8 @@ internal import SchemaFormat
 ///     WAL        a  b  c  d  e
 ///     database   a  b  x  y  z      x, y and z are foreign rows
 ///
-/// A row that no entry writes proves nothing by itself: it may be older or newer than the WAL, or
-/// have a flipped bit.
+/// A row that no entry writes may be older or newer than the WAL, or have a flipped bit. So it takes
+/// several, or one that lies among the rows of the WAL and is like none of their entries.
 package struct Divergence: Sendable {
   /// Why the rows cannot be of the WAL's history.
   package enum Proof: Sendable {
@@ -21,6 +21,19 @@ package struct Divergence: Sendable {
     case comparedRevisions
     /// The database counts puts as applied, and has these rows in their place.
     case skippedPuts
+    /// The WAL has entries of a later term in the place of those that have made these rows.
+    case laterTerm
+  }
+
+  /// What a replay of the WAL has found.
+  package struct Replay: Sendable {
+    /// An entry, and the revision that it has reached with it from entry 1; nil if it began later.
+    package var end: (index: UInt64, revision: Int64)?
+    /// Rows of the database whose keys no entry can have put at their revisions.
+    package var unmade: Set<Revision> = []
+
+    /// Describes no replay.
+    package init() {}
   }
 
   /// The foreign rows, in order; at least one.
@@ -32,17 +45,19 @@ package struct Divergence: Sendable {
   ///
   /// - Parameters:
   ///   - member: The directory.
-  ///   - replayed: An entry, and the revision that a replay from entry 1 has reached with it.
+  ///   - replay: What its replay has found.
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n* log *n*) in the rows and writes
-  package init?(of member: Witnesses, replayed: (index: UInt64, revision: Int64)?) throws {
+  package init?(of member: Witnesses, _ replay: Replay) throws {
     let search = try ForeignRowSearch(member)
     if case let found = search.rowsAtComparedRevisions(), !found.isEmpty {
       (rows, proof) = (found, .comparedRevisions)
-    } else if case let found = search.rowsAtLoggedRevisions(replayed: replayed), !found.isEmpty {
+    } else if case let found = search.rowsAtLoggedRevisions(replay), !found.isEmpty {
       (rows, proof) = (found, .loggedRevisions)
     } else if case let found = search.rowsInPlaceOfPuts(), !found.isEmpty {
       (rows, proof) = (found, .skippedPuts)
+    } else if case let found = search.rowsOfOverwrittenEntries(), !found.isEmpty {
+      (rows, proof) = (found, .laterTerm)
     } else {
       return nil
     }
@@ -55,6 +70,7 @@ package struct Divergence: Sendable {
       case .loggedRevisions: "none, because the WAL has the entries of these revisions"
       case .comparedRevisions: "the keys that transactions in the WAL have found at these revisions"
       case .skippedPuts: "the rows of the WAL's last puts"
+      case .laterTerm: "the rows of the entries that the WAL has in their place, from a later term"
       }
     return Finding(
       .rowsUnlogged,
@@ -70,6 +86,11 @@ extension Witnesses {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func hasServedForeignRows() throws -> Bool { try ForeignRowSearch(self).endsInLog }
+
+  /// Returns the revision at which the database has left the WAL; nil if no row of it comes before.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func forkRevision() throws -> Int64? { try ForeignRowSearch(self).revisionAfterShared }
 
   /// Returns a revision up to which a database and its WAL have one history; 0 if none is known.
   ///

@@ -15,8 +15,6 @@ struct ForeignRowSearch {
   private let chain: [Ties.Tie]
   /// The same without the first ones, which may be older rows whose values were written again.
   var ties: ArraySlice<Ties.Tie> { chain.dropFirst(countMin - 1) }
-  /// Whether the WAL begins with the first write of its cluster.
-  private let isFounding: Bool
   /// Whether auth or an alarm may have refused any write.
   private let mayRefuse: Bool
   /// Whether the database has an alarm that no entry has raised.
@@ -34,7 +32,7 @@ struct ForeignRowSearch {
     let updated = Set(log.writes.lazy.filter { $0.kind == .update }.map(\.content.key))
     // Free pages of a restored database can hold rows that were written after its backup.
     let lastLogged = all.last { !$0.isTombstone && contents.contains($0.content) }?.sum.main ?? 0
-    let isWhole = member.report?.hasWholeTree == true
+    let isWhole = member.damage.hasWholeTree
     rows = all.filter { row in
       row.isReached
         || row.isIntact && (contents.contains(row.content) || !isWhole && row.sum.main > lastLogged)
@@ -46,13 +44,11 @@ struct ForeignRowSearch {
       let mayDiffer = row.isTouched || row.overflows && !isWhole
       return mayDiffer || updated.contains(row.content.key) ? nil : (row, false)
     }
-    let isFounding = log.runs.first?.lowerBound == 1 && log.restoreIndex == nil
     // A row from after a truncated WAL can repeat a short value, at a revision that is out of reach.
     chain = Ties(rows, log.writes) { Int64(clamping: $0) }.all.filter { tie in
-      !isFounding || log.runs.count > 1
+      !log.isFounding || log.runs.count > 1
         || tie.revision - 1 <= log.writes.partitioningIndex { $0.index > tie.entry }
     }
-    self.isFounding = isFounding
     mayRefuse = try log.mayRefuse || member.mayRefuse()
     hasOldAlarm =
       try log.alarms.isEmpty && log.runs.first?.lowerBound != 1
@@ -77,8 +73,8 @@ struct ForeignRowSearch {
   }
 
   /// Returns the rows that no entry writes, among revisions of which the WAL has every entry.
-  func rowsAtLoggedRevisions(replayed: (index: UInt64, revision: Int64)?) -> [WitnessRow] {
-    guard let logged = loggedRevisions(replayed: replayed) else { return [] }
+  func rowsAtLoggedRevisions(_ replay: Divergence.Replay) -> [WitnessRow] {
+    guard let logged = loggedRevisions(replayed: replay.end) else { return [] }
     let later = puts.drop { $0.row.sum.main < logged.lowerBound }
     let found = later.filter { !$0.isLogged && logged.contains($0.row.sum.main) }.map(\.row)
     // Damage leaves the key or the value of a row, and does not hit several neighbors.
@@ -93,13 +89,35 @@ struct ForeignRowSearch {
     let isAlone =
       isWhole && !strangers.isEmpty
       && (isRun && !mayRefuse || strangers[0].revision == puts[0].row.revision)
-    guard strangers.count > 1 || isRun && found.count > 1 || isAlone else { return [] }
+    let isProven = isAlone || found.prefix(countMin).contains { isUnlikeItsEntries($0, replay) }
+    guard strangers.count > 1 || isRun && found.count > 1 || isProven else { return [] }
     return puts.filter { !$0.isLogged && $0.row.revision >= found[0].revision }.map(\.row)
+  }
+
+  /// Whether a row of a whole tree has neither key nor value of any entry that can have made it.
+  private func isUnlikeItsEntries(_ row: WitnessRow, _ replay: Divergence.Replay) -> Bool {
+    guard isWhole, row.isReached, log.droppedByForce.isEmpty,
+      log.runs.last?.contains(applied) == true,
+      !log.writes.contains(where: { $0.content.value == row.content.value })
+    else { return false }
+    if replay.unmade.contains(row.revision) { return true }
+    let first = ties.last { $0.revision < row.sum.main }?.entry ?? (log.isFounding ? 1 : 0)
+    let last = chain.dropLast(countMin - 1).first { $0.revision > row.sum.main }?.entry ?? .max
+    return first > 0 && log.runs.last?.contains(UInt64(first)) == true
+      && !log.writes.contains {
+        $0.content.key == row.content.key && $0.index >= first && $0.index <= last
+      }
+  }
+
+  /// The revision of the first row that no entry writes, after rows of the WAL; nil for none.
+  var revisionAfterShared: Int64? {
+    guard let shared = log.isFounding ? chain.first : ties.first else { return nil }
+    return puts.first { !$0.isLogged && $0.row.sum.main > shared.revision }?.row.sum.main
   }
 
   /// Returns the revisions whose entries lie in one part of the WAL without a gap.
   private func loggedRevisions(replayed: (index: UInt64, revision: Int64)?) -> ClosedRange<Int64>? {
-    let first = isFounding ? (revision: 1, entry: 1) : ties.first
+    let first = log.isFounding ? (revision: 1, entry: 1) : ties.first
     // The applied entries have made the last rows of a whole tree, unless a forced start has dropped
     // some. A tree without any row of the WAL may be an old one that a lost write has left.
     if isWhole, log.droppedByForce.isEmpty,
@@ -119,7 +137,7 @@ struct ForeignRowSearch {
     var known = [ties.last { run.contains(UInt64($0.entry)) } ?? first].map {
       (index: UInt64($0.entry), revision: $0.revision)
     }
-    if isFounding, let (index, revision) = replayed {
+    if log.isFounding, let (index, revision) = replayed {
       let uncommitted = log.writes.count { $0.index <= index && !log.committed.contains($0.index) }
       known.append((index, revision - Int64(uncommitted)))
     }
@@ -192,7 +210,7 @@ struct ForeignRowSearch {
     let tail = puts.reversed().prefix { !$0.isLogged }.map(\.row).reversed()
     guard !tail.isEmpty else { return [] }
     if tail.count < puts.count {
-      let isTied = isFounding && log.runs.count == 1 || !ties.isEmpty
+      let isTied = log.isFounding && log.runs.count == 1 || !ties.isEmpty
       // The put that reaches the quota is refused before the alarm is logged.
       return isTied && undoneCount > (mayRefuse ? countMin : 1) ? Array(tail) : []
     }
@@ -204,6 +222,15 @@ struct ForeignRowSearch {
     let isOther =
       member.hasError(.databaseForeign) || member.hasError(.indexTerm) && missing.missingCount > 1
     return isOther ? tail.suffix(max(missing.missingCount, 1)) : []
+  }
+
+  /// Returns the last rows if their entries are lost, and etcd has logged other writes in their place.
+  func rowsOfOverwrittenEntries() -> [WitnessRow] {
+    let tail = puts.reversed().prefix { !$0.isLogged }.map(\.row).reversed()
+    guard let first = member.damage.firstSkippedIndex, log.isFounding || !ties.isEmpty,
+      tail.count < puts.count, log.writes.contains(where: { $0.index >= first })
+    else { return [] }
+    return tail.filter { !$0.isTouched && $0.isReached }
   }
 
   /// The last tie before rows that may be foreign, with 0 for none; nil if nothing suggests a fork.
@@ -255,18 +282,5 @@ struct ForeignRowSearch {
 extension Witnesses {
   fileprivate func hasError(_ problem: Problem) -> Bool {
     report?.findings.contains { $0.problem == problem && $0.severity == .error } == true
-  }
-}
-
-extension TargetReport {
-  /// Whether the database has no error in itself, and no sign of a write that the disk has lost.
-  fileprivate var hasWholeTree: Bool {
-    let ofLog: [Problem] = [.revisionAboveLog, .revisionBelowLog, .lastWritesMissing, .tornCopy]
-    return parts?.backend?.isWhole == true && parts?.backend?.consistentIndex != nil
-      && !findings.contains { finding in
-        finding.isOne(of: [.metaStale, .keyBounds, .compactionRest])
-          || finding.severity == .error && [.bolt, .mvcc].contains(finding.problem.layer)
-            && !finding.isOne(of: ofLog) && !finding.has(.deletable)
-      }
   }
 }

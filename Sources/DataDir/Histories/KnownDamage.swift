@@ -30,6 +30,12 @@ package struct KnownDamage: Sendable {
   package private(set) var hasOtherHistory = false
   /// The entry at which a restore began the log, if the database is from before it; otherwise nil.
   package private(set) var skippedRestore: UInt64?
+  /// Whether it has no error in itself, and no sign of a write that the disk has lost.
+  package private(set) var hasWholeTree = false
+  /// The first entry of a later term than its own, if it counts that entry as applied; otherwise nil.
+  ///
+  /// Terms never fall, so etcd was started on a truncated WAL, and has skipped the new entries.
+  package private(set) var firstSkippedIndex: UInt64?
   /// Whether a tool has put pairs among the rows, which hide none of them.
   private(set) var hasStrays = false
   /// Rows that are wrong in themselves.
@@ -106,6 +112,8 @@ package struct KnownDamage: Sendable {
       noteLostWrites(in: report, hasErrors: !errors.isEmpty)
     }
     hasOtherHistory = errors.contains { $0.problem == .rowsUnlogged }
+    hasWholeTree = report.hasWholeTree
+    firstSkippedIndex = hasWholeTree ? report.firstSkippedIndex : nil
     if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
     if errors.contains(where: { $0.problem == .compactionBeyondRows }) {
       compactRevisionMax = min(compacted, backend?.finishedCompactRevision ?? 0)
@@ -161,5 +169,25 @@ package struct KnownDamage: Sendable {
   /// Notes that the tree has a well-formed leaf of an earlier commit.
   mutating func noteOldLeaf() {
     (isDamaged, isMixed, hidesEnds, hasOldLeaf) = (true, true, true, true)
+  }
+}
+
+extension TargetReport {
+  fileprivate var firstSkippedIndex: UInt64? {
+    guard let runs = parts?.wal?.termRuns, let term = parts?.backend?.term,
+      runs.contains(where: { $0.term == term }),
+      let first = runs.first(where: { $0.term > term })?.firstIndex
+    else { return nil }
+    return first <= parts?.backend?.consistentIndex ?? 0 ? first : nil
+  }
+
+  fileprivate var hasWholeTree: Bool {
+    let ofLog: [Problem] = [.revisionAboveLog, .revisionBelowLog, .lastWritesMissing, .tornCopy]
+    return parts?.backend?.isWhole == true && parts?.backend?.consistentIndex != nil
+      && !findings.contains { finding in
+        finding.isOne(of: [.metaStale, .keyBounds, .compactionRest])
+          || finding.severity == .error && [.bolt, .mvcc].contains(finding.problem.layer)
+            && !finding.isOne(of: ofLog) && !finding.has(.deletable)
+      }
   }
 }

@@ -36,6 +36,8 @@ package struct Lineage: Sendable {
     package fileprivate(set) var isAdopted = false
     /// An earlier source that continues the first one differently; ``kinship`` is then with that.
     package fileprivate(set) var rivalPath: String?
+    /// Whether it is used although it is a copy of the database that a repair sets aside.
+    fileprivate var isCopyOfRejected = false
   }
 
   /// The source that is named first.
@@ -90,8 +92,11 @@ package struct Lineage: Sendable {
         && source.rows().copies(at: last.revision).contains { $0.sum.isEqual(to: last.sum) }
     }
     let hasOther = relatives.indices.contains { !copies.contains($0) && relatives[$0].mayBeginLog }
-    guard database.damage.hasOtherHistory || hasOther else { return self }
     var copy = self
+    guard database.damage.hasOtherHistory || hasOther else {
+      for place in copies { copy.relatives[place].isCopyOfRejected = true }
+      return copy
+    }
     copy.cache = HistoryCache()
     for place in copies {
       copy.relatives[place].use = .nothing
@@ -352,6 +357,9 @@ extension Lineage.Relative {
     case .rows(let last):
       return "only its rows up to revision \(last) are proven to be of this history"
     case .someRows: return "it has only some of the keys"
+    case .origin where isCopyOfRejected:
+      return "it is a copy of the rejected database; unless the member was restored from it, the "
+        + "result mixes two histories, so leave it out"
     case .origin: return "the member may have been restored from it, but nothing proves that"
     case .unproven: return "nothing proves that it is of this history: \(why)"
     case .nothing: return "it is of another history: \(why)"

@@ -106,6 +106,9 @@ package struct LogWitnesses: Sendable {
   /// A restore writes term 1, in which no member ever campaigns (formats.md §4.4).
   package internal(set) var restoreIndex: UInt64?
 
+  /// Whether it begins with the first write of its cluster.
+  package var isFounding: Bool { runs.first?.lowerBound == 1 && restoreIndex == nil }
+
   /// Creates a log without entries.
   init() {}
 

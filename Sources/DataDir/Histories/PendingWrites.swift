@@ -17,6 +17,8 @@ package struct PendingWrites {
   private var changes: [UInt64: Int64] = [:]
   private var updates: [UInt64: Int64] = [:]
   private var deletions: [UInt64: Int64] = [:]
+  /// Hashes of the values of all puts.
+  private var values: Set<UInt64> = []
   /// The last one that deletes a range or the keys of a lease.
   private var lastWideDeletion: Int64 = 0
 
@@ -35,6 +37,7 @@ package struct PendingWrites {
       case .put:
         puts[write.content] = (count, puts[write.content]?.number ?? count == count)
         changes[key] = count
+        values.insert(write.content.value)
       case .update: (updates[key], changes[key]) = (count, count)
       case .deletion: deletions[key] = count
       case .range, .revocation: lastWideDeletion = count
@@ -56,8 +59,12 @@ package struct PendingWrites {
   /// - Returns: false if the log ends before its entry, or is not the log that has made it.
   package func canMake(_ row: WitnessRow, isExact: Bool) -> Bool {
     guard row.sum.main <= lastRevision else { return false }
-    guard !row.isRefuted else { return true }
     let key = row.content.key
+    // Damage leaves the key or the value of a put.
+    if row.isRefuted {
+      return row.isTombstone || row.isTouched || changes[key] != nil
+        || values.contains(row.content.value)
+    }
     let number =
       row.isTombstone
       ? max(deletions[key] ?? 0, lastWideDeletion)
@@ -72,7 +79,7 @@ extension Witnesses {
   /// - Throws: `FileError` if a file cannot be read.
   package func keys(inWideDeletionsAt indexes: Set<UInt64>) throws -> Set<UInt64> {
     let log = try log()
-    let ranges = log.ranges.filter { indexes.contains($0.index) }.map(\.keys)
+    let ranges = KeyRanges(log.ranges.filter { indexes.contains($0.index) }.map(\.keys))
     let revocations = log.writes.filter { $0.kind == .revocation && indexes.contains($0.index) }
     let leases = Set(revocations.map(\.lease)).subtracting([0])
     guard !ranges.isEmpty || !leases.isEmpty else { return [] }
@@ -80,9 +87,7 @@ extension Witnesses {
     try forEachRow { row, view, value in
       guard row.isReached else { return }
       deleted.remove(row.content.key)
-      let key = value.array(view.key)
-      if !row.isTombstone,
-        leases.contains(row.lease) || ranges.contains(where: { $0.contains(key.rawSpan) })
+      if !row.isTombstone, leases.contains(row.lease) || ranges.contains(value.extracting(view.key))
       {
         deleted.insert(row.content.key)
       }

@@ -43,6 +43,16 @@ extension LossAudit {
     return losses + HashedLoss.ofAllBuckets
   }
 
+  /// Returns the audit of a replaced database whose last entries a later term has overwritten.
+  ///
+  /// etcd has then run on a truncated WAL, although no row may prove that; otherwise nil.
+  func auditOfEarlierTerm(beside result: RepairResult) -> SetAsideAudit? {
+    guard result.isAlone, result.claim == .latest, lineage.own.damage.firstSkippedIndex != nil,
+      own.findings.contains(where: { $0.severity == .error && $0.has(.foundByReplay) })
+    else { return nil }
+    return SetAsideAudit(keeping: .wal, of: lineage)
+  }
+
   /// Whether the database of a restored member counts puts as applied, and contradicts its WAL.
   private func mayBeUnrestored(at index: UInt64) throws -> Bool {
     // A restore of 3.4 leaves the old members in the database.

@@ -50,7 +50,7 @@ extension ResultComparison {
   /// Returns the rows that no entry writes, if the WAL has all entries from the first.
   private func rowsThatMayBeForeign() throws -> [WitnessRow] {
     let log = try lineage.own.log()
-    guard log.runs.first?.lowerBound == 1, log.restoreIndex == nil else { return [] }
+    guard log.isFounding else { return [] }
     let written = Set(log.writes.lazy.map(\.content))
     return rows.filter { !written.contains($0.content) }
   }
@@ -76,6 +76,25 @@ extension ResultComparison {
     let writes = try lineage.own.log().writes.lazy.filter { $0.index <= result.consistentIndex }
     let last = Dictionary(writes.map { ($0.content.key, $0.content) }) { $1 }
     return Set(last.filter { newest[$0].map { rows[$0].content } ?? .init(keyHash: $0) != $1 }.keys)
+  }
+
+  /// Returns whether etcd seems to have skipped entries, as it does on a database that was copied in.
+  ///
+  /// That leaves no gap in the revisions, and later comparisons may have had other outcomes.
+  ///
+  /// - Parameter named: The keys that a gap, or a doubt about one, explains.
+  /// - Returns: Whether the result lacks a lost write of another key, or a restored member has lost
+  ///   one without a revision.
+  /// - Throws: `FileError` if the WAL cannot be read.
+  func hasSkippedEntries(besides named: Set<UInt64>) throws -> Bool {
+    let places = (lineage.own.report?.findings ?? []).filter { $0.problem == .writeLost }.map(
+      \.place
+    )
+    guard !places.isEmpty, case let log = try lineage.own.log() else { return false }
+    let ofKeys = Set(places.filter { $0.bucket == EtcdBucket.key.rawValue }.compactMap(\.index))
+    if log.restoreIndex != nil, ofKeys.count < places.count { return true }
+    let unmended = try keysWithoutLastWrite().subtracting(named)
+    return log.writes.contains { ofKeys.contains($0.index) && unmended.contains($0.content.key) }
   }
 
   /// Returns the entries that a lone server has applied to other rows than the result has.

@@ -274,6 +274,9 @@ struct ResultComparison {
     for other in lineage.relatives where isUnproven && other.use == .origin(isProven: false) {
       keys += try other.source.rows().rows.map(\.content.key)
     }
+    if isUnproven, lineage.own.damage.skippedRestore != nil {
+      keys += try lineage.own.rows().rows.filter(\.isReached).map(\.content.key)
+    }
     var losses = unprovenPaths.map {
       HashedLoss(.doubtful, .unprovenSource($0), keys: Set(newest.keys).union(keys))
     }

@@ -39,7 +39,7 @@ package struct SetAsideAudit: Sendable {
   ///   - members: The members that the kept part lists.
   /// - Returns: The losses.
   /// - Throws: `FileError` if a file cannot be read.
-  /// - Complexity: O(*n* + *r* · *d*) for *n* writes, *r* rows and *d* range deletions
+  /// - Complexity: O(*n* log *n*) in the writes and rows
   func losses(of result: RepairResult, members: [MemberRecord]) throws -> [DataLoss] {
     let served = Self.liveRows(try result.rows())
     let pending = { (index: UInt64) in index > result.consistentIndex && index <= result.lastIndex }
@@ -78,6 +78,15 @@ package struct SetAsideAudit: Sendable {
     if isWhole { keys.formUnion(served.keys.filter { stored[$0] == nil }) }
     let pending = try own.log().writes.filter { isPending($0.index) }
     keys = try self.keys(differingFrom: stored, after: pending, before: keys)
+    // etcd may have applied later entries to the database, and was killed before their commit.
+    let later = try own.log().writes.filter { $0.index > own.consistentIndex ?? .max }
+    let last = Dictionary(later.lazy.map { ($0.content.key, $0) }) { $1 }
+    for write in later where write.succeeds(at: stored[write.content.key]?.sum.main ?? 0) != false {
+      guard let put = last[write.content.key], put.kind == .put, !isPending(put.index) else {
+        continue
+      }
+      if served[put.content.key]?.content != put.content { keys.insert(put.content.key) }
+    }
     var losses: [HashedLoss] = []
     if !keys.isEmpty || own.damage.hasOtherHistory {
       losses = [HashedLoss(.lost, .otherHistory(own.layout.database?.path ?? own.path), keys: keys)]
@@ -88,11 +97,12 @@ package struct SetAsideAudit: Sendable {
     return losses
   }
 
-  /// Returns the leases, users, roles and members that the database has otherwise.
+  /// Returns the leases, users, roles, alarms and members that the database has otherwise.
   private func bucketLosses(of result: RepairResult, _ members: [MemberRecord]) throws -> [DataLoss]
   {
     let setting = Array(AuthKey.authEnabled.rawValue.utf8)
-    return try [EtcdBucket.lease, .auth, .authUsers, .authRoles, .members].compactMap { bucket in
+    let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles, .alarm, .members]
+    return try buckets.compactMap { bucket in
       let (old, new) = (try own.pairs(of: bucket), result.buckets[bucket] ?? [:])
       let keys = old.pairs.filter { key, value in
         switch bucket {
@@ -127,7 +137,7 @@ package struct SetAsideAudit: Sendable {
         keys: Set(foreign.map(\.content.key))
       ),
     ].filter { !$0.keys.isEmpty }
-    if log.runs.count != 1 || log.runs[0].lowerBound > 1 || log.restoreIndex != nil {
+    if log.runs.count != 1 || !log.isFounding {
       losses.append(HashedLoss(.mayBeLost, .unreadableRows([2 ... .max])))
     }
     let v2 = try V2History(
@@ -154,6 +164,8 @@ extension SetAsideAudit {
     before: Set<UInt64> = []
   ) throws -> Set<UInt64> {
     let mayRefuse = try own.log().mayRefuse || own.mayRefuse()
+    // After the fork, a row does not show that its put has succeeded in the other history, too.
+    let fork = try own.damage.hasOtherHistory ? own.forkRevision() ?? 0 : .max
     var (keys, expected) = (before, [UInt64: Int64]())
     for write in writes where !write.isWide {
       let key = write.content.key
@@ -162,8 +174,10 @@ extension SetAsideAudit {
       let isDone = write.succeeds(at: -1) == true || write.expectedRevision ?? 0 > last ?? .max
       if rows[key]?.content != (write.kind == .deletion ? nil : write.content) {
         keys.insert(key)
-      } else if write.kind == .put || isDone && !mayRefuse {
+      } else if isDone && !mayRefuse || write.kind == .put && rows[key]?.sum.main ?? 0 < fork {
         keys.remove(key)
+      } else if write.kind == .put {
+        keys.insert(key)
       }
     }
     return keys.union(try own.keys(inWideDeletionsAt: Set(writes.filter(\.isWide).map(\.index))))

@@ -79,7 +79,12 @@ struct UnprovenRows {
       }
     }
     // Such a history proves nothing, so each last write counts that the result does not have.
-    if history.isContradictory { unknown.keys.formUnion(try comparison.keysWithoutLastWrite()) }
+    if try history.isContradictory
+      || comparison.hasSkippedEntries(besides: lost.keys.union(unknown.keys))
+    {
+      unknown.keys.formUnion(try comparison.keysWithoutLastWrite())
+      unknown.spans = [2 ... .max]
+    }
     if lost.spans.isEmpty { unknown.keys.formUnion(lost.keys) }
     if unknown.spans.isEmpty, !unknown.keys.isEmpty { unknown.spans = [2 ... .max] }
     let open = unknown.spans.map {

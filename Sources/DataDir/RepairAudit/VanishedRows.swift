@@ -16,6 +16,8 @@ struct VanishedRows {
   private var deletions: [UInt64: Revision] = [:]
   /// The highest revision up to the compact revision for which no source has a row.
   private var lastUnseen: Int64?
+  /// The revision of the newest row of each key in the member's tree; empty until it is needed.
+  private var ownNewest: [UInt64: Revision] = [:]
   private var knownWrites: Writes?
   private var knownPending: PendingWrites?
 
@@ -66,11 +68,28 @@ struct VanishedRows {
       }
       firstRevision = min(firstRevision ?? .max, row.sum.main)
       try comparison.readResult()
-      let isSuperseded = comparison.newest[row.content.key].map {
-        comparison.rows[$0].revision > row.revision
-      }
-      keys[difference.source, default: []].formUnion(isSuperseded == true ? [] : [row.content.key])
+      let isSuperseded = try isSuperseded(difference, comparison)
+      keys[difference.source, default: []].formUnion(isSuperseded ? [] : [row.content.key])
     }
+  }
+
+  /// Whether the result has a later row of a key; revisions of another history do not compare.
+  private mutating func isSuperseded(
+    _ difference: ResultComparison.Difference,
+    _ comparison: ResultComparison
+  ) throws -> Bool {
+    let (row, own) = (difference.row, comparison.lineage.own)
+    guard let kept = comparison.newest[row.content.key],
+      comparison.rows[kept].revision > row.revision
+    else { return false }
+    guard difference.source == 0, row.isReached, !row.isTombstone, !own.isDamaged,
+      try !writes(comparison).puts.contains(row.content)
+    else { return true }
+    if ownNewest.isEmpty {
+      let rows = try own.rows().rows.lazy.filter(\.isReached)
+      ownNewest = Dictionary(rows.map { ($0.content.key, $0.revision) }) { $1 }
+    }
+    return ownNewest[row.content.key] != row.revision
   }
 
   /// Number of keys whose newest row only a damaged file or the member's own has.
@@ -141,6 +160,18 @@ struct VanishedRows {
     _ comparison: inout ResultComparison
   ) throws -> Bool {
     let (support, sum) = (comparison.support[position], comparison.sums[position])
+    if source.damage.hasWholeTree, row.isReached, !row.isTouched, !row.isTombstone,
+      support.votes < 2
+    {
+      try comparison.readResult()
+      let kept = comparison.rows[position].content
+      // In a whole tree, damage leaves the key or the value.
+      if kept.key != row.content.key, kept.value != row.content.value,
+        try !writes(comparison).puts.contains(row.content)
+      {
+        return false
+      }
+    }
     // Nothing but its place proves a tombstone, and damage proves nothing for the row it has hit.
     if source.isDamaged && (row.isTombstone || !row.isIntact) || support.votes >= 2 { return true }
     var writes = try writes(comparison)

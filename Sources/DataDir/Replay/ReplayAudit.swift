@@ -115,11 +115,17 @@ package struct ReplayAudit<Runner: WorkRunner> {
   private func otherHistory(of report: TargetReport, _ replay: ReplayReport? = nil) throws
     -> (proof: Divergence.Proof?, findings: [Finding])
   {
-    let replayed = replay.flatMap { replay in
-      replay.logFirstIndex == nil ? replay.provenIndex.map { ($0, replay.provenRevision) } : nil
+    var known = Divergence.Replay()
+    if let replay {
+      if replay.logFirstIndex == nil {
+        known.end = replay.provenIndex.map { ($0, replay.provenRevision) }
+      }
+      known.unmade = Set(
+        replay.differences.filter { $0.kind == .extra }.compactMap(\.revision?.revision)
+      )
     }
     guard let member = try Witnesses(report, on: files, progress: progress),
-      let found = try Divergence(of: member, replayed: replayed)
+      let found = try Divergence(of: member, known)
     else { return (nil, []) }
     return (found.proof, [found.finding(in: member.layout.database?.name)])
   }
@@ -196,7 +202,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
 extension ReplayReport {
   /// Whether the replay suggests a divergence, which takes a second pass to check.
   fileprivate var mayShowOtherHistory: Bool {
-    rows.different - rows.missing > 1 || rows.different > 0 && (drift > 0 || endsBeforeDatabase)
+    rows.different > rows.missing || rows.different > 0 && (drift > 0 || endsBeforeDatabase)
       || rows.proven < 4 || hasUnmadeTail || hasUntracedEnd || lostWrites.count > 1
   }
 

@@ -96,16 +96,14 @@ package struct Recovery {
   }
 
   /// Returns the command that carries out an offer; nil if it is no repair.
-  private func step(for offer: Offer, of report: TargetReport, options: [String] = [])
-    -> RecoveryStep?
-  {
+  private func step(for offer: Offer, of report: TargetReport) -> RecoveryStep? {
     guard !offer.prospect.actions.isEmpty, let layout = report.parts?.layout else { return nil }
     let (root, isInPlace) = (layout.rootPath ?? report.path, !setting.isPacked(report.path))
     let digests = report.digests.filter { $0.isError && report.origin == nil }.map(\.path)
     let command = ShellCommand(
       ["assay", "repair", root] + digests + (offer.plan?.neededPaths ?? [])
     )
-    .adding(options + layout.logOption)
+    .adding((offer.plan?.goal.options ?? []) + layout.logOption)
     .adding(offer.plan?.keptHistory.map { ["--keep", $0.part.rawValue] } ?? [])
     .adding(isInPlace ? ["--in-place"] : ["--output", "repaired.etcd"])
     .adding(offer.losesData ? ["--accept-loss"] : [])
@@ -302,7 +300,7 @@ extension Recovery {
     reports[place].wayOut = [RecoveryStep(command, .goOnAlone)]
     guard setting.isDeployed, report.origin == nil,
       let alone = try offer(place, with: [], goal: RepairGoal { $0.goesOnAlone = true }),
-      let step = step(for: alone, of: report, options: ["--alone"])
+      let step = step(for: alone, of: report)
     else { return }
     reports[place].wayOut = [step]
   }

@@ -222,10 +222,13 @@ extension DirectoryParts {
 }
 
 extension BackendFacts {
-  /// Whether the database has more members than a membership, or other voters in its ConfState.
+  /// Whether the database has more members than a membership, or others in its ConfState.
   package func isOutdated(by membership: Membership) -> Bool {
-    pairs(.members).count > membership.members.count
-      || confState.map { Set($0.voters) != Set(membership.confState.voters) } == true
+    let right = membership.confState
+    return pairs(.members).count > membership.members.count
+      || confState.map {
+        Set($0.voters) != Set(right.voters) || Set($0.learners) != Set(right.learners)
+      } == true
   }
 
   /// Raft's membership in the database; nil if it has none, or none that can be read.

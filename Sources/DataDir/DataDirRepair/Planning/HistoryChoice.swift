@@ -102,7 +102,10 @@ extension PlanSearch {
   private func prefersLog(_ ofLog: Lineage, hasServed: Bool) throws -> Bool {
     let isFounding = parts.wal?.beginsWithoutDatabase == true
     let hasBase = try ofLog.relatives.contains { try $0.mayBeginLog && $0.source.isSound() }
-    if hasServed { return hasBase && !(isFounding && parts.backend?.isWhole == true) }
+    if hasServed {
+      let isShared = try isFounding || lineage.own.forkRevision() != nil
+      return hasBase && !(isShared && parts.backend?.isWhole == true)
+    }
     // If etcd has run on a truncated WAL, it has skipped the entries up to the consistent index.
     let last = try lineage.own.log().writes.last?.index ?? 0
     return hasBase || isFounding && last > lineage.own.consistentIndex ?? 0

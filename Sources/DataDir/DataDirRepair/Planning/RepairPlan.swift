@@ -95,6 +95,8 @@ package struct RepairPlan: Sendable {
   package let path: String
   /// The report on it.
   package let report: TargetReport
+  /// What was asked for.
+  package internal(set) var goal = RepairGoal()
   /// The decision.
   package var verdict: Verdict
   /// What the audit has found missing or in doubt in the result.

@@ -3,11 +3,11 @@ internal import DataDirAdvice
 package import DataDirCheck
 internal import DataDirReading
 package import Environment
-package import Findings
+internal import Findings
 internal import Histories
 internal import RepairAudit
 package import Replay
-package import SchemaFormat
+internal import SchemaFormat
 internal import SnapFormat
 
 /// Plans the repair of a data directory, or of a single database.
@@ -125,7 +125,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
       plan = search.refused(reason)
     }
     plan.add(mending)
-    plan.otherReports = others
+    (plan.goal, plan.otherReports) = (goal, others)
     plan.sources = try others.map { other in
       if mending.paths.contains(other.path) { return SourceUse(path: other.path, isUsed: true) }
       let relative = lineage.relatives.first { $0.source.path == other.path }
@@ -271,41 +271,6 @@ extension RepairPlan {
     }
     return SourceUse(path: path, isUsed: isUsed, reason: reason)
   }
-}
-
-/// What a repair is to reach, besides a member that starts.
-package struct RepairGoal: Sendable {
-  /// What it may change.
-  package var scope = RepairScope.everything
-  /// New peer URLs of members whose hosts have moved.
-  ///
-  /// The name of a record is that of the member, or its id; other fields do not matter.
-  package var peerURLs: [MemberRecord] = []
-  /// Whether the member is to be the only one of its cluster, because the others are lost.
-  package var goesOnAlone = false
-  /// The value of `--keep`; if nil, the planner chooses only after a proven divergence.
-  package var keptHistory: HistoryPart?
-  /// The state to go on from.
-  package var moment = LogMoment.end
-  /// Whether only a state that the cluster really had will do, if something must be lost.
-  package var isConsistent = false
-  /// Whether such a state is looked for as a second result, which takes longer than the plan.
-  package var offersConsistent = true
-  /// Name and peer URLs of the member by its deployment, in case that no file has them.
-  package var member: MemberRecord?
-  /// The flags of the server, as far as they are known.
-  package var flags = ApplyFlags()
-
-  /// Creates the goal of losing as little as possible, or changes it.
-  package init(_ change: (inout RepairGoal) -> Void = { _ in }) { change(&self) }
-}
-
-/// What a repair may change.
-package enum RepairScope: Sendable {
-  /// Log, snapshots and database.
-  case everything
-  /// The log and its snapshots.
-  case log
 }
 
 extension FileSystem {

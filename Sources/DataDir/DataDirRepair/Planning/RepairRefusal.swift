@@ -1,6 +1,4 @@
 internal import ByteCoding
-internal import DataDirAdvice
-internal import DataDirCheck
 internal import DataDirReading
 package import Findings
 package import Replay
@@ -111,75 +109,6 @@ package enum RepairRefusal: Error, Sendable {
       "entry \(index) changes the members, and the database has not applied it yet"
     case .unstarted: "its first start ended before it had any data, so there is nothing to keep"
     case .notAlone: "only a data directory that is alone in its cluster can go back in time"
-    }
-  }
-
-  /// Returns what to do instead of a plan.
-  package func advice(for plan: RepairPlan) -> String {
-    let (path, log) = (plan.path, plan.report.parts?.layout.logOption ?? [])
-    let repair = ShellCommand(["assay", "repair", path] + log)
-    let alone = repair.adding(["--alone"]).text
-    let replace = ShellCommand(["assay", "member", "replace", path] + log + ["--no-start"]).text
-    let named = plan.otherReports.filter { $0.kind == .dataDir }.map(\.path)
-    let unnamedCount = named.isEmpty ? 2 : plan.report.facts.members.count - 1 - named.count
-    let all = repair.adding(named + repeatElement("OTHER", count: max(unnamedCount, 0))).text
-    let verify = ShellCommand(["assay", "verify", path] + named + log).text
-    let others =
-      (unnamedCount > 0
-        ? "name the directories of the other members, too: \(all)"
-        : "follow the plan for all members: \(verify)")
-      + "; or, while they have a quorum, replace this member: \(replace)"
-    switch self {
-    case .notWhole:
-      return "name the directory that holds `member`, with --wal-dir if its WAL is elsewhere"
-    case .databaseFirst: return "repair all of it: \(repair.text)"
-    case .historyUnknown:
-      let verify = ShellCommand(["assay", "verify"] + plan.otherReports.map(\.path)).text
-      return "compare their histories: \(verify); then name only those of the history to keep"
-    case .noDatabase, .indexUnreadable:
-      return "name a backup or another member, too: \(repair.adding(["OTHER"]).text)"
-    case .noRightValue:
-      let digests = plan.report.digests.map(\.path)
-      return "name a backup or another member, too: \(repair.adding(digests + ["OTHER"]).text); "
-        + "or put the key again with etcdctl, and delete the digest"
-    case .noStateProven:
-      let hasBackup = plan.otherReports.contains { $0.kind == .backup && $0.verdict != .errors }
-      return (hasBackup ? "restore a backup with `assay snap restore`" : "name a backup, too")
-        + "; or keep the most data, without --consistent: "
-        + repair.adding(plan.otherReports.map(\.path)).text
-    case .unprovenSource(let other):
-      let diff = ShellCommand(["assay", "diff", path, other]).text
-      return "compare the keys: \(diff); then repair the one to keep, without the other"
-    case .behindBackup:
-      let command = repair.adding(plan.otherReports.map(\.path) + ["--alone"]).text
-      return "let it go on alone with these writes, and then add the others anew: \(command)"
-    case .historiesDiffer:
-      return "give all of them to `assay verify`, which shows the keys that only each has. To keep "
-        + "the history of this member, let it go on alone: \(alone)"
-    case .undecided:
-      return "name a third member or a backup, too; `assay diff` lists the keys that differ"
-    case .wouldDiffer, .wouldForget, .voteUnknown, .indexUnproven, .termUnknown, .othersJoined:
-      return "\(others). If the others are lost, let it go on alone: \(alone)"
-    case .noLogToKeep: return "if etcd runs with --wal-dir, give that option; or leave out --keep"
-    case .needsOwnLog:
-      let keeping = repair.adding(["--keep", "database", "--alone"]).text
-      return "\(others). To make the database that of the whole cluster, let this member go on "
-        + "alone, and add the others anew: \(keeping)"
-    case .joinedLater: return others
-    case .removed: return "if no other member is left, let it go on alone: \(alone)"
-    case .unstarted:
-      let aside = ShellCommand(["assay", "verify", path] + log).text
-      return "start it as for the first time, on an empty directory; \(aside) has the steps"
-    case .notAlone:
-      return "give --alone, too, and add the others anew; or write all members with "
-        + "`assay snap restore`, which takes the same options"
-    case .membersUnknown, .ownerUnknown:
-      return "name the directories of all other members, too; only if there is none, let it go on "
-        + "alone, with its --name and its peer URL: \(alone) --peer-urls NAME=URL"
-    case .noSuchMember(_, let known): return "name these: " + shown(known.joined(separator: ", "))
-    case .urlTaken: return "give each member a URL of its own"
-    case .membersChange:
-      return "start etcd once, so that it applies the entry; it needs no other member for that"
     }
   }
 }

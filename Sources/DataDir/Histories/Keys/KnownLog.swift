@@ -65,7 +65,7 @@ struct KnownLog: Sendable {
   /// A new cluster has neither. If no entry can have begun them, the database is from elsewhere.
   private static func firstRefusable(of source: Witnesses) throws -> UInt64 {
     let log = try source.log()
-    guard let run = log.runs.first, run.lowerBound == 1, log.restoreIndex == nil,
+    guard let run = log.runs.first, log.isFounding,
       !log.beginsWithAlarm, !source.damage.contradictsLog
     else { return 0 }
     if log.mayRefuse { return min(log.firstRefusalIndex, run.upperBound) }

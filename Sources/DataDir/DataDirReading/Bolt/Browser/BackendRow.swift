@@ -161,6 +161,13 @@ package struct BackendRow: Equatable, Sendable {
     return bytes
   }
 
+  /// Returns a key as it is given on a command line: as text, or else with hexadecimal digits.
+  package static func argument(for key: [UInt8]) -> String {
+    let text = printable(key, limit: .max)
+    if text.utf8.elementsEqual(key), bytes(hexadecimalText: text) == nil { return text }
+    return "0x" + key.map { hexadecimal(UInt64($0), digits: 2) }.joined()
+  }
+
   private static func revision(_ text: String) -> Revision? {
     let plain = text.hasSuffix("t") ? text.dropLast() : text[...]
     let parts = plain.split(separator: ".", omittingEmptySubsequences: false)

@@ -1,0 +1,54 @@
+internal import DataDirReading
+package import Findings
+package import Replay
+package import SchemaFormat
+
+/// What a repair is to reach, besides a member that starts.
+package struct RepairGoal: Sendable {
+  /// What it may change.
+  package var scope = RepairScope.everything
+  /// New peer URLs of members whose hosts have moved.
+  ///
+  /// The name of a record is that of the member, or its id; other fields do not matter.
+  package var peerURLs: [MemberRecord] = []
+  /// Whether the member is to be the only one of its cluster, because the others are lost.
+  package var goesOnAlone = false
+  /// The value of `--keep`; if nil, the planner chooses only after a proven divergence.
+  package var keptHistory: HistoryPart?
+  /// The state to go on from.
+  package var moment = LogMoment.end
+  /// Whether only a state that the cluster really had will do, if something must be lost.
+  package var isConsistent = false
+  /// Whether such a state is looked for as a second result, which takes longer than the plan.
+  package var offersConsistent = true
+  /// Name and peer URLs of the member by its deployment, in case that no file has them.
+  package var member: MemberRecord?
+  /// The flags of the server, as far as they are known.
+  package var flags = ApplyFlags()
+
+  /// Creates the goal of losing as little as possible, or changes it.
+  package init(_ change: (inout RepairGoal) -> Void = { _ in }) { change(&self) }
+
+  /// The options of `assay repair` that ask for it.
+  package var options: [String] {
+    let point: [String] =
+      switch moment {
+      case .end: []
+      case .revision(let revision): ["--revision", "\(revision)"]
+      case .index(let index): ["--index", "\(index)"]
+      case .beforeDeletion(let key): ["--before-delete", BackendRow.argument(for: key)]
+      }
+    let urls = peerURLs.flatMap { member in (member.peerURLs ?? []).map { "\(member.name)=\($0)" } }
+    return (isConsistent ? ["--consistent"] : []) + (goesOnAlone ? ["--alone"] : [])
+      + (keptHistory.map { ["--keep", $0.rawValue] } ?? []) + point
+      + (urls.isEmpty ? [] : ["--peer-urls", urls.joined(separator: ",")])
+  }
+}
+
+/// What a repair may change.
+package enum RepairScope: Sendable {
+  /// Log, snapshots and database.
+  case everything
+  /// The log and its snapshots.
+  case log
+}

@@ -1,0 +1,91 @@
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirReading
+internal import Findings
+
+/// What to do instead of a repair that is refused.
+extension RepairRefusal {
+  /// Returns the advice; a repair in it has the sources and options of the refused one.
+  package func advice(for plan: RepairPlan) -> String {
+    let (path, log) = (plan.path, plan.report.parts?.layout.logOption ?? [])
+    let named = plan.otherReports.map(\.path)
+    let members = plan.otherReports.filter { $0.kind == .dataDir }.map(\.path)
+    let backups = named.filter { !members.contains($0) }
+    let alone = plan.command(with: named) { $0.goesOnAlone = true }
+    let withoutMembers = plan.command(with: backups) { $0.goesOnAlone = true }
+    let replace = ShellCommand(["assay", "member", "replace", path] + log + ["--no-start"]).text
+    let unnamedCount = members.isEmpty ? 2 : plan.report.facts.members.count - 1 - members.count
+    let all = plan.command(with: named + repeatElement("OTHER", count: max(unnamedCount, 0))) {
+      // No member of several can keep its database without its WAL.
+      if $0.keptHistory == .database { $0.keptHistory = nil }
+    }
+    let verify = ShellCommand(["assay", "verify", path] + members + log).text
+    let others =
+      (unnamedCount > 0
+        ? "name the directories of the other members, too: \(all)"
+        : "follow the plan for all members: \(verify)")
+      + "; or, while they have a quorum, replace this member: \(replace)"
+    let further = "name a backup or another member, too: \(plan.command(with: named + ["OTHER"]))"
+    switch self {
+    case .notWhole:
+      return "name the directory that holds `member`, with --wal-dir if its WAL is elsewhere"
+    case .databaseFirst: return "repair all of it: \(plan.command(with: named))"
+    case .historyUnknown:
+      let verify = ShellCommand(["assay", "verify"] + named).text
+      return "compare their histories: \(verify); then name only those of the history to keep"
+    case .noDatabase, .indexUnreadable: return further
+    case .noRightValue:
+      return "\(further); or put the key again with etcdctl, and delete the digest"
+    case .noStateProven:
+      let hasBackup = plan.otherReports.contains { $0.kind == .backup && $0.verdict != .errors }
+      return (hasBackup ? "restore a backup with `assay snap restore`" : "name a backup, too")
+        + "; or keep the most data, without --consistent: "
+        + plan.command(with: named) { $0.isConsistent = false }
+    case .unprovenSource(let other):
+      let diff = ShellCommand(["assay", "diff", path, other]).text
+      return "compare the keys: \(diff); then repair the one to keep, without the other"
+    case .behindBackup:
+      return "let it go on alone with these writes, and then add the others anew: \(alone)"
+    case .historiesDiffer:
+      return "give all of them to `assay verify`, which shows the keys that only each has. To keep "
+        + "the history of this member, let it go on alone: \(withoutMembers)"
+    case .undecided:
+      return "name a third member or a backup, too; `assay diff` lists the keys that differ"
+    case .wouldDiffer, .wouldForget, .voteUnknown, .indexUnproven, .termUnknown, .othersJoined:
+      return "\(others). If the others are lost, let it go on alone: \(alone)"
+    case .noLogToKeep: return "if etcd runs with --wal-dir, give that option; or leave out --keep"
+    case .needsOwnLog:
+      return "\(others). To make the database that of the whole cluster, let this member go on "
+        + "alone, and add the others anew: \(withoutMembers)"
+    case .joinedLater: return others
+    case .removed: return "if no other member is left, let it go on alone: \(withoutMembers)"
+    case .unstarted:
+      let aside = ShellCommand(["assay", "verify", path] + log).text
+      return "start it as for the first time, on an empty directory; \(aside) has the steps"
+    case .notAlone:
+      return "give --alone, too, and add the others anew; or write all members with "
+        + "`assay snap restore`, which takes the same options"
+    case .membersUnknown, .ownerUnknown:
+      let unnamed = plan.command(with: named) { ($0.goesOnAlone, $0.peerURLs) = (true, []) }
+      return "name the directories of all other members, too; only if there is none, let it go on "
+        + "alone, with its --name and its peer URL: \(unnamed) --peer-urls NAME=URL"
+    case .noSuchMember(_, let known): return "name these: " + shown(known.joined(separator: ", "))
+    case .urlTaken: return "give each member a URL of its own"
+    case .membersChange:
+      return "start etcd once, so that it applies the entry; it needs no other member for that"
+    }
+  }
+}
+
+extension RepairPlan {
+  /// Returns the command that plans this repair again, with some sources and a changed goal.
+  fileprivate func command(with sources: [String], _ change: (inout RepairGoal) -> Void = { _ in })
+    -> String
+  {
+    var goal = goal
+    change(&goal)
+    let words = [path] + (report.parts?.layout.logOption ?? []) + report.digests.map(\.path)
+    return ShellCommand(["assay", "repair"] + words + sources + goal.options).text
+  }
+}

@@ -1,0 +1,161 @@
+internal import Applying
+internal import AuthCore
+internal import ByteCoding
+internal import ClusterState
+internal import Environment
+internal import EtcdMember
+internal import EtcdMessages
+internal import Findings
+internal import MemberDriver
+package import PropertyTesting
+internal import ProtoWire
+internal import SchemaFormat
+
+/// The law for an operator who has started the server on damaged files before asking for help.
+extension RepairLaws {
+  /// Returns the law for a member that has served clients after its damage.
+  package static func restarted(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
+    traffic.law("a repair after a start on the damage names every key that it loses", cases: cases)
+    {
+      choices in
+      let cluster = try LivedCluster(
+        choices,
+        traffic,
+        memberCount: 1,
+        past: choices.element(of: [.nothing, .nothing, .branched, .forked]),
+        hasTwin: choices.chance(1, in: 4),
+        isKubernetes: choices.bool()
+      )
+      var files = DamagedFiles(cluster, choices)
+      let backups = cluster.sources.filter { $0.path.hasSuffix(".db") }
+      if !backups.isEmpty, choices.bool() {
+        files.replaceDatabase(by: choices.element(of: backups).path)
+      } else {
+        files.apply(
+          choices.element(of: [
+            .removeDatabase, .rollBackDatabase, .losePages, .rollBackLog, .dropRecords, .cutLog,
+            .removeLog,
+          ])
+        )
+      }
+      let traces = try Traces(cluster, files)
+      guard let run = try SecondLife(on: &files, choices) else {
+        return choices.tally("the server does not start")
+      }
+      let sources = cluster.sources.filter { $0.kinship != .twin && choices.chance(1, in: 4) }
+      let trial = try RepairTrial(cluster, files, sources: sources, choices)
+      guard let outcome = try trial.repair() else { throw Falsified("refused") }
+      try run.check(outcome, of: trial, logged: files.isLogSpared ? traces.entries : [])
+    }
+  }
+}
+
+/// What clients were told by a server that was started on damaged files.
+private struct SecondLife {
+  private let choices: Choices
+  /// The last acknowledged write of each key.
+  private var writes: [Ledger.Item: Ledger.Write] = [:]
+  /// What the writes without an answer would have left of each key.
+  private var unanswered: [Ledger.Item: [[UInt8]?]] = [:]
+  /// The keys that it served in the end.
+  private var served = Ledger.State()
+  private var hasCompacted = false
+
+  /// Starts the server, lets clients write, and kills it; nil if it does not start.
+  init?(on files: inout DamagedFiles, _ choices: Choices) throws {
+    self.choices = choices
+    let disk = InMemoryFileSystem(LedgerServer.padded(files.files, "m1/"))
+    let cluster = try InitialCluster(parsing: "m1=http://m1:2380")
+    let start = Result {
+      try LoneMember(in: disk, "") { options in
+        options = MemberOptions(.found(cluster)) {
+          ($0.name, $0.segmentByteCount) = ("m1", 1 << 20)
+        }
+      }
+    }
+    guard case .success(let server) = start, case .success = Result(catching: { try read(server) })
+    else { return nil }
+    try choices.steps(choices.bool() ? 0...4 : 5...60) { number in try write(number, to: server) }
+    let revision = try read(server)
+    hasCompacted = choices.chance(1, in: 4)
+    if hasCompacted {
+      choices.note("compact \(revision)")
+      _ = Result { try ask(.compaction(.with { $0.revision = revision }), server) }
+    }
+    server.pass(choices.bool() ? 1_000 : 0)
+    files.replaceMember(by: try disk.leftByKill(as: "m1"))
+    _ = Result { try server.member.stop() }
+  }
+
+  private func ask(_ request: InternalRaftRequest.Request, _ server: LoneMember) throws
+    -> ClientAnswer.Body
+  {
+    try server.ask(.request(request), Credentials(commonName: "root"))
+  }
+
+  /// Notes the keys, and returns the revision.
+  @discardableResult
+  private mutating func read(_ server: LoneMember) throws -> Int64 {
+    let all = RangeRequest.with { ($0.key, $0.rangeEnd) = ([0], [0]) }
+    guard case .applied(.range(let range)) = try ask(.range(all), server) else {
+      throw Falsified("the member does not answer a read")
+    }
+    served = Ledger.State(range.kvs)
+    return range.header?.revision ?? 0
+  }
+
+  private mutating func write(_ number: Int, to server: LoneMember) throws {
+    let key = Array("/k/\(choices.bool() ? "\(choices.int(in: 0...9))" : "late\(number)")".utf8)
+    let item = Ledger.Item(.key, key)
+    let value = choices.chance(1, in: 8) ? nil : Array("late value \(number)".utf8)
+    let request: InternalRaftRequest.Request =
+      value.map { value in .put(.with { ($0.key, $0.value) = (key, value) }) }
+      ?? .deleteRange(.with { $0.key = key })
+    guard case .success = Result(catching: { try ask(request, server) }),
+      case .status(let status) = try server.ask(.status, Credentials(commonName: "root"))
+    else { return unanswered[item, default: []].append(value) }
+    let revision = try read(server)
+    choices.note("\(value == nil ? "delete" : "put") \(item.text): revision \(revision)")
+    writes[item] = Ledger.Write(
+      index: status.appliedIndex,
+      revision: revision,
+      items: [item],
+      state: [:]
+    )
+  }
+
+  /// Each key is as after its last acknowledged write, or is named; so is each that clients lose.
+  ///
+  /// A write before the damage counts only if its entry is among the logged ones.
+  func check(_ outcome: RepairTrial.Outcome, of trial: RepairTrial, logged: Set<UInt64>) throws {
+    let (ledger, hasAlarm) = (trial.ledger, outcome.served.keys.contains { $0.bucket == .alarm })
+    let items = Set(served.keys).union(outcome.served.keys).union(ledger.state.keys)
+    for item in items.filter({ $0.bucket == .key }).sorted(by: { $0.text < $1.text }) {
+      let (kept, seen) = (outcome.served[item]?.bytes, served[item]?.bytes)
+      if outcome.losses.contains(where: { $0.names(item) }) { continue }
+      if unanswered[item]?.contains(kept) == true { continue }
+      let write = writes[item] ?? ledger.writes[ledger.lastChange(of: item, within: ledger.count)]
+      let isDeclared = outcome.losses.contains { trial.declares($0, write) }
+      let isRight = kept == (writes[item] == nil ? ledger.state[item]?.bytes : seen)
+      // Without the first writes, a skipped entry looks like one that was refused, or like a put
+      // whose key a range deletion or a revocation has removed before a compaction.
+      let mayLookDeleted = kept == nil && (hasCompacted || trial.cluster.compactRevision > 0)
+      let mayLookRefused = trial.couldRefuse || hasAlarm || write.isConditional
+      let isHidden =
+        !trial.beginsWithFirstWrite && outcome.losses.isEmpty && (mayLookRefused || mayLookDeleted)
+      let isKnown =
+        writes[item] != nil || kept != seen || logged.contains(write.index) && !isHidden
+      try choices.hold(
+        isRight || isDeclared || !isKnown,
+        "\(item.text) is \(kept == nil ? "missing" : "wrong") and not named; its last write is "
+          + "entry \(write.index), at revision \(write.revision); the result has "
+          + "\(printable(kept ?? [], limit: 20)), and clients saw \(printable(seen ?? [], limit: 20))"
+      )
+      let isForeign = seen != nil && !ledger.writes.contains { $0.state[item]?.bytes == seen }
+      try choices.hold(
+        kept == seen || !isForeign || writes[item] != nil,
+        "\(item.text) was served from the other history, and its loss is not named"
+      )
+    }
+  }
+}
