@@ -410,7 +410,8 @@ let package = Package(
     tests(
       "CLI",
       formats + [
-        "assay", "AssayKit", "DamageRecipes", "PropertyTesting", "RepairLaws", "ToolDriver",
+        "assay", "AssayKit", "DamageRecipes", "Findings", "PropertyTesting", "RepairLaws",
+        "ToolDriver",
         "YAMLReading",
       ],
       exclude: ["Transcripts"]

@@ -1,4 +1,7 @@
+import AssayKit
+import Findings
 import Foundation
+import SchemaFormat
 import TestRunning
 import TestSupport
 import Testing
@@ -45,6 +48,41 @@ struct MixedOriginTests {
     #expect(cut.status == 4 && cut.output.contains("the others rely on this member"), "\(cut)")
     let without = try desk.run("rm m/member/wal/*; assay repair m --keep wal")
     #expect(without.status == 4 && without.output.contains("there is no WAL"), "\(without)")
+  }
+
+  @Test(arguments: ["--keep wal", "--peer-urls m1=http://10.0.0.1:2380"])
+  func `the commands that a refusal advises keep the given sources and options`(options: String)
+    throws
+  {
+    let member = Repository.path("Fixtures/etcd-3.5-three-members/m2")
+    let desk = try Desk(
+      "cp -R '\(member)' m && truncate -s 30000 m/member/wal/*.wal && cp m/member/snap/db b.db"
+    )
+    let refusal = try desk.run("assay repair m b.db \(options)")
+    let commands = refusal.output.matches(of: /assay repair [^;]*?(?=;|\. |\n)/).map(\.output)
+    try #require(refusal.status == 4 && commands.count == 2, "\(refusal)")
+    #expect(commands.allSatisfy { $0.contains(" b.db ") && $0.contains(options) }, "\(commands)")
+  }
+
+  @Test func `the members and the index of a foreign database say nothing about the cluster`()
+    throws
+  {
+    let desk = try Desk(
+      "cp -R '\(Repository.path("Fixtures/etcd-3.5-three-members"))'/m? . && "
+        + "cp '\(Repository.path("Fixtures/etcd-3.5"))'/member/snap/db m1/member/snap"
+    )
+    let run = try desk.run("assay verify m1 m2 m3")
+    #expect(run.status == 4 && run.output.contains("has 3 voters"), "\(run)")
+    #expect(
+      run.output.contains("Start m2 and m3, which have every committed entry, then replace m1")
+    )
+    #expect(try desk.run("assay repair m1 m2 m3 --accept-loss --output new").status == 1)
+    #expect(try desk.keys(of: "new") == desk.keys(of: "m2"))
+  }
+
+  @Test func `a plan names a lease by its id without leading zeros`() throws {
+    let lease = DataLoss(.lost, .bucket(.lease), keys: [[0, 0, 0, 0, 0, 0, 1, 10]])
+    #expect(lease.lines.last == "      10a")
   }
 
   @Test func `members that are older than a backup are not told to start`() throws {

@@ -142,6 +142,26 @@ struct ForeignDatabaseTests {
     #expect(try repairedCounts("other.db shared.db --keep wal") == ["shared": 3, "own": 12])
   }
 
+  @Test func `a backup with rows of the WAL refutes a database that has none`() throws {
+    let member = try restoreEarlierBackup()
+    try put("own", count: 12, to: member)
+    member.kill()
+    try run("cp other.db m/member/snap/db")
+    #expect(try run("\"$ASSAY\" repair m own.db -w json").output.contains("keep-wal"))
+    #expect(try repairedCounts("own.db") == ["shared": 3, "own": 12])
+  }
+
+  @Test func `a plan says that the kept WAL may mix with a copy of the rejected database`() throws {
+    let member = try restoreEarlierBackup()
+    try put("own", count: 12, to: member)
+    member.kill()
+    try run("cp other.db m/member/snap/db")
+    #expect(
+      try run("\"$ASSAY\" repair m other.db --keep wal").errors.contains("mixes two histories")
+    )
+    #expect(try repairedCounts("--keep wal") == ["own": 12])
+  }
+
   @Test func `a database of another cluster is an error, although its auth may explain the WAL`()
     throws
   {

@@ -45,6 +45,10 @@ extension RepairLaws {
       let sources = cluster.sources.filter { $0.kinship != .twin && choices.chance(1, in: 4) }
       let trial = try RepairTrial(cluster, files, sources: sources, choices)
       guard let outcome = try trial.repair() else { throw Falsified("refused") }
+      if !files.isLogSpared, files.damages != [.removeLog], trial.beginsWithFirstWrite {
+        let logged = cluster.ledger.writes[cluster.ledger.count(upTo: traces.wholeIndex)]
+        try run.checkNothingChanged(outcome, loggedRevision: logged.revision)
+      }
       try run.check(outcome, of: trial, logged: files.isLogSpared ? traces.entries : [])
     }
   }
@@ -59,7 +63,11 @@ private struct SecondLife {
   private var unanswered: [Ledger.Item: [[UInt8]?]] = [:]
   /// The keys that it served in the end.
   private var served = Ledger.State()
+  /// The revision with which it started.
+  private var firstRevision: Int64 = 0
   private var hasCompacted = false
+  /// Whether the database has all writes, because the server ran on after the last one.
+  private var isCommitted = false
 
   /// Starts the server, lets clients write, and kills it; nil if it does not start.
   init?(on files: inout DamagedFiles, _ choices: Choices) throws {
@@ -73,8 +81,10 @@ private struct SecondLife {
         }
       }
     }
-    guard case .success(let server) = start, case .success = Result(catching: { try read(server) })
+    guard case .success(let server) = start,
+      case .success(let first) = Result(catching: { try read(server) })
     else { return nil }
+    firstRevision = first
     try choices.steps(choices.bool() ? 0...4 : 5...60) { number in try write(number, to: server) }
     let revision = try read(server)
     hasCompacted = choices.chance(1, in: 4)
@@ -82,7 +92,8 @@ private struct SecondLife {
       choices.note("compact \(revision)")
       _ = Result { try ask(.compaction(.with { $0.revision = revision }), server) }
     }
-    server.pass(choices.bool() ? 1_000 : 0)
+    isCommitted = choices.bool()
+    server.pass(isCommitted ? 1_000 : 0)
     files.replaceMember(by: try disk.leftByKill(as: "m1"))
     _ = Result { try server.member.stop() }
   }
@@ -124,11 +135,22 @@ private struct SecondLife {
     )
   }
 
+  /// Requires the keys that clients have read, if the WAL has lost more revisions than it has gained.
+  func checkNothingChanged(_ outcome: RepairTrial.Outcome, loggedRevision: Int64) throws {
+    guard isCommitted, firstRevision - loggedRevision > unanswered.values.joined().count else {
+      return
+    }
+    choices.tally("only the database has some revisions")
+    let changed = outcome.served.differences(from: served, in: [.key], withRevisions: true)
+    try choices.hold(changed.isEmpty, "\(changed.map(\.text)) are not as clients have read them")
+  }
+
   /// Each key is as after its last acknowledged write, or is named; so is each that clients lose.
   ///
   /// A write before the damage counts only if its entry is among the logged ones.
   func check(_ outcome: RepairTrial.Outcome, of trial: RepairTrial, logged: Set<UInt64>) throws {
     let (ledger, hasAlarm) = (trial.ledger, outcome.served.keys.contains { $0.bucket == .alarm })
+    let doubtsAll = outcome.losses.contains { $0.subject == .mixedTimes }
     let items = Set(served.keys).union(outcome.served.keys).union(ledger.state.keys)
     for item in items.filter({ $0.bucket == .key }).sorted(by: { $0.text < $1.text }) {
       let (kept, seen) = (outcome.served[item]?.bytes, served[item]?.bytes)
@@ -153,7 +175,7 @@ private struct SecondLife {
       )
       let isForeign = seen != nil && !ledger.writes.contains { $0.state[item]?.bytes == seen }
       try choices.hold(
-        kept == seen || !isForeign || writes[item] != nil,
+        kept == seen || !isForeign || writes[item] != nil || isRight && kept != nil && doubtsAll,
         "\(item.text) was served from the other history, and its loss is not named"
       )
     }

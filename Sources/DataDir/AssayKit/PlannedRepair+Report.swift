@@ -40,6 +40,7 @@ extension PlannedRepair {
       let alone = site.goOnAlone
     else { return [] }
     let command = alone.adding(plan.otherReports.filter { $0.kind != .dataDir }.map(\.path))
+      .adding(plan.goal.options)
     return ["it needs a quorum; if the other members are lost for good: \(command.text)"]
   }
 

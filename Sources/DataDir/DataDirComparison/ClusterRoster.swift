@@ -60,7 +60,8 @@ extension ComparedMember {
   /// The membership after the last entry that is known to be committed.
   fileprivate var committedMembership: MembershipState? {
     let start = parts.snap?.loaded
-    guard let log, log.isWhole, log.firstIndex.map({ $0 - 1 <= start?.index ?? 0 }) ?? true
+    guard let log, log.isWhole || parts.hasForeignMembers,
+      log.firstIndex.map({ $0 - 1 <= start?.index ?? 0 }) ?? true
     else { return membershipOfDatabase }
     var state = parts.initialMembership
     for entry in log.keptEntries where entry.index > start?.index ?? 0 {

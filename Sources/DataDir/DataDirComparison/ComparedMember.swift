@@ -16,6 +16,8 @@ struct ComparedMember: Sendable {
   var parts: DirectoryParts
   /// Whether its database has rows that no entry of its log has made.
   var hasUnloggedRows: Bool
+  /// Whether its database is one of another cluster.
+  var hasForeignDatabase: Bool
   /// Parts in which its own report found an error.
   var damagedLayers: Set<Layer>
   /// Whether its own report found rows that differ from a replay of the log.
@@ -38,6 +40,7 @@ struct ComparedMember: Sendable {
     hasUnloggedRows = report.hasUnloggedRows
     facts = report.facts
     let errors = report.findings.filter { $0.severity == .error }
+    hasForeignDatabase = errors.contains { $0.problem == .databaseForeign }
     damagedLayers = Set(errors.map(\.problem.layer))
     hasWrongRows = errors.contains {
       $0.has(.foundByReplay) && $0.problem != .rowsUnlogged || $0.problem == .rowChangedSinceDigest
@@ -53,7 +56,7 @@ struct ComparedMember: Sendable {
   /// Member id and cluster id, from the log's metadata.
   var identity: MemberMetadata? { log?.metadata }
   /// Raft index of the last entry the database has applied; 0 if it is not known.
-  var appliedIndex: UInt64 { database?.consistentIndex ?? 0 }
+  var appliedIndex: UInt64 { hasForeignDatabase ? 0 : database?.consistentIndex ?? 0 }
 
   /// Term and index of the log's newest entry or snapshot, which elections compare.
   var lastEntry: LogPosition {

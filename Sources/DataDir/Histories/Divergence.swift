@@ -31,6 +31,8 @@ package struct Divergence: Sendable {
     package var end: (index: UInt64, revision: Int64)?
     /// Rows of the database whose keys no entry can have put at their revisions.
     package var unmade: Set<Revision> = []
+    /// Whether the database has more revisions, which is a finding of its own.
+    package var hasSurplus = false
 
     /// Describes no replay.
     package init() {}
@@ -86,6 +88,26 @@ extension Witnesses {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func hasServedForeignRows() throws -> Bool { try ForeignRowSearch(self).endsInLog }
+
+  /// Returns whether two sound databases have put other keys and values at one revision.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func hasOtherRow(than other: Witnesses) throws -> Bool {
+    guard try isSound(), try other.isSound(), case let theirs = try other.rows() else {
+      return false
+    }
+    return try rows().rows.contains { row in
+      row.isReached && !row.isTombstone
+        && theirs.copies(at: row.revision).contains {
+          $0.isReached && $0.content.key != row.content.key && $0.content.value != row.content.value
+        }
+    }
+  }
+
+  /// Returns whether entries of the WAL have made rows of the database.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func sharesRowsWithLog() throws -> Bool { try ForeignRowSearch(self).firstShared != nil }
 
   /// Returns the revision at which the database has left the WAL; nil if no row of it comes before.
   ///

@@ -96,7 +96,7 @@ struct ForeignRowSearch {
 
   /// Whether a row of a whole tree has neither key nor value of any entry that can have made it.
   private func isUnlikeItsEntries(_ row: WitnessRow, _ replay: Divergence.Replay) -> Bool {
-    guard isWhole, row.isReached, log.droppedByForce.isEmpty,
+    guard isWhole, row.isReached, !replay.hasSurplus, log.droppedByForce.isEmpty,
       log.runs.last?.contains(applied) == true,
       !log.writes.contains(where: { $0.content.value == row.content.value })
     else { return false }
@@ -109,9 +109,12 @@ struct ForeignRowSearch {
       }
   }
 
+  /// The first row that an entry has made for certain; nil for none.
+  var firstShared: Ties.Tie? { log.isFounding ? chain.first : ties.first }
+
   /// The revision of the first row that no entry writes, after rows of the WAL; nil for none.
   var revisionAfterShared: Int64? {
-    guard let shared = log.isFounding ? chain.first : ties.first else { return nil }
+    guard let shared = firstShared else { return nil }
     return puts.first { !$0.isLogged && $0.row.sum.main > shared.revision }?.row.sum.main
   }
 
@@ -227,7 +230,7 @@ struct ForeignRowSearch {
   /// Returns the last rows if their entries are lost, and etcd has logged other writes in their place.
   func rowsOfOverwrittenEntries() -> [WitnessRow] {
     let tail = puts.reversed().prefix { !$0.isLogged }.map(\.row).reversed()
-    guard let first = member.damage.firstSkippedIndex, log.isFounding || !ties.isEmpty,
+    guard let first = member.damage.firstSkippedIndex, firstShared != nil,
       tail.count < puts.count, log.writes.contains(where: { $0.index >= first })
     else { return [] }
     return tail.filter { !$0.isTouched && $0.isReached }

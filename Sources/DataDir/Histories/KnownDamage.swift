@@ -1,5 +1,5 @@
 internal import ByteCoding
-internal import DataDirCheck
+package import DataDirCheck
 internal import DataDirReading
 internal import Findings
 internal import SchemaFormat
@@ -26,7 +26,7 @@ package struct KnownDamage: Sendable {
   package private(set) var mayBeUnwritten = false
   /// Whether its rows as a whole are not what the log beside it makes.
   package private(set) var contradictsLog = false
-  /// Whether it is proven to have another history than the log.
+  /// Whether it is proven to have another history than the log: other rows, or more revisions.
   package private(set) var hasOtherHistory = false
   /// The entry at which a restore began the log, if the database is from before it; otherwise nil.
   package private(set) var skippedRestore: UInt64?
@@ -111,8 +111,8 @@ package struct KnownDamage: Sendable {
     } else {
       noteLostWrites(in: report, hasErrors: !errors.isEmpty)
     }
-    hasOtherHistory = errors.contains { $0.problem == .rowsUnlogged }
     hasWholeTree = report.hasWholeTree
+    hasOtherHistory = report.hasOtherHistory
     firstSkippedIndex = hasWholeTree ? report.firstSkippedIndex : nil
     if let wal = report.parts?.wal, wal.isRestored { trustedIndexMax = wal.lastKnownIndex }
     if errors.contains(where: { $0.problem == .compactionBeyondRows }) {
@@ -173,6 +173,16 @@ package struct KnownDamage: Sendable {
 }
 
 extension TargetReport {
+  /// Whether the database is proven to have another history than the WAL.
+  package var hasOtherHistory: Bool {
+    let errors = findings.filter { $0.severity == .error }
+    // A compaction removes the rows of entries that the WAL has lost, but not their revisions.
+    let hasSurplus =
+      errors.contains { $0.isOne(of: [.revisionAboveLog, .surplusRevisions]) } && hasWholeTree
+      && !findings.contains { $0.isOne(of: [.indexBehindRows, .termLeftover, .databaseRestored]) }
+    return hasSurplus || errors.contains { $0.problem == .rowsUnlogged }
+  }
+
   fileprivate var firstSkippedIndex: UInt64? {
     guard let runs = parts?.wal?.termRuns, let term = parts?.backend?.term,
       runs.contains(where: { $0.term == term }),

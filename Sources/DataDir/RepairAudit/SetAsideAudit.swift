@@ -101,21 +101,26 @@ package struct SetAsideAudit: Sendable {
   private func bucketLosses(of result: RepairResult, _ members: [MemberRecord]) throws -> [DataLoss]
   {
     let setting = Array(AuthKey.authEnabled.rawValue.utf8)
+    // Entries that a server is still to apply may change them.
+    let pending = result.consistentIndex..<max(result.lastIndex, result.consistentIndex)
+    let granted = Set(
+      try own.log().grants.filter { pending.contains($0.index &- 1) }.map(\.lease.bigEndianBytes)
+    )
     let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles, .alarm, .members]
     return try buckets.compactMap { bucket in
       let (old, new) = (try own.pairs(of: bucket), result.buckets[bucket] ?? [:])
       let keys = old.pairs.filter { key, value in
         switch bucket {
         case .auth: key == setting && value != new[key] ?? [0]
-        case .lease: new[key] == nil
+        case .lease: new[key] == nil && !granted.contains(key)
         case .members: !members.contains { $0.idText.utf8.elementsEqual(key) }
         case _: new[key] != value
         }
       }.keys
-      if !keys.isEmpty { return DataLoss(.lost, .bucket(bucket), keys: keys) }
-      // Entries that a server is still to apply may change them.
-      let mayDiffer =
-        !old.isWhole || result.consistentIndex < result.lastIndex && !old.pairs.isEmpty
+      if !keys.isEmpty {
+        return DataLoss(pending.isEmpty ? .lost : .mayBeLost, .bucket(bucket), keys: keys)
+      }
+      let mayDiffer = !old.isWhole || !pending.isEmpty && !old.pairs.isEmpty
       return mayDiffer && bucket != .members ? DataLoss(.mayBeLost, .bucket(bucket)) : nil
     }
   }

@@ -161,7 +161,9 @@ struct VanishedRows {
   ) throws -> Bool {
     let (support, sum) = (comparison.support[position], comparison.sums[position])
     if source.damage.hasWholeTree, row.isReached, !row.isTouched, !row.isTombstone,
-      support.votes < 2
+      support.votes < 2,
+      try sum.byteCount != row.sum.byteCount
+        || writes(comparison).parts.isDisjoint(with: [row.content.key, row.content.value])
     {
       try comparison.readResult()
       let kept = comparison.rows[position].content

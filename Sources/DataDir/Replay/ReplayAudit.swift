@@ -120,6 +120,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
       if replay.logFirstIndex == nil {
         known.end = replay.provenIndex.map { ($0, replay.provenRevision) }
       }
+      known.hasSurplus = replay.drift > 0
       known.unmade = Set(
         replay.differences.filter { $0.kind == .extra }.compactMap(\.revision?.revision)
       )
@@ -202,7 +203,8 @@ package struct ReplayAudit<Runner: WorkRunner> {
 extension ReplayReport {
   /// Whether the replay suggests a divergence, which takes a second pass to check.
   fileprivate var mayShowOtherHistory: Bool {
-    rows.different > rows.missing || rows.different > 0 && (drift > 0 || endsBeforeDatabase)
+    rows.different - rows.missing > 1 || differences.contains { $0.kind == .extra || $0.isResized }
+      || rows.different > 0 && (drift > 0 || endsBeforeDatabase)
       || rows.proven < 4 || hasUnmadeTail || hasUntracedEnd || lostWrites.count > 1
   }
 

@@ -145,25 +145,7 @@ struct ClusterRecovery {
     }
     let best = comparison.sources.first { $0.isUsable }
     if !absent.isEmpty, voters.count - complete.count - absent.count < quorumCount {
-      let names = listed(absent.map { "\($0.shownName) (\($0.idText))" })
-      let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
-      let unseated = damaged.filter { members[$0].seat == nil }
-      if unseated.count >= absent.count, let voter {
-        return RecoveryPlan(
-          summary:
-            "Without the WAL of \(self.names(unseated)) there is no quorum. If it is lost, and not "
-            + "under a --wal-dir, let one member go on alone: "
-            + "`\(repairCommand(of: sites[voter.place], alone: true).text)`."
-        )
-      }
-      let alone = voter.map { sites[$0.place] }.flatMap { site in
-        comparison.laterBackup == nil ? site.goOnAlone : repairCommand(of: site, alone: true)
-      }
-      return RecoveryPlan(
-        summary: "Before you change anything, verify the directory of \(names) too: with it the "
-          + "cluster may still have a quorum."
-          + (alone.map { " If it is lost, let one member go on alone: `\($0.text)`." } ?? "")
-      )
+      return planToFindQuorum
     }
     // The steps would wipe a member that may have what all named ones lack.
     let unnamed = comparison.roster.filter { place(of: $0) == nil }
@@ -176,6 +158,7 @@ struct ClusterRecovery {
           + "`\(repairCommand(of: sites[best.place], alone: true).text)`."
       )
     }
+    if usable.isEmpty, let plan = planForUnloggedRows { return plan }
     guard let best else {
       return RecoveryPlan(
         summary: "No directory can be used as it is. Name a backup, too; or see what one member "
@@ -183,6 +166,46 @@ struct ClusterRecovery {
       )
     }
     return best.method == .database ? planToRestore(from: best) : planToFill(from: best, complete)
+  }
+
+  /// The instructions if the members that are not named may complete a quorum.
+  private var planToFindQuorum: RecoveryPlan {
+    let names = listed(absent.map { "\($0.shownName) (\($0.idText))" })
+    let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
+    let unseated = damaged.filter { members[$0].seat == nil }
+    if unseated.count >= absent.count, let voter {
+      return RecoveryPlan(
+        summary:
+          "Without the WAL of \(self.names(unseated)) there is no quorum. If it is lost, and not "
+          + "under a --wal-dir, let one member go on alone: "
+          + "`\(repairCommand(of: sites[voter.place], alone: true).text)`."
+      )
+    }
+    let alone = voter.map { sites[$0.place] }.flatMap { site in
+      comparison.laterBackup == nil ? site.goOnAlone : repairCommand(of: site, alone: true)
+    }
+    return RecoveryPlan(
+      summary: "Before you change anything, verify the directory of \(names) too: with it the "
+        + "cluster may still have a quorum."
+        + (alone.map { " If it is lost, let one member go on alone: `\($0.text)`." } ?? "")
+    )
+  }
+
+  /// The instructions for members whose databases have writes that their WALs lack; otherwise nil.
+  private var planForUnloggedRows: RecoveryPlan? {
+    let places = damaged.filter {
+      sites[$0].report.hasUnloggedRows && sites[$0].parts.backend?.isWhole == true
+    }
+    guard
+      let newest = places.ordered(by: { members[$0].revision ?? 0 > members[$1].revision ?? 0 })
+        .first
+    else { return nil }
+    return RecoveryPlan(
+      summary: "The WAL lacks writes that the database has in \(names(places)). Let "
+        + "\(names([newest])) go on alone, which can keep them: "
+        + "`\(repairCommand(of: sites[newest], alone: true).text)` shows what it loses, and writes "
+        + "nothing yet. Then add the other members anew, with `assay member replace`."
+    )
   }
 
   /// The instructions for a directory without a WAL that is named beside only a WAL; otherwise nil.

@@ -4,6 +4,7 @@ internal import DataDirReading
 internal import DataDirRepair
 internal import Environment
 internal import Findings
+internal import Histories
 internal import KubernetesObjects
 
 /// The first line of a report: what its worst finding means.
@@ -32,7 +33,7 @@ extension TargetReport {
     guard
       let worst = groups.first(where: { $0.first.severity == .error || !$0.steps.isEmpty })?.first
     else { return nil }
-    if findings.contains(where: { $0.problem == .rowsUnlogged }) { return .otherHistory }
+    if hasOtherHistory { return .otherHistory }
     if worst.problem == .noSpaceAlarm { return .noSpace }
     if worst.problem == .noSegments { return .noLog }
     if worst.has(.logEndsEarly) { return .shortLog }

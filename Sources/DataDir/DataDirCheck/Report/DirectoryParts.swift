@@ -55,7 +55,9 @@ extension DirectoryParts {
   package var members: [MemberRecord] {
     let stored = storedMembers
     var members = loggedMembers.current
-    if members.isEmpty || wal?.isWhole != true || !isMembershipLogged, !stored.isEmpty {
+    if members.isEmpty || wal?.isWhole != true || !isMembershipLogged, !stored.isEmpty,
+      !hasForeignMembers
+    {
       members = stored
     }
     for id in members.keys {
@@ -74,6 +76,22 @@ extension DirectoryParts {
   package var removedOwner: MemberRecord? {
     guard owner == nil else { return nil }
     return loggedMembers.removedOwner
+  }
+
+  /// Whether the database has never had any member that the log has, so that its members do not count.
+  package var hasForeignMembers: Bool {
+    guard let owner = wal?.metadata?.nodeID, case let stored = storedMembers, !stored.isEmpty,
+      stored[owner] == nil, isMembershipLogged, case let logged = loggedMembers.current,
+      logged[owner] != nil
+    else { return false }
+    return Set(logged.keys).isDisjoint(with: stored.keys + removedIDs)
+  }
+
+  /// The ids in bucket `members_removed`.
+  private var removedIDs: [UInt64] {
+    (backend?.pairs(.membersRemoved) ?? []).compactMap {
+      parseHexID(String(decoding: $0.key, as: UTF8.self))
+    }
   }
 
   /// Whether the log goes on from the snapshot, or from nothing; a lost snapshot leaves a gap.
@@ -175,6 +193,9 @@ extension DirectoryParts {
   package func membership(at index: UInt64) -> Membership {
     let start = snap?.loaded?.index ?? 0
     let soundIndex = min(wal?.soundPart?.lastIndex ?? .max, wal?.lastValidIndex ?? 0)
+    if index > soundIndex, soundIndex >= start, hasForeignMembers {
+      return membership(at: soundIndex)
+    }
     if start <= index, soundIndex >= index, isMembershipLogged, snap?.loaded?.isConsistent != false
     {
       let state = loggedMembership(upTo: index).state
@@ -208,14 +229,13 @@ extension DirectoryParts {
     if let state = backend?.confState {
       for id in members.keys { members[id]?.isLearner = state.learners.contains(id) }
     }
-    let removed = backend?.pairs(.membersRemoved) ?? []
     let version = backend?.value(
       ClusterKey.clusterVersion.rawValue,
       in: EtcdBucket.cluster.rawValue
     )
     return Membership(
       members: members.values.ordered { $0.id < $1.id },
-      removed: removed.compactMap { parseHexID(String(decoding: $0.key, as: UTF8.self)) }.sorted(),
+      removed: removedIDs.sorted(),
       version: version.map { String(decoding: $0.value, as: UTF8.self) }
     )
   }

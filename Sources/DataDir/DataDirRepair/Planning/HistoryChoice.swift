@@ -52,7 +52,13 @@ extension PlanSearch {
     }
     let hasServed = try lineage.own.hasServedForeignRows()
     // The other members may serve the same rows, so only a comparison can decide.
-    if asked == nil, !isAlone, hasServed { return nil }
+    if asked == nil, !isAlone, hasServed {
+      if changesMembers { return nil }
+      let members = peers.filter { PeerLog($0, for: parts) != nil }
+      guard members.contains(where: { $0.report.verdict != .errors }) else {
+        throw RepairRefusal.othersMayServeRows
+      }
+    }
     func choice(_ part: HistoryPart, newLog: HistoryChoice.NewLog? = nil) -> HistoryChoice {
       HistoryChoice(
         kept: KeptHistory(part: part, isAsked: asked != nil, isProven: isProven),
@@ -86,10 +92,15 @@ extension PlanSearch {
   /// Whether the database has no row of the WAL, and contradicts a source that has some.
   private func isRefutedBySource(_ view: (FileChanges) throws -> HistoryChoice.View) throws -> Bool
   {
-    let rivals = lineage.relatives.indices.filter { place in
-      if case .otherRow = lineage.relatives[place].kinship.witness { true } else { false }
+    guard report.verdict == .errors else { return false }
+    let isCopiedBackup = lineage.own.damage.skippedRestore != nil
+    let rivals = try lineage.relatives.indices.filter { place in
+      let relative = lineage.relatives[place]
+      if case .otherRow = relative.kinship.witness { return true }
+      // The kinship with a copied backup comes from the WAL beside it, and not from its rows.
+      return try isCopiedBackup && lineage.own.hasOtherRow(than: relative.source)
     }
-    guard !rivals.isEmpty, report.verdict == .errors, try lineage.possibleFork()?.entry == 0 else {
+    guard !rivals.isEmpty, try isCopiedBackup || lineage.possibleFork()?.entry == 0 else {
       return false
     }
     let ofLog = try view(without(.database)).lineage.relatives
@@ -100,15 +111,14 @@ extension PlanSearch {
 
   /// Whether to keep the WAL by default, which needs all entries from index 1 or a backup.
   private func prefersLog(_ ofLog: Lineage, hasServed: Bool) throws -> Bool {
-    let isFounding = parts.wal?.beginsWithoutDatabase == true
     let hasBase = try ofLog.relatives.contains { try $0.mayBeginLog && $0.source.isSound() }
-    if hasServed {
-      let isShared = try isFounding || lineage.own.forkRevision() != nil
-      return hasBase && !(isShared && parts.backend?.isWhole == true)
-    }
+    let isWhole = parts.backend?.isWhole == true
+    if hasServed { return hasBase && !isWhole }
+    if hasBase, try !isWhole || !lineage.own.sharesRowsWithLog() { return true }
     // If etcd has run on a truncated WAL, it has skipped the entries up to the consistent index.
     let last = try lineage.own.log().writes.last?.index ?? 0
-    return hasBase || isFounding && last > lineage.own.consistentIndex ?? 0
+    return (hasBase || parts.wal?.beginsWithoutDatabase == true)
+      && last > lineage.own.consistentIndex ?? 0
   }
 
   /// Returns the changes that hide a part.

@@ -39,8 +39,8 @@ package struct RepairGoal: Sendable {
       case .beforeDeletion(let key): ["--before-delete", BackendRow.argument(for: key)]
       }
     let urls = peerURLs.flatMap { member in (member.peerURLs ?? []).map { "\(member.name)=\($0)" } }
-    return (isConsistent ? ["--consistent"] : []) + (goesOnAlone ? ["--alone"] : [])
-      + (keptHistory.map { ["--keep", $0.rawValue] } ?? []) + point
+    return (keptHistory.map { ["--keep", $0.rawValue] } ?? []) + (goesOnAlone ? ["--alone"] : [])
+      + (isConsistent ? ["--consistent"] : []) + point
       + (urls.isEmpty ? [] : ["--peer-urls", urls.joined(separator: ",")])
   }
 }

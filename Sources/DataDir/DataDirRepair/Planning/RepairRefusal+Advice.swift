@@ -10,22 +10,10 @@ extension RepairRefusal {
   package func advice(for plan: RepairPlan) -> String {
     let (path, log) = (plan.path, plan.report.parts?.layout.logOption ?? [])
     let named = plan.otherReports.map(\.path)
-    let members = plan.otherReports.filter { $0.kind == .dataDir }.map(\.path)
-    let backups = named.filter { !members.contains($0) }
+    let backups = plan.otherReports.filter { $0.kind != .dataDir }.map(\.path)
     let alone = plan.command(with: named) { $0.goesOnAlone = true }
     let withoutMembers = plan.command(with: backups) { $0.goesOnAlone = true }
-    let replace = ShellCommand(["assay", "member", "replace", path] + log + ["--no-start"]).text
-    let unnamedCount = members.isEmpty ? 2 : plan.report.facts.members.count - 1 - members.count
-    let all = plan.command(with: named + repeatElement("OTHER", count: max(unnamedCount, 0))) {
-      // No member of several can keep its database without its WAL.
-      if $0.keptHistory == .database { $0.keptHistory = nil }
-    }
-    let verify = ShellCommand(["assay", "verify", path] + members + log).text
-    let others =
-      (unnamedCount > 0
-        ? "name the directories of the other members, too: \(all)"
-        : "follow the plan for all members: \(verify)")
-      + "; or, while they have a quorum, replace this member: \(replace)"
+    let (verify, others) = (plan.verificationOfAll, plan.adviceWithOthers)
     let further = "name a backup or another member, too: \(plan.command(with: named + ["OTHER"]))"
     switch self {
     case .notWhole:
@@ -58,6 +46,10 @@ extension RepairRefusal {
     case .needsOwnLog:
       return "\(others). To make the database that of the whole cluster, let this member go on "
         + "alone, and add the others anew: \(withoutMembers)"
+    case .othersMayServeRows:
+      return "compare all members: \(verify). If all have "
+        + "these writes, let one go on alone, and add the others anew: \(alone). If only this one "
+        + "has them, give them up: \(plan.command(with: named) { $0.keptHistory = .wal })"
     case .joinedLater: return others
     case .removed: return "if no other member is left, let it go on alone: \(withoutMembers)"
     case .unstarted:
@@ -67,9 +59,9 @@ extension RepairRefusal {
       return "give --alone, too, and add the others anew; or write all members with "
         + "`assay snap restore`, which takes the same options"
     case .membersUnknown, .ownerUnknown:
-      let unnamed = plan.command(with: named) { ($0.goesOnAlone, $0.peerURLs) = (true, []) }
+      let command = plan.command(with: named) { ($0.goesOnAlone, $0.peerURLs) = (true, []) }
       return "name the directories of all other members, too; only if there is none, let it go on "
-        + "alone, with its --name and its peer URL: \(unnamed) --peer-urls NAME=URL"
+        + "alone, with its --name and its peer URL: \(command) --peer-urls NAME=URL"
     case .noSuchMember(_, let known): return "name these: " + shown(known.joined(separator: ", "))
     case .urlTaken: return "give each member a URL of its own"
     case .membersChange:
@@ -79,6 +71,35 @@ extension RepairRefusal {
 }
 
 extension RepairPlan {
+  private var namedMembers: [String] { otherReports.filter { $0.kind == .dataDir }.map(\.path) }
+
+  /// A placeholder for each other member that is not named.
+  private var unnamedMembers: [String] {
+    let count = namedMembers.isEmpty ? 2 : report.facts.members.count - 1 - namedMembers.count
+    return Array(repeating: "OTHER", count: max(count, 0))
+  }
+
+  /// The command that compares all members.
+  fileprivate var verificationOfAll: String {
+    let log = report.parts?.layout.logOption ?? []
+    return ShellCommand(["assay", "verify", path] + namedMembers + unnamedMembers + log).text
+  }
+
+  /// What to do while the other members are there.
+  fileprivate var adviceWithOthers: String {
+    let log = report.parts?.layout.logOption ?? []
+    let replace = ShellCommand(["assay", "member", "replace", path] + log + ["--no-start"]).text
+    let all = command(with: otherReports.map(\.path) + unnamedMembers) {
+      // No member of several can keep its database without its WAL.
+      if $0.keptHistory == .database { $0.keptHistory = nil }
+    }
+    return
+      (unnamedMembers.isEmpty
+      ? "follow the plan for all members: \(verificationOfAll)"
+      : "name the directories of the other members, too: \(all)")
+      + "; or, while they have a quorum, replace this member: \(replace)"
+  }
+
   /// Returns the command that plans this repair again, with some sources and a changed goal.
   fileprivate func command(with sources: [String], _ change: (inout RepairGoal) -> Void = { _ in })
     -> String

@@ -35,6 +35,8 @@ package enum RepairRefusal: Error, Sendable {
   case noLogToKeep
   /// A member of several is to keep its database without its log.
   case needsOwnLog
+  /// A member of several has served rows that its log lacks, and no sound member is named.
+  case othersMayServeRows
   /// The log may have lost the last vote of a member of several.
   case voteUnknown
   /// No log shows the last entry that the database says it has applied.
@@ -92,6 +94,8 @@ package enum RepairRefusal: Error, Sendable {
     case .wouldForget(let loss): "the others rely on this member to know \(loss.text)"
     case .noLogToKeep: "there is no WAL whose history could be kept"
     case .needsOwnLog: "the others rely on the votes and entries in this member's WAL"
+    case .othersMayServeRows:
+      "etcd has served writes that the WAL lacks, and the other members may serve them, too"
     case .voteUnknown: "the WAL may have lost the member's last vote"
     case .indexUnproven(let index):
       "nothing proves that there is an entry \(index), the last one that the database says it has "

@@ -117,8 +117,9 @@ extension ReplayContext {
     }
     return try finds.map { find in
       let kind = find.original == nil ? RowMismatch.Kind.extra : .changed
+      let size = find.original?.value.count ?? find.stored.count
       var difference = ReplayDifference(
-        RowMismatch(at: find.search.at, kind: kind),
+        RowMismatch(at: find.search.at, kind: kind, isResized: size != find.stored.count),
         stored: find.stored,
         original: find.original
       )

@@ -25,6 +25,8 @@ package struct ReplayDifference: Equatable, Sendable {
   package var request: String?
   /// How the row differs.
   var kind = RowMismatch.Kind.changed
+  /// Whether the two rows have different sizes, which changed bytes do not explain.
+  var isResized = false
 
   /// Creates a difference between rows of bucket `key`.
   ///
@@ -35,7 +37,7 @@ package struct ReplayDifference: Equatable, Sendable {
   init(_ mismatch: RowMismatch, stored: [UInt8], original: ReplayedRows.Original?) {
     bucket = EtcdBucket.key.rawValue
     revision = mismatch.at
-    kind = mismatch.kind
+    (kind, isResized) = (mismatch.kind, mismatch.isResized)
     index = original?.index
     let replayed = original?.value ?? []
     key = Self.userKey(original == nil ? stored : replayed)
@@ -50,7 +52,7 @@ package struct ReplayDifference: Equatable, Sendable {
   init(_ mismatch: RowMismatch) {
     bucket = EtcdBucket.key.rawValue
     revision = mismatch.at
-    kind = mismatch.kind
+    (kind, isResized) = (mismatch.kind, mismatch.isResized)
     key = .words("")
     observed = mismatch.kind == .missing ? "no row" : "a row"
     expected = mismatch.kind == .extra ? "no row" : "the row that the WAL makes"

@@ -42,6 +42,8 @@ struct RowMismatch: Equatable, Sendable {
   var at: RevisionKey
   /// How the row differs.
   var kind: Kind
+  /// Whether both have the row, with different sizes.
+  var isResized = false
 }
 
 /// Compares the rows of bucket `key` with those of the replay.
@@ -92,7 +94,8 @@ struct RowProof {
         if records[next].sum.isEqual(to: sum) {
           counts.proven += 1
         } else {
-          add(RowMismatch(at: sum.at, kind: .changed))
+          let isResized = records[next].sum.byteCount != sum.byteCount
+          add(RowMismatch(at: sum.at, kind: .changed, isResized: isResized))
         }
         next += 1
       } else if sum.main > last ?? .max {

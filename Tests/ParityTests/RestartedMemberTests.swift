@@ -1,0 +1,113 @@
+import Foundation
+import TestRunning
+import Testing
+import ToolDriver
+
+/// A supervisor starts etcd on the damaged files, and clients write, before anybody looks.
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
+struct RestartedMemberTests {
+  private let desk: OutageFolder
+
+  init() throws { desk = try OutageFolder() }
+
+  /// Puts some keys, and returns those that were acknowledged; a backup commits them.
+  @discardableResult
+  private func put(_ name: String, count: Int, to server: Peer) throws -> [String] {
+    let keys = (1...count).map { "\(name)\($0)" }.filter { key in
+      (try? server.control("put", key, "value of \(key)", "--command-timeout=2s")) != nil
+    }
+    try server.control("snapshot", "save", desk.path("\(name).db"))
+    return keys
+  }
+
+  @discardableResult
+  private func run(_ line: String) throws -> Run {
+    try Tool.shell("cd '\(desk.path(""))' && \(line)")
+  }
+
+  /// Repairs `m`, and returns the keys that etcd then serves.
+  private func repairedKeys(_ sources: String) throws -> Set<String> {
+    let repair = try run("\"$ASSAY\" repair m \(sources) --accept-loss --output new")
+    try #require(repair.status == 1, "\(repair)")
+    let keys = try desk.start("new").control("get", "a", "z", "--keys-only")
+    return Set(keys.split(separator: "\n").map(String.init))
+  }
+
+  @Test(arguments: [(1, "early.db", false), (3, "", false), (3, "early.db", true)])
+  func `writes that only the database has survive the repair of a WAL that has lost them`(
+    lostCount: Int,
+    backup: String,
+    compacts: Bool
+  ) throws {
+    var member = try desk.start("m")
+    var acknowledged = try put("early", count: 6, to: member)
+    try run("cp -a m/member/wal wal")
+    acknowledged += try put("lost", count: lostCount, to: member)
+    member.kill()
+    try run("rm -r m/member/wal && mv wal m/member/wal")
+    member = try desk.start("m")
+    acknowledged += try put("later", count: 4, to: member)
+    if compacts {
+      for value in ["1", "2"] { try member.control("put", "lost1", value) }
+      try member.control("del", "lost2")
+      try member.control("del", "lost3")
+      acknowledged.removeAll(where: ["lost2", "lost3"].contains)
+      try member.control("compact", "--physical", "\(try member.facts().revision)")
+    }
+    member.kill()
+    try #require(acknowledged.contains("lost1") && acknowledged.contains("later4"))
+    #expect(try desk.verify("m").status == 4)
+    #expect(try repairedKeys(backup).isSuperset(of: acknowledged))
+  }
+
+  @Test func `members that have all lost the end of their WALs keep what they have served`() throws
+  {
+    let cluster = PeerCluster(.v3_5, in: desk.path(""))
+    func put(_ key: String) throws {
+      try cluster.control(0, "put", key, "value of \(key)")
+      for place in 0...2 {
+        // The read waits for the entry, and the backup commits the database.
+        try cluster.control(place, "get", key)
+        try cluster.control(place, "snapshot", "save", desk.path("\(key).db"))
+      }
+    }
+    try cluster.start(0, 1, 2)
+    try put("early")
+    try run("for m in m1 m2 m3; do cp -a $m/member/wal $m.wal; done")
+    try put("lost")
+    cluster.kill()
+    try run("for m in m1 m2 m3; do rm -r $m/member/wal && mv $m.wal $m/member/wal; done")
+    try cluster.start(0, 1, 2)
+    try put("later")
+    cluster.kill()
+    // A repair of one member would give it other keys than the rest.
+    let single = try run("\"$ASSAY\" repair m1 m2 m3 early.db --accept-loss --in-place")
+    try #require(single.status == 4, "\(single)")
+    let advice = try run("\"$ASSAY\" verify m1 m2 m3 early.db").output
+    let command = try #require(advice.firstMatch(of: /`(assay repair m1 .*?)`/)?.1, "\(advice)")
+    try cluster.run(command + " --accept-loss --in-place")
+    try cluster.start(0)
+    try cluster.waitForLeader(0)
+    #expect(try cluster.keys(0) == ["early", "lost", "later"])
+  }
+
+  @Test func `puts that etcd has skipped on a copied backup come back, or are named`() throws {
+    let first = try desk.start("first")
+    try put("early", count: 6, to: first)
+    first.kill()
+    try desk.restore("early.db", as: "m")
+    var member = try desk.start("m")
+    let acknowledged = try put("own", count: 16, to: member)
+    member.kill()
+    try run("cp early.db m/member/snap/db && truncate -s -32 m/member/snap/db")
+    member = try desk.start("m")
+    try put("later", count: 2, to: member)
+    let skipped = try acknowledged.filter { try member.control("get", $0).isEmpty }
+    member.kill()
+    try #require(!skipped.isEmpty)
+    let plan = try run("\"$ASSAY\" repair m -w json").output
+    let served = try repairedKeys("")
+    #expect(skipped.filter { !served.contains($0) && !plan.contains("\"\($0)\"") } == [])
+    #expect(served.contains("later2"))
+  }
+}
