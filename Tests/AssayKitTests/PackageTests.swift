@@ -39,7 +39,8 @@ struct AssayKitPackageTests {
       git -C assay -c user.name=test -c user.email=test@example.com commit --quiet -m release
       git -C assay tag 0.1.0
       swift build --package-path doctor --disable-dependency-cache --disable-index-store \
-        -debug-info-format none >&2
+        -debug-info-format none -Xswiftc -whole-module-optimization -Xswiftc -disable-batch-mode \
+        -Xswiftc -num-threads -Xswiftc 2 >&2
       doctor/.build/debug/doctor torn repaired
       """
     let places = ["WORK": scratch.path, "CHECKOUT": Repository.path("")]
