@@ -44,6 +44,7 @@ struct ReceivedDatabaseTests {
     "cp -R cut new", "assay snap backup cut new", "assay snap restore cut --data-dir new",
     "assay repair cut --alone --accept-loss --output new",
     "assay repair cut --alone --accept-loss --in-place; mv cut new",
+    "assay repair cut --alone --keep database --accept-loss --output new",
     "rm cut/member/snap/db; assay snap backup cut new",
     // The WAL then ends before it has recorded the snapshot.
     "truncate -s 1360 cut/member/wal/*; assay repair cut --alone --accept-loss --output new",

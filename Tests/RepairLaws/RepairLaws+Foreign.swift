@@ -33,6 +33,10 @@ extension RepairLaws {
       let histories = try TwoHistories(choices, traffic)
       let part = choices.element(of: HistoryPart.allCases)
       choices.note("keep \(part)")
+      // A database without a revision of its own is also an earlier state of each named backup.
+      if part == .database, histories.isWithoutOwnRevision, !histories.trial.sources.isEmpty {
+        try choices.discard()
+      }
       guard let outcome = try histories.trial.repair({ $0.keptHistory = part }) else {
         return try choices.hold(!histories.canBeRead(part), "refused, although \(part) has data")
       }
@@ -104,6 +108,9 @@ private struct TwoHistories {
     return !trial.files.isLogSpared
       || isAhead && trial.cluster.compactRevision > 0 && sharedCount > 0
   }
+
+  /// Whether the other history has written no key since the fork.
+  var isWithoutOwnRevision: Bool { other.revision == other.writes[sharedCount].revision }
 
   private var isDatabaseSpared: Bool {
     Set(trial.files.damages).isDisjoint(with: [.zeroPage, .cutDatabase])

@@ -80,21 +80,25 @@ extension ResultComparison {
 
   /// Returns whether etcd seems to have skipped entries, as it does on a database that was copied in.
   ///
-  /// That leaves no gap in the revisions, and later comparisons may have had other outcomes.
+  /// Skipped entries leave no gap in the revisions, and change the outcomes of later comparisons.
+  /// The sign is a lost write that is neither in the result nor explained by a gap.
   ///
-  /// - Parameter named: The keys that a gap, or a doubt about one, explains.
-  /// - Returns: Whether the result lacks a lost write of another key, or a restored member has lost
-  ///   one without a revision.
+  /// - Parameter named: The keys that are named because of gaps.
+  /// - Returns: The answer.
   /// - Throws: `FileError` if the WAL cannot be read.
   func hasSkippedEntries(besides named: Set<UInt64>) throws -> Bool {
-    let places = (lineage.own.report?.findings ?? []).filter { $0.problem == .writeLost }.map(
-      \.place
-    )
-    guard !places.isEmpty, case let log = try lineage.own.log() else { return false }
-    let ofKeys = Set(places.filter { $0.bucket == EtcdBucket.key.rawValue }.compactMap(\.index))
-    if log.restoreIndex != nil, ofKeys.count < places.count { return true }
+    let lost = (lineage.own.report?.findings ?? []).filter { $0.problem == .writeLost }
+    guard result.claim == .latest, !lost.isEmpty else { return false }
+    let (log, bucket) = (try lineage.own.log(), EtcdBucket.key.rawValue)
+    // In a restored member, skipped puts may look refused, so that only a user or a lease shows them.
+    if log.restoreIndex != nil, lineage.own.damage.hasWholeTree,
+      lost.contains(where: { $0.place.bucket != bucket })
+    {
+      return true
+    }
+    let indexes = Set(lost.filter { $0.place.bucket == bucket }.compactMap(\.place.index))
     let unmended = try keysWithoutLastWrite().subtracting(named)
-    return log.writes.contains { ofKeys.contains($0.index) && unmended.contains($0.content.key) }
+    return log.writes.contains { indexes.contains($0.index) && unmended.contains($0.content.key) }
   }
 
   /// Returns the entries that a lone server has applied to other rows than the result has.

@@ -124,13 +124,17 @@ extension PlanSearch {
   /// Returns the changes that hide a part.
   private func without(_ part: HistoryPart) -> FileChanges {
     let layout = parts.layout
-    var paths = [layout.database, layout.lockedDatabase].compactMap { $0?.path }
-    if part == .wal, let wal = layout.wal, let snap = layout.snap {
-      let snapshots = (parts.snap?.files ?? []).filter { $0.name.contains(".snap") }
-      paths =
-        (parts.wal?.segments ?? []).map { "\(wal.path)/\($0.name)" }
-        + snapshots.map { "\(snap.path)/\($0.name)" }
+    let databases = [layout.database, layout.lockedDatabase].compactMap { $0?.path }
+    guard part == .wal, let wal = layout.wal, let snap = layout.snap else {
+      return FileChanges(hidden: Set(databases))
     }
-    return FileChanges(hidden: Set(paths))
+    let snapshots = (parts.snap?.files ?? []).filter { $0.name.contains(".snap") }
+    let paths =
+      (parts.wal?.segments ?? []).map { "\(wal.path)/\($0.name)" }
+      + snapshots.map { "\(snap.path)/\($0.name)" }
+    var changes = FileChanges(hidden: Set(paths))
+    // The database to keep may be a `.snap.db` file that the next start would have installed.
+    if Set(databases).count == 2 { changes.substitutes[databases[1]] = databases[0] }
+    return changes
   }
 }

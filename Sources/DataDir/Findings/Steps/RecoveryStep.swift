@@ -140,8 +140,9 @@ extension RecoveryStep.Hint {
     case .nameBackups:
       "If you have a backup, name it after the directory: the loss may then be smaller"
     case .chooseHistory:
-      "The database and the WAL have different histories. Before you choose, compare the losses of "
-        + "--keep database and --keep wal, each without --accept-loss"
+      "The database and the WAL have different histories. If this is the only member, and nobody has "
+        + "copied or restored a file, keep the database, which etcd has served. Otherwise compare the "
+        + "losses of --keep database and --keep wal, each without --accept-loss"
     case .mayChooseHistory:
       "If the database is a copy from another cluster or an abandoned history, this repair can mix "
         + "its keys with those of the WAL. Only then add --keep database or --keep wal"
