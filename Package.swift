@@ -464,7 +464,7 @@ if named != nil {
 // With `ASSAY_OPTIMIZE`, a debug build is made for one long run of tests and laws. It compiles each
 // module in one piece, without debug information, and optimizes it, but keeps the assertions.
 if Context.environment["ASSAY_OPTIMIZE"] != nil {
-  // These take longer to optimize than all tests spend in them.
+  // These have few inner loops, so they are not worth the time to optimize.
   let unoptimized: Set = [
     "AssayKit", "Chaos", "ClientAPIV2", "ClientV3", "Conformance", "DataDirAdvice",
     "DataDirComparison", "DataDriven", "Deployments", "Discovery", "Explaining", "Findings",

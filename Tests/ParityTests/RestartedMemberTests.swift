@@ -3,14 +3,14 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// A supervisor starts etcd on the damaged files, and clients write, before anybody looks.
+/// Tests the repair after etcd was restarted on damaged files and has accepted new writes.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct RestartedMemberTests {
   private let desk: OutageFolder
 
   init() throws { desk = try OutageFolder() }
 
-  /// Puts some keys, and returns those that were acknowledged; a backup commits them.
+  /// Puts keys, forces a backend commit with `snapshot save`, and returns the acknowledged keys.
   @discardableResult
   private func put(_ name: String, count: Int, to server: Peer) throws -> [String] {
     let keys = (1...count).map { "\(name)\($0)" }.filter { key in

@@ -99,7 +99,7 @@ struct DamagedFiles {
     choices.note("\(backup) is copied over the database")
   }
 
-  /// Takes the files that a server has left of the damaged `m1`.
+  /// Replaces the files of `m1` with those from a run of the server on the damaged files.
   mutating func replaceMember(by left: [String: [UInt8]]) {
     files = files.filter { !$0.key.hasPrefix("m1/") }.merging(left) { $1 }
     hasRun = true

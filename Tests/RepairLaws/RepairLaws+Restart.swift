@@ -11,7 +11,7 @@ package import PropertyTesting
 internal import ProtoWire
 internal import SchemaFormat
 
-/// The law for an operator who has started the server on damaged files before asking for help.
+/// The law for a repair after the server was restarted on damaged files.
 extension RepairLaws {
   /// Returns the law for a member that has served clients after its damage.
   package static func restarted(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
@@ -54,12 +54,12 @@ extension RepairLaws {
   }
 }
 
-/// What clients were told by a server that was started on damaged files.
+/// The reads and acknowledged writes of a server that was restarted on damaged files.
 private struct SecondLife {
   private let choices: Choices
   /// The last acknowledged write of each key.
   private var writes: [Ledger.Item: Ledger.Write] = [:]
-  /// What the writes without an answer would have left of each key.
+  /// The values of failed or timed-out writes, by key; nil for a deletion.
   private var unanswered: [Ledger.Item: [[UInt8]?]] = [:]
   /// The keys that it served in the end.
   private var served = Ledger.State()
@@ -135,7 +135,7 @@ private struct SecondLife {
     )
   }
 
-  /// Requires the keys that clients have read, if the WAL has lost more revisions than it has gained.
+  /// Checks that no served key changes, if the WAL lost more writes than the server skipped.
   func checkNothingChanged(_ outcome: RepairTrial.Outcome, loggedRevision: Int64) throws {
     guard isCommitted, firstRevision - loggedRevision > unanswered.values.joined().count else {
       return
@@ -145,7 +145,7 @@ private struct SecondLife {
     try choices.hold(changed.isEmpty, "\(changed.map(\.text)) are not as clients have read them")
   }
 
-  /// Each key is as after its last acknowledged write, or is named; so is each that clients lose.
+  /// Checks that each key has its last acknowledged value, or is reported as a loss.
   ///
   /// A write before the damage counts only if its entry is among the logged ones.
   func check(_ outcome: RepairTrial.Outcome, of trial: RepairTrial, logged: Set<UInt64>) throws {

@@ -29,9 +29,9 @@ package struct Divergence: Sendable {
   package struct Replay: Sendable {
     /// An entry, and the revision that it has reached with it from entry 1; nil if it began later.
     package var end: (index: UInt64, revision: Int64)?
-    /// Rows of the database whose keys no entry can have put at their revisions.
+    /// Revisions of database rows for which the WAL has no put of the same key.
     package var unmade: Set<Revision> = []
-    /// Whether the database has more revisions, which is a finding of its own.
+    /// Whether the database has a higher revision than the replay; another finding reports that.
     package var hasSurplus = false
 
     /// Describes no replay.
@@ -89,7 +89,7 @@ extension Witnesses {
   /// - Throws: `FileError` if a file cannot be read.
   package func hasServedForeignRows() throws -> Bool { try ForeignRowSearch(self).endsInLog }
 
-  /// Returns whether two sound databases have put other keys and values at one revision.
+  /// Returns whether two undamaged databases differ in both key and value at some revision.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func hasOtherRow(than other: Witnesses) throws -> Bool {

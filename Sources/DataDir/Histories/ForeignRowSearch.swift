@@ -109,7 +109,7 @@ struct ForeignRowSearch {
       }
   }
 
-  /// The first row that an entry has made for certain; nil for none.
+  /// The first row that is proven to come from a WAL entry; nil for none.
   var firstShared: Ties.Tie? { log.isFounding ? chain.first : ties.first }
 
   /// The revision of the first row that no entry writes, after rows of the WAL; nil for none.
@@ -227,7 +227,7 @@ struct ForeignRowSearch {
     return isOther ? tail.suffix(max(missing.missingCount, 1)) : []
   }
 
-  /// Returns the last rows if their entries are lost, and etcd has logged other writes in their place.
+  /// Returns the last rows if writes of a later term have replaced their entries in the WAL.
   func rowsOfOverwrittenEntries() -> [WitnessRow] {
     let tail = puts.reversed().prefix { !$0.isLogged }.map(\.row).reversed()
     guard let first = member.damage.firstSkippedIndex, firstShared != nil,

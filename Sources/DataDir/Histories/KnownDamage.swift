@@ -32,7 +32,7 @@ package struct KnownDamage: Sendable {
   package private(set) var skippedRestore: UInt64?
   /// Whether it has no error in itself, and no sign of a write that the disk has lost.
   package private(set) var hasWholeTree = false
-  /// The first entry of a later term than its own, if it counts that entry as applied; otherwise nil.
+  /// The first WAL index with a higher term than the database; nil if above the consistent index.
   ///
   /// Terms never fall, so etcd was started on a truncated WAL, and has skipped the new entries.
   package private(set) var firstSkippedIndex: UInt64?

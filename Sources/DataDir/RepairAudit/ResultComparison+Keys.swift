@@ -90,7 +90,7 @@ extension ResultComparison {
     let lost = (lineage.own.report?.findings ?? []).filter { $0.problem == .writeLost }
     guard result.claim == .latest, !lost.isEmpty else { return false }
     let (log, bucket) = (try lineage.own.log(), EtcdBucket.key.rawValue)
-    // In a restored member, skipped puts may look refused, so that only a user or a lease shows them.
+    // In a restored member, a lost user or lease change may be the only sign of skipped puts.
     if log.restoreIndex != nil, lineage.own.damage.hasWholeTree,
       lost.contains(where: { $0.place.bucket != bucket })
     {

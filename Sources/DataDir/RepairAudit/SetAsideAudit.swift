@@ -97,7 +97,7 @@ package struct SetAsideAudit: Sendable {
     return losses
   }
 
-  /// Returns the leases, users, roles, alarms and members that the database has otherwise.
+  /// Returns the leases, users, roles, alarms and members that differ from the old database.
   private func bucketLosses(of result: RepairResult, _ members: [MemberRecord]) throws -> [DataLoss]
   {
     let setting = Array(AuthKey.authEnabled.rawValue.utf8)

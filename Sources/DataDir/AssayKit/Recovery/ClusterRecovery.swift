@@ -168,7 +168,7 @@ struct ClusterRecovery {
     return best.method == .database ? planToRestore(from: best) : planToFill(from: best, complete)
   }
 
-  /// The instructions if the members that are not named may complete a quorum.
+  /// The advice to verify the remaining members first, because they may restore the quorum.
   private var planToFindQuorum: RecoveryPlan {
     let names = listed(absent.map { "\($0.shownName) (\($0.idText))" })
     let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }

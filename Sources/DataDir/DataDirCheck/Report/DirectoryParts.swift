@@ -78,7 +78,7 @@ extension DirectoryParts {
     return loggedMembers.removedOwner
   }
 
-  /// Whether the database has never had any member that the log has, so that its members do not count.
+  /// Whether the database and the WAL have no member in common, so that only the WAL is trusted.
   package var hasForeignMembers: Bool {
     guard let owner = wal?.metadata?.nodeID, case let stored = storedMembers, !stored.isEmpty,
       stored[owner] == nil, isMembershipLogged, case let logged = loggedMembers.current,

@@ -97,7 +97,7 @@ extension PlanSearch {
     let rivals = try lineage.relatives.indices.filter { place in
       let relative = lineage.relatives[place]
       if case .otherRow = relative.kinship.witness { return true }
-      // The kinship with a copied backup comes from the WAL beside it, and not from its rows.
+      // For a copied backup, `Kinship` compares only the WAL, so compare the rows here.
       return try isCopiedBackup && lineage.own.hasOtherRow(than: relative.source)
     }
     guard !rivals.isEmpty, try isCopiedBackup || lineage.possibleFork()?.entry == 0 else {

@@ -11,7 +11,7 @@ package struct RepairGoal: Sendable {
   ///
   /// The name of a record is that of the member, or its id; other fields do not matter.
   package var peerURLs: [MemberRecord] = []
-  /// Whether the member is to be the only one of its cluster, because the others are lost.
+  /// Whether to turn the member into a single-member cluster after quorum loss.
   package var goesOnAlone = false
   /// The value of `--keep`; if nil, the planner chooses only after a proven divergence.
   package var keptHistory: HistoryPart?
@@ -21,7 +21,7 @@ package struct RepairGoal: Sendable {
   package var isConsistent = false
   /// Whether such a state is looked for as a second result, which takes longer than the plan.
   package var offersConsistent = true
-  /// Name and peer URLs of the member by its deployment, in case that no file has them.
+  /// Name and peer URLs from the deployment, used if the data directory has none.
   package var member: MemberRecord?
   /// The flags of the server, as far as they are known.
   package var flags = ApplyFlags()

@@ -79,13 +79,13 @@ extension RepairPlan {
     return Array(repeating: "OTHER", count: max(count, 0))
   }
 
-  /// The command that compares all members.
+  /// The `assay verify` command for all members.
   fileprivate var verificationOfAll: String {
     let log = report.parts?.layout.logOption ?? []
     return ShellCommand(["assay", "verify", path] + namedMembers + unnamedMembers + log).text
   }
 
-  /// What to do while the other members are there.
+  /// The advice for a member whose peers still have their data.
   fileprivate var adviceWithOthers: String {
     let log = report.parts?.layout.logOption ?? []
     let replace = ShellCommand(["assay", "member", "replace", path] + log + ["--no-start"]).text

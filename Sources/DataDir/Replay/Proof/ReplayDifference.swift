@@ -25,7 +25,7 @@ package struct ReplayDifference: Equatable, Sendable {
   package var request: String?
   /// How the row differs.
   var kind = RowMismatch.Kind.changed
-  /// Whether the two rows have different sizes, which changed bytes do not explain.
+  /// Whether the two rows differ in size, which flipped bits cannot cause.
   var isResized = false
 
   /// Creates a difference between rows of bucket `key`.
