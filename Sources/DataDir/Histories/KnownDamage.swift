@@ -1,6 +1,7 @@
 internal import ByteCoding
 package import DataDirCheck
 internal import DataDirReading
+internal import EtcdMessages
 internal import Findings
 internal import SchemaFormat
 
@@ -122,7 +123,8 @@ package struct KnownDamage: Sendable {
       .changeNumbers, .rowChain, .rowChanged, .rowUnmade, .indexRebuild, .rowChangedSinceDigest,
     ]
     revisions = Set(
-      causes.filter { $0.isOne(of: wrong) }.compactMap(\.place.revision?.key?.revision)
+      (causes.filter { $0.isOne(of: wrong) } + report.rowsChangedBesideDamagedLog)
+        .compactMap(\.place.revision?.key?.revision)
     )
   }
 
@@ -173,6 +175,14 @@ package struct KnownDamage: Sendable {
 }
 
 extension TargetReport {
+  /// The rows that differ from a committed entry, which no damage later in the WAL can explain.
+  fileprivate var rowsChangedBesideDamagedLog: [Finding] {
+    let commit = parts?.wal?.hardState?.commit ?? 0
+    return groups.filter { $0.first.problem.layer == .wal }.flatMap(\.consequences).filter {
+      $0.problem == .rowChanged && $0.place.index ?? .max <= commit
+    }
+  }
+
   /// Whether the database is proven to have another history than the WAL.
   package var hasOtherHistory: Bool {
     let errors = findings.filter { $0.severity == .error }

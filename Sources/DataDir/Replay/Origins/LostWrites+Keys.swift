@@ -126,7 +126,7 @@ extension LostWrites {
 
   /// Whether the applied entries show all that was written to a key.
   private func isKnown(_ key: UInt64, _ origins: RowOrigins) -> Bool {
-    !origins.updatedKeys.contains(key) && !laterKeys.contains(key)
+    origins.lastUpdates[key] == nil && !laterKeys.contains(key)
   }
 }
 

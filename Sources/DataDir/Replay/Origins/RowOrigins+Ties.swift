@@ -38,8 +38,8 @@ extension RowOrigins {
     for row in rows {
       if isMade(row) {
         verdict.proven += 1
-      } else if !row.at.isTombstone, !updatedKeys.contains(row.key),
-        let writes = ties.entries(making: row.main)
+      } else if !row.at.isTombstone, let writes = ties.entries(making: row.main),
+        Int64(lastUpdates[row.key] ?? 0) < writes.lowerBound
       {
         verdict.damaged.append(Search(at: row.at, writes: writes))
       } else {
@@ -55,7 +55,7 @@ extension RowOrigins {
       let last = trustedTies(revision: nil, isFounding: isFounding, admitsAll: admitsAll).all.last
     else { return [] }
     return rows.indices.reversed().prefix { rows[$0].main > last.revision }.filter {
-      !rows[$0].at.isTombstone && !updatedKeys.contains(rows[$0].key) && !isMade(rows[$0])
+      !rows[$0].at.isTombstone && lastUpdates[rows[$0].key] == nil && !isMade(rows[$0])
     }
   }
 

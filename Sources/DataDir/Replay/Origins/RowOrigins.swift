@@ -44,9 +44,8 @@ struct RowOrigins {
   let isWhole: Bool
   /// Number of entries so far that may have created a revision.
   private(set) var writeCount: UInt32 = 0
-  /// Hashes of keys with puts that keep the previous value or lease: the log does not show their
-  /// rows.
-  private(set) var updatedKeys: Set<UInt64> = []
+  /// By the hash of a key, its last put that keeps the value or lease; the log does not show that row.
+  private(set) var lastUpdates: [UInt64: UInt32] = [:]
   /// For each write, whether it is a put without a lease, which only an alarm or auth can stop.
   private(set) var arePlainPuts: [Bool] = []
   /// Whether an entry is about alarms or switches auth off, so that plain puts may have failed.
@@ -129,7 +128,7 @@ struct RowOrigins {
         let hash = data.extracting(key).tableHash
         _ = note(RowContent.deletion(of: hash), number)
         attempts.append((hash, number, true))
-      case .update(let key): updatedKeys.insert(data.extracting(key).tableHash)
+      case .update(let key): lastUpdates[data.extracting(key).tableHash] = number
       case .deletions: lastWideDeletion = number
       }
     }
