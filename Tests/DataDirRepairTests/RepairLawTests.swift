@@ -49,6 +49,10 @@ struct `repair under damage` {
     try RepairLaws.restarted().sample()
   }
 
+  @Test func `files from before a repair change no key of the next one unnamed`() throws {
+    try RepairLaws.repairedTwice().sample()
+  }
+
   @Test func `a repaired member forgets no entry that a quorum relies on`() throws {
     try RepairLaws.laggingPeer().sample()
   }

@@ -43,6 +43,20 @@ struct OutageFolder {
 
   func verify(_ names: String...) throws -> Run { try Tool.assay(["verify"] + names.map(path)) }
 
+  /// Returns the keys that a plan in JSON names as certainly lost, in order.
+  func keys(lostBy plan: Run) throws -> [String] {
+    struct Plan: Decodable {
+      struct Loss: Decodable {
+        struct Key: Decodable { let text: String }
+        let kind: String
+        let keys: [Key]
+      }
+      let losses: [Loss]
+    }
+    let losses = try JSONDecoder().decode(Plan.self, from: Data(plan.output.utf8)).losses
+    return losses.filter { $0.kind == "lost" }.flatMap(\.keys).map(\.text).sorted()
+  }
+
   /// Repairs the first of some sources into the directory `new`.
   func repair(_ names: String..., acceptsLoss: Bool = false) throws -> Run {
     let options = ["--output", path("new")] + (acceptsLoss ? ["--accept-loss"] : [])

@@ -57,7 +57,42 @@ struct RestartedMemberTests {
     member.kill()
     try #require(acknowledged.contains("lost1") && acknowledged.contains("later4"))
     #expect(try desk.verify("m").status == 4)
-    #expect(try repairedKeys(backup).isSuperset(of: acknowledged))
+    let served = try repairedKeys(backup)
+    #expect(served.isSuperset(of: acknowledged))
+    #expect(!compacts || served.isDisjoint(with: ["lost2", "lost3"]))
+  }
+
+  @Test func `only the writes that etcd has skipped on a truncated WAL count as lost`() throws {
+    var member = try desk.start("m")
+    try put("key", count: 6, to: member)
+    try run("cp -a m/member/wal wal")
+    for key in ["key1", "key2", "key3", "key4"] { try member.control("put", key, "newer \(key)") }
+    try put("lost", count: 1, to: member)
+    member.kill()
+    try run("rm -r m/member/wal && mv wal m/member/wal")
+    member = try desk.start("m")
+    let acknowledged = try put("later", count: 6, to: member)
+    let skipped = try (1...6).map { "later\($0)" }.filter { try member.control("get", $0).isEmpty }
+    member.kill()
+    // The plan tells the operator that etcd has answered none of them.
+    try #require(!skipped.isEmpty && Set(skipped).isDisjoint(with: acknowledged))
+    #expect(try desk.keys(lostBy: run("\"$ASSAY\" repair m -w json")) == skipped)
+  }
+
+  @Test func `a backup with the end that a WAL has lost does not replace the later writes`() throws
+  {
+    var member = try desk.start("m")
+    try put("early", count: 6, to: member)
+    try run("cp -a m old")
+    try put("abandoned", count: 20, to: member)
+    member.kill()
+    try run("rm -r m && mv old m")
+    member = try desk.start("m")
+    let acknowledged = try put("later", count: 2, to: member)
+    member.kill()
+    try desk.zeroPages(of: "m", with: "value of")
+    let served = try repairedKeys("abandoned.db")
+    #expect(served.isSuperset(of: acknowledged) && !served.contains("abandoned1"))
   }
 
   @Test func `members that have all lost the end of their WALs keep what they have served`() throws
@@ -73,7 +108,7 @@ struct RestartedMemberTests {
     }
     try cluster.start(0, 1, 2)
     try put("early")
-    try run("for m in m1 m2 m3; do cp -a $m/member/wal $m.wal; done")
+    try run("cp -a m3 lagging && for m in m1 m2 m3; do cp -a $m/member/wal $m.wal; done")
     try put("lost")
     cluster.kill()
     try run("for m in m1 m2 m3; do rm -r $m/member/wal && mv $m.wal $m/member/wal; done")
@@ -81,8 +116,10 @@ struct RestartedMemberTests {
     try put("later")
     cluster.kill()
     // A repair of one member would give it other keys than the rest.
-    let single = try run("\"$ASSAY\" repair m1 m2 m3 early.db --accept-loss --in-place")
-    try #require(single.status == 4, "\(single)")
+    for others in ["m2 m3 early.db", "m2 lagging", "lagging"] {
+      let single = try run("\"$ASSAY\" repair m1 \(others) --accept-loss --in-place")
+      try #require(single.status == 4, "\(single)")
+    }
     let advice = try run("\"$ASSAY\" verify m1 m2 m3 early.db").output
     let command = try #require(advice.firstMatch(of: /`(assay repair m1 .*?)`/)?.1, "\(advice)")
     try cluster.run(command + " --accept-loss --in-place")

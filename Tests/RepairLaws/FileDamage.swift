@@ -105,6 +105,13 @@ struct DamagedFiles {
     hasRun = true
   }
 
+  /// Keeps a copy of the files of `m1` under another name.
+  mutating func copyMember(to folder: String) {
+    for (path, bytes) in files where path.hasPrefix("m1/") {
+      files[folder + path.dropFirst(2)] = bytes
+    }
+  }
+
   /// Takes all files of `m1` back to one earlier moment, as the snapshot of a disk does.
   mutating func rollBack() {
     damages += [.rollBackDatabase, .rollBackLog]

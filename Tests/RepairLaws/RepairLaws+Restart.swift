@@ -1,17 +1,10 @@
-internal import Applying
-internal import AuthCore
-internal import ByteCoding
-internal import ClusterState
+internal import DataDirCheck
+internal import DataDirRepair
 internal import Environment
-internal import EtcdMember
-internal import EtcdMessages
 internal import Findings
-internal import MemberDriver
 package import PropertyTesting
-internal import ProtoWire
-internal import SchemaFormat
 
-/// The law for a repair after the server was restarted on damaged files.
+/// The laws for a repair after the server has run on damaged or repaired files.
 extension RepairLaws {
   /// Returns the law for a member that has served clients after its damage.
   package static func restarted(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
@@ -39,9 +32,7 @@ extension RepairLaws {
         )
       }
       let traces = try Traces(cluster, files)
-      guard let run = try SecondLife(on: &files, choices) else {
-        return choices.tally("the server does not start")
-      }
+      guard let run = try SecondLife(on: &files, choices) else { try choices.discard() }
       let sources = cluster.sources.filter { $0.kinship != .twin && choices.chance(1, in: 4) }
       let trial = try RepairTrial(cluster, files, sources: sources, choices)
       guard let outcome = try trial.repair() else { throw Falsified("refused") }
@@ -52,132 +43,55 @@ extension RepairLaws {
       try run.check(outcome, of: trial, logged: files.isLogSpared ? traces.entries : [])
     }
   }
-}
 
-/// The reads and acknowledged writes of a server that was restarted on damaged files.
-private struct SecondLife {
-  private let choices: Choices
-  /// The last acknowledged write of each key.
-  private var writes: [Ledger.Item: Ledger.Write] = [:]
-  /// The values of failed or timed-out writes, by key; nil for a deletion.
-  private var unanswered: [Ledger.Item: [[UInt8]?]] = [:]
-  /// The keys that it served in the end.
-  private var served = Ledger.State()
-  /// The revision with which it started.
-  private var firstRevision: Int64 = 0
-  private var hasCompacted = false
-  /// Whether the database has all writes, because the server ran on after the last one.
-  private var isCommitted = false
-
-  /// Starts the server, lets clients write, and kills it; nil if it does not start.
-  init?(on files: inout DamagedFiles, _ choices: Choices) throws {
-    self.choices = choices
-    let disk = InMemoryFileSystem(LedgerServer.padded(files.files, "m1/"))
-    let cluster = try InitialCluster(parsing: "m1=http://m1:2380")
-    let start = Result {
-      try LoneMember(in: disk, "") { options in
-        options = MemberOptions(.found(cluster)) {
-          ($0.name, $0.segmentByteCount) = ("m1", 1 << 20)
-        }
+  /// Returns the law for a member that was repaired, has served clients, and is damaged again.
+  package static func repairedTwice(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
+    traffic.law("files from before a repair change no key of the next one unnamed", cases: cases) {
+      choices in
+      let cluster = try LivedCluster(
+        choices,
+        traffic,
+        memberCount: 1,
+        isKubernetes: choices.bool(),
+        endsWithBackup: choices.chance(1, in: 4)
+      )
+      var files = DamagedFiles(cluster, choices)
+      if choices.chance(3, in: 4) { files.apply(.zeroPage) }
+      files.apply(choices.element(of: [.cutLog, .removeLog, .flipLog, .zeroPage]))
+      try repair(&files, RepairGoal { $0.isConsistent = choices.chance(1, in: 3) }, choices)
+      guard let run = try SecondLife(on: &files, choices) else {
+        throw Falsified("the repaired member does not start")
       }
+      let healthy = try RepairPlanner(InMemoryFileSystem(files.files), runner: SerialRunner())
+        .plan("m1").report
+      try choices.hold(
+        healthy.verdict != .errors,
+        "a healthy member has \(healthy.findings.map(\.problem))"
+      )
+      files.apply(choices.element(of: [.zeroPage, .zeroPage, .cutDatabase, .removeDatabase]))
+      let old = LivedCluster.Source(path: "old", kinship: .fork, count: 0)
+      let sources = (cluster.sources + [old]).filter { _ in choices.chance(2, in: 3) }
+      let trial = try RepairTrial(cluster, files, sources: sources, choices)
+      let isConsistent = choices.chance(1, in: 3)
+      guard let outcome = try trial.repair({ $0.isConsistent = isConsistent }) else {
+        try choices.hold(isConsistent || !trial.canBeRead, "refused")
+        try choices.discard()
+      }
+      try run.checkNothingUnnamed(outcome, of: trial)
     }
-    guard case .success(let server) = start,
-      case .success(let first) = Result(catching: { try read(server) })
-    else { return nil }
-    firstRevision = first
-    try choices.steps(choices.bool() ? 0...4 : 5...60) { number in try write(number, to: server) }
-    let revision = try read(server)
-    hasCompacted = choices.chance(1, in: 4)
-    if hasCompacted {
-      choices.note("compact \(revision)")
-      _ = Result { try ask(.compaction(.with { $0.revision = revision }), server) }
-    }
-    isCommitted = choices.bool()
-    server.pass(isCommitted ? 1_000 : 0)
-    files.replaceMember(by: try disk.leftByKill(as: "m1"))
-    _ = Result { try server.member.stop() }
   }
 
-  private func ask(_ request: InternalRaftRequest.Request, _ server: LoneMember) throws
-    -> ClientAnswer.Body
+  /// Puts the repaired member in the place of `m1`, whose files become `old`.
+  private static func repair(_ files: inout DamagedFiles, _ goal: RepairGoal, _ choices: Choices)
+    throws
   {
-    try server.ask(.request(request), Credentials(commonName: "root"))
-  }
-
-  /// Notes the keys, and returns the revision.
-  @discardableResult
-  private mutating func read(_ server: LoneMember) throws -> Int64 {
-    let all = RangeRequest.with { ($0.key, $0.rangeEnd) = ([0], [0]) }
-    guard case .applied(.range(let range)) = try ask(.range(all), server) else {
-      throw Falsified("the member does not answer a read")
-    }
-    served = Ledger.State(range.kvs)
-    return range.header?.revision ?? 0
-  }
-
-  private mutating func write(_ number: Int, to server: LoneMember) throws {
-    let key = Array("/k/\(choices.bool() ? "\(choices.int(in: 0...9))" : "late\(number)")".utf8)
-    let item = Ledger.Item(.key, key)
-    let value = choices.chance(1, in: 8) ? nil : Array("late value \(number)".utf8)
-    let request: InternalRaftRequest.Request =
-      value.map { value in .put(.with { ($0.key, $0.value) = (key, value) }) }
-      ?? .deleteRange(.with { $0.key = key })
-    guard case .success = Result(catching: { try ask(request, server) }),
-      case .status(let status) = try server.ask(.status, Credentials(commonName: "root"))
-    else { return unanswered[item, default: []].append(value) }
-    let revision = try read(server)
-    choices.note("\(value == nil ? "delete" : "put") \(item.text): revision \(revision)")
-    writes[item] = Ledger.Write(
-      index: status.appliedIndex,
-      revision: revision,
-      items: [item],
-      state: [:]
-    )
-  }
-
-  /// Checks that no served key changes, if the WAL lost more writes than the server skipped.
-  func checkNothingChanged(_ outcome: RepairTrial.Outcome, loggedRevision: Int64) throws {
-    guard isCommitted, firstRevision - loggedRevision > unanswered.values.joined().count else {
-      return
-    }
-    choices.tally("only the database has some revisions")
-    let changed = outcome.served.differences(from: served, in: [.key], withRevisions: true)
-    try choices.hold(changed.isEmpty, "\(changed.map(\.text)) are not as clients have read them")
-  }
-
-  /// Checks that each key has its last acknowledged value, or is reported as a loss.
-  ///
-  /// A write before the damage counts only if its entry is among the logged ones.
-  func check(_ outcome: RepairTrial.Outcome, of trial: RepairTrial, logged: Set<UInt64>) throws {
-    let (ledger, hasAlarm) = (trial.ledger, outcome.served.keys.contains { $0.bucket == .alarm })
-    let doubtsAll = outcome.losses.contains { $0.subject == .mixedTimes }
-    let items = Set(served.keys).union(outcome.served.keys).union(ledger.state.keys)
-    for item in items.filter({ $0.bucket == .key }).sorted(by: { $0.text < $1.text }) {
-      let (kept, seen) = (outcome.served[item]?.bytes, served[item]?.bytes)
-      if outcome.losses.contains(where: { $0.names(item) }) { continue }
-      if unanswered[item]?.contains(kept) == true { continue }
-      let write = writes[item] ?? ledger.writes[ledger.lastChange(of: item, within: ledger.count)]
-      let isDeclared = outcome.losses.contains { trial.declares($0, write) }
-      let isRight = kept == (writes[item] == nil ? ledger.state[item]?.bytes : seen)
-      // Without the first writes, a skipped entry looks like one that was refused, or like a put
-      // whose key a range deletion or a revocation has removed before a compaction.
-      let mayLookDeleted = kept == nil && (hasCompacted || trial.cluster.compactRevision > 0)
-      let mayLookRefused = trial.couldRefuse || hasAlarm || write.isConditional
-      let isHidden =
-        !trial.beginsWithFirstWrite && outcome.losses.isEmpty && (mayLookRefused || mayLookDeleted)
-      let isKnown =
-        writes[item] != nil || kept != seen || logged.contains(write.index) && !isHidden
-      try choices.hold(
-        isRight || isDeclared || !isKnown,
-        "\(item.text) is \(kept == nil ? "missing" : "wrong") and not named; its last write is "
-          + "entry \(write.index), at revision \(write.revision); the result has "
-          + "\(printable(kept ?? [], limit: 20)), and clients saw \(printable(seen ?? [], limit: 20))"
-      )
-      let isForeign = seen != nil && !ledger.writes.contains { $0.state[item]?.bytes == seen }
-      try choices.hold(
-        kept == seen || !isForeign || writes[item] != nil || isRight && kept != nil && doubtsAll,
-        "\(item.text) was served from the other history, and its loss is not named"
-      )
-    }
+    let disk = InMemoryFileSystem(files.files)
+    let plan = try RepairPlanner(disk, runner: SerialRunner()).plan("m1", goal: goal)
+    guard case .repair(let steps, _) = plan.verdict else { try choices.discard() }
+    choices.note("first repair: \(steps.map(\.action)); loses \(plan.losses.map(\.clause))")
+    _ = try Repair(plan, on: disk, runner: SerialRunner()).write(to: "new")
+    let written = try disk.storedFiles(in: "new").map { ("m1" + $0.dropFirst(3), $1) }
+    files.copyMember(to: "old")
+    files.replaceMember(by: Dictionary(uniqueKeysWithValues: written))
   }
 }

@@ -84,11 +84,6 @@ package struct Divergence: Sendable {
 }
 
 extension Witnesses {
-  /// Returns whether the last rows come from the WAL, so that etcd has served the foreign ones.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func hasServedForeignRows() throws -> Bool { try ForeignRowSearch(self).endsInLog }
-
   /// Returns whether two undamaged databases differ in both key and value at some revision.
   ///
   /// - Throws: `FileError` if a file cannot be read.
@@ -103,24 +98,6 @@ extension Witnesses {
         }
     }
   }
-
-  /// Returns whether entries of the WAL have made rows of the database.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func sharesRowsWithLog() throws -> Bool { try ForeignRowSearch(self).firstShared != nil }
-
-  /// Returns the revision at which the database has left the WAL; nil if no row of it comes before.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func forkRevision() throws -> Int64? { try ForeignRowSearch(self).revisionAfterShared }
-
-  /// Returns a revision up to which a database and its WAL have one history; 0 if none is known.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func lastSharedRevision() throws -> Int64 {
-    let search = try ForeignRowSearch(self)
-    return search.endsInLog ? 0 : search.ties.first?.revision ?? 0
-  }
 }
 
 extension Lineage {
@@ -129,7 +106,7 @@ extension Lineage {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func possibleFork() throws -> Ties.Tie? {
-    guard let fork = try ForeignRowSearch(own).possibleFork else { return nil }
+    guard let fork = try own.overlap().possibleFork else { return nil }
     // If the WAL continues a backup, the rows up to that backup's revision are shared.
     let linked = try relatives.filter { relative in
       switch relative.kinship.witness {

@@ -14,7 +14,7 @@ struct ForeignRowSearch {
   /// The rows that are tied to their entries.
   private let chain: [Ties.Tie]
   /// The same without the first ones, which may be older rows whose values were written again.
-  var ties: ArraySlice<Ties.Tie> { chain.dropFirst(countMin - 1) }
+  private var ties: ArraySlice<Ties.Tie> { chain.dropFirst(countMin - 1) }
   /// Whether auth or an alarm may have refused any write.
   private let mayRefuse: Bool
   /// Whether the database has an alarm that no entry has raised.
@@ -56,8 +56,23 @@ struct ForeignRowSearch {
     (self.member, self.log, self.isWhole) = (member, log, isWhole)
   }
 
+  /// What the rows show without a replay.
+  var overlap: LogOverlap {
+    let (endsInLog, foreign) = (endsInLog, puts.lazy.filter { !$0.isLogged }.map(\.row.sum.main))
+    let fork = firstShared.flatMap { shared in foreign.first { $0 > shared.revision } } ?? 0
+    return LogOverlap(
+      hasSharedRow: firstShared != nil,
+      endsInLog: endsInLog,
+      sharedRevision: endsInLog ? 0 : ties.first?.revision ?? 0,
+      lastSharedIndex: UInt64(chain.last { $0.revision < fork }?.entry ?? 0),
+      forkRevision: fork,
+      lastForeignRevision: foreign.last ?? 0,
+      possibleFork: possibleFork
+    )
+  }
+
   /// Whether the last rows are those of the last applied puts.
-  var endsInLog: Bool {
+  private var endsInLog: Bool {
     guard let last = puts.last(where: { $0.row.isReached || !isWhole }), last.isLogged,
       !member.hasError(.indexTerm)
     else { return false }
@@ -110,13 +125,7 @@ struct ForeignRowSearch {
   }
 
   /// The first row that is proven to come from a WAL entry; nil for none.
-  var firstShared: Ties.Tie? { log.isFounding ? chain.first : ties.first }
-
-  /// The revision of the first row that no entry writes, after rows of the WAL; nil for none.
-  var revisionAfterShared: Int64? {
-    guard let shared = firstShared else { return nil }
-    return puts.first { !$0.isLogged && $0.row.sum.main > shared.revision }?.row.sum.main
-  }
+  private var firstShared: Ties.Tie? { log.isFounding ? chain.first : ties.first }
 
   /// Returns the revisions whose entries lie in one part of the WAL without a gap.
   private func loggedRevisions(replayed: (index: UInt64, revision: Int64)?) -> ClosedRange<Int64>? {
@@ -239,7 +248,7 @@ struct ForeignRowSearch {
   /// The last tie before rows that may be foreign, with 0 for none; nil if nothing suggests a fork.
   ///
   /// A database without a row of the WAL may be an older or a later one, or was copied here.
-  var possibleFork: Ties.Tie? {
+  private var possibleFork: Ties.Tie? {
     guard puts.last?.isLogged == false, let end = log.runs.last?.upperBound else { return nil }
     let written = log.writes.filter { $0.kind == .put }
     let isLinked = [applied, max(applied, end)].contains { index in

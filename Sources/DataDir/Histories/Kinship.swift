@@ -149,6 +149,8 @@ package struct Kinship: Equatable, Sendable {
   private static func shareLog(_ one: Witnesses, _ other: Witnesses, by witness: Witness?) throws
     -> Bool
   {
+    if case .sameEntry = witness { return true }
+    if try one.isBumped(since: other) || other.isBumped(since: one) { return false }
     guard let witness else { return try mayShareLog(one, other) }
     // A restored database also has the rows that the WAL from before the restore has made.
     guard witness == .loggedRows, try !one.log().entries.isEmpty && !other.log().entries.isEmpty
@@ -255,8 +257,8 @@ package struct Kinship: Equatable, Sendable {
       ?? lastExpected(of: rows, log.writes.dropFirst(writes.count))
     outcome.hasWeakMatch = outcome.revision == nil && made.lastPosition != nil
     if outcome.revision != nil { outcome.shared = .loggedRows }
-    if let term = database.term, let own = log.committedTerm(at: applied), own != term {
-      outcome.conflict = .otherEntry(applied)
+    if let term = database.term {
+      outcome.conflict = log.firstCommitted(against: term, at: applied).map(Witness.otherEntry)
     }
     guard outcome.conflict == nil, try database.isSound() else { return outcome }
     // A later leader may have overwritten the entries that are not known to be committed.

@@ -16,6 +16,8 @@ package struct Lineage: Sendable {
     case rows(through: Int64)
     /// Rows, but their absence proves nothing: it has only some of the keys.
     case someRows(through: Int64)
+    /// Rows, but an earlier repair of the member may have lost any of them.
+    case rowsBeforeRepair(through: Int64)
     /// The database with which a restore began the log.
     case origin(isProven: Bool)
     /// Perhaps everything, but no witness shows that.
@@ -32,12 +34,12 @@ package struct Lineage: Sendable {
     package fileprivate(set) var kinship: Kinship
     /// What it can give.
     package internal(set) var use: Use
-    /// Whether it is used without any witness, because nothing can be read of the first source.
+    /// Whether it is used without any witness: nothing can be compared, or the operator has chosen it.
     package fileprivate(set) var isAdopted = false
     /// An earlier source that continues the first one differently; ``kinship`` is then with that.
     package fileprivate(set) var rivalPath: String?
     /// Whether it is used although it is a copy of the database that a repair sets aside.
-    fileprivate var isCopyOfRejected = false
+    fileprivate(set) var isCopyOfRejected = false
   }
 
   /// The source that is named first.
@@ -105,6 +107,19 @@ package struct Lineage: Sendable {
     return copy
   }
 
+  /// Uses the sources that have nothing to compare with the first one, if they agree with each other.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package mutating func adoptUnproven() throws {
+    let open = relatives.indices.filter { relatives[$0].use == .unproven }
+    let sources = open.map { relatives[$0].source }
+    guard try sources.dropFirst().allSatisfy({ try Kinship(sources[0], $0).sharesLog }) else {
+      return
+    }
+    cache = HistoryCache()
+    for place in open { (relatives[place].use, relatives[place].isAdopted) = (.everything, true) }
+  }
+
   /// Returns the lineage with sources marked as unproven if only an empty member made them usable.
   package func withoutAdopted() -> Lineage {
     var copy = self
@@ -119,6 +134,11 @@ package struct Lineage: Sendable {
     let revision = try other.revision()
     if kinship.kind == .same, try lacksKeys(other) {
       return .someRows(through: kinship.sharesLog ? revision : kinship.sharedRevision ?? 0)
+    }
+    if let shared = kinship.sharedRevision ?? (kinship.sharesLog ? revision : nil),
+      try own.mayHaveGivenUp(rowsOf: other)
+    {
+      return .rowsBeforeRepair(through: shared)
     }
     if kinship.sharesLog, try !mayHaveGoneOn(other, kinship) {
       // Where the own rows cannot be read after the last witness, the two may have forked unseen.
@@ -215,20 +235,17 @@ package struct Lineage: Sendable {
 
   /// Keeps the first branch if other sources fork after the end of the first source.
   private mutating func separateBranches() throws {
-    func end(of source: Witnesses) throws -> UInt64 {
-      max(try source.log().runs.last?.upperBound ?? 0, source.consistentIndex ?? 0)
-    }
     var longest: Witnesses?
     for place in relatives.indices where relatives[place].use == .everything {
       let source = relatives[place].source
-      guard try end(of: source) > end(of: own) else { continue }
+      guard try source.lastIndex() > own.lastIndex() else { continue }
       if let longest, case let kinship = try Kinship(longest, source), kinship.isConflict,
         try kinship.witness.isOfEntries || longest.isSound() && source.isSound()
       {
         let shared = kinship.sharedRevision ?? relatives[place].kinship.sharedRevision
         relatives[place].use = .rows(through: shared ?? 0)
         (relatives[place].kinship, relatives[place].rivalPath) = (kinship, longest.path)
-      } else if try end(of: source) > end(of: longest ?? own) {
+      } else if try source.lastIndex() > (longest ?? own).lastIndex() {
         longest = source
       }
     }
@@ -245,14 +262,8 @@ package struct Lineage: Sendable {
   /// Relates the sources that have nothing to compare with the first one through the others.
   private mutating func followChains() throws {
     let open = relatives.indices.filter { relatives[$0].use == .unproven }
-    // Where nothing can be read, there is nothing to mix: the others only have to agree.
-    if let first = open.first, try own.isBlank(),
-      try open.dropFirst().allSatisfy({
-        try Kinship(relatives[first].source, relatives[$0].source).sharesLog
-      })
-    {
-      for place in open { (relatives[place].use, relatives[place].isAdopted) = (.everything, true) }
-    }
+    // Where nothing can be read, there is nothing to mix.
+    if try !open.isEmpty && own.isBlank() { try adoptUnproven() }
     var known = relatives.indices.filter { relatives[$0].use == .everything }[...]
     // Two branches of a fork both continue their common ancestor, so a conflict ends a chain.
     var conflicting: Set<Int> = []
@@ -264,105 +275,6 @@ package struct Lineage: Sendable {
         relatives[place].use = .everything
         known.append(place)
       }
-    }
-  }
-}
-
-extension Lineage.Relative {
-  /// The last revision up to which its rows are proven to be of this history; 0 for none.
-  package var lastRevision: Int64 {
-    switch use {
-    case .everything, .origin(isProven: true): .max
-    case .rows(let last), .someRows(let last): last
-    case .origin(isProven: false), .unproven, .nothing: kinship.sharedRevision ?? 0
-    }
-  }
-
-  /// Whether the WAL may continue its database.
-  package var mayBeginLog: Bool { if case .origin = use { true } else { use == .everything } }
-
-  /// Whether it may be of this history, although no witness shows that.
-  package var isUnproven: Bool { use == .unproven || use == .origin(isProven: false) }
-
-  /// Whether its whole database may be of this WAL, although only its earlier rows are proven.
-  package var mayBeWhole: Bool {
-    if case .rows = use { kinship.sharesLog } else { false }
-  }
-
-  /// Whether its rows after ``lastRevision`` may be of this history.
-  package var mayHaveLaterRows: Bool {
-    if case .otherRow = kinship.witness { return false }
-    return use == .origin(isProven: false) || lastRevision > 0
-  }
-
-  /// Returns whether nothing tells if its writes after a revision are of a member's history.
-  ///
-  /// - Throws: `FileError` if the WAL of the member cannot be read.
-  package func mayGoOn(after revision: Int64, of own: Witnesses) throws -> Bool {
-    // A backup with a higher revision than a healthy member has writes that the member lacks.
-    // Assume the same if the WAL has no put, because then nothing rules the backup out.
-    if use == .origin(isProven: false),
-      try own.report?.verdict != .errors || !own.log().writes.contains(where: { $0.kind == .put })
-    {
-      return source.report?.facts.revision ?? 0 > revision
-    }
-    guard case .rows(let last) = use else { return use == .unproven }
-    guard kinship.kind == .same, source.report?.facts.revision ?? 0 > max(last, revision) else {
-      return false
-    }
-    // Otherwise it would have a row of the member's WAL.
-    return try kinship.sharesLog || kinship.hasWeakMatch || source.compactRevision > last
-      || !own.log().writes.contains { $0.kind == .put }
-  }
-
-  /// Returns whether this may be a newer backup that differs only in leases, users or roles.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func mayHaveLaterBuckets(than own: Witnesses) throws -> Bool {
-    try use == .origin(isProven: false) && kinship.hasWeakMatch && own.report?.verdict != .errors
-      && source.revision() == own.revision()
-      && source.consistentIndex ?? 0 > own.log().runs.last?.upperBound ?? .max
-      && OriginBuckets(source).fit(own) != .consistent
-  }
-
-  /// Returns the hashes of the keys that it has written since it has forked; empty if it has not.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func keysAfterFork() throws -> Set<UInt64> {
-    guard kinship.kind == .forked || rivalPath != nil else { return [] }
-    let log = try source.log()
-    var (keys, first) = ([UInt64](), (source.consistentIndex ?? 0) &+ 1)
-    if case .otherEntry(let index) = kinship.witness, !log.entries.isEmpty {
-      first = index
-    } else {
-      keys = try source.rows().rows.filter { $0.sum.main > lastRevision }.map(\.content.key)
-    }
-    let writes = log.writes.filter { $0.index >= first && !log.droppedByForce.holds($0.index) }
-    return Set(keys + writes.map(\.content.key))
-  }
-
-  /// Why not all of it can be used, as a clause; nil if it can.
-  package var remark: String? {
-    let why = kinship.witness.text
-    if let rivalPath {
-      return "it has another history than \(shown(rivalPath)), which is named before it: \(why)"
-    }
-    switch use {
-    case .everything, .origin(isProven: true): return nil
-    case .rows(let last) where kinship.kind == .forked:
-      return "it has another history after revision \(last): \(why)"
-    case .rows(through: 0): return "nothing proves up to which revision it is of this history"
-    case .rows(let last) where last == source.report?.facts.revision:
-      return "it is of this history, but has nothing after revision \(last)"
-    case .rows(let last):
-      return "only its rows up to revision \(last) are proven to be of this history"
-    case .someRows: return "it has only some of the keys"
-    case .origin where isCopyOfRejected:
-      return "it is a copy of the rejected database; unless the member was restored from it, the "
-        + "result mixes two histories, so leave it out"
-    case .origin: return "the member may have been restored from it, but nothing proves that"
-    case .unproven: return "nothing proves that it is of this history: \(why)"
-    case .nothing: return "it is of another history: \(why)"
     }
   }
 }

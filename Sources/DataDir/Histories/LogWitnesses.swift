@@ -106,6 +106,11 @@ package struct LogWitnesses: Sendable {
   /// A restore writes term 1, in which no member ever campaigns (formats.md §4.4).
   package internal(set) var restoreIndex: UInt64?
 
+  /// Index of the snapshot with which `assay repair` began the log; nil if it did not, and in a digest.
+  ///
+  /// A server saves a hard state before its first snapshot, and a restore writes entries first.
+  private(set) var repairIndex: UInt64?
+
   /// Whether it begins with the first write of its cluster.
   package var isFounding: Bool { runs.first?.lowerBound == 1 && restoreIndex == nil }
 
@@ -116,12 +121,13 @@ package struct LogWitnesses: Sendable {
   ///
   /// - Complexity: O(*n*) in its bytes; keeps 32 bytes for each entry, and 40 for each write
   init(_ walk: WALWalk?, progress: any ProgressSink) throws(FileError) {
-    var (valid, commit) = (ValidEntries(), UInt64(0))
+    var (valid, commit, isEmpty) = (ValidEntries(), UInt64(0), false)
     var (all, firstWrites, allWrites) = ([Entry](), [Int](), [WitnessWrite]())
     _ = try walk?.forEach(progress: progress) { _, step, window in
       if case .damage = step { valid.takeDamage() }
       guard case .record(let record) = step else { return true }
       let bytes = window.extracting(record.data ?? 0..<0)
+      if record.kind != .snapshot { isEmpty = false }
       do throws(ProtoError) {
         switch record.kind {
         case .entry:
@@ -145,6 +151,9 @@ package struct LogWitnesses: Sendable {
           let snapshot = try WALSnapshot(decoding: bytes)
           valid.take(snapshot: snapshot.index, term: snapshot.term)
           if snapshot.index > 0, snapshot.term <= 1 { restoreIndex = snapshot.index }
+          if isEmpty { repairIndex = snapshot.index }
+          // Every WAL begins with the record of an empty snapshot.
+          isEmpty = snapshot.index == 0
         case .metadata: if metadata == nil { metadata = try MemberMetadata(decoding: bytes) }
         case .crc: break
         }
@@ -334,6 +343,16 @@ package struct LogWitnesses: Sendable {
   /// Returns the term of an entry that is known to be committed; otherwise nil.
   func committedTerm(at index: UInt64) -> UInt64? {
     committed.contains(index) ? term(at: index) : nil
+  }
+
+  /// Returns the first committed entry that rules out an entry of some term at an index; nil for none.
+  ///
+  /// Terms never fall, so that can be an earlier entry, as after a start on a truncated WAL.
+  func firstCommitted(against term: UInt64, at index: UInt64) -> UInt64? {
+    let later = entries.first {
+      $0.term > term && $0.index <= index && committed.contains($0.index)
+    }
+    return later?.index ?? (committedTerm(at: index) ?? term == term ? nil : index)
   }
 
   /// Returns the term of an entry; nil if the log lacks it.

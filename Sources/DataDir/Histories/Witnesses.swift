@@ -30,6 +30,7 @@ package final class Witnesses: Sendable {
   private let pages: WitnessPages?
   private let knownRows = Mutex<RowWitnesses?>(nil)
   private let knownLog = Mutex<LogWitnesses?>(nil)
+  private let knownOverlap = Mutex<LogOverlap?>(nil)
   /// The pairs of bucket `meta`.
   let meta: [[UInt8]: [UInt8]]
 
@@ -197,6 +198,16 @@ package final class Witnesses: Sendable {
       known = found
       return found
     }
+  }
+
+  /// Returns which rows the entries have made.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func overlap() throws -> LogOverlap {
+    if let known = knownOverlap.withLock({ $0 }) { return known }
+    let found = try ForeignRowSearch(self).overlap
+    knownOverlap.withLock { $0 = found }
+    return found
   }
 
   /// Reads the database again, and calls a body with each row, its fields and its encoded value.

@@ -45,6 +45,8 @@ struct ResultComparison {
   /// The leases that the result has.
   private(set) var leases: Set<Int64> = []
   var support: [Support] = []
+  /// The revisions of outdated rows that the result leaves out, because it compacts at its start.
+  var compactedAtStart: [Revision] = []
   /// Whether the rows are exactly those of the replay.
   private(set) var isReplay = false
   /// The source without damage that has exactly these rows after the same entry; nil for none.
@@ -233,7 +235,8 @@ struct ResultComparison {
   private mutating func compare(_ source: HistorySource) throws {
     let witnesses = source.witnesses
     let (all, before) = (try witnesses.rows().rows, differences.count)
-    for row in all.prefix(while: { $0.sum.main <= source.lastRevision }) {
+    for row in all.prefix(while: { $0.sum.main <= source.lastRevision })
+    where !source.givenUp.contains(row.revision) {
       let position = position(of: row.sum)
       if let position { support[position].hasPlace = true }
       guard let position, isSame(position, row.sum) else {

@@ -43,15 +43,17 @@ package struct SetAsideAudit: Sendable {
   func losses(of result: RepairResult, members: [MemberRecord]) throws -> [DataLoss] {
     let served = Self.liveRows(try result.rows())
     let pending = { (index: UInt64) in index > result.consistentIndex && index <= result.lastIndex }
-    var found =
-      try kept == .wal ? ofDatabase(served, isPending: pending) : ofLog(served, isPending: pending)
+    var dropsDatabase = kept == .wal
+    if case .absent = own.report?.parts?.database { dropsDatabase = false }
+    var found = dropsDatabase ? try ofDatabase(served, isPending: pending) : []
+    if kept == .database { found = try ofLog(served, isPending: pending) }
     guard let wal = own.report?.parts?.wal else { return try named(found) }
     if result.isAlone, wal.end != .clean {
       found.append(HashedLoss(.mayBeLost, .entriesAfter(wal.lastValidIndex)))
     } else if result.isAlone, own.report?.marks(isAlone: true).max() ?? 0 > wal.lastValidIndex {
       found.append(HashedLoss(.mayBeLost, .truncatedWrites(after: wal.lastValidIndex)))
     }
-    return try named(found) + (kept == .wal ? bucketLosses(of: result, members) : [])
+    return try named(found) + (dropsDatabase ? bucketLosses(of: result, members) : [])
   }
 
   private func named(_ losses: [HashedLoss]) throws -> [DataLoss] {
@@ -131,15 +133,22 @@ package struct SetAsideAudit: Sendable {
   {
     let log = try own.log()
     let writes = log.writes.filter { !isPending($0.index) }
-    let lost = try keys(differingFrom: served, after: writes)
-    let (written, shared) = (Set(writes.lazy.map(\.content)), try own.lastSharedRevision())
-    let foreign = served.values.filter { $0.sum.main > shared && !written.contains($0.content) }
+    let overlap = try own.overlap()
+    var lost = try keys(differingFrom: served, after: writes, isConfirmed: overlap.wasAppliedLater)
+    // The database has had the writes before the fork, so its own later changes have replaced them.
+    let later = writes.drop { $0.index <= overlap.lastSharedIndex }
+    let replaced = lost.subtracting(later.map(\.content.key)).subtracting(try wideKeys(of: later))
+    lost.subtract(replaced)
+    let written = Set(writes.lazy.map(\.content))
+    let foreign = served.values.filter {
+      $0.sum.main > overlap.sharedRevision && !written.contains($0.content)
+    }
     var losses = [
       HashedLoss(.lost, .otherHistory(own.layout.wal?.path ?? own.path), keys: lost),
       HashedLoss(
         .doubtful,
         .unprovenSource(own.layout.database?.path ?? own.path),
-        keys: Set(foreign.map(\.content.key))
+        keys: replaced.union(foreign.map(\.content.key))
       ),
     ].filter { !$0.keys.isEmpty }
     if log.runs.count != 1 || !log.isFounding {
@@ -161,16 +170,18 @@ extension SetAsideAudit {
   ///   - rows: The newest row of each key in the other history.
   ///   - writes: The writes, in order.
   ///   - before: The keys that differ before them.
+  ///   - isConfirmed: Returns whether a row after the fork shows that the first put of its key has succeeded.
   /// - Returns: The keys; also those whose last write may have failed.
   /// - Throws: `FileError` if a file cannot be read.
   private func keys(
     differingFrom rows: [UInt64: WitnessRow],
     after writes: [WitnessWrite],
-    before: Set<UInt64> = []
+    before: Set<UInt64> = [],
+    isConfirmed: (WitnessRow) -> Bool = { _ in false }
   ) throws -> Set<UInt64> {
     let mayRefuse = try own.log().mayRefuse || own.mayRefuse()
     // After the fork, a row does not show that its put has succeeded in the other history, too.
-    let fork = try own.damage.hasOtherHistory ? own.forkRevision() ?? 0 : .max
+    let fork = try own.damage.hasOtherHistory ? own.overlap().forkRevision : .max
     var (keys, expected) = (before, [UInt64: Int64]())
     for write in writes where !write.isWide {
       let key = write.content.key
@@ -179,12 +190,21 @@ extension SetAsideAudit {
       let isDone = write.succeeds(at: -1) == true || write.expectedRevision ?? 0 > last ?? .max
       if rows[key]?.content != (write.kind == .deletion ? nil : write.content) {
         keys.insert(key)
-      } else if isDone && !mayRefuse || write.kind == .put && rows[key]?.sum.main ?? 0 < fork {
+      } else if isDone && !mayRefuse {
+        keys.remove(key)
+      } else if write.kind == .put, let row = rows[key],
+        row.sum.main < fork || last == nil && isConfirmed(row)
+      {
         keys.remove(key)
       } else if write.kind == .put {
         keys.insert(key)
       }
     }
-    return keys.union(try own.keys(inWideDeletionsAt: Set(writes.filter(\.isWide).map(\.index))))
+    return keys.union(try wideKeys(of: writes))
+  }
+
+  /// Returns the keys that the range deletions and lease revocations among some writes may delete.
+  private func wideKeys(of writes: some Sequence<WitnessWrite>) throws -> Set<UInt64> {
+    try own.keys(inWideDeletionsAt: Set(writes.filter(\.isWide).map(\.index)))
   }
 }

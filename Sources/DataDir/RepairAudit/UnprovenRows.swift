@@ -128,11 +128,13 @@ struct UnprovenRows {
   private var holes: [ClosedRange<Int64>] {
     let compacted = max(comparison.bounds.compacted, 1)
     var (holes, last) = ([ClosedRange<Int64>](), Revision(main: compacted, sub: .max - 1))
-    for row in rows where row.sum.main > compacted {
-      defer { last = row.revision }
-      // The revisions that `--bump-revision` skips never had a change.
-      if row.content.key == WrittenContent.emptyKey { continue }
-      let end = RowSpan.lastMissing(between: last, row.revision)
+    // The revisions that `--bump-revision` skips never had a change.
+    let bumps = Set(rows.lazy.filter { $0.content.key == WrittenContent.emptyKey }.map(\.revision))
+    for revision in (rows.map(\.revision) + comparison.compactedAtStart).sorted()
+    where revision.main > compacted && revision != last {
+      defer { last = revision }
+      if bumps.contains(revision) { continue }
+      let end = RowSpan.lastMissing(between: last, revision)
       if end > 0 { holes.append(min(last.main + 1, end)...end) }
     }
     return holes.merged()

@@ -41,6 +41,10 @@ struct VanishedRows {
     }
     for difference in comparison.differences {
       let (row, source) = (difference.row, comparison.sources[difference.source].witnesses)
+      if try isCompactedAtStart(difference, comparison) {
+        comparison.compactedAtStart.append(row.revision)
+        continue
+      }
       if let position = difference.position {
         guard try !isDamage(row, of: source, at: position, &comparison) else { continue }
         if difference.source > 0 || !row.isReached {
@@ -71,6 +75,17 @@ struct VanishedRows {
       let isSuperseded = try isSuperseded(difference, comparison)
       keys[difference.source, default: []].formUnion(isSuperseded ? [] : [row.content.key])
     }
+  }
+
+  /// Whether the result only leaves out a row that etcd would remove in its first compaction.
+  private mutating func isCompactedAtStart(
+    _ difference: ResultComparison.Difference,
+    _ comparison: ResultComparison
+  ) throws -> Bool {
+    let (main, result) = (difference.row.sum.main, comparison.result)
+    return try difference.position == nil && result.claim == .latest
+      && main > comparison.bounds.compacted && result.compaction.scheduled >= result.revision
+      && isSuperseded(difference, comparison)
   }
 
   /// Whether the result has a later row of a key; revisions of another history do not compare.

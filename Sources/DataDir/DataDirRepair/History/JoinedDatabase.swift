@@ -31,7 +31,7 @@ package struct JoinedDatabase: Sendable {
   /// The pairs of all buckets but `key`.
   private(set) var buckets: [EtcdBucket: [[UInt8]: [UInt8]]] = [:]
 
-  private let rows: JoinedRows
+  private var rows: JoinedRows
   private let root: SalvageTree
   private let compacted: Int64
   private let progress: any ProgressSink
@@ -93,6 +93,9 @@ package struct JoinedDatabase: Sendable {
       buckets[.meta]?[Array(mark.rawValue.utf8)] = value
     }
   }
+
+  /// Leaves out old rows that would mislead a server; only for a database that it compacts anyway.
+  mutating func dropRowsBeforeGaps() { rows.dropRowsBeforeGaps() }
 
   /// Describes it for the audit.
   ///

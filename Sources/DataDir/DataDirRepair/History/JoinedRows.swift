@@ -33,6 +33,8 @@ struct JoinedRows: Sendable {
   private let known: KnownRows
   private let compacted: Int64
   private var rows: [Row] = []
+  /// For each key that exists, the revision of the row after the last gap in its versions.
+  private var gapEnds: [UInt64: Revision] = [:]
   private var puts: [WrittenContent: KeyValue] = [:]
   private var names: [UInt64: [UInt8]] = [:]
 
@@ -210,12 +212,27 @@ struct JoinedRows: Sendable {
         superseded.formUnion(earlier)
         earlier = []
       }
+      if row.at.isTombstone || !isNext {
+        gapEnds[row.content.key] = row.at.isTombstone ? nil : row.at.revision
+      }
       rows[place].numbers = numbers
       earlier.append(place)
       lives[row.content.key] = (earlier, row.at.isTombstone ? VersionNumbers() : numbers)
     }
     if !superseded.isEmpty {
       rows = rows.indices.filter { !superseded.contains($0) }.map { rows[$0] }
+    }
+  }
+
+  /// Leaves out the rows of each key that come before a gap in its versions.
+  ///
+  /// At its start, etcd counts the versions of a key from its first row. With a gap, the next put
+  /// would get a wrong `version` or `create_revision`, also after a compaction.
+  ///
+  /// > Source: `restoreIntoIndex` in `server/storage/mvcc/kvstore.go`.
+  mutating func dropRowsBeforeGaps() {
+    rows.removeAll { [gapEnds] row in
+      gapEnds[row.content.key].map { row.at.revision < $0 } ?? false
     }
   }
 

@@ -38,6 +38,15 @@ struct DatabaseChoice {
   /// Whether it has only keys, at a revision that no other member knows.
   var isNewState: Bool { if case .keys = source { true } else { false } }
 
+  /// Returns the bytes of its free pages with later rows than some further entries can make.
+  ///
+  /// etcd gives their revisions to other writes. Left in the file, they would look like a new loss.
+  func lostPages(entryCount: UInt64) -> [Range<Int>] {
+    guard let facts else { return [] }
+    let lost = facts.newerOrphans.filter { UInt64(clamping: $0.last - revision) > entryCount }
+    return lost.map { Int($0.page) * facts.pageByteCount..<Int($0.page + 1) * facts.pageByteCount }
+  }
+
   /// Uses a verified database; nil if it is damaged, or has no consistent index.
   init?(_ result: TargetReport, _ changes: FileChanges = FileChanges(), _ steps: [RepairStep] = [])
   {

@@ -50,14 +50,11 @@ extension PlanSearch {
       if asked == .wal { throw RepairRefusal.noLogToKeep }
       return nil
     }
-    let hasServed = try lineage.own.hasServedForeignRows()
+    let hasServed = try lineage.own.overlap().endsInLog
     // The other members may serve the same rows, so only a comparison can decide.
     if asked == nil, !isAlone, hasServed {
       if changesMembers { return nil }
-      let members = peers.filter { PeerLog($0, for: parts) != nil }
-      guard members.contains(where: { $0.report.verdict != .errors }) else {
-        throw RepairRefusal.othersMayServeRows
-      }
+      guard isOutvotedBySoundMember else { throw RepairRefusal.othersMayServeRows }
     }
     func choice(_ part: HistoryPart, newLog: HistoryChoice.NewLog? = nil) -> HistoryChoice {
       HistoryChoice(
@@ -74,6 +71,8 @@ extension PlanSearch {
       }
       var ofLog = try view(without(.database))
       if !hasServed { ofLog.lineage = try ofLog.lineage.withoutCopies(of: lineage.own) }
+      // With `--keep wal`, the operator names only backups that the WAL continues.
+      if asked == .wal, isAlone { try ofLog.lineage.adoptUnproven() }
       if try asked == .wal || !isAlone || prefersLog(ofLog.lineage, hasServed: hasServed) {
         return (choice(.wal), ofLog)
       }
@@ -87,6 +86,17 @@ extension PlanSearch {
     var kept = try view(without(.wal))
     kept.lineage = kept.lineage.withoutAdopted()
     return (ofDatabase, kept)
+  }
+
+  /// Whether a sound member has applied the same entries, and no named member has foreign rows.
+  ///
+  /// A member that was down since before the fork is sound, too, and shows nothing.
+  private var isOutvotedBySoundMember: Bool {
+    let applied = lineage.own.consistentIndex ?? 0
+    return !peers.contains { $0.report.hasOtherHistory }
+      && peers.contains {
+        PeerLog($0, for: parts)?.lastEntry.index ?? 0 >= applied && $0.report.verdict != .errors
+      }
   }
 
   /// Whether the database has no row of the WAL, and contradicts a source that has some.
@@ -114,7 +124,7 @@ extension PlanSearch {
     let hasBase = try ofLog.relatives.contains { try $0.mayBeginLog && $0.source.isSound() }
     let isWhole = parts.backend?.isWhole == true
     if hasServed { return hasBase && !isWhole }
-    if hasBase, try !isWhole || !lineage.own.sharesRowsWithLog() { return true }
+    if hasBase, try !isWhole || !lineage.own.overlap().hasSharedRow { return true }
     // If etcd has run on a truncated WAL, it has skipped the entries up to the consistent index.
     let last = try lineage.own.log().writes.last?.index ?? 0
     return (hasBase || parts.wal?.beginsWithoutDatabase == true)

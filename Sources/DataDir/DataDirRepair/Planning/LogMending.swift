@@ -23,8 +23,8 @@ struct LogMending {
     var indexes: (first: UInt64, last: UInt64)?
     /// Bytes of the records whose checksum is right.
     var ranges: [Range<Int>] = []
-    /// The checksums of the records before any damage.
-    var chain: [UInt32] = []
+    /// The bytes and the checksum of each of these records.
+    var records: [(bytes: Range<Int>, crc: UInt32)] = []
 
     init(_ path: String, on fileSystem: any FileSystem) throws(FileError) {
       self.path = path
@@ -36,13 +36,24 @@ struct LogMending {
       crc = reader.crc
     }
 
+    /// Returns whether another segment has the same records wherever both can be read.
+    func agrees(with other: Segment) -> Bool {
+      records.allSatisfy { bytes, crc in
+        let place = other.records.partitioningIndex { $0.bytes.upperBound > bytes.lowerBound }
+        guard let theirs = other.records[place...].first, theirs.bytes.overlaps(bytes) else {
+          return true
+        }
+        return theirs == (bytes, crc)
+      }
+    }
+
     private mutating func take(_ record: DecodedRecord, _ data: RawSpan) {
       if record.offset == 0, record.kind == .crc { seed = record.crc }
       guard record.crcState != .reseeded else { return }
       let start =
         ranges.last?.upperBound == record.offset ? ranges.removeLast().lowerBound : record.offset
       ranges.append(start..<record.end)
-      if start == 0 { chain.append(record.crc) }
+      records.append((record.offset..<record.end, record.crc))
       do throws(ProtoError) {
         if record.kind == .metadata { metadata = try MemberMetadata(decoding: data) }
         guard record.kind == .entry else { return }
@@ -102,7 +113,7 @@ struct LogMending {
   }
 
   /// Whether two logs are the same bytes; a repair writes the same entries at other offsets.
-  private func isCopy(_ copy: String, of folder: String) throws(FileError) -> Bool {
+  private func isCopy(_ copy: String, of folder: String) throws -> Bool {
     let own = try WALDirectory(fileSystem: fileSystem, path: folder).segments
     let theirs = try WALDirectory(fileSystem: fileSystem, path: copy).segments
     if let last = own.last, let first = theirs.first, first.name.sequence > last.name.sequence {
@@ -110,11 +121,8 @@ struct LogMending {
     }
     for segment in own {
       guard let other = theirs.first(where: { $0.name == segment.name }) else { continue }
-      let chains = zip(
-        try Segment(segment.path, on: fileSystem).chain,
-        try Segment(other.path, on: fileSystem).chain
-      )
-      if chains.contains(where: !=) { return false }
+      let both = try [segment, other].map { try Segment($0.path, on: fileSystem) }
+      if !both[0].agrees(with: both[1]) { return false }
     }
     return true
   }

@@ -237,6 +237,7 @@ extension PlanSearch {
     } else if report.kind == .dataDir {
       let (log, logSteps) = try choice?.newLog?(database) ?? continuedLog(after: database)
       (plan.log, lastIndex) = (log, log.lastIndex)
+      plan.wipedRanges = database.lostPages(entryCount: log.lastIndex - log.start.index)
       let isOwn = database.steps.isEmpty && scope == .everything
       let edits = isOwn ? deletions + (changesMembers ? [] : memberEdits(report)) : []
       plan.edits = edits.map(\.0)

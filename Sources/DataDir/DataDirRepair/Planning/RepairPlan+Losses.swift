@@ -30,6 +30,9 @@ extension RepairPlan {
     else { return }
     verdict = .repair(steps + [.compact(revision: promise.revision)], promise)
     edits.append(.compact(revision: promise.revision))
+    guard case .joined(var joined) = database else { return }
+    joined.dropRowsBeforeGaps()
+    database = .joined(joined)
   }
 }
 

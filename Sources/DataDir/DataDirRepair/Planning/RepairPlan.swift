@@ -117,6 +117,8 @@ package struct RepairPlan: Sendable {
   var database = DatabaseSource.file
   /// Changes to single keys of the database, after it was copied or written.
   var edits: [DatabaseChange] = []
+  /// Bytes of free pages that are zeroed in the new database, because they have rows that are lost.
+  var wipedRanges: [Range<Int>] = []
   /// The new log; nil if the old one stays.
   var log: ContinuedLog?
   /// The first entry of the old log after the changes; nil if they do not touch it.

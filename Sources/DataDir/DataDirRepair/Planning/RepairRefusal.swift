@@ -35,7 +35,7 @@ package enum RepairRefusal: Error, Sendable {
   case noLogToKeep
   /// A member of several is to keep its database without its log.
   case needsOwnLog
-  /// A member of several has served rows that its log lacks, and no sound member is named.
+  /// A member of several has served rows that its log lacks, and the others may have them, too.
   case othersMayServeRows
   /// The log may have lost the last vote of a member of several.
   case voteUnknown

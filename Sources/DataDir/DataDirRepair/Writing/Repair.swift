@@ -76,7 +76,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
   /// Size of the database if it stays as it is; 0 if a new one is written.
   var keptDatabaseByteCount: Int {
     get throws(FileError) {
-      guard case .file = plan.database, plan.edits.isEmpty,
+      guard case .file = plan.database, plan.edits.isEmpty, plan.wipedRanges.isEmpty,
         let path = details.1.layout.database?.path, isKept(path)
       else { return 0 }
       return try fileSystem.status(path).byteCount
@@ -139,6 +139,9 @@ package struct Repair<Runner: WorkRunner>: Sendable {
         return nil
       }
       file = try copyWithoutSync(path, to: newDatabase)
+      for range in plan.wipedRanges {
+        try file.write([UInt8](repeating: 0, count: range.count), at: range.lowerBound)
+      }
     case .rebuilt(let rebuild): file = try rebuild.write(to: newDatabase, on: fileSystem)
     case .joined(let joined): file = try joined.write(to: newDatabase, on: fileSystem)
     case .keys(let state):

@@ -59,7 +59,8 @@ package struct KnownRows: Sendable {
       let end = min(last, try source.witnesses.revision())
       let hasLostWrites = source.witnesses.damage.isMixed || source.witnesses.damage.mayBeUnwritten
       let firstLogged = hasLostWrites ? Ties.firstLogged(of: all[number], log.writes)?.main : nil
-      for (position, row) in all[number].enumerated() where row.sum.main <= last {
+      for (position, row) in all[number].enumerated()
+      where row.sum.main <= last && !source.givenUp.contains(row.revision) {
         var copy = Copy(source: Int32(number), position: Int32(position))
         copy.isLogged = !row.isTombstone && log.hasPut(of: row.content)
         // Lost writes are recent, and may have left a stale overflow page under a sound leaf.

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 package import EtcdMessages
+package import SchemaFormat
 internal import Synchronization
 
 /// A source, and how far it is of the history that is repaired.
@@ -15,6 +16,9 @@ package struct HistorySource: Sendable {
   package var hasAllKeys = true
   /// A SHA-256 proves its rows up to this revision to be those of this history.
   package var lastSealedRevision: Int64 = 0
+
+  /// The revisions of its rows that an earlier repair of the member has given up; they do not count.
+  package var givenUp: Set<Revision> = []
 
   /// Describes a database of the member itself.
   package init(_ witnesses: Witnesses) {
@@ -55,7 +59,7 @@ extension Lineage {
 
   /// Describes how far a further source is of this history.
   ///
-  /// - Throws: `FileError` if the log cannot be read.
+  /// - Throws: `FileError` if a file cannot be read.
   package func source(_ relative: Relative) throws -> HistorySource {
     var source = HistorySource(relative.source)
     source.lastRevision = relative.lastRevision
@@ -67,6 +71,9 @@ extension Lineage {
     case .everything, .unproven: break
     case .origin: source.appliedIndex = try own.log().restoreIndex
     case .someRows: (source.appliedIndex, source.hasAllKeys) = (nil, false)
+    case .rowsBeforeRepair:
+      (source.appliedIndex, source.hasAllKeys) = (nil, false)
+      source.givenUp = try own.revisions(missingOf: relative.source)
     case .rows, .nothing: source.appliedIndex = nil
     }
     return source

@@ -1,0 +1,105 @@
+internal import DataDirCheck
+internal import DataDirReading
+
+/// What follows from the use of a source.
+extension Lineage.Relative {
+  /// The last revision up to which its rows are proven to be of this history; 0 for none.
+  package var lastRevision: Int64 {
+    switch use {
+    case .everything, .origin(isProven: true): .max
+    case .rows(let last), .someRows(let last), .rowsBeforeRepair(let last): last
+    case .origin(isProven: false), .unproven, .nothing: kinship.sharedRevision ?? 0
+    }
+  }
+
+  /// Whether the WAL may continue its database.
+  package var mayBeginLog: Bool { if case .origin = use { true } else { use == .everything } }
+
+  /// Whether it may be of this history, although no witness shows that.
+  package var isUnproven: Bool { use == .unproven || use == .origin(isProven: false) }
+
+  /// Whether its whole database may be of this WAL, although only its earlier rows are proven.
+  package var mayBeWhole: Bool {
+    if case .rows = use { kinship.sharesLog } else { false }
+  }
+
+  /// Whether its rows after ``lastRevision`` may be of this history.
+  package var mayHaveLaterRows: Bool {
+    if case .otherRow = kinship.witness { return false }
+    return use == .origin(isProven: false) || lastRevision > 0
+  }
+
+  /// Returns whether nothing tells if its writes after a revision are of a member's history.
+  ///
+  /// - Throws: `FileError` if the WAL of the member cannot be read.
+  package func mayGoOn(after revision: Int64, of own: Witnesses) throws -> Bool {
+    // A backup with a higher revision than a healthy member has writes that the member lacks.
+    // Assume the same if the WAL has no put, because then nothing rules the backup out.
+    if use == .origin(isProven: false),
+      try own.report?.verdict != .errors || !own.log().writes.contains(where: { $0.kind == .put })
+    {
+      return source.report?.facts.revision ?? 0 > revision
+    }
+    guard case .rows(let last) = use else { return use == .unproven }
+    guard kinship.kind == .same, source.report?.facts.revision ?? 0 > max(last, revision) else {
+      return false
+    }
+    // Otherwise it would have a row of the member's WAL.
+    return try kinship.sharesLog || kinship.hasWeakMatch || source.compactRevision > last
+      || !own.log().writes.contains { $0.kind == .put }
+  }
+
+  /// Returns whether this may be a newer backup that differs only in leases, users or roles.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func mayHaveLaterBuckets(than own: Witnesses) throws -> Bool {
+    try use == .origin(isProven: false) && kinship.hasWeakMatch && own.report?.verdict != .errors
+      && source.revision() == own.revision()
+      && source.consistentIndex ?? 0 > own.log().runs.last?.upperBound ?? .max
+      && OriginBuckets(source).fit(own) != .consistent
+  }
+
+  /// Returns the hashes of the keys that it has written since it has forked; empty if it has not.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func keysAfterFork() throws -> Set<UInt64> {
+    guard kinship.kind == .forked || rivalPath != nil else { return [] }
+    let log = try source.log()
+    var (keys, first) = ([UInt64](), (source.consistentIndex ?? 0) &+ 1)
+    if case .otherEntry(let index) = kinship.witness, !log.entries.isEmpty {
+      first = index
+    } else {
+      keys = try source.rows().rows.filter { $0.sum.main > lastRevision }.map(\.content.key)
+    }
+    let writes = log.writes.filter { $0.index >= first && !log.droppedByForce.holds($0.index) }
+    return Set(keys + writes.map(\.content.key))
+  }
+
+  /// Why not all of it can be used, as a clause; nil if it can.
+  package var remark: String? {
+    let why = kinship.witness.text
+    if let rivalPath {
+      return "it has another history than \(shown(rivalPath)), which is named before it: \(why)"
+    }
+    switch use {
+    case .everything, .origin(isProven: true): return nil
+    case .rows(let last) where kinship.kind == .forked,
+      .rowsBeforeRepair(let last) where kinship.kind == .forked:
+      return "it has another history after revision \(last): \(why)"
+    case .rows(through: 0): return "nothing proves up to which revision it is of this history"
+    case .rows(let last) where last == source.report?.facts.revision:
+      return "it is of this history, but has nothing after revision \(last)"
+    case .rows(let last):
+      return "only its rows up to revision \(last) are proven to be of this history"
+    case .someRows: return "it has only some of the keys"
+    case .rowsBeforeRepair:
+      return "it is from before an earlier repair; `assay diff` lists any keys that only it has"
+    case .origin where isCopyOfRejected:
+      return "it is a copy of the rejected database; unless the member was restored from it, the "
+        + "result mixes two histories, so leave it out"
+    case .origin: return "the member may have been restored from it, but nothing proves that"
+    case .unproven: return "nothing proves that it is of this history: \(why)"
+    case .nothing: return "it is of another history: \(why)"
+    }
+  }
+}

@@ -1,0 +1,29 @@
+internal import DataDirCheck
+
+/// Which rows of a database the entries of its WAL have made, if the two may have forked.
+///
+/// After a start on a truncated WAL, or on a copied database, the rows have three parts:
+///
+///     WAL        a  b  c  d  e  f      etcd has skipped c and d
+///     database   a  b  x  y  e  f      shared rows, foreign rows, and shared rows again
+package struct LogOverlap: Sendable {
+  /// Whether any row is proven to come from an entry.
+  package let hasSharedRow: Bool
+  /// Whether the last rows come from the WAL, so that etcd has served the foreign ones.
+  package let endsInLog: Bool
+  /// A revision up to which database and WAL have one history; 0 if none is known.
+  package let sharedRevision: Int64
+  /// The last entry that is known to lie before the fork; 0 for none.
+  package let lastSharedIndex: UInt64
+  /// The revision of the first foreign row after a shared one; 0 for none.
+  package let forkRevision: Int64
+  /// The revision of the last foreign row; 0 for none.
+  let lastForeignRevision: Int64
+  /// What `Lineage.possibleFork()` begins with.
+  let possibleFork: Ties.Tie?
+
+  /// Returns whether etcd has written a row by applying an entry of this WAL after the fork.
+  package func wasAppliedLater(_ row: WitnessRow) -> Bool {
+    endsInLog && row.sum.main > lastForeignRevision
+  }
+}

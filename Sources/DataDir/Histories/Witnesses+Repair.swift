@@ -1,0 +1,66 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import SchemaFormat
+
+/// How a source stands to an earlier repair of a member.
+///
+/// A repair that loses writes begins a new history with the same ids, indexes and older rows. The
+/// files that it has set aside, and the backups from before it, still have what it has given up.
+extension Witnesses {
+  /// Returns whether a source may have rows that the repair which began this WAL has lost.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  func mayHaveGivenUp(rowsOf source: Witnesses) throws -> Bool {
+    guard let start = try log().repairIndex else { return false }
+    let theirs = try source.log()
+    let isOldWAL =
+      try theirs.metadata == log().metadata && theirs.runs.first?.lowerBound ?? .max <= start
+    guard try isOldWAL || source.lastIndex() <= start else { return false }
+    // A repair keeps the sound database of a damaged member as it is.
+    if source.consistentIndex == start, source.layout.kind == .dataDir,
+      source.report?.verdict == .errors, try source.isSound()
+    {
+      return false
+    }
+    // A repair that leaves gaps compacts at its last revision.
+    return try meta.isEmpty || compactRevision > source.compactRevision
+      || compactRevision >= source.revision()
+  }
+
+  /// Returns the revisions of the rows of a source that lie in no gap of this tree, and are not in it.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  func revisions(missingOf source: Witnesses) throws -> Set<Revision> {
+    // After lost writes, a tree can look whole without some of its rows.
+    guard !damage.hasOldLeaf, !damage.hidesEnds else { return [] }
+    let own = try rows()
+    let shown = try source.rows().rows.map(\.revision).filter { revision in
+      let place = own.shown.partitioningIndex { $0.upperBound >= revision }
+      return revision.main <= compactRevision
+        && own.shown[place...].first?.contains(revision) == true
+    }
+    return Set(shown).subtracting(own.rows.lazy.map(\.revision))
+  }
+
+  /// Returns whether the revision has jumped since a source, as with `--bump-revision`.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  func isBumped(since source: Witnesses) throws -> Bool {
+    let last = try rows().rows.reversed().lazy.filter(\.isIntact).prefix(2).map(\.sum.main)
+    // One high revision may be a flipped bit.
+    guard let revision = (last + [compactRevision]).sorted().dropLast().last,
+      try source.rows().rows.contains(where: \.isIntact)
+    else { return false }
+    // An entry makes at most one revision; a damaged source may have lost many of its own.
+    let margin = try source.isSound() ? 0 : Int64(100_000_000)
+    return try revision - source.revision() > max(Int64(clamping: lastIndex()), margin)
+  }
+
+  /// Returns the highest index that the WAL or the database has.
+  ///
+  /// - Throws: `FileError` if the WAL cannot be read.
+  func lastIndex() throws -> UInt64 {
+    max(try log().runs.last?.upperBound ?? 0, consistentIndex ?? 0)
+  }
+}

@@ -1,0 +1,158 @@
+internal import Applying
+internal import AuthCore
+internal import ByteCoding
+internal import ClusterState
+internal import Environment
+internal import EtcdMember
+internal import EtcdMessages
+internal import Findings
+internal import MemberDriver
+internal import PropertyTesting
+internal import ProtoWire
+internal import SchemaFormat
+
+/// The reads and acknowledged writes of a server that was started on damaged or repaired files.
+struct SecondLife {
+  private let choices: Choices
+  /// The last acknowledged write of each key.
+  private var writes: [Ledger.Item: Ledger.Write] = [:]
+  /// The values of failed or timed-out writes, by key; nil for a deletion.
+  private var unanswered: [Ledger.Item: [[UInt8]?]] = [:]
+  /// The keys that it served in the end.
+  private var served = Ledger.State()
+  /// The revision with which it started.
+  private var firstRevision: Int64 = 0
+  private var hasCompacted = false
+  /// Whether the database has all writes, because the server ran on after the last one.
+  private var isCommitted = false
+
+  /// Starts the server, lets clients write, and kills it; nil if it does not start.
+  init?(on files: inout DamagedFiles, _ choices: Choices) throws {
+    self.choices = choices
+    let disk = InMemoryFileSystem(LedgerServer.padded(files.files, "m1/"))
+    let cluster = try InitialCluster(parsing: "m1=http://m1:2380")
+    let start = Result {
+      try LoneMember(in: disk, "") { options in
+        options = MemberOptions(.found(cluster)) {
+          ($0.name, $0.segmentByteCount) = ("m1", 1 << 20)
+        }
+      }
+    }
+    guard case .success(let server) = start,
+      case .success(let first) = Result(catching: { try read(server) })
+    else { return nil }
+    firstRevision = first
+    try choices.steps(choices.bool() ? 0...4 : 5...60) { number in try write(number, to: server) }
+    let revision = try read(server)
+    hasCompacted = choices.chance(1, in: 4)
+    if hasCompacted {
+      choices.note("compact \(revision)")
+      _ = Result { try ask(.compaction(.with { $0.revision = revision }), server) }
+    }
+    isCommitted = choices.bool()
+    server.pass(isCommitted ? 1_000 : 0)
+    files.replaceMember(by: try disk.leftByKill(as: "m1"))
+    _ = Result { try server.member.stop() }
+  }
+
+  private func ask(_ request: InternalRaftRequest.Request, _ server: LoneMember) throws
+    -> ClientAnswer.Body
+  {
+    try server.ask(.request(request), Credentials(commonName: "root"))
+  }
+
+  /// Notes the keys, and returns the revision.
+  @discardableResult
+  private mutating func read(_ server: LoneMember) throws -> Int64 {
+    let all = RangeRequest.with { ($0.key, $0.rangeEnd) = ([0], [0]) }
+    guard case .applied(.range(let range)) = try ask(.range(all), server) else {
+      throw Falsified("the member does not answer a read")
+    }
+    served = Ledger.State(range.kvs)
+    return range.header?.revision ?? 0
+  }
+
+  private mutating func write(_ number: Int, to server: LoneMember) throws {
+    let key = Array("/k/\(choices.bool() ? "\(choices.int(in: 0...9))" : "late\(number)")".utf8)
+    let item = Ledger.Item(.key, key)
+    let value = choices.chance(1, in: 8) ? nil : Array("late value \(number)".utf8)
+    let request: InternalRaftRequest.Request =
+      value.map { value in .put(.with { ($0.key, $0.value) = (key, value) }) }
+      ?? .deleteRange(.with { $0.key = key })
+    guard case .success = Result(catching: { try ask(request, server) }),
+      case .status(let status) = try server.ask(.status, Credentials(commonName: "root"))
+    else { return unanswered[item, default: []].append(value) }
+    let revision = try read(server)
+    choices.note("\(value == nil ? "delete" : "put") \(item.text): revision \(revision)")
+    writes[item] = Ledger.Write(
+      index: status.appliedIndex,
+      revision: revision,
+      items: [item],
+      state: [:]
+    )
+  }
+
+  /// Checks that no served key changes, if the WAL lost more writes than the server skipped.
+  func checkNothingChanged(_ outcome: RepairTrial.Outcome, loggedRevision: Int64) throws {
+    guard isCommitted, firstRevision - loggedRevision > unanswered.values.joined().count else {
+      return
+    }
+    choices.tally("only the database has some revisions")
+    let changed = outcome.served.differences(from: served, in: [.key], withRevisions: true)
+    try choices.hold(changed.isEmpty, "\(changed.map(\.text)) are not as clients have read them")
+  }
+
+  /// Checks that each key has its last acknowledged value, or is reported as a loss.
+  ///
+  /// A write before the damage counts only if its entry is among the logged ones.
+  func check(_ outcome: RepairTrial.Outcome, of trial: RepairTrial, logged: Set<UInt64>) throws {
+    let (ledger, hasAlarm) = (trial.ledger, outcome.served.keys.contains { $0.bucket == .alarm })
+    let doubtsAll = outcome.losses.contains { $0.subject == .mixedTimes }
+    let items = Set(served.keys).union(outcome.served.keys).union(ledger.state.keys)
+    for item in items.filter({ $0.bucket == .key }).sorted(by: { $0.text < $1.text }) {
+      let (kept, seen) = (outcome.served[item]?.bytes, served[item]?.bytes)
+      if outcome.losses.contains(where: { $0.names(item) }) { continue }
+      if unanswered[item]?.contains(kept) == true { continue }
+      let write = writes[item] ?? ledger.writes[ledger.lastChange(of: item, within: ledger.count)]
+      let isDeclared = outcome.losses.contains { trial.declares($0, write) }
+      let isRight = kept == (writes[item] == nil ? ledger.state[item]?.bytes : seen)
+      // Without the first writes, a skipped entry looks like one that was refused, or like a put
+      // whose key a range deletion or a revocation has removed before a compaction.
+      let mayLookDeleted = kept == nil && (hasCompacted || trial.cluster.compactRevision > 0)
+      let mayLookRefused = trial.couldRefuse || hasAlarm || write.isConditional
+      let isHidden =
+        !trial.beginsWithFirstWrite && outcome.losses.isEmpty && (mayLookRefused || mayLookDeleted)
+      let isKnown =
+        writes[item] != nil || kept != seen || logged.contains(write.index) && !isHidden
+      try choices.hold(
+        isRight || isDeclared || !isKnown,
+        "\(item.text) is \(kept == nil ? "missing" : "wrong") and not named; its last write is "
+          + "entry \(write.index), at revision \(write.revision); the result has "
+          + "\(printable(kept ?? [], limit: 20)), and clients saw \(printable(seen ?? [], limit: 20))"
+      )
+      let isForeign = seen != nil && !ledger.writes.contains { $0.state[item]?.bytes == seen }
+      try choices.hold(
+        kept == seen || !isForeign || writes[item] != nil || isRight && kept != nil && doubtsAll,
+        "\(item.text) was served from the other history, and its loss is not named"
+      )
+    }
+  }
+
+  /// Checks that each key is as the server has last served it, or is reported as a loss.
+  func checkNothingUnnamed(_ outcome: RepairTrial.Outcome, of trial: RepairTrial) throws {
+    let doubtsAll = outcome.losses.contains { $0.subject == .mixedTimes }
+    for item in outcome.served.differences(from: served, in: [.key], withRevisions: false)
+    where !doubtsAll && !outcome.losses.contains(where: { $0.names(item) }) {
+      let earlier = served[item].map {
+        Ledger.Write(index: 0, revision: $0.revision, items: [item], state: [:])
+      }
+      let first = trial.ledger.writes[trial.ledger.lastChange(of: item, within: trial.ledger.count)]
+      let write = writes[item] ?? earlier ?? first
+      try choices.hold(
+        unanswered[item]?.contains(outcome.served[item]?.bytes) == true
+          || outcome.losses.contains { trial.declares($0, write) },
+        "\(item.text) is \(outcome.served[item] == nil ? "missing" : "back or wrong") and not named"
+      )
+    }
+  }
+}
