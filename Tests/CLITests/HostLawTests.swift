@@ -76,6 +76,19 @@ struct HostLawTests {
     }.check()
   }
 
+  @Test func `the commands that a refusal advises reach the other hosts as the refused one has`()
+    throws
+  {
+    let hosts = try Hosts()
+    let other = "ssh://cp\(hosts.scratch.path("m1"))"
+    let refusal = try hosts.run(
+      "truncate -s 30000 m2/member/wal/*.wal && assay repair m2 \(other) --rsh 'ssh -p 2222'"
+    )
+    let commands = refusal.output.matches(of: /assay repair [^;]*?(?=;|\. |\n)/).map(\.output)
+    try #require(refusal.status == 4 && commands.count == 2, "\(refusal)")
+    #expect(commands.allSatisfy { $0.contains("--rsh 'ssh -p 2222'") }, "\(commands)")
+  }
+
   @Test func `a repair with other hosts loses what one with their directories loses`() throws {
     try Law("other hosts mend as local paths do", cases: 4) { choices in
       let hosts = try Hosts(withMembers: false)

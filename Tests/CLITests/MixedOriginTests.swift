@@ -50,13 +50,14 @@ struct MixedOriginTests {
     #expect(without.status == 4 && without.output.contains("there is no WAL"), "\(without)")
   }
 
-  @Test(arguments: ["--keep wal", "--peer-urls m1=http://10.0.0.1:2380"])
+  @Test(arguments: ["--keep wal", "--peer-urls m1=http://10.0.0.1:2380", "--deployment etcd.env"])
   func `the commands that a refusal advises keep the given sources and options`(options: String)
     throws
   {
     let member = Repository.path("Fixtures/etcd-3.5-three-members/m2")
     let desk = try Desk(
       "cp -R '\(member)' m && truncate -s 30000 m/member/wal/*.wal && cp m/member/snap/db b.db"
+        + " && echo \"ETCD_DATA_DIR=$PWD/m\" >etcd.env"
     )
     let refusal = try desk.run("assay repair m b.db \(options)")
     let commands = refusal.output.matches(of: /assay repair [^;]*?(?=;|\. |\n)/).map(\.output)

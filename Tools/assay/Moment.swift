@@ -49,15 +49,6 @@ extension ParsedArguments {
     text(option).map { BackendRow.bytes(hexadecimalText: $0) ?? Array($0.utf8) }
   }
 
-  /// Returns some options as they were given, for a command that is printed.
-  func words(of options: [Option]) -> [String] {
-    options.flatMap { option in
-      option.takesValue
-        ? texts(option).flatMap { ["--" + option.name, $0] }
-        : has(option) ? ["--" + option.name] : []
-    }
-  }
-
   /// Opens a path with further ones and those of `--source`; says which are of no use.
   func history(of path: String, and more: [String] = [], _ output: Output) throws -> ClusterHistory
   {

@@ -149,12 +149,7 @@ private func repairDirectory(_ arguments: ParsedArguments, _ output: Output) thr
     throw UsageError("--in-place repairs only a data directory; use --output FILE")
   }
   if arguments.has(inPlace) { try remarkOnLink(in: repair.plan.path, output) }
-  let command = ShellCommand(["assay", "repair"] + given)
-    .adding(
-      arguments.words(
-        of: [consistent, alone, keep, peerURLs, .deployment, .unit] + Option.moments + Option.hosts
-      )
-    )
+  let command = repair.plan.goal.command(for: given, in: nil)
   let target = arguments.text(outputDirectory)
   return try RepairRun(
     repair,

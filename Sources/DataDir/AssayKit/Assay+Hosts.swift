@@ -83,6 +83,11 @@ extension Assay {
     return try fileSystem.realPath(".") + (path == "." ? "" : "/" + path)
   }
 
+  /// Returns the options with which a printed command reaches the hosts of some paths.
+  func hostOptions(for paths: [String]) -> [String] {
+    paths.contains { RemotePath($0) != nil } ? fileSystem.remote.shell.options : []
+  }
+
   /// Returns how steps reach other hosts, and how those name the paths of this one.
   func otherHosts(_ reports: [TargetReport]) throws(FileError) -> OtherHosts {
     var hosts = OtherHosts(shell: fileSystem.remote.shell)

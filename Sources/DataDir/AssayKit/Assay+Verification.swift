@@ -30,7 +30,7 @@ extension Assay {
     let planner = RepairPlanner(view, runner: runner, progress: progress)
     var setting = replays ? Recovery.Setting(planner, replay: replay.take()) : Recovery.Setting()
     setting.goal.flags = member.flags
-    setting.emptyPaths = result.emptyPaths
+    (setting.emptyPaths, setting.hostOptions) = (result.emptyPaths, hostOptions(for: member.paths))
     setting.isDeployed = member.deployment != nil
     (setting.isPacked, setting.progress) = (fileSystem.isUnpacked, progress)
     let recovery = try Recovery(of: result.reports, comparison: comparison, setting)

@@ -35,13 +35,11 @@ extension PlannedRepair {
   /// What a member of several needs besides sound files; empty for any other result.
   package var quorumLines: [String] {
     guard !plan.goal.goesOnAlone, plan.keptHistory?.part != .database,
-      let site = MemberSite(plan.report),
-      site.needsOthers,
-      let alone = site.goOnAlone
+      plan.report.kind == .dataDir, MemberSite(plan.report)?.needsOthers == true
     else { return [] }
-    let command = alone.adding(plan.otherReports.filter { $0.kind != .dataDir }.map(\.path))
-      .adding(plan.goal.options)
-    return ["it needs a quorum; if the other members are lost for good: \(command.text)"]
+    return [
+      "it needs a quorum; if the other members are lost for good: \(plan.commandWithoutMembers)"
+    ]
   }
 
   /// What the operator may have to do instead of this repair.

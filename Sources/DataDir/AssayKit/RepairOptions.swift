@@ -44,6 +44,11 @@ public struct RepairOptions: Sendable {
   /// Creates the options of a repair that loses as little as possible.
   public init() {}
 
+  /// The options of a command line that name the deployment.
+  var deploymentOptions: [String] {
+    (deployment.map { ["--deployment", $0] } ?? []) + (unit.map { ["--unit", $0] } ?? [])
+  }
+
   /// The goal for the planner.
   var goal: RepairGoal {
     get throws(AssayError) {

@@ -94,6 +94,13 @@ extension ComparedMember {
       && damagedLayers.isDisjoint(with: [.bolt, .mvcc])
   }
 
+  /// Why the rows are not reliable, if they are not.
+  var databaseFault: String {
+    guard database != nil else { return "no database" }
+    return witnesses.damage.hasOtherHistory && witnesses.damage.hasWholeTree
+      ? "the database and the WAL have different histories" : "the database is damaged"
+  }
+
   /// Whether a server can continue with the directory as it is.
   ///
   /// A server whose database is missing makes it again, if its log reaches back far enough.

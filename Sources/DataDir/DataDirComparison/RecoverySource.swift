@@ -167,7 +167,7 @@ extension RecoverySource {
       method = .directory
       keptIndex = member.lastEntry.index
     } else if !member.hasSoundDatabase {
-      method = .unusable(member.database == nil ? "no database" : "the database is damaged")
+      method = .unusable(member.databaseFault)
     } else {
       method = .database
       keptIndex = member.appliedIndex

@@ -26,23 +26,27 @@ struct ClusterRecovery {
   let damaged: [Int]
   /// Those of them whose files cannot be judged before the steps of their own reports.
   let waiting: [Int]
+  /// Directories without a WAL that are earlier copies of a named member.
+  let leftovers: [Int]
   /// The repairs that the planner has found, by position.
   let repairs: [Int: RecoveryStep]
   /// Whether the planner was asked.
   let isPlanned: Bool
   /// The named directories that are empty, as on a new disk.
   let emptyPaths: [String]
+  /// The options that reach the other hosts.
+  let hostOptions: [String]
 
-  private var members: [MembersReport.Member] { comparison.members }
-  private var voters: [MemberRecord] { comparison.roster.filter { !$0.isLearner } }
+  var members: [MembersReport.Member] { comparison.members }
+  var voters: [MemberRecord] { comparison.roster.filter { !$0.isLearner } }
   /// The voters whose directories are not named.
-  private var absent: [MemberRecord] { voters.filter { place(of: $0) == nil } }
+  var absent: [MemberRecord] { voters.filter { place(of: $0) == nil } }
   private var quorumCount: Int { voters.count / 2 + 1 }
 
   /// Returns the plan, with what becomes of each directory.
   func plan() -> RecoveryPlan {
     var plan = comparison.isUndecided ? choice : decided()
-    if !comparison.isUndecided { plan.summary += backupClause + staleClause }
+    if !comparison.isUndecided { plan.summary += backupClause + staleClause + leftoverClause }
     plan.fates = sites.map { site in
       let own = plan.steps.filter { $0.directory == site.directory }
       if comparison.isUndecided { return .undecided }
@@ -50,68 +54,6 @@ struct ClusterRecovery {
       return own.contains(where: \.isRepair) ? .repaired : .kept
     }
     return plan
-  }
-
-  /// The instructions for an operator who must choose one of several histories.
-  private var choice: RecoveryPlan {
-    let commands = comparison.histories.compactMap { history -> String? in
-      let own = history.paths.compactMap { path in sites.first { $0.report.path == path } }
-      guard let first = own.first(where: { $0.root != nil }) else {
-        return own.first.map { ShellCommand.restore($0.source, to: "NEW").text }
-      }
-      // A repair would take the later entries from a member that has the same WAL.
-      let isRollback =
-        history.lastIndex < comparison.committedIndex
-        && comparison.findings.contains { $0.problem == .commitOnMinority }
-      return repairCommand(of: first, alone: true, among: isRollback ? own : sites).text
-    }
-    return RecoveryPlan(
-      summary: "Decide which history to keep, and start no member before. The directory that is "
-        + "named first in `assay repair ... --alone` chooses: "
-        + commands.map { "`\($0)`" }.joined(separator: " or ")
-        + ". A repair writes nothing yet; a restore also needs your --name and peer URLs. Then add the other members anew, with `assay member replace`."
-    )
-  }
-
-  /// Returns the command that plans the repair of a member with some paths; by default with all.
-  private func repairCommand(of site: MemberSite, alone: Bool, among some: [MemberSite]? = nil)
-    -> ShellCommand
-  {
-    let others = (some ?? sites).filter {
-      $0.report.path != site.report.path && $0.report.origin?.isConnected != false
-    }
-    return ShellCommand(["assay", "repair", site.directory] + others.map(\.source))
-      .adding(alone ? ["--alone"] : []).adding(site.parts.layout.logOption)
-  }
-
-  /// The instructions for sound members that are older than a backup.
-  private func planToCatchUp(with backup: LaterBackup) -> RecoveryPlan {
-    let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
-    guard backup.isProven, let voter else { return RecoveryPlan(summary: "Start no member yet.") }
-    let command = repairCommand(of: sites[voter.place], alone: voters.count > 1)
-    return RecoveryPlan(
-      summary: "Start no member yet: \(names([voter.place])) \(voter.lossClause), which "
-        + "\(names([backup.place])) has. `\(command.text)` shows how it goes on with them, and "
-        + "writes nothing yet."
-        + (voters.count > 1 ? " Then add the other members anew, with `assay member replace`." : "")
-    )
-  }
-
-  /// What to do about a later backup that may be of another history; empty if there is none.
-  private var backupClause: String {
-    guard let backup = comparison.laterBackup, !backup.isProven else { return "" }
-    let restore = ShellCommand.restore(sites[backup.place].source, to: "NEW")
-    return " Nothing proves that \(names([backup.place])) is of this history, but it is newer than "
-      + "the members; `assay diff` lists the keys. If it is, restore it instead, with your "
-      + "--name and peer URLs: `\(restore.text)`. If it is not, verify again without it."
-  }
-
-  /// The warning against removed members that can serve by themselves; empty if there are none.
-  private var staleClause: String {
-    comparison.staleQuorum.isEmpty
-      ? ""
-      : " Never start etcd on \(names(comparison.staleQuorum)) again: that can give a second "
-        + "cluster with old data. `assay member replace` adds such a member anew."
   }
 
   private func decided() -> RecoveryPlan {
@@ -168,55 +110,6 @@ struct ClusterRecovery {
     return best.method == .database ? planToRestore(from: best) : planToFill(from: best, complete)
   }
 
-  /// The advice to verify the remaining members first, because they may restore the quorum.
-  private var planToFindQuorum: RecoveryPlan {
-    let names = listed(absent.map { "\($0.shownName) (\($0.idText))" })
-    let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
-    let unseated = damaged.filter { members[$0].seat == nil }
-    if unseated.count >= absent.count, let voter {
-      return RecoveryPlan(
-        summary:
-          "Without the WAL of \(self.names(unseated)) there is no quorum. If it is lost, and not "
-          + "under a --wal-dir, let one member go on alone: "
-          + "`\(repairCommand(of: sites[voter.place], alone: true).text)`."
-      )
-    }
-    let alone = voter.map { sites[$0.place] }.flatMap { site in
-      comparison.laterBackup == nil ? site.goOnAlone : repairCommand(of: site, alone: true)
-    }
-    return RecoveryPlan(
-      summary: "Before you change anything, verify the directory of \(names) too: with it the "
-        + "cluster may still have a quorum."
-        + (alone.map { " If it is lost, let one member go on alone: `\($0.text)`." } ?? "")
-    )
-  }
-
-  /// The instructions for members whose databases have writes that their WALs lack; otherwise nil.
-  private var planForUnloggedRows: RecoveryPlan? {
-    let places = damaged.filter {
-      sites[$0].report.hasUnloggedRows && sites[$0].parts.backend?.isWhole == true
-    }
-    guard
-      let newest = places.ordered(by: { members[$0].revision ?? 0 > members[$1].revision ?? 0 })
-        .first
-    else { return nil }
-    return RecoveryPlan(
-      summary: "The WAL lacks writes that the database has in \(names(places)). Let "
-        + "\(names([newest])) go on alone, which can keep them: "
-        + "`\(repairCommand(of: sites[newest], alone: true).text)` shows what it loses, and writes "
-        + "nothing yet. Then add the other members anew, with `assay member replace`."
-    )
-  }
-
-  /// The instructions for a directory without a WAL that is named beside only a WAL; otherwise nil.
-  private var planForSeparateLog: RecoveryPlan? {
-    guard sites.count == 2, let log = sites.first(where: { $0.report.kind == .walDir }),
-      let bare = sites.first(where: { $0.root != nil && $0.parts.wal == nil })
-    else { return nil }
-    let command = ShellCommand(["assay", "verify", bare.directory, "--wal-dir", log.report.path])
-    return RecoveryPlan(summary: "These may be the two parts of one member: `\(command.text)`.")
-  }
-
   private var planToRepair: RecoveryPlan {
     let steps = damaged.compactMap { repairs[$0] }
     let end = steps.allSatisfy(\.losses.isEmpty) ? "nothing is lost" : "that loses least"
@@ -266,9 +159,9 @@ struct ClusterRecovery {
     members.firstIndex { $0.seat == member.id }
   }
 
-  private func names(_ places: [Int]) -> String { listed(places.map { shown(members[$0].path) }) }
+  func names(_ places: [Int]) -> String { listed(places.map { shown(members[$0].path) }) }
 
-  private func names(_ members: [MemberRecord]) -> String {
+  func names(_ members: [MemberRecord]) -> String {
     listed(members.map(\.shownName))
   }
 
@@ -312,10 +205,14 @@ struct ClusterRecovery {
     let lost = voters.filter { !(place(of: $0).map(kept.contains) ?? false) }
     let later = others.isEmpty ? "" : " Start \(names(others)) when that is done."
     let (first, steps) = repair(kept, thenStart: [best.place])
+    var filling = lost.flatMap { newMember($0, from: kept, lacking: best.losses).filling }
+    if steps.isEmpty, !filling.isEmpty {
+      filling[0].hints.append(.firstStart(members[best.place].path))
+    }
     return RecoveryPlan(
       summary: "\(first) \(names([best.place])) alone, which \(best.lossClause);"
         + " then fill \(names(lost)) from it.\(later)\(best.watchClause)",
-      steps: steps + lost.flatMap { newMember($0, from: kept, lacking: best.losses).filling }
+      steps: steps + filling
     )
   }
 

@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
+internal import DataDirRepair
 internal import Deployments
 internal import EtcdMessages
 internal import Findings
@@ -97,7 +98,7 @@ extension MemberSite {
 
   /// Plans to make the member the only one of its cluster; nil without a data directory.
   var goOnAlone: ShellCommand? {
-    root.map { ShellCommand(["assay", "repair", $0, "--alone"]).adding(parts.layout.logOption) }
+    root.map { RepairGoal { $0.goesOnAlone = true }.command(for: [$0], in: parts.layout) }
   }
 
   /// Adds a member again that the cluster removed; its id cannot be used again.

@@ -22,6 +22,8 @@ package struct Recovery {
     var goal = RepairGoal()
     /// Whether it is known what starts the first path's member, so that steps can be complete.
     var isDeployed = false
+    /// The options that reach the other hosts; empty if no path is on one.
+    var hostOptions: [String] = []
     /// Whether only one part of each path was checked.
     var isPartial = false
     /// The named directories that are empty, and so have no report.
@@ -73,6 +75,7 @@ package struct Recovery {
       if !decided.contains(place) { try decideAlone(place) }
       self.reports[place].passStepsToConsequences()
     }
+    if self.comparison?.plan == nil, let plan = planWithoutLogs { self.comparison?.plan = plan }
   }
 
   /// What a repair would do.
@@ -90,7 +93,8 @@ package struct Recovery {
     let report = reports[place]
     guard let planner = setting.plan else { return nil }
     guard report.origin == nil else { return report.prospect.map { Offer(prospect: $0) } }
-    let usual = place == 0 ? setting.goal : RepairGoal()
+    var usual = place == 0 ? setting.goal : RepairGoal()
+    usual.carriedOptions = setting.hostOptions
     let plan = try planner(report, others.map { reports[$0] }, goal ?? usual)
     return Offer(prospect: plan.prospect, plan: plan)
   }
@@ -100,13 +104,12 @@ package struct Recovery {
     guard !offer.prospect.actions.isEmpty, let layout = report.parts?.layout else { return nil }
     let (root, isInPlace) = (layout.rootPath ?? report.path, !setting.isPacked(report.path))
     let digests = report.digests.filter { $0.isError && report.origin == nil }.map(\.path)
-    let command = ShellCommand(
-      ["assay", "repair", root] + digests + (offer.plan?.neededPaths ?? [])
-    )
-    .adding((offer.plan?.goal.options ?? []) + layout.logOption)
-    .adding(offer.plan?.keptHistory.map { ["--keep", $0.part.rawValue] } ?? [])
-    .adding(isInPlace ? ["--in-place"] : ["--output", "repaired.etcd"])
-    .adding(offer.losesData ? ["--accept-loss"] : [])
+    var goal = offer.plan?.goal ?? RepairGoal()
+    // `Supervision` and `OtherHosts` fit a step to the deployment and to its host.
+    (goal.keptHistory, goal.carriedOptions) = (offer.plan?.keptHistory?.part, [])
+    let command = goal.command(for: [root] + digests + (offer.plan?.neededPaths ?? []), in: layout)
+      .adding(isInPlace ? ["--in-place"] : ["--output", "repaired.etcd"])
+      .adding(offer.losesData ? ["--accept-loss"] : [])
     let text = offer.prospect.actions.reduce(into: [String]()) {
       if !$0.contains($1) { $0.append($1) }
     }
@@ -133,7 +136,9 @@ extension RepairPlan {
   /// How to choose, if the database and the WAL may have different histories; otherwise empty.
   var choiceOfHistory: [RecoveryStep.Hint] {
     let undoesRestore = losses.contains { $0.subject == .database(.databaseRestored) }
-    if keptHistory != nil || undoesRestore { return [.chooseHistory] }
+    if let kept = keptHistory?.part ?? (undoesRestore ? .wal : nil) {
+      return [.chooseHistory(kept: kept)]
+    }
     let doubt = DataLoss.Subject.unprovenSource(report.parts?.layout.database?.path ?? path)
     return losses.contains { $0.subject == doubt } ? [.mayChooseHistory] : []
   }
@@ -158,13 +163,34 @@ extension RepairPlan {
 // MARK: Members together
 
 extension Recovery {
+  /// The instructions for several members of which none has a WAL; otherwise nil.
+  private var planWithoutLogs: RecoveryPlan? {
+    let bare = reports.compactMap(MemberSite.init).filter { $0.root != nil }
+      .ordered { $0.parts.backend?.revision ?? 0 > $1.parts.backend?.revision ?? 0 }
+    guard bare.count > 1, bare[0].needsOthers else { return nil }
+    let goal = RepairGoal { ($0.goesOnAlone, $0.carriedOptions) = (true, setting.hostOptions) }
+    let others = reports.map(\.path).filter { $0 != bare[0].report.path }
+    let command = goal.command(for: [bare[0].directory] + others, in: nil)
+    var plan = RecoveryPlan(
+      summary: "Start no member: none has a WAL. If etcd runs with --wal-dir, verify each with it. "
+        + "Otherwise let \(shown(bare[0].directory)) go on alone, with its --name and its peer URL: "
+        + "`\(command.text) --peer-urls NAME=URL` shows what it loses, and writes nothing yet. Then "
+        + "add the other members anew, with `assay member replace`."
+    )
+    plan.fates = comparison?.members.map { _ in .undecided } ?? []
+    return plan
+  }
+
   /// Makes the plan of the comparison, and returns the positions of the paths that it is for.
   private mutating func decideForCluster() throws -> [Int] {
     guard var found = comparison, found.isUndecided || found.voterCount > 0 else { return [] }
     let compared = reports.indices.filter { reports[$0].parts != nil }
     let own = compared.indices.filter { found.members[$0].belongs(to: reports[compared[$0]]) }
     var repairs: [Int: RecoveryStep] = [:]
-    let damaged = own.filter { found.members[$0].isDamaged(reports[compared[$0]]) }
+    let leftovers = own.filter(found.isLeftover)
+    let damaged = own.filter {
+      found.members[$0].isDamaged(reports[compared[$0]]) && !leftovers.contains($0)
+    }
     for number in damaged where !found.isUndecided {
       let place = compared[number]
       // A database in another format can be made anew like any other.
@@ -197,14 +223,18 @@ extension Recovery {
       sites: compared.compactMap { MemberSite(reports[$0]) },
       damaged: damaged,
       waiting: damaged.filter { repairs[$0] == nil && !reports[compared[$0]].firstThings.isEmpty },
+      leftovers: leftovers,
       repairs: repairs,
       isPlanned: setting.plan != nil,
-      emptyPaths: setting.emptyPaths
+      emptyPaths: setting.emptyPaths,
+      hostOptions: setting.hostOptions
     ).plan()
     found.plan = plan
     comparison = found
     // No plan for the cluster is about what a server mends by itself, such as a torn tail.
-    let decided = compared.indices.filter { damaged.contains($0) || plan.fates[$0] != .kept }
+    let decided = compared.indices.filter {
+      (damaged + leftovers).contains($0) || plan.fates[$0] != .kept
+    }
     for number in decided {
       let isChanged = [.repaired, .replaced].contains(plan.fates[number])
       reports[compared[number]].revise { finding in
@@ -216,6 +246,15 @@ extension Recovery {
       }
     }
     return decided.map { compared[$0] }
+  }
+}
+
+extension MembersReport {
+  /// Whether a directory has no WAL, and every member has another one that has come as far.
+  fileprivate func isLeftover(_ place: Int) -> Bool {
+    let (own, seated) = (members[place], members.filter { $0.seat != nil })
+    return own.seat == nil && roster.allSatisfy { seated.map(\.seat).contains($0.id) }
+      && seated.contains { $0.lastIndex > own.lastIndex }
   }
 }
 
@@ -264,7 +303,7 @@ extension Recovery {
         && reports[$0].givesRows
     }
     guard let offer = try offer(place, with: backups) else {
-      let command = ShellCommand(["assay", "repair", root]).adding(site.parts.layout.logOption)
+      let command = RepairGoal().command(for: [root], in: site.parts.layout)
       return reports[place].offer([RecoveryStep(command, .planRepair)])
     }
     reports[place].prospect = offer.prospect

@@ -21,7 +21,7 @@ extension TargetReport {
   /// Sets the impact from a planned repair.
   mutating func describe(_ repair: RepairProspect) {
     var found = Impact(harm ?? .rows)
-    let isCertain = repair.losses.contains { $0.kind == .lost || $0.kind == .changed }
+    let isCertain = repair.losses.contains(where: \.isCertain)
     found.outlook = repair.losses.isEmpty ? .mended : isCertain ? .loses : .mayLose
     (found.keyCount, found.areObjects, found.example) = repair.keys
     (impact, prospect) = (found, repair)
@@ -77,7 +77,9 @@ extension RepairPlan {
   func concernedKeys(progress: any ProgressSink) throws -> (
     count: Int, areObjects: Bool, example: String?
   ) {
-    let all = losesData ? affectedKeys : try mendedKeys(progress: progress)
+    let certain = Set(losses.filter { $0.isCertain && $0.isOfKeys }.flatMap(\.keys))
+    let lost = certain.isEmpty ? affectedKeys : affectedKeys.filter(certain.contains)
+    let all = losesData ? lost : try mendedKeys(progress: progress)
     let objects = all.filter { ObjectKey.title(of: $0) != nil }
     let keys = objects.isEmpty ? all : objects
     let first = keys.max { ObjectKey.weight(of: $0) < ObjectKey.weight(of: $1) }

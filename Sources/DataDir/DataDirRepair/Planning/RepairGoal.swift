@@ -1,4 +1,6 @@
-internal import DataDirReading
+package import ByteCoding
+internal import DataDirAdvice
+package import DataDirReading
 package import Findings
 package import Replay
 package import SchemaFormat
@@ -26,8 +28,23 @@ package struct RepairGoal: Sendable {
   /// The flags of the server, as far as they are known.
   package var flags = ApplyFlags()
 
+  /// The options that name the deployment or reach other hosts, which advice must repeat.
+  package var carriedOptions: [String] = []
+
   /// Creates the goal of losing as little as possible, or changes it.
   package init(_ change: (inout RepairGoal) -> Void = { _ in }) { change(&self) }
+
+  /// Returns the command that plans it.
+  ///
+  /// - Parameters:
+  ///   - paths: What is repaired, and then the other sources.
+  ///   - layout: The parts of the first path, which may need `--wal-dir`.
+  /// - Returns: The command.
+  package func command(for paths: [String], in layout: DataDirLayout?) -> ShellCommand {
+    ShellCommand(
+      ["assay", "repair"] + paths + options + (layout?.logOption ?? []) + carriedOptions
+    )
+  }
 
   /// The options of `assay repair` that ask for it.
   package var options: [String] {

@@ -10,9 +10,8 @@ extension RepairRefusal {
   package func advice(for plan: RepairPlan) -> String {
     let (path, log) = (plan.path, plan.report.parts?.layout.logOption ?? [])
     let named = plan.otherReports.map(\.path)
-    let backups = plan.otherReports.filter { $0.kind != .dataDir }.map(\.path)
     let alone = plan.command(with: named) { $0.goesOnAlone = true }
-    let withoutMembers = plan.command(with: backups) { $0.goesOnAlone = true }
+    let withoutMembers = plan.commandWithoutMembers
     let (verify, others) = (plan.verificationOfAll, plan.adviceWithOthers)
     let further = "name a backup or another member, too: \(plan.command(with: named + ["OTHER"]))"
     switch self {
@@ -71,6 +70,11 @@ extension RepairRefusal {
 }
 
 extension RepairPlan {
+  /// The command that lets the member go on alone, with the named backups but no other member.
+  package var commandWithoutMembers: String {
+    command(with: otherReports.filter { $0.kind != .dataDir }.map(\.path)) { $0.goesOnAlone = true }
+  }
+
   private var namedMembers: [String] { otherReports.filter { $0.kind == .dataDir }.map(\.path) }
 
   /// A placeholder for each other member that is not named.
@@ -82,7 +86,8 @@ extension RepairPlan {
   /// The `assay verify` command for all members.
   fileprivate var verificationOfAll: String {
     let log = report.parts?.layout.logOption ?? []
-    return ShellCommand(["assay", "verify", path] + namedMembers + unnamedMembers + log).text
+    return ShellCommand(["assay", "verify", path] + namedMembers + unnamedMembers + log)
+      .adding(goal.carriedOptions).text
   }
 
   /// The advice for a member whose peers still have their data.
@@ -106,7 +111,7 @@ extension RepairPlan {
   {
     var goal = goal
     change(&goal)
-    let words = [path] + (report.parts?.layout.logOption ?? []) + report.digests.map(\.path)
-    return ShellCommand(["assay", "repair"] + words + sources + goal.options).text
+    let paths = [path] + report.digests.map(\.path) + sources
+    return goal.command(for: paths, in: report.parts?.layout).text
   }
 }

@@ -107,6 +107,9 @@ package struct DataLoss: Equatable, Sendable {
     }
   }
 
+  /// Whether a source shows that it happens.
+  package var isCertain: Bool { kind == .lost || kind == .changed }
+
   /// Whether ``keys`` are keys of clients.
   package var isOfKeys: Bool {
     if case .bucket = subject { false } else { subject != .passwords }
@@ -136,7 +139,7 @@ package struct DataLoss: Equatable, Sendable {
   /// Returns about how many writes some losses concern: for certain, and perhaps.
   package static func sizes(of losses: [DataLoss]) -> (certain: Double, possible: Double) {
     losses.reduce(into: (0, 0)) { sum, loss in
-      let isCertain = loss.kind == .lost || loss.kind == .changed || loss.size == .infinity
+      let isCertain = loss.isCertain || loss.size == .infinity
       if isCertain { sum.0 += loss.size } else { sum.1 += loss.size }
     }
   }

@@ -19,6 +19,8 @@ package struct RecoveryStep: Equatable, Sendable {
     case unlessLogIsElsewhere
     /// No command starts the server again, because its supervisor is not known.
     case thenStartAsBefore
+    /// The member that fills the others must run before this step.
+    case firstStart(String)
     /// The revision may go back.
     case restartClients
     /// Why no command changes the flags in the deployment.
@@ -31,8 +33,8 @@ package struct RecoveryStep: Equatable, Sendable {
     case nameBackups
     /// The repair keeps the most data, which may be a state that never existed.
     case orConsistent
-    /// The database and the WAL have different histories.
-    case chooseHistory
+    /// The database and the WAL have different histories, and the repair keeps one of them.
+    case chooseHistory(kept: HistoryPart)
     /// They may have different histories, but nothing proves it.
     case mayChooseHistory
     /// The repaired member does not serve without the others.
@@ -40,7 +42,10 @@ package struct RecoveryStep: Equatable, Sendable {
 
     /// Whether it names another way, which the text form shows on a line of its own.
     fileprivate var isChoice: Bool {
-      [.nameBackups, .orConsistent, .needsQuorum, .chooseHistory, .mayChooseHistory].contains(self)
+      switch self {
+      case .nameBackups, .orConsistent, .needsQuorum, .chooseHistory, .mayChooseHistory: true
+      case _: false
+      }
     }
   }
 
@@ -130,6 +135,7 @@ extension RecoveryStep.Hint {
     case .unlessLogIsElsewhere:
       ". If etcd runs with --wal-dir, do none of this: verify again with that option, or with "
         + "--deployment"
+    case .firstStart(let path): "; before this, start etcd on \(shown(path)) with its usual flags"
     case .thenStartAsBefore: "; then start etcd as before"
     case .restartClients: "; afterwards restart the clients that keep a cache, such as API servers"
     case .flagsByHand(let reason):
@@ -139,10 +145,14 @@ extension RecoveryStep.Hint {
       ". It takes \(listed(names.map { "--" + $0 })) out of the flags, for a member that joins"
     case .nameBackups:
       "If you have a backup, name it after the directory: the loss may then be smaller"
-    case .chooseHistory:
-      "The database and the WAL have different histories. If this is the only member, and nobody has "
-        + "copied or restored a file, keep the database, which etcd has served. Otherwise compare the "
-        + "losses of --keep database and --keep wal, each without --accept-loss"
+    case .chooseHistory(kept: .database):
+      "Keeping the database is right if etcd has run on a truncated WAL: it has answered none of "
+        + "the writes that it skipped. If db was copied or restored from elsewhere, or is damaged, "
+        + "compare with the plan of --keep wal, without --accept-loss"
+    case .chooseHistory(kept: .wal):
+      "Keeping the WAL is right if db was copied here by mistake. If etcd has run on a truncated "
+        + "WAL, or db was restored on purpose, compare with the plan of --keep database, without "
+        + "--accept-loss"
     case .mayChooseHistory:
       "If the database is a copy from another cluster or an abandoned history, this repair can mix "
         + "its keys with those of the WAL. Only then add --keep database or --keep wal"

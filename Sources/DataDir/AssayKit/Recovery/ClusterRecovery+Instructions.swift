@@ -1,0 +1,128 @@
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirComparison
+internal import DataDirReading
+internal import DataDirRepair
+internal import Findings
+internal import SchemaFormat
+
+/// The plans that have no steps, because the operator must look or decide first; and the warnings.
+extension ClusterRecovery {
+  /// The instructions for an operator who must choose one of several histories.
+  var choice: RecoveryPlan {
+    let commands = comparison.histories.compactMap { history -> String? in
+      let own = history.paths.compactMap { path in sites.first { $0.report.path == path } }
+      guard let first = own.first(where: { $0.root != nil }) else {
+        return own.first.map { ShellCommand.restore($0.source, to: "NEW").text }
+      }
+      // A repair would take the later entries from a member that has the same WAL.
+      let isRollback =
+        history.lastIndex < comparison.committedIndex
+        && comparison.findings.contains { $0.problem == .commitOnMinority }
+      return repairCommand(of: first, alone: true, among: isRollback ? own : sites).text
+    }
+    return RecoveryPlan(
+      summary: "Decide which history to keep, and start no member before. The directory that is "
+        + "named first in `assay repair ... --alone` chooses: "
+        + commands.map { "`\($0)`" }.joined(separator: " or ")
+        + ". A repair writes nothing yet; a restore also needs your --name and peer URLs. Then add the other members anew, with `assay member replace`."
+    )
+  }
+
+  /// Returns the command that plans the repair of a member with some paths; by default with all.
+  func repairCommand(of site: MemberSite, alone: Bool, among some: [MemberSite]? = nil)
+    -> ShellCommand
+  {
+    let others = (some ?? sites).filter {
+      $0.report.path != site.report.path && $0.report.origin?.isConnected != false
+    }
+    return RepairGoal { ($0.goesOnAlone, $0.carriedOptions) = (alone, hostOptions) }
+      .command(for: [site.directory] + others.map(\.source), in: site.parts.layout)
+  }
+
+  /// The instructions for sound members that are older than a backup.
+  func planToCatchUp(with backup: LaterBackup) -> RecoveryPlan {
+    let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
+    guard backup.isProven, let voter else { return RecoveryPlan(summary: "Start no member yet.") }
+    let command = repairCommand(of: sites[voter.place], alone: voters.count > 1)
+    return RecoveryPlan(
+      summary: "Start no member yet: \(names([voter.place])) \(voter.lossClause), which "
+        + "\(names([backup.place])) has. `\(command.text)` shows how it goes on with them, and "
+        + "writes nothing yet."
+        + (voters.count > 1 ? " Then add the other members anew, with `assay member replace`." : "")
+    )
+  }
+
+  /// What to do about a later backup that may be of another history; empty if there is none.
+  var backupClause: String {
+    guard let backup = comparison.laterBackup, !backup.isProven else { return "" }
+    let restore = ShellCommand.restore(sites[backup.place].source, to: "NEW")
+    return " Nothing proves that \(names([backup.place])) is of this history, but it is newer than "
+      + "the members; `assay diff` lists the keys. If it is, restore it instead, with your "
+      + "--name and peer URLs: `\(restore.text)`. If it is not, verify again without it."
+  }
+
+  /// The warning against removed members that can serve by themselves; empty if there are none.
+  var staleClause: String {
+    comparison.staleQuorum.isEmpty
+      ? ""
+      : " Never start etcd on \(names(comparison.staleQuorum)) again: that can give a second "
+        + "cluster with old data. `assay member replace` adds such a member anew."
+  }
+
+  /// The warning against earlier copies of a member; empty if there are none.
+  var leftoverClause: String {
+    leftovers.isEmpty
+      ? "" : " Never start etcd on \(names(leftovers)): it has older files of a member."
+  }
+
+  /// The advice to verify the remaining members first, because they may restore the quorum.
+  var planToFindQuorum: RecoveryPlan {
+    let names = listed(absent.map { "\($0.shownName) (\($0.idText))" })
+    let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
+    let unseated = damaged.filter { members[$0].seat == nil }
+    if unseated.count >= absent.count, let voter {
+      return RecoveryPlan(
+        summary:
+          "Without the WAL of \(self.names(unseated)) there is no quorum. If it is lost, and not "
+          + "under a --wal-dir, let one member go on alone: "
+          + "`\(repairCommand(of: sites[voter.place], alone: true).text)`."
+      )
+    }
+    let alone = voter.map { sites[$0.place] }.flatMap { site in
+      comparison.laterBackup == nil ? site.goOnAlone : repairCommand(of: site, alone: true)
+    }
+    return RecoveryPlan(
+      summary: "Before you change anything, verify the directory of \(names) too: with it the "
+        + "cluster may still have a quorum."
+        + (alone.map { " If it is lost, let one member go on alone: `\($0.text)`." } ?? "")
+    )
+  }
+
+  /// The instructions for members whose databases have writes that their WALs lack; otherwise nil.
+  var planForUnloggedRows: RecoveryPlan? {
+    let places = damaged.filter {
+      sites[$0].report.hasUnloggedRows && sites[$0].parts.backend?.isWhole == true
+    }
+    guard
+      let newest = places.ordered(by: { members[$0].revision ?? 0 > members[$1].revision ?? 0 })
+        .first
+    else { return nil }
+    return RecoveryPlan(
+      summary: "The WAL lacks writes that the database has in \(names(places)). Let "
+        + "\(names([newest])) go on alone, which can keep them: "
+        + "`\(repairCommand(of: sites[newest], alone: true).text)` shows what it loses, and writes "
+        + "nothing yet. Then add the other members anew, with `assay member replace`."
+    )
+  }
+
+  /// The instructions for a directory without a WAL that is named beside only a WAL; otherwise nil.
+  var planForSeparateLog: RecoveryPlan? {
+    guard sites.count == 2, let log = sites.first(where: { $0.report.kind == .walDir }),
+      let bare = sites.first(where: { $0.root != nil && $0.parts.wal == nil })
+    else { return nil }
+    let command = ShellCommand(["assay", "verify", bare.directory, "--wal-dir", log.report.path])
+    return RecoveryPlan(summary: "These may be the two parts of one member: `\(command.text)`.")
+  }
+}
