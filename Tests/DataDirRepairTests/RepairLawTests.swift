@@ -53,6 +53,10 @@ struct `repair under damage` {
     try RepairLaws.repairedTwice().sample()
   }
 
+  @Test func `backups from before a rollback change no key of a repair unnamed`() throws {
+    try RepairLaws.rolledBack().sample()
+  }
+
   @Test func `a repaired member forgets no entry that a quorum relies on`() throws {
     try RepairLaws.laggingPeer().sample()
   }

@@ -68,6 +68,7 @@ package enum LawCatalog {
       "audit": RepairLaws.audit(traffic),
       "past": RepairLaws.hiddenPast(traffic),
       "restarted": RepairLaws.restarted(traffic),
+      "rollback": RepairLaws.rolledBack(traffic),
       "twice": RepairLaws.repairedTwice(traffic),
     ]
   }

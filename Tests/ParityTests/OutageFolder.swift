@@ -41,6 +41,12 @@ struct OutageFolder {
     }
   }
 
+  /// Runs a line of shell in the folder, in which `assay` is the program under test.
+  @discardableResult
+  func run(_ line: String) throws -> Run {
+    try Tool.shell("cd '\(path(""))' && assay() { \"$ASSAY\" \"$@\"; } && \(line)")
+  }
+
   func verify(_ names: String...) throws -> Run { try Tool.assay(["verify"] + names.map(path)) }
 
   /// Returns the keys that a plan in JSON names as certainly lost, in order.

@@ -20,14 +20,9 @@ struct RestartedMemberTests {
     return keys
   }
 
-  @discardableResult
-  private func run(_ line: String) throws -> Run {
-    try Tool.shell("cd '\(desk.path(""))' && \(line)")
-  }
-
   /// Repairs `m`, and returns the keys that etcd then serves.
   private func repairedKeys(_ sources: String) throws -> Set<String> {
-    let repair = try run("\"$ASSAY\" repair m \(sources) --accept-loss --output new")
+    let repair = try desk.run("assay repair m \(sources) --accept-loss --output new")
     try #require(repair.status == 1, "\(repair)")
     let keys = try desk.start("new").control("get", "a", "z", "--keys-only")
     return Set(keys.split(separator: "\n").map(String.init))
@@ -41,10 +36,10 @@ struct RestartedMemberTests {
   ) throws {
     var member = try desk.start("m")
     var acknowledged = try put("early", count: 6, to: member)
-    try run("cp -a m/member/wal wal")
+    try desk.run("cp -a m/member/wal wal")
     acknowledged += try put("lost", count: lostCount, to: member)
     member.kill()
-    try run("rm -r m/member/wal && mv wal m/member/wal")
+    try desk.run("rm -r m/member/wal && mv wal m/member/wal")
     member = try desk.start("m")
     acknowledged += try put("later", count: 4, to: member)
     if compacts {
@@ -65,34 +60,18 @@ struct RestartedMemberTests {
   @Test func `only the writes that etcd has skipped on a truncated WAL count as lost`() throws {
     var member = try desk.start("m")
     try put("key", count: 6, to: member)
-    try run("cp -a m/member/wal wal")
+    try desk.run("cp -a m/member/wal wal")
     for key in ["key1", "key2", "key3", "key4"] { try member.control("put", key, "newer \(key)") }
     try put("lost", count: 1, to: member)
     member.kill()
-    try run("rm -r m/member/wal && mv wal m/member/wal")
+    try desk.run("rm -r m/member/wal && mv wal m/member/wal")
     member = try desk.start("m")
     let acknowledged = try put("later", count: 6, to: member)
     let skipped = try (1...6).map { "later\($0)" }.filter { try member.control("get", $0).isEmpty }
     member.kill()
     // The plan tells the operator that etcd has answered none of them.
     try #require(!skipped.isEmpty && Set(skipped).isDisjoint(with: acknowledged))
-    #expect(try desk.keys(lostBy: run("\"$ASSAY\" repair m -w json")) == skipped)
-  }
-
-  @Test func `a backup with the end that a WAL has lost does not replace the later writes`() throws
-  {
-    var member = try desk.start("m")
-    try put("early", count: 6, to: member)
-    try run("cp -a m old")
-    try put("abandoned", count: 20, to: member)
-    member.kill()
-    try run("rm -r m && mv old m")
-    member = try desk.start("m")
-    let acknowledged = try put("later", count: 2, to: member)
-    member.kill()
-    try desk.zeroPages(of: "m", with: "value of")
-    let served = try repairedKeys("abandoned.db")
-    #expect(served.isSuperset(of: acknowledged) && !served.contains("abandoned1"))
+    #expect(try desk.keys(lostBy: desk.run("assay repair m -w json")) == skipped)
   }
 
   @Test func `members that have all lost the end of their WALs keep what they have served`() throws
@@ -108,19 +87,19 @@ struct RestartedMemberTests {
     }
     try cluster.start(0, 1, 2)
     try put("early")
-    try run("cp -a m3 lagging && for m in m1 m2 m3; do cp -a $m/member/wal $m.wal; done")
+    try desk.run("cp -a m3 lagging && for m in m1 m2 m3; do cp -a $m/member/wal $m.wal; done")
     try put("lost")
     cluster.kill()
-    try run("for m in m1 m2 m3; do rm -r $m/member/wal && mv $m.wal $m/member/wal; done")
+    try desk.run("for m in m1 m2 m3; do rm -r $m/member/wal && mv $m.wal $m/member/wal; done")
     try cluster.start(0, 1, 2)
     try put("later")
     cluster.kill()
     // A repair of one member would give it other keys than the rest.
     for others in ["m2 m3 early.db", "m2 lagging", "lagging"] {
-      let single = try run("\"$ASSAY\" repair m1 \(others) --accept-loss --in-place")
+      let single = try desk.run("assay repair m1 \(others) --accept-loss --in-place")
       try #require(single.status == 4, "\(single)")
     }
-    let advice = try run("\"$ASSAY\" verify m1 m2 m3 early.db").output
+    let advice = try desk.run("assay verify m1 m2 m3 early.db").output
     let command = try #require(advice.firstMatch(of: /`(assay repair m1 .*?)`/)?.1, "\(advice)")
     try cluster.run(command + " --accept-loss --in-place")
     try cluster.start(0)
@@ -136,13 +115,13 @@ struct RestartedMemberTests {
     var member = try desk.start("m")
     let acknowledged = try put("own", count: 16, to: member)
     member.kill()
-    try run("cp early.db m/member/snap/db && truncate -s -32 m/member/snap/db")
+    try desk.run("cp early.db m/member/snap/db && truncate -s -32 m/member/snap/db")
     member = try desk.start("m")
     try put("later", count: 2, to: member)
     let skipped = try acknowledged.filter { try member.control("get", $0).isEmpty }
     member.kill()
     try #require(!skipped.isEmpty)
-    let plan = try run("\"$ASSAY\" repair m -w json").output
+    let plan = try desk.run("assay repair m -w json").output
     let served = try repairedKeys("")
     #expect(skipped.filter { !served.contains($0) && !plan.contains("\"\($0)\"") } == [])
     #expect(served.contains("later2"))

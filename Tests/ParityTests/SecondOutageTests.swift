@@ -12,11 +12,6 @@ struct SecondOutageTests {
 
   init() throws { desk = try OutageFolder() }
 
-  @discardableResult
-  private func run(_ line: String) throws -> Run {
-    try Tool.shell("cd '\(desk.path(""))' && \(line.replacing("assay ", with: "\"$ASSAY\" "))")
-  }
-
   private func keys(of member: Peer) throws -> Set<String> {
     Set(try member.control("get", "a", "z", "--keys-only").split(separator: "\n").map(String.init))
   }
@@ -30,9 +25,9 @@ struct SecondOutageTests {
     }
     try member.control("snapshot", "save", desk.path("before.db"))
     member.kill()
-    try run("rm -r old/member/wal")
+    try desk.run("rm -r old/member/wal")
     try desk.zeroPages(of: "old", with: "value 9 x")
-    let repair = try run("assay repair old \(options) --accept-loss --output m")
+    let repair = try desk.run("assay repair old \(options) --accept-loss --output m")
     try #require(repair.status == 1, "\(repair)")
   }
 
@@ -56,14 +51,16 @@ struct SecondOutageTests {
     // On the database of the backup, this would fail and lose an acknowledged write.
     let create = "create(\"key9\") = \"0\"\n\nput key9 anew\nput proof 1\n\n\n"
     try Data(create.utf8).write(to: URL(filePath: desk.path("txn")))
-    try run("ETCDCTL_API=3 '\(member.program("etcdctl"))' --endpoints \(member.endpoint) txn <txn")
+    try desk.run(
+      "ETCDCTL_API=3 '\(member.program("etcdctl"))' --endpoints \(member.endpoint) txn <txn"
+    )
     for number in 1...4 { try member.control("put", "later\(number)", "later \(number) \(filler)") }
     try member.control("snapshot", "save", desk.path("after.db"))
     let served = try keys(of: member)
     member.kill()
     try #require(served.contains("proof"))
     try desk.zeroPages(of: "m", with: "later 3 x")
-    let repair = try run("assay repair m old before.db --output new")
+    let repair = try desk.run("assay repair m old before.db --output new")
     try #require(repair.status == 1, "\(repair)")
     #expect(try keys(of: desk.start("new")) == served)
   }
@@ -73,7 +70,7 @@ struct SecondOutageTests {
     let member = try desk.start("m")
     try member.control("put", "later", "1")
     member.kill()
-    let report = try run("assay verify m old").output
+    let report = try desk.run("assay verify m old").output
     #expect(report.contains("Start m") && !report.contains("assay repair old"), "\(report)")
   }
 
@@ -84,11 +81,11 @@ struct SecondOutageTests {
     let member = try desk.start("m")
     try member.control("put", "later", "1")
     member.kill()
-    try run("rm m/member/snap/db")
-    #expect(try run("assay repair m before.db 2>&1").output.contains("add --keep wal"))
-    #expect(try run("assay repair m before.db --keep wal --output new").status == 4)
+    try desk.run("rm m/member/snap/db")
+    #expect(try desk.run("assay repair m before.db 2>&1").output.contains("add --keep wal"))
+    #expect(try desk.run("assay repair m before.db --keep wal --output new").status == 4)
     try #require(
-      try run("assay repair m before.db --keep wal --accept-loss --output new").status == 1
+      try desk.run("assay repair m before.db --keep wal --accept-loss --output new").status == 1
     )
     #expect(try keys(of: desk.start("new")).isSuperset(of: ["key1", "key18", "later"]))
   }
@@ -99,8 +96,8 @@ struct SecondOutageTests {
     try cluster.control(0, "put", "key", "value")
     try cluster.control(0, "snapshot", "save", desk.path("backup.db"))
     cluster.kill()
-    try run("rm -r m?/member/wal")
-    let report = try run("assay verify m1 m2 m3").output
+    try desk.run("rm -r m?/member/wal")
+    let report = try desk.run("assay verify m1 m2 m3").output
     let command = try #require(report.firstMatch(of: /`(assay repair m1 .*?)`/)?.1, "\(report)")
     let own = command.replacing("NAME=URL", with: "m1=\(cluster.members[0].peerURL)")
     try cluster.run(own + " --accept-loss --in-place")

@@ -62,23 +62,53 @@ extension RepairLaws {
       guard let run = try SecondLife(on: &files, choices) else {
         throw Falsified("the repaired member does not start")
       }
-      let healthy = try RepairPlanner(InMemoryFileSystem(files.files), runner: SerialRunner())
-        .plan("m1").report
-      try choices.hold(
-        healthy.verdict != .errors,
-        "a healthy member has \(healthy.findings.map(\.problem))"
-      )
-      files.apply(choices.element(of: [.zeroPage, .zeroPage, .cutDatabase, .removeDatabase]))
-      let old = LivedCluster.Source(path: "old", kinship: .fork, count: 0)
-      let sources = (cluster.sources + [old]).filter { _ in choices.chance(2, in: 3) }
-      let trial = try RepairTrial(cluster, files, sources: sources, choices)
-      let isConsistent = choices.chance(1, in: 3)
-      guard let outcome = try trial.repair({ $0.isConsistent = isConsistent }) else {
-        try choices.hold(isConsistent || !trial.canBeRead, "refused")
-        try choices.discard()
-      }
-      try run.checkNothingUnnamed(outcome, of: trial)
+      try checkNextOutage(of: cluster, &files, after: run, besides: ["old"], choices)
     }
+  }
+
+  /// Returns the law for a member that has served clients on an earlier copy of its files.
+  package static func rolledBack(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
+    traffic.law("backups from before a rollback change no key of a repair unnamed", cases: cases) {
+      choices in
+      let cluster = try LivedCluster(
+        choices,
+        traffic,
+        memberCount: 1,
+        isKubernetes: choices.bool(),
+        endsWithBackup: true
+      )
+      var files = DamagedFiles(cluster, choices)
+      files.rollBack()
+      // Without a further write, the backups simply continue the member.
+      guard let run = try SecondLife(on: &files, choices), run.hasPut else { try choices.discard() }
+      try checkNextOutage(of: cluster, &files, after: run, besides: [], choices)
+    }
+  }
+
+  /// Damages the database of a member that has gone another way, and repairs it beside older files.
+  private static func checkNextOutage(
+    of cluster: LivedCluster,
+    _ files: inout DamagedFiles,
+    after run: SecondLife,
+    besides paths: [String],
+    _ choices: Choices
+  ) throws {
+    let healthy = try RepairPlanner(InMemoryFileSystem(files.files), runner: SerialRunner())
+      .plan("m1").report
+    try choices.hold(
+      healthy.verdict != .errors,
+      "a healthy member has \(healthy.findings.map(\.problem))"
+    )
+    files.apply(choices.element(of: [.zeroPage, .zeroPage, .cutDatabase, .removeDatabase]))
+    let sources = (cluster.sources.map(\.path) + paths).filter { _ in choices.chance(2, in: 3) }
+      .map { LivedCluster.Source(path: $0, kinship: .fork, count: 0) }
+    let trial = try RepairTrial(cluster, files, sources: sources, choices)
+    let isConsistent = choices.chance(1, in: 3)
+    guard let outcome = try trial.repair({ $0.isConsistent = isConsistent }) else {
+      try choices.hold(isConsistent || !trial.canBeRead, "refused")
+      try choices.discard()
+    }
+    try run.checkNothingUnnamed(outcome, of: trial)
   }
 
   /// Puts the repaired member in the place of `m1`, whose files become `old`.

@@ -225,10 +225,10 @@ struct RepairTrial {
       && loggedCount < ledger.count:
       losses = [DataLoss(.mayBeLost, .unusedSource(path))]
       try disk.rename("m1", to: "new")
-    // Beside an old database, a fork can look like a later backup. As advised, retry without it.
+    // Beside an old database or after a rollback, a fork can look like a later backup. As advised, retry without it.
     case .refused(.unprovenSource(let path))
     where sources.contains { $0.path == path && $0.kinship == .fork }
-      && [[.rollBackDatabase], [.losePages]].contains(files.damages):
+      && (files.hasRun || [[.rollBackDatabase], [.losePages]].contains(files.damages)):
       var chosen = self
       chosen.sources.removeAll { $0.path == path }
       return try chosen.repair(to: goal, &reason)

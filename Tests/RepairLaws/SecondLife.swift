@@ -26,6 +26,9 @@ struct SecondLife {
   /// Whether the database has all writes, because the server ran on after the last one.
   private var isCommitted = false
 
+  /// Whether a key has the value of an acknowledged put of this life.
+  var hasPut: Bool { writes.keys.contains { served[$0] != nil } }
+
   /// Starts the server, lets clients write, and kills it; nil if it does not start.
   init?(on files: inout DamagedFiles, _ choices: Choices) throws {
     self.choices = choices

@@ -52,7 +52,7 @@ package struct Kinship: Equatable, Sendable {
   private(set) var comparedRevision: Int64?
   /// Whether an index means the same entry in both; a restore begins a new log.
   package private(set) var sharesLog = false
-  /// Whether a few rows of one match puts of the other, which may only have repeated old values.
+  /// Whether rows of one match puts of the other, but perhaps only repeated or early ones.
   private(set) var hasWeakMatch = false
 
   /// Whether the two sources have diverged or are unrelated.
@@ -89,14 +89,21 @@ package struct Kinship: Equatable, Sendable {
       sharedRevision = [rows.revision, logs.revision].compactMap { $0 }.max()
       sharesLog = try !isForeign && Self.shareLog(one, other, by: logs.shared)
     }
+    let hasSameEntry = if case .sameEntry = witness { true } else { false }
+    for (member, backup) in [(one, other), (other, one)]
+    where try sharesLog && !hasSameEntry && member.mayHaveLeft(backup) {
+      (sharesLog, hasWeakMatch) = (false, true)
+      sharedRevision = [rows.revision, try member.endOfLoggedRows(in: backup)].compactMap { $0 }
+        .max()
+    }
     if !sharesLog, rows.conflict == nil {
       try noteRestore(of: one, from: other)
       try noteRestore(of: other, from: one)
     }
-    if kind == .same, !sharesLog, !isRefuted, let shared = sharedRevision,
+    if kind == .same, !hasSameEntry, !isRefuted, let shared = sharedRevision,
       let revision = try Self.firstUndoneWrite(one, other, after: shared)
     {
-      (kind, witness, comparedRevision) = (.forked, .otherRow(revision), nil)
+      (kind, witness, comparedRevision, sharesLog) = (.forked, .otherRow(revision), nil, false)
     }
     if kind == .untold, try Self.haveOtherCreations(one, other) {
       (kind, witness) = (.unrelated, .otherCreations)

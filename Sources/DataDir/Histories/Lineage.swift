@@ -271,7 +271,7 @@ package struct Lineage: Sendable {
       for place in open where relatives[place].use == .unproven && !conflicting.contains(place) {
         let kinship = try Kinship(relatives[next].source, relatives[place].source)
         if kinship.isConflict { conflicting.insert(place) }
-        guard kinship.sharesLog else { continue }
+        guard kinship.sharesLog, try !own.mayHaveLeft(relatives[place].source) else { continue }
         relatives[place].use = .everything
         known.append(place)
       }

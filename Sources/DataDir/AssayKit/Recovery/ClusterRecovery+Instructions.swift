@@ -11,23 +11,42 @@ internal import SchemaFormat
 extension ClusterRecovery {
   /// The instructions for an operator who must choose one of several histories.
   var choice: RecoveryPlan {
-    let commands = comparison.histories.compactMap { history -> String? in
-      let own = history.paths.compactMap { path in sites.first { $0.report.path == path } }
-      guard let first = own.first(where: { $0.root != nil }) else {
-        return own.first.map { ShellCommand.restore($0.source, to: "NEW").text }
-      }
+    let groups = comparison.histories.map { history in
+      history.paths.compactMap { path in sites.first { $0.report.path == path } }
+    }
+    let ofBackups = groups.filter { $0.allSatisfy { $0.root == nil } }
+    let decide = "Decide which history to keep, and start no member before."
+    // Members that agree with each other must not be told to give up their cluster.
+    if voters.count > 1, ofBackups.count == groups.count - 1 {
+      let others = ofBackups.joined().map(\.report.path)
+      let paths = sites.map(\.report.path).filter { !others.contains($0) }
+      return RecoveryPlan(
+        summary: "\(decide) For that of the members, verify them without the other backups: "
+          + "`\(ShellCommand(["assay", "verify"] + paths + hostOptions).text)`. For that of a backup, "
+          + "restore it, with your --name and peer URLs: "
+          + ofBackups.map { "`\(restoreCommand(of: $0).text)`" }.joined(separator: " or ") + "."
+      )
+    }
+    let commands = zip(comparison.histories, groups).map { history, own in
+      guard let first = own.first(where: { $0.root != nil }) else { return restoreCommand(of: own) }
       // A repair would take the later entries from a member that has the same WAL.
       let isRollback =
         history.lastIndex < comparison.committedIndex
         && comparison.findings.contains { $0.problem == .commitOnMinority }
-      return repairCommand(of: first, alone: true, among: isRollback ? own : sites).text
+      return repairCommand(of: first, alone: true, among: isRollback ? own : sites)
     }
     return RecoveryPlan(
-      summary: "Decide which history to keep, and start no member before. The directory that is "
-        + "named first in `assay repair ... --alone` chooses: "
-        + commands.map { "`\($0)`" }.joined(separator: " or ")
-        + ". A repair writes nothing yet; a restore also needs your --name and peer URLs. Then add the other members anew, with `assay member replace`."
+      summary: "\(decide) The directory that is named first in `assay repair ... --alone` chooses: "
+        + commands.map { "`\($0.text)`" }.joined(separator: " or ")
+        + ". A repair writes nothing yet; a restore also needs your --name and peer URLs. Then add "
+        + "the other members anew, with `assay member replace`."
     )
+  }
+
+  /// Returns the command that restores the newest of some backups.
+  private func restoreCommand(of backups: [MemberSite]) -> ShellCommand {
+    let newest = backups.max { $0.parts.backend?.revision ?? 0 < $1.parts.backend?.revision ?? 0 }
+    return ShellCommand.restore(newest?.source ?? "BACKUP", to: "NEW")
   }
 
   /// Returns the command that plans the repair of a member with some paths; by default with all.

@@ -139,6 +139,11 @@ extension RepairPlan {
     if let kept = keptHistory?.part ?? (undoesRestore ? .wal : nil) {
       return [.chooseHistory(kept: kept)]
     }
+    if losesData, report.parts?.backend?.rowCount ?? 0 == 0, sources.contains(where: \.isUntold),
+      MemberSite(report)?.needsOthers == false
+    {
+      return [.vouchForBackup]
+    }
     let doubt = DataLoss.Subject.unprovenSource(report.parts?.layout.database?.path ?? path)
     return losses.contains { $0.subject == doubt } ? [.mayChooseHistory] : []
   }

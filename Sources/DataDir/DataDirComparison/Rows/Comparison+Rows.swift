@@ -46,7 +46,8 @@ extension MemberComparer {
       difference,
       evidence: evidence,
       holdings: try sides.map { ($0.position, try $0.holding(at: revision)) },
-      isSound: places.map { state.members[$0].hasSoundDatabase }
+      isSound: places.map { state.members[$0].hasSoundDatabase },
+      mayVote: try !both[0].source.hasLeft(both[1].source)
     )
     if let index = verdict.index, let witness {
       (verdict.term, verdict.request) = (
@@ -97,7 +98,15 @@ extension [RowSide] {
       )
     }
     var (open, differences) = ([Int](indices), [RowDifference]())
-    func conflictCount(_ side: Int) -> Int { open.count { found[side][$0] != nil } }
+    let forks = try indices.map { side in
+      try indices.filter {
+        try found[side][$0] != nil && self[side].source.hasLeft(self[$0].source)
+      }
+    }
+    func conflictCount(_ side: Int) -> Int {
+      let others = open.filter { found[side][$0] != nil }
+      return others.isEmpty ? -1 : others.count { !forks[side].contains($0) }
+    }
     while let reference = open.min(by: { conflictCount($0) < conflictCount($1) }) {
       for side in open {
         guard var difference = found[reference][side] else { continue }
@@ -123,6 +132,14 @@ extension [RowSide] {
     let (member, backup) = both.0.layout.isSealable ? (both.1, both.0) : both
     let kinship = try Kinship(member, backup)
     return try kinship.kind != .same && !kinship.forks(backup, insideLogOf: member)
+  }
+}
+
+extension Witnesses {
+  /// Whether this member has another history than a backup; no number of backups then outvotes it.
+  fileprivate func hasLeft(_ backup: Witnesses) throws -> Bool {
+    guard layout.kind == .dataDir, backup.layout.isSealable else { return false }
+    return try [.forked, .unrelated].contains(Kinship(self, backup).kind)
   }
 }
 
@@ -157,7 +174,8 @@ struct RowVerdict {
     _ difference: RowDifference,
     evidence: [RowMakers.Evidence],
     holdings: [(place: Int, holding: RowHolding)],
-    isSound: [Bool]
+    isSound: [Bool],
+    mayVote: Bool
   ) {
     self.holdings = holdings
     (right, wrong) = difference.sides
@@ -181,7 +199,7 @@ struct RowVerdict {
     guard proof == .none else { return }
     // No majority speaks for a database in which its own report has found errors.
     if isSound == [false, true] { swap(&right, &wrong) }
-    guard isSound[0] == isSound[1] else { return }
+    guard isSound[0] == isSound[1], mayVote else { return }
     let votes = [right, wrong].map { side in
       let own = holdings.first { $0.place == side }?.holding
       return holdings.count { $0.holding == own }

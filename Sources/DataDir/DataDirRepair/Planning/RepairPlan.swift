@@ -46,6 +46,8 @@ package struct SourceUse: Equatable, Sendable {
   package var isUsed: Bool
   /// Why not all of it can be used, as a clause; nil if it can.
   package var reason: String?
+  /// Whether it has nothing to compare with the member.
+  package var isUntold = false
 }
 
 /// A change to single keys of a database.

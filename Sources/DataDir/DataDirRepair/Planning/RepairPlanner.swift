@@ -268,12 +268,13 @@ extension RepairPlan {
       report.findings.contains(where: { $0.problem == .databaseUnrestored })
     {
       reason? += "; if it was, add --keep wal"
-    } else if !isUsed, relative.use == .unproven, report.parts?.backend == nil,
-      report.facts.members.count <= 1, goal.keptHistory == nil
-    {
-      reason? += "; if you know that it is, add --keep wal"
     }
-    return SourceUse(path: path, isUsed: isUsed, reason: reason)
+    return SourceUse(
+      path: path,
+      isUsed: isUsed,
+      reason: reason,
+      isUntold: relative.use == .unproven
+    )
   }
 }
 

@@ -37,13 +37,17 @@ package struct RecoveryStep: Equatable, Sendable {
     case chooseHistory(kept: HistoryPart)
     /// They may have different histories, but nothing proves it.
     case mayChooseHistory
+    /// The member has no rows, and nothing ties a named backup to its WAL.
+    case vouchForBackup
     /// The repaired member does not serve without the others.
     case needsQuorum
 
     /// Whether it names another way, which the text form shows on a line of its own.
     fileprivate var isChoice: Bool {
       switch self {
-      case .nameBackups, .orConsistent, .needsQuorum, .chooseHistory, .mayChooseHistory: true
+      case .nameBackups, .orConsistent, .needsQuorum, .chooseHistory, .mayChooseHistory,
+        .vouchForBackup:
+        true
       case _: false
       }
     }
@@ -156,6 +160,9 @@ extension RecoveryStep.Hint {
     case .mayChooseHistory:
       "If the database is a copy from another cluster or an abandoned history, this repair can mix "
         + "its keys with those of the WAL. Only then add --keep database or --keep wal"
+    case .vouchForBackup:
+      "A backup that has nothing to compare with the WAL is not used. If you know that it is of this "
+        + "history, name only that backup and add --keep wal"
     case .needsQuorum:
       "It serves only with a quorum. Only if the other members are lost for good, add --alone: "
         + "it then asks you to accept the loss of any writes that only they had"
