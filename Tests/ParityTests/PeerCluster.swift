@@ -160,6 +160,16 @@ final class PeerCluster {
     return run.output
   }
 
+  /// Puts a key, and commits each database by a backup: `KEY0.db` to `KEY2.db`.
+  func putAndBackUp(_ key: String) throws {
+    try control(0, "put", key, "value of \(key)")
+    for place in members.indices {
+      // The read waits for the entry.
+      try control(place, "get", key)
+      try control(place, "snapshot", "save", "\(folder)/\(key)\(place).db")
+    }
+  }
+
   /// Waits until a member knows a leader.
   func waitForLeader(_ place: Int) throws {
     for _ in 0..<300 {

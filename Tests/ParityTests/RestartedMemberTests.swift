@@ -77,29 +77,22 @@ struct RestartedMemberTests {
   @Test func `members that have all lost the end of their WALs keep what they have served`() throws
   {
     let cluster = PeerCluster(.v3_5, in: desk.path(""))
-    func put(_ key: String) throws {
-      try cluster.control(0, "put", key, "value of \(key)")
-      for place in 0...2 {
-        // The read waits for the entry, and the backup commits the database.
-        try cluster.control(place, "get", key)
-        try cluster.control(place, "snapshot", "save", desk.path("\(key).db"))
-      }
-    }
     try cluster.start(0, 1, 2)
-    try put("early")
+    try cluster.putAndBackUp("early")
     try desk.run("cp -a m3 lagging && for m in m1 m2 m3; do cp -a $m/member/wal $m.wal; done")
-    try put("lost")
+    try cluster.putAndBackUp("lost")
     cluster.kill()
     try desk.run("for m in m1 m2 m3; do rm -r $m/member/wal && mv $m.wal $m/member/wal; done")
     try cluster.start(0, 1, 2)
-    try put("later")
+    try cluster.putAndBackUp("later")
     cluster.kill()
     // A repair of one member would give it other keys than the rest.
-    for others in ["m2 m3 early.db", "m2 lagging", "lagging"] {
+    for others in ["m2 m3 early0.db", "m2 lagging", "lagging"] {
       let single = try desk.run("assay repair m1 \(others) --accept-loss --in-place")
       try #require(single.status == 4, "\(single)")
     }
-    let advice = try desk.run("assay verify m1 m2 m3 early.db").output
+    let advice = try desk.run("assay verify m1 m2 m3 early0.db").output
+    #expect(advice.contains(/m1: revision .*its database and its WAL differ/), "\(advice)")
     let command = try #require(advice.firstMatch(of: /`(assay repair m1 .*?)`/)?.1, "\(advice)")
     try cluster.run(command + " --accept-loss --in-place")
     try cluster.start(0)

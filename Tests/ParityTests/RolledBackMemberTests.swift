@@ -42,24 +42,16 @@ struct RolledBackMemberTests {
   @Test func `backups of an abandoned branch neither outvote nor dissolve a cluster`() throws {
     let desk = try OutageFolder()
     let cluster = PeerCluster(.v3_5, in: desk.path(""))
-    func put(_ key: String) throws {
-      try cluster.control(0, "put", key, "value of \(key)")
-      for place in 0...2 {
-        // The read waits for the entry, and the backup commits the database.
-        try cluster.control(place, "get", key)
-        try cluster.control(place, "snapshot", "save", desk.path("\(key)\(place).db"))
-      }
-    }
     try cluster.start(0, 1, 2)
-    try put("early")
+    try cluster.putAndBackUp("early")
     try desk.run("mkdir copy && cp -a m1 m2 m3 copy")
     // No WAL then reaches as far as the backups, so no entry shows which side is right.
     for number in 1...10 { try cluster.control(0, "put", "abandoned\(number)", "\(number)") }
-    try put("abandoned")
+    try cluster.putAndBackUp("abandoned")
     cluster.kill()
     try desk.run("rm -r m1 m2 m3 && mv copy/m? .")
     try cluster.start(0, 1, 2)
-    try put("later")
+    try cluster.putAndBackUp("later")
     cluster.kill()
     try desk.zeroPages(of: "m1", with: "value of")
     let report = try desk.run("assay verify m1 m2 m3 early0.db abandoned?.db").output

@@ -13,6 +13,8 @@ package struct HistoryTree: Sendable {
     package let revision: Int64?
     /// Index of the last entry of its log; nil if it has none.
     package let lastIndex: UInt64?
+    /// Whether its database has another history than its WAL, so that its place is that of only one.
+    fileprivate let isSplit: Bool
     /// What it can give to the first source; nil for that one.
     package let help: String?
   }
@@ -50,6 +52,7 @@ package struct HistoryTree: Sendable {
           path: source.path,
           revision: source.report?.parts?.backend == nil ? nil : try source.revision(),
           lastIndex: try source.log().runs.last?.upperBound,
+          isSplit: source.damage.hasOtherHistory,
           help: try relative.map { try $0.help(for: sources[0]) }
         )
       )
@@ -196,7 +199,8 @@ extension HistoryTree.Stop {
     let parts = [revision.map { "revision \($0)" }, lastIndex.map { "entry \($0)" }].compactMap {
       $0
     }
-    return parts.isEmpty ? "nothing can be read" : parts.joined(separator: ", ")
+    guard !parts.isEmpty else { return "nothing can be read" }
+    return parts.joined(separator: ", ") + (isSplit ? " (its database and its WAL differ)" : "")
   }
 
   fileprivate var text: String { "\(shown(path)): \(reach)" + (help.map { "; \($0)" } ?? "") }
