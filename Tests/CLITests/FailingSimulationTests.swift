@@ -11,10 +11,10 @@ private enum BuildWithMutants {
 
 /// Runs that break a law, which need a build with known bugs.
 ///
-/// `Tools/check mutants` makes the build, and runs this suite with its path in `ASSAY_WITH_MUTANTS`.
+/// `Tools/check planted` makes the build, and runs this suite with its path in `ASSAY_WITH_MUTANTS`.
 @Suite(
   .deadline,
-  .enabled(if: BuildWithMutants.path != nil, "Tools/check mutants runs it")
+  .enabled(if: BuildWithMutants.path != nil, "Tools/check planted runs it")
 )
 struct FailingSimulationTests {
   private static let words = ["simulate", "--raft", "--nodes", "3", "--steps", "40"]

@@ -160,8 +160,8 @@ struct ConformServerTests {
 
 private let faultyServer = ProcessInfo.processInfo.environment["ASSAYD_WITH_MUTANTS"]
 
-/// Servers with known bugs; `Tools/check mutants` builds them and runs this suite.
-@Suite(.deadline, .enabled(if: faultyServer != nil, "Tools/check mutants runs it"))
+/// Servers with known bugs; `Tools/check planted` builds them and runs this suite.
+@Suite(.deadline, .enabled(if: faultyServer != nil, "Tools/check planted runs it"))
 struct PlantedFaultTests {
   @Test(arguments: [
     ("mvcc limitBeforeSort", "range"), ("mvcc countAfterFilters", "range"),
