@@ -49,7 +49,7 @@ extension Witnesses {
   func isBumped(since source: Witnesses) throws -> Bool {
     let last = try rows().rows.reversed().lazy.filter(\.isIntact).prefix(2).map(\.sum.main)
     // One high revision may be a flipped bit.
-    guard let revision = (last + [compactRevision]).sorted().dropLast().last,
+    guard let revision = (last + [compactRevision]).sorted().dropLast().last, revision > 0,
       try source.rows().rows.contains(where: \.isIntact)
     else { return false }
     // An entry makes at most one revision; a damaged source may have lost many of its own.

@@ -255,7 +255,7 @@ extension Recovery {
 }
 
 extension MembersReport {
-  /// Whether a directory has no WAL, and every member has another one that has come as far.
+  /// Whether a directory has no WAL, every member has another one, and one of these is further.
   fileprivate func isLeftover(_ place: Int) -> Bool {
     let (own, seated) = (members[place], members.filter { $0.seat != nil })
     return own.seat == nil && roster.allSatisfy { seated.map(\.seat).contains($0.id) }
