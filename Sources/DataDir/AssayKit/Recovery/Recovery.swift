@@ -255,9 +255,11 @@ extension Recovery {
 }
 
 extension MembersReport {
-  /// Whether a directory has no WAL, every member has another one, and one of these is further.
+  /// Whether a directory has no WAL, and the members are named before it and have come further.
+  ///
+  /// The order decides, because a restore begins the indexes again.
   fileprivate func isLeftover(_ place: Int) -> Bool {
-    let (own, seated) = (members[place], members.filter { $0.seat != nil })
+    let (own, seated) = (members[place], members[..<place].filter { $0.seat != nil })
     return own.seat == nil && roster.allSatisfy { seated.map(\.seat).contains($0.id) }
       && seated.contains { $0.lastIndex > own.lastIndex }
   }

@@ -150,12 +150,12 @@ extension RecoveryStep.Hint {
     case .nameBackups:
       "If you have a backup, name it after the directory: the loss may then be smaller"
     case .chooseHistory(kept: .database):
-      "Keeping the database is right if etcd has run on a truncated WAL: it has answered none of "
-        + "the writes that it skipped. If db was copied or restored from elsewhere, or is damaged, "
-        + "compare with the plan of --keep wal, without --accept-loss"
+      "This plan acts as --keep database. That is right if etcd has run on a truncated WAL: etcd has "
+        + "answered none of the writes that it skipped. If db was copied or restored from elsewhere, "
+        + "or is damaged, compare with --keep wal, without --accept-loss"
     case .chooseHistory(kept: .wal):
-      "Keeping the WAL is right if db was copied here by mistake. If etcd has run on a truncated "
-        + "WAL, or db was restored on purpose, compare with the plan of --keep database, without "
+      "This plan acts as --keep wal. That is right if db was copied here by mistake. If etcd has run "
+        + "on a truncated WAL, or db was restored on purpose, compare with --keep database, without "
         + "--accept-loss"
     case .mayChooseHistory:
       "If the database is a copy from another cluster or an abandoned history, this repair can mix "
