@@ -3,7 +3,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// Tests a member after a repair with a loss, beside its old files and its backups from before.
+/// Tests a second outage after a repair that lost data, with old files and backups as sources.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct SecondOutageTests {
   private let desk: OutageFolder

@@ -13,7 +13,7 @@ package struct HistoryTree: Sendable {
     package let revision: Int64?
     /// Index of the last entry of its log; nil if it has none.
     package let lastIndex: UInt64?
-    /// Whether its database has another history than its WAL, so that its place is that of only one.
+    /// Whether its database and its WAL have diverged; the tree then shows only one of them.
     fileprivate let isSplit: Bool
     /// What it can give to the first source; nil for that one.
     package let help: String?

@@ -1,7 +1,7 @@
 internal import DataDirCheck
 internal import DataDirReading
 
-/// What follows from the use of a source.
+/// What a repair may take from a source, and why.
 extension Lineage.Relative {
   /// The last revision up to which its rows are proven to be of this history; 0 for none.
   package var lastRevision: Int64 {
@@ -59,7 +59,7 @@ extension Lineage.Relative {
       && OriginBuckets(source).fit(own) != .consistent
   }
 
-  /// Returns the hashes of the keys that it has written since it has forked; empty if it has not.
+  /// Returns the hashes of the keys that the source wrote after the fork; empty without a fork.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func keysAfterFork() throws -> Set<UInt64> {
@@ -75,7 +75,7 @@ extension Lineage.Relative {
     return Set(keys + writes.map(\.content.key))
   }
 
-  /// Why not all of it can be used, as a clause; nil if it can.
+  /// Why the source cannot be used in full, as part of a sentence; nil if it can.
   package var remark: String? {
     let why = kinship.witness.text
     if let rivalPath {

@@ -19,10 +19,10 @@ package struct LogOverlap: Sendable {
   package let forkRevision: Int64
   /// The revision of the last foreign row; 0 for none.
   let lastForeignRevision: Int64
-  /// What `Lineage.possibleFork()` begins with.
+  /// The last shared revision and entry before a suspected fork; nil if none is suspected.
   let possibleFork: Ties.Tie?
 
-  /// Returns whether etcd has written a row by applying an entry of this WAL after the fork.
+  /// Returns whether the row comes from a WAL entry that etcd applied after the foreign rows.
   package func wasAppliedLater(_ row: WitnessRow) -> Bool {
     endsInLog && row.sum.main > lastForeignRevision
   }

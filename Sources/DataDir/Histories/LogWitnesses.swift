@@ -345,7 +345,7 @@ package struct LogWitnesses: Sendable {
     committed.contains(index) ? term(at: index) : nil
   }
 
-  /// Returns the first committed entry that rules out an entry of some term at an index; nil for none.
+  /// Returns the first committed entry that conflicts with `term` at `index`; nil for none.
   ///
   /// Terms never fall, so that can be an earlier entry, as after a start on a truncated WAL.
   func firstCommitted(against term: UInt64, at index: UInt64) -> UInt64? {

@@ -3,7 +3,7 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import SchemaFormat
 
-/// How a source stands to an earlier repair of a member.
+/// Detects sources that are older than a previous repair of the member.
 ///
 /// A repair that loses writes begins a new history with the same ids, indexes and older rows. The
 /// files that it has set aside, and the backups from before it, still have what it has given up.
@@ -28,7 +28,7 @@ extension Witnesses {
       || compactRevision >= source.revision()
   }
 
-  /// Returns the revisions of the rows of a source that lie in no gap of this tree, and are not in it.
+  /// Returns the source's revisions that are missing from undamaged, compacted parts of this tree.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   func revisions(missingOf source: Witnesses) throws -> Set<Revision> {

@@ -1,7 +1,7 @@
 internal import DataDirCheck
 internal import EtcdMessages
 
-/// How a later backup stands to a member that may have been rolled back.
+/// Detects a backup that may have diverged from a member after the member was rolled back.
 ///
 /// A member that is started on an earlier copy of its files gives the same indexes and revisions to
 /// other writes. Every start begins a term, so the two branches can part only where a term begins:
@@ -9,7 +9,7 @@ internal import EtcdMessages
 ///     WAL       term 2: a  b     term 3: c  d
 ///     backup            a  b             x  y  z      no row of term 3, so it may have forked
 extension Witnesses {
-  /// Returns whether a source goes on after this WAL, and shows no write of its last term.
+  /// Returns whether a source is ahead of this WAL, but has no write from the WAL's last term.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   func mayHaveLeft(_ source: Witnesses) throws -> Bool {
@@ -26,14 +26,14 @@ extension Witnesses {
     // A repeated value, or the tombstone of a key, may be of either branch.
     let telling = written.filter { !earlier.contains($0) && $0 != WrittenContent(keyHash: $0.key) }
     guard found != written, found.isDisjoint(with: telling) else { return false }
-    // The member's own database may have later rows than a truncated WAL.
+    // If the WAL is truncated, a later row that both databases have also rules out a fork.
     return try !rows().rows.drop { !telling.contains($0.content) }.contains { row in
       row.isIntact && !row.isTombstone
         && theirRows.copies(at: row.revision).contains { $0.sum.isEqual(to: row.sum) }
     }
   }
 
-  /// Returns the revision at which the first rows that this WAL has made end in a source.
+  /// Returns the last revision of the source's first run of rows that match this WAL.
   ///
   /// Later matches may be values that the other branch has written again.
   ///

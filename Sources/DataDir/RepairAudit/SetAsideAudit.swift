@@ -135,7 +135,7 @@ package struct SetAsideAudit: Sendable {
     let writes = log.writes.filter { !isPending($0.index) }
     let overlap = try own.overlap()
     var lost = try keys(differingFrom: served, after: writes, isConfirmed: overlap.wasAppliedLater)
-    // The database has had the writes before the fork, so its own later changes have replaced them.
+    // Writes before the fork are not lost: the database applied them, and overwrote them later.
     let later = writes.drop { $0.index <= overlap.lastSharedIndex }
     let replaced = lost.subtracting(later.map(\.content.key)).subtracting(try wideKeys(of: later))
     lost.subtract(replaced)

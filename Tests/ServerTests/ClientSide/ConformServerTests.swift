@@ -160,7 +160,7 @@ struct ConformServerTests {
 
 private let faultyServer = ProcessInfo.processInfo.environment["ASSAYD_WITH_MUTANTS"]
 
-/// Servers with known bugs; `Tools/check planted` builds them and runs this suite.
+/// Tests servers with injected bugs; `Tools/check planted` builds them and runs this suite.
 @Suite(.deadline, .enabled(if: faultyServer != nil, "Tools/check planted runs it"))
 struct PlantedFaultTests {
   @Test(arguments: [

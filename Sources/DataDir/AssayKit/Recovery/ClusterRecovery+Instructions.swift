@@ -7,7 +7,7 @@ internal import DataDirRepair
 internal import Findings
 internal import SchemaFormat
 
-/// The plans that have no steps, because the operator must look or decide first; and the warnings.
+/// Warnings, and plans without commands for cases in which the operator must decide first.
 extension ClusterRecovery {
   /// The instructions for an operator who must choose one of several histories.
   var choice: RecoveryPlan {
@@ -136,7 +136,7 @@ extension ClusterRecovery {
     )
   }
 
-  /// The instructions for a directory without a WAL that is named beside only a WAL; otherwise nil.
+  /// Suggests `--wal-dir` if the two paths are a data directory without a WAL and a WAL directory.
   var planForSeparateLog: RecoveryPlan? {
     guard sites.count == 2, let log = sites.first(where: { $0.report.kind == .walDir }),
       let bare = sites.first(where: { $0.root != nil && $0.parts.wal == nil })

@@ -168,7 +168,7 @@ extension RepairPlan {
 // MARK: Members together
 
 extension Recovery {
-  /// The instructions for several members of which none has a WAL; otherwise nil.
+  /// The recovery plan for a cluster in which every named member has lost its WAL; otherwise nil.
   private var planWithoutLogs: RecoveryPlan? {
     let bare = reports.compactMap(MemberSite.init).filter { $0.root != nil }
       .ordered { $0.parts.backend?.revision ?? 0 > $1.parts.backend?.revision ?? 0 }

@@ -38,7 +38,7 @@ struct DatabaseChoice {
   /// Whether it has only keys, at a revision that no other member knows.
   var isNewState: Bool { if case .keys = source { true } else { false } }
 
-  /// Returns the bytes of its free pages with later rows than some further entries can make.
+  /// Returns the byte ranges of free pages with revisions that `entryCount` entries cannot reach.
   ///
   /// etcd gives their revisions to other writes. Left in the file, they would look like a new loss.
   func lostPages(entryCount: UInt64) -> [Range<Int>] {

@@ -46,7 +46,7 @@ package struct SourceUse: Equatable, Sendable {
   package var isUsed: Bool
   /// Why not all of it can be used, as a clause; nil if it can.
   package var reason: String?
-  /// Whether it has nothing to compare with the member.
+  /// Whether the source has no row or entry that can be compared with the member.
   package var isUntold = false
 }
 

@@ -37,7 +37,7 @@ package struct RecoveryStep: Equatable, Sendable {
     case chooseHistory(kept: HistoryPart)
     /// They may have different histories, but nothing proves it.
     case mayChooseHistory
-    /// The member has no rows, and nothing ties a named backup to its WAL.
+    /// The member has no rows, and nothing proves that a named backup belongs to its WAL.
     case vouchForBackup
     /// The repaired member does not serve without the others.
     case needsQuorum

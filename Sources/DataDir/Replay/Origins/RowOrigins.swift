@@ -44,7 +44,7 @@ struct RowOrigins {
   let isWhole: Bool
   /// Number of entries so far that may have created a revision.
   private(set) var writeCount: UInt32 = 0
-  /// By the hash of a key, its last put that keeps the value or lease; the log does not show that row.
+  /// The last put with `ignore_value` or `ignore_lease` for each key hash; the WAL lacks its row.
   private(set) var lastUpdates: [UInt64: UInt32] = [:]
   /// For each write, whether it is a put without a lease, which only an alarm or auth can stop.
   private(set) var arePlainPuts: [Bool] = []
