@@ -117,8 +117,7 @@ struct MixedServerTests {
   func `under load etcd's members are replaced by ours, and snapshots go both ways`(
     folder: String
   ) throws {
-    // 3.5.1 may skip an entry if it is killed after one of its periodic commits (etcd#13766).
-    let real = [folder + "/etcd", "--logger=zap", "--backend-batch-interval=1h"]
+    let real = [folder + "/etcd", "--logger=zap", flagForKills]
     let version = try Tool.run(real[0], ["--version"]).output.firstMatch(of: /3\.\d+\.\d+/)?.output
     let ours = [Tool.path(of: "assayd"), "--etcd-version=\(try #require(version))"]
     let cluster = try ServerCluster(3, options: ["--snapshot-count=30"])

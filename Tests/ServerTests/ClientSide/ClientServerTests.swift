@@ -59,7 +59,7 @@ struct ClientServerTests {
 
   @Test(arguments: serverPrograms)
   func `a watch that is not read survives a restart, with its user`(program: String) async throws {
-    let cluster = try ServerCluster.running(1, [program])
+    let cluster = try ServerCluster.running(1, [program], [flagForKills])
     let etcd = try await EtcdClient(cluster.endpoints) { $0.user = ("root", "secret") }
     try await etcd.addRoot()
     let watch = try await etcd.watch(.all, .returnsPrevious)
@@ -70,7 +70,7 @@ struct ClientServerTests {
     cluster.signal(0, SIGKILL)
     try cluster.start(0)
     _ = try await etcd.value(of: "a")
-    try await etcd.delete("a")
+    try #require(try await etcd.delete("a").revision == 62)
     let changes = try await watch.changes(61)
     #expect(changes.map(\.revision) == Array(2...62))
     #expect(changes.last?.current == nil && changes.last?.previous?.version == 60)

@@ -151,7 +151,7 @@ struct ProxyServerTests {
   func `new watches work when the cluster has gone back in time, and when it is full`(
     program: String
   ) async throws {
-    let cluster = try ServerCluster.running(1, [program])
+    let cluster = try ServerCluster.running(1, [program], [flagForKills])
     let proxy = try ProxyProcess(for: cluster)
     let etcd = try await EtcdClient([proxy.url])
     for _ in 0..<3 { try await etcd.put("a", "old") }

@@ -7,6 +7,9 @@ import ToolDriver
 /// The programs that can be the server of a test: ours, and those of `Tools/check peers`.
 let serverPrograms = [Tool.path(of: "assayd")] + realReleases.map { $0 + "/etcd" }
 
+/// Without it, 3.5.1 may skip an entry if it is killed after a periodic commit (etcd#13766).
+let flagForKills = "--backend-batch-interval=1h"
+
 extension ServerCluster {
   /// Starts a cluster of some program, whose members do not call elections on a busy machine.
   static func running(
