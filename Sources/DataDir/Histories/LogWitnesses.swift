@@ -80,25 +80,25 @@ package struct LogWitnesses: Sendable {
   package internal(set) var committed: Range<UInt64> = 0..<0
   /// Whether an entry is about alarms or switches auth, so that any write may have been refused.
   package internal(set) var mayRefuse = false
-  /// Index of the first such entry; 0 if there is none, and in a digest.
-  private(set) var firstRefusalIndex: UInt64 = 0
+  /// Index of the first such entry; 0 if there is none.
+  var firstRefusalIndex: UInt64 = 0
   /// Whether the first entry about alarms or auth deactivates an alarm.
   var beginsWithAlarm = false
-  /// The entries that raise or clear an alarm, in order; empty in a digest.
-  package private(set) var alarms: [(index: UInt64, term: UInt64, isRaised: Bool)] = []
-  /// The entries that change users, roles or auth, in order; empty in a digest.
+  /// The entries that raise or clear an alarm, in order.
+  package internal(set) var alarms: [(index: UInt64, term: UInt64, isRaised: Bool)] = []
+  /// The entries that change users, roles or auth, in order.
   ///
-  /// The name is the changed key of the bucket; nil if it may be any.
-  package private(set) var authChanges:
+  /// The name is the changed key of the bucket; nil if it may be any, and in a digest.
+  package internal(set) var authChanges:
     [(index: UInt64, term: UInt64, bucket: EtcdBucket, name: [UInt8]?)] = []
-  /// Index of the first login, which a server logs only while auth is on; nil in a digest.
-  private(set) var firstLoginIndex: UInt64?
-  /// The first request after a restore that has an auth revision in its header; nil in a digest.
-  private(set) var firstAuthRevision: (index: UInt64, revision: UInt64)?
+  /// Index of the first login, which a server logs only while auth is on.
+  var firstLoginIndex: UInt64?
+  /// The first request after a restore that has an auth revision in its header.
+  var firstAuthRevision: (index: UInt64, revision: UInt64)?
   /// The entries that `--force-new-cluster` has dropped; their writes count, with an unknown outcome.
-  package private(set) var droppedByForce: [ClosedRange<UInt64>] = []
-  /// Whether a client writes with the v2 API; false in a digest.
-  private(set) var hasV2Writes = false
+  package internal(set) var droppedByForce: [ClosedRange<UInt64>] = []
+  /// Whether a client writes with the v2 API.
+  var hasV2Writes = false
   /// Ids of member and cluster.
   var metadata: MemberMetadata?
   /// Index of the snapshot with which a restore began the log; nil if none did.
@@ -106,10 +106,10 @@ package struct LogWitnesses: Sendable {
   /// A restore writes term 1, in which no member ever campaigns (formats.md §4.4).
   package internal(set) var restoreIndex: UInt64?
 
-  /// Index of the snapshot with which `assay repair` began the log; nil if it did not, and in a digest.
+  /// Index of the snapshot with which `assay repair` began the log; nil if it did not.
   ///
   /// A server saves a hard state before its first snapshot, and a restore writes entries first.
-  private(set) var repairIndex: UInt64?
+  var repairIndex: UInt64?
 
   /// Whether it begins with the first write of its cluster.
   package var isFounding: Bool { runs.first?.lowerBound == 1 && restoreIndex == nil }

@@ -62,10 +62,12 @@ package struct Digest: Sendable {
       report.prospect?.keys.example = nil
     }
     var (writer, packer) = (JSONWriter(), Packer())
-    writer.value(report.json.setting("host", to: host.json))
+    let packed = try source.map { try DigestWitnesses.packed($0, isConnected: isConnected) }
+    var json = report.json.setting("host", to: host.json)
+    if let events = packed?.events { json = json.setting("events", to: Base64.encode(events).json) }
+    writer.value(json)
     for number in [version, UInt64(writer.bytes.count)] { packer.fixed(number, byteCount: 4) }
-    var bytes = magic + packer.bytes + writer.bytes
-    bytes += try source.map { try DigestWitnesses.packed($0, isConnected: isConnected) } ?? []
+    let bytes = magic + packer.bytes + writer.bytes + (packed?.witnesses ?? [])
     return bytes + SHA256.hash(bytes.rawSpan)
   }
 
@@ -115,7 +117,13 @@ package struct Digest: Sendable {
     guard var found = TargetReport(json: json) else {
       throw Self.damage("its report is not understood; is it of a later assay?", in: path)
     }
-    found.origin = ReportOrigin(isConnected: isConnected, witnesses: Array(bytes[start..<end]))
+    // Digests of earlier releases have no events; unreadable ones count as empty, which is refused.
+    let events = json["events"].map { String(json: $0).flatMap(Base64.decode) ?? [] }
+    found.origin = ReportOrigin(
+      isConnected: isConnected,
+      witnesses: Array(bytes[start..<end]),
+      events: events
+    )
     (report, host) = (found, json["host"].flatMap(String.init(json:)) ?? "")
     let (metadata, backend) = (found.parts?.wal?.metadata, found.parts?.backend)
     (clusterID, memberID) = (metadata?.clusterID ?? 0, metadata?.nodeID ?? 0)

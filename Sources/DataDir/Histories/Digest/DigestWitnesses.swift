@@ -12,11 +12,11 @@ struct DigestWitnesses {
   let rows: DigestRows
   let log: LogWitnesses
 
-  /// Returns the bytes for a source.
+  /// Returns the bytes for a source: those after the report, and the events of its log.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the bytes of database and log
-  static func packed(_ source: Witnesses, isConnected: Bool) throws -> [UInt8] {
+  static func packed(_ source: Witnesses, isConnected: Bool) throws -> ReportOrigin {
     let found = try source.runner.together {
       try source.rows()
     } and: {
@@ -33,7 +33,7 @@ struct DigestWitnesses {
     }
     DigestRows(rows: found.rows, shown: found.shown).pack(into: &packer, isConnected: isConnected)
     log.pack(into: &packer, positions)
-    return packer.bytes
+    return ReportOrigin(isConnected: isConnected, witnesses: packer.bytes, events: log.packedEvents)
   }
 
   /// Reads those of a report; nil unless it comes from a digest.
@@ -51,6 +51,7 @@ struct DigestWitnesses {
       }
       rows = try DigestRows(from: &bytes, isConnected: origin.isConnected)
       var log = try LogWitnesses(from: &bytes, rows: rows.rows)
+      if let events = origin.events { try log.readEvents(events) }
       log.metadata = report.parts?.wal?.metadata
       self.log = log
       guard bytes.isAtEnd else { throw bytes.fault("bytes are left over") }

@@ -26,6 +26,7 @@ extension LogWitnesses {
     tail.entries.removeAll { $0.index < first }
     tail.writes.removeAll { $0.index < first }
     tail.grants.removeAll { $0.index < first }
+    tail.authChanges.removeAll { $0.index < first }
     tail.runs = runs.filter { $0.upperBound >= first }.map {
       max($0.lowerBound, first)...$0.upperBound
     }
