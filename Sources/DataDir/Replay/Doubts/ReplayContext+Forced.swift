@@ -38,7 +38,8 @@ extension ReplayContext {
   private func misfit(with stored: StoredDatabase) throws -> (different: Int, unproven: Int) {
     let report = try base == .nothing ? replay(Assumptions()).report : replayLater(than: stored)
     return (
-      report.differentCount + report.lostWrites.count + (report.drift != 0 ? 1 : 0),
+      report.differentCount + report.lostWrites.count
+        + (report.drift != 0 || report.staleIndex != nil ? 1 : 0),
       report.buckets.reduce(report.rows.unproven) { $0 + $1.counts.unproven }
     )
   }
