@@ -79,7 +79,7 @@ struct DamagedFiles {
       let suffix = damage == .removeSnapshots ? ".snap" : ".wal"
       files = files.filter { !$0.key.hasPrefix(member) || !$0.key.hasSuffix(suffix) }
       if damage == .rollBackLog {
-        files.merge(choices.element(of: earlierFiles).filter { $0.key.hasSuffix(suffix) }) { $1 }
+        files.merge(drawEarlierFiles(of: member).filter { $0.key.hasSuffix(suffix) }) { $1 }
       }
       choices.note("\(damage): \(member)")
     case .cutLog, .zeroLogTail, .removeLastSegment, .dropRecords:
@@ -112,13 +112,16 @@ struct DamagedFiles {
     }
   }
 
-  /// Takes all files of `m1` back to one earlier moment, as the snapshot of a disk does.
-  mutating func rollBack() {
-    damages += [.rollBackDatabase, .rollBackLog]
-    files = files.filter { !$0.key.hasPrefix("m1/") }.merging(choices.element(of: earlierFiles)) {
-      $1
-    }
-    choices.note("m1 is rolled back")
+  /// Takes all files of a member back to one earlier moment, as the snapshot of a disk does.
+  mutating func rollBack(_ member: String = "m1") {
+    if member == "m1" { damages += [.rollBackDatabase, .rollBackLog] }
+    files = files.filter { !$0.key.hasPrefix(member + "/") }
+    files.merge(drawEarlierFiles(of: member)) { $1 }
+    choices.note("\(member) is rolled back")
+  }
+
+  private func drawEarlierFiles(of member: String) -> [String: [UInt8]] {
+    choices.element(of: earlierFiles).filter { $0.key.hasPrefix(member + "/") }
   }
 
   /// Flips one bit that has a meaning in the database of `m1`, and returns the kind of its place.

@@ -1,7 +1,7 @@
 internal import ByteCoding
 internal import Environment
 
-extension InMemoryFileSystem {
+extension FileSystem {
   /// Returns the files below a folder by their paths, without most of the holes at their ends.
   ///
   /// A server allocates megabytes ahead, and copying them would take most of the time of a law.
@@ -20,7 +20,9 @@ extension InMemoryFileSystem {
     }
     return found
   }
+}
 
+extension InMemoryFileSystem {
   /// Returns the files of a member as a kill would leave them, under the name of a folder.
   func leftByKill(as folder: String) throws -> [String: [UInt8]] {
     var found: [String: [UInt8]] = [:]

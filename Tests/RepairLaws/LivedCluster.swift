@@ -57,7 +57,7 @@ struct LivedCluster {
 
   /// Files by path: `m1/member/…` for each member, and those of the sources.
   private(set) var files: [String: [UInt8]] = [:]
-  /// The files of `m1` at earlier moments of its log.
+  /// The files of the members at earlier moments of their log.
   private(set) var earlierFiles: [[String: [UInt8]]] = []
   /// What lies around besides the members.
   private(set) var sources: [Source] = []
@@ -129,17 +129,21 @@ struct LivedCluster {
       if phase == 0 && past == .branched || phase == 1 && past == .branchedLate { try branch() }
       if phase == 0, isForced { try force() }
       guard phase < 2 else { break }
-      earlierFiles.append(try group.disks[0].leftByKill(as: "m1"))
+      earlierFiles.append(try filesOfMembers())
       if choices.chance(1, in: 3) { try keepBackup("backup\(phase).db", .own, ledger.count) }
       if choices.chance(1, in: 4) { try keepDirectory(0, "copy\(phase)", .own, ledger.count) }
     }
-    for place in 0..<memberCount {
-      files.merge(try group.disks[place].leftByKill(as: "m\(place + 1)")) { $1 }
-    }
+    files.merge(try filesOfMembers()) { $1 }
     if endsWithBackup { try keepBackup("last.db", .own, ledger.count) }
     let served = try Ledger.State { try group.ask(past == .firstIsDeposed ? 1 : 0, $0, $1) }
     try choices.hold(served == ledger.state, "the ledger is not what the sound member serves")
     try stopAll()
+  }
+
+  private func filesOfMembers() throws -> [String: [UInt8]] {
+    try (0..<memberCount).reduce(into: [:]) { found, place in
+      found.merge(try group.disks[place].leftByKill(as: "m\(place + 1)")) { $1 }
+    }
   }
 
   private mutating func liveAsTwin() throws {

@@ -105,12 +105,14 @@ public struct Assay: Sendable {
     for path in paths { _ = fileSystem.unpack(path, progress: progress) }
   }
 
-  /// Whether a path of this host is a directory without files, as on a new disk.
+  /// Whether a path of this host is a directory in which etcd finds no files, as on a new disk.
   func isEmptyDirectory(_ path: String) throws(FileError) -> Bool {
     guard RemotePath(path) == nil, try fileSystem.status(path).kind == .directory else {
       return false
     }
-    return try fileSystem.list(path).allSatisfy { $0.name == "lost+found" }
+    return try fileSystem.list(path).allSatisfy {
+      $0.name == "lost+found" || DataDirLayout.isSetAside($0.name)
+    }
   }
 
   /// Verifies one path, and returns its replay too if a repair can go on with that.

@@ -1,6 +1,7 @@
 package import ByteCoding
 internal import DataDirReading
 internal import Findings
+internal import SchemaFormat
 
 /// The JSON form of a comparison, which `verify` prints as the member `comparison`.
 ///
@@ -99,6 +100,7 @@ extension MembersReport.History {
     writer.strings("paths", paths)
     writer.field("lastIndex", lastIndex)
     writer.field("revision", revision)
+    writer.strings("buckets", ownBuckets.map(\.rawValue))
     guard let ownKeys else { return }
     writer.objects("keys", ownKeys) { writer, key in
       writer.field("key", Base64.encode(key))

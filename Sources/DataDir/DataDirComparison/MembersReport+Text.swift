@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 package import Findings
+internal import SchemaFormat
 
 /// The text form of a comparison, which follows the reports of the directories.
 extension MembersReport {
@@ -98,8 +99,14 @@ extension MembersReport.History {
       keys.isEmpty
         ? "no key of its own" : "\(countedGrouped(keys.count, "key")) only here, or otherwise here:"
     }
+    let nouns: [EtcdBucket: String] = [
+      .lease: "leases", .alarm: "alarms", .auth: "the auth setting", .authUsers: "users",
+      .authRoles: "roles",
+    ]
+    let changed = ownBuckets.compactMap { nouns[$0] }
     return "\(listed(paths.map(shown))): up to entry \(lastIndex)"
       + (revision.map { ", revision \($0)" } ?? "")
+      + (changed.isEmpty ? "" : "; only here: changes of \(listed(changed))")
       + "; \(keys ?? "its keys cannot be compared, because a database is missing or damaged")"
   }
 

@@ -39,6 +39,8 @@ package struct MembersReport: Sendable {
     package var revision: Int64?
     /// The keys of that database which no other history has in this state; nil if not known.
     package var ownKeys: [[UInt8]]?
+    /// The buckets of leases, auth and alarms in which it has changes that no other history has.
+    package var ownBuckets: [EtcdBucket]
   }
 
   /// The first difference between rows, and which directory is right.

@@ -35,6 +35,8 @@ package struct RecoverySource: Equatable, Sendable {
   fileprivate var onlyRevision: Int64?
   /// The last entry that any file shows, if a quorum has lost the ends of its WALs; otherwise nil.
   fileprivate var lastKnownIndex: UInt64?
+  /// The entries at the end of its WAL that a later leader has replaced; nil if there are none.
+  fileprivate var tail: ClosedRange<UInt64>?
 
   /// Whether a recovery can use the directory.
   package var isUsable: Bool {
@@ -126,7 +128,10 @@ extension RecoverySource {
           source.method = .unusable("it has another history from revision \(fork) on")
         }
       }
-      if let tail = tails[place] { source.keptIndex = min(source.keptIndex, tail - 1) }
+      if let tail = tails[place] {
+        source.keptIndex = min(source.keptIndex, tail - 1)
+        source.tail = tail...max(tail, members[place].lastEntry.index)
+      }
       source.lostEntryCount = last > source.keptIndex ? last - source.keptIndex : 0
       if isEndUnknown { source.lastKnownIndex = last }
       return source
@@ -206,7 +211,11 @@ extension MembersReport {
     let newest = source.keptIndex + source.lostEntryCount
     (source.method, source.lostSeconds, source.onlyRevision) = (.repairedDirectory, nil, nil)
     (source.keptIndex, source.lastIndex) = (lastIndex, lastIndex)
-    source.lostEntryCount = newest - min(newest, lastIndex)
+    // The old entries stay, unless the repair ends with those of the most up-to-date member.
+    if let tail = source.tail, lastIndex == tail.upperBound || lastIndex != newest {
+      source.keptIndex = min(lastIndex, tail.lowerBound - 1)
+    }
+    source.lostEntryCount = newest - min(newest, source.keptIndex)
     (sources[rank], members[place].source) = (source, source)
     sources = sources.ordered { $0.rank.lexicographicallyPrecedes($1.rank) }
   }

@@ -225,6 +225,11 @@ package struct DataDirLayout: Equatable, Sendable {
     }
   }
 
+  /// Whether a path is named like a `member` that was set aside, such as `member.before-repair`.
+  package static func isSetAside(_ path: String) -> Bool {
+    path.split(separator: "/").last?.hasPrefix("member.") == true
+  }
+
   private static func hasDirectory(_ name: String, _ entries: [DirectoryEntry]) -> Bool {
     entries.contains { $0.name == name && $0.status.kind == .directory }
   }

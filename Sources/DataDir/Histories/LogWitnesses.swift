@@ -316,6 +316,15 @@ package struct LogWitnesses: Sendable {
     return next > 0 && alarms[next - 1].isRaised || next < alarms.count && !alarms[next].isRaised
   }
 
+  /// Returns the buckets of leases, auth and alarms that some entries change, in etcd's order.
+  package func buckets(changedBy isCounted: (_ index: UInt64) -> Bool) -> [EtcdBucket] {
+    var found = Set(authChanges.filter { isCounted($0.index) }.map(\.bucket))
+    let ofLeases = grants.map(\.index) + writes.filter { $0.kind == .revocation }.map(\.index)
+    if ofLeases.contains(where: isCounted) { found.insert(.lease) }
+    if alarms.contains(where: { isCounted($0.index) }) { found.insert(.alarm) }
+    return EtcdBucket.allCases.filter(found.contains)
+  }
+
   private static func request(in data: RawSpan) -> InternalRaftRequest.Request? {
     do throws(ProtoError) { return try InternalRaftRequest(decoding: data).request } catch {
       return nil

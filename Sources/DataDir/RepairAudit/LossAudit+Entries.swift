@@ -56,15 +56,10 @@ extension LossAudit {
 
   /// Returns the buckets other than `key` that some lost entries have changed.
   func bucketChanges(in range: ClosedRange<UInt64>) throws -> [HashedLoss] {
-    let log = try lineage.own.log()
-    var buckets = log.authChanges.filter { range.contains($0.index) }.map(\.bucket)
-    let leaseChanges =
-      log.grants.map(\.index) + log.writes.filter { $0.kind == .revocation }.map(\.index)
-    if leaseChanges.contains(where: range.contains) { buckets.append(.lease) }
+    var buckets = try lineage.own.log().buckets(changedBy: range.contains)
     for entry in own.parts?.wal?.keptEntries ?? [] where range.contains(entry.index) {
       if entry.payload.kind == .confChange { buckets.append(.members) }
     }
-    if log.alarms.contains(where: { range.contains($0.index) }) { buckets.append(.alarm) }
     return EtcdBucket.allCases.filter(buckets.contains).map { HashedLoss(.mayBeLost, .bucket($0)) }
   }
 

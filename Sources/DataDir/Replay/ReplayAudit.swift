@@ -260,6 +260,19 @@ extension ReplayReport {
         )
       )
     }
+    // Fewer may be the requests of one client that has lost its permission.
+    if deniedKeyCount >= 8 {
+      collector.add(
+        Finding(
+          .outcomesUnknown,
+          at: Place(file: file, bucket: EtcdBucket.key.rawValue, index: logFirstIndex),
+          observed: "no row from any entry, although they put \(grouped(deniedKeyCount)) keys",
+          expected: "the rows of these puts",
+          consequence: "either auth has refused every write, or the database is that of another "
+            + "cluster with the same ids; verify it together with a backup or the other members"
+        )
+      )
+    }
     return collector.findings
   }
 

@@ -20,9 +20,10 @@ extension ClusterRecovery {
     if voters.count > 1, ofBackups.count == groups.count - 1 {
       let others = ofBackups.joined().map(\.report.path)
       let paths = sites.map(\.report.path).filter { !others.contains($0) }
+      let log = sites[0].parts.layout.logOption
       return RecoveryPlan(
         summary: "\(decide) For that of the members, verify them without the other backups: "
-          + "`\(ShellCommand(["assay", "verify"] + paths + hostOptions).text)`. For that of a backup, "
+          + "`\(ShellCommand(["assay", "verify"] + paths + log + hostOptions).text)`. For that of a backup, "
           + "restore it, with your --name and peer URLs: "
           + ofBackups.map { "`\(restoreCommand(of: $0).text)`" }.joined(separator: " or ") + "."
       )
@@ -96,22 +97,33 @@ extension ClusterRecovery {
       ? "" : " Never start etcd on \(names(leftovers)): it has older files of a member."
   }
 
+  /// Returns the warning about members whose files are not where a server looks; empty for none.
+  func misplacedClause(_ fates: [RecoveryPlan.Fate]) -> String {
+    let places = sites.indices.filter {
+      sites[$0].report.kind == .dataDir && sites[$0].root == nil && !leftovers.contains($0)
+        && fates[$0] != .undecided && (members[$0].seat != nil || fates[$0] != .kept)
+    }
+    return places.isEmpty
+      ? ""
+      : " Before a start, move \(names(places)) to `member` in the data directory: etcd looks "
+        + "nowhere else, and would start without data."
+  }
+
   /// The advice to verify the remaining members first, because they may restore the quorum.
   var planToFindQuorum: RecoveryPlan {
     let names = listed(absent.map { "\($0.shownName) (\($0.idText))" })
     let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
     let unseated = damaged.filter { members[$0].seat == nil }
-    if unseated.count >= absent.count, let voter {
+    if unseated.count + emptyPaths.count >= absent.count, let voter {
+      let bare = listed((unseated.map { members[$0].path } + emptyPaths).map(shown))
       return RecoveryPlan(
         summary:
-          "Without the WAL of \(self.names(unseated)) there is no quorum. If it is lost, and not "
+          "Without the WAL of \(bare) there is no quorum. If it is lost, and not "
           + "under a --wal-dir, let one member go on alone: "
           + "`\(repairCommand(of: sites[voter.place], alone: true).text)`."
       )
     }
-    let alone = voter.map { sites[$0.place] }.flatMap { site in
-      comparison.laterBackup == nil ? site.goOnAlone : repairCommand(of: site, alone: true)
-    }
+    let alone = voter.map { repairCommand(of: sites[$0.place], alone: true) }
     return RecoveryPlan(
       summary: "Before you change anything, verify the directory of \(names) too: with it the "
         + "cluster may still have a quorum."

@@ -53,6 +53,7 @@ struct ClusterRecovery {
       if own.contains(where: \.purpose.setsAside) { return .replaced }
       return own.contains(where: \.isRepair) ? .repaired : .kept
     }
+    plan.summary += misplacedClause(plan.fates)
     return plan
   }
 
@@ -68,17 +69,27 @@ struct ClusterRecovery {
     if let plan = planForSeparateLog { return plan }
     let hasStranger = members.contains { $0.seat != nil && !$0.standing.isMember }
     let usable = members.indices.filter { members[$0].standing == .voter && isUsable($0) }
-    let complete = usable.filter { members[$0].source?.keptIndex ?? 0 >= comparison.committedIndex }
-    let isSafe = voters.count <= 1 || usable.count - complete.count < quorumCount
+    let complete = usable.filter(isComplete)
+    // An operator also starts a member that only has a warning, such as a torn tail.
+    let behind = members.indices.filter { place in
+      members[place].standing == .voter && !complete.contains(place)
+        && (isUsable(place) || !damaged.contains(place))
+    }
+    let isSafe = voters.count <= 1 || behind.count < quorumCount
     if !damaged.isEmpty, repairs.count == damaged.count, !hasStranger, isSafe {
-      return planToRepair
+      return planToRepair(before: behind.count + absent.count < quorumCount ? [] : absent)
     }
     // Members that lack committed entries must not be able to elect a leader among themselves. A
     // new member has no vote before the leader has committed that it was added.
     if usable.count >= quorumCount, usable.count - complete.count + absent.count < quorumCount {
       return planToKeep(usable)
     }
-    if damaged.isEmpty, !hasStranger, usable.count >= quorumCount, isSafe {
+    // A directory without a WAL counts no more than one that is not named.
+    let isWhole = damaged.allSatisfy {
+      members[$0].seat == nil && repairs[$0] == nil
+        && members[$0].lastIndex <= comparison.committedIndex
+    }
+    if isWhole, !hasStranger, usable.count >= quorumCount, isSafe {
       return planToKeep(usable, before: absent)
     }
     if !isPlanned, damaged.contains(where: { sites[$0].report.isLogSound }) {
@@ -110,7 +121,8 @@ struct ClusterRecovery {
     return best.method == .database ? planToRestore(from: best) : planToFill(from: best, complete)
   }
 
-  private var planToRepair: RecoveryPlan {
+  /// Repairs and starts the members before `later`, which might form a quorum with a lagging one.
+  private func planToRepair(before later: [MemberRecord]) -> RecoveryPlan {
     let steps = damaged.compactMap { repairs[$0] }
     let end = steps.allSatisfy(\.losses.isEmpty) ? "nothing is lost" : "that loses least"
     let others = members.indices.filter { members[$0].seat != nil && !damaged.contains($0) }
@@ -122,25 +134,40 @@ struct ClusterRecovery {
       hasCopy
       ? " Never start the other directory of that member again."
       : ""
+    let isWaiting =
+      others.count + damaged.count >= quorumCount && damaged.allSatisfy { members[$0].seat != nil }
     let rest = others.isEmpty || hasCopy ? "" : ", and \(names(others)) if stopped"
     return RecoveryPlan(
       summary: "Repair \(names(damaged)), then start \(steps.count > 1 ? "them" : "it")\(rest): "
-        + "\(end).\(warning)\(absentClause)",
+        + "\(end).\(warning)\(orderClause(isWaiting ? later : []))\(absentClause)",
       steps: steps
     )
+  }
+
+  private func orderClause(_ later: [MemberRecord]) -> String {
+    later.isEmpty ? "" : " Start \(names(later)) only when they serve."
+  }
+
+  /// Returns the options that reach some members; the newest database tells whether auth is on.
+  private func control(of running: [MemberRecord]) -> Control {
+    let own = sites.indices.filter { members[$0].standing == .voter }
+    let newest = own.max {
+      sites[$0].parts.backend?.consistentIndex ?? 0 < sites[$1].parts.backend?.consistentIndex ?? 0
+    }
+    return sites[newest ?? 0].control(of: running, hasPlaceholder: true)
   }
 
   /// What to do about a member that is not named; empty unless the others are a quorum without it.
   private var absentClause: String {
     guard absent.count == 1, !absent[0].name.isEmpty, voters.count > quorumCount else { return "" }
     // A directory without a WAL that is repaired becomes that member.
-    guard let site = sites.first(where: { $0.root != nil }),
+    guard sites.contains(where: { $0.root != nil }),
       repairs.keys.allSatisfy({ members[$0].seat != nil })
     else { return "" }
     let unnamed =
       emptyPaths + damaged.filter { members[$0].seat == nil }.map { sites[$0].directory }
     let directory = unnamed.count == 1 ? RemotePath(unnamed[0])?.path ?? unnamed[0] : nil
-    let control = site.control(of: voters.filter { place(of: $0) != nil }, hasPlaceholder: true)
+    let control = control(of: voters.filter { place(of: $0) != nil })
     let command = ShellCommand([
       "assay", "member", "replace", directory ?? "DIR", "--name", absent[0].name,
     ])
@@ -152,6 +179,11 @@ struct ClusterRecovery {
 
   private func isUsable(_ place: Int) -> Bool {
     members[place].standing.isMember && members[place].isSound || repairs[place] != nil
+  }
+
+  /// Whether a directory has every committed entry, once it is repaired.
+  private func isComplete(_ place: Int) -> Bool {
+    members[place].source?.keptIndex ?? 0 >= comparison.committedIndex
   }
 
   /// Position of the directory that has the place of a member; nil if none was named.
@@ -170,13 +202,12 @@ struct ClusterRecovery {
     let lost = comparison.roster.filter { place(of: $0).map { !isUsable($0) } ?? false }
     let (first, steps) = repair(repairs.keys.sorted(), thenStart: usable)
     guard !lost.isEmpty else {
-      let order = later.isEmpty ? "" : " Start \(names(later)) only when they serve."
-      let summary =
-        "\(first) \(names(usable)): no committed entry is missing.\(order)\(absentClause)"
-      return RecoveryPlan(summary: summary, steps: steps)
+      let summary = "\(first) \(names(usable)): no committed entry is missing."
+      return RecoveryPlan(summary: summary + orderClause(later) + absentClause, steps: steps)
     }
+    let together = usable.allSatisfy(isComplete) ? "" : "together "
     let running = comparison.roster.filter { place(of: $0).map(usable.contains) ?? false }
-    let control = sites[usable[0]].control(of: running, hasPlaceholder: true)
+    let control = control(of: running)
     // etcd adds no member while another one is down, so the later ones are removed first.
     let removals = lost.dropFirst().map { newMember($0, from: usable).removing(control) }
     let replacements = lost.indices.flatMap { number in
@@ -185,7 +216,7 @@ struct ClusterRecovery {
       return new.replacing(control)
     }
     return RecoveryPlan(
-      summary: "\(first) \(names(usable)), which have every committed entry,"
+      summary: "\(first) \(names(usable)), which \(together)have every committed entry,"
         + " then replace \(names(lost)).",
       steps: steps + removals + replacements
     )

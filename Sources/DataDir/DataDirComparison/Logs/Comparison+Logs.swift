@@ -211,7 +211,8 @@ extension Comparison {
     let voters = grouping.places.filter { grouping.standings[$0] == .voter && faults[$0] == nil }
     let check = QuorumCheck(
       voters: voters.map { ($0, members[$0]) },
-      roster: grouping.roster
+      roster: grouping.roster,
+      tails: tails
     )
     let quorum = "\(grouping.roster.quorumCount) of \(grouping.roster.voters.count) members"
     if let missing = check.missingCommit(), let holder = missing.holders.first {

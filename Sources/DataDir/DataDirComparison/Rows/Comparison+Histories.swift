@@ -26,17 +26,22 @@ extension Comparison {
     for group in groups {
       let members = group.map { self.members[$0] }
       let others = groups.filter { $0 != group }
+      let (source, entries) = (
+        members[0].witnesses, try unappliedEntries(of: group, besides: others)
+      )
       let ownKeys = try keys(onlyIn: group, besides: others).map {
-        Set(try $0 + unappliedKeys(of: group, besides: others)).sorted {
-          $0.lexicographicallyPrecedes($1)
-        }
+        Set(try $0 + keys(of: entries, in: source)).sorted { $0.lexicographicallyPrecedes($1) }
       }
+      let ownBuckets =
+        try buckets(onlyIn: group, besides: others)
+        + source.log().buckets(changedBy: entries.contains)
       report.histories.append(
         MembersReport.History(
           paths: members.map(\.path),
           lastIndex: members.map { max($0.lastEntry.index, $0.appliedIndex) }.max() ?? 0,
           revision: newestDatabase(of: group)?.database?.revision,
-          ownKeys: ownKeys
+          ownKeys: ownKeys,
+          ownBuckets: EtcdBucket.allCases.filter(ownBuckets.contains)
         )
       )
     }
@@ -82,20 +87,35 @@ extension Comparison {
       .sorted { $0.lexicographicallyPrecedes($1) }
   }
 
-  /// The keys of the entries that only one group has, and that none of its databases has applied.
+  /// The small buckets in which some directories have a pair that none of the other groups has.
+  private func buckets(onlyIn group: [Int], besides others: [[Int]]) throws -> [EtcdBucket] {
+    guard let own = newestDatabase(of: group)?.witnesses else { return [] }
+    let theirs = others.compactMap { newestDatabase(of: $0)?.witnesses }
+    return try [EtcdBucket.lease, .authUsers, .authRoles].filter { bucket in
+      let known = try theirs.map { try $0.pairs(of: bucket).pairs }
+      // The value of a lease changes with its remaining time.
+      return try own.pairs(of: bucket).pairs.contains { key, value in
+        !known.isEmpty
+          && !known.contains { $0[key].map { bucket == .lease || $0 == value } == true }
+      }
+    }
+  }
+
+  /// The indexes of the entries that only one group has, and that none of its databases has applied.
   ///
   /// A killed member has acknowledged such writes, and applies them again when it starts.
-  private func unappliedKeys(of group: [Int], besides others: [[Int]]) throws -> [[UInt8]] {
-    let (source, applied) = (
-      members[group[0]].witnesses, newestDatabase(of: group)?.appliedIndex ?? 0
-    )
+  private func unappliedEntries(of group: [Int], besides others: [[Int]]) throws -> Set<UInt64> {
+    let applied = newestDatabase(of: group)?.appliedIndex ?? 0
     let foreign = Set(
       try others.joined().flatMap { try members[$0].witnesses.log().entries.map(\.hash) }
     )
+    let entries = try members[group[0]].witnesses.log().entries
+    return Set(entries.filter { $0.index > applied && !foreign.contains($0.hash) }.map(\.index))
+  }
+
+  /// The keys that some entries write.
+  private func keys(of own: Set<UInt64>, in source: Witnesses) throws -> [[UInt8]] {
     let log = try source.log()
-    let own = Set(
-      log.entries.filter { $0.index > applied && !foreign.contains($0.hash) }.map(\.index)
-    )
     let writes = log.writes.filter {
       own.contains($0.index) && $0.kind != .range && $0.kind != .revocation
     }

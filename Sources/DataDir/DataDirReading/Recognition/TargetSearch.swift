@@ -95,6 +95,14 @@ struct TargetSearch {
   ///
   /// - Throws: ``NotEtcd``, which says what was found instead.
   func found() throws -> String {
+    if !directories.isEmpty, directories.allSatisfy(DataDirLayout.isSetAside) {
+      let paths = directories.prefix(Self.listedCountMax).map(shellWord).joined(separator: " ")
+      throw NotEtcd(
+        message:
+          "\(root): `member` is missing, so etcd would start without data; to check the files"
+          + " that were set aside: assay verify \(paths)"
+      )
+    }
     if directories.count == 1 { return directories[0] }
     if directories.isEmpty, backups.count == 1 { return backups[0] }
     if !directories.isEmpty {

@@ -241,7 +241,9 @@ extension PlanSearch {
       let isOwn = database.steps.isEmpty && scope == .everything
       let edits = isOwn ? deletions + (changesMembers ? [] : memberEdits(report)) : []
       plan.edits = edits.map(\.0)
-      steps += edits.map(\.1) + logSteps
+      let wiping =
+        plan.wipedRanges.isEmpty ? [] : [RepairStep.zeroFreePages(count: plan.wipedRanges.count)]
+      steps += edits.map(\.1) + logSteps + wiping
       let hasStaleMember =
         (scope == .everything || parts.wal?.entries.droppedByForce.isEmpty == false)
         && database.facts?.isOutdated(by: log.membership) == true

@@ -34,6 +34,8 @@ package enum RepairStep: Equatable, Sendable {
   case rebuild(through: UInt64, proof: String)
   /// Writes a database with the rows of a damaged one, and those that other places have.
   case join(JoinedRowCounts)
+  /// Zeroes free pages whose rows are lost.
+  case zeroFreePages(count: Int)
   /// Deletes what no server writes.
   case delete(key: String, bucket: String)
   /// Writes the members of the log into the database.
@@ -83,6 +85,7 @@ extension RepairStep {
     case .copyDatabase: "copy-database"
     case .rebuild: "rebuild-database"
     case .join: "join-rows"
+    case .zeroFreePages: "zero-free-pages"
     case .delete: "delete-key"
     case .replaceMembers: "replace-members"
     case .movePeers: "move-peers"
@@ -125,6 +128,8 @@ extension RepairStep {
       ].filter { $0.0 > 0 }.map { ", \(grouped($0.0)) \($0.1)" }
       return "writes a new database from what can be read: \(countedGrouped(counts.own, "row")) "
         + "from its pages" + parts.joined()
+    case .zeroFreePages(let count):
+      return "zeroes \(countedGrouped(count, "free page")) with lost rows"
     case .delete(let key, let bucket): return "deletes \(key) from bucket \(bucket)"
     case .replaceMembers(let count):
       return "writes the \(count == 1 ? "member" : "\(count) members") of the WAL into the database"
@@ -174,6 +179,7 @@ extension RepairStep {
     case .copyDatabase: "all members make the same database from the same entries"
     case .rebuild(_, let proof): proof
     case .join: "a row never changes once it is written, so any source that has it will do"
+    case .zeroFreePages: "etcd gives their revisions to other writes; the old files keep them"
     case .delete: "no server writes such a thing"
     case .replaceMembers:
       "servers up to 3.5 take them from the WAL, too; later ones take them from the database"

@@ -50,6 +50,12 @@ extension LostWrites {
     }
   }
 
+  /// Returns the number of keys with a put that has no row, and that no compaction can hide.
+  func countKeysWithoutPut(_ origins: RowOrigins) -> Int {
+    Set(origins.attempts.lazy.filter { !$0.isDeletion && $0.write > compactedCount }.map(\.key))
+      .count
+  }
+
   /// A write that has met a key in its last state: with this row, or absent.
   private typealias Suspect = (write: UInt32, key: UInt64, row: RevisionKey?)
 

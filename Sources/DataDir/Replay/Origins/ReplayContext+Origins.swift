@@ -45,6 +45,12 @@ extension ReplayContext {
       let areRowsSound = origins.isWhole && verdict.damaged.isEmpty
       report.lostWrites = (areRowsSound ? try lost.ofKeys(origins, self) : []) + lost.ofSmallBuckets
       report.isRestoreUnused = survey.isRestored && verdict.proven == 0
+      if verdict.proven == 0, report.lostWrites.isEmpty,
+        stored.buckets[.alarm, default: []].isEmpty,
+        !admitsAll
+      {
+        report.deniedKeyCount = lost.countKeysWithoutPut(origins)
+      }
     }
     report.hasUntracedEnd = origins.attempts.suffix(8).contains {
       !$0.isDeletion && origins.writeCount - $0.write < 8

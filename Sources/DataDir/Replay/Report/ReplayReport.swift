@@ -61,6 +61,8 @@ package struct ReplayReport: Sendable {
   package var refusedWrites: [UInt64] = []
   /// Entries that count as applied and have left no trace, if the log begins later.
   var lostWrites: [LostWrite] = []
+  /// Number of keys without their put, if only auth explains that no entry has made a row; else 0.
+  var deniedKeyCount = 0
   /// The first entry that the database has applied, and that `--force-new-cluster` has dropped.
   var droppedIndex: UInt64?
   /// Whether a restore has made the log, and no row is from one of its entries.

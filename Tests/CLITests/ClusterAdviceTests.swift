@@ -1,0 +1,73 @@
+import Foundation
+import PropertyTesting
+import RepairLaws
+import TestRunning
+import TestSupport
+import Testing
+import ToolDriver
+
+/// Follows the plan that `assay verify` prints for three members.
+@Suite(.deadline)
+struct ClusterAdviceTests {
+  /// The parts of the report that tell an operator what to do.
+  private struct Report: Decodable {
+    struct Target: Decodable { let path, verdict: String }
+    struct Step: Decodable { let command: String }
+    struct Fate: Decodable { let path, fate: String }
+    struct Comparison: Decodable { let recovery: Plan }
+    struct Plan: Decodable {
+      let summary: String
+      let fates: [Fate]
+      let steps: [Step]
+    }
+
+    let targets: [Target]
+    let comparison: Comparison
+  }
+
+  private static func follow(_ choices: Choices) throws {
+    let desk = try Desk("true")
+    let outage = try PartialOutage(in: desk.scratch.path("c"), choices)
+    func run(_ command: String, status: Set<Int32>) throws -> Run {
+      let run = try desk.run("cd c && " + command)
+      try choices.hold(status.contains(run.status), "\(command): \(run)")
+      return run
+    }
+    let paths = choices.element(of: ["m1 m2 m3", "m2 m3 m1", "m3 m1 m2", "m3 m2 m1"])
+    _ = try run("mkdir -p \(paths)", status: [0])
+    let output = try run("assay verify \(paths) -w json", status: [0, 4, 8]).output
+    let report = try JSONDecoder().decode(Report.self, from: Data(output.utf8))
+    let plan = report.comparison.recovery
+    choices.note("verify \(paths): \(plan.summary)")
+    for name in outage.undamaged {
+      let verdict = report.targets.first { $0.path == name }?.verdict
+      try choices.hold(verdict != "errors", "\(name) is undamaged, and has an error")
+    }
+    // Of several such commands, the operator picks the one for the member with all writes.
+    let alone = plan.summary.matches(of: /`(assay repair (m\d) [^`]*--alone)`/).map(\.output)
+    if let command = alone.first(where: { $0.2 == outage.complete }) ?? alone.first {
+      choices.tally("goes on alone")
+      try choices.hold(!outage.hasMajority, "an undamaged majority is dissolved")
+      _ = try run(command.1 + " --output new --accept-loss", status: [1])
+      return try outage.checkLoneMember(in: "new")
+    }
+    for step in plan.steps where step.command.hasPrefix("assay repair") {
+      _ = try run(step.command, status: [1])
+    }
+    // A member that the plan only replaces "if it has lost its files" has lost them.
+    let started = plan.fates.filter { ["kept", "repaired"].contains($0.fate) }.map(\.path)
+      .filter { !plan.summary.contains("If \($0) has lost its files") }
+    choices.tally("\(started.count) start")
+    try choices.hold(
+      Set(outage.undamaged).isSubset(of: started) || !outage.hasMajority,
+      "a member of an undamaged majority is replaced"
+    )
+    try outage.checkCluster(of: started)
+  }
+
+  @Test func `the plan loses no write that one member has, and keeps a majority`() throws {
+    try Law("the plan for three members can be followed", cases: triesAllCases ? 12 : 3) {
+      try Self.follow($0)
+    }.check()
+  }
+}

@@ -1,0 +1,104 @@
+internal import Environment
+internal import EtcdMember
+internal import MemberDriver
+package import PropertyTesting
+internal import SchemaFormat
+internal import SystemIO
+
+/// A cluster of three on disk, in which at least one member has every write.
+package struct PartialOutage {
+  /// The names of the members, which are those of their directories.
+  package static let names = ["m1", "m2", "m3"]
+
+  /// The members whose files are as the server has left them.
+  package let undamaged: [String]
+  /// A member that has every write.
+  package let complete: String
+  /// Whether they are a quorum that can go on as it is.
+  package let hasMajority: Bool
+  private let ledger: Ledger
+  private let folder: String
+  private let choices: Choices
+
+  /// Draws the files, and writes them into a new folder.
+  package init(in folder: String, _ choices: Choices) throws {
+    let past: LivedCluster.Past = choices.element(of: [.nothing, .thirdLags, .firstIsDeposed])
+    let traffic: Traffic = choices.element(of: [.plain, .varied])
+    let cluster = try LivedCluster(choices, traffic, memberCount: 3, past: past)
+    let behind = past == .thirdLags ? "m3" : past == .firstIsDeposed ? "m1" : nil
+    let complete = choices.element(of: Self.names.filter { $0 != behind })
+    var (files, others) = (DamagedFiles(cluster, choices), Self.names.filter { $0 != complete })
+    if choices.bool() { others = [choices.element(of: others)] }
+    // Damage to one part alone nearly always has a simple repair.
+    let ofLog = FileDamage.allCases.filter { !FileDamage.ofDatabase.contains($0) } + [.removeLog]
+    var mayLookOlder = false
+    for member in others {
+      var plans = [[FileDamage.ofDatabase, ofLog], [FileDamage.allCases], [[.removeDatabase]]]
+      if choices.bool() {
+        files.rollBack(member)
+        (mayLookOlder, plans) = (true, plans + [[], [[.cutLog]], [[.removeDatabase]]])
+      }
+      for kinds in choices.element(of: plans) {
+        let damage = choices.element(of: kinds)
+        files.apply(damage, to: member)
+        mayLookOlder = mayLookOlder || damage != .removeLog && ofLog.contains(damage)
+      }
+    }
+    // A WAL from entry 1 has every write without the database.
+    if cluster.files.keys.contains(where: {
+      $0.hasPrefix(complete) && $0.hasSuffix("0-0000000000000000.wal")
+    }),
+      choices.chance(1, in: 3)
+    {
+      files.apply(.removeDatabase, to: complete)
+      others.append(complete)
+    }
+    for path in [folder, ThisProcess.environment("ASSAY_KEEP")] { try path.map(files.write) }
+    undamaged = Self.names.filter { !others.contains($0) }
+    // Beside a member that is behind, a shortened WAL looks as if a majority were rolled back.
+    hasMajority = undamaged.count == 2 && !(mayLookOlder && undamaged.contains(behind ?? ""))
+    (self.complete, ledger, self.folder, self.choices) = (complete, cluster.ledger, folder, choices)
+  }
+
+  /// Starts some members on their directories, and holds each to the ledger.
+  ///
+  /// The complete member starts last. If only one starts, the others follow with empty directories.
+  package func checkCluster(of started: [String]) throws {
+    let group = try MemberGroup(3)
+    for place in Self.names.indices { try group.stop(place) }
+    defer { for place in Self.names.indices { _ = Result { try group.stop(place) } } }
+    for (place, name) in Self.names.enumerated() {
+      try group.disks[place].rename("member", to: "unused")
+      if started.contains(name) {
+        let files = try DiskFileSystem().storedFiles(in: "\(folder)/\(name)/member")
+        for (path, bytes) in LedgerServer.padded(files, "\(folder)/\(name)/") {
+          group.disks[place].set(path, bytes)
+        }
+      }
+    }
+    let first = started.count == 1 ? started : started.filter { $0 != complete }
+    let second = (started.count == 1 ? Self.names : started).filter { !first.contains($0) }
+    for names in [first, second] {
+      for place in names.compactMap(Self.names.firstIndex) { try group.start(place) }
+      group.pass(20_000)
+    }
+    for (place, name) in Self.names.enumerated() where started.contains(name) {
+      // A member that catches up raises its own alarm when it applies a refused put.
+      try check(try Ledger.State { try group.ask(place, $0, $1) }, of: name, without: .alarm)
+    }
+  }
+
+  /// Starts the only member of a new cluster on a directory, and holds it to the ledger.
+  package func checkLoneMember(in name: String) throws {
+    let files = try DiskFileSystem().storedFiles(in: "\(folder)/\(name)/member")
+    let moved = files.map { ("new" + $0.key.dropFirst(folder.count + name.count + 1), $0.value) }
+    let disk = InMemoryFileSystem(Dictionary(uniqueKeysWithValues: moved))
+    try check(try LedgerServer.lone.serve(disk), of: name, without: .members)
+  }
+
+  private func check(_ served: Ledger.State, of name: String, without bucket: EtcdBucket) throws {
+    let buckets = LedgerServer.lone.buckets.subtracting([bucket])
+    let wrong = served.differences(from: ledger.state, in: buckets, withRevisions: true)
+    try choices.hold(wrong.isEmpty, "\(name) serves \(wrong.map(\.text)) wrongly")
+  }
+}
