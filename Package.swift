@@ -355,7 +355,7 @@ let package = Package(
       "DataDirRepair",
       formats + directory + [
         "DamageRecipes", "DataDirRepair", "FileImages", "PropertyTesting", "RepairAudit",
-        "LawCatalog", "RepairLaws", "Replay", "SystemIO",
+        "LawCatalog", "RepairLaws", "Replay", "SystemIO", "ToolDriver",
       ],
       exclude: ["rare-cases.txt"]
     ),

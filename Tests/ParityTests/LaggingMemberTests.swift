@@ -57,7 +57,8 @@ struct LaggingMemberTests {
   @Test func `if a quorum has lost the ends of its WALs, the plan says that writes may be lost`()
     throws
   {
-    #expect(try assay("repair", "m3", "m1", "m2").status == 0)
+    let needless = try assay("repair", "m3", "m1", "m2")
+    #expect(needless.status == 0, "\(needless)")
     for name in ["m1", "m2"] { try cutWAL(of: name, at: "acknowledged") }
     let run = try assay("verify", "m1", "m2", "m3")
     #expect(
@@ -65,6 +66,29 @@ struct LaggingMemberTests {
         && !run.output.contains("; has every entry"),
       "\(run)"
     )
+  }
+
+  @Test func `a lagging member and one with a torn tail are not both started`() throws {
+    try cutWAL(of: "m1", at: "acknowledged")
+    try cluster.run("head -c -32 early.db >m1/member/snap/db && rm m2/member/snap/db")
+    let plan = try Comparison.of("m1", "m2", "m3", in: cluster.folder).recovery
+    let started = try #require(plan.summary.firstMatch(of: /[sS]tart ([^,;:]*)/)?.1)
+    try #require(started.contains("m2") && !plan.summary.contains("if stopped"), "\(plan.summary)")
+    let commands = plan.steps.map(\.command)
+    let count = (commands.lastIndex { $0.hasPrefix("assay repair") } ?? -1) + 1
+    try cluster.carryOut(Array(commands[..<count]))
+    for place in [0, 2, 1] where started.contains("m\(place + 1)") { try cluster.start(place) }
+    try cluster.carryOut(Array(commands[count...]))
+    for place in 0...2 { #expect(try cluster.keys(place) == ["first", "second", "acknowledged"]) }
+  }
+
+  @Test func `a member without a WAL does not dissolve a majority with a lagging member`() throws {
+    try cluster.run("rm -r m1/member/wal && truncate -s 9000 m1/member/snap/db")
+    let plan = try Comparison.of("m1", "m2", "m3", in: cluster.folder).recovery
+    try #require(!plan.summary.contains("--alone"), "\(plan.summary)")
+    try cluster.carryOut(plan.steps.map(\.command))
+    try cluster.start(2, 1)
+    #expect(try cluster.keys(2) == ["first", "second", "acknowledged"])
   }
 
   @Test func `a member from before a fork takes the first branch, and names the keys of the other`()

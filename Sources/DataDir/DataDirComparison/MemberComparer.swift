@@ -44,6 +44,7 @@ package struct MemberComparer {
       )
     } else {
       state.checkQuorum()
+      state.checkOldQuorums()
     }
     try compareRows(&state)
     state.checkRevisions()
@@ -98,6 +99,8 @@ struct Comparison {
   var faults: [Int: String] = [:]
   /// Index of the first entry that was never committed, by position.
   var tails: [Int: UInt64] = [:]
+  /// Directories that lack committed entries, and can be elected by their own member list.
+  var oldLeaders: Set<Int> = []
   /// Groups of directories that hold different histories; a directory counts in its last group.
   var rivals: [[Int]] = []
   /// Keys that a directory with a fault has, and the cluster lacks or has otherwise, by position.
@@ -142,7 +145,7 @@ struct Comparison {
   }
 
   /// The highest committed index of all members.
-  private var committedIndex: UInt64 {
+  var committedIndex: UInt64 {
     grouping.places.map { members[$0].committedIndex }.max() ?? 0
   }
 
@@ -211,6 +214,7 @@ struct Comparison {
         source: report.sources.first { $0.place == place },
         seat: seat(of: place),
         isSound: member.isSound && faults[place] == nil,
+        canLeadOldCluster: oldLeaders.contains(place),
         ownKeys: ownKeys[place] ?? []
       )
     }

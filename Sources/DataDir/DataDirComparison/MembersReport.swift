@@ -25,6 +25,8 @@ package struct MembersReport: Sendable {
     package var seat: UInt64?
     /// Whether a server can continue with the directory as it is.
     package var isSound: Bool
+    /// Whether it lacks committed entries, and can be elected by its own, older member list.
+    package var canLeadOldCluster: Bool
     /// Keys that the cluster lacks or has otherwise; empty unless the directory differs from it.
     package var ownKeys: [[UInt8]]
   }

@@ -42,6 +42,16 @@ struct TargetSearchTests {
     )
   }
 
+  @Test func `files that were set aside do not stand for a member that is gone`() throws {
+    let files = Dictionary(
+      uniqueKeysWithValues: member.map {
+        ("d/member.before-repair" + $0.key.dropFirst(6), $0.value)
+      }
+    )
+    #expect(try found(files).hasPrefix("d: `member` is missing"))
+    #expect(try found(files, in: "d/member.before-repair") == "d/member.before-repair")
+  }
+
   @Test func `several backups are listed, and a single one is taken`() throws {
     #expect(try found(["d/etcd-snapshot-1": backup, "d/readme": [1]]) == "d/etcd-snapshot-1")
     #expect(

@@ -65,12 +65,14 @@ extension ClusterRecovery {
   func planToCatchUp(with backup: LaterBackup) -> RecoveryPlan {
     let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
     guard backup.isProven, let voter else { return RecoveryPlan(summary: "Start no member yet.") }
-    let command = repairCommand(of: sites[voter.place], alone: voters.count > 1)
+    // The cluster may have grown since the members' last entry.
+    let hasOthers = voters.count > 1 || sites[backup.place].needsOthers
+    let command = repairCommand(of: sites[voter.place], alone: hasOthers)
     return RecoveryPlan(
       summary: "Start no member yet: \(names([voter.place])) \(voter.lossClause), which "
         + "\(names([backup.place])) has. `\(command.text)` shows how it goes on with them, and "
         + "writes nothing yet."
-        + (voters.count > 1 ? " Then add the other members anew, with `assay member replace`." : "")
+        + (hasOthers ? " Then add the other members anew, with `assay member replace`." : "")
     )
   }
 

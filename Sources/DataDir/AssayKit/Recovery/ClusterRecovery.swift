@@ -75,7 +75,9 @@ struct ClusterRecovery {
       members[place].standing == .voter && !complete.contains(place)
         && (isUsable(place) || !damaged.contains(place))
     }
-    let isSafe = voters.count <= 1 || behind.count < quorumCount
+    let isSafe =
+      (voters.count <= 1 || behind.count < quorumCount)
+      && !members.indices.contains(where: isOutdated)
     if !damaged.isEmpty, repairs.count == damaged.count, !hasStranger, isSafe {
       return planToRepair(before: behind.count + absent.count < quorumCount ? [] : absent)
     }
@@ -178,7 +180,13 @@ struct ClusterRecovery {
   }
 
   private func isUsable(_ place: Int) -> Bool {
-    members[place].standing.isMember && members[place].isSound || repairs[place] != nil
+    !isOutdated(place)
+      && (members[place].standing.isMember && members[place].isSound || repairs[place] != nil)
+  }
+
+  /// Whether a member must not start, because its old member list would let it lead a second cluster.
+  private func isOutdated(_ place: Int) -> Bool {
+    members[place].canLeadOldCluster && members[place].standing.isMember && !isComplete(place)
   }
 
   /// Whether a directory has every committed entry, once it is repaired.
@@ -200,7 +208,7 @@ struct ClusterRecovery {
   /// Starts the usable members before `later`, which might form a quorum with a lagging member.
   private func planToKeep(_ usable: [Int], before later: [MemberRecord] = []) -> RecoveryPlan {
     let lost = comparison.roster.filter { place(of: $0).map { !isUsable($0) } ?? false }
-    let (first, steps) = repair(repairs.keys.sorted(), thenStart: usable)
+    let (first, steps) = repair(repairs.keys.sorted().filter(isUsable), thenStart: usable)
     guard !lost.isEmpty else {
       let summary = "\(first) \(names(usable)): no committed entry is missing."
       return RecoveryPlan(summary: summary + orderClause(later) + absentClause, steps: steps)

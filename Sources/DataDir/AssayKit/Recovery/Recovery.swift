@@ -192,8 +192,8 @@ extension Recovery {
     let compared = reports.indices.filter { reports[$0].parts != nil }
     let own = compared.indices.filter { found.members[$0].belongs(to: reports[compared[$0]]) }
     var repairs: [Int: RecoveryStep] = [:]
-    let leftovers = own.filter(found.isLeftover)
-    let damaged = own.filter {
+    var leftovers = own.filter(found.isLeftover)
+    var damaged = own.filter {
       found.members[$0].isDamaged(reports[compared[$0]]) && !leftovers.contains($0)
     }
     for number in damaged where !found.isUndecided {
@@ -222,6 +222,13 @@ extension Recovery {
       }
       if !offer.losesData { found.noteRepair(of: number, upTo: last) }
       try describe(place, by: offer)
+    }
+    // Once repairs give every member a directory, the other ones without a WAL are nobody's.
+    let unseated = damaged.filter { found.members[$0].seat == nil }
+    let emptySeats = found.roster.count - found.members.count { $0.seat != nil }
+    if emptySeats > 0, unseated.count(where: { repairs[$0] != nil }) == emptySeats {
+      leftovers += unseated.filter { repairs[$0] == nil }
+      damaged.removeAll(where: leftovers.contains)
     }
     let plan = ClusterRecovery(
       comparison: found,

@@ -210,9 +210,8 @@ extension Comparison {
   mutating func checkQuorum() {
     let voters = grouping.places.filter { grouping.standings[$0] == .voter && faults[$0] == nil }
     let check = QuorumCheck(
-      voters: voters.map { ($0, members[$0]) },
-      roster: grouping.roster,
-      tails: tails
+      voters: voters.map { ($0, members[$0], lastIndex(of: $0)) },
+      roster: grouping.roster
     )
     let quorum = "\(grouping.roster.quorumCount) of \(grouping.roster.voters.count) members"
     if let missing = check.missingCommit(), let holder = missing.holders.first {
@@ -223,7 +222,10 @@ extension Comparison {
         index: indexes.upperBound,
         observed: "committed entries \(indexes.lowerBound) to \(indexes.upperBound) only in"
           + " \(paths(missing.holders))",
-        expected: "in the logs of \(quorum)"
+        expected: "in the logs of \(quorum)",
+        consequence: voters.count - missing.holders.count >= grouping.roster.quorumCount
+          ? nil
+          : "a member has lost entries that it had confirmed; the next leader sends them again"
       )
       // A damaged member may have had the entries. Sound ones that never did are a cluster of
       // their own, if they can elect a leader.

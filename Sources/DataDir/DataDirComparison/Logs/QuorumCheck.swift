@@ -27,12 +27,10 @@ struct QuorumCheck: Sendable {
     var suspects: [Int]
   }
 
-  /// Members with a vote, each with the position of its directory.
-  let voters: [(place: Int, member: ComparedMember)]
+  /// Members with a vote, each with the position of its directory and its last entry that counts.
+  let voters: [(place: Int, member: ComparedMember, end: UInt64)]
   /// The members of the cluster.
   let roster: ClusterRoster
-  /// Index of the first entry that a later leader has replaced, by position.
-  let tails: [Int: UInt64]
 
   /// Number of voters without a directory.
   private var absentCount: Int { max(0, roster.voters.count - voters.count) }
@@ -42,13 +40,9 @@ struct QuorumCheck: Sendable {
     guard let newest = voters.max(by: { $0.member.committedIndex < $1.member.committedIndex })
     else { return nil }
     let commit = newest.member.committedIndex
-    func end(_ voter: (place: Int, member: ComparedMember)) -> UInt64 {
-      let last = tails[voter.place].map { $0 - 1 } ?? voter.member.lastEntry.index
-      return max(last, voter.member.appliedIndex)
-    }
-    let holders = voters.filter { end($0) >= commit }
+    let holders = voters.filter { $0.end >= commit }
     guard holders.count + absentCount < roster.quorumCount else { return nil }
-    let known = voters.map(end).filter { $0 < commit }.max() ?? 0
+    let known = voters.map(\.end).filter { $0 < commit }.max() ?? 0
     // A membership change among these entries changes the quorum, so nothing is certain.
     guard !hasMembershipChange(newest.member, from: known + 1) else { return nil }
     return MissingCommit(indexes: known + 1...commit, holders: holders.map(\.place))

@@ -56,7 +56,8 @@ extension PlanSearch {
     // A learner would keep the old keys.
     let leavesOthers =
       leavesOthers
-      || database.isNewState && (old.members + parts.members).contains { $0.id != metadata.nodeID }
+      || (database.isNewState || goal.goesOnAlone)
+        && (old.members + parts.members).contains { $0.id != metadata.nodeID }
     let membership = leavesOthers ? try alone(metadata.nodeID, in: old) : old
     let isAlone = membership.confState.voters.count == 1
     if let missing = source.missing, !isAlone { throw RepairRefusal.wouldForget(missing) }
@@ -94,7 +95,11 @@ extension PlanSearch {
     let others =
       (old.members + parts.members.filter { member in !old.members.contains { $0.id == member.id } })
       .filter { $0.id != metadata.nodeID }
+    let owner = old.members.first { $0.id == metadata.nodeID }
+    let isGuessed =
+      wal?.metadata?.nodeID != metadata.nodeID && !others.isEmpty && goal.peerURLs.isEmpty
     let steps: [RepairStep?] = [
+      isGuessed ? owner.map { .takeOwner($0.name.isEmpty ? $0.idText : $0.name) } : nil,
       leavesOthers ? .dropMembers(others.map { $0.name.isEmpty ? $0.idText : $0.name }) : nil,
       move?.1, .newLog(after: start, entryCount: source.lastIndex - start, from: source.owner),
     ]
@@ -156,46 +161,6 @@ extension PlanSearch {
   private func isReached(_ index: UInt64) -> Bool {
     let logs = [parts.wal].compactMap { $0 } + witnesses.compactMap(\.parts.wal)
     return index == 0 || logs.contains { $0.lastKnownIndex >= index }
-  }
-
-  /// Returns the ids of the member and its cluster.
-  private func metadata(_ membership: Membership) throws(RepairRefusal) -> MemberMetadata {
-    let members = membership.members.map(\.id)
-    var metadata = parts.wal?.metadata
-    if metadata == nil || metadata?.clusterID == 0 || metadata?.nodeID == 0,
-      let id = owner(among: membership)
-    {
-      if let cluster = witnesses.first?.metadata.clusterID {
-        metadata = MemberMetadata(nodeID: id, clusterID: cluster)
-      } else if membership.confState.voters.count == 1 || goal.goesOnAlone {
-        metadata = MemberMetadata(founder: id)
-      }
-    }
-    guard let metadata, metadata.clusterID != 0 else {
-      throw RepairRefusal.ownerUnknown
-    }
-    guard members.contains(metadata.nodeID) || leavesOthers else {
-      // A member that joins gets the entries from before it was added, too.
-      let isRemoved = membership.removed.contains(metadata.nodeID) || parts.wal?.isWhole != false
-      throw isRemoved ? .removed(member: metadata.nodeID) : .joinedLater(member: metadata.nodeID)
-    }
-    return metadata
-  }
-
-  /// Returns the member whose directory this is, if its log does not tell; nil if nothing does.
-  private func owner(among membership: Membership) -> UInt64? {
-    let others = Set(witnesses.map(\.metadata.nodeID))
-    let removed = witnesses.flatMap { $0.parts.membership(at: $0.lastEntry.index).removed }
-    // A learner that has never started has no name, and no files.
-    let left = membership.members.filter { member in
-      !others.contains(member.id) && !removed.contains(member.id)
-        && !(member.isLearner && member.name.isEmpty)
-    }
-    let given = (goal.goesOnAlone ? goal.peerURLs : []) + [goal.member].compactMap { $0 }
-    let named = membership.members.filter { member in given.contains { $0.name == member.name } }
-    // The only voter may be among the others, since a copy of this member looks like another one.
-    let voters = others.isEmpty || left.isEmpty ? membership.confState.voters : []
-    return [named.map(\.id), left.map(\.id), voters].first { $0.count == 1 }?.first
   }
 
   // MARK: - Entries
@@ -303,13 +268,4 @@ extension PlanSearch {
 extension EntrySource {
   /// Term of the last entry; 0 without entries.
   fileprivate var lastTerm: UInt64 { entries?.survey.lastTerm ?? 0 }
-}
-
-extension MemberMetadata {
-  /// The ids in the log of a member that founded its cluster alone.
-  ///
-  /// > Source: formats.md §9.6: the cluster's id follows from those of its founders.
-  fileprivate init(founder id: UInt64) {
-    self.init(nodeID: id, clusterID: ClusterIDs.cluster(members: [id]))
-  }
 }

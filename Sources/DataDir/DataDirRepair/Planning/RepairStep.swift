@@ -24,6 +24,8 @@ package enum RepairStep: Equatable, Sendable {
   case dropSegments(count: Int, last: String)
   /// Cuts a torn write off a segment.
   case cutTail(segment: String, byteCount: Int, lastIndex: UInt64)
+  /// Gives a directory without a WAL the id of a member.
+  case takeOwner(String)
   /// Begins a new log after the last entry of the database.
   case newLog(after: UInt64, entryCount: UInt64, from: Entries)
   /// Takes the database back to the state before its last commit.
@@ -80,6 +82,7 @@ extension RepairStep {
     case .copyReadable: "copy-readable"
     case .dropSegments: "drop-segments"
     case .cutTail: "cut-tail"
+    case .takeOwner: "take-member-id"
     case .newLog: "new-log"
     case .olderState: "older-state"
     case .copyDatabase: "copy-database"
@@ -110,6 +113,7 @@ extension RepairStep {
       return "leaves out \(segments) of the WAL, up to the damaged \(last)"
     case .cutTail(let segment, let byteCount, _):
       return "cuts \(grouped(byteCount)) bytes off the end of \(segment)"
+    case .takeOwner(let name): return "gives this directory the id of member \(shown(name))"
     case .newLog(let start, let count, let source):
       let owner = source == .own ? "the old one" : "another member's WAL"
       let entries = ", with \(countedGrouped(Int(clamping: count), "later entry")) of \(owner)"
@@ -169,6 +173,9 @@ extension RepairStep {
     case .cutTail(_, _, let last):
       "they are a torn write, which etcd cuts off, too; entries up to \(last) stay. If there was no "
         + "power cut, first compare with another member"
+    case .takeOwner(let name):
+      "no WAL says whose it is, and no other member is left; do not go on if \(shown(name)) has "
+        + "another directory"
     case .newLog(_, _, .own): applied
     case .newLog(_, _, .matchingLog(let index)):
       "\(applied), and entry \(index) has the same term there, so all entries before it are the same"

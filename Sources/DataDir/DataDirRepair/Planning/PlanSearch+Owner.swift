@@ -1,0 +1,78 @@
+internal import ClusterState
+internal import DataDirCheck
+internal import DataDirReading
+internal import EtcdMessages
+internal import SchemaFormat
+
+/// Decides which member a directory belongs to. Only its WAL says that; a database does not.
+extension PlanSearch {
+  /// Returns the ids of the member and its cluster.
+  func metadata(_ membership: Membership) throws(RepairRefusal) -> MemberMetadata {
+    let members = membership.members.map(\.id)
+    var metadata = parts.wal?.metadata
+    if metadata == nil || metadata?.clusterID == 0 || metadata?.nodeID == 0,
+      let id = owner(among: membership)
+    {
+      if let cluster = witnesses.first?.metadata.clusterID {
+        metadata = MemberMetadata(nodeID: id, clusterID: cluster)
+      } else if membership.confState.voters.count == 1 || goal.goesOnAlone {
+        metadata = MemberMetadata(founder: id)
+      }
+    }
+    guard let metadata, metadata.clusterID != 0 else {
+      throw RepairRefusal.ownerUnknown
+    }
+    guard members.contains(metadata.nodeID) || leavesOthers else {
+      // A member that joins gets the entries from before it was added, too.
+      let isRemoved = membership.removed.contains(metadata.nodeID) || parts.wal?.isWhole != false
+      throw isRemoved ? .removed(member: metadata.nodeID) : .joinedLater(member: metadata.nodeID)
+    }
+    return metadata
+  }
+
+  /// Returns the member whose directory this is, if its log does not tell; nil if nothing does.
+  private func owner(among membership: Membership) -> UInt64? {
+    let others = Set(witnesses.map(\.metadata.nodeID))
+    let removed = witnesses.flatMap { $0.parts.membership(at: $0.lastEntry.index).removed }
+    // A learner that has never started has no name, and no files.
+    let left = membership.members.filter { member in
+      !others.contains(member.id) && !removed.contains(member.id)
+        && !(member.isLearner && member.name.isEmpty)
+    }
+    let given = (goal.goesOnAlone ? goal.peerURLs : []) + [goal.member].compactMap { $0 }
+    let named = membership.members.filter { member in given.contains { $0.name == member.name } }
+    // The only voter may be among the others, since a copy of this member looks like another one.
+    let voters = others.isEmpty || left.isEmpty ? membership.confState.voters : []
+    let guesses = mayBeRemoved(removed) ? [] : [left.map(\.id), voters]
+    return ([named.map(\.id)] + guesses).first { $0.count == 1 }?.first
+  }
+
+  /// Whether the database may be that of a removed member, which must not get another member's id.
+  private func mayBeRemoved(_ removed: [UInt64]) -> Bool {
+    let entries = witnesses.flatMap { $0.parts.wal?.keptEntries ?? [] }
+    let index = parts.backend?.consistentIndex ?? 0
+    // A member applies at most the entries that were on their way when it was removed.
+    let justRemoved = entries.compactMap { entry -> UInt64? in
+      guard case .confChange(let change) = entry.payload, change.type == .removeNode,
+        entry.index <= index, index - entry.index < 16
+      else { return nil }
+      return change.nodeID
+    }
+    // A member that has never started has no name, and no files.
+    let started = (parts.members + entries.compactMap(\.payload.publishedRecord))
+      .filter { !$0.name.isEmpty }.map(\.id)
+    let named = witnesses.map(\.metadata.nodeID)
+    return (parts.members.map(\.id).filter(removed.contains) + justRemoved).contains {
+      started.contains($0) && !named.contains($0)
+    }
+  }
+}
+
+extension MemberMetadata {
+  /// The ids in the log of a member that founded its cluster alone.
+  ///
+  /// > Source: formats.md §9.6: the cluster's id follows from those of its founders.
+  init(founder id: UInt64) {
+    self.init(nodeID: id, clusterID: ClusterIDs.cluster(members: [id]))
+  }
+}

@@ -1,0 +1,136 @@
+import Foundation
+import TestRunning
+import Testing
+import ToolDriver
+
+/// `m1` founds a cluster alone, and `old` is its copy from then; later it gets further members.
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
+struct ChangedMembersTests {
+  private static let options = ["--strict-reconfig-check=false"]
+  private let scratch: Scratch
+  private let cluster: PeerCluster
+
+  init() throws {
+    scratch = try Scratch()
+    cluster = PeerCluster(.v3_5, in: scratch.path, names: ["m1", "m2", "m3", "m4"])
+    try start(0, knowing: [0])
+    try put("first", on: [0])
+    try cluster.run("cp -a m1 old")
+  }
+
+  private func start(_ place: Int, knowing places: [Int]) throws {
+    let urls = places.map { "\(cluster.members[$0].name)=\(cluster.members[$0].peerURL)" }
+    let state = ["--initial-cluster-state", places.count > 1 ? "existing" : "new"]
+    try cluster.start(
+      place,
+      options: Self.options + ["--initial-cluster", urls.joined(separator: ",")] + state
+    )
+    try cluster.waitForLeader(place)
+  }
+
+  /// Adds the last of some members, and starts it.
+  private func grow(to places: [Int], options: String = "") throws {
+    let (place, first) = (places[places.count - 1], cluster.members[0].clientURL)
+    let member = cluster.members[place]
+    // etcd 3.5.1 may drop the second of two membership changes unless a read is between them.
+    try cluster.control(0, "get", "first")
+    try cluster.carryOut([
+      "etcdctl --endpoints \(first) member add \(member.name) --peer-urls \(member.peerURL) \(options)"
+    ])
+    try start(place, knowing: places)
+  }
+
+  /// Puts a key, and commits the databases of some voters by a backup.
+  private func put(_ key: String, on places: [Int]) throws {
+    for _ in 1...2 { try cluster.control(0, "put", key, "value") }
+    for place in places {
+      try cluster.control(place, "get", key)
+      try cluster.control(place, "snapshot", "save", scratch.path("commit.db"))
+    }
+  }
+
+  private func growToThree() throws {
+    try grow(to: [0, 1])
+    try grow(to: [0, 1, 2])
+    try put("later", on: [0, 1, 2])
+  }
+
+  private func plan(_ paths: String...) throws -> Comparison.Recovery {
+    try Comparison.of(paths.joined(separator: " "), in: cluster.folder).recovery
+  }
+
+  /// Carries out the repair that a summary offers for a member.
+  private func repair(_ name: String, as summary: String) throws {
+    let commands = summary.matches(of: /`(assay repair [^`]*)`/).map(\.1)
+    let command = try #require(
+      commands.first { $0.hasPrefix("assay repair \(name) ") },
+      "\(summary)"
+    )
+    try cluster.run(command + " --in-place --accept-loss")
+  }
+
+  @Test func `a member that was rolled back to when it was alone is replaced, and not started`()
+    throws
+  {
+    try growToThree()
+    cluster.kill()
+    try cluster.run("rm -r m1 && mv old m1")
+    let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
+    #expect(comparison.findings.map(\.id) == ["N3"])
+    try #require(comparison.recovery.summary.hasPrefix("Start m2 and m3,"))
+    try cluster.start(1, 2, options: Self.options)
+    try cluster.carryOut(comparison.recovery.steps.map(\.command))
+    #expect(try cluster.keys(0) == ["first", "later"])
+  }
+
+  @Test func `a learner that has more than the only voter can go on with it`() throws {
+    try grow(to: [0, 1], options: "--learner")
+    try put("later", on: [0])
+    try cluster.run(
+      "until etcdctl --endpoints \(cluster.members[1].clientURL) get --consistency s later"
+        + " | grep -q value; do sleep 0.1; done"
+    )
+    cluster.kill()
+    try cluster.run("rm -r m1 && mv old m1")
+    try repair("m2", as: plan("m1", "m2").summary)
+    try start(1, knowing: [1])
+    #expect(try cluster.keys(1) == ["first", "later"])
+  }
+
+  @Test func `a copy from when it was alone goes on with the databases of the later members`()
+    throws
+  {
+    try growToThree()
+    cluster.kill()
+    try cluster.run("rm -r m1 m2/member/wal m3/member/wal && mv old m1")
+    try repair("m1", as: plan("m1", "m2", "m3").summary)
+    try start(0, knowing: [0])
+    #expect(try cluster.keys(0) == ["first", "later"])
+    cluster.kill()
+    #expect(try Tool.assay("verify", scratch.path("m1")).status == 0)
+  }
+
+  @Test func `a removed member without a WAL does not get the id of another`() throws {
+    try growToThree()
+    try grow(to: [0, 1, 2, 3])
+    try put("last", on: [0, 1, 2, 3])
+    try cluster.run(
+      "E='etcdctl --endpoints \(cluster.members[0].clientURL)';"
+        + " $E member remove $($E member list | grep ', m2,' | cut -d, -f1)"
+    )
+    // A database that ends soon after the removal might be that of the removed member.
+    for _ in 0..<16 { try cluster.control(0, "put", "last", "value") }
+    try put("last", on: [0, 2, 3])
+    cluster.kill()
+    try cluster.run("rm -r m2/member/wal m4/member/wal")
+    #expect(try plan("m1", "m2", "m3").steps.isEmpty)
+    let repair = try Tool.assay(["repair"] + ["m2", "m1", "m3"].map(scratch.path))
+    #expect(repair.output.hasPrefix("not repaired: no WAL names the member"), "\(repair)")
+    // The directory of the missing member still gets its id back.
+    let plan = try plan("m1", "m2", "m3", "m4")
+    try #require(plan.summary.hasPrefix("Repair m4,"), "\(plan.summary)")
+    try cluster.carryOut(plan.steps.map(\.command))
+    try cluster.start(0, 3)
+    #expect(try cluster.keys(3) == ["first", "later", "last"])
+  }
+}
