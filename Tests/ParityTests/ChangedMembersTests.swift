@@ -55,6 +55,13 @@ struct ChangedMembersTests {
     try put("later", on: [0, 1, 2])
   }
 
+  private func removeSecond() throws {
+    try cluster.run(
+      "E='etcdctl --endpoints \(cluster.members[0].clientURL)';"
+        + " $E member remove $($E member list | grep ', m2,' | cut -d, -f1)"
+    )
+  }
+
   private func plan(_ paths: String...) throws -> Comparison.Recovery {
     try Comparison.of(paths.joined(separator: " "), in: cluster.folder).recovery
   }
@@ -110,14 +117,38 @@ struct ChangedMembersTests {
     #expect(try Tool.assay("verify", scratch.path("m1")).status == 0)
   }
 
+  @Test func `after a kill at the removal of one of two members, the other goes on alone`() throws {
+    try grow(to: [0, 1])
+    try put("later", on: [0, 1])
+    try removeSecond()
+    cluster.kill()
+    let plan = try plan("m1", "m2")
+    try #require(plan.steps.isEmpty, "\(plan.summary)")
+    // The kill usually takes the commit index of the removal.
+    if !plan.summary.hasPrefix("Start m1:") { try repair("m1", as: plan.summary) }
+    try start(0, knowing: [0])
+    #expect(try cluster.keys(0) == ["first", "later"])
+  }
+
+  @Test func `a member that was added and never started is to be started`() throws {
+    try cluster.control(0, "member", "add", "m2", "--peer-urls", cluster.members[1].peerURL)
+    try cluster.run("sleep 1; mkdir m2")
+    cluster.kill()
+    let summary = try plan("m1", "m2", "commit.db").summary
+    try #require(summary.contains("start it with the flags"), "\(summary)")
+    try cluster.start(0, options: Self.options)
+    // The new member asks the first one for the member list, and gives up if nothing listens.
+    let port = try #require(URL(string: cluster.members[0].peerURL)?.port)
+    try cluster.run("timeout 60 bash -c 'until : </dev/tcp/127.0.0.1/\(port); do sleep 0.1; done'")
+    try start(1, knowing: [0, 1])
+    #expect(try cluster.keys(1) == ["first"])
+  }
+
   @Test func `a removed member without a WAL does not get the id of another`() throws {
     try growToThree()
     try grow(to: [0, 1, 2, 3])
     try put("last", on: [0, 1, 2, 3])
-    try cluster.run(
-      "E='etcdctl --endpoints \(cluster.members[0].clientURL)';"
-        + " $E member remove $($E member list | grep ', m2,' | cut -d, -f1)"
-    )
+    try removeSecond()
     // A database that ends soon after the removal might be that of the removed member.
     for _ in 0..<16 { try cluster.control(0, "put", "last", "value") }
     try put("last", on: [0, 2, 3])

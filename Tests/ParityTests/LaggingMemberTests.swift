@@ -15,7 +15,8 @@ struct LaggingMemberTests {
     // `m3` starts last, so that it is not the leader.
     try cluster.start(0, 1)
     try cluster.waitForLeader(0)
-    try cluster.start(2)
+    // It is killed before its database says which release it is.
+    try cluster.start(2, options: ["--backend-batch-interval=1h"])
     try cluster.waitForLeader(2)
     try cluster.control(2, "put", "first", "value")
     cluster.kill(2)

@@ -26,6 +26,7 @@ struct ClusterRoster: Sendable {
       guard let state = directory.committedMembership, !state.members.isEmpty else { continue }
       members = state.members.values.ordered { $0.id < $1.id }
       removed = state.removed
+      takeLastRemoval(of: directory, among: directories)
       break
     }
     let published = newestFirst.flatMap(\.publishedRecords)
@@ -48,6 +49,22 @@ struct ClusterRoster: Sendable {
       members[place].peerURLs?.removeAll { !$0.isPlain }
     }
     members = members.ordered { ($0.name, $0.id) < ($1.name, $1.id) }
+  }
+
+  /// Applies a removal that a quorum has in its WALs; a kill often loses its commit index.
+  private mutating func takeLastRemoval(of newest: ComparedMember, among all: [ComparedMember]) {
+    for entry in newest.log?.keptEntries ?? [] where entry.index > newest.committedIndex {
+      guard case .confChange(let change) = entry.payload, change.type == .removeNode else {
+        continue
+      }
+      let holders = all.filter { $0.log?.term(at: entry.index) == entry.term }
+      let ids = Set(holders.compactMap(\.identity?.nodeID))
+      guard voters.count > 1, voters.count(where: { ids.contains($0.id) }) >= quorumCount else {
+        return
+      }
+      members.removeAll { $0.id == change.nodeID }
+      removed.insert(change.nodeID)
+    }
   }
 }
 

@@ -75,12 +75,6 @@ extension StartForecast {
 }
 
 extension [StartForecast] {
-  /// The forecasts for a release, such as `3.5`; all if it is nil.
-  package func written(by version: String?) -> [StartForecast] {
-    guard let version else { return self }
-    return filter { $0.minor == version }
-  }
-
   /// The forecasts, with releases that have the same outcome combined into one.
   package var joined: [StartForecast] {
     reduce(into: []) { joined, forecast in

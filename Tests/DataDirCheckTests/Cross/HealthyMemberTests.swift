@@ -221,7 +221,9 @@ struct HealthyMemberTests {
     let finding = try #require(report.findings.first { $0.problem == .noDatabase })
     #expect(finding.severity == (hasSnapshots ? .error : .warning))
     #expect(
-      report.start.written(by: "3.5").allSatisfy { ($0.outcome == .servesAll) != hasSnapshots }
+      report.start.filter { $0.minor == "3.5" }.allSatisfy {
+        ($0.outcome == .servesAll) != hasSnapshots
+      }
     )
   }
 }

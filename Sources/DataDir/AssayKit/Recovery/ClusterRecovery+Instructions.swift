@@ -4,6 +4,7 @@ internal import DataDirCheck
 internal import DataDirComparison
 internal import DataDirReading
 internal import DataDirRepair
+internal import EtcdMessages
 internal import Findings
 internal import SchemaFormat
 
@@ -115,6 +116,14 @@ extension ClusterRecovery {
   var planToFindQuorum: RecoveryPlan {
     let names = listed(absent.map { "\($0.shownName) (\($0.idText))" })
     let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
+    if absent.allSatisfy(\.name.isEmpty), let voter {
+      return RecoveryPlan(
+        summary:
+          "There is no quorum without \(self.names(absent)), which `member add` has added and "
+          + "which never joined: start it with the flags that this printed. If it is not to join, let "
+          + "one member go on alone: `\(repairCommand(of: sites[voter.place], alone: true).text)`."
+      )
+    }
     let unseated = damaged.filter { members[$0].seat == nil }
     if unseated.count + emptyPaths.count >= absent.count, let voter {
       let bare = listed((unseated.map { members[$0].path } + emptyPaths).map(shown))
@@ -130,6 +139,19 @@ extension ClusterRecovery {
       summary: "Before you change anything, verify the directory of \(names) too: with it the "
         + "cluster may still have a quorum."
         + (alone.map { " If it is lost, let one member go on alone: `\($0.text)`." } ?? "")
+    )
+  }
+
+  /// The instructions for the only voter if its WAL lacks the commit of a removal; otherwise nil.
+  var planForLastVoter: RecoveryPlan? {
+    guard voters.count == 1, let place = members.firstIndex(where: { $0.seat == voters[0].id }),
+      sites[place].parts.membership(at: sites[place].parts.wal?.hardState?.commit ?? .max)
+        .confState.voters.count > 1
+    else { return nil }
+    return RecoveryPlan(
+      summary: "\(names([place])) is the only voter, but does not know that yet, and waits for a "
+        + "removed member. `\(repairCommand(of: sites[place], alone: true).text)` shows how it goes "
+        + "on, and writes nothing yet."
     )
   }
 

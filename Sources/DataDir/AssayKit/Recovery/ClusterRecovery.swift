@@ -67,6 +67,7 @@ struct ClusterRecovery {
       )
     }
     if let plan = planForSeparateLog { return plan }
+    if damaged.isEmpty, let plan = planForLastVoter { return plan }
     let hasStranger = members.contains { $0.seat != nil && !$0.standing.isMember }
     let usable = members.indices.filter { members[$0].standing == .voter && isUsable($0) }
     let complete = usable.filter(isComplete)

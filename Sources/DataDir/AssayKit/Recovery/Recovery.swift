@@ -223,13 +223,8 @@ extension Recovery {
       if !offer.losesData { found.noteRepair(of: number, upTo: last) }
       try describe(place, by: offer)
     }
-    // Once repairs give every member a directory, the other ones without a WAL are nobody's.
-    let unseated = damaged.filter { found.members[$0].seat == nil }
-    let emptySeats = found.roster.count - found.members.count { $0.seat != nil }
-    if emptySeats > 0, unseated.count(where: { repairs[$0] != nil }) == emptySeats {
-      leftovers += unseated.filter { repairs[$0] == nil }
-      damaged.removeAll(where: leftovers.contains)
-    }
+    leftovers += found.spares(among: damaged, repaired: Set(repairs.keys))
+    damaged.removeAll(where: leftovers.contains)
     let plan = ClusterRecovery(
       comparison: found,
       sites: compared.compactMap { MemberSite(reports[$0]) },
@@ -258,34 +253,6 @@ extension Recovery {
       }
     }
     return decided.map { compared[$0] }
-  }
-}
-
-extension MembersReport {
-  /// Whether a directory has no WAL, and the members are named before it and have come further.
-  ///
-  /// The order decides, because a restore begins the indexes again.
-  fileprivate func isLeftover(_ place: Int) -> Bool {
-    let (own, seated) = (members[place], members[..<place].filter { $0.seat != nil })
-    return own.seat == nil && roster.allSatisfy { seated.map(\.seat).contains($0.id) }
-      && seated.contains { $0.lastIndex > own.lastIndex }
-  }
-}
-
-extension MembersReport.Member {
-  /// Whether the directory or backup is of the compared cluster.
-  fileprivate var isOfCluster: Bool { if case .foreign = standing { false } else { true } }
-
-  /// Whether it is the data directory of a member, or may be one that has lost its log.
-  fileprivate func belongs(to report: TargetReport) -> Bool {
-    report.kind == .dataDir && (seat != nil || standing == .database)
-  }
-
-  /// Whether it is of the cluster, and cannot go on as it is.
-  fileprivate func isDamaged(_ report: TargetReport) -> Bool {
-    isOfCluster
-      && (source?.isUsable == false
-        || report.findings.contains { $0.asksForRecovery && $0.severity == .error })
   }
 }
 
@@ -363,7 +330,7 @@ extension Finding {
   /// Whether the files of the member must change, and no step does that yet.
   ///
   /// The steps for a torn copy and for a leftover term are the second best.
-  fileprivate var asksForRecovery: Bool {
+  var asksForRecovery: Bool {
     (isRepairable || severity == .error && has(.spoilsDatabase))
       && (steps.isEmpty || isOne(of: [.tornCopy, .termLeftover]))
   }

@@ -69,9 +69,6 @@ extension TargetReport {
     return lines
   }
 
-  /// Forecasts for the release that wrote the directory; all forecasts if it is not known.
-  package var relevantStart: [StartForecast] { start.written(by: facts.forecastVersion) }
-
   /// Maximum number of members that are listed, because a damaged file can name millions.
   private static var listedMemberCountMax: Int { 16 }
 

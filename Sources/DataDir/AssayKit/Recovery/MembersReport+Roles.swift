@@ -1,0 +1,42 @@
+internal import DataDirCheck
+internal import DataDirComparison
+internal import DataDirReading
+internal import Findings
+internal import SchemaFormat
+
+/// Which of the compared directories a plan for the cluster is about.
+extension MembersReport {
+  /// Whether a directory has no WAL, and the members are named before it and have come further.
+  ///
+  /// The order decides, because a restore begins the indexes again.
+  func isLeftover(_ place: Int) -> Bool {
+    let (own, seated) = (members[place], members[..<place].filter { $0.seat != nil })
+    return own.seat == nil && roster.allSatisfy { seated.map(\.seat).contains($0.id) }
+      && seated.contains { $0.lastIndex > own.lastIndex }
+  }
+
+  /// Returns the directories without a WAL that are left once repairs have given every member one.
+  func spares(among damaged: [Int], repaired: Set<Int>) -> [Int] {
+    let unseated = damaged.filter { members[$0].seat == nil }
+    let emptySeats = roster.count - members.count { $0.seat != nil }
+    guard emptySeats > 0, unseated.count(where: repaired.contains) == emptySeats else { return [] }
+    return unseated.filter { !repaired.contains($0) }
+  }
+}
+
+extension MembersReport.Member {
+  /// Whether the directory or backup is of the compared cluster.
+  var isOfCluster: Bool { if case .foreign = standing { false } else { true } }
+
+  /// Whether it is the data directory of a member, or may be one that has lost its log.
+  func belongs(to report: TargetReport) -> Bool {
+    report.kind == .dataDir && (seat != nil || standing == .database)
+  }
+
+  /// Whether it is of the cluster, and cannot go on as it is.
+  func isDamaged(_ report: TargetReport) -> Bool {
+    isOfCluster
+      && (source?.isUsable == false
+        || report.findings.contains { $0.asksForRecovery && $0.severity == .error })
+  }
+}

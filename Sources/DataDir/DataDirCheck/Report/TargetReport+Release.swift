@@ -1,0 +1,20 @@
+internal import DataDirReading
+internal import EtcdMessages
+package import Findings
+
+extension TargetReport {
+  /// Forecasts for the release that wrote the directory, or for all that may have.
+  package var relevantStart: [StartForecast] { relevant(start) }
+
+  /// Returns those of some forecasts that are for a release which may have written the directory.
+  ///
+  /// A member that is killed right after its first start does not say its release yet.
+  package func relevant(_ forecasts: [StartForecast]) -> [StartForecast] {
+    if let version = facts.forecastVersion { return forecasts.filter { $0.minor == version } }
+    // 3.7 neither writes nor reads v2 requests.
+    let hasV2 = parts?.wal?.keptEntries.contains {
+      if case .v2 = $0.payload { true } else { false }
+    }
+    return forecasts.filter { hasV2 != true || $0.minor != "3.7" }
+  }
+}
