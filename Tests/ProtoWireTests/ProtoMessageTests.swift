@@ -54,19 +54,19 @@ struct ProtoMessageTests {
     #expect(sample.message == Leaf.with { ($0.number, $0.text) = (5, "A") })
   }
 
-  @Test(.timeLimit(.minutes(1)))
-  func `a large message that occurs again and again is merged without copies`() throws {
-    // A message with 100,000 numbers, followed by 10,000 messages with one number each.
-    let list = [UInt8](repeating: 1, count: 100_000)
+  @Test func `a large message that occurs again and again is merged without copies`() throws {
+    // A message with two million numbers, followed by half a million messages with one number each.
+    // Copies would move terabytes, so that the deadline of the suite ends the test.
+    let list = [UInt8](repeating: 1, count: 2_000_000)
     var inner = ProtoWriter(as: .google)
     inner.tag(4, .lengthDelimited)
     inner.lengthDelimited(list)
     var outer = ProtoWriter(as: .google)
     outer.tag(11, .lengthDelimited)
     outer.lengthDelimited(inner.bytes)
-    for _ in 0..<10_000 { outer.raw([0x5a, 2, 0x20, 7]) }
+    for _ in 0..<500_000 { outer.raw([0x5a, 2, 0x20, 7]) }
     let sample = try Parent(decoding: outer.bytes.rawSpan)
-    #expect(sample.child?.repeated.count == 110_000)
+    #expect(sample.child?.repeated.count == 2_500_000)
   }
 
   @Test func `of a choice the last member stays`() throws {
