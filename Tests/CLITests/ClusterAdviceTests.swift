@@ -65,6 +65,15 @@ struct ClusterAdviceTests {
     try outage.checkCluster(of: started)
   }
 
+  @Test func `no plan starts a member whose files are not where etcd looks`() throws {
+    let members = Repository.path("Fixtures/etcd-3.5-three-members")
+    let desk = try Desk("cp -R '\(members)'/m? . && mv m1/member m1/member.before-repair")
+    let gone = try desk.run("assay verify m1 m2 m3")
+    #expect(gone.status == 8 && gone.output.contains("Start m2 and m3"), "\(gone)")
+    let named = try desk.run("assay verify m1/member.before-repair m2 m3")
+    #expect(named.output.contains("move m1/member.before-repair to `member`"), "\(named)")
+  }
+
   @Test func `the plan loses no write that one member has, and keeps a majority`() throws {
     try Law("the plan for three members can be followed", cases: triesAllCases ? 12 : 3) {
       try Self.follow($0)

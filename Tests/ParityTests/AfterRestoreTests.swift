@@ -182,4 +182,19 @@ struct AfterRestoreTests {
     #expect(try Tool.assay("wal", "repair", desk.path("m")).status == 4)
     #expect(try Tool.assay("undelete", "more", desk.path("m")).status == 4)
   }
+
+  @Test func `if auth has refused every write of the WAL, verify warns and finds no error`() throws
+  {
+    try old.enableAuth()
+    try old.control("snapshot", "save", desk.path("origin.db"), user: "root:x")
+    try desk.restore("origin.db", as: "m")
+    let server = try desk.start("m")
+    for number in 1...8 {
+      #expect(throws: PeerError.self) { try server.control("put", "denied\(number)", "value") }
+    }
+    try server.control("snapshot", "save", desk.path("commit.db"), user: "root:x")
+    server.kill()
+    let run = try desk.verify("m")
+    #expect(run.status == 0 && run.output.contains("auth has refused every write"), "\(run)")
+  }
 }

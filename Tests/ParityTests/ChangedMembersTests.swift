@@ -92,6 +92,7 @@ struct ChangedMembersTests {
 
   @Test func `a learner that has more than the only voter can go on with it`() throws {
     try grow(to: [0, 1], options: "--learner")
+    try cluster.control(0, "role", "add", "reader")
     try put("later", on: [0])
     try cluster.run(
       "until etcdctl --endpoints \(cluster.members[1].clientURL) get --consistency s later"
@@ -99,6 +100,9 @@ struct ChangedMembersTests {
     )
     cluster.kill()
     try cluster.run("rm -r m1 && mv old m1")
+    let report = try Tool.assay("verify", scratch.path("m1"), scratch.path("m2"))
+    let words = report.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    #expect(report.status == 4 && words.contains("only here: changes of roles"), "\(report)")
     try repair("m2", as: plan("m1", "m2").summary)
     try start(1, knowing: [1])
     #expect(try cluster.keys(1) == ["first", "later"])

@@ -116,11 +116,13 @@ extension ClusterRecovery {
   var planToFindQuorum: RecoveryPlan {
     let names = listed(absent.map { "\($0.shownName) (\($0.idText))" })
     let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
-    if absent.allSatisfy(\.name.isEmpty), let voter {
+    if let voter,
+      Set(absent.map(\.id)).isSubset(of: sites[voter.place].parts.absentVoters.map(\.id))
+    {
       return RecoveryPlan(
         summary:
-          "There is no quorum without \(self.names(absent)), which `member add` has added and "
-          + "which never joined: start it with the flags that this printed. If it is not to join, let "
+          "There is no quorum without \(self.names(absent)), which was added and has not "
+          + "joined yet: start it with the flags that `member add` printed. If it is not to join, let "
           + "one member go on alone: `\(repairCommand(of: sites[voter.place], alone: true).text)`."
       )
     }
