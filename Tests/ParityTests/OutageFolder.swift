@@ -11,12 +11,12 @@ struct OutageFolder {
 
   func path(_ name: String) -> String { scratch.path(name) }
 
-  func start(_ name: String) throws -> Peer {
+  func start(_ name: String, options: [String] = []) throws -> Peer {
     let quick = ["--heartbeat-interval", "20", "--election-timeout", "200", "--bcrypt-cost", "4"]
     // The defaults of a restore, so that all directories have the same ids. Nothing connects there.
     let url = "http://localhost:2380"
     let ids = ["--initial-advertise-peer-urls", url, "--initial-cluster", "default=\(url)"]
-    return try Peer(release, data: path(name), options: quick + ids)
+    return try Peer(release, data: path(name), options: quick + ids + options)
   }
 
   func restore(_ backup: String, as name: String) throws {

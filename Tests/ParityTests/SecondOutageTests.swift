@@ -9,6 +9,8 @@ struct SecondOutageTests {
   private let desk: OutageFolder
   /// So large that a page has only a few rows.
   private let filler = String(repeating: "x", count: 900)
+  /// Without periodic commits, each row lies on the same page in every run.
+  private let oneCommit = ["--backend-batch-interval=1h"]
 
   init() throws { desk = try OutageFolder() }
 
@@ -18,7 +20,7 @@ struct SecondOutageTests {
 
   /// Leaves a backup with all keys, the member `old` without its WAL and a page, and its repair `m`.
   private func repairOnce(_ options: String = "") throws {
-    let member = try desk.start("old")
+    let member = try desk.start("old", options: oneCommit)
     for number in 1...18 {
       try member.control("put", "key\(number)", "value \(number) \(filler)")
       try member.control("put", "counter", "count \(number)")
@@ -45,7 +47,7 @@ struct SecondOutageTests {
   @Test(arguments: ["", "--consistent"])
   func `a backup from before a repair brings no key back unnamed`(first: String) throws {
     try repairOnce(first)
-    let member = try desk.start("m")
+    let member = try desk.start("m", options: oneCommit)
     let kept = try keys(of: member)
     try #require(!kept.contains("key9"))
     // On the database of the backup, this would fail and lose an acknowledged write.
