@@ -43,7 +43,7 @@ struct ClusterAdviceTests {
       let verdict = report.targets.first { $0.path == name }?.verdict
       try choices.hold(verdict != "errors", "\(name) is undamaged, and has an error")
     }
-    // Of several such commands, the operator picks the one for the member with all writes.
+    // If the plan offers several `--alone` commands, choose the member that has all writes.
     let alone = plan.summary.matches(of: /`(assay repair (m\d) [^`]*--alone)`/).map(\.output)
     if let command = alone.first(where: { $0.2 == outage.complete }) ?? alone.first {
       choices.tally("goes on alone")
@@ -54,7 +54,7 @@ struct ClusterAdviceTests {
     for step in plan.steps where step.command.hasPrefix("assay repair") {
       _ = try run(step.command, status: [1])
     }
-    // A member that the plan only replaces "if it has lost its files" has lost them.
+    // Do not start a member of which the plan says "If ... has lost its files".
     let started = plan.fates.filter { ["kept", "repaired"].contains($0.fate) }.map(\.path)
       .filter { !plan.summary.contains("If \($0) has lost its files") }
     choices.tally("\(started.count) start")

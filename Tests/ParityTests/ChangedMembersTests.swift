@@ -28,7 +28,7 @@ struct ChangedMembersTests {
     try cluster.waitForLeader(place)
   }
 
-  /// Adds the last of some members, and starts it.
+  /// Adds the last member in `places` to the cluster, and starts it.
   private func grow(to places: [Int], options: String = "") throws {
     let (place, first) = (places[places.count - 1], cluster.members[0].clientURL)
     let member = cluster.members[place]
@@ -40,7 +40,7 @@ struct ChangedMembersTests {
     try start(place, knowing: places)
   }
 
-  /// Puts a key, and commits the databases of some voters by a backup.
+  /// Puts a key, and forces a backend commit on the given voters by saving a snapshot.
   private func put(_ key: String, on places: [Int]) throws {
     for _ in 1...2 { try cluster.control(0, "put", key, "value") }
     for place in places {
@@ -128,7 +128,7 @@ struct ChangedMembersTests {
     cluster.kill()
     let plan = try plan("m1", "m2")
     try #require(plan.steps.isEmpty, "\(plan.summary)")
-    // The kill usually takes the commit index of the removal.
+    // The kill usually comes before the commit index of the removal is written to the WAL.
     if !plan.summary.hasPrefix("Start m1:") { try repair("m1", as: plan.summary) }
     try start(0, knowing: [0])
     #expect(try cluster.keys(0) == ["first", "later"])

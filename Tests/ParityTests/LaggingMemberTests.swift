@@ -15,7 +15,7 @@ struct LaggingMemberTests {
     // `m3` starts last, so that it is not the leader.
     try cluster.start(0, 1)
     try cluster.waitForLeader(0)
-    // It is killed before its database says which release it is.
+    // `m3` is killed before its first backend commit, so its etcd release is unknown.
     try cluster.start(2, options: ["--backend-batch-interval=1h"])
     try cluster.waitForLeader(2)
     try cluster.control(2, "put", "first", "value")

@@ -9,7 +9,7 @@ struct SecondOutageTests {
   private let desk: OutageFolder
   /// So large that a page has only a few rows.
   private let filler = String(repeating: "x", count: 900)
-  /// Without periodic commits, each row lies on the same page in every run.
+  /// Turns off periodic backend commits, so that the page layout is the same in every run.
   private let oneCommit = ["--backend-batch-interval=1h"]
 
   init() throws { desk = try OutageFolder() }

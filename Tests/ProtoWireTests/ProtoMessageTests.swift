@@ -56,7 +56,7 @@ struct ProtoMessageTests {
 
   @Test func `a large message that occurs again and again is merged without copies`() throws {
     // A message with two million numbers, followed by half a million messages with one number each.
-    // Copies would move terabytes, so that the deadline of the suite ends the test.
+    // Copying the list at each merge would take quadratic time, and the test would time out.
     let list = [UInt8](repeating: 1, count: 2_000_000)
     var inner = ProtoWriter(as: .google)
     inner.tag(4, .lengthDelimited)

@@ -112,7 +112,7 @@ struct DamagedFiles {
     }
   }
 
-  /// Takes all files of a member back to one earlier moment, as the snapshot of a disk does.
+  /// Rolls all files of a member back to an earlier state, like restoring a disk snapshot.
   mutating func rollBack(_ member: String = "m1") {
     if member == "m1" { damages += [.rollBackDatabase, .rollBackLog] }
     files = files.filter { !$0.key.hasPrefix(member + "/") }

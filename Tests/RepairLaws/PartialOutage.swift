@@ -55,12 +55,12 @@ package struct PartialOutage {
     }
     for path in [folder, ThisProcess.environment("ASSAY_KEEP")] { try path.map(files.write) }
     undamaged = Self.names.filter { !others.contains($0) }
-    // Beside a member that is behind, a shortened WAL looks as if a majority were rolled back.
+    // A lagging member and a truncated WAL together look like a rollback of the majority.
     hasMajority = undamaged.count == 2 && !(mayLookOlder && undamaged.contains(behind ?? ""))
     (self.complete, ledger, self.folder, self.choices) = (complete, cluster.ledger, folder, choices)
   }
 
-  /// Starts some members on their directories, and holds each to the ledger.
+  /// Starts the given members on their directories, and compares each with the ledger.
   ///
   /// The complete member starts last. If only one starts, the others follow with empty directories.
   package func checkCluster(of started: [String]) throws {
@@ -88,7 +88,7 @@ package struct PartialOutage {
     }
   }
 
-  /// Starts the only member of a new cluster on a directory, and holds it to the ledger.
+  /// Starts a single-member cluster on a directory, and compares it with the ledger.
   package func checkLoneMember(in name: String) throws {
     let files = try DiskFileSystem().storedFiles(in: "\(folder)/\(name)/member")
     let moved = files.map { ("new" + $0.key.dropFirst(folder.count + name.count + 1), $0.value) }

@@ -51,7 +51,7 @@ struct ClusterRoster: Sendable {
     members = members.ordered { ($0.name, $0.id) < ($1.name, $1.id) }
   }
 
-  /// Applies a removal that a quorum has in its WALs; a kill often loses its commit index.
+  /// Applies member removals that are in the WALs of a quorum, but not yet marked as committed.
   private mutating func takeLastRemoval(of newest: ComparedMember, among all: [ComparedMember]) {
     for entry in newest.log?.keptEntries ?? [] where entry.index > newest.committedIndex {
       guard case .confChange(let change) = entry.payload, change.type == .removeNode else {

@@ -211,7 +211,7 @@ extension MembersReport {
     let newest = source.keptIndex + source.lostEntryCount
     (source.method, source.lostSeconds, source.onlyRevision) = (.repairedDirectory, nil, nil)
     (source.keptIndex, source.lastIndex) = (lastIndex, lastIndex)
-    // The old entries stay, unless the repair ends with those of the most up-to-date member.
+    // The overwritten entries stay in its WAL, unless the repair copies the newest member's WAL.
     if let tail = source.tail, lastIndex == tail.upperBound || lastIndex != newest {
       source.keptIndex = min(lastIndex, tail.lowerBound - 1)
     }

@@ -97,7 +97,7 @@ package struct LogWitnesses: Sendable {
   var firstAuthRevision: (index: UInt64, revision: UInt64)?
   /// The entries that `--force-new-cluster` has dropped; their writes count, with an unknown outcome.
   package internal(set) var droppedByForce: [ClosedRange<UInt64>] = []
-  /// Whether a client writes with the v2 API.
+  /// Whether the WAL has a client's write through the v2 API.
   var hasV2Writes = false
   /// Ids of member and cluster.
   var metadata: MemberMetadata?
@@ -316,7 +316,7 @@ package struct LogWitnesses: Sendable {
     return next > 0 && alarms[next - 1].isRaised || next < alarms.count && !alarms[next].isRaised
   }
 
-  /// Returns the buckets of leases, auth and alarms that some entries change, in etcd's order.
+  /// Returns the lease, auth and alarm buckets that the selected entries change.
   package func buckets(changedBy isCounted: (_ index: UInt64) -> Bool) -> [EtcdBucket] {
     var found = Set(authChanges.filter { isCounted($0.index) }.map(\.bucket))
     let ofLeases = grants.map(\.index) + writes.filter { $0.kind == .revocation }.map(\.index)

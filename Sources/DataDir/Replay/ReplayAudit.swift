@@ -260,7 +260,7 @@ extension ReplayReport {
         )
       )
     }
-    // Fewer may be the requests of one client that has lost its permission.
+    // A smaller number may come from one client without permission.
     if deniedKeyCount >= 8 {
       collector.add(
         Finding(

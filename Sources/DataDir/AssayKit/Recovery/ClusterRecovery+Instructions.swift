@@ -100,7 +100,7 @@ extension ClusterRecovery {
       ? "" : " Never start etcd on \(names(leftovers)): it has older files of a member."
   }
 
-  /// Returns the warning about members whose files are not where a server looks; empty for none.
+  /// Returns a warning for member directories not named `member`; empty if there are none.
   func misplacedClause(_ fates: [RecoveryPlan.Fate]) -> String {
     let places = sites.indices.filter {
       sites[$0].report.kind == .dataDir && sites[$0].root == nil && !leftovers.contains($0)

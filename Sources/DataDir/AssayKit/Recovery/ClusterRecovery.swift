@@ -87,7 +87,7 @@ struct ClusterRecovery {
     if usable.count >= quorumCount, usable.count - complete.count + absent.count < quorumCount {
       return planToKeep(usable)
     }
-    // A directory without a WAL counts no more than one that is not named.
+    // Treat a directory without a WAL like a member that was not named.
     let isWhole = damaged.allSatisfy {
       members[$0].seat == nil && repairs[$0] == nil
         && members[$0].lastIndex <= comparison.committedIndex
@@ -151,7 +151,7 @@ struct ClusterRecovery {
     later.isEmpty ? "" : " Start \(names(later)) only when they serve."
   }
 
-  /// Returns the options that reach some members; the newest database tells whether auth is on.
+  /// Returns the client options for these members; the newest database shows if auth is on.
   private func control(of running: [MemberRecord]) -> Control {
     let own = sites.indices.filter { members[$0].standing == .voter }
     let newest = own.max {

@@ -15,7 +15,7 @@ extension MembersReport {
       && seated.contains { $0.lastIndex > own.lastIndex }
   }
 
-  /// Returns the directories without a WAL that are left once repairs have given every member one.
+  /// Returns the directories without a WAL that no member needs after the planned repairs.
   func spares(among damaged: [Int], repaired: Set<Int>) -> [Int] {
     let unseated = damaged.filter { members[$0].seat == nil }
     let emptySeats = roster.count - members.count { $0.seat != nil }
@@ -25,7 +25,7 @@ extension MembersReport {
 }
 
 extension MembersReport.Member {
-  /// Whether the directory or backup is of the compared cluster.
+  /// Whether the directory or backup belongs to the compared cluster.
   var isOfCluster: Bool { if case .foreign = standing { false } else { true } }
 
   /// Whether it is the data directory of a member, or may be one that has lost its log.

@@ -6,9 +6,9 @@ extension TargetReport {
   /// Forecasts for the release that wrote the directory, or for all that may have.
   package var relevantStart: [StartForecast] { relevant(start) }
 
-  /// Returns those of some forecasts that are for a release which may have written the directory.
+  /// Keeps only the forecasts for etcd releases that may have written the directory.
   ///
-  /// A member that is killed right after its first start does not say its release yet.
+  /// The release is unknown if the member was killed right after its first start.
   package func relevant(_ forecasts: [StartForecast]) -> [StartForecast] {
     if let version = facts.forecastVersion { return forecasts.filter { $0.minor == version } }
     // 3.7 neither writes nor reads v2 requests.

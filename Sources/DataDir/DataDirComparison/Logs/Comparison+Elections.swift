@@ -12,8 +12,8 @@ internal import SchemaFormat
 ///     m1  m2        know three voters, and elect m1
 ///     m3  m4  m5    know five voters, and have later entries
 ///
-/// No healthy cluster is in this state, because two successive member lists share a voter in every
-/// two quorums.
+/// This cannot happen in a healthy cluster: after a single membership change, the old and the new
+/// quorums always overlap.
 ///
 /// > Source: Ongaro, "Consensus: Bridging Theory and Practice", section 4.1.
 extension Comparison {
@@ -66,7 +66,7 @@ extension Comparison {
         members[place].identity.map { ids.contains($0.nodeID) } == true
           && members[place].lastEntry <= members[leader].lastEntry
       }
-      // ``QuorumCheck`` judges an unchanged list of several voters, and N7 a quorum of removed ones.
+      // ``QuorumCheck`` covers an unchanged member list; N7 covers a quorum of removed members.
       guard ids != today || today.count == 1, votes.contains(leader),
         votes.count >= roster.quorumCount,
         votes.contains(where: { grouping.standings[$0].isMember })
@@ -75,7 +75,7 @@ extension Comparison {
     }
   }
 
-  /// Returns the last entry of a directory that no later leader has replaced.
+  /// Returns a directory's last raft index, without entries that a later leader has overwritten.
   func lastIndex(of place: Int) -> UInt64 {
     max(tails[place].map { $0 - 1 } ?? members[place].lastEntry.index, members[place].appliedIndex)
   }

@@ -27,7 +27,7 @@ struct QuorumCheck: Sendable {
     var suspects: [Int]
   }
 
-  /// Members with a vote, each with the position of its directory and its last entry that counts.
+  /// The voters, each with its directory's position and its last index that was not overwritten.
   let voters: [(place: Int, member: ComparedMember, end: UInt64)]
   /// The members of the cluster.
   let roster: ClusterRoster

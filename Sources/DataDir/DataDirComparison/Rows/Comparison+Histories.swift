@@ -87,7 +87,7 @@ extension Comparison {
       .sorted { $0.lexicographicallyPrecedes($1) }
   }
 
-  /// The small buckets in which some directories have a pair that none of the other groups has.
+  /// Returns which of the lease, user and role buckets have an item that only this group has.
   private func buckets(onlyIn group: [Int], besides others: [[Int]]) throws -> [EtcdBucket] {
     guard let own = newestDatabase(of: group)?.witnesses else { return [] }
     let theirs = others.compactMap { newestDatabase(of: $0)?.witnesses }
@@ -101,7 +101,7 @@ extension Comparison {
     }
   }
 
-  /// The indexes of the entries that only one group has, and that none of its databases has applied.
+  /// Returns the indexes of this group's unapplied WAL entries that no other group has.
   ///
   /// A killed member has acknowledged such writes, and applies them again when it starts.
   private func unappliedEntries(of group: [Int], besides others: [[Int]]) throws -> Set<UInt64> {
@@ -113,7 +113,7 @@ extension Comparison {
     return Set(entries.filter { $0.index > applied && !foreign.contains($0.hash) }.map(\.index))
   }
 
-  /// The keys that some entries write.
+  /// Returns the keys written by the entries at the given indexes.
   private func keys(of own: Set<UInt64>, in source: Witnesses) throws -> [[UInt8]] {
     let log = try source.log()
     let writes = log.writes.filter {

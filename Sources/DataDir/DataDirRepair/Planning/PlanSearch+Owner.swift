@@ -51,7 +51,7 @@ extension PlanSearch {
   private func mayBeRemoved(_ removed: [UInt64]) -> Bool {
     let entries = witnesses.flatMap { $0.parts.wal?.keptEntries ?? [] }
     let index = parts.backend?.consistentIndex ?? 0
-    // A member applies at most the entries that were on their way when it was removed.
+    // After its removal, a member applies only the few entries that were still in flight.
     let justRemoved = entries.compactMap { entry -> UInt64? in
       guard case .confChange(let change) = entry.payload, change.type == .removeNode,
         entry.index <= index, index - entry.index < 16

@@ -117,7 +117,7 @@ package struct Digest: Sendable {
     guard var found = TargetReport(json: json) else {
       throw Self.damage("its report is not understood; is it of a later assay?", in: path)
     }
-    // Digests of earlier releases have no events; unreadable ones count as empty, which is refused.
+    // Older digests have no events. Invalid Base64 gives no bytes, which `readEvents` rejects.
     let events = json["events"].map { String(json: $0).flatMap(Base64.decode) ?? [] }
     found.origin = ReportOrigin(
       isConnected: isConnected,

@@ -12,7 +12,7 @@ struct DigestWitnesses {
   let rows: DigestRows
   let log: LogWitnesses
 
-  /// Returns the bytes for a source: those after the report, and the events of its log.
+  /// Encodes the rows, entries and WAL events of a source for its digest.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the bytes of database and log

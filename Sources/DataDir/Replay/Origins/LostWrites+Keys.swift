@@ -50,7 +50,7 @@ extension LostWrites {
     }
   }
 
-  /// Returns the number of keys with a put that has no row, and that no compaction can hide.
+  /// Counts the keys that have a put after the last compaction, but no row for that put.
   func countKeysWithoutPut(_ origins: RowOrigins) -> Int {
     Set(origins.attempts.lazy.filter { !$0.isDeletion && $0.write > compactedCount }.map(\.key))
       .count

@@ -61,7 +61,7 @@ package struct ReplayReport: Sendable {
   package var refusedWrites: [UInt64] = []
   /// Entries that count as applied and have left no trace, if the log begins later.
   var lostWrites: [LostWrite] = []
-  /// Number of keys without their put, if only auth explains that no entry has made a row; else 0.
+  /// Number of keys whose put has no row, if auth is on and no entry has a row; otherwise 0.
   var deniedKeyCount = 0
   /// The first entry that the database has applied, and that `--force-new-cluster` has dropped.
   var droppedIndex: UInt64?
