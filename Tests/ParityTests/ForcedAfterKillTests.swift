@@ -80,8 +80,11 @@ struct ForcedAfterKillTests {
     #expect(plan.status == 4 && plan.output.contains(/LOSES.*\n +dropped\n/), "\(plan)")
   }
 
-  @Test(arguments: [false, true])
-  func `a member that joins gets the write only after a restore`(restores: Bool) throws {
+  /// With the long batch interval, the new member's database still has consistent index 0.
+  @Test(arguments: [(false, "100ms"), (false, "1h"), (true, "100ms")])
+  func `a member that joins gets the write only after a restore`(restores: Bool, interval: String)
+    throws
+  {
     let cluster = try forced(.v3_5, writesLater: false)
     if restores {
       cluster.kill()
@@ -94,7 +97,12 @@ struct ForcedAfterKillTests {
     }
     try cluster.run("rm -r m2")
     try cluster.control(0, "member", "add", "m2", "--peer-urls", cluster.members[1].peerURL)
-    try cluster.start(1, options: Self.quick + ["--initial-cluster-state", "existing"])
+    try cluster.start(
+      1,
+      options: Self.quick + [
+        "--initial-cluster-state", "existing", "--backend-batch-interval", interval,
+      ]
+    )
     try cluster.waitForLeader(1)
     #expect(try cluster.keys(1) == (restores ? ["dropped"] : []))
     try cluster.control(1, "defrag")
