@@ -59,6 +59,7 @@ package struct Lineage: Sendable {
       relatives.append(Relative(source: other, kinship: kinship, use: try use(of: other, kinship)))
     }
     try followChains()
+    try trustThroughLogs()
     try separateBranches()
     try doubtRivalOrigins()
   }
@@ -257,6 +258,26 @@ package struct Lineage: Sendable {
     let buckets = try places.map { try OriginBuckets(relatives[$0].source) }
     guard buckets.contains(where: { !$0.isSame(as: buckets[0]) }) else { return }
     for place in places { relatives[place].use = .origin(isProven: false) }
+  }
+
+  /// Uses a member in full if another member's WAL proves all of its rows.
+  ///
+  /// After a repair or a snapshot, its own WAL may have no entry to compare with the first source.
+  private mutating func trustThroughLogs() throws {
+    let links = relatives.filter {
+      if case .sameEntry = $0.kinship.witness { $0.use == .everything } else { false }
+    }
+    for place in relatives.indices where relatives[place].kinship.kind == .same {
+      let source = relatives[place].source
+      guard case .rows = relatives[place].use, try source.log().metadata != nil else { continue }
+      let kinships = try links.map { try Kinship($0.source, source) }
+      let revision = try source.revision()
+      if !kinships.contains(where: \.isConflict),
+        kinships.contains(where: { $0.sharesLog && $0.sharedRevision ?? 0 >= revision })
+      {
+        relatives[place].use = .everything
+      }
+    }
   }
 
   /// Relates the sources that have nothing to compare with the first one through the others.

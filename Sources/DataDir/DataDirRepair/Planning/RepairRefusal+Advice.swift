@@ -3,6 +3,7 @@ internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import Findings
+internal import SchemaFormat
 
 /// What to do instead of a repair that is refused.
 extension RepairRefusal {
@@ -79,7 +80,8 @@ extension RepairPlan {
 
   /// A placeholder for each other member that is not named.
   private var unnamedMembers: [String] {
-    let count = namedMembers.isEmpty ? 2 : report.facts.members.count - 1 - namedMembers.count
+    let voterCount = report.facts.members.count { !$0.isLearner }
+    let count = namedMembers.isEmpty ? 2 : voterCount - 1 - namedMembers.count
     return Array(repeating: "OTHER", count: max(count, 0))
   }
 
