@@ -6,12 +6,15 @@ import TestSupport
 import Testing
 import ToolDriver
 
-/// Follows the plan that `assay verify` prints for three members.
+/// Follows the plan that `assay verify` prints for the members of a cluster.
 @Suite(.deadline)
 struct ClusterAdviceTests {
   /// The parts of the report that tell an operator what to do.
   private struct Report: Decodable {
-    struct Target: Decodable { let path, verdict: String }
+    struct Target: Decodable {
+      let path: String
+      let verdict: String?
+    }
     struct Step: Decodable { let command: String }
     struct Fate: Decodable { let path, fate: String }
     struct Comparison: Decodable { let recovery: Plan }
@@ -22,30 +25,39 @@ struct ClusterAdviceTests {
     }
 
     let targets: [Target]
-    let comparison: Comparison
+    let comparison: Comparison?
   }
 
-  private static func follow(_ choices: Choices) throws {
+  private static func follow(_ kind: (some ClusterOutage).Type, _ choices: Choices) throws {
     let desk = try Desk("true")
-    let outage = try PartialOutage(in: desk.scratch.path("c"), choices)
+    let outage = try kind.init(in: desk.scratch.path("c"), choices)
     func run(_ command: String, status: Set<Int32>) throws -> Run {
       let run = try desk.run("cd c && " + command)
       try choices.hold(status.contains(run.status), "\(command): \(run)")
       return run
     }
-    let paths = choices.element(of: ["m1 m2 m3", "m2 m3 m1", "m3 m1 m2", "m3 m2 m1"])
+    let (order, names) = (choices.int(in: 0...outage.names.count), outage.names)
+    let paths = (order == names.count ? names.reversed() : Array(names[order...] + names[..<order]))
+      .joined(separator: " ")
     _ = try run("mkdir -p \(paths)", status: [0])
     let output = try run("assay verify \(paths) -w json", status: [0, 4, 8]).output
     let report = try JSONDecoder().decode(Report.self, from: Data(output.utf8))
-    let plan = report.comparison.recovery
-    choices.note("verify \(paths): \(plan.summary)")
+    let plan = report.comparison?.recovery
+    choices.note("verify \(paths): \(plan?.summary ?? "no plan")")
     for name in outage.undamaged {
       let verdict = report.targets.first { $0.path == name }?.verdict
       try choices.hold(verdict != "errors", "\(name) is undamaged, and has an error")
     }
+    guard let plan else {
+      let usedCount = report.targets.count { $0.verdict != nil }
+      return try choices.hold(usedCount < 2, "there is no plan for \(usedCount) directories")
+    }
     // If the plan offers several `--alone` commands, choose the member that has all writes.
     let alone = plan.summary.matches(of: /`(assay repair (m\d) [^`]*--alone)`/).map(\.output)
-    if let command = alone.first(where: { $0.2 == outage.complete }) ?? alone.first {
+    let fitting = alone.filter { $0.1.contains(outage.complete) }
+    if let command = fitting.first(where: { $0.2 == outage.complete }) ?? fitting.first
+      ?? alone.first
+    {
       choices.tally("goes on alone")
       try choices.hold(!outage.hasMajority, "an undamaged majority is dissolved")
       _ = try run(command.1 + " --output new --accept-loss", status: [1])
@@ -54,15 +66,19 @@ struct ClusterAdviceTests {
     for step in plan.steps where step.command.hasPrefix("assay repair") {
       _ = try run(step.command, status: [1])
     }
-    // Do not start a member of which the plan says "If ... has lost its files".
-    let started = plan.fates.filter { ["kept", "repaired"].contains($0.fate) }.map(\.path)
-      .filter { !plan.summary.contains("If \($0) has lost its files") }
+    func named(_ pattern: Regex<(Substring, Substring)>) -> [String] {
+      plan.summary.matches(of: pattern).flatMap { $0.1.matches(of: /m\d/).map { String($0.0) } }
+    }
+    var started =
+      named(/(?:Start|then start|start it|start them)(?:, and)? ((?:m\d|, | and )+)/)
+      + plan.fates.filter { $0.fate == "repaired" }.map(\.path)
+    started = outage.names.filter(started.contains)
     choices.tally("\(started.count) start")
     try choices.hold(
       Set(outage.undamaged).isSubset(of: started) || !outage.hasMajority,
       "a member of an undamaged majority is replaced"
     )
-    try outage.checkCluster(of: started)
+    try outage.checkCluster(of: started, filled: named(/then fill (.*) from it/))
   }
 
   @Test func `no plan starts a member whose files are not where etcd looks`() throws {
@@ -76,7 +92,13 @@ struct ClusterAdviceTests {
 
   @Test func `the plan loses no write that one member has, and keeps a majority`() throws {
     try Law("the plan for three members can be followed", cases: triesAllCases ? 12 : 3) {
-      try Self.follow($0)
+      try Self.follow(PartialOutage.self, $0)
+    }.check()
+  }
+
+  @Test func `after membership changes, no member that the plan starts serves old data`() throws {
+    try Law("the plan after membership changes can be followed", cases: triesAllCases ? 12 : 3) {
+      try Self.follow(ChangingOutage.self, $0)
     }.check()
   }
 }

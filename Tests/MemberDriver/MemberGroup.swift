@@ -18,6 +18,8 @@ package final class MemberGroup {
   package private(set) var disks: [InMemoryFileSystem] = []
   /// Whether appends are lost, so that nothing is committed although there is a leader.
   package var losesAppends = false
+  /// How many more messages arrive; nil for all.
+  package var deliveryCountMax: Int?
   /// Positions of members whose apply thread does not finish its work.
   package var slowAppliers: Set<Int> = []
   /// Whether passwords are computed only by ``computeNextPassword()``.
@@ -191,7 +193,8 @@ package final class MemberGroup {
       messages = []
       for (message, sender) in batch where !losesAppends || message.type != .app {
         let receiver = members.firstIndex { $0?.id == message.to }
-        if let receiver, !cut.contains(receiver), !cut.contains(sender) {
+        if let receiver, !cut.contains(receiver), !cut.contains(sender), deliveryCountMax != 0 {
+          deliveryCountMax? -= 1
           members[receiver]?.receive(message)
         }
       }

@@ -19,13 +19,24 @@ struct ChangedMembersTests {
   }
 
   private func start(_ place: Int, knowing places: [Int]) throws {
+    try launch(place, knowing: places)
+    try cluster.waitForLeader(place)
+  }
+
+  private func launch(_ place: Int, knowing places: [Int]) throws {
     let urls = places.map { "\(cluster.members[$0].name)=\(cluster.members[$0].peerURL)" }
     let state = ["--initial-cluster-state", places.count > 1 ? "existing" : "new"]
     try cluster.start(
       place,
       options: Self.options + ["--initial-cluster", urls.joined(separator: ",")] + state
     )
-    try cluster.waitForLeader(place)
+  }
+
+  /// Starts `m1` without a quorum, and waits until a new member can ask it for the member list.
+  private func startFirstAlone() throws {
+    try cluster.start(0, options: Self.options)
+    let port = try #require(URL(string: cluster.members[0].peerURL)?.port)
+    try cluster.run("timeout 60 bash -c 'until : </dev/tcp/127.0.0.1/\(port); do sleep 0.1; done'")
   }
 
   /// Adds the last member in `places` to the cluster, and starts it.
@@ -129,7 +140,10 @@ struct ChangedMembersTests {
     let plan = try plan("m1", "m2")
     try #require(plan.steps.isEmpty, "\(plan.summary)")
     // The kill usually comes before the commit index of the removal is written to the WAL.
-    if !plan.summary.hasPrefix("Start m1:") { try repair("m1", as: plan.summary) }
+    let waits = !plan.summary.hasPrefix("Start m1:")
+    let alone = try Tool.assay("verify", scratch.path("m1"), "-w", "json").output
+    #expect(alone.contains("the other member running") == waits)
+    if waits { try repair("m1", as: plan.summary) }
     try start(0, knowing: [0])
     #expect(try cluster.keys(0) == ["first", "later"])
   }
@@ -140,12 +154,37 @@ struct ChangedMembersTests {
     cluster.kill()
     let summary = try plan("m1", "m2", "commit.db").summary
     try #require(summary.contains("start it with the flags"), "\(summary)")
-    try cluster.start(0, options: Self.options)
-    // The new member asks the first one for the member list, and gives up if nothing listens.
-    let port = try #require(URL(string: cluster.members[0].peerURL)?.port)
-    try cluster.run("timeout 60 bash -c 'until : </dev/tcp/127.0.0.1/\(port); do sleep 0.1; done'")
+    try startFirstAlone()
     try start(1, knowing: [0, 1])
     #expect(try cluster.keys(1) == ["first"])
+  }
+
+  @Test func `a new member that was killed before its first entry is started, and catches up`()
+    throws
+  {
+    try grow(to: [0, 1])
+    try cluster.control(0, "get", "first")
+    try cluster.carryOut([
+      "etcdctl --endpoints \(cluster.members[0].clientURL) member add m3 --learner"
+        + " --peer-urls \(cluster.members[2].peerURL)"
+    ])
+    try put("later", on: [0, 1])
+    cluster.kill()
+    try startFirstAlone()
+    try launch(2, knowing: [0, 1, 2])
+    try cluster.run("timeout 60 bash -c 'until test -d m3/member/wal; do sleep 0.1; done'; sleep 1")
+    cluster.kill()
+    let alone = try Tool.assay("verify", scratch.path("m3"))
+    try #require(alone.status == 4 && alone.output.contains("W12 error"), "\(alone)")
+    let all = try Tool.assay("verify", scratch.path("m1"), scratch.path("m2"), scratch.path("m3"))
+    #expect(all.status == 0 && all.output.contains("W12 notice"), "\(all)")
+    #expect(try plan("m1", "m2", "m3").summary.hasPrefix("Start m1, m2 and m3:"))
+    try cluster.start(0, 1, options: Self.options)
+    try start(2, knowing: [0, 1, 2])
+    try cluster.run(
+      "timeout 60 bash -c 'until etcdctl --endpoints \(cluster.members[2].clientURL) get"
+        + " --consistency s later | grep -q value; do sleep 0.1; done'"
+    )
   }
 
   @Test func `a removed member without a WAL does not get the id of another`() throws {

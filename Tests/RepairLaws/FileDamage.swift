@@ -37,8 +37,12 @@ struct DamagedFiles {
 
   /// Begins without damage.
   init(_ cluster: LivedCluster, _ choices: Choices) {
-    (files, sound, earlierFiles) = (cluster.files, cluster.files, cluster.earlierFiles)
-    self.choices = choices
+    self.init(cluster.files, earlier: cluster.earlierFiles, choices)
+  }
+
+  /// Begins with some undamaged files, and those of earlier moments.
+  init(_ files: [String: [UInt8]], earlier: [[String: [UInt8]]], _ choices: Choices) {
+    (self.files, sound, earlierFiles, self.choices) = (files, files, earlier, choices)
   }
 
   /// Whether the log and the snapshots of `m1` are undamaged.

@@ -6,10 +6,11 @@ internal import SchemaFormat
 internal import SystemIO
 
 /// A cluster of three on disk, in which at least one member has every write.
-package struct PartialOutage {
-  /// The names of the members, which are those of their directories.
-  package static let names = ["m1", "m2", "m3"]
+package struct PartialOutage: ClusterOutage {
+  private static let names = ["m1", "m2", "m3"]
 
+  /// The three members.
+  package var names: [String] { Self.names }
   /// The members whose files are as the server has left them.
   package let undamaged: [String]
   /// A member that has every write.
@@ -60,25 +61,13 @@ package struct PartialOutage {
     (self.complete, ledger, self.folder, self.choices) = (complete, cluster.ledger, folder, choices)
   }
 
-  /// Starts the given members on their directories, and compares each with the ledger.
-  ///
-  /// The complete member starts last. If only one starts, the others follow with empty directories.
-  package func checkCluster(of started: [String]) throws {
+  /// Starts members, the complete one last, and compares each with the ledger.
+  package func checkCluster(of started: [String], filled: [String]) throws {
     let group = try MemberGroup(3)
-    for place in Self.names.indices { try group.stop(place) }
-    defer { for place in Self.names.indices { _ = Result { try group.stop(place) } } }
-    for (place, name) in Self.names.enumerated() {
-      try group.disks[place].rename("member", to: "unused")
-      if started.contains(name) {
-        let files = try DiskFileSystem().storedFiles(in: "\(folder)/\(name)/member")
-        for (path, bytes) in LedgerServer.padded(files, "\(folder)/\(name)/") {
-          group.disks[place].set(path, bytes)
-        }
-      }
-    }
-    let first = started.count == 1 ? started : started.filter { $0 != complete }
-    let second = (started.count == 1 ? Self.names : started).filter { !first.contains($0) }
-    for names in [first, second] {
+    for place in names.indices { try group.stop(place) }
+    defer { for place in names.indices { _ = Result { try group.stop(place) } } }
+    for place in names.indices { try group.replaceFiles(of: place, by: started, in: folder) }
+    for names in [started.filter { $0 != complete }, started.filter { $0 == complete }, filled] {
       for place in names.compactMap(Self.names.firstIndex) { try group.start(place) }
       group.pass(20_000)
     }
@@ -90,10 +79,8 @@ package struct PartialOutage {
 
   /// Starts a single-member cluster on a directory, and compares it with the ledger.
   package func checkLoneMember(in name: String) throws {
-    let files = try DiskFileSystem().storedFiles(in: "\(folder)/\(name)/member")
-    let moved = files.map { ("new" + $0.key.dropFirst(folder.count + name.count + 1), $0.value) }
-    let disk = InMemoryFileSystem(Dictionary(uniqueKeysWithValues: moved))
-    try check(try LedgerServer.lone.serve(disk), of: name, without: .members)
+    let served = try LedgerServer.lone.serve(directory: "\(folder)/\(name)")
+    try check(served, of: name, without: .members)
   }
 
   private func check(_ served: Ledger.State, of name: String, without bucket: EtcdBucket) throws {

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirComparison
 internal import DataDirReading
@@ -17,6 +18,8 @@ extension Assay {
     var result = Verification([])
     result.remarks = member.remarks
     var replay = try checkEach(member, in: view, replays: replays, into: &result)
+    let alone = result.reports
+    for place in alone.indices { result.reports[place].acceptAsNewMember(among: alone) }
     let (files, runner) = (SectorSkippingFileSystem(view), ThreadRunner())
     var comparison: MembersReport?
     if result.reports.count(where: { $0.parts != nil }) > 1 {

@@ -34,6 +34,7 @@ package struct MemberComparer {
     var state = Comparison(members)
     try state.readLogs()
     state.compareLogs()
+    state.report.electorate = Electorate(members, roster: state.grouping.roster)
     state.checkStandings()
     state.checkRestores()
     if sources.compactMap(\.report).contains(where: {
@@ -44,7 +45,7 @@ package struct MemberComparer {
       )
     } else {
       state.checkQuorum()
-      state.checkOldQuorums()
+      state.checkElections()
     }
     try compareRows(&state)
     state.checkRevisions()
@@ -99,8 +100,6 @@ struct Comparison {
   var faults: [Int: String] = [:]
   /// Index of the first entry that was never committed, by position.
   var tails: [Int: UInt64] = [:]
-  /// Directories that lack committed entries, and can be elected by their own member list.
-  var oldLeaders: Set<Int> = []
   /// Groups of directories that hold different histories; a directory counts in its last group.
   var rivals: [[Int]] = []
   /// Keys that a directory with a fault has, and the cluster lacks or has otherwise, by position.
@@ -109,6 +108,8 @@ struct Comparison {
   var firstRevision: Revision?
   /// The report so far.
   var report = MembersReport()
+
+  var electorate: Electorate { report.electorate }
 
   /// Groups the directories by cluster.
   init(_ members: [ComparedMember]) {
@@ -214,7 +215,6 @@ struct Comparison {
         source: report.sources.first { $0.place == place },
         seat: seat(of: place),
         isSound: member.isSound && faults[place] == nil,
-        canLeadOldCluster: oldLeaders.contains(place),
         ownKeys: ownKeys[place] ?? []
       )
     }

@@ -25,8 +25,6 @@ package struct MembersReport: Sendable {
     package var seat: UInt64?
     /// Whether a server can continue with the directory as it is.
     package var isSound: Bool
-    /// Whether it lacks committed entries, and can be elected by its own, older member list.
-    package var canLeadOldCluster: Bool
     /// Keys that the cluster lacks or has otherwise; empty unless the directory differs from it.
     package var ownKeys: [[UInt8]]
   }
@@ -79,6 +77,8 @@ package struct MembersReport: Sendable {
   package var clusterID: String?
   /// The members of the cluster, in the order of their names.
   package var roster: [MemberRecord] = []
+  /// Who can win an election among the directories.
+  package internal(set) var electorate = Electorate([], roster: ClusterRoster([]))
   /// The highest index that any member knows to be committed.
   package var committedIndex: UInt64 = 0
   /// Result of comparing the logs, in one line; nil with fewer than two.

@@ -144,15 +144,17 @@ extension ClusterRecovery {
     )
   }
 
-  /// The instructions for the only voter if its WAL lacks the commit of a removal; otherwise nil.
-  var planForLastVoter: RecoveryPlan? {
-    guard voters.count == 1, let place = members.firstIndex(where: { $0.seat == voters[0].id }),
-      sites[place].parts.membership(at: sites[place].parts.wal?.hardState?.commit ?? .max)
-        .confState.voters.count > 1
+  /// The instructions if the complete members wait for the vote of a removed one; otherwise nil.
+  ///
+  /// After a kill, their WALs may have the removal without its commit.
+  func planAfterRemoval(_ complete: [Int]) -> RecoveryPlan? {
+    let ids = Set(voters.map(\.id))
+    guard let place = complete.first,
+      complete.allSatisfy({ electorate.votes(for: $0, among: [], and: ids) == nil })
     else { return nil }
     return RecoveryPlan(
-      summary: "\(names([place])) is the only voter, but does not know that yet, and waits for a "
-        + "removed member. `\(repairCommand(of: sites[place], alone: true).text)` shows how it goes "
+      summary: "\(names([place])) does not know yet that a member was removed, and waits for "
+        + "its vote. `\(repairCommand(of: sites[place], alone: true).text)` shows how it goes "
         + "on, and writes nothing yet."
     )
   }

@@ -42,6 +42,7 @@ struct ClusterRecovery {
   /// The voters whose directories are not named.
   var absent: [MemberRecord] { voters.filter { place(of: $0) == nil } }
   private var quorumCount: Int { voters.count / 2 + 1 }
+  var electorate: Electorate { comparison.electorate }
 
   /// Returns the plan, with what becomes of each directory.
   func plan() -> RecoveryPlan {
@@ -67,7 +68,6 @@ struct ClusterRecovery {
       )
     }
     if let plan = planForSeparateLog { return plan }
-    if damaged.isEmpty, let plan = planForLastVoter { return plan }
     let hasStranger = members.contains { $0.seat != nil && !$0.standing.isMember }
     let usable = members.indices.filter { members[$0].standing == .voter && isUsable($0) }
     let complete = usable.filter(isComplete)
@@ -76,15 +76,17 @@ struct ClusterRecovery {
       members[place].standing == .voter && !complete.contains(place)
         && (isUsable(place) || !damaged.contains(place))
     }
+    let absentIDs = Set(absent.map(\.id))
     let isSafe =
-      (voters.count <= 1 || behind.count < quorumCount)
-      && !members.indices.contains(where: isOutdated)
+      !electorate.canElect(among: behind) && !members.indices.contains(where: isOutdated)
     if !damaged.isEmpty, repairs.count == damaged.count, !hasStranger, isSafe {
-      return planToRepair(before: behind.count + absent.count < quorumCount ? [] : absent)
+      return planToRepair(before: electorate.canElect(among: behind, and: absentIDs) ? absent : [])
     }
+    if let plan = planAfterRemoval(complete) { return plan }
     // Members that lack committed entries must not be able to elect a leader among themselves. A
     // new member has no vote before the leader has committed that it was added.
-    if usable.count >= quorumCount, usable.count - complete.count + absent.count < quorumCount {
+    let hasQuorum = usable.count >= quorumCount && electorate.canServe(among: usable + learners)
+    if hasQuorum, !electorate.canElect(among: usable.filter { !isComplete($0) }, and: absentIDs) {
       return planToKeep(usable)
     }
     // Treat a directory without a WAL like a member that was not named.
@@ -92,7 +94,7 @@ struct ClusterRecovery {
       members[$0].seat == nil && repairs[$0] == nil
         && members[$0].lastIndex <= comparison.committedIndex
     }
-    if isWhole, !hasStranger, usable.count >= quorumCount, isSafe {
+    if isWhole, !hasStranger, hasQuorum, isSafe {
       return planToKeep(usable, before: absent)
     }
     if !isPlanned, damaged.contains(where: { sites[$0].report.isLogSound }) {
@@ -180,6 +182,11 @@ struct ClusterRecovery {
       + "and follow what it prints: `\(command.text)`."
   }
 
+  /// The learners that can be started.
+  private var learners: [Int] {
+    members.indices.filter { members[$0].standing == .learner && isUsable($0) }
+  }
+
   private func isUsable(_ place: Int) -> Bool {
     !isOutdated(place)
       && (members[place].standing.isMember && members[place].isSound || repairs[place] != nil)
@@ -187,7 +194,11 @@ struct ClusterRecovery {
 
   /// Whether a member must not start, because its old member list would let it lead a second cluster.
   private func isOutdated(_ place: Int) -> Bool {
-    members[place].canLeadOldCluster && members[place].standing.isMember && !isComplete(place)
+    let behind = members.indices.filter {
+      (members[$0].standing.isMember || members[$0].standing == .removed) && !isComplete($0)
+    }
+    return members[place].standing.isMember && behind.contains(place)
+      && electorate.hasOldList(place) && electorate.votes(for: place, among: behind) != nil
   }
 
   /// Whether a directory has every committed entry, once it is repaired.
@@ -209,12 +220,13 @@ struct ClusterRecovery {
   /// Starts the usable members before `later`, which might form a quorum with a lagging member.
   private func planToKeep(_ usable: [Int], before later: [MemberRecord] = []) -> RecoveryPlan {
     let lost = comparison.roster.filter { place(of: $0).map { !isUsable($0) } ?? false }
-    let (first, steps) = repair(repairs.keys.sorted().filter(isUsable), thenStart: usable)
+    let started = (usable + learners).sorted()
+    let (first, steps) = repair(repairs.keys.sorted().filter(isUsable), thenStart: started)
     guard !lost.isEmpty else {
-      let summary = "\(first) \(names(usable)): no committed entry is missing."
+      let summary = "\(first) \(names(started)): no committed entry is missing."
       return RecoveryPlan(summary: summary + orderClause(later) + absentClause, steps: steps)
     }
-    let together = usable.allSatisfy(isComplete) ? "" : "together "
+    let together = started.allSatisfy(isComplete) ? "" : "together "
     let running = comparison.roster.filter { place(of: $0).map(usable.contains) ?? false }
     let control = control(of: running)
     // etcd adds no member while another one is down, so the later ones are removed first.
@@ -225,7 +237,7 @@ struct ClusterRecovery {
       return new.replacing(control)
     }
     return RecoveryPlan(
-      summary: "\(first) \(names(usable)), which \(together)have every committed entry,"
+      summary: "\(first) \(names(started)), which \(together)have every committed entry,"
         + " then replace \(names(lost)).",
       steps: steps + removals + replacements
     )

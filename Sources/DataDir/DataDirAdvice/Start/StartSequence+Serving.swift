@@ -71,7 +71,11 @@ extension StartSequence {
     }
     if members.removed.contains(owner) { return .removed }
     guard !members.electors.isEmpty else { return .lacks(.voter) }
-    assumePeers(members.voters, owner)
+    // Until a removal is committed, the removed member's vote still counts.
+    assumePeers(
+      members.voters.isStrictSubset(of: members.electors) ? members.electors : members.voters,
+      owner
+    )
     // A new member that is still catching up gets its row before it publishes its name.
     if usesMemberRows(at: consistentIndex), members.voters.contains(owner),
       !members.known.contains(owner)

@@ -4,74 +4,54 @@ internal import EtcdMessages
 internal import Findings
 internal import SchemaFormat
 
-/// Finds directories that can elect a leader by an old member list.
-///
-/// A member counts votes by the member list in its own files. After a rollback to a time when the
-/// cluster was smaller, a minority of today's voters can be a quorum:
-///
-///     m1  m2        know three voters, and elect m1
-///     m3  m4  m5    know five voters, and have later entries
-///
-/// This cannot happen in a healthy cluster: after a single membership change, the old and the new
-/// quorums always overlap.
-///
-/// > Source: Ongaro, "Consensus: Bridging Theory and Practice", section 4.1.
+/// Finds directories that lack committed entries, and can still elect a leader.
 extension Comparison {
-  /// A directory that lacks committed entries, and those whose votes make it the leader.
-  private struct Election {
-    var leader: Int
-    var votes: [Int]
-  }
-
-  /// Marks the members that can win such an election, and reports the first (N3).
-  mutating func checkOldQuorums() {
-    let elections = oldElections()
-    guard let first = elections.first else { return }
-    oldLeaders = Set(elections.map(\.leader))
-    let removed = Set(elections.flatMap(\.votes)).filter { grouping.standings[$0] == .removed }
-    report.staleQuorum = removed.union(report.staleQuorum).sorted()
-    // The report of a damaged member already says that it has lost entries.
-    guard first.votes.allSatisfy({ members[$0].isSound && members[$0].log?.end == .clean }),
-      !report.findings.contains(where: { $0.problem == .commitOnMinority })
-    else { return }
-    let current = grouping.places.filter { grouping.standings[$0].isMember && faults[$0] == nil }
-    let holders = current.filter { lastIndex(of: $0) >= committedIndex }
-    add(
-      .commitOnMinority,
-      first.leader,
-      index: committedIndex,
-      observed: "entries up to \(lastIndex(of: first.leader)), and a member list by which "
-        + "\(paths(first.votes)) \(first.votes.count == 1 ? "is" : "are") a quorum",
-      expected: "the committed entries up to \(committedIndex), as in \(paths(holders))",
-      consequence: "by an old member list, \(paths(first.votes)) can elect a leader and serve old "
-        + "data as a second cluster"
-    )
-    let behind = current.filter { !holders.contains($0) }
-    let behindCount = behind.count { grouping.standings[$0] == .voter }
-    if !holders.isEmpty, grouping.roster.voters.count - behindCount < grouping.roster.quorumCount {
-      rivals += [holders, behind]
-    }
-  }
-
-  private func oldElections() -> [Election] {
+  /// Reports such an election (N3), and notes the removed members that take part in any.
+  mutating func checkElections() {
     let behind = grouping.places.filter { place in
       (grouping.standings[place].isMember || grouping.standings[place] == .removed)
         && faults[place] == nil && lastIndex(of: place) < committedIndex
     }
-    let today = Set(grouping.roster.voters.map(\.id))
-    return behind.compactMap { leader in
-      let roster = ClusterRoster([members[leader]])
-      let ids = Set(roster.voters.map(\.id))
-      let votes = behind.filter { place in
-        members[place].identity.map { ids.contains($0.nodeID) } == true
-          && members[place].lastEntry <= members[leader].lastEntry
-      }
-      // ``QuorumCheck`` covers an unchanged member list; N7 covers a quorum of removed members.
-      guard ids != today || today.count == 1, votes.contains(leader),
-        votes.count >= roster.quorumCount,
+    let removed = elections(among: behind).flatMap(\.votes).filter {
+      grouping.standings[$0] == .removed
+    }
+    report.staleQuorum = Set(removed + report.staleQuorum).sorted()
+    // The report of a damaged member already says that it has lost entries.
+    let sound = behind.filter { members[$0].isSound }
+    guard let (leader, votes) = elections(among: sound).first else { return }
+    let current = grouping.places.filter { grouping.standings[$0].isMember && faults[$0] == nil }
+    let holders = current.filter { !behind.contains($0) }
+    if !report.findings.contains(where: { $0.problem == .commitOnMinority }) {
+      let list = electorate.hasOldList(leader) ? "by an old member list, " : ""
+      add(
+        .commitOnMinority,
+        leader,
+        index: committedIndex,
+        observed: "entries up to \(lastIndex(of: leader)), and a member list by which "
+          + "\(paths(votes)) \(votes.count == 1 ? "is" : "are") a quorum",
+        expected: "the committed entries up to \(committedIndex), as in \(paths(holders))",
+        consequence: "\(list)\(paths(votes)) can elect a leader and serve old data as a second "
+          + "cluster"
+      )
+    }
+    // A member with a torn tail may have had the entries. Members that never had them are another
+    // history, unless the others are a quorum that can replace them.
+    let intact = sound.filter { members[$0].log?.end == .clean }
+    let behindCount = behind.count { grouping.standings[$0] == .voter }
+    if !holders.isEmpty, !elections(among: intact).isEmpty,
+      grouping.roster.voters.count - behindCount < grouping.roster.quorumCount
+    {
+      rivals += [holders, current.filter(behind.contains)]
+    }
+  }
+
+  /// Returns the elections that some directories can win; N7 covers those of removed members alone.
+  private func elections(among places: [Int]) -> [(leader: Int, votes: [Int])] {
+    places.compactMap { leader in
+      guard let votes = electorate.votes(for: leader, among: places),
         votes.contains(where: { grouping.standings[$0].isMember })
       else { return nil }
-      return Election(leader: leader, votes: votes)
+      return (leader, votes)
     }
   }
 

@@ -158,10 +158,7 @@ extension Comparison {
         )
       case .removed:
         // After `--force-new-cluster`, no entry of their own logs has removed the others.
-        let own = ClusterRoster([members[place]])
-        let isStale =
-          own.voters.contains { $0.id == identity?.nodeID }
-          && own.voters.count { grouping.roster.removed.contains($0.id) } >= own.quorumCount
+        let isStale = electorate.votes(for: place, among: [], and: grouping.roster.removed) != nil
         if isStale { report.staleQuorum.append(place) }
         add(
           .removedMember,
@@ -227,12 +224,6 @@ extension Comparison {
           ? nil
           : "a member has lost entries that it had confirmed; the next leader sends them again"
       )
-      // A damaged member may have had the entries. Sound ones that never did are a cluster of
-      // their own, if they can elect a leader.
-      let others = voters.filter {
-        !missing.holders.contains($0) && members[$0].isSound && members[$0].log?.end == .clean
-      }
-      if others.count >= grouping.roster.quorumCount { rivals += [missing.holders, others] }
     }
     if let missing = check.missingVote() {
       let silent =

@@ -1,0 +1,46 @@
+internal import Environment
+internal import EtcdMember
+internal import MemberDriver
+package import PropertyTesting
+internal import SystemIO
+
+/// The directories of several members on disk, of which at least one has every write.
+package protocol ClusterOutage {
+  /// The names of the members, which are those of their directories.
+  var names: [String] { get }
+  /// The members whose files are as the server has left them.
+  var undamaged: [String] { get }
+  /// A member that has every write.
+  var complete: String { get }
+  /// Whether the undamaged members are a quorum that can go on as it is.
+  var hasMajority: Bool { get }
+
+  /// Draws the files, and writes them into a new folder.
+  init(in folder: String, _ choices: Choices) throws
+  /// Starts some members on their directories, then others on empty ones, and checks their data.
+  func checkCluster(of started: [String], filled: [String]) throws
+  /// Starts a single-member cluster on a directory, and checks its data.
+  func checkLoneMember(in name: String) throws
+}
+
+extension MemberGroup {
+  /// Gives a stopped member its directory from a folder if it is among some names, or an empty one.
+  func replaceFiles(of place: Int, by names: [String], in folder: String) throws {
+    let name = options[place].name
+    try disks[place].rename("member", to: "unused")
+    guard names.contains(name) else { return }
+    let files = try DiskFileSystem().storedFiles(in: "\(folder)/\(name)/member")
+    for (path, bytes) in LedgerServer.padded(files, "\(folder)/\(name)/") {
+      disks[place].set(path, bytes)
+    }
+  }
+}
+
+extension LedgerServer {
+  /// Returns what the server serves from a data directory on disk.
+  func serve(directory: String) throws -> Ledger.State {
+    let files = try DiskFileSystem().storedFiles(in: directory + "/member")
+    let moved = files.map { ("new" + $0.key.dropFirst(directory.count), $0.value) }
+    return try serve(InMemoryFileSystem(Dictionary(uniqueKeysWithValues: moved)))
+  }
+}
