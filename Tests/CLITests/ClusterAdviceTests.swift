@@ -28,6 +28,13 @@ struct ClusterAdviceTests {
     let comparison: Comparison?
   }
 
+  private static func law<Outage: ClusterOutage & SendableMetatype>(
+    _ kind: Outage.Type,
+    _ statement: String
+  ) -> Law {
+    Law(statement, cases: triesAllCases ? 12 : 3) { try follow(kind, $0) }
+  }
+
   private static func follow(_ kind: (some ClusterOutage).Type, _ choices: Choices) throws {
     let desk = try Desk("true")
     let outage = try kind.init(in: desk.scratch.path("c"), choices)
@@ -40,8 +47,8 @@ struct ClusterAdviceTests {
     let paths = (order == names.count ? names.reversed() : Array(names[order...] + names[..<order]))
       .joined(separator: " ")
     _ = try run("mkdir -p \(paths)", status: [0])
-    let output = try run("assay verify \(paths) -w json", status: [0, 4, 8]).output
-    let report = try JSONDecoder().decode(Report.self, from: Data(output.utf8))
+    let verified = try run("assay verify \(paths) -w json", status: [0, 4, 8])
+    let report = try JSONDecoder().decode(Report.self, from: Data(verified.output.utf8))
     let plan = report.comparison?.recovery
     choices.note("verify \(paths): \(plan?.summary ?? "no plan")")
     for name in outage.undamaged {
@@ -52,6 +59,8 @@ struct ClusterAdviceTests {
       let usedCount = report.targets.count { $0.verdict != nil }
       return try choices.hold(usedCount < 2, "there is no plan for \(usedCount) directories")
     }
+    let isKept = plan.fates.allSatisfy { $0.fate == "kept" } && !plan.summary.contains("--alone")
+    try choices.hold(isKept || verified.status != 0, "status 0, although a member must change")
     // If the plan offers several `--alone` commands, choose the member that has all writes.
     let alone = plan.summary.matches(of: /`(assay repair (m\d) [^`]*--alone)`/).map(\.output)
     let fitting = alone.filter { $0.1.contains(outage.complete) }
@@ -91,14 +100,20 @@ struct ClusterAdviceTests {
   }
 
   @Test func `the plan loses no write that one member has, and keeps a majority`() throws {
-    try Law("the plan for three members can be followed", cases: triesAllCases ? 12 : 3) {
-      try Self.follow(PartialOutage.self, $0)
-    }.check()
+    try Self.law(PartialOutage.self, "the plan for three members can be followed").check()
   }
 
   @Test func `after membership changes, no member that the plan starts serves old data`() throws {
-    try Law("the plan after membership changes can be followed", cases: triesAllCases ? 12 : 3) {
-      try Self.follow(ChangingOutage.self, $0)
-    }.check()
+    try Self.law(ChangingOutage.self, "the plan after membership changes can be followed").check()
+  }
+
+  @Test func `a repaired member still counts as a source for the next repair of the plan`() {
+    let law = Self.law(PartialOutage.self, "three repairs succeed one after the other")
+    #expect(law.search(seed: 7, case: 169, shrinkRuns: 0) == nil)
+  }
+
+  @Test func `the plan starts enough members for a voter whose addition is pending`() {
+    let law = Self.law(ChangingOutage.self, "the started members serve")
+    #expect(law.search(seed: 1, case: 337, shrinkRuns: 0) == nil)
   }
 }

@@ -126,9 +126,8 @@ extension ClusterRecovery {
           + "one member go on alone: `\(repairCommand(of: sites[voter.place], alone: true).text)`."
       )
     }
-    let unseated = damaged.filter { members[$0].seat == nil }
-    if unseated.count + emptyPaths.count >= absent.count, let voter {
-      let bare = listed((unseated.map { members[$0].path } + emptyPaths).map(shown))
+    if unseatedPaths.count >= absent.count, let voter {
+      let bare = listed(unseatedPaths.map(shown))
       return RecoveryPlan(
         summary:
           "Without the WAL of \(bare) there is no quorum. If it is lost, and not "

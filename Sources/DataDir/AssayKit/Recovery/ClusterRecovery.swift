@@ -41,6 +41,10 @@ struct ClusterRecovery {
   var voters: [MemberRecord] { comparison.roster.filter { !$0.isLearner } }
   /// The voters whose directories are not named.
   var absent: [MemberRecord] { voters.filter { place(of: $0) == nil } }
+  /// The named directories that do not show which member they belong to.
+  var unseatedPaths: [String] {
+    damaged.filter { members[$0].seat == nil }.map { sites[$0].directory } + emptyPaths
+  }
   private var quorumCount: Int { voters.count / 2 + 1 }
   var electorate: Electorate { comparison.electorate }
 
@@ -108,7 +112,7 @@ struct ClusterRecovery {
     // The steps would wipe a member that may have what all named ones lack.
     let unnamed = comparison.roster.filter { place(of: $0) == nil }
     if let best, best.lostEntryCount > 0, sites[best.place].root != nil,
-      unnamed.count > emptyPaths.count + damaged.count(where: { members[$0].seat == nil })
+      unnamed.count > unseatedPaths.count
     {
       return RecoveryPlan(
         summary: "Before you change anything, verify the directory of \(names(unnamed)) too: "
@@ -150,7 +154,7 @@ struct ClusterRecovery {
   }
 
   private func orderClause(_ later: [MemberRecord]) -> String {
-    later.isEmpty ? "" : " Start \(names(later)) only when they serve."
+    later.isEmpty ? "" : " Do not start \(names(later)) before they serve."
   }
 
   /// Returns the client options for these members; the newest database shows if auth is on.
@@ -169,8 +173,7 @@ struct ClusterRecovery {
     guard sites.contains(where: { $0.root != nil }),
       repairs.keys.allSatisfy({ members[$0].seat != nil })
     else { return "" }
-    let unnamed =
-      emptyPaths + damaged.filter { members[$0].seat == nil }.map { sites[$0].directory }
+    let unnamed = unseatedPaths
     let directory = unnamed.count == 1 ? RemotePath(unnamed[0])?.path ?? unnamed[0] : nil
     let control = control(of: voters.filter { place(of: $0) != nil })
     let command = ShellCommand([

@@ -60,8 +60,12 @@ extension RepairRefusal {
         + "`assay snap restore`, which takes the same options"
     case .membersUnknown, .ownerUnknown:
       let command = plan.command(with: named) { ($0.goesOnAlone, $0.peerURLs) = (true, []) }
-      return "name the directories of all other members, too; only if there is none, let it go on "
-        + "alone, with its --name and its peer URL: \(command) --peer-urls NAME=URL"
+      let first =
+        plan.otherReports.contains { $0.kind == .dataDir && $0.verdict != .errors }
+        ? "follow the plan for all members: \(verify); only if the others are lost"
+        : "name the directories of all other members, too; only if there is none"
+      return "\(first), let it go on alone, with its --name and its peer URL: \(command) "
+        + "--peer-urls NAME=URL"
     case .noSuchMember(_, let known): return "name these: " + shown(known.joined(separator: ", "))
     case .urlTaken: return "give each member a URL of its own"
     case .membersChange:
