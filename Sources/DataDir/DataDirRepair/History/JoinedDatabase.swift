@@ -67,7 +67,7 @@ package struct JoinedDatabase: Sendable {
     // The term of the entry has a checksum, and that in the database has none.
     term = root.term.map { damaged.report?.parts?.wal?.term(at: index) ?? $0 }
     compacted = min(root.compactRevision, damaged.damage.compactRevisionMax)
-    let history = try lineage.history().guessed(through: index)
+    let history = try lineage.history().guessed(through: index, in: damaged)
     rows = try JoinedRows(
       history,
       of: lineage,

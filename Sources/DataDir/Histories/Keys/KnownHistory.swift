@@ -263,25 +263,31 @@ extension KnownHistory {
 
   /// Returns the most likely history that fits all facts, in which each key has one certain version.
   ///
-  /// - Parameter index: The entry after which a database had the rows that it can be read to have.
+  /// - Parameters:
+  ///   - index: The entry after which a database had the rows that it can be read to have.
+  ///   - database: That database, if it may be another one than the member's own.
   /// - Returns: The history.
-  package func guessed(through index: UInt64?) -> KnownHistory {
-    guard log.unrefused != log.committed, !isContradictory else { return settled(through: index) }
+  package func guessed(through index: UInt64?, in database: Witnesses? = nil) -> KnownHistory {
+    guard log.unrefused != log.committed, !isContradictory else {
+      return settled(through: index, in: database)
+    }
     // Assume that no request was refused, unless the rows contradict that. Otherwise no deletion
     // would be certain, and deleted keys would come back.
     var hope = self
     hope.log.unrefused = log.committed
     hope.conclude { $0.applyEntries(all: true) }
     hope.log.unrefused = log.unrefused
-    return (hope.isContradictory ? self : hope).settled(through: index)
+    return (hope.isContradictory ? self : hope).settled(through: index, in: database)
   }
 
   /// Chooses the likely outcome of each entry that is still open.
-  private func settled(through index: UInt64?) -> KnownHistory {
+  private func settled(through index: UInt64?, in database: Witnesses?) -> KnownHistory {
     var guess = self
     let end = index.map(match.stepCount(through:)) ?? match.steps.count
     let lastGap = match.steps[..<end].lastIndex { $0.isGap && $0.lastIndex < .max } ?? 0
-    let own = (0..<rows.count).last { index == nil || rows.copies[$0].source == 0 }
+    let own = (0..<rows.count).last {
+      index == nil || rows.copies[$0].source == 0 || rows.source(at: $0) === database
+    }
     let lastRow = own.map { rows[$0].sum.main } ?? 1
     guess.match.settle { step, before in
       guard match.steps[step].isGap else { return before + (likelyEffects[step] ? 1 : 0) }
