@@ -56,6 +56,24 @@ struct ReceivedDatabaseTests {
     #expect(run.status == 0 && run.output.contains("revision 27, 26 keys"), "\(made) \(run)")
   }
 
+  @Test func `a received database that the WAL has not recorded is not left out in silence`() throws
+  {
+    let desk = try Desk(Self.pending + " && truncate -s 1360 ../wal/*")
+    let report = try desk.run("assay verify cut -v").output
+    #expect(
+      report.contains("it has later writes") && !report.contains("only takes up"),
+      "\(report)"
+    )
+    for command in ["snap backup cut new", "snap restore cut --data-dir new"] {
+      let run = try desk.run("assay " + command)
+      #expect(run.status == 4 && run.output.contains("26.snap.db has later ones"), "\(run)")
+    }
+    #expect(
+      try desk.run("assay snap backup cut/member/snap/*.snap.db new --accept-loss").status == 0
+    )
+    #expect(try desk.run("assay verify new").output.contains("revision 27, 26 keys"))
+  }
+
   @Test func `the panic of 3.5.1 after it has installed a database is not called damage`() throws {
     let text = try Tool.assay("explain", "panic: assertion failed: tx closed").output
     #expect(text.contains("Start etcd again") && !text.contains("wrong content"), "\(text)")

@@ -109,7 +109,10 @@ extension RecoverySource {
     // Entries behind damage cannot be kept, but a client may have been told of them.
     let hidden = trusted.compactMap { $0.log?.entries.laterIndexes?.upperBound }
       .filter { $0 < WALReport.indexBound }
-    let saved = trusted.compactMap(\.parts.snap?.lastUsedIndex)
+    let received = trusted.flatMap(\.parts.unusedDatabases).map(\.index)
+    let saved =
+      trusted.compactMap(\.parts.snap?.lastUsedIndex)
+      + received.filter { $0 < WALReport.indexBound }
     let last = max(newest?.index ?? 0, committedIndex, (hidden + saved).max() ?? 0)
     let logs = places.map { members[$0] }.filter { $0.log != nil }
     let voters = places.filter { standings[$0] == .voter }.map { members[$0] }

@@ -191,7 +191,15 @@ package struct SnapAudit {
     case .broken: return ("a snapshot that a server could not load", nil)
     case .databaseSnapshot(let index):
       guard index != report.loaded?.index else { return nil }
-      return ("a database from another member, of index \(index), which no snapshot needs", nil)
+      let what = "a database from another member, of index \(index), which no snapshot needs"
+      guard index > max(backend?.consistentIndex ?? 0, wal?.lastValidIndex ?? 0) else {
+        return (what, nil)
+      }
+      return (
+        what,
+        "etcd ignores it, but it has later writes than the WAL and the database: keep it until the "
+          + "member has caught up; `assay repair --alone` uses it"
+      )
     case .snapshot, .unnumberedSnapshot, .database, .other: return nil
     }
   }

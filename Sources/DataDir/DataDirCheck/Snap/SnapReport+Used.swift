@@ -1,5 +1,6 @@
 internal import DataDirReading
 internal import EtcdMessages
+internal import SnapFormat
 
 extension SnapReport {
   /// Index of the newest snapshot that the member has made or installed; 0 for none.
@@ -8,5 +9,20 @@ extension SnapReport {
   package var lastUsedIndex: UInt64 {
     candidates.compactMap(\.metadata?.index)
       .filter { $0 < WALReport.indexBound && !hasDatabaseSnapshot(index: $0) }.max() ?? 0
+  }
+}
+
+extension DirectoryParts {
+  /// The `.snap.db` files that are newer than the database and that no start installs, oldest first.
+  ///
+  /// A member that is killed between receiving a snapshot and writing its WAL record leaves one.
+  package var unusedDatabases: [(path: String, index: UInt64)] {
+    guard let folder = layout.snap?.path else { return [] }
+    return (snap?.files ?? []).compactMap { file in
+      guard case .databaseSnapshot(let index) = file.kind, case let path = "\(folder)/\(file.name)",
+        index > backend?.consistentIndex ?? 0, path != layout.database?.path
+      else { return nil }
+      return (path, index)
+    }
   }
 }

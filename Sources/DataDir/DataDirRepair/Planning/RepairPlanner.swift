@@ -64,7 +64,8 @@ package struct RepairPlanner<Runner: WorkRunner> {
     report.addUnreadableSectors(of: fileSystem)
     try report.prove(by: digests, on: fileSystem, runner: runner, progress: progress)
     // No leader will send again what it has sent to a member that goes on alone.
-    if goal.goesOnAlone { others += report.unusedDatabases.filter { !others.contains($0) } }
+    let received = goal.goesOnAlone ? report.parts?.unusedDatabases ?? [] : []
+    others += received.map(\.path).filter { !others.contains($0) }
     let reports = try others.map { other in
       var found = try known(other) ?? fileSystem.verify(other, runner, progress).report
       found.addUnreadableSectors(of: fileSystem)
@@ -223,19 +224,6 @@ extension WALReport {
   /// Index of the last entry; one behind damage counts if the WAL has a clean end after it.
   fileprivate var lastIndexAtItsEnd: UInt64 {
     max(lastValidIndex, end == .clean ? entries.writtenIndex ?? 0 : 0)
-  }
-}
-
-extension TargetReport {
-  /// Paths of the `.snap.db` files that are newer than the database, and that no start installs.
-  fileprivate var unusedDatabases: [String] {
-    guard let parts, let folder = parts.layout.snap?.path else { return [] }
-    return (parts.snap?.files ?? []).compactMap { file in
-      guard case .databaseSnapshot(let index) = file.kind, case let path = "\(folder)/\(file.name)",
-        index > parts.backend?.consistentIndex ?? 0, path != parts.layout.database?.path
-      else { return nil }
-      return path
-    }
   }
 }
 

@@ -1,5 +1,6 @@
 internal import BoltStore
 internal import DataDirCheck
+internal import DataDirReading
 internal import Environment
 internal import Replay
 internal import SchemaFormat
@@ -30,7 +31,12 @@ package struct UnappliedLog {
   /// Which acknowledged writes the result may lack; nil if it has all that the member had.
   package var missing: String? {
     guard let continuation else { return "there is no WAL, which may hold later writes" }
-    return continuation.missing
+    let last = source.report.facts.walLastIndex ?? 0
+    guard let received = source.report.parts?.unusedDatabases.last, received.index > last else {
+      return continuation.missing
+    }
+    return
+      "\(shown(received.path)) has later ones, up to entry \(received.index); back up that file"
   }
 
   /// Whether the log ends in a torn write.
