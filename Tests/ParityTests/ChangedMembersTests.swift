@@ -132,6 +132,22 @@ struct ChangedMembersTests {
     #expect(try Tool.assay("verify", scratch.path("m1")).status == 0)
   }
 
+  @Test func `an old copy keeps the later keys of another member's damaged database`() throws {
+    try grow(to: [0, 1])
+    try put("first", on: [0, 1])
+    try cluster.run("cp -a m1 newer")
+    try put("later", on: [0, 1])
+    cluster.kill()
+    try cluster.run(
+      "rm -r m1 m2/member/wal && mv newer m1"
+        + " && dd if=/dev/zero of=m2/member/snap/db bs=4096 count=2 conv=notrunc"
+    )
+    #expect(try !plan("old", "m2").summary.contains("older files"))
+    try cluster.run("assay repair m1 m2 --alone --in-place --accept-loss")
+    try start(0, knowing: [0])
+    #expect(try cluster.keys(0) == ["first", "later"])
+  }
+
   @Test func `after a kill at the removal of one of two members, the other goes on alone`() throws {
     try grow(to: [0, 1])
     try put("later", on: [0, 1])
@@ -175,9 +191,9 @@ struct ChangedMembersTests {
     try cluster.run("timeout 60 bash -c 'until test -d m3/member/wal; do sleep 0.1; done'; sleep 1")
     cluster.kill()
     let alone = try Tool.assay("verify", scratch.path("m3"))
-    try #require(alone.status == 4 && alone.output.contains("W12 error"), "\(alone)")
+    try #require(alone.output.contains("W12"), "\(alone)")
     let all = try Tool.assay("verify", scratch.path("m1"), scratch.path("m2"), scratch.path("m3"))
-    #expect(all.status == 0 && all.output.contains("W12 notice"), "\(all)")
+    #expect(all.status == 0 && all.output.contains("W12 warning"), "\(all)")
     #expect(try plan("m1", "m2", "m3").summary.hasPrefix("Start m1, m2 and m3:"))
     try cluster.start(0, 1, options: Self.options)
     try start(2, knowing: [0, 1, 2])

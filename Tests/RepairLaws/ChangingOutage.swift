@@ -44,6 +44,9 @@ package struct ChangingOutage: ClusterOutage {
         )
       }
     }
+    for name in damaged.map(ChangingCluster.name) where choices.bool() {
+      files.apply(choices.bool() ? .removeLog : choices.element(of: FileDamage.allCases), to: name)
+    }
     for path in [folder, ThisProcess.environment("ASSAY_KEEP")] { try path.map(files.write) }
     names = named.map(ChangingCluster.name)
     undamaged = current.filter { !damaged.contains($0) && certain.contains($0) }

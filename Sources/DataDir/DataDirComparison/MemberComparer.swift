@@ -211,6 +211,7 @@ struct Comparison {
         name: record.flatMap { $0.name.isEmpty ? nil : $0.name },
         lastTerm: member.lastEntry.term,
         lastIndex: max(member.lastEntry.index, member.appliedIndex),
+        salvagedIndex: member.database == nil ? member.witnesses.consistentIndex : nil,
         revision: member.database?.revision,
         source: report.sources.first { $0.place == place },
         seat: seat(of: place),

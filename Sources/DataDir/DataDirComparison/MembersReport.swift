@@ -17,6 +17,8 @@ package struct MembersReport: Sendable {
     package var lastTerm: UInt64
     /// Raft index of the newest entry.
     package var lastIndex: UInt64
+    /// The consistent index that the pages of an unreadable database show; otherwise nil.
+    package var salvagedIndex: UInt64?
     /// Current revision of the database; nil if it could not be read.
     package var revision: Int64?
     /// What a recovery from the directory would keep; nil outside the cluster.

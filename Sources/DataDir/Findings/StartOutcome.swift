@@ -147,6 +147,8 @@ package enum StartAssumption: Equatable, Sendable {
   case maxLearners(Int)
   /// Enough of the other voters run.
   case runningPeers(count: Int, of: Int)
+  /// The other members run, and have a leader.
+  case runningCluster
   /// The torn tail of the log had no acknowledged write.
   case harmlessTear(after: UInt64)
   /// Any other case, read from a digest as text.
@@ -161,6 +163,7 @@ package enum StartAssumption: Equatable, Sendable {
     case .maxLearners(let count): "--max-learners \(count)"
     case .runningPeers(_, of: 1): "the other member running"
     case .runningPeers(let count, let others): "\(count) of the \(others) other members running"
+    case .runningCluster: "the other members running"
     case .harmlessTear(let index):
       "no acknowledged write after entry \(index), where the WAL is torn"
     }

@@ -1,4 +1,5 @@
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import Environment
 import EtcdMessages
@@ -23,6 +24,20 @@ struct MembershipTests {
     change(&image)
     return try Inspection(InMemoryFileSystem(image.files())).findings
       .filter { $0.problem.id == "C5" }.map(\.observed)
+  }
+
+  /// A new member that waits for the leader's snapshot has only its term in the WAL.
+  @Test(arguments: [(UInt64(1), Severity.error), (2, .warning)])
+  func `a WAL without entries is no error once the member has heard of an election`(
+    term: UInt64,
+    severity: Severity
+  ) throws {
+    var image = MemberImage()
+    (image.records, image.snapFiles) = ([.state(HardState(term: term, vote: 0, commit: 0))], [])
+    image.buckets = image.buckets.mapValues { _ in [:] }
+    let found = try Verifier(InMemoryFileSystem(image.files()), runner: SerialRunner()).verify("")
+      .findings
+    #expect(found.filter { $0.problem == .noVoter }.map(\.severity) == [severity])
   }
 
   @Test func `a member that joined is in the database`() throws {

@@ -46,6 +46,15 @@ struct FullDiskTests {
     #expect(try disk.findings().map(\.problem) == (isFull ? [.diskFull] : []))
   }
 
+  @Test(arguments: [0, 1 << 30])
+  func `a repair on a full disk says that it needs room`(room: Int) throws {
+    var disk = Disk()
+    disk.files.set("d/member/snap/db", [UInt8](repeating: 0, count: 32_768))
+    disk.room = room
+    let repair = try #require(try disk.findings().flatMap(\.steps).first { $0.isRepair })
+    #expect(repair.purposeText.contains("--output NEW") == (room == 0))
+  }
+
   @Test func `a log behind a broken link is not given up`() throws {
     var disk = Disk { !$0.hasPrefix("member/wal") }
     disk.brokenLinks = ["wal"]

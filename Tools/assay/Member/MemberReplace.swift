@@ -1,4 +1,5 @@
 internal import AssayKit
+internal import ClusterState
 internal import DataDirReading
 internal import DataDirWriting
 internal import Deployments
@@ -28,7 +29,8 @@ extension Command {
       """,
     arguments: [directory],
     options: [
-      .deployment, .unit, yes, noStart, endpoints, memberName, .logDirectory, .acceptRepairLoss,
+      .deployment, .unit, yes, noStart, endpoints, memberName, peerURLs, .logDirectory,
+      .acceptRepairLoss,
       wait,
     ] + Option.connection,
     examples: [
@@ -48,6 +50,11 @@ private let memberName = Option.text(
   "name",
   "NAME",
   "the member, if neither its files nor FILE tell"
+)
+private let peerURLs = Option.text(
+  "peer-urls",
+  "URL,...",
+  "its peer URLs, if it is removed already and has no WAL"
 )
 private let wait = Option.number("wait", "SECONDS", "how long one step may take (default: 600)")
 
@@ -83,6 +90,7 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
   }
   let request = Replacement.Request(
     name: arguments.text(memberName),
+    peerURLs: try arguments.text(peerURLs).map(checkedPeerURLs),
     endpoints: arguments.text(endpoints)?.split(separator: ",").map(String.init) ?? [],
     startsServer: !arguments.has(noStart),
     acceptsLoss: arguments.has(.acceptRepairLoss),
@@ -102,5 +110,16 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
   } catch let refusal as Refusal {
     output.remark("assay member replace: \(refusal.reason)")
     return .errorsFound
+  }
+}
+
+/// Splits a list of peer URLs, and refuses one that etcd would not take.
+private func checkedPeerURLs(_ list: String) throws(UsageError) -> [String] {
+  let urls = list.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+  do throws(InitialClusterError) {
+    _ = try InitialCluster(parsing: urls.map { "member=" + $0 }.joined(separator: ","))
+    return urls
+  } catch {
+    throw UsageError("--peer-urls: \(error.message)")
   }
 }

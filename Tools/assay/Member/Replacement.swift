@@ -17,6 +17,8 @@ final class Replacement {
   struct Request {
     /// The name of the member; nil to take it from its files or its deployment.
     var name: String?
+    /// Its peer URLs; nil to take them from there, or from the cluster.
+    var peerURLs: [String]?
     /// Client URLs of the other members; empty to take them from there too.
     var endpoints: [String]
     /// Whether etcd is started too.
@@ -73,14 +75,25 @@ final class Replacement {
     }
     let name = request.name ?? deployment?["name"] ?? holdings.owner?.name ?? earlier?.name
     let urls = deployment?.peerURLs ?? holdings.owner?.peerURLs ?? earlier?.peerURLs
-    let seat = try Self.seat(in: members, id: holdings.ids?.nodeID, name: name, peerURLs: urls)
-    guard let peerURLs = urls ?? seat?.peerURLs,
+    let seat = try Self.seat(
+      in: members,
+      id: holdings.ids?.nodeID,
+      name: name,
+      peerURLs: urls ?? request.peerURLs
+    )
+    let knownURLs = urls ?? seat?.peerURLs
+    if let given = request.peerURLs, let knownURLs, Set(given) != Set(knownURLs) {
+      throw UsageError(
+        "--peer-urls: the member has \(listed(knownURLs.map(shown))); leave the option out"
+      )
+    }
+    guard let peerURLs = knownURLs ?? request.peerURLs,
       let name = [name, seat?.name].compactMap({ $0 }).first(where: { !$0.isEmpty })
     else {
       throw Refusal(
         reason: "the files do not tell which member this is; give "
           + (holdings.lacksLog ? "--wal-dir if etcd runs with it, or else " : "")
-          + "--name or --deployment"
+          + (name == nil ? "--name" : "--peer-urls") + " or --deployment"
       )
     }
     journal = MemberDirectory.Journal(

@@ -6,6 +6,7 @@ internal import DataDirReading
 internal import DataDirRepair
 internal import EtcdMessages
 internal import Findings
+internal import RemoteFiles
 internal import SchemaFormat
 
 /// Warnings, and plans without commands for cases in which the operator must decide first.
@@ -64,8 +65,9 @@ extension ClusterRecovery {
 
   /// The instructions for sound members that are older than a backup.
   func planToCatchUp(with backup: LaterBackup) -> RecoveryPlan {
-    let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
-    guard backup.isProven, let voter else { return RecoveryPlan(summary: "Start no member yet.") }
+    guard backup.isProven, let voter = bestVoter else {
+      return RecoveryPlan(summary: "Start no member yet.")
+    }
     // The cluster may have grown since the members' last entry.
     let hasOthers = voters.count > 1 || sites[backup.place].needsOthers
     let command = repairCommand(of: sites[voter.place], alone: hasOthers)
@@ -112,35 +114,77 @@ extension ClusterRecovery {
         + "nowhere else, and would start without data."
   }
 
+  /// The warning about members whose disks are full; empty if there are none.
+  var fullDiskClause: String {
+    let places = sites.indices.filter { sites[$0].report.isDiskFull }
+    return places.isEmpty
+      ? "" : " First free space on the disk of \(names(places)): etcd stops when it cannot write."
+  }
+
+  /// What to do about members that are not named; empty unless the others are a quorum without them.
+  var absentClause: String {
+    // A directory without a WAL that is repaired becomes one of them.
+    guard let first = absent.first, absent.allSatisfy({ !$0.name.isEmpty }),
+      voters.count - absent.count >= quorumCount, sites.contains(where: { $0.root != nil }),
+      repairs.keys.allSatisfy({ members[$0].seat != nil })
+    else { return "" }
+    let path = absent.count == 1 && unseatedPaths.count == 1 ? unseatedPaths.first : nil
+    let directory = path.map { RemotePath($0)?.path ?? $0 }
+    let control = control(of: voters.filter { place(of: $0) != nil })
+    func replacement(of member: MemberRecord) -> String {
+      let words = ["assay", "member", "replace", directory ?? "DIR", "--name", member.name]
+      let urls =
+        member == first ? [] : ["--peer-urls", (member.peerURLs ?? []).joined(separator: ",")]
+      return "`\(ShellCommand(words + urls + control.options + ["--no-start", "--yes"]).text)`"
+    }
+    guard absent.count > 1 else {
+      return " If \(names(absent)) has lost its files, run this on its host once the others serve, "
+        + (directory == nil ? "with its --data-dir as DIR, " : "")
+        + "and follow what it prints: \(replacement(of: first))."
+    }
+    // etcd adds no member while another one is down.
+    let removals = absent.dropFirst().map {
+      "`\(control.command.adding(["member", "remove", $0.idText]).text)`"
+    }
+    return " If \(names(absent)) have lost their files, run \(listed(removals)) once the others "
+      + "serve. Then replace one after the other, each on its host with its --data-dir as DIR, and "
+      + "follow what that prints: \(absent.map(replacement).joined(separator: ", then "))."
+  }
+
+  /// The usable voter that has the most.
+  private var bestVoter: RecoverySource? {
+    comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
+  }
+
+  /// The last resort without a quorum, as the end of a sentence; nil if no voter is usable.
+  private var goingOnAlone: String? {
+    bestVoter.map {
+      "let one member go on alone: `\(repairCommand(of: sites[$0.place], alone: true).text)`."
+    }
+  }
+
+  /// The warning that the named members are too few to serve.
+  var minorityClause: String {
+    " There is no quorum without \(names(absent)), which may have later writes."
+      + (goingOnAlone.map { " Only if no quorum is left, \($0)" } ?? "")
+  }
+
   /// The advice to verify the remaining members first, because they may restore the quorum.
-  var planToFindQuorum: RecoveryPlan {
-    let names = listed(absent.map { "\($0.shownName) (\($0.idText))" })
-    let voter = comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
-    if let voter,
+  var adviceWithoutQuorum: String {
+    let (voter, alone) = (bestVoter, goingOnAlone)
+    if let voter, let alone,
       Set(absent.map(\.id)).isSubset(of: sites[voter.place].parts.absentVoters.map(\.id))
     {
-      return RecoveryPlan(
-        summary:
-          "There is no quorum without \(self.names(absent)), which was added and has not "
-          + "joined yet: start it with the flags that `member add` printed. If it is not to join, let "
-          + "one member go on alone: `\(repairCommand(of: sites[voter.place], alone: true).text)`."
-      )
+      return "There is no quorum without \(names(absent)), which was added and has not joined yet: "
+        + "start it with the flags that `member add` printed. If it is not to join, \(alone)"
     }
-    if unseatedPaths.count >= absent.count, let voter {
-      let bare = listed(unseatedPaths.map(shown))
-      return RecoveryPlan(
-        summary:
-          "Without the WAL of \(bare) there is no quorum. If it is lost, and not "
-          + "under a --wal-dir, let one member go on alone: "
-          + "`\(repairCommand(of: sites[voter.place], alone: true).text)`."
-      )
+    if unseatedPaths.count >= absent.count, let alone {
+      return "Without the WAL of \(listed(unseatedPaths.map(shown))) there is no quorum. If it is "
+        + "lost, and not under a --wal-dir, \(alone)"
     }
-    let alone = voter.map { repairCommand(of: sites[$0.place], alone: true) }
-    return RecoveryPlan(
-      summary: "Before you change anything, verify the directory of \(names) too: with it the "
-        + "cluster may still have a quorum."
-        + (alone.map { " If it is lost, let one member go on alone: `\($0.text)`." } ?? "")
-    )
+    let names = listed(absent.map { "\($0.shownName) (\($0.idText))" })
+    return "Before you change anything, verify the directory of \(names) too: with it the cluster "
+      + "may still have a quorum." + (alone.map { " If it is lost, \($0)" } ?? "")
   }
 
   /// The instructions if the complete members wait for the vote of a removed one; otherwise nil.

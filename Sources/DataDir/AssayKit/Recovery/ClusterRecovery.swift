@@ -5,7 +5,6 @@ internal import DataDirComparison
 internal import DataDirReading
 internal import Deployments
 internal import Findings
-internal import RemoteFiles
 internal import SchemaFormat
 
 /// The part of a ``Recovery`` that brings the members of one cluster back together.
@@ -45,7 +44,7 @@ struct ClusterRecovery {
   var unseatedPaths: [String] {
     damaged.filter { members[$0].seat == nil }.map { sites[$0].directory } + emptyPaths
   }
-  private var quorumCount: Int { voters.count / 2 + 1 }
+  var quorumCount: Int { voters.count / 2 + 1 }
   var electorate: Electorate { comparison.electorate }
 
   /// Returns the plan, with what becomes of each directory.
@@ -58,7 +57,7 @@ struct ClusterRecovery {
       if own.contains(where: \.purpose.setsAside) { return .replaced }
       return own.contains(where: \.isRepair) ? .repaired : .kept
     }
-    plan.summary += misplacedClause(plan.fates)
+    plan.summary += misplacedClause(plan.fates) + fullDiskClause
     return plan
   }
 
@@ -107,7 +106,7 @@ struct ClusterRecovery {
     }
     let best = comparison.sources.first { $0.isUsable }
     if !absent.isEmpty, voters.count - complete.count - absent.count < quorumCount {
-      return planToFindQuorum
+      return RecoveryPlan(summary: adviceWithoutQuorum)
     }
     // The steps would wipe a member that may have what all named ones lack.
     let unnamed = comparison.roster.filter { place(of: $0) == nil }
@@ -133,7 +132,10 @@ struct ClusterRecovery {
   /// Repairs and starts the members before `later`, which might form a quorum with a lagging one.
   private func planToRepair(before later: [MemberRecord]) -> RecoveryPlan {
     let steps = damaged.compactMap { repairs[$0] }
-    let end = steps.allSatisfy(\.losses.isEmpty) ? "nothing is lost" : "that loses least"
+    let hasQuorum =
+      voters.count - absent.count + damaged.count { members[$0].seat == nil } >= quorumCount
+    let kept = hasQuorum ? "nothing is lost" : "nothing of these files is lost"
+    let end = steps.allSatisfy(\.losses.isEmpty) ? kept : "that loses least"
     let others = members.indices.filter { members[$0].seat != nil && !damaged.contains($0) }
     // If each member has a directory already, one without a WAL is a second copy.
     let hasCopy =
@@ -143,12 +145,12 @@ struct ClusterRecovery {
       hasCopy
       ? " Never start the other directory of that member again."
       : ""
-    let isWaiting =
-      others.count + damaged.count >= quorumCount && damaged.allSatisfy { members[$0].seat != nil }
+    let isWaiting = hasQuorum && damaged.allSatisfy { members[$0].seat != nil }
     let rest = others.isEmpty || hasCopy ? "" : ", and \(names(others)) if stopped"
     return RecoveryPlan(
       summary: "Repair \(names(damaged)), then start \(steps.count > 1 ? "them" : "it")\(rest): "
-        + "\(end).\(warning)\(orderClause(isWaiting ? later : []))\(absentClause)",
+        + "\(end).\(warning)\(orderClause(isWaiting ? later : []))"
+        + (hasQuorum ? absentClause : minorityClause),
       steps: steps
     )
   }
@@ -158,31 +160,12 @@ struct ClusterRecovery {
   }
 
   /// Returns the client options for these members; the newest database shows if auth is on.
-  private func control(of running: [MemberRecord]) -> Control {
+  func control(of running: [MemberRecord]) -> Control {
     let own = sites.indices.filter { members[$0].standing == .voter }
     let newest = own.max {
       sites[$0].parts.backend?.consistentIndex ?? 0 < sites[$1].parts.backend?.consistentIndex ?? 0
     }
     return sites[newest ?? 0].control(of: running, hasPlaceholder: true)
-  }
-
-  /// What to do about a member that is not named; empty unless the others are a quorum without it.
-  private var absentClause: String {
-    guard absent.count == 1, !absent[0].name.isEmpty, voters.count > quorumCount else { return "" }
-    // A directory without a WAL that is repaired becomes that member.
-    guard sites.contains(where: { $0.root != nil }),
-      repairs.keys.allSatisfy({ members[$0].seat != nil })
-    else { return "" }
-    let unnamed = unseatedPaths
-    let directory = unnamed.count == 1 ? RemotePath(unnamed[0])?.path ?? unnamed[0] : nil
-    let control = control(of: voters.filter { place(of: $0) != nil })
-    let command = ShellCommand([
-      "assay", "member", "replace", directory ?? "DIR", "--name", absent[0].name,
-    ])
-    .adding(control.options + ["--no-start", "--yes"])
-    return " If \(names(absent)) has lost its files, run this on its host once the others serve, "
-      + (directory == nil ? "with its --data-dir as DIR, " : "")
-      + "and follow what it prints: `\(command.text)`."
   }
 
   /// The learners that can be started.
@@ -210,7 +193,7 @@ struct ClusterRecovery {
   }
 
   /// Position of the directory that has the place of a member; nil if none was named.
-  private func place(of member: MemberRecord) -> Int? {
+  func place(of member: MemberRecord) -> Int? {
     members.firstIndex { $0.seat == member.id }
   }
 

@@ -115,7 +115,8 @@ package struct Recovery {
     }
     let purpose = Purpose.repair(text.joined(separator: "; "), isInPlace: isInPlace)
     let mayMix = offer.plan?.keptHistory == nil && !offer.prospect.losses.allSatisfy(\.isOfEntries)
-    let hints: [RecoveryStep.Hint] = mayMix ? [.orConsistent] : []
+    let hints: [RecoveryStep.Hint] =
+      (report.isDiskFull && isInPlace ? [.needsRoom] : []) + (mayMix ? [.orConsistent] : [])
     return RecoveryStep(
       command,
       purpose,
@@ -344,6 +345,8 @@ extension TargetReport {
         || finding.severity == .error && finding.has(.hasOwnSteps) && !finding.asksForRecovery
     }
   }
+
+  var isDiskFull: Bool { findings.contains { $0.problem == .diskFull } }
 
   /// Whether a repair of another path can take rows from it, without fetching all of its files.
   fileprivate var givesRows: Bool { origin.map { $0.isConnected && verdict != .errors } ?? true }

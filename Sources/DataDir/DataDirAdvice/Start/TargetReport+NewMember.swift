@@ -5,30 +5,26 @@ internal import Findings
 internal import SchemaFormat
 
 extension TargetReport {
-  /// Turns W12 into a notice if this is a new member that was stopped before it got the member list.
+  /// Turns W12 into a warning if this is a new member that was stopped before it got the member list.
   ///
-  /// Alone, such a directory looks like a torn first start, which never elects a leader. If another
-  /// directory lists it as a member, the leader sends it everything.
-  package mutating func acceptAsNewMember(among reports: [TargetReport]) {
-    guard waitsForMemberList, let identity = parts?.wal?.metadata else { return }
-    let lists = reports.filter { $0.parts?.wal?.metadata?.clusterID == identity.clusterID }
-      .compactMap(\.parts?.members)
-    guard let list = lists.first(where: { $0.contains { $0.id == identity.nodeID } }) else {
-      return
+  /// The leader sends such a member everything. Its files look like those of a torn first start,
+  /// which never elects a leader, unless it has heard of an election or another directory lists it.
+  package mutating func acceptAsNewMember(among reports: [TargetReport] = []) {
+    guard waitsForMemberList, let wal = parts?.wal, let identity = wal.metadata else { return }
+    let isListed = reports.compactMap(\.parts).contains { other in
+      other.wal?.metadata?.clusterID == identity.clusterID && other.members.count > 1
+        && other.members.contains { $0.id == identity.nodeID }
     }
-    let voters = list.filter { !$0.isLearner }
-    let otherCount = voters.count { $0.id != identity.nodeID }
-    guard otherCount > 0 else { return }
-    // Its own vote counts if it is a voter.
-    let neededCount = voters.count / 2 + 1 - (voters.count - otherCount)
+    // A first start writes term 1.
+    guard isListed || wal.hardState?.term ?? 0 > 1 && wal.lastValidIndex == 0 else { return }
     for place in start.indices where start[place].outcome == .lacks(.voter) {
-      start[place].outcome = .servesAll
-      start[place].assumptions = [.runningPeers(count: neededCount, of: otherCount)]
+      (start[place].outcome, start[place].assumptions) = (.servesAll, [.runningCluster])
     }
     revise { finding in
       guard finding.problem == .noVoter else { return }
-      finding.severity = .notice
-      finding.consequence = "this new member has no data yet; it gets them from the leader"
+      finding.severity = .warning
+      finding.consequence =
+        "this new member has no data yet; start it with the others, and the leader sends them"
     }
   }
 

@@ -40,7 +40,10 @@ extension TargetReport {
       }
       finding.agree(with: own, among: all, missingEntries: causes)
     }
-    if own.outcome == .lacks(.voter) { add([missingVoter(own)]) }
+    if own.outcome == .lacks(.voter) {
+      add([missingVoter(own)])
+      return acceptAsNewMember()
+    }
     // A new cluster is no loss if the directory was never used. If it was used, findings already
     // say which parts are missing.
     guard own.severity == .error, own.outcome != .startsNewCluster, count(.error) == 0 else {

@@ -26,8 +26,13 @@ extension RepairRefusal {
     case .noRightValue:
       return "\(further); or put the key again with etcdctl, and delete the digest"
     case .noStateProven:
-      let hasBackup = plan.otherReports.contains { $0.kind == .backup && $0.verdict != .errors }
-      return (hasBackup ? "restore a backup with `assay snap restore`" : "name a backup, too")
+      let doubted = plan.sources.filter { $0.reason != nil && !$0.isUntold }.map(\.path)
+      let hasBackup = plan.otherReports.contains {
+        $0.kind == .backup && $0.verdict != .errors && !doubted.contains($0.path)
+      }
+      return
+        (hasBackup
+        ? "restore a backup with `assay snap restore`" : "name a backup of this history, too")
         + "; or keep the most data, without --consistent: "
         + plan.command(with: named) { $0.isConsistent = false }
     case .unprovenSource(let other):

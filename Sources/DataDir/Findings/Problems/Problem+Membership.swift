@@ -139,7 +139,7 @@ extension Problem {
     .wal,
     consequence: "etcd runs, but elects no leader and answers no request",
     evidence: .stage(0, loses: .log, reliesOn: .log),
-    traits: .spoilsLog,
+    traits: [.spoilsLog, .harmlessAsWarning],
     redacts: .detailsOfKey
   )
   /// C10: the voters that have ever run are no quorum.

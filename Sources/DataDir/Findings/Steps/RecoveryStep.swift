@@ -41,11 +41,13 @@ package struct RecoveryStep: Equatable, Sendable {
     case vouchForBackup
     /// The repaired member does not serve without the others.
     case needsQuorum
+    /// The disk is too full for the new files.
+    case needsRoom
 
     /// Whether it names another way, which the text form shows on a line of its own.
     fileprivate var isChoice: Bool {
       switch self {
-      case .nameBackups, .orConsistent, .needsQuorum, .chooseHistory, .mayChooseHistory,
+      case .nameBackups, .orConsistent, .needsQuorum, .needsRoom, .chooseHistory, .mayChooseHistory,
         .vouchForBackup:
         true
       case _: false
@@ -166,6 +168,9 @@ extension RecoveryStep.Hint {
     case .needsQuorum:
       "It serves only with a quorum. Only if the other members are lost for good, add --alone: "
         + "it then asks you to accept the loss of any writes that only they had"
+    case .needsRoom:
+      "The disk is full: first free as much space as the member's files take, or write to another "
+        + "disk with --output NEW instead of --in-place"
     case .orConsistent:
       "Run it first without --accept-loss: it then only shows the loss (all with -w json), and any "
         + "earlier, complete state that --consistent can write instead"
