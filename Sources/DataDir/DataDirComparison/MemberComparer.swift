@@ -55,6 +55,7 @@ package struct MemberComparer {
     state.checkLogsAlone()
     try state.checkBackups()
     try state.checkForkedBackups()
+    try state.findSalvagedIndexes()
     try state.rankSources()
     try addTimes(&state)
     state.finish()
@@ -100,6 +101,8 @@ struct Comparison {
   var faults: [Int: String] = [:]
   /// Index of the first entry that was never committed, by position.
   var tails: [Int: UInt64] = [:]
+  /// An index that a damaged database has at least applied, by its rows; by position.
+  var salvagedIndexes: [Int: UInt64] = [:]
   /// Groups of directories that hold different histories; a directory counts in its last group.
   var rivals: [[Int]] = []
   /// Keys that a directory with a fault has, and the cluster lacks or has otherwise, by position.
@@ -147,7 +150,7 @@ struct Comparison {
 
   /// The highest committed index of all members.
   var committedIndex: UInt64 {
-    grouping.places.map { members[$0].committedIndex }.max() ?? 0
+    (grouping.places.map { members[$0].committedIndex } + salvagedIndexes.values).max() ?? 0
   }
 
   /// Marks members that have no database, and whose log cannot give one.
@@ -211,7 +214,7 @@ struct Comparison {
         name: record.flatMap { $0.name.isEmpty ? nil : $0.name },
         lastTerm: member.lastEntry.term,
         lastIndex: max(member.lastEntry.index, member.appliedIndex),
-        salvagedIndex: member.database == nil ? member.witnesses.consistentIndex : nil,
+        salvagedIndex: salvagedIndexes[place],
         revision: member.database?.revision,
         source: report.sources.first { $0.place == place },
         seat: seat(of: place),

@@ -17,8 +17,10 @@ package struct MembersReport: Sendable {
     package var lastTerm: UInt64
     /// Raft index of the newest entry.
     package var lastIndex: UInt64
-    /// The consistent index that the pages of an unreadable database show; otherwise nil.
-    package var salvagedIndex: UInt64?
+    /// An index that its damaged database has applied, if its rows are later than any sound one's.
+    var salvagedIndex: UInt64?
+    /// The highest index that its WAL or its database shows.
+    package var reachedIndex: UInt64 { max(lastIndex, salvagedIndex ?? 0) }
     /// Current revision of the database; nil if it could not be read.
     package var revision: Int64?
     /// What a recovery from the directory would keep; nil outside the cluster.

@@ -96,6 +96,14 @@ extension Witnesses {
     return max(last?.sum.main ?? 1, compactRevision)
   }
 
+  /// Returns the highest revision of an intact row on any page, free ones too; 1 without a row.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func lastRowRevision() throws -> Int64 {
+    // Nothing but its place proves the revision of a tombstone.
+    try rows().rows.last { $0.isIntact && !$0.isTombstone }?.sum.main ?? 1
+  }
+
   /// Returns whether it has writes after a state, if it is of the same history.
   ///
   /// - Throws: `FileError` if a file cannot be read.

@@ -41,6 +41,7 @@ extension LossAudit {
     }
     if result.isAlone {
       losses += writesOfOthers + rowsOnFreePages(after: result)
+      losses += try laterRowsOfOthers(than: result)
       losses += try entriesAfterLastRow(of: result) + rowsAfterStaleTree(of: result)
     }
     return losses
@@ -116,11 +117,25 @@ extension LossAudit {
     return [HashedLoss(.mayBeLost, .unreadableRows([result.revision + 1 ... .max]))]
   }
 
+  /// The rows that another member's damaged database has on any page, and the result cannot reach.
+  private func laterRowsOfOthers(than result: RepairResult) throws -> [HashedLoss] {
+    let pendingCount = result.lastIndex - min(result.lastIndex, result.consistentIndex)
+    return try lineage.relatives.filter { $0.use == .everything && $0.source.isDamaged }
+      .compactMap { relative in
+        let last = try relative.source.lastRowRevision()
+        guard last > result.revision, last - result.revision > pendingCount else { return nil }
+        let first = result.revision + Int64(pendingCount) + 1
+        let rows = try relative.source.rows().rows.filter { $0.isIntact && $0.sum.main >= first }
+        let subject = DataLoss.Subject.revisions([first...last], olderKeyCount: 0)
+        return HashedLoss(.lost, subject, keys: Set(rows.map(\.content.key)))
+      }
+  }
+
   /// What a member that goes on alone may lack: the others can have been a quorum without it.
   private var writesOfOthers: [HashedLoss] {
     guard own.kind == .dataDir, let parts = own.parts else { return [] }
     let voters = parts.members.filter { !$0.isLearner }
-    let logs = ([own] + others).compactMap(\.parts?.wal).filter(\.isWhole)
+    let logs = ([own] + others.filter { !$0.mayLackEnd }).compactMap(\.parts?.wal).filter(\.isWhole)
     let unseen = voters.filter { voter in !logs.contains { $0.metadata?.nodeID == voter.id } }
     let isOwner = voters.count == 1 && parts.removedOwner == nil && parts.owner?.isLearner != true
     guard !isOwner, unseen.count > voters.count / 2 else { return [] }
@@ -210,6 +225,13 @@ extension TargetReport {
       return finding.problem == .unreadableSectors && isInLast
         && last.hasNoEnd(before: finding.place.offset ?? 0, wal.end)
     }
+  }
+
+  /// Whether the WAL ends before an entry that another file shows, or is torn beside other damage.
+  fileprivate var mayLackEnd: Bool {
+    guard let wal = parts?.wal else { return true }
+    return marks(isAlone: false).contains { $0 > wal.lastValidIndex }
+      || wal.end != .clean && (verdict == .errors || parts?.backend == nil)
   }
 
   /// The first entry of a later term than a snapshot beyond the log: it has replaced a lost one.

@@ -156,11 +156,40 @@ extension ClusterRecovery {
     comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
   }
 
-  /// The last resort without a quorum, as the end of a sentence; nil if no voter is usable.
-  private var goingOnAlone: String? {
-    bestVoter.map {
-      "let one member go on alone: `\(repairCommand(of: sites[$0.place], alone: true).text)`."
+  /// The damaged member that shows later entries than a source; nil if there is none.
+  private func damagedMember(beyond source: RecoverySource?) -> Int? {
+    // A former leader may have later entries, which were never committed.
+    guard source?.lostEntryCount != 0 else { return nil }
+    return damaged.filter { repairs[$0] == nil || members[$0].seat == nil }
+      .filter { members[$0].reachedIndex > source?.keptIndex ?? 0 }
+      .max { members[$0].reachedIndex < members[$1].reachedIndex }
+  }
+
+  /// The command that keeps the most in one member; nil if no directory shows whose it is.
+  private var aloneCommand: ShellCommand? {
+    let later = damagedMember(beyond: bestVoter).flatMap {
+      members[$0].seat != nil || repairs[$0] != nil ? $0 : nil
     }
+    let first = later ?? bestVoter?.place ?? damaged.first { members[$0].seat != nil }
+    return first.map { repairCommand(of: sites[$0], alone: true) }
+  }
+
+  /// The last resort without a quorum, as the end of a sentence; nil if there is none.
+  var goingOnAlone: String? {
+    aloneCommand.map { "let one member go on alone: `\($0.text)`." }
+  }
+
+  /// The instructions if a damaged member has later entries than the best source; otherwise nil.
+  func planToSalvage(beyond best: RecoverySource?) -> RecoveryPlan? {
+    guard let best, best.hasIndexes, let later = damagedMember(beyond: best),
+      let command = aloneCommand
+    else { return nil }
+    return RecoveryPlan(
+      summary: "Start no member yet: \(names([later])) is damaged, but has later writes than "
+        + "\(names([best.place])). `\(command.text)` shows what one member can keep of all these "
+        + "files, and writes nothing yet. Then add the other members anew, with "
+        + "`assay member replace`."
+    )
   }
 
   /// The warning that the named members are too few to serve.

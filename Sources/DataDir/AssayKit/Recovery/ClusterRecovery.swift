@@ -111,15 +111,15 @@ struct ClusterRecovery {
     // The steps would wipe a member that may have what all named ones lack.
     let unnamed = comparison.roster.filter { place(of: $0) == nil }
     if let best, best.lostEntryCount > 0, sites[best.place].root != nil,
-      unnamed.count > unseatedPaths.count
+      unnamed.count > unseatedPaths.count, let goingOnAlone
     {
       return RecoveryPlan(
         summary: "Before you change anything, verify the directory of \(names(unnamed)) too: "
-          + "\(names([best.place])) \(best.lossClause). If it is lost, let one member go on alone: "
-          + "`\(repairCommand(of: sites[best.place], alone: true).text)`."
+          + "\(names([best.place])) \(best.lossClause). If it is lost, \(goingOnAlone)"
       )
     }
     if usable.isEmpty, let plan = planForUnloggedRows { return plan }
+    if let plan = planToSalvage(beyond: best) { return plan }
     guard let best else {
       return RecoveryPlan(
         summary: "No directory can be used as it is. Name a backup, too; or see what one member "
@@ -273,7 +273,8 @@ struct ClusterRecovery {
     }
     return RecoveryPlan(
       summary: "Restore a new cluster from \(names([best.place])),"
-        + " which \(best.lossClause).\(best.watchClause)",
+        + " which \(best.lossClause).\(best.watchClause)"
+        + (absent.isEmpty ? "" : " Start \(names(absent)) on the new --data-dir of its step."),
       steps: inOrder.map { voter in
         var new = newMember(voter, from: [], lacking: best.losses)
         new.cluster = voters

@@ -12,7 +12,7 @@ extension MembersReport {
   func isLeftover(_ place: Int) -> Bool {
     let (own, seated) = (members[place], members[..<place].filter { $0.seat != nil })
     return own.seat == nil && roster.allSatisfy { seated.map(\.seat).contains($0.id) }
-      && seated.contains { $0.lastIndex > max(own.lastIndex, own.salvagedIndex ?? 0) }
+      && seated.contains { $0.lastIndex > own.reachedIndex }
   }
 
   /// Returns the directories without a WAL that no member needs after the planned repairs.

@@ -127,6 +127,17 @@ extension PlanSearch {
     return try audit(&plan).isProven ? plan : nil
   }
 
+  /// Returns the newest proven state if a plan ends before it, and so loses more; otherwise nil.
+  func provenPlan(laterThan other: RepairPlan) throws -> RepairPlan? {
+    guard isAlone, scope == .everything, case .repair(_, let promise) = other.verdict,
+      other.losses.contains(where: \.isCertain),
+      let revision = try lineage.history().lastProvenRevision(), revision > promise.revision,
+      revision - promise.revision > promise.lastIndex
+        - min(promise.lastIndex, promise.consistentIndex)
+    else { return nil }
+    return try newestProven(of: [(revision, { try provenPlan(at: revision) })])?.plan
+  }
+
   /// Proposes to go on from a revision at which the sources prove every key.
   private func provenPlan(at revision: Int64) throws -> RepairPlan {
     let history = try lineage.history()

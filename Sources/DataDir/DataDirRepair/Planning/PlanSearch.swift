@@ -162,6 +162,7 @@ struct PlanSearch {
     // Of another host, single rows are fetched rather than the whole database.
     if scope == .everything, !isSettled { try search(databasesOfPeers(areFar: true)) }
     if scope == .everything, doubts.isEmpty, !isSettled { try searchKeys() }
+    if doubts.isEmpty, let plan = try least.flatMap(provenPlan(laterThan:)) { least = plan }
     // Such a repair would only write the wrong values again.
     if isOnlyChangedSinceDigest, !isSettled, !changesMembers, sources.isEmpty {
       return refused(.noRightValue)

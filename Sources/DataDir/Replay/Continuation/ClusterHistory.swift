@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirAdvice
 internal import DataDirCheck
 package import DataDirReading
 package import Environment
@@ -25,6 +26,8 @@ package final class ClusterHistory {
   /// Paths of the databases that may be of another history.
   let unprovenPaths: Set<String>
 
+  /// The sources in which a check has found a damaged database.
+  private let damagedSources: [Witnesses]
   private var directories: [String: LoggedDirectory] = [:]
   private var revisions: [String: Int64?] = [:]
 
@@ -56,6 +59,7 @@ package final class ClusterHistory {
     (self.files, self.progress) = (files, progress)
     let used = lineage.relatives.filter { $0.use == .everything || $0.use == .unproven }
     layouts = [lineage.own.layout] + used.map(\.source.layout)
+    damagedSources = ([lineage.own] + used.map(\.source)).filter(\.isDamaged)
     unprovenPaths = Set(used.filter(\.isUnproven).compactMap(\.source.layout.database?.path))
     remarks = lineage.relatives.filter { $0.use != .everything }.map { relative in
       let reason = relative.remark ?? "it is from before the restore that began this WAL"
@@ -155,5 +159,31 @@ package final class ClusterHistory {
     return log.missing(after: max(index, applied.max() ?? 0))
       ?? (index < log.survey.lastIndex
         ? "entries \(index + 1) to \(log.survey.lastIndex) of the WAL cannot be applied" : nil)
+  }
+
+  /// Names a database that is too damaged to be read, and has rows after a revision; nil for none.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func unreadRows(after revision: Int64) throws -> String? {
+    for layout in layouts where layout.kind == .dataDir {
+      guard let path = layout.database?.path, let source = try damagedSource(layout),
+        case let last = try source.lastRowRevision(), last > revision
+      else { continue }
+      return
+        "\(shown(path)) is damaged, and has rows up to revision \(last); `assay repair` may keep them"
+    }
+    return nil
+  }
+
+  /// Returns a path as a verified source if its database is known to be damaged, or cannot be opened.
+  private func damagedSource(_ layout: DataDirLayout) throws -> Witnesses? {
+    if let known = damagedSources.first(where: { $0.layout == layout }) { return known }
+    let own = try directory(layout).ownDatabase()
+    guard let path = layout.database?.path, try files.exists(path),
+      own?.damage.isEmpty != true || own?.consistentIndex == 0
+    else { return nil }
+    let report = try Verifier(files, runner: SerialRunner(), progress: progress)
+      .verify(layout.path, walDirectory: layout.outerLogPath)
+    return try Witnesses(report, on: files, progress: progress).flatMap { $0.isDamaged ? $0 : nil }
   }
 }
