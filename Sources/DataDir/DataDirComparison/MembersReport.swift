@@ -18,7 +18,7 @@ package struct MembersReport: Sendable {
     /// Raft index of the newest entry.
     package var lastIndex: UInt64
     /// An index that its damaged database has applied, if its rows are later than any sound one's.
-    var salvagedIndex: UInt64?
+    package var salvagedIndex: UInt64?
     /// The highest index that its WAL or its database shows.
     package var reachedIndex: UInt64 { max(lastIndex, salvagedIndex ?? 0) }
     /// Current revision of the database; nil if it could not be read.

@@ -179,9 +179,16 @@ extension ClusterRecovery {
     aloneCommand.map { "let one member go on alone: `\($0.text)`." }
   }
 
-  /// The instructions if a damaged member has later entries than the best source; otherwise nil.
+  /// Returns the alternative to a plan that gives up entries which a damaged member has.
+  func salvageClause(beyond best: RecoverySource) -> String {
+    guard let later = damagedMember(beyond: best), let command = aloneCommand else { return "" }
+    return " \(names([later])) shows later entries; first see whether `\(command.text)` keeps more."
+  }
+
+  /// The instructions if a damaged database has later rows than the best source; otherwise nil.
   func planToSalvage(beyond best: RecoverySource?) -> RecoveryPlan? {
     guard let best, best.hasIndexes, let later = damagedMember(beyond: best),
+      damaged.contains(where: { members[$0].salvagedIndex ?? 0 > best.keptIndex }),
       let command = aloneCommand
     else { return nil }
     return RecoveryPlan(

@@ -126,7 +126,10 @@ struct ClusterRecovery {
           + "keeps alone: `assay repair DIR OTHER... --alone`."
       )
     }
-    return best.method == .database ? planToRestore(from: best) : planToFill(from: best, complete)
+    var plan =
+      best.method == .database ? planToRestore(from: best) : planToFill(from: best, complete)
+    if !plan.steps.isEmpty { plan.summary += salvageClause(beyond: best) }
+    return plan
   }
 
   /// Repairs and starts the members before `later`, which might form a quorum with a lagging one.
