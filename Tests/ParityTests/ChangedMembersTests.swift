@@ -84,7 +84,7 @@ struct ChangedMembersTests {
       commands.first { $0.hasPrefix("assay repair \(name) ") },
       "\(summary)"
     )
-    try cluster.run(command + " --in-place --accept-loss")
+    try cluster.run(command + " --in-place --accept-loss; test $? = 1 || exit 2")
   }
 
   @Test func `a member that was rolled back to when it was alone is replaced, and not started`()
@@ -148,10 +148,15 @@ struct ChangedMembersTests {
     #expect(try cluster.keys(0) == ["first", "later"])
   }
 
-  @Test func `after a kill at the removal of one of two members, the other goes on alone`() throws {
+  /// After the pause, the database has applied the removal, and the WAL still lacks its commit.
+  @Test(arguments: [0, 1])
+  func `after a kill at the removal of one of two members, the other goes on alone`(
+    pauseSeconds: Int
+  ) throws {
     try grow(to: [0, 1])
     try put("later", on: [0, 1])
     try removeSecond()
+    try cluster.run("sleep \(pauseSeconds)")
     cluster.kill()
     let plan = try plan("m1", "m2")
     try #require(plan.steps.isEmpty, "\(plan.summary)")

@@ -17,7 +17,16 @@ extension PlanSearch {
   var leavesOthers: Bool {
     let members = parts.members
     return goal.goesOnAlone && report.kind == .dataDir
-      && (members.map(\.id) != [parts.wal?.metadata?.nodeID] || members[0].isLearner)
+      && (members.map(\.id) != [parts.wal?.metadata?.nodeID] || members[0].isLearner
+        || waitsForRemovedVoter)
+  }
+
+  /// Whether the WAL lacks the commit of a removal, so that raft still needs that member's vote.
+  private var waitsForRemovedVoter: Bool {
+    guard let wal = parts.wal, wal.isWhole, let commit = wal.hardState?.commit,
+      commit < wal.lastValidIndex
+    else { return false }
+    return parts.membership(at: commit).confState.voters.count > 1
   }
 
   /// Returns a membership with one member as its only voter; all others count as removed.
