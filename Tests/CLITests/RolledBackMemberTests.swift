@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import ToolDriver
 
-/// A sound, old member beside a newer one whose database has lost its last root page.
+/// A healthy but old member, and a newer one whose database and WAL are truncated.
 @Suite(.deadline)
 struct RolledBackMemberTests {
   private struct Pair: Decodable {

@@ -39,7 +39,7 @@ struct ChangedMembersTests {
     try cluster.run("timeout 60 bash -c 'until : </dev/tcp/127.0.0.1/\(port); do sleep 0.1; done'")
   }
 
-  /// Adds the last member in `places` to the cluster, and starts it.
+  /// Runs `member add` for the last member in `places`, and starts that member.
   private func grow(to places: [Int], options: String = "") throws {
     let (place, first) = (places[places.count - 1], cluster.members[0].clientURL)
     let member = cluster.members[place]

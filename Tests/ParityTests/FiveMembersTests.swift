@@ -14,7 +14,7 @@ struct FiveMembersTests {
     cluster = PeerCluster(.v3_5, in: scratch.path, names: ["m1", "m2", "m3", "m4", "m5"])
     try cluster.start(0, 1, 2, 3, 4)
     try cluster.control(0, "put", "first", "value")
-    // Each read waits for the member's own name and the put; the backup commits its database.
+    // The reads wait until each member has applied the puts; a backup forces a backend commit.
     for place in 0..<5 { try cluster.control(place, "get", "first") }
     try cluster.control(0, "put", "later", "value")
     for place in 0..<5 {

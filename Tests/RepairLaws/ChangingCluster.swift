@@ -21,7 +21,7 @@ struct ChangingCluster {
   private(set) var earlierFiles: [[String: [UInt8]]] = []
   /// Every acknowledged write.
   private(set) var state: Ledger.State = [:]
-  /// The member id of each position.
+  /// The member ids, in the order `m1`, `m2` and so on.
   private(set) var ids: [UInt64]
   /// The newest member list that any member has applied.
   private(set) var members: [MemberRecord]
@@ -34,7 +34,7 @@ struct ChangingCluster {
   let clusterID: UInt64
   private let choices: Choices
 
-  /// Lives a random life.
+  /// Runs random writes and membership changes, and then kills all members.
   init(_ choices: Choices) throws {
     let (count, isPurged) = (choices.int(in: 1...3), choices.chance(1, in: 3))
     choices.note("\(count) members, \(isPurged ? "purged" : "whole") log")
@@ -84,13 +84,13 @@ struct ChangingCluster {
     group.members.contains { $0?.id == member.id }
   }
 
-  /// Whether the running members are a quorum without one of them, which may also be removed.
+  /// Whether the cluster keeps its quorum if a member is stopped, or removed.
   private func canSpare(_ member: MemberRecord, removing: Bool) -> Bool {
     let voters = members.filter { !$0.isLearner && (!removing || $0.id != member.id) }
     return voters.count { isRunning($0) && $0.id != member.id } > voters.count / 2
   }
 
-  /// Returns a request that leaves the cluster a quorum; nil if the change has none.
+  /// Returns the request for a change; nil if it is not possible, or would break the quorum.
   private func request(for change: Change) -> ClientRequest? {
     let learner = members.first(where: \.isLearner)
     switch change {
@@ -134,7 +134,7 @@ struct ChangingCluster {
     (leader, members) = (place, group.members[place]?.cluster.members ?? [])
   }
 
-  /// Asks for a change, and lets only its first messages arrive.
+  /// Requests a membership change, and drops all but its first few raft messages.
   private mutating func interruptChange() throws {
     guard let request = request(for: choices.element(of: Change.allCases)) else { return }
     let count = choices.int(in: 0...8)

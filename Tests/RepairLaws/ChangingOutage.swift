@@ -16,7 +16,7 @@ package struct ChangingOutage: ClusterOutage {
   package let undamaged: [String]
   /// The last leader.
   package let complete: String
-  /// Whether no member is damaged, and no change was in flight.
+  /// Whether no member is damaged, and the kill did not interrupt a membership change.
   package let hasMajority: Bool
   private let cluster: ChangingCluster
   private let folder: String

@@ -24,7 +24,7 @@ package protocol ClusterOutage {
 }
 
 extension MemberGroup {
-  /// Gives a stopped member its directory from a folder if it is among some names, or an empty one.
+  /// Loads a stopped member's files from `folder`; a member not in `names` gets none.
   func replaceFiles(of place: Int, by names: [String], in folder: String) throws {
     let name = options[place].name
     try disks[place].rename("member", to: "unused")

@@ -40,7 +40,7 @@ struct DamagedFiles {
     self.init(cluster.files, earlier: cluster.earlierFiles, choices)
   }
 
-  /// Begins with some undamaged files, and those of earlier moments.
+  /// Takes the undamaged files, and the earlier copies that a rollback can use.
   init(_ files: [String: [UInt8]], earlier: [[String: [UInt8]]], _ choices: Choices) {
     (self.files, sound, earlierFiles, self.choices) = (files, files, earlier, choices)
   }

@@ -101,7 +101,7 @@ struct Comparison {
   var faults: [Int: String] = [:]
   /// Index of the first entry that was never committed, by position.
   var tails: [Int: UInt64] = [:]
-  /// An index that a damaged database has at least applied, by its rows; by position.
+  /// Lower bound of the applied index of each damaged database, from its rows; by position.
   var salvagedIndexes: [Int: UInt64] = [:]
   /// Groups of directories that hold different histories; a directory counts in its last group.
   var rivals: [[Int]] = []

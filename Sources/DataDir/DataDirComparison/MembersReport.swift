@@ -17,7 +17,7 @@ package struct MembersReport: Sendable {
     package var lastTerm: UInt64
     /// Raft index of the newest entry.
     package var lastIndex: UInt64
-    /// An index that its damaged database has applied, if its rows are later than any sound one's.
+    /// Lower bound of its applied index, if its damaged database has the newest rows.
     package var salvagedIndex: UInt64?
     /// The highest index that its WAL or its database shows.
     package var reachedIndex: UInt64 { max(lastIndex, salvagedIndex ?? 0) }

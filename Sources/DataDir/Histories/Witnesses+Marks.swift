@@ -100,7 +100,7 @@ extension Witnesses {
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func lastRowRevision() throws -> Int64 {
-    // Nothing but its place proves the revision of a tombstone.
+    // A tombstone has no `mod_revision` that could confirm its revision, so it is skipped.
     try rows().rows.last { $0.isIntact && !$0.isTombstone }?.sum.main ?? 1
   }
 

@@ -117,7 +117,7 @@ extension LossAudit {
     return [HashedLoss(.mayBeLost, .unreadableRows([result.revision + 1 ... .max]))]
   }
 
-  /// The rows that another member's damaged database has on any page, and the result cannot reach.
+  /// Reports rows in another member's damaged database that are newer than the result.
   private func laterRowsOfOthers(than result: RepairResult) throws -> [HashedLoss] {
     let pendingCount = result.lastIndex - min(result.lastIndex, result.consistentIndex)
     return try lineage.relatives.filter { $0.use == .everything && $0.source.isDamaged }

@@ -113,7 +113,7 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
   }
 }
 
-/// Splits a list of peer URLs, and refuses one that etcd would not take.
+/// Parses a comma-separated list of peer URLs; throws if a URL is invalid.
 private func checkedPeerURLs(_ list: String) throws(UsageError) -> [String] {
   let urls = list.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
   do throws(InitialClusterError) {

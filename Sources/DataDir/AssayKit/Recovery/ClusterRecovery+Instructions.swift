@@ -121,9 +121,9 @@ extension ClusterRecovery {
       ? "" : " First free space on the disk of \(names(places)): etcd stops when it cannot write."
   }
 
-  /// What to do about members that are not named; empty unless the others are a quorum without them.
+  /// The advice to replace voters that have no directory; empty if the rest has no quorum.
   var absentClause: String {
-    // A directory without a WAL that is repaired becomes one of them.
+    // If a directory without a WAL is repaired, it gets the id of one of these voters.
     guard let first = absent.first, absent.allSatisfy({ !$0.name.isEmpty }),
       voters.count - absent.count >= quorumCount, sites.contains(where: { $0.root != nil }),
       repairs.keys.allSatisfy({ members[$0].seat != nil })
@@ -151,7 +151,7 @@ extension ClusterRecovery {
       + "follow what that prints: \(absent.map(replacement).joined(separator: ", then "))."
   }
 
-  /// The usable voter that has the most.
+  /// The most up-to-date voter that can be used; nil if there is none.
   private var bestVoter: RecoverySource? {
     comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
   }
@@ -165,7 +165,7 @@ extension ClusterRecovery {
       .max { members[$0].reachedIndex < members[$1].reachedIndex }
   }
 
-  /// The command that keeps the most in one member; nil if no directory shows whose it is.
+  /// The `repair --alone` command for the newest member; nil if no member id is known.
   private var aloneCommand: ShellCommand? {
     let later = damagedMember(beyond: bestVoter).flatMap {
       members[$0].seat != nil || repairs[$0] != nil ? $0 : nil
@@ -174,12 +174,12 @@ extension ClusterRecovery {
     return first.map { repairCommand(of: sites[$0], alone: true) }
   }
 
-  /// The last resort without a quorum, as the end of a sentence; nil if there is none.
+  /// The advice to run ``aloneCommand``, as the end of a sentence; nil without that command.
   var goingOnAlone: String? {
     aloneCommand.map { "let one member go on alone: `\($0.text)`." }
   }
 
-  /// Returns the alternative to a plan that gives up entries which a damaged member has.
+  /// Suggests `repair --alone` if a damaged member has later entries; otherwise empty.
   func salvageClause(beyond best: RecoverySource) -> String {
     guard let later = damagedMember(beyond: best), let command = aloneCommand else { return "" }
     return " \(names([later])) shows later entries; first see whether `\(command.text)` keeps more."

@@ -40,7 +40,7 @@ struct ClusterRecovery {
   var voters: [MemberRecord] { comparison.roster.filter { !$0.isLearner } }
   /// The voters whose directories are not named.
   var absent: [MemberRecord] { voters.filter { place(of: $0) == nil } }
-  /// The named directories that do not show which member they belong to.
+  /// The given directories without a member id: they are empty, or have no WAL.
   var unseatedPaths: [String] {
     damaged.filter { members[$0].seat == nil }.map { sites[$0].directory } + emptyPaths
   }

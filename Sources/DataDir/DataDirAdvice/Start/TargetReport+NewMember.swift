@@ -7,15 +7,15 @@ internal import SchemaFormat
 extension TargetReport {
   /// Turns W12 into a warning if this is a new member that was stopped before it got the member list.
   ///
-  /// The leader sends such a member everything. Its files look like those of a torn first start,
-  /// which never elects a leader, unless it has heard of an election or another directory lists it.
+  /// The leader sends it all data. An interrupted bootstrap leaves the same files, but never elects
+  /// a leader. A term above 1, or another directory that lists the member, tells the two apart.
   package mutating func acceptAsNewMember(among reports: [TargetReport] = []) {
     guard waitsForMemberList, let wal = parts?.wal, let identity = wal.metadata else { return }
     let isListed = reports.compactMap(\.parts).contains { other in
       other.wal?.metadata?.clusterID == identity.clusterID && other.members.count > 1
         && other.members.contains { $0.id == identity.nodeID }
     }
-    // A first start writes term 1.
+    // A bootstrap writes term 1; a higher term comes from another member.
     guard isListed || wal.hardState?.term ?? 0 > 1 && wal.lastValidIndex == 0 else { return }
     for place in start.indices where start[place].outcome == .lacks(.voter) {
       (start[place].outcome, start[place].assumptions) = (.servesAll, [.runningCluster])

@@ -13,7 +13,7 @@ extension SnapReport {
 }
 
 extension DirectoryParts {
-  /// The `.snap.db` files that are newer than the database and that no start installs, oldest first.
+  /// The `.snap.db` files that are newer than the database, and that etcd ignores; oldest first.
   ///
   /// A member that is killed between receiving a snapshot and writing its WAL record leaves one.
   package var unusedDatabases: [(path: String, index: UInt64)] {

@@ -45,7 +45,7 @@ extension Comparison {
     }
   }
 
-  /// Returns the elections that some directories can win; N7 covers those of removed members alone.
+  /// Returns the possible elections; N7 reports those in which only removed members vote.
   private func elections(among places: [Int]) -> [(leader: Int, votes: [Int])] {
     places.compactMap { leader in
       guard let votes = electorate.votes(for: leader, among: places),

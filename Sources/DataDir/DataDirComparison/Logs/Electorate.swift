@@ -15,12 +15,12 @@ internal import SchemaFormat
 ///
 /// > Source: Ongaro, "Consensus: Bridging Theory and Practice", sections 3.6.1 and 4.1.
 package struct Electorate: Sendable {
-  /// What decides how a member votes, and how it counts votes.
+  /// A member's id, last entry and voter lists.
   private struct Voter {
     let id: UInt64
     let lastEntry: LogPosition
     let knownVoters: Set<UInt64>
-    /// The voters once it has committed the rest of its WAL.
+    /// The voter list after all entries of its WAL are committed.
     let nextVoters: Set<UInt64>
   }
 

@@ -45,7 +45,7 @@ extension Comparison {
       else { continue }
       for place in sound where faults[place] == nil && grouping.standings[place].isMember {
         let (applied, log) = (members[place].appliedIndex, try members[place].witnesses.log())
-        // Consistent index 0, as before the first commit of a new member, precedes entry 1.
+        // A new member has consistent index 0 until its first backend commit.
         guard let own = members[place].database?.revision, own < revision,
           log.runs.contains(where: {
             $0.lowerBound <= max(applied, 1) && $0.upperBound >= forced.appliedIndex

@@ -127,7 +127,7 @@ extension PlanSearch {
     return try audit(&plan).isProven ? plan : nil
   }
 
-  /// Returns the newest proven state if a plan ends before it, and so loses more; otherwise nil.
+  /// Returns a plan for the newest proven revision if `other` ends before it; otherwise nil.
   func provenPlan(laterThan other: RepairPlan) throws -> RepairPlan? {
     guard isAlone, scope == .everything, case .repair(_, let promise) = other.verdict,
       other.losses.contains(where: \.isCertain),

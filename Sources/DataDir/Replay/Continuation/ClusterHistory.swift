@@ -175,7 +175,7 @@ package final class ClusterHistory {
     return nil
   }
 
-  /// Returns a path as a verified source if its database is known to be damaged, or cannot be opened.
+  /// Returns the source for a directory if its database is damaged; verifies it if necessary.
   private func damagedSource(_ layout: DataDirLayout) throws -> Witnesses? {
     if let known = damagedSources.first(where: { $0.layout == layout }) { return known }
     let own = try directory(layout).ownDatabase()
