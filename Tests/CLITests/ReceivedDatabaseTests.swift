@@ -64,14 +64,22 @@ struct ReceivedDatabaseTests {
       report.contains("it has later writes") && !report.contains("only takes up"),
       "\(report)"
     )
-    for command in ["snap backup cut new", "snap restore cut --data-dir new"] {
-      let run = try desk.run("assay " + command)
+    for command in ["snap backup cut new", "snap restore cut --data-dir new", "export cut"] {
+      let run = try desk.run("assay \(command) 2>&1")
       #expect(run.status == 4 && run.output.contains("26.snap.db has later ones"), "\(run)")
     }
     #expect(
       try desk.run("assay snap backup cut/member/snap/*.snap.db new --accept-loss").status == 0
     )
     #expect(try desk.run("assay verify new").output.contains("revision 27, 26 keys"))
+  }
+
+  @Test func `a received database does not hide a damaged WAL`() throws {
+    let damage = "printf x | dd of=$(ls ../wal/*.wal) bs=1 seek=600 conv=notrunc"
+    let desk = try Desk(Self.pending + " && truncate -s 1360 ../wal/* && " + damage)
+    let run = try desk.run("assay snap backup cut new")
+    #expect(run.output.contains("the WAL cannot be read further"), "\(run)")
+    #expect(run.output.contains("26.snap.db has later ones"), "\(run)")
   }
 
   @Test func `the panic of 3.5.1 after it has installed a database is not called damage`() throws {

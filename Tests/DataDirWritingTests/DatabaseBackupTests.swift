@@ -66,7 +66,7 @@ struct DatabaseBackupTests {
 
   @Test func `without a log, later writes may be missing`() throws {
     let files = disk(MemberImage()).files.filter { !$0.key.hasSuffix(".wal") }
-    #expect(try backup(InMemoryFileSystem(files)).log.missing != nil)
+    #expect(try backup(InMemoryFileSystem(files)).log.missing != [])
   }
 
   @Test(arguments: 0..<8)
@@ -86,7 +86,7 @@ struct DatabaseBackupTests {
       damaged[segment]?[offset] ^= 0x10
       let disk = InMemoryFileSystem(damaged)
       let backup = try backup(disk)
-      if backup.log.missing != nil || backup.log.endsInTornWrite { continue }
+      if backup.log.missing != [] || backup.log.endsInTornWrite { continue }
       _ = try backup.write(to: "backup.db")
       #expect(try content("backup.db", disk) == expected, "byte \(offset)")
     }

@@ -152,12 +152,10 @@ extension Output {
     for finding in source.report.findings where finding.refutesRows {
       line("a row is wrong or missing, which `assay repair` would mend: \(finding.place.text)")
     }
-    if let missing = log.missing {
-      line("writes may be missing: \(missing)")
-      guard acceptsLoss else {
-        line("nothing was written; --accept-loss writes what there is")
-        return false
-      }
+    for reason in log.missing { line("writes may be missing: \(reason)") }
+    guard log.missing.isEmpty || acceptsLoss else {
+      line("nothing was written; --accept-loss writes what there is")
+      return false
     }
     if log.endsInTornWrite {
       line(

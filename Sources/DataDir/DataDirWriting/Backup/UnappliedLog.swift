@@ -9,7 +9,7 @@ internal import SchemaFormat
 package struct UnappliedLog {
   private let source: CheckedDatabase
   private let fileSystem: any WritableFileSystem
-  private let continuation: DatabaseContinuation?
+  private let continuation: DatabaseContinuation
 
   /// Reads the log beside a database.
   init(
@@ -18,38 +18,28 @@ package struct UnappliedLog {
     progress: any ProgressSink
   ) throws {
     (self.source, self.fileSystem) = (source, fileSystem)
-    continuation =
-      try source.report.parts?.wal?.segments.isEmpty == false
-      ? DatabaseContinuation(
-        source.layout,
-        after: source.facts.consistentIndex ?? 0,
-        in: fileSystem,
-        progress: progress
-      ) : nil
+    continuation = try DatabaseContinuation(
+      source.layout,
+      after: source.facts.consistentIndex ?? 0,
+      in: fileSystem,
+      progress: progress
+    )
   }
 
-  /// Which acknowledged writes the result may lack; nil if it has all that the member had.
-  package var missing: String? {
-    guard let continuation else { return "there is no WAL, which may hold later writes" }
-    let last = source.report.facts.walLastIndex ?? 0
-    guard let received = source.report.parts?.unusedDatabases.last, received.index > last else {
-      return continuation.missing
-    }
-    return
-      "\(shown(received.path)) has later ones, up to entry \(received.index); back up that file"
-  }
+  /// Each reason why the result may lack acknowledged writes; none if it has all that the member had.
+  package var missing: [String] { continuation.missing }
 
   /// Whether the log ends in a torn write.
   ///
   /// After a power cut, no client was told that this write had succeeded.
-  package var endsInTornWrite: Bool { continuation?.survey.isTorn ?? false }
+  package var endsInTornWrite: Bool { continuation.survey.isTorn }
 
   /// Entries that the result holds although the member did not know that they were committed.
   ///
   /// A client may have been told that they succeeded. If not, the other members may have replaced
   /// them. Nil for none, and for the single member of a cluster, which commits all it has.
   package var uncertainEntries: ClosedRange<UInt64>? {
-    guard let continuation, let entries = continuation.entries,
+    guard let entries = continuation.entries,
       source.report.facts.members.count > 1
     else { return nil }
     let commit = continuation.survey.commit
@@ -59,7 +49,7 @@ package struct UnappliedLog {
 
   /// Applies the entries to a copy of the database.
   func apply(to copy: String) throws -> BackupSummary {
-    guard let continuation, let entries = continuation.entries else {
+    guard let entries = continuation.entries else {
       return BackupSummary(revision: source.facts.revision)
     }
     let before = try StoredDatabase(try fileSystem.open(copy), path: copy, name: copy)

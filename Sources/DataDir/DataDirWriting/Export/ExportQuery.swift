@@ -60,11 +60,8 @@ package struct ExportQuery {
     let read = newest.first.map { source in [{ try stored(source.layout, at: nil) }] } ?? []
     let isLevel = try newest.first?.index ?? 0 >= history.lastIndex()
     var keys = try firstWhole(of: isLevel ? read + [replay] : [replay] + read)
-    if let missing = try history.missing(after: keys.index ?? 0)
-      ?? history.unreadRows(after: keys.revision)
-    {
-      keys.damage.append("writes may be missing: \(missing)")
-    }
+    keys.damage += try history.missing(after: keys.index ?? 0, revision: keys.revision)
+      .map { "writes may be missing: \($0)" }
     return keys
   }
 

@@ -146,12 +146,19 @@ package final class ClusterHistory {
     return reach
   }
 
-  /// Returns which writes the end of the history may lack; nil if the logs are whole.
+  /// Returns each reason why the end of the history may lack writes, as a clause.
   ///
-  /// - Parameter index: The last entry that a state has.
-  /// - Returns: The reason as a clause.
+  /// - Parameters:
+  ///   - index: The last entry that a state has.
+  ///   - revision: Its revision.
+  /// - Returns: The reasons; none if no file shows a later write.
   /// - Throws: `FileError` if a file cannot be read.
-  package func missing(after index: UInt64) throws -> String? {
+  package func missing(after index: UInt64, revision: Int64) throws -> [String] {
+    try [missingEntries(after: index), unreadRows(after: revision)].compactMap { $0 }
+      + layouts.compactMap { try directory($0).laterDatabase(than: index) }
+  }
+
+  private func missingEntries(after index: UInt64) throws -> String? {
     guard let log = try logs().first else {
       return layouts[0].kind == .dataDir ? LoggedDirectory.noLog : nil
     }
@@ -162,9 +169,7 @@ package final class ClusterHistory {
   }
 
   /// Names a database that is too damaged to be read, and has rows after a revision; nil for none.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package func unreadRows(after revision: Int64) throws -> String? {
+  private func unreadRows(after revision: Int64) throws -> String? {
     for layout in layouts where layout.kind == .dataDir {
       guard let path = layout.database?.path, let source = try damagedSource(layout),
         case let last = try source.lastRowRevision(), last > revision

@@ -69,6 +69,8 @@ package struct DatabaseContinuation {
   package let consistentIndex: UInt64
   /// What the log holds; empty without a log.
   package var survey: LogSurvey { directory.survey }
+  /// Each reason why the result may lack writes that clients rely on, as a clause.
+  package let missing: [String]
   private let directory: LoggedDirectory
 
   /// Reads the log of a directory once.
@@ -87,6 +89,9 @@ package struct DatabaseContinuation {
   ) throws {
     directory = try LoggedDirectory(layout, in: files, progress: progress)
     self.consistentIndex = consistentIndex
+    missing = [
+      directory.missing(after: consistentIndex), try directory.laterDatabase(than: consistentIndex),
+    ].compactMap { $0 }
   }
 
   /// The entries that the log adds; nil for none.
@@ -96,9 +101,6 @@ package struct DatabaseContinuation {
     }
     return (consistentIndex + 1)...survey.lastIndex
   }
-
-  /// Which entries the log lacks although clients may rely on them; nil if it is whole.
-  package var missing: String? { directory.missing(after: consistentIndex) }
 
   /// Applies the entries that the log adds.
   ///

@@ -97,6 +97,20 @@ struct LoggedDirectory {
       .map { "--force-new-cluster has dropped entry \($0), which may have been acknowledged" }
   }
 
+  /// Names a `.snap.db` file with later entries than the log and a state; nil if there is none.
+  ///
+  /// A member that is killed between receiving a snapshot and writing its WAL record leaves one.
+  func laterDatabase(than index: UInt64) throws -> String? {
+    var search = search
+    search.usesOwnDatabase = false
+    guard let last = try search.databases().max(by: { $0.consistentIndex < $1.consistentIndex }),
+      last.consistentIndex > max(index, survey.lastIndex),
+      last.browser.path != layout.database?.path
+    else { return nil }
+    return
+      "\(shown(last.browser.path)) has later ones, up to entry \(last.consistentIndex); name that file"
+  }
+
   /// Which entries the log lacks although clients may rely on them; nil if it is whole.
   func missing(after consistentIndex: UInt64) -> String? {
     guard log != nil else { return Self.noLog }
