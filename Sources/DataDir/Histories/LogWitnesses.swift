@@ -110,6 +110,8 @@ package struct LogWitnesses: Sendable {
   ///
   /// A server saves a hard state before its first snapshot, and a restore writes entries first.
   var repairIndex: UInt64?
+  /// The last entry that this repair has copied from the old log of a lone voter; otherwise nil.
+  var lastCopiedIndex: UInt64?
 
   /// Whether it begins with the first write of its cluster.
   package var isFounding: Bool { runs.first?.lowerBound == 1 && restoreIndex == nil }
@@ -123,6 +125,7 @@ package struct LogWitnesses: Sendable {
   init(_ walk: WALWalk?, progress: any ProgressSink) throws(FileError) {
     var (valid, commit, isEmpty) = (ValidEntries(), UInt64(0), false)
     var (all, firstWrites, allWrites) = ([Entry](), [Int](), [WitnessWrite]())
+    var isCopied = false
     _ = try walk?.forEach(progress: progress) { _, step, window in
       if case .damage = step { valid.takeDamage() }
       guard case .record(let record) = step else { return true }
@@ -147,11 +150,14 @@ package struct LogWitnesses: Sendable {
         case .state:
           commit = max(commit, try HardState(decoding: bytes).commit)
           valid.take(commit: commit)
+          if isCopied { (lastCopiedIndex, isCopied) = (all.last?.index, false) }
         case .snapshot:
           let snapshot = try WALSnapshot(decoding: bytes)
           valid.take(snapshot: snapshot.index, term: snapshot.term)
           if snapshot.index > 0, snapshot.term <= 1 { restoreIndex = snapshot.index }
-          if isEmpty { repairIndex = snapshot.index }
+          if isEmpty {
+            (repairIndex, isCopied) = (snapshot.index, snapshot.confState?.voters.count == 1)
+          }
           // Every WAL begins with the record of an empty snapshot.
           isEmpty = snapshot.index == 0
         case .metadata: if metadata == nil { metadata = try MemberMetadata(decoding: bytes) }

@@ -16,7 +16,11 @@ extension Witnesses {
     let theirs = try source.log()
     let isOldWAL =
       try theirs.metadata == log().metadata && theirs.runs.first?.lowerBound ?? .max <= start
-    guard try isOldWAL || source.lastIndex() <= start else { return false }
+    guard try isOldWAL || source.lastIndex() <= start else {
+      // Such a source is past the compaction that would tell whether the repair has left gaps.
+      return try source.lastIndex() <= log().lastCopiedIndex ?? 0
+        && (meta.isEmpty || compactRevision > 0)
+    }
     // A repair keeps the sound database of a damaged member as it is.
     if source.consistentIndex == start, source.layout.kind == .dataDir,
       source.report?.verdict == .errors, try source.isSound()
