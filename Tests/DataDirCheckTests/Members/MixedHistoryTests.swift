@@ -41,6 +41,16 @@ struct MixedHistoryTests {
     try checkUndecided(directories, keys: ["key-7", "key-8"])
   }
 
+  @Test func `the WAL shows the keys of a history whose database is lost`() throws {
+    var directories = MembersRecipe.healthy
+    for place in 0...1 { directories[place].image.rollBack(to: 10) }
+    let files = MembersRecipe.files(of: directories).filter {
+      !$0.key.hasSuffix("m3/member/snap/db")
+    }
+    let histories = try #require(recovered(files, Self.orders[0]).comparison).histories
+    #expect(histories.map(\.ownKeys) == [[], ["key-7", "key-8"].map { Array($0.utf8) }])
+  }
+
   @Test func `a member of another cluster is not replaced while it has keys of its own`() throws {
     var directories = MembersRecipe.healthy
     directories[2].image.metadata = MemberMetadata(nodeID: 0x3c, clusterID: 0xc2)

@@ -29,9 +29,10 @@ extension Comparison {
       let (source, entries) = (
         members[0].witnesses, try unappliedEntries(of: group, besides: others)
       )
-      let ownKeys = try keys(onlyIn: group, besides: others).map {
-        Set(try $0 + keys(of: entries, in: source)).sorted { $0.lexicographicallyPrecedes($1) }
-      }
+      let found =
+        try keys(onlyIn: group, besides: others).map { try $0 + keys(of: entries, in: source) }
+        ?? entriesAfterFork(of: group, from: others).map { try keys(of: $0, in: source) }
+      let ownKeys = found.map { Set($0).sorted { $0.lexicographicallyPrecedes($1) } }
       let ownBuckets =
         try buckets(onlyIn: group, besides: others)
         + source.log().buckets(changedBy: entries.contains)
@@ -106,11 +107,25 @@ extension Comparison {
   /// A killed member has acknowledged such writes, and applies them again when it starts.
   private func unappliedEntries(of group: [Int], besides others: [[Int]]) throws -> Set<UInt64> {
     let applied = newestDatabase(of: group)?.appliedIndex ?? 0
-    let foreign = Set(
-      try others.joined().flatMap { try members[$0].witnesses.log().entries.map(\.hash) }
-    )
+    let foreign = try entryHashes(of: others)
     let entries = try members[group[0]].witnesses.log().entries
     return Set(entries.filter { $0.index > applied && !foreign.contains($0.hash) }.map(\.index))
+  }
+
+  /// Returns the indexes of a group's entries after the last one that another group has, too.
+  ///
+  /// - Returns: The indexes; nil if the WALs share no entry, or if one of these entries is missing.
+  private func entriesAfterFork(of group: [Int], from others: [[Int]]) throws -> Set<UInt64>? {
+    let (member, foreign) = (members[group[0]], try entryHashes(of: others))
+    let log = try member.witnesses.log()
+    guard let shared = log.entries.last(where: { $0.hash != 0 && foreign.contains($0.hash) }),
+      let run = log.runs.last, run.contains(shared.index), run.upperBound >= member.appliedIndex
+    else { return nil }
+    return Set((shared.index...run.upperBound).dropFirst())
+  }
+
+  private func entryHashes(of groups: [[Int]]) throws -> Set<UInt64> {
+    Set(try groups.joined().flatMap { try members[$0].witnesses.log().entries.map(\.hash) })
   }
 
   /// Returns the keys written by the entries at the given indexes.
