@@ -142,7 +142,11 @@ extension DataLoss {
     }
     let rest = keys.count - names.count
     // Only keys that some file shows can be named.
-    let least = if case .revisions = subject { "at least " } else { "" }
+    let least =
+      switch subject {
+      case .revisions, .unreadableRows: "at least "
+      case _: ""
+      }
     return ["LOSES \(clause); \(least)\(countedGrouped(keys.count, isOfKeys ? "key" : "item")):"]
       + names
       + (rest > 0 ? ["      and \(grouped(rest)) more, which -w json lists"] : [])
