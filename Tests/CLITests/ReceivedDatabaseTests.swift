@@ -75,7 +75,7 @@ struct ReceivedDatabaseTests {
   }
 
   @Test func `a received database does not hide a damaged WAL`() throws {
-    let damage = "printf x | dd of=$(ls ../wal/*.wal) bs=1 seek=600 conv=notrunc"
+    let damage = "printf x | dd of=$(ls ../wal/*.wal) bs=1 seek=1320 conv=notrunc"
     let desk = try Desk(Self.pending + " && truncate -s 1360 ../wal/* && " + damage)
     let run = try desk.run("assay snap backup cut new")
     #expect(run.output.contains("the WAL cannot be read further"), "\(run)")

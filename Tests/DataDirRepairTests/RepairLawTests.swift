@@ -53,6 +53,10 @@ struct `repair under damage` {
     try RepairLaws.repairedTwice().sample()
   }
 
+  @Test func `an export or a backup without a warning has every acknowledged write`() throws {
+    try RepairLaws.copies().sample()
+  }
+
   @Test func `backups from before a rollback change no key of a repair unnamed`() throws {
     try RepairLaws.rolledBack().sample()
   }

@@ -72,7 +72,7 @@ struct DamagedSourceTests {
   /// The report on a source that has rows and no error; nil for any other.
   private func soundReport(_ damage: Damage) throws -> TargetReport? {
     do {
-      let report = try Verifier(disk(damage), runner: SerialRunner()).verify(damage.path)
+      let report = try ReplayAudit(disk(damage)).verify(damage.path).report
       return report.count(.error) == 0 && report.parts?.backend?.lastRowRevision != nil
         ? report : nil
     } catch is NotEtcd {

@@ -70,6 +70,7 @@ package enum LawCatalog {
       "restarted": RepairLaws.restarted(traffic),
       "rollback": RepairLaws.rolledBack(traffic),
       "twice": RepairLaws.repairedTwice(traffic),
+      "copies": RepairLaws.copies(traffic),
     ]
   }
 

@@ -41,6 +41,44 @@ struct OutageFolder {
     }
   }
 
+  /// Changes a byte of the entry that has a text.
+  func flipByteOfLog(of name: String, in text: String) throws {
+    try damageLog(of: name) { $0[try Self.offset(of: text, in: $0)] ^= 1 }
+  }
+
+  /// Zeroes the WAL between the entries that have two texts.
+  func zeroLog(of name: String, from first: String, to last: String) throws {
+    try damageLog(of: name) { bytes in
+      let range = try Self.offset(of: first, in: bytes)..<Self.offset(of: last, in: bytes)
+      bytes.replaceSubrange(range, with: repeatElement(0, count: range.count))
+    }
+  }
+
+  /// Ends the WAL before the record that has a text.
+  func cutLog(of name: String, before text: String) throws {
+    try damageLog(of: name) { bytes in
+      let end = try Self.offset(of: text, in: bytes)
+      var (start, next) = (0, 0)
+      while next <= end {
+        let byteCount = (0..<4).reduce(0) { $0 | Int(bytes[next + $1]) << (8 * $1) }
+        (start, next) = (next, next + 8 + (byteCount + 7) / 8 * 8)
+      }
+      bytes.removeSubrange(start...)
+    }
+  }
+
+  private func damageLog(of name: String, _ change: (inout [UInt8]) throws -> Void) throws {
+    let file = URL(filePath: path("\(name)/member/wal/0000000000000000-0000000000000000.wal"))
+    // The rest of the segment is preallocated.
+    var bytes = Array(try Data(contentsOf: file).prefix(1 << 20))
+    try change(&bytes)
+    try Data(bytes).write(to: file)
+  }
+
+  private static func offset(of text: String, in bytes: [UInt8]) throws -> Int {
+    try #require(bytes.firstRange(of: Array(text.utf8))).lowerBound
+  }
+
   /// Runs a line of shell in the folder, in which `assay` is the program under test.
   @discardableResult
   func run(_ line: String) throws -> Run {
@@ -71,6 +109,11 @@ struct OutageFolder {
 }
 
 extension Peer {
+  /// Returns all keys, in order.
+  func keys() throws -> [String] {
+    try control("get", "", "--prefix", "--keys-only").split(separator: "\n").map(String.init)
+  }
+
   /// Turns auth on; the login is `root:x`.
   func enableAuth() throws {
     try control("user", "add", "root:x")

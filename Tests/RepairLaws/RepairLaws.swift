@@ -293,7 +293,7 @@ package enum RepairLaws {
   }
 
   /// Draws a member that is alone, its damage, and the sources that are named.
-  private static func lone(
+  static func lone(
     _ choices: Choices,
     _ traffic: Traffic,
     mayBeForced: Bool = true,

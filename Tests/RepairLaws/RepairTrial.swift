@@ -89,7 +89,7 @@ struct RepairTrial {
   /// Takes back damage inside a value that no other file has: pages have no checksums.
   ///
   /// One copy without a digest shows the damage, but not which of the two has it.
-  private func withoutUnseenDamage(_ served: Ledger.State, _ losses: [DataLoss]) -> Ledger.State {
+  func withoutUnseenDamage(_ served: Ledger.State, _ losses: [DataLoss]) -> Ledger.State {
     guard files.mayHaveChangedValues else { return served }
     var mended = served
     for (item, value) in served where item.bucket == .key {

@@ -4,6 +4,7 @@ internal import DataDirReading
 internal import DataDirWriting
 internal import EtcdMessages
 internal import Findings
+internal import Histories
 internal import Replay
 internal import SystemIO
 internal import Unpacking
@@ -66,6 +67,7 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
   let keys = try query.run()
   let damage = keys.damage.isEmpty ? try contradictions(of: keys, in: history) : keys.damage
   for line in damage { output.remark(line) }
+  if moment == .end, try history.endsInTornWrite() { tornWriteWarning.forEach(output.remark) }
   if kind == "db", interval == .all, let keys = try v2Keys(in: history.layouts[0], output) {
     output.remark("a database leaves out \(keys)")
   }
@@ -83,26 +85,23 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
   return damage.isEmpty ? .clean : .errorsFound
 }
 
-/// Says if the keys are from the database of a stopped member whose other files contradict it.
-///
-/// Keys from the WAL alone lack the rows that the database has from another history.
+/// Checks the stopped members that some states come from; returns what is wrong with the states.
 func contradictions(of states: ExportedKeys..., in history: ClusterHistory) throws -> [String] {
-  try history.layouts.compactMap { layout in
-    let isRead = states.contains { $0.databasePath == layout.database?.path }
-    guard layout.kind == .dataDir, isRead || layout == history.layouts[0],
-      !frozenFiles.isFrozen(layout)
-    else { return nil }
-    let audit = ReplayAudit(
-      history.files,
-      runner: ThreadRunner(),
-      showsContents: false,
-      progress: history.progress
-    )
-    let findings = try audit.verify(layout.path, walDirectory: layout.outerLogPath).report.findings
-    return findings.first { isRead ? $0.refutesRows : $0.problem == .rowsUnlogged }.map {
-      "\(shown(layout.path)): \($0.problem.title); `assay repair` may give better keys"
+  let (files, progress) = (history.files, history.progress)
+  var lines: [String] = []
+  for layout in history.layouts where layout.kind == .dataDir && !frozenFiles.isFrozen(layout) {
+    let own = states.filter {
+      $0.databasePath == layout.database?.path || layout == history.layouts[0]
+    }
+    guard !own.isEmpty else { continue }
+    let audit = ReplayAudit(files, runner: ThreadRunner(), showsContents: false, progress: progress)
+    let report = try audit.verify(layout.path, walDirectory: layout.outerLogPath).report
+    guard let source = try Witnesses(report, on: files, progress: progress) else { continue }
+    for line in try own.flatMap({ try $0.doubts(by: source) }) where !lines.contains(line) {
+      lines.append(line)
     }
   }
+  return lines
 }
 
 private func write(

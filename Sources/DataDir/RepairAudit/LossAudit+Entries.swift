@@ -241,26 +241,4 @@ extension TargetReport {
     guard let term = ahead?.map(\.term).max() else { return nil }
     return parts?.wal?.termRuns.first { $0.term > term }?.firstIndex
   }
-
-  /// Indexes of entries that are known to have existed.
-  ///
-  /// - Parameter isAlone: Whether the member is the only voter. Another one may have received a
-  ///   snapshot without ever using it.
-  /// - Returns: The indexes, in no order.
-  func marks(isAlone: Bool) -> [UInt64] {
-    let isOwn = !findings.contains { $0.problem == .databaseUnrestored }
-    var marks = [isOwn ? parts?.backend?.consistentIndex ?? 0 : 0]
-    marks += findings.filter { $0.problem == .behindDigest }.compactMap(\.place.index)
-    if let wal = parts?.wal {
-      marks.append(isAlone ? wal.lastKnownIndex : wal.hardState?.commit ?? 0)
-      if isAlone { marks += wal.segments.map { max($0.firstIndexInName, 1) - 1 } }
-      if isAlone, isOwn, let later = parts?.backend?.laterIndex(than: wal) { marks.append(later) }
-    }
-    for file in parts?.snap?.files ?? [] where isAlone {
-      // The name counts only if the file is damaged: it has no checksum.
-      if case .snapshot(_, let index) = file.kind { marks.append(file.metadata?.index ?? index) }
-    }
-    marks.append(parts?.snap?.lastUsedIndex ?? 0)
-    return marks
-  }
 }

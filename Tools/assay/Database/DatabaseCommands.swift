@@ -1,5 +1,8 @@
+internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import DataDirWriting
+internal import Findings
 internal import Replay
 internal import SystemIO
 internal import Unpacking
@@ -102,7 +105,7 @@ private func maintain(
         output.line("entries of the WAL that it lacks: \(source.unappliedEntryCount)")
       }
       output.line("nothing was written; give \(change == nil ? "--revision and " : "")--output")
-      return .clean
+      return output.describe(source.report.errorCauses, in: arguments.one(.databasePath))
     }
     let maintenance = DatabaseMaintenance(
       of: source,
@@ -110,12 +113,12 @@ private func maintain(
       runner: ThreadRunner(),
       progress: output.progress
     )
-    let byteCount = try maintenance.write(change, to: target)
+    let summary = try maintenance.write(change, to: target)
     output.line("wrote \(target), synced and verified")
     output.line(
-      "the database has \(humanSize(UInt64(byteCount))), before \(humanSize(UInt64(source.byteCount)))"
+      "the database has \(humanSize(UInt64(summary.byteCount))), before \(humanSize(UInt64(source.byteCount)))"
     )
-    return .clean
+    return output.describe(summary.keptErrors, in: target)
   } catch let refusal as DatabaseRefusal {
     return try output.describe(refusal)
   } catch let refusal as MaintenanceRefusal {
@@ -124,6 +127,14 @@ private func maintain(
 }
 
 extension Output {
+  /// Names errors that no work on the database mends, such as those of the WAL.
+  fileprivate func describe(_ errors: [Problem], in path: String) -> ExitStatus {
+    guard !errors.isEmpty else { return .clean }
+    for error in errors { line("\(shown(path)) has an error: \(error.title)") }
+    line("before you start etcd: \((["assay", "verify", path] as ShellCommand).text)")
+    return .errorsFound
+  }
+
   /// Says why a database was not changed, and what to do instead.
   fileprivate func describe(_ refusal: MaintenanceRefusal) -> ExitStatus {
     switch refusal {

@@ -63,10 +63,11 @@ private func writeBackup(_ arguments: ParsedArguments, _ output: Output) throws 
   let target = arguments.one(backupFile)
   try Command.snapBackup.keepOutsideSources(arguments.all(backupFile), arguments)
   if arguments.namesHistory {
-    let isAccepted = arguments.has(acceptLoss)
     let (path, log) = (arguments.one(.dataDirectory), arguments.text(.logDirectory))
-    guard let keys = try output.state(of: path, walDirectory: log, arguments, isAccepted)
-    else { return .errorsFound }
+    let keys = try output.state(of: path, walDirectory: log, arguments)
+    guard keys.damage.isEmpty || output.accepts(loss: arguments.has(acceptLoss)) else {
+      return .errorsFound
+    }
     guard !target.isEmpty else {
       output.line("nothing was written: give the FILE to write")
       return .clean
@@ -83,7 +84,6 @@ private func writeBackup(_ arguments: ParsedArguments, _ output: Output) throws 
       on: disk,
       runner: ThreadRunner(),
       acceptsLoss: arguments.has(acceptLoss),
-      dropsLog: true,
       progress: output.progress
     )
     defer { source.close() }
@@ -93,11 +93,12 @@ private func writeBackup(_ arguments: ParsedArguments, _ output: Output) throws 
       runner: ThreadRunner(),
       progress: output.progress
     )
-    guard output.accepts(backup.log, of: source, acceptsLoss: arguments.has(acceptLoss)) else {
-      return .errorsFound
-    }
+    let lacksWrites = output.describeLosses(backup.log, source)
     if let keys = try v2Keys(in: source.layout, output) {
       output.line("a backup leaves out \(keys)")
+    }
+    guard !lacksWrites || output.accepts(loss: arguments.has(acceptLoss)) else {
+      return .errorsFound
     }
     guard !target.isEmpty else {
       output.line("the database is sound; nothing was written: give the FILE to write")
@@ -109,6 +110,12 @@ private func writeBackup(_ arguments: ParsedArguments, _ output: Output) throws 
     return try output.describe(refusal)
   }
 }
+
+/// The lines that say that a result lacks the last write of the WAL.
+let tornWriteWarning = [
+  "the WAL ends in a torn write, which is left out; without a power cut, writes that",
+  "succeeded may be missing: compare with another member, with `assay verify`",
+]
 
 /// Names the keys of the v2 API that a directory has beside its database; nil if it has none.
 func v2Keys(in layout: DataDirLayout, _ output: Output) throws -> String? {
@@ -122,13 +129,12 @@ extension ParsedArguments {
 }
 
 extension Output {
-  /// Reads the state that the command line names; nil if it lacks writes, and that is not accepted.
+  /// Reads the state that the command line names, and says what it lacks.
   func state(
     of path: String,
     walDirectory: String?,
-    _ arguments: ParsedArguments,
-    _ acceptsLoss: Bool
-  ) throws -> ExportedKeys? {
+    _ arguments: ParsedArguments
+  ) throws -> ExportedKeys {
     let (keys, remarks) = try Assay(userFiles, progress: progress).state(
       at: try arguments.moment(),
       of: path,
@@ -142,34 +148,32 @@ extension Output {
     )
     if keys.index == nil { line("users, roles and leases are as that database has them now") }
     for text in keys.damage { line(text) }
-    if keys.damage.isEmpty || acceptsLoss { return keys }
-    line("nothing was written; --accept-loss writes what there is")
-    return nil
+    return keys
   }
 
-  /// Says what a backup or restore would lack; returns whether it may be written.
-  func accepts(_ log: UnappliedLog, of source: CheckedDatabase, acceptsLoss: Bool) -> Bool {
+  /// Returns whether a loss is accepted; says how to go on if it is not.
+  func accepts(loss isAccepted: Bool) -> Bool {
+    if isAccepted { return true }
+    line(
+      "nothing was written; --accept-loss writes what there is, and `assay repair` may keep more"
+    )
+    return false
+  }
+
+  /// Says what a backup or restore would lack; returns whether writes may be missing.
+  func describeLosses(_ log: UnappliedLog, _ source: CheckedDatabase) -> Bool {
     for finding in source.report.findings where finding.refutesRows {
       line("a row is wrong or missing, which `assay repair` would mend: \(finding.place.text)")
     }
     for reason in log.missing { line("writes may be missing: \(reason)") }
-    guard log.missing.isEmpty || acceptsLoss else {
-      line("nothing was written; --accept-loss writes what there is")
-      return false
-    }
-    if log.endsInTornWrite {
-      line(
-        "the WAL ends in a torn write, which is left out; without a power cut, writes that"
-      )
-      line("succeeded may be missing: compare with another member, with `assay verify`")
-    }
+    if log.endsInTornWrite { tornWriteWarning.forEach { line($0) } }
     if let entries = log.uncertainEntries {
       line(
         "entries \(entries.lowerBound) to \(entries.upperBound) may not be committed: if other"
       )
       line("members are left, compare with them, with `assay verify`")
     }
-    return true
+    return !log.missing.isEmpty
   }
 
   /// Says what a backup holds.

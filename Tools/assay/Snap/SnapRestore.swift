@@ -188,9 +188,10 @@ private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> E
   guard arguments.namesHistory else { return try restore(path, plan, arguments, output) }
   let log = try oldLog(of: path, plan, arguments)
   let layout = try DataDirLayout(path, walDirectory: log, on: userFiles)
-  guard try acceptsV2Keys(in: layout, arguments, output) else { return .errorsFound }
+  let keys = try output.state(of: path, walDirectory: log, arguments)
   guard
-    let keys = try output.state(of: path, walDirectory: log, arguments, arguments.has(acceptLoss))
+    try !losesV2Keys(in: layout, arguments, output) && keys.damage.isEmpty
+      || output.accepts(loss: arguments.has(acceptLoss))
   else { return .errorsFound }
   guard let target = plan.target else {
     output.line("nothing was written; give --data-dir for one member, or --cluster and --output")
@@ -205,18 +206,15 @@ private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> E
   return try restore(folder.path + "/backup", plan, arguments, output)
 }
 
-/// Says that the keys of the v2 API are lost, if there are any; returns whether to go on.
-private func acceptsV2Keys(
+/// Says that the keys of the v2 API are lost, if there are any; returns whether this run loses them.
+private func losesV2Keys(
   in layout: DataDirLayout,
   _ arguments: ParsedArguments,
   _ output: Output
 ) throws -> Bool {
-  guard let keys = try v2Keys(in: layout, output) else { return true }
+  guard let keys = try v2Keys(in: layout, output) else { return false }
   output.line("LOSES \(keys): a restore takes only the database")
-  let writes = arguments.has(dataDirectory) || arguments.has(outputDirectory)
-  if arguments.has(acceptLoss) || !writes { return true }
-  output.line("nothing was written; --accept-loss writes what there is")
-  return false
+  return arguments.has(dataDirectory) || arguments.has(outputDirectory)
 }
 
 /// Returns `--wal-dir` if the source is restored in place, so that its WAL is there; else nil.
@@ -244,7 +242,6 @@ private func restore(
       runner: ThreadRunner(),
       ignoresChecksum: arguments.has(skipHashCheck),
       acceptsLoss: arguments.has(acceptLoss),
-      dropsLog: true,
       progress: output.progress
     )
     defer { source.close() }
@@ -256,12 +253,11 @@ private func restore(
       runner: ThreadRunner(),
       progress: output.progress
     )
-    if source.layout.kind == .dataDir,
-      !output.accepts(restore.log, of: source, acceptsLoss: arguments.has(acceptLoss))
-    {
-      return .errorsFound
-    }
-    guard try acceptsV2Keys(in: source.layout, arguments, output) else { return .errorsFound }
+    let lacksWrites = source.layout.kind == .dataDir && output.describeLosses(restore.log, source)
+    guard
+      try !losesV2Keys(in: source.layout, arguments, output) && !lacksWrites
+        || output.accepts(loss: arguments.has(acceptLoss))
+    else { return .errorsFound }
     let advice = try advice(on: source, arguments)
     guard let target = plan.target else {
       output.line("the database is sound, at revision \(restore.revision)")
@@ -358,7 +354,8 @@ extension Output {
   /// Says why nothing is made from a database.
   func describe(_ refusal: DatabaseRefusal) throws -> ExitStatus {
     switch refusal {
-    case .noDatabase(let path): throw UnreadableInput("\(path): no database to read")
+    case .noDatabase(let path):
+      throw UnreadableInput("\(path): no database to read; `assay verify` says what is left")
     case .inUse(let path):
       throw UnreadableInput(
         "\(path): in use; stop etcd first, or read what `etcdctl snapshot save` writes"

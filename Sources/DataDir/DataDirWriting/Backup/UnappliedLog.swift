@@ -27,7 +27,10 @@ package struct UnappliedLog {
   }
 
   /// Each reason why the result may lack acknowledged writes; none if it has all that the member had.
-  package var missing: [String] { continuation.missing }
+  package var missing: [String] {
+    let last = continuation.entries?.upperBound ?? continuation.consistentIndex
+    return continuation.missing + [source.report.laterEntries(than: last)].compactMap { $0 }
+  }
 
   /// Whether the log ends in a torn write.
   ///

@@ -42,6 +42,8 @@ package struct EarlierState: Sendable {
     history.distrustedPaths = distrustedPaths
     var query = ExportQuery(history, .all, at: moment)
     query.needsAllBuckets = true
-    return try query.run()
+    var keys = try query.run()
+    keys.damage += try keys.doubts(by: lineage.own)
+    return keys
   }
 }

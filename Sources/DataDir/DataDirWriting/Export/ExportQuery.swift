@@ -31,6 +31,7 @@ package struct ExportQuery {
     }
     var found = try query.keys(at: moment)
     found.isPart = isFiltered || interval != .all
+    (found.isLatest, found.hasAllBuckets) = (moment == .end, needsAllBuckets)
     return found
   }
 
@@ -58,7 +59,8 @@ package struct ExportQuery {
     let replay = { try replayed(at: .end) }
     let newest = try history.newestFirst(trustedLayouts)
     let read = newest.first.map { source in [{ try stored(source.layout, at: nil) }] } ?? []
-    let isLevel = try newest.first?.index ?? 0 >= history.lastIndex()
+    let applied = newest.first?.index ?? 0
+    let isLevel = try applied >= history.lastIndex(after: applied)
     var keys = try firstWhole(of: isLevel ? read + [replay] : [replay] + read)
     keys.damage += try history.missing(after: keys.index ?? 0, revision: keys.revision)
       .map { "writes may be missing: \($0)" }

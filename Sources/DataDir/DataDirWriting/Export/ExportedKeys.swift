@@ -31,6 +31,10 @@ package struct ExportedKeys {
   package private(set) var databasePath: String?
   /// Whether they were chosen among all keys.
   var isPart = false
+  /// Whether the last state was asked for.
+  var isLatest = false
+  /// Whether leases, users and roles belong to them.
+  var hasAllBuckets = false
   private var read: (Key) throws -> KeyValue?
   private var readBuckets: () throws -> [EtcdBucket: [StoredRow]]
 

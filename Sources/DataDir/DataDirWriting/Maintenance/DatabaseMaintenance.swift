@@ -4,7 +4,7 @@ internal import DataDirCheck
 internal import DataDirReading
 package import Environment
 internal import EtcdMessages
-internal import Findings
+package import Findings
 internal import ProtoWire
 internal import Replay
 internal import SchemaFormat
@@ -47,10 +47,16 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
   /// - Parameters:
   ///   - change: What to do.
   ///   - target: The new directory, or the new file if the source is one; does not exist.
-  /// - Returns: Size of the new database in bytes.
-  /// - Throws: `FileError`, `ReplayError`, ``MemberFilesError``, ``MaintenanceRefusal`` or
-  ///   ``RestoreError``.
-  package func write(_ change: MaintenanceChange, to target: String) throws -> Int {
+  /// - Returns: What was written.
+  /// - Throws: `FileError`, `ReplayError`, ``MemberFilesError``, ``MaintenanceRefusal``,
+  ///   ``DatabaseRefusal`` or ``RestoreError``.
+  package func write(_ change: MaintenanceChange, to target: String) throws -> MaintenanceSummary {
+    // The new database has no free pages, which may be the only sign that the WAL has lost writes.
+    if source.report.facts.members.count <= 1,
+      let sign = source.report.findings.first(where: { $0.problem == .commitBeyondLog })
+    {
+      throw DatabaseRefusal.damaged(sign)
+    }
     try requirePossible(change)
     guard source.layout.kind == .dataDir else { return try writeFile(change, to: target) }
     let root = source.layout.path.trimmingSlashes
@@ -69,10 +75,10 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
       try propose(change, in: new.path)
       try applyLog(of: new.path, to: database, endingWith: change)
     }
-    let byteCount = try fileSystem.status(database).byteCount
+    var summary = MaintenanceSummary(byteCount: try fileSystem.status(database).byteCount)
     let ownership = try Ownership(directory: root, file: source.path, on: fileSystem)
-    try new.complete(like: ownership) { path in try verify(path, change) }
-    return byteCount
+    try new.complete(like: ownership) { path in summary.keptErrors = try verify(path, change) }
+    return summary
   }
 
   /// Appends the entries of a change to the log of the new directory.
@@ -156,15 +162,17 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
     try rewrite.write(path, to: target)
   }
 
-  private func writeFile(_ change: MaintenanceChange, to target: String) throws -> Int {
+  private func writeFile(_ change: MaintenanceChange, to target: String) throws
+    -> MaintenanceSummary
+  {
     let file = try StagedOutput(file: target, on: fileSystem)
     try writeDatabase(change, to: file.path)
-    let byteCount = try fileSystem.status(file.path).byteCount
+    var summary = MaintenanceSummary(byteCount: try fileSystem.status(file.path).byteCount)
     if source.layout.kind == .backup {
       try DatabaseSeal(fileSystem: fileSystem, progress: progress).seal(file.path)
     }
-    try file.complete { path in try verify(path, change) }
-    return byteCount
+    try file.complete { path in summary.keptErrors = try verify(path, change) }
+    return summary
   }
 
   private func requirePossible(_ change: MaintenanceChange) throws(MaintenanceRefusal) {
@@ -212,7 +220,8 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
     }
   }
 
-  private func verify(_ path: String, _ change: MaintenanceChange) throws {
+  /// Checks the result; returns the errors that it has from the source.
+  private func verify(_ path: String, _ change: MaintenanceChange) throws -> [Problem] {
     let result = try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
     let known = Set(source.report.findings.map(\.problem))
     let error = result.findings.first { finding in
@@ -236,7 +245,16 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
         throw RestoreError.unverified(path: path, reason: "an alarm is still on")
       }
     }
+    return result.errorCauses
   }
+}
+
+/// What the work on a database has written.
+package struct MaintenanceSummary: Sendable {
+  /// Size of the new database in bytes.
+  package let byteCount: Int
+  /// Errors of the source that the result has, too, such as those of the WAL.
+  package fileprivate(set) var keptErrors: [Problem] = []
 }
 
 /// What to do with a database.

@@ -28,12 +28,6 @@ package struct CheckedDatabase: Sendable {
   /// Errors of a database that lacks rows, and that etcd serves nevertheless.
   package static let missingRows: [Problem] = [.rowChain, .changeNumbers, .missingRevisions]
 
-  /// Errors of rows that another file of the member contradicts.
-  fileprivate static let refutedRows: [Problem] = [
-    .rowChanged, .rowLost, .rowUnmade, .writeLost, .receivedDatabaseUnused, .databaseUnrestored,
-    .writesSkipped, .surplusRevisions, .rowsUnlogged,
-  ]
-
   /// Checks a database.
   ///
   /// - Parameters:
@@ -43,7 +37,6 @@ package struct CheckedDatabase: Sendable {
   ///   - runner: Runs the reading of pages.
   ///   - ignoresChecksum: Whether the SHA-256 checksum of a backup may be wrong.
   ///   - acceptsLoss: Whether rows may be missing, as in a database that was salvaged.
-  ///   - dropsLog: Whether the result has no log, so that the rows must be compared with it now.
   ///   - progress: Receives the number of bytes read.
   /// - Throws: `FileError`, `NotEtcd`, or ``DatabaseRefusal``.
   package init(
@@ -53,7 +46,6 @@ package struct CheckedDatabase: Sendable {
     runner: some WorkRunner,
     ignoresChecksum: Bool = false,
     acceptsLoss: Bool = false,
-    dropsLog: Bool = false,
     progress: any ProgressSink = SilentProgress()
   ) throws {
     let layout = try DataDirLayout(path, walDirectory: walDirectory, on: fileSystem)
@@ -62,16 +54,8 @@ package struct CheckedDatabase: Sendable {
     self.path = part.path
     let locked = layout.lockedDatabase?.path ?? part.path
     lock = try Self.locked(try fileSystem.exists(locked) ? locked : part.path, on: fileSystem)
-    let report =
-      dropsLog
-      ? try ReplayAudit(fileSystem, runner: runner, progress: progress).verify(
-        path,
-        walDirectory: walDirectory
-      ).report
-      : try Verifier(fileSystem, runner: runner, progress: progress).verify(
-        path,
-        walDirectory: walDirectory
-      )
+    let report = try ReplayAudit(fileSystem, runner: runner, progress: progress)
+      .verify(path, walDirectory: walDirectory).report
     self.report = report
     let accepted = acceptsLoss ? Self.missingRows : []
     acceptedProblems = accepted
@@ -79,10 +63,9 @@ package struct CheckedDatabase: Sendable {
       if finding.isOne(of: accepted) { return false }
       return switch finding.problem.layer {
       case .bolt, .mvcc: finding.severity == .error
-      case .snap where finding.refutesRows: !acceptsLoss
+      case _ where finding.refutesRows: !acceptsLoss
       case .snap: layout.kind == .backup && finding.severity == .error && !ignoresChecksum
-      case .cross: finding.refutesRows && !acceptsLoss
-      case .wal, .members: false
+      case .cross, .wal, .members: false
       }
     }
     if let refused { throw DatabaseRefusal.damaged(refused) }
@@ -109,13 +92,8 @@ package struct CheckedDatabase: Sendable {
   }
 
   /// The first error in a row that a restore keeps, such as one of a user; nil if there is none.
-  ///
-  /// Rows about members and the log are replaced.
   var faultOfKeptRows: Finding? {
-    let kept = [EtcdBucket.lease, .alarm, .cluster, .auth, .authUsers, .authRoles].map(\.rawValue)
-    return report.findings.first { finding in
-      finding.severity == .error && finding.place.bucket.map(kept.contains) ?? false
-    }
+    report.findings.first { $0.severity == .error && $0.isOfKeptBucket }
   }
 
   /// The release whose files fit the database.
@@ -154,9 +132,4 @@ package enum DatabaseRefusal: Error, Sendable {
   case inUse(path: String)
   /// The database is damaged.
   case damaged(Finding)
-}
-
-extension Finding {
-  /// Whether another file of the member contradicts rows that are well-formed.
-  package var refutesRows: Bool { severity == .error && isOne(of: CheckedDatabase.refutedRows) }
 }

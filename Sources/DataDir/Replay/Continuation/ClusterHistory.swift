@@ -82,10 +82,17 @@ package final class ClusterHistory {
     }
   }
 
-  /// Returns the index of the last entry in any log; 0 without a log.
+  /// Returns the index of the last entry with which any log continues a state; 0 without a log.
   ///
   /// - Throws: `FileError` if a log cannot be read.
-  package func lastIndex() throws -> UInt64 { try logs().first?.survey.lastIndex ?? 0 }
+  package func lastIndex(after index: UInt64) throws -> UInt64 {
+    try logs().first?.continuing(after: index).survey.lastIndex ?? 0
+  }
+
+  /// Returns whether the most up-to-date log ends in a torn write.
+  ///
+  /// - Throws: `FileError` if a log cannot be read.
+  package func endsInTornWrite() throws -> Bool { try logs().first?.survey.isTorn ?? false }
 
   /// Orders some paths by the last entry that their databases have applied, the highest first.
   ///
@@ -159,7 +166,7 @@ package final class ClusterHistory {
   }
 
   private func missingEntries(after index: UInt64) throws -> String? {
-    guard let log = try logs().first else {
+    guard let log = try logs().first?.continuing(after: index) else {
       return layouts[0].kind == .dataDir ? LoggedDirectory.noLog : nil
     }
     let applied = try layouts.compactMap { try directory($0).ownDatabase()?.consistentIndex }

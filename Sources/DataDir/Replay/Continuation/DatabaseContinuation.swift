@@ -88,6 +88,7 @@ package struct DatabaseContinuation {
     progress: any ProgressSink = SilentProgress()
   ) throws {
     directory = try LoggedDirectory(layout, in: files, progress: progress)
+      .continuing(after: consistentIndex)
     self.consistentIndex = consistentIndex
     missing = [
       directory.missing(after: consistentIndex), try directory.laterDatabase(than: consistentIndex),

@@ -57,7 +57,8 @@ package enum LogMomentError: Error, Equatable, Sendable {
   /// One-line error message.
   package var message: String {
     func help(_ reach: HistoryReach, before end: String) -> String {
-      let start = reach.firstIndex.map { " and ends with entry \(max($0, 1) - 1) or later" } ?? ""
+      let start =
+        reach.firstIndex.map { $0 > 1 ? " and ends with entry \($0 - 1) or later" : "" } ?? ""
       return ": \(reach.text). A backup would help that is from before \(end)\(start)"
     }
     return switch self {
@@ -69,6 +70,7 @@ package enum LogMomentError: Error, Equatable, Sendable {
       "no database leads to entry \(index)" + help(reach, before: "that entry")
     case .noBase(let reach):
       "no sound database reaches into the WAL" + help(reach, before: "the damage")
+        + ". `assay repair` can use what is left of a damaged database"
     case .tooLate(let index, let revision):
       "the WAL ends with entry \(index), at revision \(revision)"
     case .deletedEarly(let index, let reach):

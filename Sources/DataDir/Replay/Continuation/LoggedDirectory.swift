@@ -74,7 +74,7 @@ struct LoggedDirectory {
   /// Returns the directory with the entries that follow a database; damage before them is passed.
   func continuing(after index: UInt64) -> LoggedDirectory {
     var later = self
-    let run = survey.runs.last { $0.baseIndex <= index && index < $0.lastIndex }
+    let run = survey.runs.last { $0.baseIndex <= index && index <= $0.lastIndex }
     if index >= survey.lastIndex || index < survey.baseIndex, let run { later.survey = run }
     return later
   }
@@ -121,7 +121,7 @@ struct LoggedDirectory {
     switch survey.ending {
     case .log: break
     case .damage(let place, let observed), .gap(let place, let observed):
-      if survey.isTorn { break }
+      if survey.isTorn, survey.ending == survey.lastEnding { break }
       return "\(place.file) offset \(place.offset): the WAL cannot be read further: \(observed)"
     }
     if consistentIndex > survey.lastIndex {

@@ -19,6 +19,8 @@ package struct LogSurvey: Sendable {
   package internal(set) var entries = ValidEntries()
   /// What comes after them.
   package internal(set) var ending = Ending.log
+  /// What comes after the last entry of the files, also if that lies behind damage.
+  var lastEnding = Ending.log
   /// Highest commit index of a hard state.
   package internal(set) var commit: UInt64 = 0
   /// Member and cluster of the log.
@@ -75,6 +77,7 @@ package struct LogSurvey: Sendable {
     entries.runs.map { entries in
       var run = self
       run.entries = entries
+      if entries.lastIndex == self.entries.writtenIndex { run.ending = lastEnding }
       return run
     }
   }

@@ -43,8 +43,9 @@ struct LogSurveyor {
       tail?.write.take(found)
       meet(found.kind.observed, at: LogPlace(file: file.fileName, offset: found.offset))
       if isFirst {
-        let ending = ending
+        let (ending, last) = (ending, lastEnding)
         tail?.before.ending = ending
+        tail?.before.lastEnding = last
       }
     case .skipped(let range): tail?.write.skip(byteCount: range.count)
     case .end:
@@ -150,8 +151,12 @@ struct LogSurveyor {
   /// What comes after the valid entries so far.
   private var ending: LogSurvey.Ending {
     let next = survey.entries.partPosition + 1
-    if breaks.indices.contains(next) { return breaks[next] }
-    return damage.map { .damage(place: $0.place, observed: $0.observed) } ?? .log
+    return breaks.indices.contains(next) ? breaks[next] : lastEnding
+  }
+
+  /// What comes after the last entry so far.
+  private var lastEnding: LogSurvey.Ending {
+    damage.map { .damage(place: $0.place, observed: $0.observed) } ?? .log
   }
 
   /// Completes the survey at the end of the log.
@@ -160,7 +165,7 @@ struct LogSurveyor {
       // A server cuts off the torn write with all that follows.
       survey = tail.before
     } else {
-      survey.ending = ending
+      (survey.ending, survey.lastEnding) = (ending, lastEnding)
     }
   }
 }

@@ -1,0 +1,85 @@
+import Foundation
+import TestRunning
+import Testing
+import ToolDriver
+
+/// Backups, exports and defragmented copies of a member in which `verify` finds an error.
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
+struct DamagedCopyTests {
+  private static let keys = (10..<22).map { "key\($0)" }
+  private let folder: OutageFolder
+
+  init() throws { folder = try OutageFolder() }
+
+  /// Writes the keys, saves the database after the fourth as `early.db`, and adds a last role.
+  private func live(options: [String] = []) throws {
+    let server = try folder.start("m", options: options)
+    try server.control("role", "add", "reader")
+    try server.control("user", "add", "alice:x")
+    try server.control("user", "grant-role", "alice", "reader")
+    for key in Self.keys {
+      try server.control("put", key, key + "-" + String(repeating: "v", count: 600))
+      if key == "key13" { try server.control("snapshot", "save", folder.path("early.db")) }
+    }
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    try server.control("role", "add", "last-role")
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+  }
+
+  @Test func `a snapshot file after the end of the WAL is named as a loss`() throws {
+    try live(options: ["--snapshot-count", "15"])
+    try folder.run("head -c -32 early.db > m/member/snap/db")
+    try folder.cutLog(of: "m", before: "key14-")
+    for command in ["export m", "snap backup m b.db", "snap restore m --data-dir new"] {
+      let run = try folder.run("assay \(command) 2>&1")
+      #expect(run.status == 4 && run.output.contains("had reached entry"), "\(run)")
+    }
+  }
+
+  @Test func `damage among the applied entries costs no later entry`() throws {
+    try live()
+    try folder.run("head -c -32 early.db > m/member/snap/db")
+    try folder.zeroLog(of: "m", from: "key10-", to: "key12-")
+    let export = try folder.run("assay export m")
+    #expect(export.status == 0 && export.output.split(separator: "\n").count == 12, "\(export)")
+    try #require(try folder.run("assay snap backup m b.db").status == 0)
+    try folder.restore("b.db", as: "new")
+    #expect(try folder.start("new").keys() == Self.keys)
+  }
+
+  @Test func `a user that the WAL contradicts goes into no copy with status 0`() throws {
+    try live()
+    try folder.damage("m") { bytes in
+      for range in bytes.ranges(of: Array("\u{1a}\u{6}reader".utf8)) {
+        bytes[range.upperBound - 1] ^= 1
+      }
+    }
+    for command in [
+      "snap backup m new", "db defrag m --output new", "export m --as db --output new",
+    ] {
+      let run = try folder.run("assay \(command) 2>&1")
+      #expect(run.status == 4 && run.output.contains("differ from the WAL"), "\(run)")
+    }
+    #expect(try folder.run("assay export m").status == 0)
+  }
+
+  @Test func `a defragmentation says that etcd will not start on its result`() throws {
+    try live()
+    try folder.flipByteOfLog(of: "m", in: "key20-")
+    let run = try folder.run("assay db defrag m --output new")
+    #expect(run.status == 4 && run.output.contains("new has an error: checksum"), "\(run)")
+  }
+
+  @Test func `a defragmentation does not drop the only sign of lost writes`() throws {
+    try live()
+    try folder.cutLog(of: "m", before: "last-role")
+    try folder.damage("m") { bytes in
+      // The lowest byte of the transaction id tells which meta page is the newer one.
+      let page = bytes[64] > bytes[4096 + 64] ? 0 : 4096
+      bytes.replaceSubrange(page..<page + 4096, with: repeatElement(0, count: 4096))
+    }
+    let run = try folder.run("assay db defrag m --output new; test -e new")
+    #expect(run.status == 1 && run.output.contains("a free page is from a commit"), "\(run)")
+  }
+}

@@ -1,0 +1,61 @@
+internal import DataDirCheck
+internal import DataDirReading
+internal import DataDirWriting
+internal import Environment
+internal import EtcdMessages
+internal import Histories
+package import PropertyTesting
+internal import Replay
+internal import SchemaFormat
+
+extension RepairLaws {
+  /// Returns the law for `export` and `snap backup`, which leave the evidence of a loss behind.
+  package static func copies(_ traffic: Traffic = .plain, cases: Int = 20) -> Law {
+    traffic.law(
+      "an export or a backup without a warning has every acknowledged write",
+      cases: cases
+    ) { choices in
+      let damages = FileDamage.allCases.filter {
+        ![.badDatabaseSector, .badLogSector].contains($0)
+      }
+      var trial = try lone(choices, traffic, mayBeForced: false, damageCount: 0...2, of: damages)
+      trial.sources = []
+      let disk = InMemoryFileSystem(trial.files.files)
+      for (name, copy) in [("export", export), ("backup", backup)] {
+        let result = Result { try copy(disk) }
+        guard case .success(let pairs?) = result else {
+          try choices.hold(!trial.files.damages.isEmpty, "no \(name) of a sound member: \(result)")
+          choices.tally("a warning or a refusal")
+          continue
+        }
+        choices.note("the \(name) ends with status 0")
+        choices.tally("a copy of a damaged member", if: !trial.files.damages.isEmpty)
+        let served = trial.withoutUnseenDamage(Ledger.State(pairs), [])
+        try trial.checkLosses(of: RepairTrial.Outcome(served: served, losses: [], buckets: [.key]))
+      }
+    }
+  }
+
+  /// Exports the keys of `m1`; nil if that warns of a loss.
+  private static func export(_ disk: InMemoryFileSystem) throws -> [KeyValue]? {
+    let history = try ClusterHistory("m1", in: disk)
+    let keys = try ExportQuery(history, .all, at: .end).run()
+    let report = try ReplayAudit(disk, runner: SerialRunner()).verify("m1").report
+    guard keys.damage.isEmpty, try !history.endsInTornWrite(),
+      let source = try Witnesses(report, on: disk, progress: SilentProgress()),
+      try keys.doubts(by: source).isEmpty
+    else { return nil }
+    return try keys.keys.map(keys.pair)
+  }
+
+  /// Makes a backup of `m1`, and reads its keys; nil if that warns of a loss.
+  private static func backup(_ disk: InMemoryFileSystem) throws -> [KeyValue]? {
+    let source = try CheckedDatabase("m1", on: disk, runner: SerialRunner())
+    defer { source.close() }
+    let backup = try DatabaseBackup(of: source, on: disk, runner: SerialRunner())
+    guard backup.log.missing.isEmpty, !backup.log.endsInTornWrite else { return nil }
+    _ = try backup.write(to: "new.db")
+    let keys = try ExportedKeys(ofDatabase: "new.db", .all, in: disk, progress: SilentProgress())
+    return try keys.keys.map(keys.pair)
+  }
+}
