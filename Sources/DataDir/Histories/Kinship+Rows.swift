@@ -98,9 +98,11 @@ extension Kinship {
   {
     guard try one.isSound() && other.isSound() else { return nil }
     let both = try one.revision() < other.revision() ? [one, other] : [other, one]
-    guard try both[0].revision() > shared else { return nil }
+    let end = try both[0].revision()
+    guard end > shared else { return nil }
     let newest = try both.map { source in
-      Dictionary(try source.rows().rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
+      let rows = try source.rows().rows.prefix { $0.sum.main <= end }
+      return Dictionary(rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
     }
     let undone = newest[0].filter { $1 > shared && newest[1][$0] ?? .max < $1 }
     return undone.count > 1 ? undone.values.min() : nil

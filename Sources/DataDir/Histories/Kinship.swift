@@ -67,7 +67,8 @@ package struct Kinship: Equatable, Sendable {
   /// - Complexity: O(*n*) in their rows and entries
   package init(_ one: Witnesses, _ other: Witnesses) throws {
     var (logs, rows) = (try Self.compareLogs(one, other), Outcome())
-    if logs.isSilent {
+    // After a restore with a bump, the index and the term of an older database are of another log.
+    if logs.isSilent, try !one.isBumped(since: other) && !other.isBumped(since: one) {
       logs = try Self.fit(other, into: one)
       hasWeakMatch = logs.hasWeakMatch
       if logs.isSilent { logs = try Self.fit(one, into: other) }

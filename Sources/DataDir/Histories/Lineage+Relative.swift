@@ -49,6 +49,14 @@ extension Lineage.Relative {
       || !own.log().writes.contains { $0.kind == .put }
   }
 
+  /// Returns whether it is sound and shows no fork, although only its earlier rows are proven.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func mayBeRestored() throws -> Bool {
+    guard case .rows = use, kinship.kind == .same else { return false }
+    return try source.isSound()
+  }
+
   /// Returns whether this may be a newer backup that differs only in leases, users or roles.
   ///
   /// - Throws: `FileError` if a file cannot be read.

@@ -123,9 +123,8 @@ package struct LogWitnesses: Sendable {
   ///
   /// - Complexity: O(*n*) in its bytes; keeps 32 bytes for each entry, and 40 for each write
   init(_ walk: WALWalk?, progress: any ProgressSink) throws(FileError) {
-    var (valid, commit, isEmpty) = (ValidEntries(), UInt64(0), false)
+    var (valid, commit, isEmpty, isCopied) = (ValidEntries(), UInt64(0), false, false)
     var (all, firstWrites, allWrites) = ([Entry](), [Int](), [WitnessWrite]())
-    var isCopied = false
     _ = try walk?.forEach(progress: progress) { _, step, window in
       if case .damage = step { valid.takeDamage() }
       guard case .record(let record) = step else { return true }

@@ -34,6 +34,9 @@ package struct KnownRows: Sendable {
   /// Revisions that plainly lack a row: each has some, numbered from zero.
   private(set) var missing: [ClosedRange<Int64>] = []
 
+  /// The compact revisions of the further sources that are sound and have all keys.
+  private var soundCompactions: [Int64] = []
+
   /// No server reaches this revision, so a row beyond it is damaged.
   static let revisionBound = Int64.max / 4
 
@@ -127,6 +130,11 @@ package struct KnownRows: Sendable {
         return RowSpan(span.range.lowerBound...high, compacted: span.compacted)
       }
       spans += rows.spans.compactMap(clipped)
+      if case let compacted = source.witnesses.compactRevision, compacted <= source.lastRevision,
+        source.witnesses !== sources[0].witnesses, try source.witnesses.isSound()
+      {
+        soundCompactions.append(compacted)
+      }
       for gap in rows.gaps().lazy.compactMap(clipped) {
         let first = position { $0 > gap.range.lowerBound }
         for place in first..<max(first, position { $0 >= gap.range.upperBound }) {
@@ -187,6 +195,20 @@ package struct KnownRows: Sendable {
     ]
     .prefix { $0.revisions.lowerBound <= revisions.upperBound }
     .map { ($0.revisions.clamped(to: revisions), $0.last) }
+  }
+
+  /// Returns the first compaction after which a sound source lacks the row of a put; else `.max`.
+  ///
+  /// - Parameters:
+  ///   - key: Hash of the key.
+  ///   - revisions: The revisions at which the put may have been made.
+  /// - Returns: The compact revision.
+  func compaction(thatRemoved key: UInt64, at revisions: ClosedRange<Int64>) -> Int64 {
+    let others = positions(in: revisions)
+    guard others.count <= KnownHistory.searchCountMax,
+      others.allSatisfy({ copies[$0].isSound && self[$0].content.key != key })
+    else { return .max }
+    return soundCompactions.filter { $0 >= revisions.upperBound }.min() ?? .max
   }
 
   /// Whether a compaction that has removed a row is believed to have removed its tombstone, too.
