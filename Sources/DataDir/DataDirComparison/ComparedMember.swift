@@ -103,11 +103,9 @@ extension ComparedMember {
 
   /// Whether a server can continue with the directory as it is.
   ///
-  /// A server whose database is missing makes it again, if its log reaches back far enough.
-  var isSound: Bool {
-    log != nil && (database == nil || hasSoundDatabase) && damagedLayers.isEmpty
-      && startFault == nil
-  }
+  /// That is the verdict of its own report: a server makes a missing database again if its log
+  /// reaches back far enough, and never reads some damaged pages.
+  var isSound: Bool { log != nil && damagedLayers.isEmpty && startFault == nil }
 }
 
 extension StartOutcome {

@@ -74,14 +74,7 @@ struct ClusterRecovery {
     let hasStranger = members.contains { $0.seat != nil && !$0.standing.isMember }
     let usable = members.indices.filter { members[$0].standing == .voter && isUsable($0) }
     let complete = usable.filter(isComplete)
-    // An operator also starts a member that only has a warning, such as a torn tail.
-    let behind = members.indices.filter { place in
-      members[place].standing == .voter && !complete.contains(place)
-        && (isUsable(place) || !damaged.contains(place))
-    }
     let absentIDs = Set(absent.map(\.id))
-    let isSafe =
-      !electorate.canElect(among: behind) && !members.indices.contains(where: isOutdated)
     if !damaged.isEmpty, repairs.count == damaged.count, !hasStranger, isSafe {
       return planToRepair(before: electorate.canElect(among: behind, and: absentIDs) ? absent : [])
     }
@@ -130,6 +123,21 @@ struct ClusterRecovery {
       best.method == .database ? planToRestore(from: best) : planToFill(from: best, complete)
     if !plan.steps.isEmpty { plan.summary += salvageClause(beyond: best) }
     return plan
+  }
+
+  /// The voters that lack committed entries; an operator also starts one that only has a warning.
+  private var behind: [Int] {
+    members.indices.filter { place in
+      members[place].standing == .voter
+        && (isUsable(place) ? !isComplete(place) : !damaged.contains(place))
+    }
+  }
+
+  /// Whether members that lack committed entries cannot elect a leader among themselves.
+  private var isSafe: Bool {
+    // The only voter has no rival, and its repair was planned with the backups.
+    voters.count == 1 && !repairs.isEmpty
+      || !electorate.canElect(among: behind) && !members.indices.contains(where: isOutdated)
   }
 
   /// Repairs and starts the members before `later`, which might form a quorum with a lagging one.

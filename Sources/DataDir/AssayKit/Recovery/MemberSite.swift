@@ -59,7 +59,7 @@ struct MemberSite {
       case .noSpaceAlarm: makeSpace
       case .unreachable: defragment
       case .leaseRow where !isError, .termLeftover: delete(at: finding.place)
-      case .fileTooShort: isError ? fillBackup : nil
+      case .fileTooShort: isError ? fillBackup : fillDatabase
       case .backupUnsealed, .backupDigest, .backupSize: restoreBackup ?? fillBackup
       case _: nil
       }
@@ -207,15 +207,28 @@ extension MemberSite {
 
   private var errors: [Problem] { report.findings.filter { $0.severity == .error }.map(\.problem) }
 
+  /// The size that the database must have by its meta page; nil if no file can have it.
+  private var fullByteCount: UInt64? {
+    guard let backend = parts.backend else { return nil }
+    let size = backend.pageCount.multipliedReportingOverflow(by: UInt64(backend.pageByteCount))
+    return size.overflow ? nil : size.partialValue
+  }
+
+  /// Extends the database of a member that was cut off after its last used page.
+  private var fillDatabase: [RecoveryStep]? {
+    guard root != nil, errors.isEmpty, let path = parts.layout.database?.path, let fullByteCount
+    else { return nil }
+    // With `>`, the command never shrinks a file that has grown since.
+    return [RecoveryStep(["truncate", "-s", ">\(fullByteCount)", path], .extendDatabase)]
+  }
+
   /// Extends a backup that was cut off after its last used page, and restores it.
   private var fillBackup: [RecoveryStep]? {
     guard parts.layout.isSealable, !errors.isEmpty,
       errors.allSatisfy([Problem.backupSize, .fileTooShort].contains),
-      let path = parts.layout.database?.path, let backend = parts.backend, backend.rowCount > 0
+      let path = parts.layout.database?.path, let backend = parts.backend, backend.rowCount > 0,
+      let byteCount = fullByteCount
     else { return nil }
-    let (byteCount, isHuge) =
-      backend.pageCount.multipliedReportingOverflow(by: UInt64(backend.pageByteCount))
-    guard !isHuge else { return nil }
     let whole = path + ".whole"
     return [
       RecoveryStep(["cp", path, whole], .keepBackup),

@@ -169,10 +169,17 @@ extension RepairPlan {
 // MARK: Members together
 
 extension Recovery {
-  /// The recovery plan for a cluster in which every named member has lost its WAL; otherwise nil.
+  /// The recovery plan if every named member has lost its WAL; otherwise nil.
   private var planWithoutLogs: RecoveryPlan? {
     let bare = reports.compactMap(MemberSite.init).filter { $0.root != nil }
       .ordered { $0.parts.backend?.revision ?? 0 > $1.parts.backend?.revision ?? 0 }
+    if comparison?.findings.isEmpty == true, bare.count == 1, bare[0].report.verdict == .errors {
+      var plan = RecoveryPlan(
+        summary: "\(shown(bare[0].directory)) has errors: its report above says what to do."
+      )
+      plan.fates = comparison?.members.map { _ in .undecided } ?? []
+      return plan
+    }
     guard bare.count > 1, bare[0].needsOthers else { return nil }
     let goal = RepairGoal { ($0.goesOnAlone, $0.carriedOptions) = (true, setting.hostOptions) }
     let others = reports.map(\.path).filter { $0 != bare[0].report.path }

@@ -170,7 +170,8 @@ struct PlanSearch {
     if let least, doubts.isEmpty || least.losses.isEmpty || doubts.contains(where: \.isOfEntries) {
       return least
     }
-    return mended ?? refused(doubts.first.map(RepairRefusal.undecided) ?? refusal ?? lastRefusal)
+    let doubt = scope == .log && sources.isEmpty && lineage.own.isDamaged ? nil : doubts.first
+    return mended ?? refused(doubt.map(RepairRefusal.undecided) ?? refusal ?? lastRefusal)
   }
 
   /// Gives a plan the losses that the audit finds in what it is going to write.

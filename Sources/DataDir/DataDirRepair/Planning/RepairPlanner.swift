@@ -134,7 +134,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
       let reason =
         other.parts == nil
         ? "it has no whole record that the member's WAL lacks" : "it is what is repaired"
-      return try relative.map(plan.use)
+      return try relative.map { try plan.use(of: $0, in: lineage) }
         ?? SourceUse(path: other.path, isUsed: false, reason: reason)
     }
     plan.sources += report.digests.map { digest in
@@ -241,8 +241,18 @@ extension RepairPlan {
     }
   }
 
+  /// Returns the last revision of the history that the result has; its own may be bumped.
+  private func lastKeptRevision(of lineage: Lineage) throws -> Int64 {
+    if case .earlier(let revision, _) = claim { return revision }
+    guard claim == .latest, case .repair(_, let promise) = verdict else {
+      return try lineage.history().lastRevision
+    }
+    return promise.revision
+      + Int64(clamping: promise.lastIndex - min(promise.lastIndex, promise.consistentIndex))
+  }
+
   /// Says what the plan makes of a source.
-  fileprivate func use(of relative: Lineage.Relative) throws -> SourceUse {
+  fileprivate func use(of relative: Lineage.Relative, in lineage: Lineage) throws -> SourceUse {
     let path = relative.source.path
     var isUsed = relative.use == .everything || relative.use == .origin(isProven: true)
     if case .joined(let joined) = database, joined.counts.others > 0 {
@@ -257,6 +267,11 @@ extension RepairPlan {
       report.findings.contains(where: { $0.problem == .databaseUnrestored })
     {
       reason? += "; if it was, add --keep wal"
+    } else if losesData, try relative.mayBeRestored(),
+      case let end = try relative.source.revision(),
+      try end > lastKeptRevision(of: lineage)
+    {
+      reason? += "; it goes on to revision \(end), so if it is, a restore of it keeps more"
     }
     return SourceUse(
       path: path,

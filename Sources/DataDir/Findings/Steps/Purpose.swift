@@ -21,6 +21,8 @@ package enum Purpose: Equatable, Sendable {
   case keepDatabase, deleteKey(bucket: String), defragmentFile
   /// Extends a backup that has lost only free pages.
   case keepBackup, extendBackup
+  /// Extends the database of a member that has lost only free pages.
+  case extendDatabase
 
   /// Stops a server or an API server, by what is known of its supervisor.
   case stopPod(name: String), stopService, waitUntilStopped(product: String?, isStopped: Bool)
@@ -98,7 +100,7 @@ extension Purpose {
     case .repair(_, let isInPlace): isInPlace
     case .keepFoundFile, .placeOriginal, .ownOriginal, .keepDatabase, .deleteKey, .defragmentFile,
       .setEmptyAside, .setAside, .replaceMember, .addRemovedMember, .allowFirstStart, .allowJoining,
-      .restoreMember, .dropAbsentVoters:
+      .restoreMember, .dropAbsentVoters, .extendDatabase:
       true
     case _: false
     }
@@ -127,6 +129,8 @@ extension Purpose {
     case .defragmentFile: "writes the database anew without the lost pages; not urgent"
     case .keepBackup: "keeps the backup as it is"
     case .extendBackup: "extends the copy to its full size; only free pages are missing"
+    case .extendDatabase:
+      "adds the free pages that the database lacks; without them `etcdctl snapshot save` hangs"
     case .stopPod(let name): "makes the kubelet stop \(name), and not start it again"
     case .stopService: "stops etcd"
     case .waitUntilStopped(let product, let isStopped):

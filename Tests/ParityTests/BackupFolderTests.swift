@@ -1,0 +1,128 @@
+import Foundation
+import TestRunning
+import Testing
+import ToolDriver
+
+/// The only member of a cluster is verified together with its backups.
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
+struct BackupFolderTests {
+  private let folder: OutageFolder
+
+  init() throws {
+    folder = try OutageFolder()
+    try folder.run("mkdir backups")
+  }
+
+  private func put(_ prefix: String, _ count: Int, on server: Peer, byteCount: Int = 600) throws {
+    for number in 0..<count {
+      let key = "\(prefix)\(number)"
+      try server.control("put", key, key + "-" + String(repeating: "v", count: byteCount))
+    }
+  }
+
+  private func save(_ name: String, of server: Peer) throws {
+    try server.control("snapshot", "save", folder.path("backups/\(name).db"))
+  }
+
+  /// Runs the block of commands that `verify` prints.
+  private func followSteps() throws {
+    let report = try folder.run("assay verify m backups").output
+    let block = try #require(report.firstMatch(of: /(?s)\(set -e\n.*?\n  \)\n/), "\(report)")
+    let run = try folder.run(String(block.0))
+    try #require(run.status <= 1, "\(run)")
+  }
+
+  @Test func `the printed steps keep the writes after the last backup`() throws {
+    var server = try folder.start("first")
+    try put("old", 3, on: server)
+    try save("old", of: server)
+    try put("lost", 6, on: server, byteCount: 3000)
+    try server.control("snapshot", "save", folder.path("origin.db"))
+    server.kill()
+    try folder.restore("origin.db", as: "m")
+    server = try folder.start("m")
+    try put("new", 3, on: server)
+    server.kill()
+    try folder.zeroPages(of: "m", with: "lost2-")
+    try followSteps()
+    let keys = try folder.start("m").keys().filter { !$0.hasPrefix("lost") }
+    #expect(keys == ["new0", "new1", "new2", "old0", "old1", "old2"])
+  }
+
+  @Test func `a database that lacks only free pages is extended, and can be saved again`() throws {
+    var server = try folder.start("m")
+    try put("old", 1, on: server)
+    try save("old", of: server)
+    try put("large", 3, on: server, byteCount: 60_000)
+    try server.control("del", "--prefix", "large")
+    try server.control("compaction", "--physical", "6")
+    for key in ["a", "b", "c"] {
+      try server.control("put", key, "value")
+      try server.control("snapshot", "save", folder.path("commit.db"))
+    }
+    server.kill()
+    try folder.damage("m") { $0.removeLast($0.count - 20 * 4096) }
+    let report = try folder.run("assay verify m backups")
+    try #require(report.status == 0 && report.output.contains("B2  warning"), "\(report)")
+    try followSteps()
+    server = try folder.start("m")
+    try #require(try server.keys() == ["a", "b", "c", "old0"])
+    try save("new", of: server)
+    #expect(try folder.verify("backups/new.db").status == 0)
+  }
+
+  @Test func `an abandoned backup is no error after a restore that bumped the revision`() throws {
+    var server = try folder.start("first")
+    try put("key", 4, on: server)
+    try save("origin", of: server)
+    try put("key", 4, on: server, byteCount: 10)
+    try save("abandoned", of: server)
+    server.kill()
+    try folder.run(
+      "assay snap restore backups/origin.db --data-dir m --bump-revision 1000 --mark-compacted"
+    )
+    server = try folder.start("m")
+    try put("key", 4, on: server, byteCount: 20)
+    try save("current", of: server)
+    try put("key", 4, on: server, byteCount: 30)
+    try server.control("compaction", "--physical", "1012")
+    server.kill()
+    let report = try folder.run("assay verify m backups")
+    #expect(report.status == 0, "\(report)")
+  }
+
+  @Test func `keys that a compacted backup lacks do not come back from the WAL`() throws {
+    let server = try folder.start("m")
+    try put("gone", 3, on: server)
+    try put("kept", 3, on: server)
+    try put("cut", 1, on: server)
+    for number in 0..<3 { try server.control("del", "gone\(number)") }
+    try put("kept", 3, on: server, byteCount: 500)
+    try server.control("compaction", "--physical", "14")
+    try put("more", 3, on: server)
+    try save("compacted", of: server)
+    try put("last", 3, on: server)
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    try folder.cutLog(of: "m", before: "cut0-")
+    try folder.damage("m") { $0.replaceSubrange(0..<8192, with: repeatElement(0, count: 8192)) }
+    try followSteps()
+    let keys = try folder.start("m").keys()
+    #expect(!keys.contains { $0.hasPrefix("gone") } && keys.contains("last2"), "\(keys)")
+  }
+
+  @Test func `a backup that ends after all that can be read is pointed out`() throws {
+    let server = try folder.start("m")
+    try put("early", 3, on: server)
+    try server.control("snapshot", "save", folder.path("early.db"))
+    try put("late", 3, on: server)
+    try save("late", of: server)
+    server.kill()
+    try folder.run("rm -r m/member/wal && cp early.db m/member/snap/db")
+    try folder.damage("m") { $0.replaceSubrange(0..<8192, with: repeatElement(0, count: 8192)) }
+    let report = try folder.run("assay verify m backups").output
+    #expect(report.hasSuffix("m has errors: its report above says what to do.\n"), "\(report)")
+    let plan = try folder.run("assay repair m backups --alone --peer-urls m=http://localhost:2380")
+    #expect(plan.errors.contains("it goes on to revision 7, so if it is, a restore"), "\(plan)")
+  }
+}
