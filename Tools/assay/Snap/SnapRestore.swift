@@ -346,7 +346,7 @@ extension Output {
 
   /// Warns about alarms that are still on.
   fileprivate func describeAlarms(_ source: CheckedDatabase) {
-    if !source.facts.pairs(.alarm).isEmpty {
+    if !source.facts.alarms(after: source.report.parts?.wal).isEmpty {
       remark("an alarm of the old cluster is on: run `etcdctl alarm disarm` once the new one runs")
     }
   }

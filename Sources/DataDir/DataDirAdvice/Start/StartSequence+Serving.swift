@@ -98,11 +98,7 @@ extension StartSequence {
 
   /// Whether an alarm is on, for any member.
   private func hasAlarm(_ type: AlarmType) -> Bool {
-    parts.backend?.pairs(.alarm).contains { pair in
-      do throws(ProtoError) {
-        return try AlarmMember(decoding: pair.key.rawSpan).alarm == type
-      } catch { return false }
-    } ?? false
+    parts.backend?.alarms(after: parts.wal).contains { $0.alarm == type } ?? false
   }
 
   /// Adds the assumption that enough other members run for a quorum.

@@ -11,7 +11,8 @@ extension CrossCheck {
   mutating func checkCluster(_ backend: BackendFacts, _ states: [MembershipState]?) {
     checkVersion(backend, states)
     checkDowngrade(backend)
-    for pair in backend.pairs(.alarm) { checkAlarm(backend, pair) }
+    for pair in backend.pairs(.alarm) { checkAlarmRow(backend, pair) }
+    for alarm in backend.alarms(after: wal) { report(alarm, of: backend) }
   }
 
   private mutating func checkVersion(_ backend: BackendFacts, _ states: [MembershipState]?) {
@@ -74,19 +75,20 @@ extension CrossCheck {
     }
   }
 
-  private mutating func checkAlarm(_ backend: BackendFacts, _ pair: BucketPair) {
-    let place = backend.place("alarm", pair)
-    let alarm: AlarmMember
+  private mutating func checkAlarmRow(_ backend: BackendFacts, _ pair: BucketPair) {
     do throws(ProtoError) {
-      alarm = try AlarmMember(decoding: pair.key.rawSpan)
+      _ = try AlarmMember(decoding: pair.key.rawSpan)
     } catch {
-      return add(
+      add(
         .clusterMalformed,
-        at: place,
+        at: backend.place("alarm", pair),
         observed: "\(error)",
         expected: "an AlarmMember as key"
       )
     }
+  }
+
+  private mutating func report(_ alarm: AlarmMember, of backend: BackendFacts) {
     let alarms = Place(file: backend.file, bucket: EtcdBucket.alarm.rawValue)
     let members = backend.pairs(.members).map { String(decoding: $0.key, as: UTF8.self) }
     let id = hexadecimal(alarm.memberID)

@@ -1,0 +1,31 @@
+import TestRunning
+import Testing
+import ToolDriver
+
+/// A member is killed before its database has the last change of an alarm.
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
+struct PendingAlarmTests {
+  @Test(arguments: [true, false])
+  func `the forecast says that writes are refused exactly if etcd refuses them`(isRaised: Bool)
+    throws
+  {
+    let folder = try OutageFolder()
+    var server = try folder.start("m", options: ["--quota-backend-bytes", "100000"])
+    try server.control("put", "key", "value")
+    if isRaised { try server.control("snapshot", "save", folder.path("before.db")) }
+    #expect(throws: (any Error).self) {
+      try server.control("put", "large", String(repeating: "v", count: 100_000))
+    }
+    if !isRaised {
+      try server.control("snapshot", "save", folder.path("before.db"))
+      try server.control("alarm", "disarm")
+    }
+    server.kill()
+    try folder.run("head -c -32 before.db > m/member/snap/db")
+    let report = try folder.verify("m").output
+    #expect(report.contains("refuses writes") == isRaised, "\(report)")
+    #expect(report.contains("an alarm is on") == isRaised, "\(report)")
+    server = try folder.start("m")
+    #expect(try server.control("alarm", "list").contains("NOSPACE") == isRaised)
+  }
+}
