@@ -53,7 +53,9 @@ struct LookingTests {
     if run.status == ExitStatus.unreadable.rawValue {
       #expect(run.errorLines.count == 1 && run.output == "", sourceLocation: sourceLocation)
     } else {
-      #expect(run.status == 0 && run.errors == "", "\(run.errors)", sourceLocation: sourceLocation)
+      // The fixture of three members was killed before it had saved its last commit index.
+      let errors = run.errorLines.filter { !$0.hasPrefix("entry 798 may not be committed") }
+      #expect(run.status == 0 && errors == [], "\(run.errors)", sourceLocation: sourceLocation)
     }
   }
 

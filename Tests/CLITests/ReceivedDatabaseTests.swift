@@ -68,8 +68,10 @@ struct ReceivedDatabaseTests {
       let run = try desk.run("assay \(command) 2>&1")
       #expect(run.status == 4 && run.output.contains("26.snap.db has later ones"), "\(run)")
     }
+    let export = try desk.run("assay export cut --source cut/member/snap/*.snap.db")
+    #expect(export.status == 0 && export.output.split(separator: "\n").count == 26, "\(export)")
     #expect(
-      try desk.run("assay snap backup cut/member/snap/*.snap.db new --accept-loss").status == 0
+      try desk.run("assay snap backup cut new --source cut/member/snap/*.snap.db").status == 0
     )
     #expect(try desk.run("assay verify new").output.contains("revision 27, 26 keys"))
   }

@@ -64,6 +64,24 @@ struct DamagedCopyTests {
     #expect(try folder.run("assay export m").status == 0)
   }
 
+  @Test(arguments: ["true", "truncate -s -10 commit.db"])
+  func `a backup with a changed value is not passed on with status 0`(cut: String) throws {
+    try live()
+    try folder.run("LC_ALL=C sed -i s/key15-v/key15-w/ commit.db && " + cut)
+    for command in ["export commit.db", "snap restore commit.db --data-dir new"] {
+      #expect(try folder.run("assay " + command).status == 4, "\(command)")
+    }
+  }
+
+  @Test func `a member whose WAL lies elsewhere is defragmented with status 0`() throws {
+    try live()
+    let run = try folder.run("mv m/member/wal wal && assay db defrag m --output new")
+    try #require(run.status == 0 && run.output.contains("--wal-dir"), "\(run)")
+    #expect(
+      try folder.start("new", options: ["--wal-dir", folder.path("wal")]).keys() == Self.keys
+    )
+  }
+
   @Test func `a defragmentation says that etcd will not start on its result`() throws {
     try live()
     try folder.flipByteOfLog(of: "m", in: "key20-")

@@ -15,11 +15,16 @@ extension RepairLaws {
       "an export or a backup without a warning has every acknowledged write",
       cases: cases
     ) { choices in
-      let damages = FileDamage.allCases.filter {
-        ![.badDatabaseSector, .badLogSector].contains($0)
-      }
-      var trial = try lone(choices, traffic, mayBeForced: false, damageCount: 0...2, of: damages)
+      // Files that have gone back in time look sound by themselves.
+      let quiet: [FileDamage] = [.rollBackDatabase, .losePages, .rollBackLog, .dropRecords]
+      let any = FileDamage.allCases.filter { ![.badDatabaseSector, .badLogSector].contains($0) }
+      let (count, damages) = choices.bool() ? (2...3, quiet) : (0...2, any)
+      var trial = try lone(choices, traffic, mayBeForced: false, damageCount: count, of: damages)
       trial.sources = []
+      // Later rows then look like free pages that came with the backup (losses.md).
+      if trial.cluster.isRestored, !trial.hasLoggedKey, !trial.files.isLogSpared {
+        try choices.discard()
+      }
       let disk = InMemoryFileSystem(trial.files.files)
       for (name, copy) in [("export", export), ("backup", backup)] {
         let result = Result { try copy(disk) }

@@ -51,6 +51,13 @@ struct RepairTrial {
       || ledger.writes.contains { !$0.items.isEmpty && traces.entries.contains($0.index) }
   }
 
+  /// Whether any entry that changes a key can be read.
+  var hasLoggedKey: Bool {
+    ledger.writes.contains { write in
+      traces.entries.contains(write.index) && write.items.contains { $0.bucket == .key }
+    }
+  }
+
   /// Whether the sound log has every write from the first.
   var beginsWithFirstWrite: Bool { traces.firstIndex == 1 && !cluster.isRestored }
 

@@ -67,6 +67,7 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
   let keys = try query.run()
   let damage = keys.damage.isEmpty ? try contradictions(of: keys, in: history) : keys.damage
   for line in damage { output.remark(line) }
+  output.describe(uncertain: keys.uncertainEntries, by: output.remark)
   if moment == .end, try history.endsInTornWrite() { tornWriteWarning.forEach(output.remark) }
   if kind == "db", interval == .all, let keys = try v2Keys(in: history.layouts[0], output) {
     output.remark("a database leaves out \(keys)")
@@ -85,14 +86,13 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
   return damage.isEmpty ? .clean : .errorsFound
 }
 
-/// Checks the stopped members that some states come from; returns what is wrong with the states.
+/// Checks the backups and stopped members that some states come from; returns what is wrong with the states.
 func contradictions(of states: ExportedKeys..., in history: ClusterHistory) throws -> [String] {
   let (files, progress) = (history.files, history.progress)
   var lines: [String] = []
-  for layout in history.layouts where layout.kind == .dataDir && !frozenFiles.isFrozen(layout) {
-    let own = states.filter {
-      $0.databasePath == layout.database?.path || layout == history.layouts[0]
-    }
+  for layout in history.layouts where !frozenFiles.isFrozen(layout) {
+    let isMember = layout == history.layouts[0] && layout.kind == .dataDir
+    let own = states.filter { isMember || $0.databasePath == layout.database?.path }
     guard !own.isEmpty else { continue }
     let audit = ReplayAudit(files, runner: ThreadRunner(), showsContents: false, progress: progress)
     let report = try audit.verify(layout.path, walDirectory: layout.outerLogPath).report

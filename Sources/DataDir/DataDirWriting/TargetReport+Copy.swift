@@ -50,16 +50,17 @@ extension Finding {
 }
 
 extension ExportedKeys {
-  /// Returns what the check of a member shows to be wrong with the keys, one line each.
+  /// Returns what the check of a source shows to be wrong with the keys, one line each.
   ///
   /// - Throws: `FileError` if its database cannot be read.
   package func doubts(by source: Witnesses) throws -> [String] {
-    guard let report = source.report, report.kind == .dataDir else { return [] }
+    guard let report = source.report else { return [] }
     let isRead = databasePath != nil && databasePath == source.layout.database?.path
     let error = try report.findings.first { finding in
       guard finding.severity == .error, hasAllBuckets || !finding.isOfKeptBucket else {
         return false
       }
+      if isRead, finding.isOne(of: [.backupDigest, .backupSize]) { return true }
       if isRead { return finding.refutesRows || finding.hidesRows }
       // Keys from the WAL alone lack the rows that no entry has made.
       return try finding.problem == .rowsUnlogged

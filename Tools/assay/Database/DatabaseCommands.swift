@@ -105,7 +105,11 @@ private func maintain(
         output.line("entries of the WAL that it lacks: \(source.unappliedEntryCount)")
       }
       output.line("nothing was written; give \(change == nil ? "--revision and " : "")--output")
-      return output.describe(source.report.errorCauses, in: arguments.one(.databasePath))
+      return output.describe(
+        source.report.errorCauses,
+        in: arguments.one(.databasePath),
+        lacksLog: source.lacksLog
+      )
     }
     let maintenance = DatabaseMaintenance(
       of: source,
@@ -118,7 +122,7 @@ private func maintain(
     output.line(
       "the database has \(humanSize(UInt64(summary.byteCount))), before \(humanSize(UInt64(source.byteCount)))"
     )
-    return output.describe(summary.keptErrors, in: target)
+    return output.describe(summary.keptErrors, in: target, lacksLog: source.lacksLog)
   } catch let refusal as DatabaseRefusal {
     return try output.describe(refusal)
   } catch let refusal as MaintenanceRefusal {
@@ -128,8 +132,12 @@ private func maintain(
 
 extension Output {
   /// Names errors that no work on the database mends, such as those of the WAL.
-  fileprivate func describe(_ errors: [Problem], in path: String) -> ExitStatus {
+  fileprivate func describe(_ errors: [Problem], in path: String, lacksLog: Bool) -> ExitStatus {
     guard !errors.isEmpty else { return .clean }
+    if lacksLog {
+      line("\(shown(path)) has no WAL; that is right only if etcd runs with --wal-dir")
+      return .clean
+    }
     for error in errors { line("\(shown(path)) has an error: \(error.title)") }
     line("before you start etcd: \((["assay", "verify", path] as ShellCommand).text)")
     return .errorsFound
@@ -150,6 +158,7 @@ extension Output {
       line("  assay snap restore SMALL --cluster NAME=URL,... --output DIR")
     case .noLog:
       line("nothing was written: the WAL is missing or damaged; repair it with `assay wal repair`")
+      line("if etcd runs with --wal-dir, change a backup from `assay snap backup`, and restore it")
     case .futureRevision(let current):
       line("nothing was written: the current revision is \(current)")
     case .alreadyCompacted(let revision):

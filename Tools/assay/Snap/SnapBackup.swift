@@ -148,6 +148,7 @@ extension Output {
     )
     if keys.index == nil { line("users, roles and leases are as that database has them now") }
     for text in keys.damage { line(text) }
+    describe(uncertain: keys.uncertainEntries) { line($0) }
     return keys
   }
 
@@ -167,13 +168,18 @@ extension Output {
     }
     for reason in log.missing { line("writes may be missing: \(reason)") }
     if log.endsInTornWrite { tornWriteWarning.forEach { line($0) } }
-    if let entries = log.uncertainEntries {
-      line(
-        "entries \(entries.lowerBound) to \(entries.upperBound) may not be committed: if other"
-      )
-      line("members are left, compare with them, with `assay verify`")
+    describe(uncertain: log.uncertainEntries) { line($0) }
+    if source.lacksLog {
+      line("if etcd runs with --wal-dir, give that option to `assay snap backup`, and use its FILE")
     }
     return !log.missing.isEmpty
+  }
+
+  /// Warns if a result has entries that the other members may have replaced.
+  func describe(uncertain entries: ClosedRange<UInt64>?, by say: (String) -> Void) {
+    guard let entries else { return }
+    let text = DataLoss.text(ofEntries: entries)
+    say("\(text) may not be committed; `assay verify` with the other members tells")
   }
 
   /// Says what a backup holds.

@@ -55,11 +55,17 @@ package struct ValidEntries: Equatable, Sendable {
     var lastIndex: UInt64
     var termRuns: [TermRun] = []
     var pieces: [Piece] = []
+    /// The last of its entries that a hard state has called committed.
+    var commit: UInt64 = 0
+    /// Whether a snapshot of a later leader has taken its place, so that only those entries count.
+    var isAbandoned = false
   }
 
   /// A snapshot that the leader has sent.
   private struct Received: Equatable, Sendable {
     var index: UInt64
+    /// Whether its leader may have replaced entries of the log.
+    var isOfOtherLog: Bool
     /// Number of entry records before it, if it takes the place of the log; else nil.
     var ordinal: Int?
   }
@@ -114,7 +120,8 @@ package struct ValidEntries: Equatable, Sendable {
     parts.indices.compactMap { place in
       var part = parts[place]
       // Later entries with the same indexes have replaced these.
-      let end = parts[(place + 1)...].map(\.baseIndex).min() ?? .max
+      let next = parts[(place + 1)...].map(\.baseIndex).min() ?? .max
+      let end = part.isAbandoned ? min(next, part.commit) : next
       guard end > part.baseIndex, part.lastIndex > part.baseIndex else { return nil }
       if end < part.lastIndex { part.removeEntries(from: end + 1) }
       var run = ValidEntries()
@@ -175,7 +182,9 @@ package struct ValidEntries: Equatable, Sendable {
     let start = ordinal + Int(first - indexes.lowerBound)
     let piece = Piece(firstIndex: first, ordinals: start..<start + Int(end - first) + 1)
     // Entries up to its index show that the member never used the snapshot.
-    if let index = received?.index, first <= index { received?.ordinal = nil }
+    if let index = received?.index, first <= index {
+      received = Received(index: index, isOfOtherLog: false)
+    }
     let isProven = !isAfterDamage || self.term(before: first) == term
     isAfterDamage = false
     writtenIndex = end
@@ -201,7 +210,11 @@ package struct ValidEntries: Equatable, Sendable {
   /// Takes a snapshot record; the term does not matter if the snapshot is known to be committed.
   package mutating func take(snapshot index: UInt64, term: UInt64 = 0) {
     if index > writtenIndex ?? 0 { writtenIndex = index }
+    // A leader never replaces its own entries, nor those before them.
+    let lastTerm = parts.last.flatMap { $0.term(at: min(index, $0.lastIndex)) }
+    let isOfOtherLog = lastTerm ?? term < term && !isAfterDamage
     if index <= commit {
+      if isOfOtherLog { parts[parts.count - 1].isAbandoned = true }
       snapshotIndex = max(snapshotIndex, index)
       choosePart()
     } else {
@@ -209,6 +222,7 @@ package struct ValidEntries: Equatable, Sendable {
       let differs = own != nil && own != term
       received = Received(
         index: index,
+        isOfOtherLog: isOfOtherLog,
         ordinal: differs ? parts.last?.pieces.last?.ordinals.upperBound : nil
       )
     }
@@ -220,8 +234,16 @@ package struct ValidEntries: Equatable, Sendable {
   @discardableResult
   package mutating func take(commit index: UInt64) -> Effect {
     commit = max(commit, index)
-    guard let snapshot = received, snapshot.index <= commit else { return .none }
+    guard let snapshot = received, snapshot.index <= commit else {
+      if let last = parts.last, index <= last.lastIndex, !last.isAbandoned {
+        parts[parts.count - 1].commit = max(last.commit, index)
+      }
+      return .none
+    }
     received = nil
+    if snapshot.isOfOtherLog, let last = parts.lastIndex(where: { $0.baseIndex < snapshot.index }) {
+      parts[last].isAbandoned = true
+    }
     snapshotIndex = max(snapshotIndex, snapshot.index)
     var effect = Effect.none
     if let last = parts.last, let ordinal = snapshot.ordinal {

@@ -28,6 +28,7 @@ package struct UnappliedLog {
 
   /// Each reason why the result may lack acknowledged writes; none if it has all that the member had.
   package var missing: [String] {
+    guard source.layout.kind != .backup else { return [] }
     let last = continuation.entries?.upperBound ?? continuation.consistentIndex
     return continuation.missing + [source.report.laterEntries(than: last)].compactMap { $0 }
   }
@@ -45,9 +46,7 @@ package struct UnappliedLog {
     guard let entries = continuation.entries,
       source.report.facts.members.count > 1
     else { return nil }
-    let commit = continuation.survey.commit
-    guard commit < entries.upperBound else { return nil }
-    return max(entries.lowerBound, commit + 1)...entries.upperBound
+    return continuation.survey.uncommitted(of: entries)
   }
 
   /// Applies the entries to a copy of the database.

@@ -29,6 +29,8 @@ package struct ExportedKeys {
   package private(set) var index: UInt64?
   /// Path of the database that was read, or continued; nil if the log has everything.
   package private(set) var databasePath: String?
+  /// Entries that made them although the member did not know that they were committed.
+  package private(set) var uncertainEntries: ClosedRange<UInt64>?
   /// Whether they were chosen among all keys.
   var isPart = false
   /// Whether the last state was asked for.
@@ -107,7 +109,7 @@ package struct ExportedKeys {
         found.append(Key(bytes: key, modified: modified, place: nil))
       }
     }
-    keys = found
+    (keys, uncertainEntries) = (found, state.uncertainEntries)
     read = { try state.pair(of: $0.bytes) }
     readBuckets = { try state.buckets() }
     if let reason = state.undecidedDrop { damage = ["writes may be missing: \(reason)"] }

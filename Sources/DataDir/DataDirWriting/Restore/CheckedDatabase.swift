@@ -64,7 +64,7 @@ package struct CheckedDatabase: Sendable {
       return switch finding.problem.layer {
       case .bolt, .mvcc: finding.severity == .error
       case _ where finding.refutesRows: !acceptsLoss
-      case .snap: layout.kind == .backup && finding.severity == .error && !ignoresChecksum
+      case .snap: layout.kind != .dataDir && finding.severity == .error && !ignoresChecksum
       case .cross, .wal, .members: false
       }
     }
@@ -94,6 +94,11 @@ package struct CheckedDatabase: Sendable {
   /// The first error in a row that a restore keeps, such as one of a user; nil if there is none.
   var faultOfKeptRows: Finding? {
     report.findings.first { $0.severity == .error && $0.isOfKeptBucket }
+  }
+
+  /// Whether it lies in a data directory without a WAL, as that of a member with `--wal-dir` does.
+  package var lacksLog: Bool {
+    layout.kind == .dataDir && report.parts?.wal?.segments.isEmpty ?? true
   }
 
   /// The release whose files fit the database.

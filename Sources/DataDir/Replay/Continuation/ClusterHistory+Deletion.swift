@@ -2,17 +2,34 @@ internal import ByteCoding
 internal import DataDirReading
 internal import Environment
 package import EtcdMessages
+internal import Histories
 internal import ProtoWire
 internal import SchemaFormat
 
 extension ClusterHistory {
-  /// The last deletion of a key that one source shows.
-  private struct Deletion {
-    var revision: Int64
-    /// The moment before it.
-    var before: LogMoment
-    /// The source shows that there is no later deletion up to this entry.
-    var throughIndex: UInt64
+  /// The deletions of some keys that the sources show.
+  private struct Deletions {
+    var rows: Set<Revision> = []
+    /// For each main revision, the entry that has made it, if a replay shows that.
+    var indexes: [Int64: UInt64] = [:]
+    /// The revisions of which some source shows every deletion.
+    private var shown: [ClosedRange<Int64>] = []
+    /// The last revision of any source.
+    private var end: Int64 = 0
+    /// The entries after this one are covered by a replay.
+    var replayedIndex = UInt64.max
+
+    /// The first revisions after the last deletion that no source shows; nil if there are none.
+    var gap: ClosedRange<Int64>? {
+      guard let last = rows.max()?.main, last < end else { return nil }
+      return (last + 1...end).subtracting(shown.merged()).first
+    }
+
+    /// Notes that a source has every deletion of some revisions.
+    mutating func show(after first: Int64, through last: Int64) {
+      end = max(end, last)
+      if first < last { shown.append(first + 1...last) }
+    }
   }
 
   /// Returns the index or the revision just before a key was deleted for the last time.
@@ -23,65 +40,52 @@ extension ClusterHistory {
   /// - Throws: ``LogMomentError``, ``ReplayError`` or `FileError`.
   /// - Complexity: O(*n* log *n*) in the entries and in the rows
   package func moment(beforeDeletionOf key: [UInt8]) throws -> LogMoment {
-    var found: [Deletion] = []
-    // Entries after this one are covered by a replay.
-    var replayedIndex = UInt64.max
-    if let state = try ReplayedState.earliest(in: self) {
-      replayedIndex = state.index
-      if let (revision, index) = try state.lastDeletion(of: key) {
-        found.append(Deletion(revision: revision, before: .index(index - 1), throughIndex: .max))
-      }
+    let found = try allDeletions(in: .key(key))
+    guard let last = found.rows.max()?.main else {
+      let index = try lastRequest(deleting: key, through: found.replayedIndex)
+      throw try index.map { LogMomentError.deletedEarly(index: $0, try reach()) }
+        ?? .neverDeleted(reach())
     }
-    for layout in layouts {
-      guard let database = try directory(layout).ownDatabase() else { continue }
-      found += try [lastDeletion(of: key, in: database)].compactMap { $0 }
-    }
-    let last = found.ordered { $0.revision > $1.revision }.first
-    if last?.throughIndex ?? 0 < replayedIndex,
-      let index = try lastRequest(deleting: key, through: replayedIndex),
-      index > last?.throughIndex ?? 0
-    {
-      throw LogMomentError.deletedEarly(index: index, try reach())
-    }
-    guard let last else { throw LogMomentError.neverDeleted(try reach()) }
-    return last.before
+    if let gap = found.gap { throw LogMomentError.deletedBeforeGap(revision: last, gap: gap) }
+    return found.indexes[last].map { .index($0 - 1) } ?? .revision(last - 1)
   }
 
   /// Returns the revisions at which keys of an interval were deleted, each with the number of keys.
   ///
-  /// The first database shows those since its compaction, and a replay those since its first state.
-  /// So no deletion is missing after the first one that is returned.
+  /// No deletion is missing after the last one that is returned.
   ///
-  /// - Throws: ``ReplayError`` or `FileError`.
+  /// - Throws: ``LogMomentError`` if one may be; ``ReplayError`` or `FileError`.
   /// - Complexity: O(*n* log *n*) in the entries and in the rows
   package func deletions(in interval: KeyInterval) throws -> [(revision: Int64, keyCount: Int)] {
-    let logged = try ReplayedState.changes(of: interval, through: .max, in: self)
-    var rows = Set(logged.map(\.at).filter(\.isTombstone).map(\.revision))
-    if let database = try directory(layouts[0]).ownDatabase() {
-      var stream = try RowStream(database.browser)
-      try stream.forEach(progress: progress) { row, value in
-        if row.at.isTombstone, interval.contains(value.extracting(row.view.key)) {
-          rows.insert(row.at.revision)
-        }
-        return true
-      }
+    let found = try allDeletions(in: interval)
+    if let gap = found.gap, let last = found.rows.max()?.main {
+      throw LogMomentError.deletedBeforeGap(revision: last, gap: gap)
     }
-    let counts = Dictionary(rows.map { ($0.main, 1) }, uniquingKeysWith: +)
+    let counts = Dictionary(found.rows.map { ($0.main, 1) }, uniquingKeysWith: +)
     return counts.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
   }
 
-  private func lastDeletion(of key: [UInt8], in database: StoredDatabase) throws -> Deletion? {
-    var revision: Int64?
-    var rows = try RowStream(database.browser)
-    try rows.forEach(progress: progress) { row, value in
-      if row.at.isTombstone, value.extracting(row.view.key).isEqual(to: key.rawSpan) {
-        revision = row.main
+  private func allDeletions(in interval: KeyInterval) throws -> Deletions {
+    var found = Deletions()
+    for stretch in try ReplayedState.stretches(of: interval, through: .max, in: self) {
+      found.replayedIndex = stretch.baseIndex
+      found.show(after: stretch.revisions.lowerBound, through: stretch.revisions.upperBound)
+      for change in stretch.changes where change.at.isTombstone {
+        found.rows.insert(change.at.revision)
+        found.indexes[change.at.revision.main] = change.index
       }
-      return true
     }
-    return revision.map {
-      Deletion(revision: $0, before: .revision($0 - 1), throughIndex: database.consistentIndex)
+    for database in try layouts.flatMap({ try directory($0).databases() }) {
+      var rows = try RowStream(database.browser)
+      try rows.forEach(progress: progress) { row, value in
+        if row.at.isTombstone, interval.contains(value.extracting(row.view.key)) {
+          found.rows.insert(row.at.revision)
+        }
+        return true
+      }
+      found.show(after: rows.compactRevision, through: rows.currentRevision)
     }
+    return found
   }
 
   /// Returns the last entry up to an index that deletes a key, if its conditions hold.

@@ -169,6 +169,12 @@ package final class ClusterHistory {
     guard let log = try logs().first?.continuing(after: index) else {
       return layouts[0].kind == .dataDir ? LoggedDirectory.noLog : nil
     }
+    // The leader's state is later than all that the member has acknowledged.
+    if try log.unusedDatabase()?.consistentIndex == index,
+      log.missing(after: log.survey.lastIndex) == nil
+    {
+      return nil
+    }
     let applied = try layouts.compactMap { try directory($0).ownDatabase()?.consistentIndex }
     return log.missing(after: max(index, applied.max() ?? 0))
       ?? (index < log.survey.lastIndex

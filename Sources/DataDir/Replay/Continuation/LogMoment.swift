@@ -51,6 +51,8 @@ package enum LogMomentError: Error, Equatable, Sendable {
   case tooLate(lastIndex: UInt64, lastRevision: Int64)
   /// An entry asks to delete the key, but no state leads to it.
   case deletedEarly(index: UInt64, HistoryReach)
+  /// The last deletion that is shown lies before revisions that no file has.
+  case deletedBeforeGap(revision: Int64, gap: ClosedRange<Int64>)
   /// No row and no entry shows a deletion of the key.
   case neverDeleted(HistoryReach)
 
@@ -76,6 +78,10 @@ package enum LogMomentError: Error, Equatable, Sendable {
     case .deletedEarly(let index, let reach):
       "entry \(index) asks to delete this key, but the state before it is compacted"
         + help(reach, before: "that entry")
+    case .deletedBeforeGap(let revision, let gap):
+      "the files show a deletion at revision \(revision), but a later one may be among revisions "
+        + "\(gap.lowerBound) to \(gap.upperBound), which none of them has. Name another member "
+        + "or a backup of that time, or give --revision \(revision - 1)"
     case .neverDeleted(let reach):
       "no file shows a deletion of this key: \(reach.text). If it was deleted earlier, a backup"
         + " from before that has it"

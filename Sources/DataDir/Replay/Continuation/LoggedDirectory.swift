@@ -97,18 +97,22 @@ struct LoggedDirectory {
       .map { "--force-new-cluster has dropped entry \($0), which may have been acknowledged" }
   }
 
-  /// Names a `.snap.db` file with later entries than the log and a state; nil if there is none.
+  /// Returns the newest `.snap.db` file that etcd ignores, if it has later entries than the log.
   ///
   /// A member that is killed between receiving a snapshot and writing its WAL record leaves one.
-  func laterDatabase(than index: UInt64) throws -> String? {
+  func unusedDatabase() throws -> StoredDatabase? {
     var search = search
     search.usesOwnDatabase = false
-    guard let last = try search.databases().max(by: { $0.consistentIndex < $1.consistentIndex }),
-      last.consistentIndex > max(index, survey.lastIndex),
-      last.browser.path != layout.database?.path
-    else { return nil }
-    return
-      "\(shown(last.browser.path)) has later ones, up to entry \(last.consistentIndex); name that file"
+    return try search.databases()
+      .filter { $0.consistentIndex > survey.lastIndex && $0.browser.path != layout.database?.path }
+      .max { $0.consistentIndex < $1.consistentIndex }
+  }
+
+  /// Names that file if it has later entries than a state; otherwise nil.
+  func laterDatabase(than index: UInt64) throws -> String? {
+    guard let file = try unusedDatabase(), file.consistentIndex > index else { return nil }
+    return "\(shown(file.browser.path)) has later ones, up to entry \(file.consistentIndex); name "
+      + "that file with --source"
   }
 
   /// Which entries the log lacks although clients may rely on them; nil if it is whole.

@@ -1,6 +1,7 @@
 internal import Applying
 internal import BackendStore
 internal import ByteCoding
+internal import ClusterState
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
@@ -24,6 +25,11 @@ package final class ReplayedState {
 
   /// Why the state may lack a write that `--force-new-cluster` has dropped; nil if it cannot.
   package var undecidedDrop: String? { directory.undecidedDrop(after: first - 1, through: index) }
+  /// The applied entries that the member did not know to be committed; nil for none.
+  package var uncertainEntries: ClosedRange<UInt64>? {
+    guard index >= first, machine.cluster.members.count > 1 else { return nil }
+    return directory.survey.uncommitted(of: first...index)
+  }
   private let directory: LoggedDirectory
   private let rows: ReplayedRows
   private let machine: StateMachine
@@ -55,7 +61,12 @@ package final class ReplayedState {
       let proven: [StoredDatabase?] =
         early.filter { !isUnproven($0) } + (log.reachesBack ? [nil] : [])
       guard let state = try first(of: proven + early.filter(isUnproven), log) else { continue }
-      try state.advance(to: moment)
+      do {
+        try state.advance(to: moment)
+      } catch LogMomentError.tooLate where state.index < log.survey.lastIndex {
+        // The log goes on after a snapshot from the leader, and the moment lies before that.
+        continue
+      }
       return state
     }
     let reach = try history.reach()
@@ -66,12 +77,18 @@ package final class ReplayedState {
     }
   }
 
-  /// Returns the earliest state from which a log goes on; nil if there is none.
-  static func earliest(in history: ClusterHistory) throws -> ReplayedState? {
+  /// Returns the earliest state from which a log goes on beyond an entry; nil if there is none.
+  private static func earliest(in history: ClusterHistory, beyond end: UInt64?) throws
+    -> ReplayedState?
+  {
     var found: ReplayedState?
     for log in try history.logs() {
       let bases = try (log.reachesBack ? [nil] : []) + history.bases(of: log).reversed()
-      let earlier = bases.filter { $0?.consistentIndex ?? 0 < found?.index ?? .max }
+      let earlier = bases.filter { base in
+        let index = base?.consistentIndex ?? 0
+        return index < found?.index ?? .max
+          && end.map { log.continuing(after: index).survey.lastIndex > $0 } ?? true
+      }
       found = try first(of: earlier, log) ?? found
     }
     return found
@@ -108,19 +125,6 @@ package final class ReplayedState {
 
   // The database and its transactions refer to each other; closing it breaks the reference cycle.
   deinit { _ = Result { try machine.close() } }
-
-  private func exists(_ key: [UInt8]) -> Bool { machine.store.state(of: key.rawSpan) != nil }
-
-  /// Applies the rest of the log, and returns where a key was deleted for the last time.
-  func lastDeletion(of key: [UInt8]) throws -> (revision: Int64, index: UInt64)? {
-    var (existed, found) = (exists(key), (revision: Int64, index: UInt64)?.none)
-    try forEachEntry { entry in
-      if existed, !exists(key) { found = (revision, entry.index) }
-      existed = exists(key)
-      return true
-    }
-    return found
-  }
 
   private func advance(to moment: LogMoment) throws {
     if !hasReached(moment) { try forEachEntry { _ in !self.hasReached(moment) } }
@@ -173,6 +177,16 @@ package struct LoggedChange: Equatable, Sendable {
   package var pair: KeyValue
 }
 
+/// A part of the history that can be replayed.
+struct LoggedStretch {
+  /// The entry before its first.
+  let baseIndex: UInt64
+  /// From the revision before its first entry to that after its last.
+  let revisions: ClosedRange<Int64>
+  /// The changes of the keys that were asked for.
+  let changes: [LoggedChange]
+}
+
 extension ReplayedState {
   /// Lists the changes of some keys up to a revision, also those that were compacted since.
   ///
@@ -188,13 +202,43 @@ extension ReplayedState {
     through revision: Int64,
     in history: ClusterHistory
   ) throws -> [LoggedChange] {
-    guard let state = try earliest(in: history) else { return [] }
-    var made: [(revision: Int64, events: [Event])] = []
-    state.machine.store.onChange = { made.append(($0, $1)) }
-    var changes: [LoggedChange] = []
-    guard state.revision < revision else { return [] }
-    try state.forEachEntry { entry in
-      for (main, events) in made where main <= revision {
+    try stretches(of: interval, through: revision, in: history).flatMap(\.changes)
+  }
+
+  /// Returns the same by the parts of the history that can be replayed, in order.
+  ///
+  /// There are several if a member has received a snapshot, or if its log has a gap.
+  static func stretches(
+    of interval: KeyInterval,
+    through revision: Int64,
+    in history: ClusterHistory
+  ) throws -> [LoggedStretch] {
+    var (found, end) = ([LoggedStretch](), UInt64?.none)
+    while let state = try earliest(in: history, beyond: end), state.revision < revision {
+      let (index, first) = (state.index, state.revision)
+      let changes = try state.changes(of: interval, through: revision).filter {
+        $0.index > end ?? 0
+      }
+      found.append(
+        LoggedStretch(
+          baseIndex: index,
+          revisions: first...max(first, state.revision),
+          changes: changes
+        )
+      )
+      guard state.revision < revision, end.map({ state.index > $0 }) ?? true else { break }
+      end = state.index
+    }
+    return found
+  }
+
+  /// Applies the log up to a revision, and returns the changes of some keys.
+  private func changes(of interval: KeyInterval, through last: Int64) throws -> [LoggedChange] {
+    var (made, changes) = ([(revision: Int64, events: [Event])](), [LoggedChange]())
+    machine.store.onChange = { made.append(($0, $1)) }
+    defer { machine.store.onChange = nil }
+    try forEachEntry { entry in
+      for (main, events) in made where main <= last {
         for (sub, event) in events.enumerated() {
           guard let pair = event.kv, interval.contains(pair.key.rawSpan) else { continue }
           let row = Revision(main: main, sub: Int64(sub))
@@ -209,9 +253,8 @@ extension ReplayedState {
         }
       }
       made = []
-      return state.revision < revision
+      return revision < last
     }
-    state.machine.store.onChange = nil
     return changes
   }
 }

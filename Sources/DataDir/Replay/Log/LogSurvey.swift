@@ -82,6 +82,11 @@ package struct LogSurvey: Sendable {
     }
   }
 
+  /// Returns those of some entries that are not known to be committed; nil for none.
+  package func uncommitted(of indexes: ClosedRange<UInt64>) -> ClosedRange<UInt64>? {
+    commit < indexes.upperBound ? max(indexes.lowerBound, commit + 1)...indexes.upperBound : nil
+  }
+
   /// The survey without the entries that are not known to be committed.
   package var committed: LogSurvey {
     var survey = self
