@@ -91,6 +91,26 @@ struct BackupFolderTests {
     #expect(report.status == 0, "\(report)")
   }
 
+  @Test func `an old backup with a high index is not called newer than a damaged member`() throws {
+    var server = try folder.start("first")
+    for number in 0..<30 { try server.control("role", "add", "role\(number)") }
+    try put("key", 3, on: server)
+    try save("old", of: server)
+    try put("key", 3, on: server, byteCount: 500)
+    try server.control("compaction", "--physical", "7")
+    try server.control("defrag")
+    try server.control("snapshot", "save", folder.path("origin.db"))
+    server.kill()
+    try folder.restore("origin.db", as: "m")
+    server = try folder.start("m")
+    try put("new", 3, on: server, byteCount: 3000)
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    try folder.zeroPages(of: "m", with: "members_removed")
+    let report = try folder.run("assay verify m backups").output
+    #expect(!report.contains("newer than the members"), "\(report)")
+  }
+
   @Test func `keys that a compacted backup lacks do not come back from the WAL`() throws {
     let server = try folder.start("m")
     try put("gone", 3, on: server)

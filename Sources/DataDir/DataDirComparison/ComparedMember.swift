@@ -77,12 +77,6 @@ struct ComparedMember: Sendable {
     max(log?.hardState?.commit ?? 0, log == nil ? 0 : appliedIndex)
   }
 
-  /// Whether its WAL has lost its last entries, so that nothing shows how many there were.
-  var lacksEndOfLog: Bool {
-    log?.end.isCorrupt == true
-      || max(appliedIndex, parts.snap?.lastUsedIndex ?? 0) > log?.lastKnownIndex ?? 0
-  }
-
   /// Term of the last hard state.
   var term: UInt64 { log?.hardState?.term ?? 0 }
 }

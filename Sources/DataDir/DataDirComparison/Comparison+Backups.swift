@@ -60,7 +60,12 @@ extension Comparison {
     let logs = grouping.places.map { members[$0] }
     guard let last = logs.map({ max($0.lastEntry.index, $0.appliedIndex) }).max() else { return }
     // An index alone may be one from before a restore.
-    let revision = logs.compactMap(\.database?.revision).max() ?? .max
+    let stored = members.filter { $0.parts.layout.kind == .dataDir && $0.database != nil }
+    let revision =
+      try stored.map {
+        try $0.hasSoundDatabase ? $0.database?.revision ?? 0 : $0.witnesses.revision()
+      }
+      .max() ?? .max
     // A stored digest is as old as it is; the member has gone on since.
     let soundCount = grouping.places.count {
       grouping.standings[$0] == .voter && members[$0].isSound

@@ -1,8 +1,9 @@
+internal import ByteCoding
 internal import DataDirCheck
 internal import Histories
 
 extension Comparison {
-  /// Finds damaged databases whose pages still have later rows than the newest sound one.
+  /// Finds damaged databases whose pages still have later rows than the newest sound one or backup.
   ///
   /// A member applies only committed entries, and an entry makes at most one revision. So such rows
   /// prove entries, even if the WAL and the consistent index are lost.
@@ -11,18 +12,23 @@ extension Comparison {
   mutating func findSalvagedIndexes() throws {
     // A digest has no damaged pages, and may be older than its member.
     let local = members.indices.filter { members[$0].witnesses.report?.origin == nil }
-    let sound = local.filter {
-      grouping.places.contains($0) && faults[$0] == nil && members[$0].hasSoundDatabase
-    }
-    guard let newest = sound.map({ members[$0] }).max(by: { $0.appliedIndex < $1.appliedIndex }),
-      let revision = newest.database?.revision
-    else { return }
+    let sound = local.filter { faults[$0] == nil && members[$0].hasSoundDatabase }
+    let newest = sound.filter(grouping.places.contains).map { members[$0] }
+      .max { $0.appliedIndex < $1.appliedIndex }
+    // The index of a backup may be from before a restore, so its revision decides.
+    let backups = sound.filter { grouping.standings[$0] == .database }.map { members[$0] }
+    let bases = (backups + [newest].compactMap { $0 })
+      .ordered { $0.database?.revision ?? 0 > $1.database?.revision ?? 0 }
+    guard !grouping.places.isEmpty else { return }
     for place in local where !members[place].hasSoundDatabase && faults[place] == nil {
       let source = members[place].witnesses
-      guard case let last = try source.lastRowRevision(), last > revision,
-        try Lineage(newest.witnesses, [source]).relatives[0].use == .everything
+      let last = try source.lastRowRevision()
+      guard last > newest?.database?.revision ?? 1,
+        let base = try bases.filter({ $0.database?.revision ?? .max <= last })
+          .first(where: { try Lineage($0.witnesses, [source]).relatives[0].use == .everything })
       else { continue }
-      let (index, isTooLarge) = newest.appliedIndex.addingReportingOverflow(UInt64(last - revision))
+      let count = UInt64(last - (base.database?.revision ?? last))
+      let (index, isTooLarge) = base.appliedIndex.addingReportingOverflow(count)
       if !isTooLarge { salvagedIndexes[place] = index }
     }
   }

@@ -152,9 +152,16 @@ package struct RecoveryPlan: Equatable, Sendable {
   package var steps: [RecoveryStep]
   /// What becomes of each directory, in the order of the command line.
   package var fates: [Fate] = []
+  /// Whether members may be started; otherwise the operator must first look or decide.
+  package let allowsStart: Bool
 
-  /// Creates a plan.
-  package init(summary: String, steps: [RecoveryStep] = []) {
-    (self.summary, self.steps) = (summary, steps)
+  /// Creates a plan that ends with a start.
+  package init(summary: String, steps: [RecoveryStep]) {
+    (self.summary, self.steps, allowsStart) = (summary, steps, true)
+  }
+
+  /// Creates a plan that only says what to look at or to decide.
+  package init(summary: String) {
+    (self.summary, steps, allowsStart) = (summary, [], false)
   }
 }

@@ -116,7 +116,7 @@ extension RecoverySource {
     let last = max(newest?.index ?? 0, committedIndex, (hidden + saved).max() ?? 0)
     let logs = places.map { members[$0] }.filter { $0.log != nil }
     let voters = places.filter { standings[$0] == .voter }.map { members[$0] }
-    let wholeCount = voters.count { !$0.lacksEndOfLog }
+    let wholeCount = voters.count { $0.witnesses.report?.mayLackEnd == false }
     let isEndUnknown = wholeCount < voters.count && voterCount - wholeCount > voterCount / 2
     let sources = try places.map { place in
       var source = RecoverySource(
@@ -203,6 +203,9 @@ extension ComparedMember {
 }
 
 extension MembersReport {
+  /// Whether a quorum may have lost the ends of its WALs, and with them acknowledged writes.
+  package var isEndUnknown: Bool { sources.contains { $0.lastKnownIndex != nil } }
+
   /// Ranks a directory by what it has once it is repaired without a loss.
   ///
   /// - Parameters:

@@ -135,7 +135,7 @@ extension LossAudit {
   private var writesOfOthers: [HashedLoss] {
     guard own.kind == .dataDir, let parts = own.parts else { return [] }
     let voters = parts.members.filter { !$0.isLearner }
-    let logs = ([own] + others.filter { !$0.mayLackEnd }).compactMap(\.parts?.wal).filter(\.isWhole)
+    let logs = ([own] + others).filter { !$0.mayLackEnd }.compactMap(\.parts?.wal).filter(\.isWhole)
     let unseen = voters.filter { voter in !logs.contains { $0.metadata?.nodeID == voter.id } }
     let isOwner = voters.count == 1 && parts.removedOwner == nil && parts.owner?.isLearner != true
     guard !isOwner, unseen.count > voters.count / 2 else { return [] }
@@ -225,13 +225,6 @@ extension TargetReport {
       return finding.problem == .unreadableSectors && isInLast
         && last.hasNoEnd(before: finding.place.offset ?? 0, wal.end)
     }
-  }
-
-  /// Whether the WAL ends before an entry that another file shows, or is torn beside other damage.
-  fileprivate var mayLackEnd: Bool {
-    guard let wal = parts?.wal else { return true }
-    return marks(isAlone: false).contains { $0 > wal.lastValidIndex }
-      || wal.end != .clean && (verdict == .errors || parts?.backend == nil)
   }
 
   /// The first entry of a later term than a snapshot beyond the log: it has replaced a lost one.

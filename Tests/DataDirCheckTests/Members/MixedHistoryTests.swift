@@ -51,6 +51,18 @@ struct MixedHistoryTests {
     #expect(histories.map(\.ownKeys) == [[], ["key-7", "key-8"].map { Array($0.utf8) }])
   }
 
+  @Test(arguments: [["m1", "m2"], ["m2", "m1"]])
+  func `of two members that differ, the one with a sector of zeros is named`(order: [String]) throws
+  {
+    var directories = MembersRecipe.healthy
+    for (place, byte) in [(0, 0), (1, 120)] as [(Int, UInt8)] {
+      directories[place].image.replacePut(at: 6, value: [1] + repeatElement(byte, count: 600))
+      directories[place].image.purge(before: 10)
+    }
+    let report = try #require(recovered(MembersRecipe.files(of: directories), order).comparison)
+    #expect(report.findings.filter { $0.problem == .rowsDiffer }.map(\.place.file) == ["m1"])
+  }
+
   @Test func `a member of another cluster is not replaced while it has keys of its own`() throws {
     var directories = MembersRecipe.healthy
     directories[2].image.metadata = MemberMetadata(nodeID: 0x3c, clusterID: 0xc2)

@@ -200,7 +200,10 @@ struct ClusterRecovery {
 
   /// Whether a directory has every committed entry, once it is repaired.
   private func isComplete(_ place: Int) -> Bool {
-    members[place].source?.keptIndex ?? 0 >= comparison.committedIndex
+    // A damaged member may have lost entries that only a backup still shows.
+    let backup = comparison.laterBackup.flatMap { $0.isProven && !damaged.isEmpty ? $0.place : nil }
+    let needed = max(comparison.committedIndex, backup.map { members[$0].lastIndex } ?? 0)
+    return members[place].source?.keptIndex ?? 0 >= needed
   }
 
   /// Position of the directory that has the place of a member; nil if none was named.
@@ -220,7 +223,10 @@ struct ClusterRecovery {
     let started = (usable + learners).sorted()
     let (first, steps) = repair(repairs.keys.sorted().filter(isUsable), thenStart: started)
     guard !lost.isEmpty else {
-      let summary = "\(first) \(names(started)): no committed entry is missing."
+      let end =
+        comparison.isEndUnknown
+        ? "they have all that the files show" : "no committed entry is missing"
+      let summary = "\(first) \(names(started)): \(end)."
       return RecoveryPlan(summary: summary + orderClause(later) + absentClause, steps: steps)
     }
     let together = started.allSatisfy(isComplete) ? "" : "together "
@@ -234,7 +240,8 @@ struct ClusterRecovery {
       return new.replacing(control)
     }
     return RecoveryPlan(
-      summary: "\(first) \(names(started)), which \(together)have every committed entry,"
+      summary: "\(first) \(names(started)), which \(together)have "
+        + (comparison.isEndUnknown ? "all that the files show," : "every committed entry,")
         + " then replace \(names(lost)).",
       steps: steps + removals + replacements
     )

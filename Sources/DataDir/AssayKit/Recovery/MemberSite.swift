@@ -86,10 +86,11 @@ struct MemberSite {
 // MARK: With running members
 
 extension MemberSite {
-  /// Replaces the member; nil unless the others have a quorum without it.
-  var replacement: [RecoveryStep]? {
+  /// Replaces the member; nil unless the others have a quorum without it and the empty directories.
+  func replacement(emptyCount: Int) -> [RecoveryStep]? {
     let voters = members.filter { !$0.isLearner }
-    guard let owner, voters.count(where: { $0.id != owner.id }) > voters.count / 2, let goOnAlone
+    guard let owner, let goOnAlone,
+      voters.count(where: { $0.id != owner.id }) - emptyCount > voters.count / 2
     else { return nil }
     var steps = newMember(owner).replacing(controlOfOthers)
     steps[0].hints.append(.ifAlone(goOnAlone))

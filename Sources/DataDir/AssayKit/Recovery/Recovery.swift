@@ -222,8 +222,9 @@ extension Recovery {
       )
       guard found.voterCount <= 1 || !offer.losesData && last >= owed else { continue }
       repairs[number] = step(for: offer, of: reports[place])
-      // A torn tail beside other damage may have held entries that only an unnamed member has.
-      if Set(found.members.compactMap(\.seat)).count < found.voterCount,
+      // A torn tail beside other damage may have held entries that no named member has.
+      if Set(found.members.compactMap(\.seat)).count < found.voterCount
+        || found.voterCount > 1 && found.isEndUnknown,
         let torn = MemberSite(reports[place])?.lossOfTornTail
       {
         repairs[number]?.losses.append(torn)
@@ -246,9 +247,10 @@ extension Recovery {
     ).plan()
     found.plan = plan
     comparison = found
-    // No plan for the cluster is about what a server mends by itself, such as a torn tail.
+    // A member gets its own steps for a torn tail, unless it must not be started yet.
     let decided = compared.indices.filter {
       (damaged + leftovers).contains($0) || plan.fates[$0] != .kept
+        || !plan.allowsStart && !damaged.isEmpty && own.contains($0)
     }
     for number in decided {
       let isChanged = [.repaired, .replaced].contains(plan.fates[number])
@@ -277,7 +279,7 @@ extension Recovery {
       return reports[place].offer([RecoveryStep(["assay", "verify", report.path], .verifyAll)])
     }
     if asking.isEmpty { return try addWayOut(to: place, site) }
-    let replacement = site.replacement
+    let replacement = site.replacement(emptyCount: setting.emptyPaths.count)
     if replacement != nil,
       asking.contains(where: { $0.isOne(of: [.rowsUnlogged, .databaseRestored]) })
     {

@@ -4,6 +4,15 @@ internal import Findings
 internal import SnapFormat
 
 extension TargetReport {
+  /// Whether the WAL ends before an entry that another file shows, or is torn beside other damage.
+  ///
+  /// Nothing then tells how many entries the member has lost.
+  package var mayLackEnd: Bool {
+    guard let wal = parts?.wal else { return true }
+    return marks(isAlone: false).contains { $0 > wal.lastKnownIndex }
+      || wal.end != .clean && (verdict == .errors || parts?.backend == nil)
+  }
+
   /// Indexes of entries that are known to have existed.
   ///
   /// - Parameter isAlone: Whether the member is the only voter. Another one may have received a

@@ -199,7 +199,10 @@ struct RowVerdict {
     guard proof == .none else { return }
     // No majority speaks for a database in which its own report has found errors.
     if isSound == [false, true] { swap(&right, &wrong) }
-    guard isSound[0] == isSound[1], mayVote else { return }
+    guard isSound[0] == isSound[1] else { return }
+    // A sector of zeros is the more likely damage, but no proof.
+    if holding(right).zeroCount >= holding(wrong).zeroCount + 256 { swap(&right, &wrong) }
+    guard mayVote else { return }
     let votes = [right, wrong].map { side in
       let own = holdings.first { $0.place == side }?.holding
       return holdings.count { $0.holding == own }
@@ -324,6 +327,9 @@ extension RowHolding {
     let excerpt = ValueExcerpt(left.value, right.value, limit: 32)
     return (left.text(excerpt.before), right.text(excerpt.after))
   }
+
+  /// Number of zero bytes in the value.
+  fileprivate var zeroCount: Int { pair?.value.count { $0 == 0 } ?? 0 }
 
   private var text: String {
     switch self {
