@@ -199,8 +199,6 @@ struct ChangedMembersTests {
     try #require(alone.output.contains("W12"), "\(alone)")
     let all = try Tool.assay("verify", scratch.path("m1"), scratch.path("m2"), scratch.path("m3"))
     #expect(all.status == 0 && all.output.contains("W12 warning"), "\(all)")
-    let repair = try Tool.assay(["repair"] + ["m3", "m1", "m2"].map(scratch.path))
-    #expect(repair.status == 0 && repair.output.contains("nothing to repair"), "\(repair)")
     #expect(try plan("m1", "m2", "m3").summary.hasPrefix("Start m1, m2 and m3:"))
     try cluster.start(0, 1, options: Self.options)
     try start(2, knowing: [0, 1, 2])

@@ -72,7 +72,6 @@ package struct RepairPlanner<Runner: WorkRunner> {
       try found.prove(by: digests, on: fileSystem, runner: runner, progress: progress)
       return found
     }
-    if !goal.goesOnAlone { report.acceptAsNewMember(among: reports) }
     return try plan(report, continuing: &replay, others: reports, goal: goal)
   }
 
