@@ -105,6 +105,15 @@ extension Kinship {
       return Dictionary(rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
     }
     let undone = newest[0].filter { $1 > shared && newest[1][$0] ?? .max < $1 }
-    return undone.count > 1 ? undone.values.min() : nil
+    guard undone.count == 1, let (key, revision) = undone.first else { return undone.values.min() }
+    // A row whose key has a flipped bit does not continue the other rows of that key.
+    let rows = try both.map { try $0.rows().rows.filter { $0.content.key == key } }
+    guard let kept = rows[1].last(where: { $0.sum.main <= end }), !kept.isTombstone else {
+      return nil
+    }
+    let isOfKey = { (row: WitnessRow) in row.numbers.createRevision == kept.numbers.createRevision }
+    let later = rows[0].filter { $0.revision > kept.revision }
+    return rows[0].contains(where: isOfKey) && (later.count > 1 || later.contains(where: isOfKey))
+      ? revision : nil
   }
 }
