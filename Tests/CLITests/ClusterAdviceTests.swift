@@ -99,6 +99,14 @@ struct ClusterAdviceTests {
     #expect(named.output.contains("move m1/member.before-repair to `member`"), "\(named)")
   }
 
+  @Test func `a member whose only fault is a torn tail is not replaced`() throws {
+    let members = Repository.path("Fixtures/etcd-3.5-three-members")
+    let desk = try Desk("cp -R '\(members)'/m? . && truncate -s 135100 m1/member/wal/*.wal")
+    let run = try desk.run("assay verify m1 m2 m3")
+    #expect(run.status == 0 && !run.output.contains("member replace"), "\(run)")
+    #expect(run.output.contains("assay repair m1 --in-place"), "\(run)")
+  }
+
   @Test func `the plan loses no write that one member has, and keeps a majority`() throws {
     try Self.law(PartialOutage.self, "the plan for three members can be followed").check()
   }

@@ -189,6 +189,12 @@ struct ClusterRecovery {
       && (members[place].standing.isMember && members[place].isSound || repairs[place] != nil)
   }
 
+  /// Whether a member has no fault but a torn tail, on which some patch releases do not start.
+  private func isOnlyTorn(_ place: Int) -> Bool {
+    members[place].standing.isMember && !isOutdated(place) && !damaged.contains(place)
+      && sites[place].report.verdict != .errors && sites[place].lossOfTornTail != nil
+  }
+
   /// Whether a member must not start, because its old member list would let it lead a second cluster.
   private func isOutdated(_ place: Int) -> Bool {
     let behind = members.indices.filter {
@@ -222,12 +228,13 @@ struct ClusterRecovery {
     let lost = comparison.roster.filter { place(of: $0).map { !isUsable($0) } ?? false }
     let started = (usable + learners).sorted()
     let (first, steps) = repair(repairs.keys.sorted().filter(isUsable), thenStart: started)
-    guard !lost.isEmpty else {
+    // Such a member needs no replacement: its own report has the step that cuts the tail off.
+    guard !lost.compactMap(place).allSatisfy(isOnlyTorn) else {
       let end =
         comparison.isEndUnknown
         ? "they have all that the files show" : "no committed entry is missing"
       let summary = "\(first) \(names(started)): \(end)."
-      return RecoveryPlan(summary: summary + orderClause(later) + absentClause, steps: steps)
+      return RecoveryPlan(summary: summary + orderClause(later + lost) + absentClause, steps: steps)
     }
     let together = started.allSatisfy(isComplete) ? "" : "together "
     let running = comparison.roster.filter { place(of: $0).map(usable.contains) ?? false }
