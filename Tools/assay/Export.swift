@@ -86,7 +86,7 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
   return damage.isEmpty ? .clean : .errorsFound
 }
 
-/// Checks the backups and stopped members that some states come from; returns what is wrong with the states.
+/// Verifies the backups and stopped members that the keys come from, and returns the warnings.
 func contradictions(of states: ExportedKeys..., in history: ClusterHistory) throws -> [String] {
   let (files, progress) = (history.files, history.progress)
   var lines: [String] = []

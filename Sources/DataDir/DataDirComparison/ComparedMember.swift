@@ -97,8 +97,8 @@ extension ComparedMember {
 
   /// Whether a server can continue with the directory as it is.
   ///
-  /// That is the verdict of its own report: a server makes a missing database again if its log
-  /// reaches back far enough, and never reads some damaged pages.
+  /// Warnings do not count: etcd rebuilds a missing database from a complete WAL, and never reads
+  /// free pages.
   var isSound: Bool { log != nil && damagedLayers.isEmpty && startFault == nil }
 }
 

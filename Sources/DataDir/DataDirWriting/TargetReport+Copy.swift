@@ -5,8 +5,8 @@ package import Findings
 package import Histories
 internal import SchemaFormat
 
-// What the report on a directory says about a backup, an export or a restore of it. These leave the
-// WAL, the snapshots and the free pages behind, so no later check can see what only those show.
+// Checks a backup, an export or a restore against the report on its source. The result has no WAL,
+// snapshots or free pages, so a later `verify` could not detect a loss that only these show.
 
 extension TargetReport {
   /// The errors that do not follow from others.
@@ -14,7 +14,7 @@ extension TargetReport {
     groups.map(\.first).filter { $0.severity == .error }.map(\.problem)
   }
 
-  /// Says up to which entry the files show writes, if that is after `index`; otherwise nil.
+  /// Returns a warning if any file shows an entry after `index`; otherwise nil.
   func laterEntries(than index: UInt64) -> String? {
     guard kind == .dataDir else { return nil }
     let onFreePages = findings.filter { $0.problem == .commitBeyondLog }.compactMap(\.place.index)
@@ -50,7 +50,7 @@ extension Finding {
 }
 
 extension ExportedKeys {
-  /// Returns what the check of a source shows to be wrong with the keys, one line each.
+  /// Returns a warning for each finding of a source that may make the keys wrong or incomplete.
   ///
   /// - Throws: `FileError` if its database cannot be read.
   package func doubts(by source: Witnesses) throws -> [String] {

@@ -106,7 +106,7 @@ extension Kinship {
     }
     let undone = newest[0].filter { $1 > shared && newest[1][$0] ?? .max < $1 }
     guard undone.count == 1, let (key, revision) = undone.first else { return undone.values.min() }
-    // A row whose key has a flipped bit does not continue the other rows of that key.
+    // One key is enough if its rows share a `create_revision`, which rules out a flipped bit.
     let rows = try both.map { try $0.rows().rows.filter { $0.content.key == key } }
     guard let kept = rows[1].last(where: { $0.sum.main <= end }), !kept.isTombstone else {
       return nil

@@ -17,7 +17,8 @@ extension Witnesses {
     let isOldWAL =
       try theirs.metadata == log().metadata && theirs.runs.first?.lowerBound ?? .max <= start
     guard try isOldWAL || source.lastIndex() <= start else {
-      // Such a source is past the compaction that would tell whether the repair has left gaps.
+      // A source that ends in the copied entries is older than the repair, too. Its compact
+      // revision cannot show whether the repair left gaps, so assume that it did.
       return try source.lastIndex() <= log().lastCopiedIndex ?? 0
         && (meta.isEmpty || compactRevision > 0)
     }

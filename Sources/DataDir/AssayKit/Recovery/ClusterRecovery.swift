@@ -125,7 +125,7 @@ struct ClusterRecovery {
     return plan
   }
 
-  /// The voters that lack committed entries; an operator also starts one that only has a warning.
+  /// The voters that may be started although they lack committed entries.
   private var behind: [Int] {
     members.indices.filter { place in
       members[place].standing == .voter
@@ -135,7 +135,7 @@ struct ClusterRecovery {
 
   /// Whether members that lack committed entries cannot elect a leader among themselves.
   private var isSafe: Bool {
-    // The only voter has no rival, and its repair was planned with the backups.
+    // A single voter cannot lose an election, and its repair already uses the backups.
     voters.count == 1 && !repairs.isEmpty
       || !electorate.canElect(among: behind) && !members.indices.contains(where: isOutdated)
   }
@@ -228,7 +228,7 @@ struct ClusterRecovery {
     let lost = comparison.roster.filter { place(of: $0).map { !isUsable($0) } ?? false }
     let started = (usable + learners).sorted()
     let (first, steps) = repair(repairs.keys.sorted().filter(isUsable), thenStart: started)
-    // Such a member needs no replacement: its own report has the step that cuts the tail off.
+    // A member with only a torn tail is not replaced; its own report has the repair step.
     guard !lost.compactMap(place).allSatisfy(isOnlyTorn) else {
       let end =
         comparison.isEndUnknown

@@ -86,7 +86,7 @@ struct MemberSite {
 // MARK: With running members
 
 extension MemberSite {
-  /// Replaces the member; nil unless the others have a quorum without it and the empty directories.
+  /// Replaces the member; nil unless the others have a quorum, not counting empty directories.
   func replacement(emptyCount: Int) -> [RecoveryStep]? {
     let voters = members.filter { !$0.isLearner }
     guard let owner, let goOnAlone,
@@ -208,7 +208,7 @@ extension MemberSite {
 
   private var errors: [Problem] { report.findings.filter { $0.severity == .error }.map(\.problem) }
 
-  /// The size that the database must have by its meta page; nil if no file can have it.
+  /// The database size according to the meta page; nil if it overflows.
   private var fullByteCount: UInt64? {
     guard let backend = parts.backend else { return nil }
     let size = backend.pageCount.multipliedReportingOverflow(by: UInt64(backend.pageByteCount))

@@ -200,7 +200,7 @@ struct RowVerdict {
     // No majority speaks for a database in which its own report has found errors.
     if isSound == [false, true] { swap(&right, &wrong) }
     guard isSound[0] == isSound[1] else { return }
-    // A sector of zeros is the more likely damage, but no proof.
+    // Blame the value with a zeroed sector first, although that proves nothing.
     if holding(right).zeroCount >= holding(wrong).zeroCount + 256 { swap(&right, &wrong) }
     guard mayVote else { return }
     let votes = [right, wrong].map { side in

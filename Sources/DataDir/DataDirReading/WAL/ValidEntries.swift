@@ -55,16 +55,16 @@ package struct ValidEntries: Equatable, Sendable {
     var lastIndex: UInt64
     var termRuns: [TermRun] = []
     var pieces: [Piece] = []
-    /// The last of its entries that a hard state has called committed.
+    /// The highest commit index that a hard state has recorded within this part.
     var commit: UInt64 = 0
-    /// Whether a snapshot of a later leader has taken its place, so that only those entries count.
+    /// Whether a later leader's snapshot has replaced it; entries after `commit` then do not count.
     var isAbandoned = false
   }
 
   /// A snapshot that the leader has sent.
   private struct Received: Equatable, Sendable {
     var index: UInt64
-    /// Whether its leader may have replaced entries of the log.
+    /// Whether it has a later term than the log, whose uncommitted entries may then be wrong.
     var isOfOtherLog: Bool
     /// Number of entry records before it, if it takes the place of the log; else nil.
     var ordinal: Int?
@@ -210,7 +210,7 @@ package struct ValidEntries: Equatable, Sendable {
   /// Takes a snapshot record; the term does not matter if the snapshot is known to be committed.
   package mutating func take(snapshot index: UInt64, term: UInt64 = 0) {
     if index > writtenIndex ?? 0 { writtenIndex = index }
-    // A leader never replaces its own entries, nor those before them.
+    // If the terms are equal, the same leader wrote the last entry, so the log was right.
     let lastTerm = parts.last.flatMap { $0.term(at: min(index, $0.lastIndex)) }
     let isOfOtherLog = lastTerm ?? term < term && !isAfterDamage
     if index <= commit {

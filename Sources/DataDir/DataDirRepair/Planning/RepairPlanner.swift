@@ -240,7 +240,7 @@ extension RepairPlan {
     }
   }
 
-  /// Returns the last revision of the history that the result has; its own may be bumped.
+  /// Returns the last revision whose writes the result keeps, without any revision bump.
   private func lastKeptRevision(of lineage: Lineage) throws -> Int64 {
     if case .earlier(let revision, _) = claim { return revision }
     guard claim == .latest, case .repair(_, let promise) = verdict else {

@@ -29,13 +29,13 @@ package struct ExportedKeys {
   package private(set) var index: UInt64?
   /// Path of the database that was read, or continued; nil if the log has everything.
   package private(set) var databasePath: String?
-  /// Entries that made them although the member did not know that they were committed.
+  /// The applied entries that may not be committed; nil for none.
   package private(set) var uncertainEntries: ClosedRange<UInt64>?
   /// Whether they were chosen among all keys.
   var isPart = false
   /// Whether the last state was asked for.
   var isLatest = false
-  /// Whether leases, users and roles belong to them.
+  /// Whether leases, users and roles are exported, too.
   var hasAllBuckets = false
   private var read: (Key) throws -> KeyValue?
   private var readBuckets: () throws -> [EtcdBucket: [StoredRow]]

@@ -169,7 +169,7 @@ package final class ClusterHistory {
     guard let log = try logs().first?.continuing(after: index) else {
       return layouts[0].kind == .dataDir ? LoggedDirectory.noLog : nil
     }
-    // The leader's state is later than all that the member has acknowledged.
+    // A database received from the leader has every write that this member has acknowledged.
     if try log.unusedDatabase()?.consistentIndex == index,
       log.missing(after: log.survey.lastIndex) == nil
     {

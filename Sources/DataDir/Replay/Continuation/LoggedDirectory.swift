@@ -108,7 +108,7 @@ struct LoggedDirectory {
       .max { $0.consistentIndex < $1.consistentIndex }
   }
 
-  /// Names that file if it has later entries than a state; otherwise nil.
+  /// Returns a warning if an ignored `.snap.db` file has entries after `index`; otherwise nil.
   func laterDatabase(than index: UInt64) throws -> String? {
     guard let file = try unusedDatabase(), file.consistentIndex > index else { return nil }
     return "\(shown(file.browser.path)) has later ones, up to entry \(file.consistentIndex); name "

@@ -179,7 +179,7 @@ package struct LoggedChange: Equatable, Sendable {
 
 /// A part of the history that can be replayed.
 struct LoggedStretch {
-  /// The entry before its first.
+  /// Index of the entry before the first replayed one.
   let baseIndex: UInt64
   /// From the revision before its first entry to that after its last.
   let revisions: ClosedRange<Int64>
@@ -205,7 +205,7 @@ extension ReplayedState {
     try stretches(of: interval, through: revision, in: history).flatMap(\.changes)
   }
 
-  /// Returns the same by the parts of the history that can be replayed, in order.
+  /// Returns the changes of some keys for each part of the history that can be replayed, in order.
   ///
   /// There are several if a member has received a snapshot, or if its log has a gap.
   static func stretches(

@@ -82,7 +82,7 @@ package struct LogSurvey: Sendable {
     }
   }
 
-  /// Returns those of some entries that are not known to be committed; nil for none.
+  /// Returns the part of `indexes` that is not known to be committed; nil for none.
   package func uncommitted(of indexes: ClosedRange<UInt64>) -> ClosedRange<UInt64>? {
     commit < indexes.upperBound ? max(indexes.lowerBound, commit + 1)...indexes.upperBound : nil
   }
