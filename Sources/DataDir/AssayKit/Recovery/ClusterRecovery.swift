@@ -190,9 +190,12 @@ struct ClusterRecovery {
   }
 
   /// Whether a member has no fault but a torn tail, on which some patch releases do not start.
+  ///
+  /// False if it could elect a leader with other members that lack committed entries.
   private func isOnlyTorn(_ place: Int) -> Bool {
     members[place].standing.isMember && !isOutdated(place) && !damaged.contains(place)
       && sites[place].report.verdict != .errors && sites[place].lossOfTornTail != nil
+      && !electorate.canElect(among: behind, and: Set(absent.map(\.id)))
   }
 
   /// Whether a member must not start, because its old member list would let it lead a second cluster.
