@@ -3,7 +3,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// The only member of a cluster is verified together with its backups.
+/// Verifies a single-member cluster together with its backup folder.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct BackupFolderTests {
   private let folder: OutageFolder

@@ -2,7 +2,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// A member is killed before its database has the last change of an alarm.
+/// A member is killed after an alarm entry is in its WAL, but before the next backend commit.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct PendingAlarmTests {
   @Test(arguments: [true, false])

@@ -97,7 +97,7 @@ extension ComparedMember {
 
   /// Whether a server can continue with the directory as it is.
   ///
-  /// Warnings do not count: etcd rebuilds a missing database from a complete WAL, and never reads
+  /// Warnings are ignored: etcd rebuilds a missing database from a complete WAL, and does not read
   /// free pages.
   var isSound: Bool { log != nil && damagedLayers.isEmpty && startFault == nil }
 }

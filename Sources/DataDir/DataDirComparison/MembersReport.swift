@@ -152,7 +152,7 @@ package struct RecoveryPlan: Equatable, Sendable {
   package var steps: [RecoveryStep]
   /// What becomes of each directory, in the order of the command line.
   package var fates: [Fate] = []
-  /// Whether members may be started; otherwise the operator must first look or decide.
+  /// Whether the plan starts the members; if false, the operator must decide something first.
   package let allowsStart: Bool
 
   /// Creates a plan that ends with a start.
@@ -160,7 +160,7 @@ package struct RecoveryPlan: Equatable, Sendable {
     (self.summary, self.steps, allowsStart) = (summary, steps, true)
   }
 
-  /// Creates a plan that only says what to look at or to decide.
+  /// Creates a plan without steps that does not start any member.
   package init(summary: String) {
     (self.summary, steps, allowsStart) = (summary, [], false)
   }

@@ -49,7 +49,7 @@ extension Lineage.Relative {
       || !own.log().writes.contains { $0.kind == .put }
   }
 
-  /// Returns whether it is sound and shows no fork, although only its earlier rows are proven.
+  /// Returns whether it is undamaged and has no known fork, but its last rows are unproven.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func mayBeRestored() throws -> Bool {

@@ -131,7 +131,7 @@ private func maintain(
 }
 
 extension Output {
-  /// Names errors that no work on the database mends, such as those of the WAL.
+  /// Prints the remaining errors, such as WAL damage, and returns the exit status.
   fileprivate func describe(_ errors: [Problem], in path: String, lacksLog: Bool) -> ExitStatus {
     guard !errors.isEmpty else { return .clean }
     if lacksLog {

@@ -152,7 +152,7 @@ extension Output {
     return keys
   }
 
-  /// Returns whether a loss is accepted; says how to go on if it is not.
+  /// Returns `isAccepted`; if it is false, prints a hint about `--accept-loss`.
   func accepts(loss isAccepted: Bool) -> Bool {
     if isAccepted { return true }
     line(

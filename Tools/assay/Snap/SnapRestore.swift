@@ -206,7 +206,7 @@ private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> E
   return try restore(folder.path + "/backup", plan, arguments, output)
 }
 
-/// Says that the keys of the v2 API are lost, if there are any; returns whether this run loses them.
+/// Warns that a restore drops the v2 keys; returns true if there are any and output is written.
 private func losesV2Keys(
   in layout: DataDirLayout,
   _ arguments: ParsedArguments,

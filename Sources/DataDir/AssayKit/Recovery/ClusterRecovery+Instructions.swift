@@ -151,7 +151,7 @@ extension ClusterRecovery {
       + "follow what that prints: \(absent.map(replacement).joined(separator: ", then "))."
   }
 
-  /// The most up-to-date voter that can be used; nil if there is none.
+  /// The undamaged or repairable voter with the most entries; nil if there is none.
   private var bestVoter: RecoverySource? {
     comparison.sources.first { $0.isUsable && members[$0.place].standing == .voter }
   }

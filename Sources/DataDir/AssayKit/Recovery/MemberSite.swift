@@ -86,7 +86,7 @@ struct MemberSite {
 // MARK: With running members
 
 extension MemberSite {
-  /// Replaces the member; nil unless the others have a quorum, not counting empty directories.
+  /// Returns the steps that replace the member; nil if the other members with data have no quorum.
   func replacement(emptyCount: Int) -> [RecoveryStep]? {
     let voters = members.filter { !$0.isLearner }
     guard let owner, let goOnAlone,

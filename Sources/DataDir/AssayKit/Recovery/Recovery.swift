@@ -222,7 +222,7 @@ extension Recovery {
       )
       guard found.voterCount <= 1 || !offer.losesData && last >= owed else { continue }
       repairs[number] = step(for: offer, of: reports[place])
-      // A torn tail beside other damage may have held entries that no named member has.
+      // On a damaged member, a torn tail may hide acknowledged entries that no other WAL has.
       if Set(found.members.compactMap(\.seat)).count < found.voterCount
         || found.voterCount > 1 && found.isEndUnknown,
         let torn = MemberSite(reports[place])?.lossOfTornTail

@@ -21,7 +21,7 @@ package enum Purpose: Equatable, Sendable {
   case keepDatabase, deleteKey(bucket: String), defragmentFile
   /// Extends a backup that has lost only free pages.
   case keepBackup, extendBackup
-  /// Extends the database of a member that has lost only free pages.
+  /// Extends a truncated database file; only free pages were cut off.
   case extendDatabase
 
   /// Stops a server or an API server, by what is known of its supervisor.

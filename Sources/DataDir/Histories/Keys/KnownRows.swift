@@ -34,7 +34,7 @@ package struct KnownRows: Sendable {
   /// Revisions that plainly lack a row: each has some, numbered from zero.
   private(set) var missing: [ClosedRange<Int64>] = []
 
-  /// The compact revisions of the further sources that are sound and have all keys.
+  /// The compact revisions of the undamaged backups and other members that have all keys.
   private var soundCompactions: [Int64] = []
 
   /// No server reaches this revision, so a row beyond it is damaged.

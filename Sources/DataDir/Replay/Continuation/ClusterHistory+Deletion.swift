@@ -12,20 +12,20 @@ extension ClusterHistory {
     var rows: Set<Revision> = []
     /// For each main revision, the entry that has made it, if a replay shows that.
     var indexes: [Int64: UInt64] = [:]
-    /// The revisions of which some source shows every deletion.
+    /// The revision ranges in which all deletions are known.
     private var shown: [ClosedRange<Int64>] = []
     /// The last revision of any source.
     private var end: Int64 = 0
-    /// The entries after this one are covered by a replay.
+    /// The raft index after which the last replay starts.
     var replayedIndex = UInt64.max
 
-    /// The first revisions after the last deletion that no source shows; nil if there are none.
+    /// The first range of revisions after the last deletion that no source covers; nil for none.
     var gap: ClosedRange<Int64>? {
       guard let last = rows.max()?.main, last < end else { return nil }
       return (last + 1...end).subtracting(shown.merged()).first
     }
 
-    /// Notes that a source has every deletion of some revisions.
+    /// Records that all deletions in a revision range are known.
     mutating func show(after first: Int64, through last: Int64) {
       end = max(end, last)
       if first < last { shown.append(first + 1...last) }

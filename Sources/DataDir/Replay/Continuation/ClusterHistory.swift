@@ -82,7 +82,7 @@ package final class ClusterHistory {
     }
   }
 
-  /// Returns the index of the last entry with which any log continues a state; 0 without a log.
+  /// Returns the last WAL index that a replay from `index` can reach; 0 without a WAL.
   ///
   /// - Throws: `FileError` if a log cannot be read.
   package func lastIndex(after index: UInt64) throws -> UInt64 {

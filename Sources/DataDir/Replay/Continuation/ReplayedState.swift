@@ -179,9 +179,9 @@ package struct LoggedChange: Equatable, Sendable {
 
 /// A part of the history that can be replayed.
 struct LoggedStretch {
-  /// Index of the entry before the first replayed one.
+  /// The replay starts after this raft index.
   let baseIndex: UInt64
-  /// From the revision before its first entry to that after its last.
+  /// The store revisions at the start and at the end of the replay.
   let revisions: ClosedRange<Int64>
   /// The changes of the keys that were asked for.
   let changes: [LoggedChange]
@@ -232,7 +232,7 @@ extension ReplayedState {
     return found
   }
 
-  /// Applies the log up to a revision, and returns the changes of some keys.
+  /// Replays the WAL up to a revision, and returns the changes to the keys in `interval`.
   private func changes(of interval: KeyInterval, through last: Int64) throws -> [LoggedChange] {
     var (made, changes) = ([(revision: Int64, events: [Event])](), [LoggedChange]())
     machine.store.onChange = { made.append(($0, $1)) }
