@@ -11,6 +11,12 @@ struct DiskFileSystemTests {
 
   init() throws { scratch = try ScratchDirectory() }
 
+  @Test func `proc is a mount point, and a new directory is none`() throws {
+    try disk.createDirectory(scratch("new"))
+    #expect(try disk.details("/proc")?.isMountPoint == true)
+    #expect(try disk.details(scratch("new"))?.isMountPoint == false)
+  }
+
   @Test func `what is written is read back, from any place into any place`() throws {
     let bytes = (0..<100_000).map { UInt8(truncatingIfNeeded: $0 &* 7) }
     try disk.createFile(scratch("f"), bytes)

@@ -98,6 +98,7 @@ struct RepairRun {
           ?? "") + "start etcd with it in place of \(shown(repair.plan.path))"
         : "make a member of it: \(restore.text)"
       tell("wrote \(shown(target)), synced and verified; \(use)")
+      repair.plan.report.parts?.layout.logAdvice(forCopy: target).forEach(tell)
     } else if isInPlace {
       try repairInPlace()
     } else {
@@ -106,6 +107,11 @@ struct RepairRun {
           + (repair.losesData ? " --accept-loss" : "")
       )
       return nil
+    }
+    if repair.losesData,
+      repair.plan.report.findings.contains(where: { $0.problem == .behindDigest })
+    {
+      tell("write a new digest under another name: the old one goes on showing the lost writes")
     }
     if cut != nil, repair.outcome == .possible { tell("the old segments are kept as NAME.broken") }
     return target ?? repair.plan.path
@@ -129,6 +135,17 @@ struct RepairRun {
     let clients = "then restart the clients that keep a cache, such as API servers"
     let after = (repair.losesData ? [clients] : []) + repair.quorumLines
     for line in [done] + after + member.lines { tell(line) }
+  }
+}
+
+extension DataDirLayout {
+  /// Says how to start a copy of a member that runs with `--wal-dir`; empty for any other.
+  func logAdvice(forCopy target: String) -> [String] {
+    guard kind == .dataDir, let old = outerLogPath else { return [] }
+    return [
+      "also put \(shown(target + "/member/wal")) in place of \(shown(old)), or start etcd without "
+        + "--wal-dir: the copy needs its own WAL"
+    ]
   }
 }
 

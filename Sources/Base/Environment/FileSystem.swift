@@ -71,6 +71,8 @@ package struct FileDetails: Equatable, Sendable {
   package var inode: UInt64
   /// Time of the last change of the file's content, in nanoseconds since 1970.
   package var modified: Int64
+  /// Whether it is known to be a mount point; a bind mount has the device of its parent.
+  package var isMountPoint = false
 
   /// Creates details.
   package init(

@@ -72,6 +72,12 @@ package struct DataDirLayout: Equatable, Sendable {
       self.init(file, try file.kind(acceptsOtherPrograms: acceptsOtherPrograms))
     } else if let found = Self.directory(base, try fileSystem.list(path), on: fileSystem) {
       self = found
+    } else if walDirectory != nil, try fileSystem.list(path).allSatisfy({ $0.name == "lost+found" })
+    {
+      throw NotEtcd(
+        message: "\(base): it is empty; mount its disk. If that is lost, create the directory "
+          + "\(base)/member, and repair it with the WAL and a backup"
+      )
     } else {
       try self.init(try TargetSearch(base, on: fileSystem).found(), on: fileSystem)
     }

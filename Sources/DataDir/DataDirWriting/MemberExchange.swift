@@ -127,8 +127,8 @@ package struct MemberExchange {
     beside path: String,
     on fileSystem: any WritableFileSystem
   ) throws(FileError) -> StagedOutput {
-    let parent = try fileSystem.details(path.parentDirectory)
-    guard try fileSystem.details(path)?.device == parent?.device else {
+    let (own, parent) = (try fileSystem.details(path), try fileSystem.details(path.parentDirectory))
+    guard own?.device == parent?.device, own?.isMountPoint != true else {
       let reason = "it is a mount point, beside which nothing fits; write a copy elsewhere"
       throw .failed(path: path, operation: "replace", reason: reason)
     }

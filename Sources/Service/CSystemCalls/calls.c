@@ -5,10 +5,19 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 static void complain(const char *text) {
   if (write(STDERR_FILENO, text, strlen(text)) < 0) _exit(127);
+}
+
+int is_mount_point(const char *path) {
+  // `struct statx` has 256 bytes, and `stx_attributes` at offset 8. Not every C library declares it.
+  enum { at_current_directory = -100, statx_attr_mount_root = 0x2000 };
+  uint64_t status[32] = {0};
+  return syscall(SYS_statx, at_current_directory, path, 0, 0, status) == 0 &&
+         (status[1] & statx_attr_mount_root) != 0;
 }
 
 int start_child(char *const *words, const int *streams, int is_bound, int has_group) {

@@ -52,7 +52,9 @@ package struct DiskFileSystem: WritableFileSystem {
   package func details(_ path: String) throws(FileError) -> FileDetails? {
     var buffer = stat()
     _ = try retryingInterrupts { unsafe stat(path.systemPath, &buffer) }.orThrow(path, "stat")
-    return FileDetails(buffer)
+    var details = FileDetails(buffer)
+    details.isMountPoint = unsafe is_mount_point(path.systemPath) != 0
+    return details
   }
 
   package func lockHolders(of path: String) throws(FileError) -> [LockHolder] {

@@ -14,7 +14,8 @@ extension Command {
     "makes room when a disk or quota is full",
     discussion: """
       Each verb writes a new directory, and only reads the old one. To use it, move the old
-      directory away and the new one to its place.
+      directory away and the new one to its place. With --wal-dir, the new directory has the
+      WAL in member/wal; move that to the place of the old WAL.
 
       `defrag` is safe for any member. `compact` and `alarm disarm` need a quorum of the
       cluster. So they accept only the directory of a cluster's single member, or a backup,
@@ -32,7 +33,7 @@ extension Command {
       stay as they are. PATH is a data directory, a database or a backup.
       """,
     arguments: [.databasePath],
-    options: [outputPath],
+    options: [outputPath, .logDirectory],
     examples: [Example("db defrag demo.etcd --output small.etcd", "a directory with less on disk")]
   ) { arguments, output in
     try maintain(.defragment, arguments, output)
@@ -47,7 +48,7 @@ extension Command {
       reads before the revision are refused.
       """,
     arguments: [.databasePath],
-    options: [compactRevision, outputPath],
+    options: [compactRevision, outputPath, .logDirectory],
     examples: [
       Example("db compact demo.etcd --revision 6400 --output small.etcd", "keeps later revisions")
     ]
@@ -74,7 +75,7 @@ extension Command {
       is still larger than its quota: compact it first, or raise --quota-backend-bytes.
       """,
     arguments: [.databasePath],
-    options: [outputPath],
+    options: [outputPath, .logDirectory],
     examples: [Example("db alarm disarm demo.etcd --output new.etcd", "a member that can write")]
   ) { arguments, output in
     try maintain(.disarm, arguments, output)
@@ -94,6 +95,7 @@ private func maintain(
   do {
     let source = try CheckedDatabase(
       arguments.one(.databasePath),
+      walDirectory: arguments.text(.logDirectory),
       on: disk,
       runner: ThreadRunner(),
       progress: output.progress
@@ -108,7 +110,8 @@ private func maintain(
       return output.describe(
         source.report.errorCauses,
         in: arguments.one(.databasePath),
-        lacksLog: source.lacksLog
+        walDirectory: arguments.text(.logDirectory),
+        mayHaveOuterLog: !arguments.has(.logDirectory)
       )
     }
     let maintenance = DatabaseMaintenance(
@@ -122,7 +125,13 @@ private func maintain(
     output.line(
       "the database has \(humanSize(UInt64(summary.byteCount))), before \(humanSize(UInt64(source.byteCount)))"
     )
-    return output.describe(summary.keptErrors, in: target, lacksLog: source.lacksLog)
+    for line in source.layout.logAdvice(forCopy: target) { output.line(line) }
+    return output.describe(
+      summary.keptErrors,
+      in: target,
+      walDirectory: nil,
+      mayHaveOuterLog: !arguments.has(.logDirectory)
+    )
   } catch let refusal as DatabaseRefusal {
     return try output.describe(refusal)
   } catch let refusal as MaintenanceRefusal {
@@ -132,14 +141,21 @@ private func maintain(
 
 extension Output {
   /// Prints the remaining errors, such as WAL damage, and returns the exit status.
-  fileprivate func describe(_ errors: [Problem], in path: String, lacksLog: Bool) -> ExitStatus {
-    guard !errors.isEmpty else { return .clean }
-    if lacksLog {
-      line("\(shown(path)) has no WAL; that is right only if etcd runs with --wal-dir")
-      return .clean
+  fileprivate func describe(
+    _ errors: [Problem],
+    in path: String,
+    walDirectory: String?,
+    mayHaveOuterLog: Bool
+  ) -> ExitStatus {
+    var errors = errors
+    if mayHaveOuterLog, errors.contains(.noSegments) {
+      line("\(shown(path)) has no WAL; if etcd runs with --wal-dir, give that option to check it")
+      errors.removeAll { $0 == .noSegments }
     }
+    guard !errors.isEmpty else { return .clean }
     for error in errors { line("\(shown(path)) has an error: \(error.title)") }
-    line("before you start etcd: \((["assay", "verify", path] as ShellCommand).text)")
+    let words = ["assay", "verify", path] + (walDirectory.map { ["--wal-dir", $0] } ?? [])
+    line("before you start etcd: \(ShellCommand(words).text)")
     return .errorsFound
   }
 
@@ -157,8 +173,8 @@ extension Output {
       line("  assay db compact FILE --revision N --output SMALL")
       line("  assay snap restore SMALL --cluster NAME=URL,... --output DIR")
     case .noLog:
-      line("nothing was written: the WAL is missing or damaged; repair it with `assay wal repair`")
-      line("if etcd runs with --wal-dir, change a backup from `assay snap backup`, and restore it")
+      line("nothing was written: the WAL is missing or damaged; `assay verify` says what to do")
+      line("if etcd runs with --wal-dir, give that option here, too")
     case .futureRevision(let current):
       line("nothing was written: the current revision is \(current)")
     case .alreadyCompacted(let revision):

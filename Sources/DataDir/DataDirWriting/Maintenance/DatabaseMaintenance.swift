@@ -60,12 +60,17 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
     try requirePossible(change)
     guard source.layout.kind == .dataDir else { return try writeFile(change, to: target) }
     let root = source.layout.path.trimmingSlashes
-    let new = try StagedOutput(directory: target, on: fileSystem, outside: [root])
-    let copier = FileCopy(fileSystem, progress: progress)
-    let tree = try copier.tree(root)
-    for directory in tree.directories { try fileSystem.createDirectory(new.path + "/" + directory) }
-    for file in tree.files where root + "/" + file != source.path {
-      try copier.copy(root + "/" + file, to: new.path + "/" + file)
+    let outerLog = source.layout.outerLogPath?.trimmingSlashes
+    let sources = [root] + [outerLog].compactMap { $0 }
+    let new = try StagedOutput(directory: target, on: fileSystem, outside: sources)
+    if let outerLog, let inner = source.layout.defaultLogPath {
+      // etcd ignores what `member/wal` has, and the outer WAL may lie inside the data directory.
+      try copy(root, to: new.path, without: [source.path, inner, outerLog])
+      let log = new.path + inner.dropFirst(root.count)
+      try fileSystem.createDirectory(log)
+      try copy(outerLog, to: log, without: [])
+    } else {
+      try copy(root, to: new.path, without: [source.path])
     }
     let database = new.path + source.path.dropFirst(root.count)
     if case .defragment = change {
@@ -79,6 +84,21 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
     let ownership = try Ownership(directory: root, file: source.path, on: fileSystem)
     try new.complete(like: ownership) { path in summary.keptErrors = try verify(path, change) }
     return summary
+  }
+
+  /// Copies what a directory has into another one, but for some files and directories.
+  private func copy(_ root: String, to target: String, without omitted: [String]) throws {
+    let copier = FileCopy(fileSystem, progress: progress)
+    let tree = try copier.tree(root)
+    let isCopied = { (name: String) in
+      !omitted.contains { (root + "/" + name + "/").hasPrefix($0 + "/") }
+    }
+    for name in tree.directories where isCopied(name) {
+      try fileSystem.createDirectory(target + "/" + name)
+    }
+    for name in tree.files where isCopied(name) {
+      try copier.copy(root + "/" + name, to: target + "/" + name)
+    }
   }
 
   /// Appends the entries of a change to the log of the new directory.

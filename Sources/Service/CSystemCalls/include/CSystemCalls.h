@@ -8,6 +8,9 @@
 int renameat2(int old_directory, const char *old_path, int new_directory, const char *new_path,
               unsigned int flags);
 
+/// Returns 1 if something is mounted at a path, also by a bind mount; always 0 before Linux 5.8.
+int is_mount_point(const char *path);
+
 /// Creates a file in memory that has no path; with flag 1, `MFD_CLOEXEC`, programs do not inherit it.
 int memfd_create(const char *name, unsigned int flags);
 
