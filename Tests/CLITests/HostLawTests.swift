@@ -89,6 +89,22 @@ struct HostLawTests {
     #expect(commands.allSatisfy { $0.contains("--rsh 'ssh -p 2222'") }, "\(commands)")
   }
 
+  @Test func `the printed restore runs with the options that reach the hosts`() throws {
+    let hosts = try Hosts()
+    let source = "ssh://cp\(hosts.scratch.path("m1"))/member/snap/db"
+    let run = try hosts.run("assay snap restore \(source) --data-dir new --rsh 'ssh -p 2222'")
+    #expect(try run.status == 0 && hosts.run("assay verify new").status == 0, "\(run)")
+  }
+
+  @Test func `no step is printed that gives up a member whose host does not answer`() throws {
+    let hosts = try Hosts()
+    let far = "ssh://cp\(hosts.scratch.path("m3")) --rsh false"
+    _ = try hosts.run("truncate -s 30000 m2/member/wal/*.wal")
+    let run = try hosts.run("assay verify m1 m2 " + far)
+    #expect(run.status == 8 && run.output.contains("Change nothing before ssh://cp"), "\(run)")
+    #expect(!run.output.contains("(set -e"), "\(run)")
+  }
+
   @Test func `a repair with other hosts loses what one with their directories loses`() throws {
     try Law("other hosts mend as local paths do", cases: 4) { choices in
       let hosts = try Hosts(withMembers: false)

@@ -1,5 +1,6 @@
 import DamageRecipes
 import EtcdMessages
+import ProtoWire
 import SchemaFormat
 import TestRunning
 import TestSupport
@@ -24,6 +25,7 @@ struct KubeHistoryTests {
       image.commit(.txn(txn), isApplied: isPurged)
     }
     if isPurged {
+      image.commit(.compaction(CompactionRequest.with { $0.revision = 4 }), isApplied: true)
       let mark = RevisionKey(revision: Revision(main: 4)).encoded
       for key in ["scheduledCompactRev", "finishedCompactRev"] { image.set("meta", key, mark) }
       image.purge(before: 3)

@@ -1,4 +1,5 @@
 import AssayKit
+import DamageRecipes
 import Findings
 import Foundation
 import SchemaFormat
@@ -152,6 +153,16 @@ struct MixedOriginTests {
   @Test func `a WAL from before a restore is an error beside the restored database`() throws {
     let run = try Desk(MixedOutage.unpack("old-wal")).run("assay verify m --wal-dir w -w json")
     #expect(run.status == 4 && run.output.contains("replay.surplus-revisions"), "\(run)")
+  }
+
+  @Test func `a restore beside a purged WAL is recognized without a snapshot file`() throws {
+    var image = MemberImage()
+    image.purge(before: 9)
+    image.snapFiles = []
+    for key in [MetaKey.consistentIndex, .term] { image.set("meta", key.rawValue, bigEndian(1)) }
+    let scratch = try Scratch()
+    let run = try Tool.assay("verify", scratch.write(image.files(), below: "m"), "-w", "json")
+    #expect(run.status == 4 && run.output.contains("cross.restored-database"), "\(run)")
   }
 
   @Test(arguments: [("three-restored", "m1 m2 m3 early.db"), ("newer-tool", "m later.db")])

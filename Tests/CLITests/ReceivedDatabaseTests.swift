@@ -34,8 +34,13 @@ struct ReceivedDatabaseTests {
     #expect(run.output.contains("snap.received-unused") == isLost)
   }
 
-  @Test(arguments: ["export served", "snap backup served b.db", "snap restore served --data-dir r"])
-  func `nothing is taken out of such a member with status 0`(command: String) throws {
+  @Test func `an export of such a member has the keys that the others served`() throws {
+    let run = try Desk(Self.unpack).run("assay export served")
+    #expect(run.output.split(separator: "\n").count == 66, "\(run.errors)")
+  }
+
+  @Test(arguments: ["snap backup served b.db", "snap restore served --data-dir r"])
+  func `the database of such a member is not copied with status 0`(command: String) throws {
     let run = try Desk(Self.unpack).run("assay " + command)
     #expect(run.status == 4 && (run.output + run.errors).contains("lacks the writes"), "\(run)")
   }

@@ -138,6 +138,7 @@ struct DamagedSourceTests {
     let disk = disk(damage)
     let sound = try soundReport(damage)
     let last = sound?.parts?.backend?.lastRowRevision ?? 3
+    let isBehind = damage.testDescription == "a .snap is newer than the log"
     // The other moments may lie before a compaction, or before the beginning of the log.
     let moments: [(LogMoment, mayRefuse: Bool)] = [
       (.end, sound == nil), (.revision(last), sound == nil), (.revision(3), true),
@@ -147,7 +148,7 @@ struct DamagedSourceTests {
       _ = try work(mayRefuse: mayRefuse) {
         let keys = try ExportQuery(ClusterHistory(damage.path, in: disk), .all, at: moment).run()
         for key in keys.keys { _ = try keys.pair(of: key) }
-        #expect(mayRefuse || keys.damage.isEmpty, "\(moment)")
+        #expect(mayRefuse || keys.damage.isEmpty != (isBehind && moment == .end), "\(moment)")
         if !mayRefuse, case .revision = moment {
           #expect(keys.keys.count == sound?.parts?.backend?.keyCount)
         }

@@ -55,13 +55,38 @@ struct DamagedCopyTests {
         bytes[range.upperBound - 1] ^= 1
       }
     }
-    for command in [
-      "snap backup m new", "db defrag m --output new", "export m --as db --output new",
-    ] {
+    for command in ["snap backup m new", "db defrag m --output new"] {
       let run = try folder.run("assay \(command) 2>&1")
       #expect(run.status == 4 && run.output.contains("differ from the WAL"), "\(run)")
     }
-    #expect(try folder.run("assay export m").status == 0)
+    // An export takes the user from the WAL.
+    try #require(try folder.run("assay export m --as db --output new.db").status == 0)
+    try folder.restore("new.db", as: "new")
+    #expect(try folder.start("new").control("user", "get", "alice").contains("Roles: reader\n"))
+  }
+
+  @Test func `an export takes a value that has changed in the database from the WAL`() throws {
+    try live()
+    try folder.run("LC_ALL=C sed -i s/key15-v/key15-w/ m/member/snap/db")
+    try #require(try folder.run("assay export m --as files --output keys").status == 0)
+    #expect(try folder.run("head -c 8 keys/key15").output == "key15-vv")
+  }
+
+  @Test func `a deletion before damaged pages is not taken for the last one`() throws {
+    let server = try folder.start("m")
+    try server.control("put", "key", "first")
+    try server.control("del", "key")
+    for key in Self.keys { try server.control("put", key, String(repeating: "a", count: 1500)) }
+    try server.control("snapshot", "save", folder.path("early.db"))
+    try server.control("put", "key", "second-value")
+    try server.control("del", "key")
+    for key in Self.keys { try server.control("put", key, String(repeating: "b", count: 1500)) }
+    try server.control("snapshot", "save", folder.path("late.db"))
+    server.kill()
+    try folder.run("head -c -32 late.db > m/member/snap/db && rm -r m/member/wal")
+    try folder.zeroPages(of: "m", with: "second-value")
+    let run = try folder.run("assay export m --source early.db --before-delete key")
+    #expect(run.status == 4 && run.errors.contains("a later deletion may be"), "\(run)")
   }
 
   @Test(arguments: ["true", "truncate -s -10 commit.db"])

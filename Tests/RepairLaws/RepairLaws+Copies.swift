@@ -45,11 +45,7 @@ extension RepairLaws {
   private static func export(_ disk: InMemoryFileSystem) throws -> [KeyValue]? {
     let history = try ClusterHistory("m1", in: disk)
     let keys = try ExportQuery(history, .all, at: .end).run()
-    let report = try ReplayAudit(disk, runner: SerialRunner()).verify("m1").report
-    guard keys.damage.isEmpty, try !history.endsInTornWrite(),
-      let source = try Witnesses(report, on: disk, progress: SilentProgress()),
-      try keys.doubts(by: source).isEmpty
-    else { return nil }
+    guard keys.damage.isEmpty, try !history.endsInTornWrite() else { return nil }
     return try keys.keys.map(keys.pair)
   }
 

@@ -1,10 +1,7 @@
 internal import ByteCoding
-internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 internal import EtcdMessages
-internal import Findings
-internal import Histories
 internal import Replay
 internal import SystemIO
 internal import Unpacking
@@ -65,8 +62,7 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
   var query = ExportQuery(history, interval, at: moment)
   query.needsAllBuckets = kind == "db"
   let keys = try query.run()
-  let damage = keys.damage.isEmpty ? try contradictions(of: keys, in: history) : keys.damage
-  for line in damage { output.remark(line) }
+  for line in keys.damage { output.remark(line) }
   output.describe(uncertain: keys.uncertainEntries, by: output.remark)
   if moment == .end, try history.endsInTornWrite() { tornWriteWarning.forEach(output.remark) }
   if kind == "db", interval == .all, let keys = try v2Keys(in: history.layouts[0], output) {
@@ -83,25 +79,7 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
       output.remark("`assay undelete` writes a script that keeps newer values")
     }
   }
-  return damage.isEmpty ? .clean : .errorsFound
-}
-
-/// Verifies the backups and stopped members that the keys come from, and returns the warnings.
-func contradictions(of states: ExportedKeys..., in history: ClusterHistory) throws -> [String] {
-  let (files, progress) = (history.files, history.progress)
-  var lines: [String] = []
-  for layout in history.layouts where !frozenFiles.isFrozen(layout) {
-    let isMember = layout == history.layouts[0] && layout.kind == .dataDir
-    let own = states.filter { isMember || $0.databasePath == layout.database?.path }
-    guard !own.isEmpty else { continue }
-    let audit = ReplayAudit(files, runner: ThreadRunner(), showsContents: false, progress: progress)
-    let report = try audit.verify(layout.path, walDirectory: layout.outerLogPath).report
-    guard let source = try Witnesses(report, on: files, progress: progress) else { continue }
-    for line in try own.flatMap({ try $0.doubts(by: source) }) where !lines.contains(line) {
-      lines.append(line)
-    }
-  }
-  return lines
+  return keys.damage.isEmpty ? .clean : .errorsFound
 }
 
 private func write(

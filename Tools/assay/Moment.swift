@@ -2,6 +2,7 @@ internal import AssayKit
 internal import ByteCoding
 internal import DataDirReading
 internal import Replay
+internal import SystemIO
 internal import Unpacking
 
 extension Option {
@@ -59,7 +60,9 @@ extension ParsedArguments {
       walDirectory: text(.logDirectory),
       others: more + texts(.source),
       in: frozenFiles,
-      progress: output.progress
+      runner: ThreadRunner(),
+      progress: output.progress,
+      isRunning: frozenFiles.isFrozen
     )
     output.remark(sources: history.remarks)
     return history

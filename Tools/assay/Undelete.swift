@@ -47,10 +47,15 @@ private func undeleteKeys(_ arguments: ParsedArguments, _ output: Output) throws
   let interval: KeyInterval = bytes.isEmpty ? .all : .prefix(bytes)
   var moment = try arguments.moment()
   let history = try arguments.history(of: all[0], and: Array(all.dropFirst()), output)
-  if moment == .end { moment = try beforeLastDeletion(in: interval, history, output) }
+  var damage: [String] = []
+  if moment == .end {
+    let (deletions, doubt) = try history.deletions(in: interval)
+    moment = try beforeLast(of: deletions, history, output)
+    if let doubt { damage.append(doubt) }
+  }
   let then = try ExportQuery(history, interval, at: moment).run()
   let now = try ExportQuery(history, interval, at: .end).run()
-  let damage = try then.damage + now.damage + contradictions(of: then, now, in: history)
+  damage += then.damage + now.damage.filter { !then.damage.contains($0) }
   for line in damage { output.remark(line) }
   let undeletion = Undeletion(from: then, to: now)
   for key in try undeletion.recreated() {
@@ -90,12 +95,11 @@ private func undeleteKeys(_ arguments: ParsedArguments, _ output: Output) throws
 }
 
 /// Returns the moment before the last deletion, and says how to undo earlier ones too.
-private func beforeLastDeletion(
-  in interval: KeyInterval,
+private func beforeLast(
+  of deletions: [(revision: Int64, keyCount: Int)],
   _ history: ClusterHistory,
   _ output: Output
 ) throws -> LogMoment {
-  let deletions = try history.deletions(in: interval)
   guard let last = deletions.last else {
     throw UnreadableInput(
       "no file shows a deletion with this prefix: \(try history.reach().text). If it is compacted, "

@@ -95,7 +95,17 @@ extension Assay {
     var assay = self
     let view = frozenFiles ?? FrozenFileSystem(fileSystem)
     (assay.frozenFiles, assay.letsDigestsStand) = (view, false)
-    let result = try assay.verify([path] + earlier, walDirectory: walDirectory)
+    var result = try assay.verify([path] + earlier, walDirectory: walDirectory)
+    // A restore may give the member another id, so that no check relates the two.
+    for file in earlier where result.failures.isEmpty && result.isSound {
+      guard let last = try Digest(at: file, on: fileSystem)?.revision,
+        last > result.reports.first?.facts.revision ?? .max
+      else { continue }
+      result.failures.append(
+        "\(shown(file)): it has later writes, up to revision \(last); if you expect that, delete "
+          + "it and write a new one"
+      )
+    }
     guard result.failures.isEmpty, result.isSound || despiteErrors,
       let report = result.reports.first
     else { return (result, nil) }

@@ -33,6 +33,7 @@ extension Assay {
     let planner = RepairPlanner(view, runner: runner, progress: progress)
     var setting = replays ? Recovery.Setting(planner, replay: replay.take()) : Recovery.Setting()
     setting.goal.flags = member.flags
+    setting.unreadPaths = result.unreadPaths
     (setting.emptyPaths, setting.hostOptions) = (result.emptyPaths, hostOptions(for: member.paths))
     setting.isDeployed = member.deployment != nil
     (setting.isPacked, setting.progress) = (fileSystem.isUnpacked, progress)
@@ -85,6 +86,8 @@ extension Assay {
         }
         found.append((path, report))
       } catch let error as FileError {
+        // A directory that does not exist has no writes.
+        if case .notFound = error {} else { result.unreadPaths.append(path) }
         result.failures.append(error.message)
       } catch let error as NotEtcd {
         let isEmpty = try paths.count > 1 && isEmptyDirectory(path)

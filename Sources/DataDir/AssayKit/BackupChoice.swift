@@ -3,6 +3,7 @@ internal import DataDirReading
 internal import DataDirWriting
 internal import Environment
 internal import EtcdMessages
+internal import Histories
 internal import SystemIO
 internal import Unpacking
 
@@ -28,7 +29,7 @@ struct BackupChoice {
         let backups = try BackupFolder(path, on: assay.fileSystem).paths
         folders.append((path, backups))
         paths.append(backups[0])
-      } else if needsFolder {
+      } else if needsFolder, try Digest(at: path, on: assay.fileSystem) == nil {
         throw AssayError(description: "\(shown(path)): not a folder of backups")
       } else {
         paths.append(path)

@@ -28,8 +28,20 @@ extension PlannedRepair {
       let told = steps.enumerated().flatMap {
         ["\($0 + 1). \($1.action)", "   because \($1.proof)"]
       }
-      return told + plan.losses.condensed.flatMap(\.lines) + ["result: \(promise.text)"]
+      return told + plan.losses.condensed.flatMap(\.lines) + outvotedLines
+        + ["result: \(promise.text)"]
     }
+  }
+
+  /// Names the keys for which only a vote of the sources decides; empty if there are none.
+  private var outvotedLines: [String] {
+    guard let first = outvotedKeys.first else { return [] }
+    let rest =
+      outvotedKeys.count > 1 ? " and \(countedGrouped(outvotedKeys.count - 1, "more key"))" : ""
+    return [
+      "changes \(ObjectKey.title(of: first) ?? printable(first))\(rest), although this member has no "
+        + "error; if the other source may be the damaged one, name a third"
+    ]
   }
 
   /// What a member of several needs besides sound files; empty for any other result.
@@ -138,19 +150,23 @@ extension DataLoss {
       }
     }
     let names = keys.prefix(Self.listedCountMax).map { key in
-      "      " + (isOfKeys ? ObjectKey.title(of: key) ?? printable(key) : name(of: key))
+      "      " + (namesKeys ? ObjectKey.title(of: key) ?? printable(key) : name(of: key))
     }
     let rest = keys.count - names.count
     // Only keys that some file shows can be named.
     let least =
       switch subject {
       case .revisions, .unreadableRows: "at least "
+      case .bucket where kind == .mayBeLost: "at least "
       case _: ""
       }
-    return ["LOSES \(clause); \(least)\(countedGrouped(keys.count, isOfKeys ? "key" : "item")):"]
+    return ["LOSES \(clause); \(least)\(countedGrouped(keys.count, namesKeys ? "key" : "item")):"]
       + names
       + (rest > 0 ? ["      and \(grouped(rest)) more, which -w json lists"] : [])
   }
+
+  /// Whether ``keys`` are keys of clients, also if only their leases are lost.
+  private var namesKeys: Bool { if case .leasesOfKeys = subject { true } else { isOfKeys } }
 
   private func name(of key: [UInt8]) -> String {
     guard subject == .bucket(.lease), key.count == 8 else { return printable(key) }
@@ -178,12 +194,12 @@ extension DataLoss {
     case .database(let problem): writer.field("finding", problem.name)
     case .unprovenSource(let path), .unusedSource(let path): writer.field("source", path)
     case .v2Keys, .writesOfOthers, .mixedTimes, .tornWrites, .unloggedRows, .history, .backup,
-      .told:
+      .told, .leasesOfKeys:
       break
     }
     writer.field("keyCount", keys.count)
     writer.objects("keys", keys) { writer, key in
-      writer.fields(ofKey: key, name: isOfKeys ? nil : name(of: key))
+      writer.fields(ofKey: key, name: namesKeys ? nil : name(of: key))
     }
   }
 }

@@ -55,6 +55,8 @@ public struct Verification: Sendable {
   var namedPaths: [String: String] = [:]
   /// The named directories that are empty.
   var emptyPaths: [String] = []
+  /// The named paths that may exist, but could not be read.
+  var unreadPaths: [String] = []
 
   /// Gathers reports that are not compared.
   init(_ reports: [TargetReport]) { self.reports = reports }

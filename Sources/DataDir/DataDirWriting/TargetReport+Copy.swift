@@ -2,7 +2,8 @@ internal import ByteCoding
 package import DataDirCheck
 internal import DataDirReading
 package import Findings
-package import Histories
+internal import Histories
+internal import Replay
 internal import SchemaFormat
 
 // Checks a backup, an export or a restore against the report on its source. The result has no WAL,
@@ -27,17 +28,11 @@ extension TargetReport {
 }
 
 extension Finding {
-  /// Errors of rows that another file of the member contradicts.
-  private static let refutedRows: [Problem] = [
-    .rowChanged, .rowLost, .rowUnmade, .writeLost, .receivedDatabaseUnused, .databaseUnrestored,
-    .writesSkipped, .surplusRevisions, .rowsUnlogged, .stateChanged, .indexBehindRows,
-    .refusedWriteApplied, .databaseForeign, .tornCopy,
-  ]
-
   /// Whether another file of the member contradicts well-formed rows that a restore keeps.
   package var refutesRows: Bool {
-    severity == .error && isOne(of: Self.refutedRows)
-      && (problem != .stateChanged || isOfKeptBucket)
+    guard severity == .error, problem != .stateChanged || isOfKeptBucket else { return false }
+    return has(.foundByReplay) || has(.rowsBeyondLog)
+      || isOne(of: [.receivedDatabaseUnused, .databaseUnrestored, .databaseForeign, .tornCopy])
   }
 
   /// Whether it is about leases, alarms, users, roles or the cluster version.
@@ -50,29 +45,36 @@ extension Finding {
 }
 
 extension ExportedKeys {
-  /// Returns a warning for each finding of a source that may make the keys wrong or incomplete.
+  /// Returns a warning for each sign in the sources that the keys may be wrong or incomplete.
   ///
-  /// - Throws: `FileError` if its database cannot be read.
-  package func doubts(by source: Witnesses) throws -> [String] {
-    guard let report = source.report else { return [] }
-    let isRead = databasePath != nil && databasePath == source.layout.database?.path
-    let error = try report.findings.first { finding in
-      guard finding.severity == .error, hasAllBuckets || !finding.isOfKeptBucket else {
-        return false
+  /// - Throws: `FileError` if a file cannot be read.
+  func doubts(by history: ClusterHistory, at moment: LogMoment, withAllBuckets: Bool) throws
+    -> [String]
+  {
+    var missing: [String] = []
+    if moment == .end {
+      missing = try history.missing(after: index ?? 0, revision: revision)
+      if missing.isEmpty, let index {
+        missing = history.sources.compactMap { $0.report?.laterEntries(than: index) }
       }
-      if isRead, finding.isOne(of: [.backupDigest, .backupSize]) { return true }
-      if isRead { return finding.refutesRows || finding.hidesRows }
-      // Keys from the WAL alone lack the rows that no entry has made.
-      return try finding.problem == .rowsUnlogged
-        || isLatest && finding.problem == .orphanRows && source.lastRowRevision() > revision
     }
-    let later = isLatest ? index.flatMap(report.laterEntries) : nil
-    return [
-      error.map {
-        "\(shown(source.path)): \($0.problem.title); `assay repair` may give better keys"
-      },
-      later.map { "writes may be missing: \($0)" },
-    ].compactMap { $0 }
+    let errors = try history.sources.compactMap { source in
+      let isRead = databasePath != nil && databasePath == source.layout.database?.path
+      return try source.report?.findings.first { finding in
+        guard finding.severity == .error, withAllBuckets || !finding.isOfKeptBucket else {
+          return false
+        }
+        if isRead, finding.isOne(of: [.backupDigest, .backupSize]) { return true }
+        // Rows that cannot be read are listed already.
+        if isRead { return finding.refutesRows || finding.hidesRows && !lacksRows }
+        // Keys from the WAL alone lack the rows that no entry has made.
+        return try finding.problem == .rowsUnlogged
+          || moment == .end && missing.isEmpty && finding.problem == .orphanRows
+            && source.lastRowRevision() > revision
+      }.map { "\(shown(source.path)): \($0.problem.title); `assay repair` may give better keys" }
+    }
+    let differences = databasePath == nil ? [] : history.differences
+    return errors + differences + missing.map { "writes may be missing: \($0)" }
   }
 }
 

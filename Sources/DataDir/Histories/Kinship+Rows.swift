@@ -61,9 +61,12 @@ extension Kinship {
       let isNear =
         left.content.key == right.content.key || left.content.value == right.content.value
       let isLikeDamage = isNear && left.sum.byteCount == right.sum.byteCount
+      // A bit may have flipped before the backup got its checksum; the rows after it then agree.
+      let mayBeFlip = isLikeDamage && pairs.count <= 2 && sameCount - before >= 8
       let areProven =
-        (one.isSealed || proofs[0].contains(left.content))
-        && (other.isSealed || proofs[1].contains(right.content)) && left.content != right.content
+        (one.isSealed && !mayBeFlip || proofs[0].contains(left.content))
+        && (other.isSealed && !mayBeFlip || proofs[1].contains(right.content))
+        && left.content != right.content
       // A free page may have a row of the server that a backup came from, beside the right one.
       let areOnly = zip([left, right], all).allSatisfy { row, rows in
         row.isReached || rows.copies(at: row.revision).count == 1

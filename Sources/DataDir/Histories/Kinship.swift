@@ -50,6 +50,8 @@ package struct Kinship: Equatable, Sendable {
   package private(set) var sharedRevision: Int64?
   /// The last revision at which their rows are the same, or differ as by damage; nil after a fork.
   private(set) var comparedRevision: Int64?
+  /// The last revision at which their rows differ as by damage; nil for none, and after a fork.
+  package private(set) var differingRevision: Int64?
   /// Whether an index means the same entry in both; a restore begins a new log.
   package private(set) var sharesLog = false
   /// Whether rows of one match puts of the other, but perhaps only repeated or early ones.
@@ -77,6 +79,7 @@ package struct Kinship: Equatable, Sendable {
     let isRefuted = one.damage.contradictsLog || other.damage.contradictsLog
     if !isRefuted || logs.isSilent { rows = try Self.compareRows(one, other) }
     (sharedRevision, comparedRevision) = (rows.revision, rows.comparedRevision)
+    differingRevision = rows.similarRevision
     let isForeign = try Self.haveOtherIDs(one, other)
     let isShared = logs.shared != nil && logs.conflict != .unloggedRows || rows.shared != nil
     if let conflict = rows.conflict ?? logs.conflict {

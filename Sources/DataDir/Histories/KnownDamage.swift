@@ -78,7 +78,10 @@ package struct KnownDamage: Sendable {
       backend?.nestedBuckets.contains { $0.name == meta } == true
       || backend?.isRootALeafOfRows == true
       || report.findings.contains { $0.problem == .uncommittedRows && $0.severity == .warning }
-    let hasStrayLeaf = errors.contains { $0.isOne(of: [.leaseMalformed, .authMalformed]) }
+    let hasStrayLeaf = errors.contains {
+      $0.isOne(of: [.leaseMalformed, .authMalformed])
+        || $0.problem == .authReference && $0.place.key?.bytes == Array(AuthKey.rootName.utf8)
+    }
     isDamaged = !ofRows.isEmpty || hasStrayRoot || hasStrayLeaf
     hasStrays = !isDamaged && report.findings.contains { $0.has(.deletable) }
     let compacted = backend?.scheduledCompactRevision ?? 0

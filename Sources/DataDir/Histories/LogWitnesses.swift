@@ -92,7 +92,7 @@ package struct LogWitnesses: Sendable {
   package internal(set) var authChanges:
     [(index: UInt64, term: UInt64, bucket: EtcdBucket, name: [UInt8]?)] = []
   /// Index of the first login, which a server logs only while auth is on.
-  var firstLoginIndex: UInt64?
+  package internal(set) var firstLoginIndex: UInt64?
   /// The first request after a restore that has an auth revision in its header.
   var firstAuthRevision: (index: UInt64, revision: UInt64)?
   /// The entries that `--force-new-cluster` has dropped; their writes count, with an unknown outcome.

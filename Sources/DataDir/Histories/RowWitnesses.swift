@@ -286,7 +286,7 @@ package struct RowWitnesses: Sendable {
   }
 
   /// Returns the different rows at a revision against which nothing speaks.
-  func copies(at revision: Revision) -> [WitnessRow] {
+  package func copies(at revision: Revision) -> [WitnessRow] {
     rows[rows.partitioningIndex { $0.revision >= revision }...]
       .prefix { $0.revision == revision }.filter(\.isIntact)
   }

@@ -33,6 +33,14 @@ extension Witnesses {
       || compactRevision >= source.revision()
   }
 
+  /// Returns whether a repair has begun this WAL after a backup was saved.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func isRepaired(since backup: Witnesses) throws -> Bool {
+    guard backup.isSealed, let start = try log().repairIndex else { return false }
+    return try backup.lastIndex() <= max(start, log().lastCopiedIndex ?? 0)
+  }
+
   /// Returns the source's revisions that are missing from undamaged, compacted parts of this tree.
   ///
   /// - Throws: `FileError` if a file cannot be read.

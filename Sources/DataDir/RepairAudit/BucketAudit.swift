@@ -20,6 +20,27 @@ struct BucketAudit {
 
   /// Returns the losses.
   func losses() throws -> [DataLoss] {
+    let found = try bucketLosses()
+    guard found.contains(where: { $0.subject == .bucket(.lease) }) else { return found }
+    return found + [try keysWithoutLease()].compactMap { $0 }
+  }
+
+  /// Names the keys whose lease the result lacks, or has only as a short one that no source has.
+  private func keysWithoutLease() throws -> DataLoss? {
+    let leases = { (pairs: [[UInt8]: [UInt8]]) in pairs.values.compactMap(Lease.init(ifValid:)) }
+    let isShort = { (lease: Lease) in
+      result.claim != .latest && lease.ttl == DataLoss.shortLeaseSeconds
+    }
+    let old = try rows.sources.flatMap { leases(try $0.witnesses.pairs(of: .lease).pairs) }
+    let kept = leases(result.buckets[.lease] ?? [:]).filter { !isShort($0) } + old.filter(isShort)
+    let ids = Set(kept.map(\.id) + [0])
+    let hashes = rows.newest.filter { !ids.contains(rows.rows[$1].lease) }.keys
+    let keys = try rows.lineage.keys(Set(hashes)).values
+    return keys.isEmpty
+      ? nil : DataLoss(.lost, .leasesOfKeys(areShortened: result.claim != .latest), keys: keys)
+  }
+
+  private func bucketLosses() throws -> [DataLoss] {
     let buckets: [EtcdBucket] = [.lease, .auth, .authUsers, .authRoles]
     // What rests on a source that is not proven, or on no state at all, may be wrong in any bucket.
     // So may an earlier state from rows that were joined: these buckets have no history.
@@ -68,6 +89,11 @@ struct BucketAudit {
     {
       return DataLoss(.lost, .bucket(.auth))
     }
+    if bucket == .auth, !isWhole, !result.isAuthEnabled, !rows.isReplay, try isAuthEnabledInLog(),
+      try !isConfirmed(.auth)
+    {
+      return DataLoss(.lost, .bucket(.auth))
+    }
     let dropped = old.keys.filter { kept[$0] == nil }
     let errors = (own.report?.findings ?? []).filter { finding in
       finding.severity == .error && finding.place.bucket == bucket.rawValue
@@ -99,6 +125,19 @@ struct BucketAudit {
       changed += old.filter { kept[$0.key]?.sorted() != $0.value.sorted() }.keys
     }
     return changed.isEmpty ? nil : DataLoss(.changed, .bucket(bucket), keys: changed)
+  }
+
+  /// Whether the WAL has a login or turns auth on, and has no later entry that turns it off.
+  private func isAuthEnabledInLog() throws -> Bool {
+    for entry in (own.report?.parts?.wal?.keptEntries ?? []).reversed() {
+      guard case .request(let request) = entry.payload else { continue }
+      switch request.request {
+      case .authDisable: return false
+      case .authEnable: return true
+      case _: continue
+      }
+    }
+    return try own.log().firstLoginIndex != nil
   }
 
   /// The members, if neither the database nor the log has them whole.

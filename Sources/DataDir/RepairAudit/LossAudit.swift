@@ -39,6 +39,8 @@ package struct LossAudit: Sendable {
   package var mayDropMembers = false
   /// The audit of the part that ``lineage`` leaves out because of its history; nil for none.
   package var setAside: SetAsideAudit?
+  /// The databases of other sources that the member's WAL contradicts.
+  package var refuted: [RefutedDatabase] = []
 
   /// Prepares an audit.
   package init(_ lineage: Lineage) {
@@ -78,7 +80,7 @@ package struct LossAudit: Sendable {
       let dropped = try droppedEntries(in: result, rows)
       if dropped.contains(where: { !$0.keys.isEmpty }) { verdict.isProven = false }
       found += dropped
-      verdict.losses = try BucketAudit(result, rows).losses()
+      verdict.losses = try BucketAudit(result, rows).losses() + refutedParts(of: result, rows)
       found += try pendingEntries(of: result, after: verdict.losses)
       // Such a database is explained if it is taken for what the restore began with.
       let restore = lineage.own.damage.skippedRestore
@@ -248,6 +250,8 @@ package struct LossAudit: Sendable {
       else { return false }
       return try relative.source.isLater(thanEntry: result.lastIndex, revision: result.revision)
     }.map { HashedLoss(.mayBeLost, .unusedSource($0.source.path)) }
+      + own.digests.filter { $0.mayShowLoss && result.claim == .latest }
+      .map { HashedLoss(.mayBeLost, .unusedSource($0.path)) }
   }
 
   /// Returns what other members have written in another history, if the result goes on without them.

@@ -292,6 +292,7 @@ struct ResultComparison {
       return losses + [open, HashedLoss(.doubtful, .mixedTimes)]
     }
     var vanished = try VanishedRows(&self)
+    try disputeDeletedKeys()
     isProven = isProven && vanished.firstRevision ?? .max > bounds.last
     droppedKeyCount = vanished.ownKeyCount
     if case .earlier(let revision, let index) = result.claim {

@@ -190,7 +190,8 @@ struct VanishedRows {
       }
     }
     // Nothing but its place proves a tombstone, and damage proves nothing for the row it has hit.
-    if source.isDamaged && (row.isTombstone || !row.isIntact) || support.votes >= 2 { return true }
+    if source.isDamaged && (row.isTombstone || !row.isIntact) { return true }
+    if try comparison.outvotes(row, at: position) { return true }
     var writes = try writes(comparison)
     // Damage keeps the size of a row, and leaves its key or its value.
     if support.isReplayed, sum.byteCount == row.sum.byteCount, !writes.puts.contains(row.content),

@@ -96,7 +96,7 @@ extension Command {
           list(user.roles.map(redaction.path)),
         ]
       },
-      remark: records.isAuthEnabled ? nil : "authentication is off"
+      remark: records.isAuthEnabled || !records.faults.isEmpty ? nil : "authentication is off"
     )
   }
 
@@ -118,7 +118,7 @@ extension Command {
           return [name, .string("\(permission.permType)"), .string(keys.describe())]
         }
       },
-      remark: records.isAuthEnabled ? nil : "authentication is off"
+      remark: records.isAuthEnabled || !records.faults.isEmpty ? nil : "authentication is off"
     )
   }
 

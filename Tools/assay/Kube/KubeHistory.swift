@@ -118,7 +118,11 @@ private func versions(
       source: .log
     )
   }
-  var rows = try openRows(arguments)
+  var rows: RowStream
+  do { rows = try openRows(arguments) } catch  where !found.isEmpty {
+    output.remark("only the WAL is shown: \(message(of: error))")
+    return found.keys.ordered { $0 < $1 }.compactMap { found[$0] }
+  }
   try rows.forEach(progress: output.progress) { row, bytes in
     guard bytes.extracting(row.view.key).isEqual(to: key.rawSpan) else { return true }
     found[row.at.revision] = ObjectVersion(

@@ -44,10 +44,9 @@ private func undeleteObject(_ arguments: ParsedArguments, _ output: Output) thro
   let now = try ClusterObjects(history, at: .end, reader, output)
   let key = try now.catalog.key(kind: parts[0], name: parts[1], in: arguments.text(.namespace))
   let search = DeletionSearch(history: history, key: key, reader: reader)
-  let (moment, isExact) = try search.moment(now.keys, output)
+  let (moment, isExact, doubt) = try search.moment(now.keys)
+  if let doubt { output.remark(doubt) }
   let before = try ClusterObjects(history, at: moment, reader, output)
-  let doubts = try contradictions(of: before.keys, now.keys, in: history)
-  for line in doubts { output.remark(line) }
   output.line(
     isExact
       ? "the deletion of \(word) began after revision \(before.keys.revision)"
@@ -60,7 +59,7 @@ private func undeleteObject(_ arguments: ParsedArguments, _ output: Output) thro
   } else {
     output.line("nothing was written; give --output NEW")
   }
-  return isExact && doubts.isEmpty && now.status == .clean ? before.status : .errorsFound
+  return doubt == nil && now.status == .clean ? before.status : .errorsFound
 }
 
 private func remarkOnVolumes(
@@ -84,21 +83,21 @@ private struct DeletionSearch {
   let reader: ObjectReader
 
   /// Returns the moment before; if no file reaches it, that of the last backup with the object.
-  func moment(_ now: ExportedKeys, _ output: Output) throws -> (LogMoment, isExact: Bool) {
+  func moment(_ now: ExportedKeys) throws -> (LogMoment, isExact: Bool, doubt: String?) {
     do {
-      var moment = try terminating(in: now) == nil ? history.moment(beforeDeletionOf: key) : .end
+      var (moment, doubt) =
+        try terminating(in: now) == nil ? history.moment(beforeDeletionOf: key) : (.end, nil)
       while let revision = try terminating(
         in: try ExportQuery(history, .key(key), at: moment).run()
       ) {
         moment = .revision(revision - 1)
       }
-      return (moment, true)
+      return (moment, true, doubt)
     } catch let error as LogMomentError {
       guard try !now.keys.contains(where: { $0.bytes == key }) || terminating(in: now) != nil,
         let revision = try lastBackup()
       else { throw error }
-      output.remark(error.message)
-      return (.revision(revision), false)
+      return (.revision(revision), false, error.message)
     }
   }
 

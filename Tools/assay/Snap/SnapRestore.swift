@@ -40,7 +40,7 @@ extension Command {
     options: [
       wholeCluster, outputDirectory, dataDirectory, memberName, initialCluster, token, peerURLs,
       walDirectory, inPlace, skipHashCheck, acceptLoss, bumpRevision, markCompacted,
-    ] + Option.moments + [.source],
+    ] + Option.moments + [.source] + Option.hosts,
     examples: [
       Example(
         "snap restore backup.db --output new --cluster a=http://10.0.0.1:2380,b=http://10.0.0.2:2380",

@@ -63,6 +63,16 @@ extension ClusterRecovery {
       .command(for: [site.directory] + others.map(\.source), in: site.parts.layout)
   }
 
+  /// The instructions if a path that cannot be read may be that of a missing voter; otherwise nil.
+  var planToReadAll: RecoveryPlan? {
+    guard !unreadPaths.isEmpty, !absent.isEmpty else { return nil }
+    return RecoveryPlan(
+      summary: "Change nothing before \(listed(unreadPaths.map(shown))) can be read: "
+        + "\(names(absent)) may have writes that the others lack. If that is lost for good, "
+        + "verify again without it."
+    )
+  }
+
   /// The instructions for sound members that are older than a backup.
   func planToCatchUp(with backup: LaterBackup) -> RecoveryPlan {
     guard backup.isProven, let voter = bestVoter else {

@@ -33,6 +33,8 @@ struct ClusterRecovery {
   let isPlanned: Bool
   /// The named directories that are empty, as on a new disk.
   let emptyPaths: [String]
+  /// The named paths that could not be read, such as those on a host that does not answer.
+  let unreadPaths: [String]
   /// The options that reach the other hosts.
   let hostOptions: [String]
 
@@ -76,7 +78,10 @@ struct ClusterRecovery {
     let complete = usable.filter(isComplete)
     let absentIDs = Set(absent.map(\.id))
     if !damaged.isEmpty, repairs.count == damaged.count, !hasStranger, isSafe {
-      return planToRepair(before: electorate.canElect(among: behind, and: absentIDs) ? absent : [])
+      guard electorate.canElect(among: behind, and: absentIDs) else {
+        return planToRepair(before: [])
+      }
+      return planToReadAll ?? planToRepair(before: absent)
     }
     if let plan = planAfterRemoval(complete) { return plan }
     // Members that lack committed entries must not be able to elect a leader among themselves. A
@@ -85,6 +90,7 @@ struct ClusterRecovery {
     if hasQuorum, !electorate.canElect(among: usable.filter { !isComplete($0) }, and: absentIDs) {
       return planToKeep(usable)
     }
+    if let plan = planToReadAll { return plan }
     // Treat a directory without a WAL like a member that was not named.
     let isWhole = damaged.allSatisfy {
       members[$0].seat == nil && repairs[$0] == nil

@@ -28,6 +28,8 @@ package struct Recovery {
     var isPartial = false
     /// The named directories that are empty, and so have no report.
     var emptyPaths: [String] = []
+    /// The named paths that may exist, but could not be read.
+    var unreadPaths: [String] = []
     /// Whether a path was unpacked, and cannot be changed.
     var isPacked: (String) -> Bool = { _ in false }
     /// Receives the number of bytes read.
@@ -243,6 +245,7 @@ extension Recovery {
       repairs: repairs,
       isPlanned: setting.plan != nil,
       emptyPaths: setting.emptyPaths,
+      unreadPaths: setting.unreadPaths,
       hostOptions: setting.hostOptions
     ).plan()
     found.plan = plan

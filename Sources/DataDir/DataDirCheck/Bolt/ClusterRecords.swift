@@ -56,7 +56,9 @@ package struct ClusterRecords: Sendable {
       progress
     )
     let facts = walk.facts
-    if !facts.isWhole { faults.append("the database is damaged; see `assay verify`") }
+    if !facts.isWhole || !facts.bucketNames.contains(EtcdBucket.key.rawValue) {
+      faults.append("the database is damaged; see `assay verify`")
+    }
     members = read(facts, .members) { try MemberRecord(parsing: $0.value.rawSpan) }
     removedMembers = read(facts, .membersRemoved) { pair in
       UInt64(printable(pair.key), radix: 16) ?? 0

@@ -42,7 +42,8 @@ extension CrossCheck {
   mutating func checkRestoredDatabase(_ backend: BackendFacts, _ index: UInt64, _ wal: WALReport) {
     let isFounding = wal.term(at: index) == 1 && backend.term ?? 1 == 1
     let isBehind =
-      backend.term == 1 && !backend.hasLeftoverTerm && index < snap?.loaded?.index ?? 0
+      backend.term == 1 && !backend.hasLeftoverTerm
+      && index < max(snap?.loaded?.index ?? 0, max(wal.firstIndex ?? 1, 1) - 1)
     guard index > 0, backend.rowCount > 0, wal.isWhole, !wal.isRestored, isFounding || isBehind
     else { return }
     add(

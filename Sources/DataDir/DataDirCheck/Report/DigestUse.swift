@@ -11,6 +11,8 @@ package struct DigestUse: Equatable, Sendable {
   package let isError: Bool
   /// Why it is not of this history, as a clause; nil if nothing speaks against that.
   package let doubt: String?
+  /// Whether it has later writes than the member, and nothing shows that they were given up.
+  package var mayShowLoss = false
 
   /// Describes a comparison.
   package init(path: String, rowCount: Int, isError: Bool, doubt: String?) {

@@ -244,9 +244,20 @@ struct PlanSearch {
 
   private mutating func search(_ databases: [DatabaseChoice]) throws {
     for database in databases where !database.steps.isEmpty {
+      if !isSettled { try checkAgainstLog(database) }
       try consider { try $0.keepingLog(database.changes, database.steps) }
     }
     for database in databases { try consider { try $0.plan(with: database) } }
+  }
+
+  /// Tells the audit what the WAL has against another source's database; a new WAL would hide it.
+  private mutating func checkAgainstLog(_ database: DatabaseChoice) throws {
+    guard report.kind == .dataDir, database.index <= parts.wal?.lastValidIndex ?? 0,
+      let path = database.changes.substitutes.values.first
+    else { return }
+    var changes = logChanges.files
+    changes.add(database.changes)
+    auditor.refuted += [RefutedDatabase(at: path, try checks.verify(changes))].compactMap { $0 }
   }
 
   /// Tries to rebuild the database by replaying the WAL; returns the error if that fails.

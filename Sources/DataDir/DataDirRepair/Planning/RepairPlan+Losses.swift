@@ -42,7 +42,10 @@ extension DataLoss {
 
   /// Whether the history of some key may lack a change, or have a wrong one.
   var leavesGaps: Bool {
-    if case .bucket = subject { false } else { !isOfEntries }
+    switch subject {
+    case .bucket, .leasesOfKeys: false
+    case _: !isOfEntries
+    }
   }
 
   /// Whether a member with this loss would forget entries, or answer other than the others.

@@ -35,9 +35,7 @@ extension RepairRefusal {
         ? "restore a backup with `assay snap restore`" : "name a backup of this history, too")
         + "; or keep the most data, without --consistent: "
         + plan.command(with: named) { $0.isConsistent = false }
-    case .unprovenSource(let other):
-      let diff = ShellCommand(["assay", "diff", path, other]).text
-      return "compare the keys: \(diff); then repair the one to keep, without the other"
+    case .unprovenSource(let other): return plan.advice(onUnproven: other, orElse: further)
     case .behindBackup:
       return "let it go on alone with these writes, and then add the others anew: \(alone)"
     case .historiesDiffer:
@@ -83,6 +81,16 @@ extension RepairPlan {
   /// The command that lets the member go on alone, with the named backups but no other member.
   package var commandWithoutMembers: String {
     command(with: otherReports.filter { $0.kind != .dataDir }.map(\.path)) { $0.goesOnAlone = true }
+  }
+
+  /// Returns the advice for a source or a digest that has later writes than a sound member.
+  fileprivate func advice(onUnproven other: String, orElse further: String) -> String {
+    guard !report.digests.contains(where: { $0.path == other }) else {
+      return "if the member was restored since, delete the digest; otherwise its files have gone "
+        + "back in time, so \(further)"
+    }
+    let diff = ShellCommand(["assay", "diff", path, other]).text
+    return "compare the keys: \(diff); then repair the one to keep, without the other"
   }
 
   private var namedMembers: [String] { otherReports.filter { $0.kind == .dataDir }.map(\.path) }

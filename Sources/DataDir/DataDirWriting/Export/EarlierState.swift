@@ -1,16 +1,13 @@
-internal import DataDirAdvice
-internal import DataDirCheck
 internal import DataDirReading
 package import Environment
 internal import EtcdMessages
-internal import Findings
 package import Histories
 package import Replay
 
 /// The whole state of a cluster at a moment, to go on from; it comes only from verified files.
 package struct EarlierState: Sendable {
   private let lineage: Lineage
-  private let distrustedPaths: Set<String>
+  private let trustsDatabase: Bool
   private let moment: LogMoment
 
   /// Describes a state.
@@ -20,17 +17,7 @@ package struct EarlierState: Sendable {
   ///   - lineage: A member or a backup, and further ones; all of them verified.
   ///   - trustsDatabase: Whether the database of the first counts, if it has no error.
   package init(at moment: LogMoment, of lineage: Lineage, trustsDatabase: Bool = true) {
-    (self.moment, self.lineage) = (moment, lineage)
-    let sources = ([lineage.own] + lineage.relatives.map(\.source))
-    let damaged = sources.filter { source in
-      if source === lineage.own, !trustsDatabase { return true }
-      let causes = source.report?.groups.flatMap(\.causes).filter { $0.severity == .error } ?? []
-      let isWrong = causes.contains {
-        $0.concernsDatabase || $0.isOne(of: [.backupDigest, .backupSize])
-      }
-      return (isWrong || source.isDamaged) && !source.damage.isOnlyOutrun
-    }
-    distrustedPaths = Set(damaged.compactMap { $0.layout.database?.path })
+    (self.moment, self.lineage, self.trustsDatabase) = (moment, lineage, trustsDatabase)
   }
 
   /// Reads the keys.
@@ -39,11 +26,10 @@ package struct EarlierState: Sendable {
   ///   `BoltBrowserError` or `FileError`.
   package func read(in files: any FileSystem, progress: any ProgressSink) throws -> ExportedKeys {
     let history = ClusterHistory(lineage, in: files, progress: progress)
-    history.distrustedPaths = distrustedPaths
-    var query = ExportQuery(history, .all, at: moment)
+    let own = trustsDatabase ? nil : lineage.own.layout.database?.path
+    let sound = history.excluding(history.damagedPaths.union([own].compactMap { $0 }))
+    var query = ExportQuery(sound, .all, at: moment)
     query.needsAllBuckets = true
-    var keys = try query.run()
-    keys.damage += try keys.doubts(by: lineage.own)
-    return keys
+    return try query.run()
   }
 }

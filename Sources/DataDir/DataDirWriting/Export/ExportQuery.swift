@@ -9,7 +9,7 @@ package struct ExportQuery {
   package var isWanted: (RawSpan) -> Bool = { _ in true }
   /// Whether leases, users and roles matter, of which only a replay has an earlier state.
   package var needsAllBuckets = false
-  private let history: ClusterHistory
+  private var history: ClusterHistory
   private let interval: KeyInterval
   private let moment: LogMoment
 
@@ -18,11 +18,23 @@ package struct ExportQuery {
     (self.history, self.interval, self.moment) = (history, interval, moment)
   }
 
-  /// Reads the keys.
+  /// Reads the keys; from a damaged database only if the other files do not have all of them.
   ///
   /// - Throws: `RangeError`, `LogMomentError`, `ReplayError`, `BoltBrowserError` or `FileError` if
   ///   the state cannot be read.
   package func run() throws -> ExportedKeys {
+    guard !history.damagedPaths.isSubset(of: history.excludedPaths) else { return try read() }
+    var strict = self
+    strict.history = history.excluding(history.damagedPaths)
+    let sound = Result { try strict.read() }
+    if case .success(let keys) = sound, keys.damage.isEmpty { return keys }
+    do { return try read() } catch {
+      guard case .success(let keys) = sound else { throw error }
+      return keys
+    }
+  }
+
+  private func read() throws -> ExportedKeys {
     var (query, isFiltered) = (self, false)
     query.isWanted = { key in
       let isWanted = self.isWanted(key)
@@ -31,16 +43,20 @@ package struct ExportQuery {
     }
     var found = try query.keys(at: moment)
     found.isPart = isFiltered || interval != .all
-    (found.isLatest, found.hasAllBuckets) = (moment == .end, needsAllBuckets)
+    found.damage += try found.doubts(by: history, at: moment, withAllBuckets: needsAllBuckets)
     return found
   }
 
   private func keys(at moment: LogMoment) throws -> ExportedKeys {
     switch moment {
-    case .beforeDeletion(let key): try keys(at: try history.moment(beforeDeletionOf: key))
-    case .index: try replayed(at: moment)
-    case .revision(let revision): try keys(atRevision: revision)
-    case .end: try latest()
+    case .beforeDeletion(let key):
+      let (moment, doubt) = try history.moment(beforeDeletionOf: key)
+      var found = try keys(at: moment)
+      if let doubt { found.damage.append(doubt) }
+      return found
+    case .index: return try replayed(at: moment)
+    case .revision(let revision): return try keys(atRevision: revision)
+    case .end: return try latest()
     }
   }
 
@@ -61,14 +77,11 @@ package struct ExportQuery {
     let read = newest.first.map { source in [{ try stored(source.layout, at: nil) }] } ?? []
     let applied = newest.first?.index ?? 0
     let isLevel = try applied >= history.lastIndex(after: applied)
-    var keys = try firstWhole(of: isLevel ? read + [replay] : [replay] + read)
-    keys.damage += try history.missing(after: keys.index ?? 0, revision: keys.revision)
-      .map { "writes may be missing: \($0)" }
-    return keys
+    return try firstWhole(of: isLevel ? read + [replay] : [replay] + read)
   }
 
   private var trustedLayouts: [DataDirLayout] {
-    history.layouts.filter { !history.distrustedPaths.contains($0.database?.path ?? "") }
+    history.layouts.filter { !history.excludedPaths.contains($0.database?.path ?? "") }
   }
 
   /// Returns the first result that has all its rows, or else the first result.

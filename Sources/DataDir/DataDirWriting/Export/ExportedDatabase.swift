@@ -97,11 +97,8 @@ package struct ExportedDatabase<Runner: WorkRunner> {
   private static func rows(of leases: Set<Int64>, and known: [StoredRow]) -> [StoredRow] {
     let keys = Set(known.map(\.key))
     let ended = leases.sorted().map { id in
-      LeaseChange.put(.with { ($0.id, $0.ttl) = (id, endedLeaseSeconds) })
+      LeaseChange.put(.with { ($0.id, $0.ttl) = (id, DataLoss.shortLeaseSeconds) })
     }
     return known + ended.filter { !keys.contains($0.key) }.map { StoredRow($0.key, $0.value ?? []) }
   }
-
-  /// TTL of a lease that is made again.
-  private static var endedLeaseSeconds: Int64 { 60 }
 }

@@ -33,10 +33,6 @@ package struct ExportedKeys {
   package private(set) var uncertainEntries: ClosedRange<UInt64>?
   /// Whether they were chosen among all keys.
   var isPart = false
-  /// Whether the last state was asked for.
-  var isLatest = false
-  /// Whether leases, users and roles are exported, too.
-  var hasAllBuckets = false
   private var read: (Key) throws -> KeyValue?
   private var readBuckets: () throws -> [EtcdBucket: [StoredRow]]
 

@@ -37,6 +37,8 @@ package struct DataLoss: Equatable, Sendable {
     case keptRows(Doubt)
     /// Pairs of a bucket besides `key`.
     case bucket(EtcdBucket)
+    /// The leases of keys that are kept; these keys either get a short lease, or never expire.
+    case leasesOfKeys(areShortened: Bool)
     /// Passwords of users, whose hashes only the old database had.
     case passwords
     /// Keys of the v2 API.
@@ -81,6 +83,9 @@ package struct DataLoss: Equatable, Sendable {
     case unwritten
   }
 
+  /// TTL of the lease that a key of an earlier state gets if its own has ended or is lost.
+  package static let shortLeaseSeconds: Int64 = 60
+
   /// How sure the loss is.
   package var kind: Kind
   /// What it is about.
@@ -102,7 +107,8 @@ package struct DataLoss: Equatable, Sendable {
       .truncatedWrites:
       true
     case .revisions, .unreadableRows, .rows, .keptRows, .bucket, .passwords, .database,
-      .unprovenSource, .mixedTimes, .unloggedRows, .history, .backup, .told, .otherHistory:
+      .unprovenSource, .mixedTimes, .unloggedRows, .history, .backup, .told, .otherHistory,
+      .leasesOfKeys:
       false
     }
   }
@@ -110,9 +116,12 @@ package struct DataLoss: Equatable, Sendable {
   /// Whether a source shows that it happens.
   package var isCertain: Bool { kind == .lost || kind == .changed }
 
-  /// Whether ``keys`` are keys of clients.
+  /// Whether ``keys`` are keys of clients that may be missing or have another value.
   package var isOfKeys: Bool {
-    if case .bucket = subject { false } else { subject != .passwords }
+    switch subject {
+    case .bucket, .passwords, .leasesOfKeys: false
+    case _: true
+    }
   }
 
   /// Number of keys that were last written before a lost revision, which may have changed them.
@@ -128,6 +137,8 @@ package struct DataLoss: Equatable, Sendable {
     case .revisions(let ranges, _):
       ranges.reduce(0) { $0 + Double($1.upperBound - $1.lowerBound) + 1 }
     case .database, .mixedTimes: .infinity
+    // The loss of their bucket counts already.
+    case .leasesOfKeys: 0
     case .entriesAfter, .truncatedWrites, .writesOfOthers, .unreadableRows, .rows, .keptRows,
       .bucket, .passwords,
       .v2Keys, .unprovenSource, .unusedSource, .tornWrites, .unloggedRows, .history, .backup, .told,
@@ -196,6 +207,10 @@ extension DataLoss {
     case .bucket(.members): "changes of the member list"
     case .bucket(let bucket): "a part of bucket \(bucket.rawValue)"
     case .told(let text): text
+    case .leasesOfKeys(areShortened: false): "the leases of keys, which then never expire"
+    case .leasesOfKeys(areShortened: true):
+      "the leases of keys: etcd deletes these keys \(Self.shortLeaseSeconds) s after its start, "
+        + "unless clients renew them"
     case .passwords: "the passwords of users: they are empty, or libcrypt is needed to hash them"
     case .v2Keys: "keys of the v2 API that no usable snapshot or entry has"
     case .database(.databaseRestored):

@@ -23,9 +23,10 @@ package struct Digest: Sendable {
   /// Ids of cluster and member; 0 for a database without a log.
   private(set) var clusterID: UInt64 = 0
   private(set) var memberID: UInt64 = 0
-  /// The consistent index of the database, and its revision.
+  /// The consistent index of the database.
   private(set) var index: UInt64 = 0
-  private(set) var revision: Int64 = 1
+  /// Its revision.
+  package private(set) var revision: Int64 = 1
   /// The rows that it proves, in order; none if the source had an error.
   private(set) var rows: [RowSum] = []
   /// The name of the host of the source.

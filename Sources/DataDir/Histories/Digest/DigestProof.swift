@@ -87,8 +87,8 @@ private struct DigestProof {
       return "it is of cluster \(hexadecimal(digest.clusterID)), and has no row in common"
     }
     guard hasLaterWrites, !isRolledBack else { return nil }
-    return
-      "it has writes up to revision \(digest.revision) that the member lacks, as after a restore"
+    return "it has writes up to revision \(digest.revision) that the member lacks, as after a "
+      + "restore or a rollback of its disk"
   }
 
   /// Whether the files have gone back in time; a restore begins the indexes again instead.
@@ -124,7 +124,14 @@ private struct DigestProof {
 
   var use: DigestUse {
     let count = fork.map { differences[$0].sameCount } ?? sameCount
-    return DigestUse(path: digest.path, rowCount: count, isError: !findings.isEmpty, doubt: doubt)
+    var use = DigestUse(
+      path: digest.path,
+      rowCount: count,
+      isError: !findings.isEmpty,
+      doubt: doubt
+    )
+    use.mayShowLoss = hasLaterWrites && !isRolledBack && fork == nil
+    return use
   }
 }
 

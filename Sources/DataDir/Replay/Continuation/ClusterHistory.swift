@@ -4,6 +4,7 @@ internal import DataDirCheck
 package import DataDirReading
 package import Environment
 internal import EtcdMessages
+internal import Findings
 package import Histories
 internal import SchemaFormat
 
@@ -12,58 +13,93 @@ internal import SchemaFormat
 /// Any of the databases can be the state with which any of the logs is applied. So a backup and a
 /// log give every state between the backup and the end of the log, also behind a compaction.
 package final class ClusterHistory {
-  /// The paths that are used; the one that was named first is the first.
-  package let layouts: [DataDirLayout]
+  /// The sources that are used; the one that was named first is the first.
+  package let sources: [Witnesses]
+  /// Their parts.
+  package var layouts: [DataDirLayout] { sources.map(\.layout) }
   /// Further paths that are not used, or not proven to be of this history, each with the reason.
   package let remarks: [(path: String, reason: String)]
-  /// Paths of databases in which a check has found errors; no replay begins with them.
-  package var distrustedPaths: Set<String> = []
   /// File system of all paths.
   package let files: any FileSystem
   /// Receives the number of bytes read.
   package let progress: any ProgressSink
 
+  /// Paths of the databases in which `verify` has found errors.
+  package let damagedPaths: Set<String>
+  /// Paths of the databases that are neither read nor replayed from.
+  package private(set) var excludedPaths: Set<String> = []
   /// Paths of the databases that may be of another history.
   let unprovenPaths: Set<String>
 
-  /// The sources in which a check has found a damaged database.
-  private let damagedSources: [Witnesses]
+  private let lineage: Lineage
   private var directories: [String: LoggedDirectory] = [:]
   private var revisions: [String: Int64?] = [:]
 
-  /// Finds the parts of all paths; with further paths, it reads them to see whether they fit.
+  /// Verifies all paths, and finds out whether the further ones fit the first.
   ///
   /// - Parameters:
   ///   - path: A data directory, a database or a backup.
   ///   - walDirectory: Directory of its log, if that lies elsewhere.
   ///   - others: Further members and backups.
   ///   - files: File system of all paths.
+  ///   - runner: Runs the verification.
   ///   - progress: Receives the number of bytes read.
+  ///   - isRunning: Whether etcd has a member open. Such a member is not verified: up to 3.5.5, a
+  ///     commit may have a wrong consistent index that the next one corrects.
   /// - Throws: `FileError`, `NotEtcd` or ``ReplayError``.
   package convenience init(
     _ path: String,
     walDirectory: String? = nil,
     others: [String] = [],
     in files: any FileSystem,
-    progress: any ProgressSink = SilentProgress()
+    runner: some WorkRunner = SerialRunner(),
+    progress: any ProgressSink = SilentProgress(),
+    isRunning: (DataDirLayout) -> Bool = { _ in false }
   ) throws {
     let own = try DataDirLayout(path, walDirectory: walDirectory, on: files)
+    let audit = ReplayAudit(files, runner: runner, showsContents: false, progress: progress)
     let all = try ([own] + others.map { try DataDirLayout($0, on: files) }).map { layout in
-      try Witnesses(layout, on: files, progress: progress)
+      let report =
+        isRunning(layout)
+        ? nil : try audit.verify(layout.path, walDirectory: layout.outerLogPath).report
+      return try report.flatMap { try Witnesses($0, on: files, runner: runner, progress: progress) }
+        ?? Witnesses(layout, on: files, runner: runner, progress: progress)
     }
     self.init(try Lineage(all[0], Array(all.dropFirst())), in: files, progress: progress)
   }
 
   /// Uses the first source, and those that have its log or may have it.
   package init(_ lineage: Lineage, in files: any FileSystem, progress: any ProgressSink) {
-    (self.files, self.progress) = (files, progress)
+    (self.lineage, self.files, self.progress) = (lineage, files, progress)
     let used = lineage.relatives.filter { $0.use == .everything || $0.use == .unproven }
-    layouts = [lineage.own.layout] + used.map(\.source.layout)
-    damagedSources = ([lineage.own] + used.map(\.source)).filter(\.isDamaged)
+    sources = [lineage.own] + used.map(\.source)
+    damagedPaths = Set(sources.filter(\.hasDatabaseError).compactMap(\.layout.database?.path))
     unprovenPaths = Set(used.filter(\.isUnproven).compactMap(\.source.layout.database?.path))
     remarks = lineage.relatives.filter { $0.use != .everything }.map { relative in
       let reason = relative.remark ?? "it is from before the restore that began this WAL"
       return (relative.source.path, (relative.use == .unproven ? "" : "not used: ") + reason)
+    }
+  }
+
+  /// Returns the same history without some of its databases.
+  package func excluding(_ paths: Set<String>) -> ClusterHistory {
+    let rest = ClusterHistory(lineage, in: files, progress: progress)
+    (rest.directories, rest.revisions) = (directories, revisions)
+    rest.excludedPaths = excludedPaths.union(paths)
+    return rest
+  }
+
+  /// A warning for each further database that has another row than the first, both without errors.
+  package var differences: [String] {
+    let isSound = { (source: Witnesses) in
+      source.layout.database.map { !self.damagedPaths.contains($0.path) } == true
+    }
+    return lineage.relatives.compactMap { relative in
+      guard let revision = relative.kinship.differingRevision, relative.kinship.kind == .same,
+        isSound(lineage.own), isSound(relative.source)
+      else { return nil }
+      return "\(shown(lineage.own.path)) and \(shown(relative.source.path)) differ in a row at "
+        + "revision \(revision); `assay repair` with both may give better keys"
     }
   }
 
@@ -107,7 +143,7 @@ package final class ClusterHistory {
   /// Returns the revision with which a server would start; nil if the database is damaged.
   func revision(of database: StoredDatabase) throws -> Int64? {
     let path = database.browser.path
-    guard database.damage.isEmpty, !distrustedPaths.contains(path) else { return nil }
+    guard database.damage.isEmpty, !excludedPaths.contains(path) else { return nil }
     if let known = revisions[path] { return known }
     var found: Int64?
     do {
@@ -129,7 +165,7 @@ package final class ClusterHistory {
     }
     return found.filter {
       $0.consistentIndex >= log.survey.baseIndex && $0.damage.isEmpty
-        && !distrustedPaths.contains($0.browser.path)
+        && !excludedPaths.contains($0.browser.path)
     }.ordered { $0.consistentIndex > $1.consistentIndex }
   }
 
@@ -161,7 +197,9 @@ package final class ClusterHistory {
   /// - Returns: The reasons; none if no file shows a later write.
   /// - Throws: `FileError` if a file cannot be read.
   package func missing(after index: UInt64, revision: Int64) throws -> [String] {
-    try [missingEntries(after: index), unreadRows(after: revision)].compactMap { $0 }
+    try [missingEntries(after: index), unreadWrites(after: index, revision: revision)].compactMap {
+      $0
+    }
       + layouts.compactMap { try directory($0).laterDatabase(than: index) }
   }
 
@@ -181,27 +219,34 @@ package final class ClusterHistory {
         ? "entries \(index + 1) to \(log.survey.lastIndex) of the WAL cannot be applied" : nil)
   }
 
-  /// Names a database that is too damaged to be read, and has rows after a revision; nil for none.
-  private func unreadRows(after revision: Int64) throws -> String? {
-    for layout in layouts where layout.kind == .dataDir {
-      guard let path = layout.database?.path, let source = try damagedSource(layout),
-        case let last = try source.lastRowRevision(), last > revision
+  /// Names a damaged database that has rows after a revision, or applied an entry after an index.
+  private func unreadWrites(after index: UInt64, revision: Int64) throws -> String? {
+    for source in sources where source.layout.kind == .dataDir {
+      guard let path = source.layout.database?.path, source.isDamaged || damagedPaths.contains(path)
       else { continue }
-      return
-        "\(shown(path)) is damaged, and has rows up to revision \(last); `assay repair` may keep them"
+      let (last, applied) = (try source.lastRowRevision(), source.consistentIndex ?? 0)
+      let help = "; `assay repair` may keep them"
+      if last > revision {
+        return "\(shown(path)) is damaged, and has rows up to revision \(last)" + help
+      }
+      // The root page that has this index may be a free one, which only a search finds.
+      if try applied > index && directory(source.layout).ownDatabase()?.consistentIndex != applied
+        && !source.isRootSuspect()
+      {
+        return "\(shown(path)) is damaged, and has applied entries up to \(applied)" + help
+      }
     }
     return nil
   }
+}
 
-  /// Returns the source for a directory if its database is damaged; verifies it if necessary.
-  private func damagedSource(_ layout: DataDirLayout) throws -> Witnesses? {
-    if let known = damagedSources.first(where: { $0.layout == layout }) { return known }
-    let own = try directory(layout).ownDatabase()
-    guard let path = layout.database?.path, try files.exists(path),
-      own?.damage.isEmpty != true || own?.consistentIndex == 0
-    else { return nil }
-    let report = try Verifier(files, runner: SerialRunner(), progress: progress)
-      .verify(layout.path, walDirectory: layout.outerLogPath)
-    return try Witnesses(report, on: files, progress: progress).flatMap { $0.isDamaged ? $0 : nil }
+extension Witnesses {
+  /// Whether `verify` has found an error in the database, or in the checksum of a backup.
+  fileprivate var hasDatabaseError: Bool {
+    let causes = report?.groups.flatMap(\.causes).filter { $0.severity == .error } ?? []
+    let isWrong = causes.contains {
+      $0.concernsDatabase || $0.isOne(of: [.backupDigest, .backupSize])
+    }
+    return (isWrong || isDamaged) && !damage.isOnlyOutrun
   }
 }

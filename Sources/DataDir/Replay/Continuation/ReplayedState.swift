@@ -46,7 +46,7 @@ package final class ReplayedState {
   /// - Complexity: O(*n* log *n*) in the entries and in the rows.
   package static func at(_ moment: LogMoment, in history: ClusterHistory) throws -> ReplayedState {
     if case .beforeDeletion(let key) = moment {
-      return try at(try history.moment(beforeDeletionOf: key), in: history)
+      return try at(try history.moment(beforeDeletionOf: key).moment, in: history)
     }
     let logs = try history.logs()
     guard !logs.isEmpty else { throw ReplayError.noLog(path: history.layouts[0].path) }
@@ -181,6 +181,8 @@ package struct LoggedChange: Equatable, Sendable {
 struct LoggedStretch {
   /// The replay starts after this raft index.
   let baseIndex: UInt64
+  /// Path of the database that it starts with; nil if it starts with the first entry.
+  let basePath: String?
   /// The store revisions at the start and at the end of the replay.
   let revisions: ClosedRange<Int64>
   /// The changes of the keys that were asked for.
@@ -222,6 +224,7 @@ extension ReplayedState {
       found.append(
         LoggedStretch(
           baseIndex: index,
+          basePath: state.basePath,
           revisions: first...max(first, state.revision),
           changes: changes
         )

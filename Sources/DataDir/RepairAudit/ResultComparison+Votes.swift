@@ -1,0 +1,85 @@
+internal import DataDirCheck
+internal import Findings
+internal import Histories
+internal import SchemaFormat
+
+// Decides between undamaged sources that differ in a row which no entry proves.
+
+extension ResultComparison {
+  /// The sources on one side of a difference.
+  private struct Side {
+    var memberCount = 0
+    /// The consistent indexes of the backups with a checksum.
+    var backups: [UInt64] = []
+
+    var votes: Int { memberCount + 2 * backups.count }
+
+    /// Whether these sources prove that the others are damaged.
+    ///
+    /// The checksum of a backup shows only what the member had at that time, and a flipped bit gets
+    /// into all its later backups. So these never outvote an earlier one.
+    func outvotes(_ other: Side) -> Bool {
+      memberCount > max(other.memberCount, 1)
+        || votes > max(other.votes, 1) && backups.min() ?? .max <= other.backups.min() ?? .max
+    }
+  }
+
+  /// Whether enough sources have the row of the result to prove that another version is damage.
+  ///
+  /// - Throws: `FileError` if a source cannot be read.
+  func outvotes(_ rival: WitnessRow, at position: Int) throws -> Bool {
+    guard support[position].votes >= 2 else { return false }
+    // An earlier repair may have mended the member's row, which older backups still have wrong.
+    let isAgainstOwn = try [rival.sum, sums[position]].contains { try has(sources[0], $0) }
+    let voters = try sources.filter {
+      try !isAgainstOwn || !lineage.own.isRepaired(since: $0.witnesses)
+    }
+    let (ours, theirs) = (sums[position], rival.sum)
+    return try side(of: voters.filter { try has($0, ours) }, at: ours.main)
+      .outvotes(side(of: voters.filter { try has($0, theirs) }, at: theirs.main))
+  }
+
+  /// Marks the keys of a copied database as disputed that a sound source has seen deleted.
+  ///
+  /// Below the compact revision, an old leaf brings rows back without leaving a sign in its tree.
+  ///
+  /// - Throws: `FileError` if a source cannot be read.
+  /// - Complexity: O(*n* log *n*) in the keys, for each source
+  mutating func disputeDeletedKeys() throws {
+    guard result.claim == .latest, original != nil, !isReplay, sources.count > 1 else { return }
+    let witnesses = try sources.filter { source in
+      try source.hasAllKeys && source.witnesses.isSound()
+        && source.witnesses.compactRevision <= min(source.lastRevision, result.revision)
+    }
+    for position in newest.values
+    where !rows[position].isTombstone && rows[position].content.key != WrittenContent.emptyKey {
+      let sum = sums[position]
+      let lacking = try witnesses.filter { source in
+        try sum.main <= source.witnesses.compactRevision
+          && source.witnesses.rows().copies(at: sum.at.revision).isEmpty
+      }
+      guard !lacking.isEmpty,
+        try !side(of: sources.filter { try has($0, sum) }, at: sum.main)
+          .outvotes(side(of: lacking, at: sum.main))
+      else { continue }
+      support[position].doubt = .disputed
+    }
+  }
+
+  private func has(_ source: HistorySource, _ sum: RowSum) throws -> Bool {
+    try sum.main <= source.lastRevision
+      && source.witnesses.rows().copies(at: sum.at.revision).contains {
+        $0.isIntact && $0.isReached && $0.sum.isEqual(to: sum)
+      }
+  }
+
+  private func side(of sources: [HistorySource], at revision: Int64) -> Side {
+    let backups = sources.filter { revision <= $0.lastSealedRevision }
+    // Both trees of the member's database can lead to the same page.
+    let members = Set(sources.filter { revision > $0.lastSealedRevision }.map(\.witnesses.path))
+    return Side(
+      memberCount: members.count,
+      backups: backups.map { $0.witnesses.consistentIndex ?? 0 }
+    )
+  }
+}

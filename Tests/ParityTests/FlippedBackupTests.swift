@@ -1,0 +1,58 @@
+import TestRunning
+import Testing
+import ToolDriver
+
+/// A value changes in a member's database, and the next backup gets it with a valid checksum.
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
+struct FlippedBackupTests {
+  private let folder: OutageFolder
+
+  /// Leaves `1.db` and `2.db` with the right value, and `3.db` and the member with a wrong one.
+  init() throws {
+    folder = try OutageFolder()
+    var server = try folder.start("first")
+    try server.control("put", "victim", "right-value")
+    for number in 10..<20 { try server.control("put", "key\(number)", "value") }
+    try server.control("snapshot", "save", folder.path("0.db"))
+    server.kill()
+    // After a restore, no entry of the WAL has the value.
+    try folder.restore("0.db", as: "m")
+    for night in 1...3 {
+      server = try folder.start("m", options: ["--snapshot-count", "2"])
+      try server.control("put", "night\(night)", "value")
+      try server.control("snapshot", "save", folder.path("\(night).db"))
+      server.kill()
+      if night == 2 { try folder.run("LC_ALL=C sed -i s/right-v/rigXt-v/ m/member/snap/db") }
+    }
+  }
+
+  @Test func `two earlier backups outvote the later one and its member`() throws {
+    for (name, damage) in [("new", "true"), ("rebuilt", "rm m/member/snap/db")] {
+      let run = try folder.run("\(damage) && assay repair m 1.db 2.db 3.db --output \(name)")
+      try #require(run.status == 1, "\(run)")
+      let server = try folder.start(name)
+      #expect(try server.control("get", "victim", "--print-value-only") == "right-value\n")
+      #expect(try server.keys().contains("night3"))
+      server.kill()
+    }
+  }
+
+  @Test func `backups from before a repair do not undo it`() throws {
+    let first = try folder.run("assay repair m 1.db 2.db --output new")
+    try #require(first.status == 1 && first.output.contains("changes victim, although"), "\(first)")
+    let run = try folder.run("assay repair new 3.db --output again")
+    #expect(run.status == 4 && run.output.contains("differ in 1 key"), "\(run)")
+    #expect(try folder.start("new").control("get", "victim").hasSuffix("right-value\n"))
+  }
+
+  @Test func `an export says that a source has another value`() throws {
+    let run = try folder.run("assay export m --source 2.db")
+    #expect(run.status == 4 && run.errors.contains("differ in a row at revision 2"), "\(run)")
+  }
+
+  @Test func `one backup against another leaves the key in doubt`() throws {
+    #expect(try folder.run("assay repair m 2.db 3.db").status == 4)
+    let run = try folder.run("rm m/member/snap/db && assay repair m 2.db 3.db --output new")
+    #expect(run.status == 4 && run.output.contains("has otherwise; 1 key:\n      victim"), "\(run)")
+  }
+}
