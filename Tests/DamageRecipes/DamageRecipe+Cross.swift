@@ -69,7 +69,7 @@ extension DamageRecipe {
       }
       image.set("authUsers", "alice", user.encoded(as: .gogo))
     },
-    DamageRecipe(.authReference, .warning, "authentication is on, but there is no user root") {
+    DamageRecipe(.authReference, .error, "authentication is on, but there is no user root") {
       image in
       image.set("auth", AuthKey.authEnabled.rawValue, [1])
     },

@@ -50,6 +50,14 @@ struct FlippedBackupTests {
     #expect(run.status == 4 && run.errors.contains("differ in a row at revision 2"), "\(run)")
   }
 
+  @Test func `a folder of backups is a source for a database that is gone`() throws {
+    try folder.run("mkdir all && mv 1.db 2.db all && rm m/member/snap/db")
+    try #require(try folder.run("assay backup m new.db --source all").status == 0)
+    #expect(try folder.run("assay export m --source all").output.contains("night3"))
+    try folder.restore("new.db", as: "new")
+    #expect(try folder.start("new").keys().suffix(2) == ["night3", "victim"])
+  }
+
   @Test func `one backup against another leaves the key in doubt`() throws {
     #expect(try folder.run("assay repair m 2.db 3.db").status == 4)
     let run = try folder.run("rm m/member/snap/db && assay repair m 2.db 3.db --output new")

@@ -61,6 +61,7 @@ struct LostWriteTests {
     (.authUserRevokeRole(.with { ($0.name, $0.role) = ("v", "r") }), "authUsers", "v"),
     (.revoke("r", "a", "b"), "authRoles", "r"),
     (.leaseRevoke(.with { $0.id = 7 }), "lease", "0000000000000007"),
+    (.lease(8, ttl: 100), "lease", "0000000000000008"),
   ]
 
   private static func member(_ release: String, hasAuth: Bool) throws -> ScriptedMember {
@@ -139,7 +140,8 @@ struct LostWriteTests {
         .addUser("v"), .authRoleAdd(.with { $0.name = "r" }), .grant("r", "a", "b"),
         .authUserGrantRole(.with { ($0.user, $0.role) = ("v", "r") }),
         .authUserDelete(.with { $0.name = "root" }), .authDisable(AuthDisableRequest()),
-        .authEnable(AuthEnableRequest()),
+        .authEnable(AuthEnableRequest()), .lease(9, ttl: 9_000_000_001),
+        .leaseRevoke(.with { $0.id = 8 }),
         .compaction(.with { $0.revision = member.machine.revision }),
       ]
       let requests = others + Self.changes.map(\.request)

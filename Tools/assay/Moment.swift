@@ -22,7 +22,7 @@ extension Option {
   static let source = Option.text(
     "source",
     "OTHER",
-    "a backup or another member, to reach further back; repeatable",
+    "a backup, a folder of them or another member; repeatable",
     isRepeatable: true
   )
 }
@@ -54,11 +54,12 @@ extension ParsedArguments {
   func history(of path: String, and more: [String] = [], _ output: Output) throws -> ClusterHistory
   {
     output.freezeIfRunning(path, walDirectory: text(.logDirectory))
-    for other in more + texts(.source) { output.freezeIfRunning(other) }
+    let others = try output.sources(more + texts(.source), of: path)
+    for other in others { output.freezeIfRunning(other) }
     let history = try ClusterHistory(
       path,
       walDirectory: text(.logDirectory),
-      others: more + texts(.source),
+      others: others,
       in: frozenFiles,
       runner: ThreadRunner(),
       progress: output.progress,
@@ -80,6 +81,13 @@ extension Output {
     } catch {
       remark("\(shown(path)) is read while a server may change it: \(message(of: error))")
     }
+  }
+
+  /// Replaces each folder among the further sources by its backups; says which files are none.
+  func sources(_ named: [String], of path: String) throws -> [String] {
+    let (paths, remarks) = try Assay(userFiles, progress: progress).sources(named, of: path)
+    remarks.forEach(remark)
+    return paths
   }
 
   /// Says why some paths are not used, or only in part.

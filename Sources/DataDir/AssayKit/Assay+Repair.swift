@@ -141,6 +141,14 @@ extension Assay {
     return later.isProven ? .behindBackup(path) : .unprovenSource(path)
   }
 
+  /// Replaces each folder among the further sources of a path by the backups in it.
+  package func sources(_ named: [String], of path: String) throws
+    -> (paths: [String], remarks: [String])
+  {
+    let all = try DeployedPaths([path] + named, nil, deployment: nil, self)
+    return (Array(all.paths.dropFirst()), all.remarks)
+  }
+
   /// Verifies the paths, and rebuilds the keys at a point in time from their undamaged parts.
   package func state(
     at moment: LogMoment,

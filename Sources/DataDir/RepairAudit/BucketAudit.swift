@@ -83,13 +83,7 @@ struct BucketAudit {
   private func loss(in bucket: EtcdBucket) throws -> DataLoss? {
     let kept = result.buckets[bucket] ?? [:]
     let (old, isWhole) = try own.pairs(of: bucket)
-    let setting = Array(AuthKey.authEnabled.rawValue.utf8)
-    if bucket == .auth, old[setting] == [1], kept[setting] == [0], !result.hasRootUser,
-      own.isDamaged, !rows.isReplay, try !isConfirmed(.auth)
-    {
-      return DataLoss(.lost, .bucket(.auth))
-    }
-    if bucket == .auth, !isWhole, !result.isAuthEnabled, !rows.isReplay, try isAuthEnabledInLog(),
+    if bucket == .auth, !rows.isReplay, try isAuthLost(old, isWhole: isWhole),
       try !isConfirmed(.auth)
     {
       return DataLoss(.lost, .bucket(.auth))
@@ -125,6 +119,17 @@ struct BucketAudit {
       changed += old.filter { kept[$0.key]?.sorted() != $0.value.sorted() }.keys
     }
     return changed.isEmpty ? nil : DataLoss(.changed, .bucket(bucket), keys: changed)
+  }
+
+  /// Whether auth was on, and is off because the user root or the setting itself is lost.
+  private func isAuthLost(_ old: [[UInt8]: [UInt8]], isWhole: Bool) throws -> Bool {
+    let setting = Array(AuthKey.authEnabled.rawValue.utf8)
+    if old[setting] == [1], result.buckets[.auth]?[setting] == [0], !result.hasRootUser,
+      own.isDamaged
+    {
+      return true
+    }
+    return try !isWhole && !result.isAuthEnabled && isAuthEnabledInLog()
   }
 
   /// Whether the WAL has a login or turns auth on, and has no later entry that turns it off.

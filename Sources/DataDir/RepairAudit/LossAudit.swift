@@ -80,7 +80,8 @@ package struct LossAudit: Sendable {
       let dropped = try droppedEntries(in: result, rows)
       if dropped.contains(where: { !$0.keys.isEmpty }) { verdict.isProven = false }
       found += dropped
-      verdict.losses = try BucketAudit(result, rows).losses() + refutedParts(of: result, rows)
+      verdict.losses = try BucketAudit(result, rows).losses()
+      verdict.losses += refutedParts(of: result, rows)
       found += try pendingEntries(of: result, after: verdict.losses)
       // Such a database is explained if it is taken for what the restore began with.
       let restore = lineage.own.damage.skippedRestore

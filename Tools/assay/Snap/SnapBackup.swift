@@ -138,7 +138,7 @@ extension Output {
     let (keys, remarks) = try Assay(userFiles, progress: progress).state(
       at: try arguments.moment(),
       of: path,
-      using: arguments.texts(.source),
+      using: try sources(arguments.texts(.source), of: path),
       walDirectory: walDirectory
     )
     remark(sources: remarks)

@@ -4,6 +4,7 @@ internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 internal import Findings
+internal import LeaseCore
 internal import ProtoWire
 internal import SchemaFormat
 
@@ -153,9 +154,14 @@ struct LostWrites {
   }
 
   /// The lost changes of users, roles, leases and alarms, in the order of the log.
-  var ofSmallBuckets: [LostWrite] {
+  ///
+  /// - Parameter isForced: Whether `--force-new-cluster` has dropped entries. One of them may have
+  ///   revoked a lease, because leases expire all the time.
+  /// - Returns: The changes.
+  func ofSmallBuckets(isForced: Bool) -> [LostWrite] {
     guard stored.damage.isEmpty else { return [] }
     return claims.compactMap { subject, claim in
+      if isForced, case .lease = subject, !claim.isThere { return nil }
       guard isAdmitted(claim, about: subject) else { return nil }
       let (bucket, key, noun) = Self.row(of: subject)
       return LostWrite(
@@ -200,6 +206,9 @@ struct LostWrites {
     // What the database has, and no later entry adds, has been there since that entry.
     let existed = { (part: Subject) in has(part) && additions[part] ?? 0 < claim.index }
     switch subject {
+    // No release checks permissions when it applies a grant. Up to 3.4, a lease can be revoked
+    // without any change of the consistent index.
+    case .lease where !claim.isThere: return stored.term != nil && !alarms.contains(claim.index)
     case .lease: return admits(claim.request, at: claim.index)
     // No release checks permissions when it applies an alarm.
     case .alarm: return stored.term != nil
@@ -239,7 +248,8 @@ struct LostWrites {
     case .authRoleRevokePermission(let revoke):
       let role = revoke.role.nameBytes
       return (.permission(role: role, key: revoke.key, rangeEnd: revoke.rangeEnd), false, true)
-    case .leaseGrant(let grant): return (.lease(grant.id), true, false)
+    case .leaseGrant(let grant):
+      return (.lease(grant.id), true, grant.id != 0 && grant.ttl <= LeaseOptions.maxTTL)
     case .leaseRevoke(let revoke): return (.lease(revoke.id), false, true)
     case .alarm(let alarm) where alarm.action == .activate || alarm.action == .deactivate:
       let key = AlarmMember.with { ($0.memberID, $0.alarm) = (alarm.memberID, alarm.alarm) }

@@ -43,7 +43,9 @@ extension ReplayContext {
     // Up to 3.4 the database can have changes of later entries, which damage would hide.
     if isReached, stored.term != nil || survey.ending == .log || survey.isTorn {
       let areRowsSound = origins.isWhole && verdict.damaged.isEmpty
-      report.lostWrites = (areRowsSound ? try lost.ofKeys(origins, self) : []) + lost.ofSmallBuckets
+      report.lostWrites =
+        (areRowsSound ? try lost.ofKeys(origins, self) : [])
+        + lost.ofSmallBuckets(isForced: !survey.entries.droppedByForce.isEmpty)
       report.isRestoreUnused = survey.isRestored && verdict.proven == 0
       if verdict.proven == 0, report.lostWrites.isEmpty,
         stored.buckets[.alarm, default: []].isEmpty,
