@@ -59,7 +59,7 @@ struct DamagedCopyTests {
       let run = try folder.run("assay \(command) 2>&1")
       #expect(run.status == 4 && run.output.contains("differ from the WAL"), "\(run)")
     }
-    // An export takes the user from the WAL.
+    // `export` replays the WAL instead, so the user has the right role.
     try #require(try folder.run("assay export m --as db --output new.db").status == 0)
     try folder.restore("new.db", as: "new")
     #expect(try folder.start("new").control("user", "get", "alice").contains("Roles: reader\n"))

@@ -7,7 +7,7 @@ import ToolDriver
 struct FlippedBackupTests {
   private let folder: OutageFolder
 
-  /// Leaves `1.db` and `2.db` with the right value, and `3.db` and the member with a wrong one.
+  /// Sets up `1.db` and `2.db` with the right value, and `3.db` and the member with a corrupt one.
   init() throws {
     folder = try OutageFolder()
     var server = try folder.start("first")

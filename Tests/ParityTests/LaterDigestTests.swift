@@ -2,12 +2,12 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// A member whose files are older than its digest.
+/// A member whose data directory was rolled back after its digest was written.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct LaterDigestTests {
   private let folder: OutageFolder
 
-  /// Leaves `0.db`, a member `m` that was restored from it and rolled back, and its `digest`.
+  /// Sets up `0.db`, a member `m` that was restored from it and rolled back, and its `digest`.
   init() throws {
     folder = try OutageFolder()
     var server = try folder.start("first")

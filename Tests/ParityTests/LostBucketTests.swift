@@ -2,7 +2,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// A restored member, whose WAL has neither its leases nor its users, loses them in its database.
+/// Damage destroys the leases or users of a restored member, and its WAL cannot rebuild them.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct LostBucketTests {
   private static let login = "root:x"
@@ -37,7 +37,7 @@ struct LostBucketTests {
   }
 
   @Test func `a member that has lost the user root gets it from the backup`() throws {
-    // The key of the row and the name in it change alike, so the row is well-formed.
+    // Rename the user in both the key and the value, so that the row stays valid.
     try folder.damage("m") { $0.replace("root\n\u{4}root".utf8, with: "toor\n\u{4}toor".utf8) }
     #expect(try folder.verify("m").status == 4)
     let run = try folder.repair("m", "0.db", acceptsLoss: true)

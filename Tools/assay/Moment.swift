@@ -83,7 +83,7 @@ extension Output {
     }
   }
 
-  /// Replaces each folder among the further sources by its backups; says which files are none.
+  /// Expands each backup folder into its files, and prints which files were skipped.
   func sources(_ named: [String], of path: String) throws -> [String] {
     let (paths, remarks) = try Assay(userFiles, progress: progress).sources(named, of: path)
     remarks.forEach(remark)

@@ -96,7 +96,7 @@ extension Assay {
     let view = frozenFiles ?? FrozenFileSystem(fileSystem)
     (assay.frozenFiles, assay.letsDigestsStand) = (view, false)
     var result = try assay.verify([path] + earlier, walDirectory: walDirectory)
-    // A restore may give the member another id, so that no check relates the two.
+    // After a restore the member id may differ, and then `verify` does not compare the revisions.
     for file in earlier where result.failures.isEmpty && result.isSound {
       guard let last = try Digest(at: file, on: fileSystem)?.revision,
         last > result.reports.first?.facts.revision ?? .max

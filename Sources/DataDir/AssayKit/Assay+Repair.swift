@@ -141,7 +141,7 @@ extension Assay {
     return later.isProven ? .behindBackup(path) : .unprovenSource(path)
   }
 
-  /// Replaces each folder among the further sources of a path by the backups in it.
+  /// Expands each backup folder in `named` into its files; other paths stay unchanged.
   package func sources(_ named: [String], of path: String) throws
     -> (paths: [String], remarks: [String])
   {

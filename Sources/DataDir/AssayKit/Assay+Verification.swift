@@ -86,7 +86,7 @@ extension Assay {
         }
         found.append((path, report))
       } catch let error as FileError {
-        // A directory that does not exist has no writes.
+        // A missing directory cannot hold later writes, so the plan need not wait for it.
         if case .notFound = error {} else { result.unreadPaths.append(path) }
         result.failures.append(error.message)
       } catch let error as NotEtcd {

@@ -33,7 +33,7 @@ extension PlannedRepair {
     }
   }
 
-  /// Names the keys for which only a vote of the sources decides; empty if there are none.
+  /// A warning about keys that change only because other sources outvote the member; may be empty.
   private var outvotedLines: [String] {
     guard let first = outvotedKeys.first else { return [] }
     let rest =
@@ -165,7 +165,7 @@ extension DataLoss {
       + (rest > 0 ? ["      and \(grouped(rest)) more, which -w json lists"] : [])
   }
 
-  /// Whether ``keys`` are keys of clients, also if only their leases are lost.
+  /// Whether ``keys`` are user keys, including keys that lose only their lease.
   private var namesKeys: Bool { if case .leasesOfKeys = subject { true } else { isOfKeys } }
 
   private func name(of key: [UInt8]) -> String {

@@ -160,7 +160,7 @@ package struct RecoveryPlan: Equatable, Sendable {
     (self.summary, self.steps, allowsStart) = (summary, steps, true)
   }
 
-  /// Creates a plan without steps that does not start any member.
+  /// Creates a plan that has no steps and tells the operator not to start the members yet.
   package init(summary: String) {
     (self.summary, steps, allowsStart) = (summary, [], false)
   }

@@ -50,7 +50,7 @@ package struct Kinship: Equatable, Sendable {
   package private(set) var sharedRevision: Int64?
   /// The last revision at which their rows are the same, or differ as by damage; nil after a fork.
   private(set) var comparedRevision: Int64?
-  /// The last revision at which their rows differ as by damage; nil for none, and after a fork.
+  /// The last revision whose difference looks like corruption; nil for none, or after a fork.
   package private(set) var differingRevision: Int64?
   /// Whether an index means the same entry in both; a restore begins a new log.
   package private(set) var sharesLog = false

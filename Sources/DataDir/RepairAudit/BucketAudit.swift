@@ -25,7 +25,7 @@ struct BucketAudit {
     return found + [try keysWithoutLease()].compactMap { $0 }
   }
 
-  /// Names the keys whose lease the result lacks, or has only as a short one that no source has.
+  /// Reports keys whose lease is missing in the result, or was replaced by one with a short TTL.
   private func keysWithoutLease() throws -> DataLoss? {
     let leases = { (pairs: [[UInt8]: [UInt8]]) in pairs.values.compactMap(Lease.init(ifValid:)) }
     let isShort = { (lease: Lease) in
@@ -121,7 +121,7 @@ struct BucketAudit {
     return changed.isEmpty ? nil : DataLoss(.changed, .bucket(bucket), keys: changed)
   }
 
-  /// Whether auth was on, and is off because the user root or the setting itself is lost.
+  /// Whether the repair disables auth, because the user `root` or the `authEnabled` key is lost.
   private func isAuthLost(_ old: [[UInt8]: [UInt8]], isWhole: Bool) throws -> Bool {
     let setting = Array(AuthKey.authEnabled.rawValue.utf8)
     if old[setting] == [1], result.buckets[.auth]?[setting] == [0], !result.hasRootUser,

@@ -14,7 +14,7 @@ package struct RefutedDatabase: Sendable {
   fileprivate let buckets: [EtcdBucket: [[UInt8]: [UInt8]]]
   fileprivate let findings: [Finding]
 
-  /// Takes the report on the member with the database at a path as its own; nil without errors.
+  /// Takes a report on the member's WAL with the database at `path`; nil if it has no such errors.
   package init?(at path: String, _ report: TargetReport) {
     // A later leader may have overwritten the entries that are not known to be committed.
     guard let backend = report.parts?.backend, let index = backend.consistentIndex,

@@ -39,9 +39,9 @@ extension ResultComparison {
       .outvotes(side(of: voters.filter { try has($0, theirs) }, at: theirs.main))
   }
 
-  /// Marks the keys of a copied database as disputed that a sound source has seen deleted.
+  /// Marks keys as disputed if the result has them and an undamaged source shows them as deleted.
   ///
-  /// Below the compact revision, an old leaf brings rows back without leaving a sign in its tree.
+  /// Below the compact revision, a stale leaf page can bring back deleted rows undetected.
   ///
   /// - Throws: `FileError` if a source cannot be read.
   /// - Complexity: O(*n* log *n*) in the keys, for each source

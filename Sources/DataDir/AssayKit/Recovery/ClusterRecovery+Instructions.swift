@@ -63,7 +63,7 @@ extension ClusterRecovery {
       .command(for: [site.directory] + others.map(\.source), in: site.parts.layout)
   }
 
-  /// The instructions if a path that cannot be read may be that of a missing voter; otherwise nil.
+  /// A plan to wait if an unreadable path may belong to a missing voter; otherwise nil.
   var planToReadAll: RecoveryPlan? {
     guard !unreadPaths.isEmpty, !absent.isEmpty else { return nil }
     return RecoveryPlan(

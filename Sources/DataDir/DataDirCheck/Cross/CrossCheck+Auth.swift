@@ -29,7 +29,7 @@ extension CrossCheck {
         at: Place(file: backend.file, bucket: "authUsers", key: Place.Key(AuthKey.rootName)),
         observed: root == nil ? "no user root" : "user root without the role root",
         expected: "user root with the role root, because authentication is on",
-        // Only the first releases let a client delete the user, or take its role.
+        // etcd refuses to delete `root` or revoke its role while auth is on; old releases may not.
         severity: backend.oldRelease == nil ? .error : nil,
         consequence: "nobody can change users and roles, or turn authentication off"
       )

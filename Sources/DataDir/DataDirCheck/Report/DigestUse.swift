@@ -11,7 +11,7 @@ package struct DigestUse: Equatable, Sendable {
   package let isError: Bool
   /// Why it is not of this history, as a clause; nil if nothing speaks against that.
   package let doubt: String?
-  /// Whether it has later writes than the member, and nothing shows that they were given up.
+  /// Whether the digest is ahead of the member, and no row shows that their histories forked.
   package var mayShowLoss = false
 
   /// Describes a comparison.

@@ -250,7 +250,7 @@ struct PlanSearch {
     for database in databases { try consider { try $0.plan(with: database) } }
   }
 
-  /// Tells the audit what the WAL has against another source's database; a new WAL would hide it.
+  /// Checks another source's database against the member's WAL, and passes errors to the audit.
   private mutating func checkAgainstLog(_ database: DatabaseChoice) throws {
     guard report.kind == .dataDir, database.index <= parts.wal?.lastValidIndex ?? 0,
       let path = database.changes.substitutes.values.first

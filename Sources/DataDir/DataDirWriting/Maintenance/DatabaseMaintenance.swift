@@ -64,7 +64,7 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
     let sources = [root] + [outerLog].compactMap { $0 }
     let new = try StagedOutput(directory: target, on: fileSystem, outside: sources)
     if let outerLog, let inner = source.layout.defaultLogPath {
-      // etcd ignores what `member/wal` has, and the outer WAL may lie inside the data directory.
+      // With `--wal-dir`, etcd ignores `member/wal`. The WAL may also be inside the data directory.
       try copy(root, to: new.path, without: [source.path, inner, outerLog])
       let log = new.path + inner.dropFirst(root.count)
       try fileSystem.createDirectory(log)
@@ -86,7 +86,7 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
     return summary
   }
 
-  /// Copies what a directory has into another one, but for some files and directories.
+  /// Copies the contents of a directory, except for the paths in `omitted`.
   private func copy(_ root: String, to target: String, without omitted: [String]) throws {
     let copier = FileCopy(fileSystem, progress: progress)
     let tree = try copier.tree(root)

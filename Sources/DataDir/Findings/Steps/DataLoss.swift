@@ -83,7 +83,7 @@ package struct DataLoss: Equatable, Sendable {
     case unwritten
   }
 
-  /// TTL of the lease that a key of an earlier state gets if its own has ended or is lost.
+  /// TTL of the replacement lease for a restored key whose lease has expired or is lost.
   package static let shortLeaseSeconds: Int64 = 60
 
   /// How sure the loss is.
@@ -116,7 +116,7 @@ package struct DataLoss: Equatable, Sendable {
   /// Whether a source shows that it happens.
   package var isCertain: Bool { kind == .lost || kind == .changed }
 
-  /// Whether ``keys`` are keys of clients that may be missing or have another value.
+  /// Whether ``keys`` are user keys that may be missing or wrong in the result.
   package var isOfKeys: Bool {
     switch subject {
     case .bucket, .passwords, .leasesOfKeys: false
@@ -137,7 +137,7 @@ package struct DataLoss: Equatable, Sendable {
     case .revisions(let ranges, _):
       ranges.reduce(0) { $0 + Double($1.upperBound - $1.lowerBound) + 1 }
     case .database, .mixedTimes: .infinity
-    // The loss of their bucket counts already.
+    // Already counted in the loss of the lease bucket.
     case .leasesOfKeys: 0
     case .entriesAfter, .truncatedWrites, .writesOfOthers, .unreadableRows, .rows, .keptRows,
       .bucket, .passwords,

@@ -96,7 +96,7 @@ extension ClusterHistory {
     }
     for database in try layouts.flatMap({ try directory($0).databases() }) {
       var rows: RowStream
-      // A database without a readable bucket of rows shows no deletion.
+      // Skip a database whose `key` bucket cannot be read.
       do { rows = try RowStream(database.browser) } catch is BoltBrowserError { continue }
       try rows.forEach(progress: progress) { row, value in
         if row.at.isTombstone, interval.contains(value.extracting(row.view.key)) {

@@ -15,7 +15,7 @@ internal import SchemaFormat
 package final class ClusterHistory {
   /// The sources that are used; the one that was named first is the first.
   package let sources: [Witnesses]
-  /// Their parts.
+  /// The file layouts of these sources.
   package var layouts: [DataDirLayout] { sources.map(\.layout) }
   /// Further paths that are not used, or not proven to be of this history, each with the reason.
   package let remarks: [(path: String, reason: String)]
@@ -26,7 +26,7 @@ package final class ClusterHistory {
 
   /// Paths of the databases in which `verify` has found errors.
   package let damagedPaths: Set<String>
-  /// Paths of the databases that are neither read nor replayed from.
+  /// Paths of the databases to skip, both for reading keys and as the base of a replay.
   package private(set) var excludedPaths: Set<String> = []
   /// Paths of the databases that may be of another history.
   let unprovenPaths: Set<String>
@@ -89,7 +89,7 @@ package final class ClusterHistory {
     return rest
   }
 
-  /// A warning for each further database that has another row than the first, both without errors.
+  /// A warning for each source that differs from the first in a row, if neither has errors.
   package var differences: [String] {
     let isSound = { (source: Witnesses) in
       source.layout.database.map { !self.damagedPaths.contains($0.path) } == true
@@ -229,7 +229,7 @@ package final class ClusterHistory {
       if last > revision {
         return "\(shown(path)) is damaged, and has rows up to revision \(last)" + help
       }
-      // The root page that has this index may be a free one, which only a search finds.
+      // The root page with this index may be on a free page, which a normal read does not reach.
       if try applied > index && directory(source.layout).ownDatabase()?.consistentIndex != applied
         && !source.isRootSuspect()
       {

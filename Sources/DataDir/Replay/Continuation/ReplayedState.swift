@@ -179,9 +179,9 @@ package struct LoggedChange: Equatable, Sendable {
 
 /// A part of the history that can be replayed.
 struct LoggedStretch {
-  /// The replay starts after this raft index.
+  /// Raft index of the last entry that was applied before the replay starts.
   let baseIndex: UInt64
-  /// Path of the database that it starts with; nil if it starts with the first entry.
+  /// Path of the base database of the replay; nil if the replay starts at entry 1.
   let basePath: String?
   /// The store revisions at the start and at the end of the replay.
   let revisions: ClosedRange<Int64>
