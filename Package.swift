@@ -466,15 +466,15 @@ if named != nil {
 if Context.environment["ASSAY_OPTIMIZE"] != nil {
   // These have few inner loops, so they are not worth the time to optimize.
   let unoptimized: Set = [
-    "AssayKit", "Chaos", "ClientAPIV2", "ClientV3", "Conformance", "DataDirAdvice",
-    "DataDirComparison", "DataDriven", "Deployments", "Discovery", "Explaining", "Findings",
-    "LawCatalog", "LoadGeneration", "Monitoring", "Proxying", "RaftInteraction", "ReportDrawing",
-    "ServerProgram", "TestedPrograms", "ToolDriver",
+    "AssayKit", "Chaos", "ClientAPIV2", "ClientV3", "Conformance", "DataDirComparison",
+    "DataDriven", "Deployments", "Discovery", "Explaining", "LawCatalog", "LoadGeneration",
+    "Monitoring", "Proxying", "RaftInteraction", "ReportDrawing", "ServerProgram", "TestedPrograms",
+    "ToolDriver",
   ]
-  let whole = [
-    "-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2", "-Xfrontend",
-    "-gnone",
-  ]
+  // The compiler's checks of its own output take a tenth of its time.
+  let whole =
+    ["-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2"]
+    + ["-gnone", "-sil-verify-none", "-disable-llvm-verify"].flatMap { ["-Xfrontend", $0] }
   for target in package.targets where target.swiftSettings != nil {
     let isOptimized = target.type == .regular && !unoptimized.contains(target.name)
     let flags = whole + (isOptimized ? ["-O", "-assert-config", "Debug"] : [])

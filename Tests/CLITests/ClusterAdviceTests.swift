@@ -107,6 +107,30 @@ struct ClusterAdviceTests {
     #expect(run.output.contains("assay repair m1 --in-place"), "\(run)")
   }
 
+  @Test func `the command to go on alone keeps the other members as sources`() throws {
+    let members = Repository.path("Fixtures/etcd-3.5-three-members")
+    let desk = try Desk("cp -R '\(members)'/m? .")
+    let run = try desk.run("assay repair m1 m2")
+    #expect(run.output.contains("lost for good: assay repair m1 m2 --alone"), "\(run)")
+  }
+
+  @Test func `the steps for members in archives can be pasted, and leave out no member`() throws {
+    let members = Repository.path("Fixtures/etcd-3.5-three-members")
+    func follow(_ damage: String) throws -> Desk {
+      let desk = try Desk(
+        "cp -R '\(members)'/m? . && \(damage) && for m in m?; do tar cf $m.tar $m; rm -r $m; done"
+      )
+      let output = try desk.run("assay verify m1.tar m2.tar m3.tar -w json").output
+      let plan = try JSONDecoder().decode(Report.self, from: Data(output.utf8)).comparison?.recovery
+      for step in try #require(plan).steps { #expect(try desk.run(step.command).status <= 1) }
+      return desk
+    }
+    let repaired = try follow("rm m[12]/member/snap/db")
+    #expect(try repaired.run("assay verify repaired-1.etcd repaired-2.etcd m3.tar").status == 0)
+    let unpacked = try follow("rm -r m1/member/wal/* m1/member/snap/*")
+    #expect(try unpacked.run("ls -d m?/m?/member | wc -l").output == "3\n")
+  }
+
   @Test func `the plan loses no write that one member has, and keeps a majority`() throws {
     try Self.law(PartialOutage.self, "the plan for three members can be followed").check()
   }

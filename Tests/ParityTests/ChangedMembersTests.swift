@@ -101,14 +101,61 @@ struct ChangedMembersTests {
     #expect(try cluster.keys(0) == ["first", "later"])
   }
 
+  /// Waits until a learner, which answers no linearizable read, has a key.
+  private func waitFor(_ key: String, on place: Int) throws {
+    try cluster.run(
+      "timeout 60 bash -c 'until etcdctl --endpoints \(cluster.members[place].clientURL) get"
+        + " --consistency s \(key) | grep -q value; do sleep 0.1; done'"
+    )
+  }
+
+  /// Cuts the WAL of a member inside the first entry that has a text.
+  private func tearLog(of name: String, at text: String) throws {
+    try cluster.run(
+      "set -- \(name)/member/wal/*.wal;"
+        + " truncate -s $(grep -abo -m 1 \(text) $1 | head -n 1 | cut -d: -f1) $1"
+    )
+  }
+
+  @Test func `the learner of a lost single voter needs no repair, and can go on alone`() throws {
+    try grow(to: [0, 1], options: "--learner")
+    try put("later", on: [0])
+    try waitFor("later", on: 1)
+    cluster.kill()
+    try tearLog(of: "m1", at: "later")
+    try cluster.run("rm m1/member/snap/db")
+    // Started as it is, the voter would serve without the last key.
+    #expect(try Tool.assay("verify", scratch.path("m1"), scratch.path("m2")).status == 4)
+    let run = try Tool.assay("repair", scratch.path("m2"))
+    #expect(run.status == 0 && run.output.contains("it needs a quorum"), "\(run)")
+    try repair("m2", as: plan("m2", "commit.db").summary)
+    try start(1, knowing: [1])
+    #expect(try cluster.keys(1) == ["first", "later"])
+  }
+
+  @Test func `the plan keeps the writes that only the WAL of a learner has`() throws {
+    try grow(to: [0, 1])
+    try grow(to: [0, 1, 2], options: "--learner")
+    try put("middle", on: [0, 1])
+    try waitFor("middle", on: 2)
+    try cluster.run("sleep 1; for m in m1 m2 m3; do cp $m/member/snap/db $m.db; done")
+    try put("later", on: [0])
+    try waitFor("later", on: 2)
+    cluster.kill()
+    try cluster.run("for m in m1 m2 m3; do mv $m.db $m/member/snap/db; done")
+    for name in ["m1", "m2"] { try tearLog(of: name, at: "middle") }
+    let plan = try plan("m1", "m2", "m3")
+    try #require(plan.steps.isEmpty, "\(plan.summary)")
+    try repair("m3", as: plan.summary)
+    try start(2, knowing: [2])
+    #expect(try cluster.keys(2) == ["first", "middle", "later"])
+  }
+
   @Test func `a learner that has more than the only voter can go on with it`() throws {
     try grow(to: [0, 1], options: "--learner")
     try cluster.control(0, "role", "add", "reader")
     try put("later", on: [0])
-    try cluster.run(
-      "until etcdctl --endpoints \(cluster.members[1].clientURL) get --consistency s later"
-        + " | grep -q value; do sleep 0.1; done"
-    )
+    try waitFor("later", on: 1)
     cluster.kill()
     try cluster.run("rm -r m1 && mv old m1")
     let report = try Tool.assay("verify", scratch.path("m1"), scratch.path("m2"))
@@ -202,10 +249,7 @@ struct ChangedMembersTests {
     #expect(try plan("m1", "m2", "m3").summary.hasPrefix("Start m1, m2 and m3:"))
     try cluster.start(0, 1, options: Self.options)
     try start(2, knowing: [0, 1, 2])
-    try cluster.run(
-      "timeout 60 bash -c 'until etcdctl --endpoints \(cluster.members[2].clientURL) get"
-        + " --consistency s later | grep -q value; do sleep 0.1; done'"
-    )
+    try waitFor("later", on: 2)
   }
 
   @Test func `a removed member without a WAL does not get the id of another`() throws {

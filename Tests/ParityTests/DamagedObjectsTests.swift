@@ -39,6 +39,19 @@ struct DamagedObjectsTests {
     #expect(run.status == 0 && run.output.contains("color: red-kept"), "\(run)")
   }
 
+  @Test func `a history without its older versions does not end with status 0`() throws {
+    try folder.restore("commit.db", as: "restored")
+    let server = try folder.start("restored")
+    try server.control("put", "/registry/configmaps/shop/kept", #"{"kind":"ConfigMap"}"#)
+    try server.control("compaction", "--physical", "14")
+    try server.control("snapshot", "save", folder.path("late.db"))
+    try server.control("del", "/registry/configmaps/shop/kept")
+    server.kill()
+    try folder.zeroPages(of: "restored", with: "consistent_index")
+    let run = try folder.run("assay kube history cm/kept restored -n shop --source late.db")
+    #expect(run.status == 4 && run.output.contains("revision 15: deleted"), "\(run)")
+  }
+
   @Test func `the WAL gives the history of an object if the database has no buckets`() throws {
     try folder.zeroPages(of: "m", with: "consistent_index")
     #expect(try folder.run("assay cluster users m").status == 4)

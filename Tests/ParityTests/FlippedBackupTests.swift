@@ -5,6 +5,7 @@ import ToolDriver
 /// A value changes in a member's database, and the next backup gets it with a valid checksum.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct FlippedBackupTests {
+  private static let flip = "LC_ALL=C sed -i s/right-v/rigXt-v/"
   private let folder: OutageFolder
 
   /// Sets up `1.db` and `2.db` with the right value, and `3.db` and the member with a corrupt one.
@@ -22,8 +23,40 @@ struct FlippedBackupTests {
       try server.control("put", "night\(night)", "value")
       try server.control("snapshot", "save", folder.path("\(night).db"))
       server.kill()
-      if night == 2 { try folder.run("LC_ALL=C sed -i s/right-v/rigXt-v/ m/member/snap/db") }
+      if night == 2 { try folder.run("cp -a m sound && \(Self.flip) m/member/snap/db") }
     }
+  }
+
+  @Test func `a later backup does not change the value of a sound member without a loss`() throws {
+    let run = try folder.run("assay repair sound 3.db --output new")
+    #expect(run.status == 4 && run.output.contains("1 key:\n      victim"), "\(run)")
+  }
+
+  @Test func `the backup of another member does not change a sound one`() throws {
+    try folder.run(
+      """
+      assay snap restore 0.db --cluster a=http://localhost:1,b=http://localhost:2 --output two &&
+      \(Self.flip) two/b/member/snap/db && assay snap backup two/b b.db
+      """
+    )
+    let run = try folder.run("assay repair two/a b.db --output new")
+    #expect(run.status == 4 && run.output.contains("1 key"), "\(run)")
+  }
+
+  @Test func `verify leads from one flipped row to a repair, and not to an old backup`() throws {
+    let report = try folder.run("assay verify m 1.db")
+    #expect(report.status == 4 && !report.output.contains("snap restore"), "\(report)")
+    #expect(report.output.contains("victim") && !report.output.contains("night"), "\(report)")
+    let repair = try #require(report.output.firstMatch(of: /`(assay repair [^`]*)`/)).1
+    #expect(try folder.run("\(repair) -w json").output.contains("outvotedKeys"))
+    try #require(try folder.run("\(repair) --output new").status == 1)
+    let server = try folder.start("new")
+    #expect(try server.control("get", "victim", "--print-value-only") == "right-value\n")
+    #expect(try server.keys().contains("night3"))
+  }
+
+  @Test func `two backups with one flipped row between them are of one history`() throws {
+    #expect(try folder.run("assay verify 2.db 3.db").output.contains("\none history\n"))
   }
 
   @Test func `two earlier backups outvote the later one and its member`() throws {

@@ -54,4 +54,35 @@ struct HostStepsTests {
     try cluster.start(0, 1, 2)
     for place in 0...2 { #expect(try cluster.keys(place).count == 30) }
   }
+
+  @Test func `no step wipes a remote WAL that a lagging member's database could continue`() throws {
+    let (scratch, first) = (try Scratch(), try OutageFolder())
+    let cluster = PeerCluster(.v3_5, in: scratch.path)
+    let server = try first.start("m")
+    try server.control("put", "early", "value")
+    try server.control("snapshot", "save", scratch.path("0.db"))
+    server.kill()
+    let urls = cluster.members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ",")
+    try cluster.run("assay snap restore 0.db --cluster \(urls) --output all && mv all/* .")
+    try cluster.start(0, 1, 2)
+    try cluster.putAndBackUp("common")
+    cluster.kill()
+    try cluster.start(0, 1)
+    try cluster.control(0, "put", "late", "value")
+    try cluster.control(1, "get", "late")
+    cluster.kill()
+    try cluster.run("rm m1/member/snap/db m2/member/snap/db")
+    let ssh = try SSHServer(in: scratch)
+    defer { withExtendedLifetime(ssh) {} }
+    let others = "\(ssh.options) ssh://cp2$PWD/m2 ssh://cp3$PWD/m3"
+    let run = try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify ssh://cp1$PWD/m1 \(others)")
+    #expect(
+      run.output.contains("Change nothing yet") && !run.output.contains("set-aside"),
+      "\(run)"
+    )
+    let steps = try commands("verify m1 \(others)", in: scratch)
+    try cluster.run(try #require(steps.first { $0.hasPrefix("assay repair m1 ") }))
+    try cluster.start(0, 2)
+    #expect(try cluster.keys(2) == ["early", "common", "late"])
+  }
 }

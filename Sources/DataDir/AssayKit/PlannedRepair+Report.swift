@@ -40,7 +40,7 @@ extension PlannedRepair {
       outvotedKeys.count > 1 ? " and \(countedGrouped(outvotedKeys.count - 1, "more key"))" : ""
     return [
       "changes \(ObjectKey.title(of: first) ?? printable(first))\(rest), although this member has no "
-        + "error; if the other source may be the damaged one, name a third"
+        + "error, because the other sources outvote it"
     ]
   }
 
@@ -50,7 +50,7 @@ extension PlannedRepair {
       plan.report.kind == .dataDir, MemberSite(plan.report)?.needsOthers == true
     else { return [] }
     return [
-      "it needs a quorum; if the other members are lost for good: \(plan.commandWithoutMembers)"
+      "it needs a quorum; if the other members are lost for good: \(plan.commandAlone)"
     ]
   }
 
@@ -111,6 +111,9 @@ extension PlannedRepair {
     }
     writer.objects("losses", plan.losses) { writer, loss in loss.writeFields(to: &writer) }
     if !staleKeys.isEmpty { writer.objects("staleKeys", staleKeys) { $0.fields(ofKey: $1) } }
+    if !outvotedKeys.isEmpty {
+      writer.objects("outvotedKeys", outvotedKeys) { $0.fields(ofKey: $1) }
+    }
     writer.objects("sources", plan.sources) { writer, source in
       writer.field("path", source.path)
       writer.field("used", source.isUsed)

@@ -81,13 +81,15 @@ package struct MemberCommands: Sendable {
   ///   - database: Path of the database.
   ///   - old: The data directory whose files it replaces; nil if there is none.
   ///   - token: Token of the new cluster; nil for etcd's own.
+  ///   - revision: The highest revision that clients may have seen.
   /// - Returns: The command.
   package func restore(
     _ database: String,
     replacing old: DataDirLayout?,
-    token: String? = nil
+    token: String? = nil,
+    above revision: Int64 = 0
   ) -> ShellCommand {
-    ShellCommand.restore(database, to: directory)
+    ShellCommand.restore(database, to: directory, above: revision)
       .adding(old.map { ["--in-place"] + $0.logOption } ?? [])
       .adding(["--name", member.name, "--initial-cluster", initialCluster])
       .adding(token.map { ["--initial-cluster-token", $0] } ?? [])
@@ -118,10 +120,14 @@ extension ShellCommand {
   /// Makes the directory of a new cluster from a database.
   ///
   /// The revision goes forward, or clients with a cache would miss that the keys have gone back.
-  package static func restore(_ database: String, to directory: String) -> ShellCommand {
-    [
+  package static func restore(_ database: String, to directory: String, above revision: Int64 = 0)
+    -> ShellCommand
+  {
+    // The backup may be from before an earlier bump. The limit is for a corrupt revision.
+    let count = min(max(revision, 0) / MemberCommands.revisionBump, 999) + 1
+    return [
       "assay", "snap", "restore", database, "--data-dir", directory, "--bump-revision",
-      "\(MemberCommands.revisionBump)", "--mark-compacted",
+      "\(count * MemberCommands.revisionBump)", "--mark-compacted",
     ]
   }
 }

@@ -105,6 +105,8 @@ struct Comparison {
   var salvagedIndexes: [Int: UInt64] = [:]
   /// Groups of directories that hold different histories; a directory counts in its last group.
   var rivals: [[Int]] = []
+  /// How many of these groups are copies of the first one's history that differ from it in a row.
+  var disputedCopyCount = 0
   /// Keys that a directory with a fault has, and the cluster lacks or has otherwise, by position.
   var ownKeys: [Int: [[UInt8]]] = [:]
   /// The lowest revision so far at which rows differ.

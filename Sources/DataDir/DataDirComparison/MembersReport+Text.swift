@@ -14,7 +14,7 @@ extension MembersReport {
     if let rowText { lines += form.wrap(rowText, after: label("rows")) }
     if !isUndecided { lines += sourceLines }
     for history in histories {
-      lines += form.wrap(history.text, after: label("history"))
+      lines += form.wrap(history.text, after: label(isOneHistory ? "copy" : "history"))
       lines += history.keyLines.map { label("") + "  " + $0 }
     }
     if histories.count > 2 {

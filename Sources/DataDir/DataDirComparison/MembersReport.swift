@@ -103,6 +103,8 @@ package struct MembersReport: Sendable {
   package var sources: [RecoverySource] = []
   /// The histories between which the operator must choose; empty if there is only one.
   package var histories: [History] = []
+  /// Whether these are copies of one history that differ in a row, so that one of them is corrupt.
+  package var isOneHistory = false
   /// The newest backup that goes on after all members; nil for none.
   package var laterBackup: LaterBackup?
   /// Positions of removed members that do not know it, and are a quorum by their own membership.

@@ -138,6 +138,21 @@ struct WitnessPages: Sendable {
     return (pairs, isWhole && (isThere || isAbsent))
   }
 
+  /// Returns the rows of the bucket `lease` on any page, also those of leases that have ended.
+  func leasesOnAnyPage() throws -> [[UInt8]: [UInt8]] {
+    var leases: [[UInt8]: [UInt8]] = [:]
+    try forEachLeaf(in: [allPages]) { page in
+      for case let element? in LeafCheck.elements(of: page) where !element.isBucket {
+        let bytes = page.bytes.rawSpan
+        guard element.key.count == 8,
+          EtcdBucket.lease.accepts(bytes.extracting(element.key), bytes.extracting(element.value))
+        else { continue }
+        leases[bytes.array(element.key)] = bytes.array(element.value)
+      }
+    }
+    return leases
+  }
+
   /// Walks a bucket whose pages another thread reads; returns false if it cannot be found.
   private func walkAhead(_ bucket: EtcdBucket, _ body: (BoltEvent) -> Void) throws -> Bool {
     var end = Result<Bool, any Error>.success(false)
@@ -184,6 +199,24 @@ struct WitnessPages: Sendable {
   private func forEachUnreachedRow(in runs: [Range<UInt64>], _ body: Body) throws
     -> [UInt64: OldTrees.Branch]
   {
+    try forEachLeaf(in: runs) { page in
+      let leaf = LeafCheck(page, pageByteCount: file.pageByteCount)
+      var place = Place(page: page.id.rawValue, follows: false)
+      for (item, element) in LeafCheck.elements(of: page).enumerated() {
+        let found = element.flatMap { read($0, in: page, leaf) }
+        defer { place.follows = found != nil }
+        guard let element, case (var row, let view)? = found else { continue }
+        (row.isReached, place.isFirst, place.isLast) = (false, item == 0, item == leaf.lastItem)
+        body(row, place, view, page.bytes.rawSpan.extracting(element.value))
+      }
+    }
+  }
+
+  /// Calls a body with the leaves of any bucket among some pages, and returns the branches of `key`.
+  @discardableResult
+  private func forEachLeaf(in runs: [Range<UInt64>], _ body: (BoltPage) -> Void) throws
+    -> [UInt64: OldTrees.Branch]
+  {
     let size = file.pageByteCount
     var branches: [UInt64: OldTrees.Branch] = [:]
     // With damaged sizes, each page could claim the rest of the file.
@@ -203,15 +236,7 @@ struct WitnessPages: Sendable {
       bytes.replaceSubrange(8..<10, with: [UInt8(PageFlags.leaf.rawValue), 0])
       var page = BoltPage(header, bytes, pageByteCount: size)
       page.mendCount()
-      let leaf = LeafCheck(page, pageByteCount: size)
-      var place = Place(page: number, follows: false)
-      for (item, element) in LeafCheck.elements(of: page).enumerated() {
-        let found = element.flatMap { read($0, in: page, leaf) }
-        defer { place.follows = found != nil }
-        guard let element, case (var row, let view)? = found else { continue }
-        (row.isReached, place.isFirst, place.isLast) = (false, item == 0, item == leaf.lastItem)
-        body(row, place, view, bytes.rawSpan.extracting(element.value))
-      }
+      body(page)
     }
     return branches
   }

@@ -299,4 +299,12 @@ package final class Witnesses: Sendable {
     if pages == nil, isFar, let report { return (Self.pairs(of: bucket, in: report), false) }
     return try pages?.pairs(of: bucket) ?? ([:], false)
   }
+
+  /// Returns every lease that the file still has, also one that has ended or that damage hides.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func knownLeases() throws -> [[UInt8]: [UInt8]] {
+    let hidden = isDamaged ? try pages?.leasesOnAnyPage() ?? [:] : [:]
+    return try hidden.merging(pairs(of: .lease).pairs) { $1 }
+  }
 }

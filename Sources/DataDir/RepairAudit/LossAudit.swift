@@ -154,10 +154,17 @@ package struct LossAudit: Sendable {
     }
     let sound = Dictionary(reached.map { ($0.revision, $0.sum.crc) }) { $1 }
     var keys: Set<[UInt8]> = []
+    // An older database has rows that later entries replace, and that the member has compacted.
+    let isOlder = result.consistentIndex < lineage.own.consistentIndex ?? 0
+    let compacted = isOlder ? lineage.own.compactRevision : 0
     try result.forEachRow { at, value in
       let view = ResultComparison.view(value)
+      let isReplaced =
+        at.revision.main <= compacted && sound[at.revision] == nil && old.shown.holds(at.revision)
       // Only the newest row of a key is what clients read.
-      if at.isTombstone || sound[at.revision] == WitnessRow(at, view, in: value).sum.crc {
+      if at.isTombstone || isReplaced
+        || sound[at.revision] == WitnessRow(at, view, in: value).sum.crc
+      {
         keys.remove(value.array(view.key))
       } else if at.revision.main <= last {
         keys.insert(value.array(view.key))

@@ -70,7 +70,7 @@ package struct RepairResult {
     )
     firstIndex = parts?.wal?.firstIndex ?? lastIndex &+ 1
     (hashKV, hasDatabase) = (report.facts.hashKV, parts?.backend != nil)
-    isAlone = report.kind != .dataDir || parts?.members.count { !$0.isLearner } ?? 0 <= 1
+    isAlone = report.kind != .dataDir || parts?.needsOthers != true
     let loaded = parts?.snap?.candidates.first { $0.metadata?.index == parts?.snap?.loaded?.index }
     v2KeyCount = loaded?.store?.customLeafCount
     guard let path = parts?.layout.database?.path, hasDatabase else { return }

@@ -29,14 +29,44 @@ extension ResultComparison {
   /// - Throws: `FileError` if a source cannot be read.
   func outvotes(_ rival: WitnessRow, at position: Int) throws -> Bool {
     guard support[position].votes >= 2 else { return false }
-    // An earlier repair may have mended the member's row, which older backups still have wrong.
-    let isAgainstOwn = try [rival.sum, sums[position]].contains { try has(sources[0], $0) }
-    let voters = try sources.filter {
-      try !isAgainstOwn || !lineage.own.isRepaired(since: $0.witnesses)
+    let both = [sums[position], rival.sum]
+    let voters = try voters(on: both)
+    let holders = try both.map { sum in try voters.filter { try has($0, sum) } }
+    return try side(of: holders[0], at: both[0].main).outvotes(
+      side(of: holders[1], at: both[1].main)
+    )
+      && !mayBeInherited(from: holders[0], against: holders[1])
+  }
+
+  /// Returns the sources that have a vote on some versions of a row.
+  ///
+  /// An earlier repair may have mended the member's row, which older backups still have wrong.
+  private func voters(on versions: [RowSum]) throws -> [HistorySource] {
+    guard try versions.contains(where: { try has(sources[0], $0) }) else { return sources }
+    return try sources.filter { try !lineage.own.isRepaired(since: $0.witnesses) }
+  }
+
+  /// Whether only backups have a row, and they may have it from a corrupt member.
+  ///
+  /// A backup proves that the row of a member without errors has changed only if it is an earlier
+  /// state of that very member. It does not say which member of a cluster it was taken from.
+  private func mayBeInherited(from holders: [HistorySource], against others: [HistorySource]) throws
+    -> Bool
+  {
+    func isAlone(_ source: Witnesses) throws -> Bool {
+      try source.pairs(of: .members).pairs.count <= 1
     }
-    let (ours, theirs) = (sums[position], rival.sum)
-    return try side(of: voters.filter { try has($0, ours) }, at: ours.main)
-      .outvotes(side(of: voters.filter { try has($0, theirs) }, at: theirs.main))
+    func age(_ source: Witnesses) throws -> (Int64, UInt64) {
+      (try source.revision(), source.consistentIndex ?? 0)
+    }
+    guard holders.allSatisfy(\.witnesses.isSealed) else { return false }
+    return try others.map(\.witnesses).contains { member in
+      guard !member.isSealed, !member.isDamaged, member.report?.verdict != .errors else {
+        return false
+      }
+      return try !isAlone(member)
+        || !holders.contains { try isAlone($0.witnesses) && age($0.witnesses) <= age(member) }
+    }
   }
 
   /// Marks keys as disputed if the result has them and an undamaged source shows them as deleted.
@@ -58,9 +88,13 @@ extension ResultComparison {
         try sum.main <= source.witnesses.compactRevision
           && source.witnesses.rows().copies(at: sum.at.revision).isEmpty
       }
-      guard !lacking.isEmpty,
-        try !side(of: sources.filter { try has($0, sum) }, at: sum.main)
-          .outvotes(side(of: lacking, at: sum.main))
+      guard !lacking.isEmpty, case let voters = try voters(on: [sum]),
+        case let against = voters.filter({ voter in
+          lacking.contains { $0.witnesses === voter.witnesses }
+        }),
+        !against.isEmpty,
+        try !side(of: voters.filter { try has($0, sum) }, at: sum.main)
+          .outvotes(side(of: against, at: sum.main))
       else { continue }
       support[position].doubt = .disputed
     }

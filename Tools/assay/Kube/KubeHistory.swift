@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
+internal import Histories
 internal import KubernetesObjects
 internal import Replay
 internal import SchemaFormat
@@ -61,7 +62,7 @@ private func history(_ arguments: ParsedArguments, _ output: Output) throws -> E
   let sources = try arguments.history(of: arguments.one(.dataDirectory), output)
   let cluster = try ClusterObjects(sources, at: .end, for: word, objects, output)
   let key = try cluster.catalog.key(kind: parts[0], name: parts[1], in: arguments.text(.namespace))
-  var all = try versions(of: key, sources, arguments, output)
+  var (all, isComplete) = try versions(of: key, sources, arguments, output)
   guard !all.isEmpty else {
     let hint = arguments.has(.namespace) ? "" : "; if it was deleted, give --namespace"
     throw UnreadableInput("there is no version of '\(word)'" + hint)
@@ -98,16 +99,18 @@ private func history(_ arguments: ParsedArguments, _ output: Output) throws -> E
     }
     before = after
   }
-  return reader.isDamaged ? .errorsFound : cluster.status
+  return reader.isDamaged || !isComplete ? .errorsFound : cluster.status
 }
 
 /// Collects the versions of a key from the rows, a replay and the requests, the oldest first.
+///
+/// They are not complete if a part of the database or the WAL cannot be read.
 private func versions(
   of key: [UInt8],
   _ sources: ClusterHistory,
   _ arguments: ParsedArguments,
   _ output: Output
-) throws -> [ObjectVersion] {
+) throws -> (versions: [ObjectVersion], isComplete: Bool) {
   var found: [Revision: ObjectVersion] = [:]
   for change in try loggedChanges(of: .key(key), through: .max, sources, output) {
     found[change.at.revision] = ObjectVersion(
@@ -118,10 +121,11 @@ private func versions(
       source: .log
     )
   }
+  let hasAllEntries = try sources.sources.contains { try $0.log().isFounding }
   var rows: RowStream
   do { rows = try openRows(arguments) } catch  where !found.isEmpty {
     output.remark("only the WAL is shown: \(message(of: error))")
-    return found.keys.ordered { $0 < $1 }.compactMap { found[$0] }
+    return (found.keys.ordered { $0 < $1 }.compactMap { found[$0] }, hasAllEntries)
   }
   try rows.forEach(progress: output.progress) { row, bytes in
     guard bytes.extracting(row.view.key).isEqual(to: key.rawSpan) else { return true }
@@ -134,14 +138,15 @@ private func versions(
     return true
   }
   let known = found.keys.ordered { $0 < $1 }.compactMap { found[$0] }
-  guard rows.compactRevision > 0, var log = try openLog(arguments) else { return known }
+  let isWhole = hasAllEntries || output.unreadable(rows) == .clean
+  guard rows.compactRevision > 0, var log = try openLog(arguments) else { return (known, isWhole) }
   var requests = RequestedVersions(of: key)
   try log.forEach(progress: output.progress) { entry, payload in
     requests.take(payload, index: entry.index)
     return true
   }
   if log.isDamaged { output.remark("a part of the WAL cannot be read, so versions may be missing") }
-  return requests.versions(before: known.first) + known
+  return (requests.versions(before: known.first) + known, isWhole && !log.isDamaged)
 }
 
 extension ObjectVersion {

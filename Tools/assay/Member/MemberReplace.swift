@@ -61,6 +61,12 @@ private let wait = Option.number("wait", "SECONDS", "how long one step may take 
 private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   var deployment = try arguments.deployment()
   let given = arguments.all(directory).first?.trimmingSlashes
+  if let given, try !userFiles.exists(given) {
+    throw UnreadableInput(
+      "\(shown(given)): no such file or directory; if it was lost with its disk, make it first, "
+        + "owned by the user of etcd"
+    )
+  }
   if deployment == nil, let given, RancherProduct(owning: try userFiles.realPath(given)) != nil {
     deployment = try Deployment(given + "/config", host: .current, on: userFiles)
   }

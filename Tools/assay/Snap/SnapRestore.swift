@@ -265,6 +265,20 @@ private func restore(
       output.line("nothing was written; give --data-dir for one member, or --cluster and --output")
       return .clean
     }
+    if arguments.has(inPlace), plan.revisionBump != nil,
+      let last = try lastRevision(of: target, afterBumpTo: restore.revision)
+    {
+      output.line(
+        "LOSES revisions \(restore.revision + 1) to \(last): \(shown(target)) was restored like this "
+          + "before, and etcd has written to it since"
+      )
+      guard arguments.has(acceptLoss) else {
+        output.line(
+          "nothing was written; to go back, give --accept-loss and a higher --bump-revision"
+        )
+        return .errorsFound
+      }
+    }
     for line in advice { output.remark(line) }
     if let member = plan.member, arguments.has(inPlace) {
       let old = try DataDirLayout(target, walDirectory: arguments.text(walDirectory), on: disk)
@@ -291,6 +305,23 @@ private func restore(
   } catch let refusal as DatabaseRefusal {
     return try output.describe(refusal)
   }
+}
+
+/// Returns the revision of a member that a restore has bumped to `bumped`, if it has later writes.
+///
+/// That shows a printed step which is run a second time. A damaged database gives nil.
+private func lastRevision(of member: String, afterBumpTo bumped: Int64) throws -> Int64? {
+  // Most databases that a restore replaces are missing or damaged.
+  guard case .success(var rows) = Result(catching: { try openRows(of: member) }),
+    rows.compactRevision >= bumped
+  else { return nil }
+  var isBumped = false
+  try rows.forEach(progress: SilentProgress()) { row, _ in
+    if row.main == bumped, row.view.key.isEmpty { isBumped = true }
+    return true
+  }
+  return isBumped && rows.damage.isEmpty && rows.currentRevision > bumped
+    ? rows.currentRevision : nil
 }
 
 /// Returns which options the database asks for, where they are missing.

@@ -17,15 +17,31 @@ extension ClusterRecovery {
       history.paths.compactMap { path in sites.first { $0.report.path == path } }
     }
     let ofBackups = groups.filter { $0.allSatisfy { $0.root == nil } }
-    let decide = "Decide which history to keep, and start no member before."
+    let others = ofBackups.joined().map(\.report.path)
+    let paths = sites.map(\.report.path).filter { !others.contains($0) }
+    let verify = ShellCommand(
+      ["assay", "verify"] + paths + sites[0].parts.layout.logOption + hostOptions
+    )
+    let areMembersEqual = ofBackups.count == groups.count - 1
+    // A restore of the backup would give up all later writes for one row.
+    if comparison.isOneHistory, areMembersEqual, let member = sites.first(where: { $0.root != nil })
+    {
+      let repair = repairCommand(of: member, alone: false).text
+      return RecoveryPlan(
+        summary: "\(corruptCopyClause) Restore no backup for this: `\(repair)` shows whether the "
+          + "member can be mended, and writes nothing yet. If the backup is the corrupt one, take "
+          + "a new one, and verify without it: `\(verify.text)`."
+      )
+    }
+    let decide =
+      comparison.isOneHistory
+      ? "\(corruptCopyClause) Without that, decide which copy to keep, and start no member before."
+      : "Decide which history to keep, and start no member before."
     // Members that agree with each other must not be told to give up their cluster.
-    if voters.count > 1, ofBackups.count == groups.count - 1 {
-      let others = ofBackups.joined().map(\.report.path)
-      let paths = sites.map(\.report.path).filter { !others.contains($0) }
-      let log = sites[0].parts.layout.logOption
+    if voters.count > 1, areMembersEqual {
       return RecoveryPlan(
         summary: "\(decide) For that of the members, verify them without the other backups: "
-          + "`\(ShellCommand(["assay", "verify"] + paths + log + hostOptions).text)`. For that of a backup, "
+          + "`\(verify.text)`. For that of a backup, "
           + "restore it, with your --name and peer URLs: "
           + ofBackups.map { "`\(restoreCommand(of: $0).text)`" }.joined(separator: " or ") + "."
       )
@@ -44,6 +60,13 @@ extension ClusterRecovery {
         + ". A repair writes nothing yet; a restore also needs your --name and peer URLs. Then add "
         + "the other members anew, with `assay member replace`."
     )
+  }
+
+  /// What is known if copies of one history differ in a row, and what can decide between them.
+  private var corruptCopyClause: String {
+    let third = absent.isEmpty ? "another backup" : "the directory of \(names(absent))"
+    return "These files are of one history, so one of them is corrupt in the keys above; verify "
+      + "with \(third) too, which may show which."
   }
 
   /// Returns the command that restores the newest of some backups.
@@ -70,6 +93,25 @@ extension ClusterRecovery {
       summary: "Change nothing before \(listed(unreadPaths.map(shown))) can be read: "
         + "\(names(absent)) may have writes that the others lack. If that is lost for good, "
         + "verify again without it."
+    )
+  }
+
+  /// A plan to wait if the WAL of a member on another host has entries that `best` lacks; or nil.
+  ///
+  /// Another host plans its repair without the other members, whose rows may be all that it needs.
+  func planToRepairRemote(beyond best: RecoverySource?) -> RecoveryPlan? {
+    guard let best, best.lostEntryCount > 0, sites[best.place].parts.backend != nil,
+      let later = damaged.first(where: {
+        sites[$0].report.origin != nil && repairs[$0] == nil && sites[$0].report.isLogSound
+          && members[$0].lastIndex > best.keptIndex
+          && sites[$0].parts.wal?.firstIndex ?? .max <= best.keptIndex + 1
+      })
+    else { return nil }
+    return RecoveryPlan(
+      summary: "Change nothing yet: \(names([best.place])) \(best.lossClause), and the WAL of "
+        + "\(names([later])) has later ones. A repair with other members' files is planned only "
+        + "for a local directory: run `assay verify` on that member's host, with its own path first "
+        + "and the others as ssh://HOST/PATH, or copy all directories to one host."
     )
   }
 
@@ -180,7 +222,8 @@ extension ClusterRecovery {
     let later = damagedMember(beyond: bestVoter).flatMap {
       members[$0].seat != nil || repairs[$0] != nil ? $0 : nil
     }
-    let first = later ?? bestVoter?.place ?? damaged.first { members[$0].seat != nil }
+    let first =
+      later ?? bestVoter?.place ?? damaged.first { members[$0].seat != nil } ?? learners.first
     return first.map { repairCommand(of: sites[$0], alone: true) }
   }
 
@@ -258,11 +301,26 @@ extension ClusterRecovery {
         .first
     else { return nil }
     return RecoveryPlan(
-      summary: "The WAL lacks writes that the database has in \(names(places)). Let "
-        + "\(names([newest])) go on alone, which can keep them: "
-        + "`\(repairCommand(of: sites[newest], alone: true).text)` shows what it loses, and writes "
-        + "nothing yet. Then add the other members anew, with `assay member replace`."
+      summary: "The WAL lacks writes that the database has in \(names(places)). "
+        + adviceToGoOnAlone(newest, keeping: "them")
     )
+  }
+
+  /// The instructions if the WAL of a learner has entries that `best` lacks; otherwise nil.
+  func planForLearner(beyond best: RecoverySource?) -> RecoveryPlan? {
+    guard let best, best.lostEntryCount > 0,
+      let newest = learners.max(by: { members[$0].lastIndex < members[$1].lastIndex }),
+      members[newest].lastIndex > best.keptIndex,
+      members[newest].lastTerm >= members[best.place].lastTerm
+    else { return nil }
+    return RecoveryPlan(summary: adviceToGoOnAlone(newest, keeping: "the writes of its WAL"))
+  }
+
+  /// Returns the advice to make a member the only one, and to add the others again.
+  func adviceToGoOnAlone(_ place: Int, keeping what: String) -> String {
+    "Let \(names([place])) go on alone, which can keep \(what): "
+      + "`\(repairCommand(of: sites[place], alone: true).text)` shows what it loses, and writes "
+      + "nothing yet. Then add the other members anew, with `assay member replace`."
   }
 
   /// Suggests `--wal-dir` if the two paths are a data directory without a WAL and a WAL directory.

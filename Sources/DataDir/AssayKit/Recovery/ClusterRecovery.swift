@@ -118,7 +118,8 @@ struct ClusterRecovery {
       )
     }
     if usable.isEmpty, let plan = planForUnloggedRows { return plan }
-    if let plan = planToSalvage(beyond: best) { return plan }
+    let salvage = planToSalvage(beyond: best) ?? planToRepairRemote(beyond: best)
+    if let plan = salvage ?? planForLearner(beyond: best) { return plan }
     guard let best else {
       return RecoveryPlan(
         summary: "No directory can be used as it is. Name a backup, too; or see what one member "
@@ -186,7 +187,7 @@ struct ClusterRecovery {
   }
 
   /// The learners that can be started.
-  private var learners: [Int] {
+  var learners: [Int] {
     members.indices.filter { members[$0].standing == .learner && isUsable($0) }
   }
 
@@ -299,11 +300,7 @@ struct ClusterRecovery {
     if let longest, members[longest].lastIndex > best.keptIndex, !best.hasIndexes,
       sites[longest].parts.wal?.isRestored == true
     {
-      return RecoveryPlan(
-        summary: "Let \(names([longest])) go on alone, which can keep the writes of its WAL: "
-          + "`\(repairCommand(of: sites[longest], alone: true).text)` shows what it loses, and "
-          + "writes nothing yet. Then add the other members anew, with `assay member replace`."
-      )
+      return RecoveryPlan(summary: adviceToGoOnAlone(longest, keeping: "the writes of its WAL"))
     }
     return RecoveryPlan(
       summary: "Restore a new cluster from \(names([best.place])),"
@@ -312,7 +309,11 @@ struct ClusterRecovery {
       steps: inOrder.map { voter in
         var new = newMember(voter, from: [], lacking: best.losses)
         new.cluster = voters
-        return new.restoring(database, token: "restored-at-\(best.keptIndex)")
+        return new.restoring(
+          database,
+          token: "restored-at-\(best.keptIndex)",
+          above: members.compactMap(\.revision).max() ?? 0
+        )
       }
     )
   }

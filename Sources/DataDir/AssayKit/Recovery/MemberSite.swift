@@ -30,8 +30,8 @@ struct MemberSite {
   var root: String? { parts.layout.rootPath }
   /// The product that runs the member; nil for none.
   var product: RancherProduct? { root.flatMap(RancherProduct.init(owning:)) }
-  /// Whether its cluster has several voters, so that it does not serve alone.
-  var needsOthers: Bool { members.count { !$0.isLearner } > 1 }
+  /// Whether it does not serve alone.
+  var needsOthers: Bool { parts.needsOthers }
   /// The path that steps name.
   var directory: String { root ?? parts.layout.path }
 
@@ -67,14 +67,17 @@ struct MemberSite {
   }
 
   /// What cutting off a torn tail may lose; nil if the log has none that a server would cut.
-  var lossOfTornTail: DataLoss? {
+  var lossOfTornTail: DataLoss? { lossOfTornTail(refilledTo: 0) }
+
+  /// Returns the same after a repair that takes the entries up to `last` from other sources.
+  func lossOfTornTail(refilledTo last: UInt64) -> DataLoss? {
     guard let wal = parts.wal, case .torn = wal.end else { return nil }
     let index = parts.backend?.consistentIndex
     let isCut = report.findings.contains {
       $0.isOne(of: [.tornTail, .tailBehindDatabase]) && $0.severity != .error
     }
     guard isCut || index == nil else { return nil }
-    return DataLoss(.mayBeLost, .tornWrites(after: max(wal.lastValidIndex, index ?? 0)))
+    return DataLoss(.mayBeLost, .tornWrites(after: max(wal.lastValidIndex, index ?? 0, last)))
   }
 
   /// What a member does not get that joins with the log of this one.

@@ -68,8 +68,8 @@ struct NewMember {
   /// Writes it as a member of a new cluster.
   ///
   /// > Source: formats.md §4.4.
-  func restoring(_ database: String, token: String) -> RecoveryStep {
-    let command = commands.restore(database, replacing: old, token: token)
+  func restoring(_ database: String, token: String, above revision: Int64) -> RecoveryStep {
+    let command = commands.restore(database, replacing: old, token: token, above: revision)
     return RecoveryStep(command, .restoreMember(name: name), loses: losses)
       .on(old == nil ? nil : directory)
   }

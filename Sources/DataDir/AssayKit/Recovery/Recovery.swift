@@ -110,7 +110,7 @@ package struct Recovery {
     // `Supervision` and `OtherHosts` fit a step to the deployment and to its host.
     (goal.keptHistory, goal.carriedOptions) = (offer.plan?.keptHistory?.part, [])
     let command = goal.command(for: [root] + digests + (offer.plan?.neededPaths ?? []), in: layout)
-      .adding(isInPlace ? ["--in-place"] : ["--output", "repaired.etcd"])
+      .adding(isInPlace ? ["--in-place"] : ["--output", outputName(for: report)])
       .adding(offer.losesData ? ["--accept-loss"] : [])
     let text = offer.prospect.actions.reduce(into: [String]()) {
       if !$0.contains($1) { $0.append($1) }
@@ -125,6 +125,15 @@ package struct Recovery {
       hints: (offer.plan?.choiceOfHistory ?? []) + hints,
       loses: offer.prospect.losses
     ).on(root)
+  }
+
+  /// Returns the name of the repaired copy of an archive; each of several members gets its own.
+  private func outputName(for report: TargetReport) -> String {
+    let packed = reports.filter { $0.kind == .dataDir && setting.isPacked($0.path) }.map(\.path)
+    guard packed.count > 1, let place = packed.firstIndex(of: report.path) else {
+      return "repaired.etcd"
+    }
+    return "repaired-\(place + 1).etcd"
   }
 
   /// Sets the first line of a report from the repair that it offers.
@@ -227,7 +236,7 @@ extension Recovery {
       // On a damaged member, a torn tail may hide acknowledged entries that no other WAL has.
       if Set(found.members.compactMap(\.seat)).count < found.voterCount
         || found.voterCount > 1 && found.isEndUnknown,
-        let torn = MemberSite(reports[place])?.lossOfTornTail
+        let torn = MemberSite(reports[place])?.lossOfTornTail(refilledTo: last)
       {
         repairs[number]?.losses.append(torn)
       }

@@ -32,7 +32,17 @@ extension Verification {
         ?? supervision.steps(steps, in: root).map(hosts.fitted)
     }
     let generic = comparison?.plan?.steps ?? []
-    let common = fitted(generic, in: nil)
+    var common = fitted(generic, in: nil)
+    // The plan cannot be carried out in archives, and one unpacked member would get another plan.
+    if generic.contains(where: {
+      $0.purpose.needsPlainFiles && $0.directory.flatMap(unpacking) != nil
+    }) {
+      common = reports.filter { $0.kind == .dataDir }.compactMap { unpacking($0.path) }.joined()
+        .reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+      comparison?.plan?.summary =
+        "The plan needs plain directories: unpack all members, then verify them together, with the "
+        + "backups, for its steps."
+    }
     comparison?.plan?.steps = common
     for place in reports.indices {
       let (parts, path) = (reports[place].parts, reports[place].path)

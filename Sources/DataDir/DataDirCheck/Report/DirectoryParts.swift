@@ -72,6 +72,9 @@ extension DirectoryParts {
     return members.first { $0.id == id }
   }
 
+  /// Whether the member does not serve alone, because it is one of several voters, or a learner.
+  package var needsOthers: Bool { members.count { !$0.isLearner } > 1 || owner?.isLearner == true }
+
   /// The member whose directory this is, if the cluster removed it; otherwise nil.
   package var removedOwner: MemberRecord? {
     guard owner == nil else { return nil }

@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import EtcdMessages
 internal import Findings
+internal import Histories
 internal import SchemaFormat
 
 /// Finds directories that lack committed entries, and can still elect a leader.
@@ -16,9 +17,12 @@ extension Comparison {
       grouping.standings[$0] == .removed
     }
     report.staleQuorum = Set(removed + report.staleQuorum).sorted()
-    // The report of a damaged member already says that it has lost entries.
-    let sound = behind.filter { members[$0].isSound }
-    guard let (leader, votes) = elections(among: sound).first else { return }
+    // The report of a damaged member already says that it has lost entries, if it has an error.
+    let starting = behind.filter {
+      members[$0].isSound
+        || members[$0].witnesses.report?.verdict != .errors && members[$0].lastEntry.index > 0
+    }
+    guard let (leader, votes) = elections(among: starting).first else { return }
     let current = grouping.places.filter { grouping.standings[$0].isMember && faults[$0] == nil }
     let holders = current.filter { !behind.contains($0) }
     if !report.findings.contains(where: { $0.problem == .commitOnMinority }) {
@@ -36,7 +40,7 @@ extension Comparison {
     }
     // A member with a torn tail may have had the entries. Members that never had them are another
     // history, unless the others are a quorum that can replace them.
-    let intact = sound.filter { members[$0].log?.end == .clean }
+    let intact = starting.filter { members[$0].isSound && members[$0].log?.end == .clean }
     let behindCount = behind.count { grouping.standings[$0] == .voter }
     if !holders.isEmpty, !elections(among: intact).isEmpty,
       grouping.roster.voters.count - behindCount < grouping.roster.quorumCount

@@ -20,14 +20,14 @@ extension Comparison {
         || members[place].lastEntry.term <= 1 && members[place].hasSoundDatabase
       if isApart, keys?.isEmpty != true { addRival(place) }
     }
+    if disputedCopyCount > 0, rivals.count == disputedCopyCount + 1 { return try compareCopies() }
     try placeDatabases()
     let groups = rivalGroups
     guard groups.count > 1, !grouping.places.isEmpty else { return }
     for group in groups {
-      let members = group.map { self.members[$0] }
       let others = groups.filter { $0 != group }
       let (source, entries) = (
-        members[0].witnesses, try unappliedEntries(of: group, besides: others)
+        members[group[0]].witnesses, try unappliedEntries(of: group, besides: others)
       )
       let found =
         try keys(onlyIn: group, besides: others).map { try $0 + keys(of: entries, in: source) }
@@ -36,16 +36,35 @@ extension Comparison {
       let ownBuckets =
         try buckets(onlyIn: group, besides: others)
         + source.log().buckets(changedBy: entries.contains)
-      report.histories.append(
-        MembersReport.History(
-          paths: members.map(\.path),
-          lastIndex: members.map { max($0.lastEntry.index, $0.appliedIndex) }.max() ?? 0,
-          revision: newestDatabase(of: group)?.database?.revision,
-          ownKeys: ownKeys,
-          ownBuckets: EtcdBucket.allCases.filter(ownBuckets.contains)
-        )
-      )
+      addHistory(group, keys: ownKeys, buckets: EtcdBucket.allCases.filter(ownBuckets.contains))
     }
+  }
+
+  /// Finds the keys whose rows differ between copies of one history; later writes do not count.
+  private mutating func compareCopies() throws {
+    let groups = rivalGroups
+    guard groups.count > 1, !grouping.places.isEmpty else { return }
+    report.isOneHistory = true
+    let sources = groups.map { newestDatabase(of: $0)?.witnesses }
+    for (group, source) in zip(groups, sources) {
+      let keys = try source.map { own in
+        Set(try sources.compactMap { $0 }.flatMap { try own.rows(differingFrom: $0) }.map(own.name))
+      }
+      addHistory(group, keys: keys?.sorted { $0.lexicographicallyPrecedes($1) }, buckets: [])
+    }
+  }
+
+  private mutating func addHistory(_ group: [Int], keys: [[UInt8]]?, buckets: [EtcdBucket]) {
+    report.histories.append(
+      MembersReport.History(
+        paths: group.map { members[$0].path },
+        lastIndex: group.map { max(members[$0].lastEntry.index, members[$0].appliedIndex) }.max()
+          ?? 0,
+        revision: newestDatabase(of: group)?.database?.revision,
+        ownKeys: keys,
+        ownBuckets: buckets
+      )
+    )
   }
 
   /// Puts each database without a WAL into the history whose WAL it belongs to.
@@ -159,5 +178,21 @@ extension Comparison {
   fileprivate func newestDatabase(of places: [Int]) -> ComparedMember? {
     places.map { members[$0] }.filter { $0.database?.isWhole == true }
       .max { ($0.database?.revision ?? 0) < ($1.database?.revision ?? 0) }
+  }
+}
+
+extension Witnesses {
+  /// Returns the rows that another database has with other bytes, or lacks without a reason.
+  fileprivate func rows(differingFrom other: Witnesses) throws -> [WitnessRow] {
+    let (theirs, last) = (try other.rows(), try other.revision())
+    let live = Set(try liveRows(at: .max).values.map(\.revision))
+    return try rows().rows.filter { row in
+      guard row.isReached, row.sum.main <= last else { return false }
+      let copies = theirs.copies(at: row.revision).filter(\.isReached)
+      guard copies.isEmpty else { return !copies.contains { $0.isSame(as: row) } }
+      // A compaction removes a row if its key has changed since, which only the later one shows.
+      return try row.sum.main > other.compactRevision
+        || live.contains(row.revision) && other.compactRevision <= revision()
+    }
   }
 }

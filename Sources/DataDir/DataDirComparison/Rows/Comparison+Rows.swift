@@ -63,7 +63,13 @@ extension MemberComparer {
     let last = Revision(main: min(both[0].revision, both[1].revision))
     let ends = try both.map { try $0.holding(at: last) }
     let agreesAgain = last.main > revision.main && ends[0] == ends[1] && ends[0].row != nil
+    let rivalCount = state.rivals.count
     state.take(verdict, at: revision, key: key, agreesAgain: agreesAgain)
+    if state.rivals.count > rivalCount, verdict.proof == .none,
+      try Kinship(both[0].source, both[1].source).kind == .same
+    {
+      state.disputedCopyCount += 1
+    }
   }
 
   /// Describes the request of an entry; nil if the log is on another host.

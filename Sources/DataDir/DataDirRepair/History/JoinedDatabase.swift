@@ -79,7 +79,27 @@ package struct JoinedDatabase: Sendable {
     let peers = try lineage.logs.filter { $0 !== damaged }.compactMap { try trees(of: $0).first }
     let level = peers.filter { $0.consistentIndex == index }
     try readBuckets(from: [root] + level + Array(own.dropFirst()))
+    if try !damaged.pairs(of: .lease).isWhole {
+      let origins = lineage.relatives.filter { $0.use == .origin(isProven: true) }
+      try addLeasesOfKeys(from: [damaged] + lineage.logs + origins.map(\.source))
+    }
     mendMarks()
+  }
+
+  /// Adds the leases that keys have and the bucket lacks; without them these keys never expire.
+  ///
+  /// A lease exists as long as a key has it, so a copy on any page or in an older backup will do.
+  private mutating func addLeasesOfKeys(from sources: [Witnesses]) throws {
+    let newest = Dictionary(try rows.witnessRows().lazy.map { ($0.content.key, $0.lease) }) { $1 }
+    var missing = Set(
+      newest.values.filter { $0 != 0 }.map { UInt64(bitPattern: $0).bigEndianBytes }
+    )
+    missing.subtract((buckets[.lease] ?? [:]).keys)
+    for source in sources where !missing.isEmpty {
+      for (id, lease) in try source.knownLeases() where missing.remove(id) != nil {
+        buckets[.lease, default: [:]][id] = lease
+      }
+    }
   }
 
   /// Replaces the values of bucket `meta` that are known to be wrong.

@@ -149,7 +149,8 @@ extension RepairPlan {
       try log?.remainingVoterCount(), members.isEmpty ? nil : members.count { !$0.isLearner },
     ]
     let voterCount = counts.compactMap { $0 }.min() ?? 0
-    result.isAlone = report.kind != .dataDir || voterCount <= 1
+    let owner = (log?.membership.members ?? members).first { $0.id == report.parts?.owner?.id }
+    result.isAlone = report.kind != .dataDir || voterCount <= 1 && owner?.isLearner != true
     return result
   }
 

@@ -59,7 +59,9 @@ extension PlanSearch {
       || (database.isNewState || goal.goesOnAlone)
         && (old.members + parts.members).contains { $0.id != metadata.nodeID }
     let membership = leavesOthers ? try alone(metadata.nodeID, in: old) : old
-    let isAlone = membership.confState.voters.count == 1
+    let isAlone =
+      membership.confState.voters.count == 1
+      && !membership.confState.learners.contains(metadata.nodeID)
     if let missing = source.missing, !isAlone { throw RepairRefusal.wouldForget(missing) }
     guard start < WALReport.indexBound, isAlone || isReached(start) else {
       throw RepairRefusal.indexUnproven(start)

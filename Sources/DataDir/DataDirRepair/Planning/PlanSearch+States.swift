@@ -27,7 +27,7 @@ extension PlanSearch {
     // A database that is kept without its WAL may list the members of another cluster.
     report.kind == .dataDir
       && (goal.goesOnAlone || choice?.kept.part == .database
-        || parts.members.count { !$0.isLearner } <= 1)
+        || !parts.needsOthers)
   }
 
   /// Proposes to go on from the keys of an earlier moment.

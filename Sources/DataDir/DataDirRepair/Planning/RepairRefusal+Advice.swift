@@ -11,7 +11,7 @@ extension RepairRefusal {
   package func advice(for plan: RepairPlan) -> String {
     let (path, log) = (plan.path, plan.report.parts?.layout.logOption ?? [])
     let named = plan.otherReports.map(\.path)
-    let alone = plan.command(with: named) { $0.goesOnAlone = true }
+    let alone = plan.commandAlone
     let withoutMembers = plan.commandWithoutMembers
     let (verify, others) = (plan.verificationOfAll, plan.adviceWithOthers)
     let further = "name a backup or another member, too: \(plan.command(with: named + ["OTHER"]))"
@@ -78,8 +78,13 @@ extension RepairRefusal {
 }
 
 extension RepairPlan {
-  /// The command that lets the member go on alone, with the named backups but no other member.
-  package var commandWithoutMembers: String {
+  /// The command that lets the member go on alone, with all that the named sources have.
+  package var commandAlone: String {
+    command(with: otherReports.map(\.path)) { $0.goesOnAlone = true }
+  }
+
+  /// The same with the named backups, but no other member.
+  fileprivate var commandWithoutMembers: String {
     command(with: otherReports.filter { $0.kind != .dataDir }.map(\.path)) { $0.goesOnAlone = true }
   }
 

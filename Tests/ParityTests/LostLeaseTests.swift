@@ -1,0 +1,61 @@
+import TestRunning
+import Testing
+import ToolDriver
+
+/// The database of real etcd loses leases that keys have.
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
+struct LostLeaseTests {
+  /// Grants a lease, and returns its id.
+  private func grant(on server: Peer) throws -> String {
+    String(try server.control("lease", "grant", "9000").split(separator: " ")[1])
+  }
+
+  @Test func `a key keeps its lease if only the branch page above the leases is lost`() throws {
+    let folder = try OutageFolder()
+    var server = try folder.start("first")
+    // So many need more than one leaf.
+    let leases = try (0..<120).map { _ in try grant(on: server) }
+    try server.control("put", "leased", "value", "--lease", leases[7])
+    try server.control("lease", "revoke", leases[8])
+    try server.control("snapshot", "save", folder.path("0.db"))
+    server.kill()
+    try folder.restore("0.db", as: "m")
+    server = try folder.start("m")
+    try server.control("put", "plain", "value")
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    try folder.damage("m") { bytes in
+      // A branch page has the flag 1, and its first element has the size of a lease's id.
+      for page in stride(from: 0, to: bytes.count, by: 4096)
+      where bytes[page + 8] == 1 && bytes[page + 20] == 8 {
+        bytes.replaceSubrange(page..<page + 4096, with: repeatElement(0, count: 4096))
+      }
+    }
+    let run = try folder.repair("m", acceptsLoss: true)
+    try #require(run.status == 1 && run.output.contains("perhaps some leases"), "\(run)")
+    server = try folder.start("new")
+    let state = try server.control("lease", "timetolive", leases[7], "--keys")
+    #expect(state.contains("TTL(9000s)") && state.contains("[leased]"))
+    #expect(try !server.control("lease", "list").contains(leases[8]))
+  }
+
+  @Test func `a lease that the WAL grants and the database lacks is an error, and comes back`()
+    throws
+  {
+    let folder = try OutageFolder()
+    var server = try folder.start("m")
+    let lease = try grant(on: server)
+    try server.control("put", "plain", "value")
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    try folder.run(
+      "printf 'delete lease 0x\(lease)\\ncommit\\n' | assay bolt exec m/member/snap/db"
+    )
+    #expect(try folder.verify("m").status == 4)
+    try #require(try folder.repair("m").status == 1)
+    server = try folder.start("m")
+    #expect(try !server.control("lease", "list").contains(lease))
+    server = try folder.start("new")
+    #expect(try server.control("lease", "timetolive", lease).contains("TTL(9000s)"))
+  }
+}
