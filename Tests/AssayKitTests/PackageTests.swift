@@ -8,10 +8,24 @@ import ToolDriver
   .deadline,
   .enabled(
     if: ["1", "lab"].contains(ProcessInfo.processInfo.environment["ASSAY_PEERS"]),
-    "builds the library once more, and needs git: run Tools/check peers"
+    "needs git, and builds a package: run Tools/check peers"
   )
 )
 struct AssayKitPackageTests {
+  private static let isLab = ProcessInfo.processInfo.environment["ASSAY_PEERS"] == "lab"
+  private static let buildAll = "swift build --package-path doctor --disable-dependency-cache >&2"
+  /// The package manager checks all targets of the tagged version, but compiles only the lowest.
+  ///
+  /// The rest would take minutes, so the program gets the modules that this checkout has built.
+  private static let buildWithCheckout = """
+    \(buildAll) --target ByteCoding
+    set --
+    for map in "$BUILT"/C*.build/module.modulemap; do set -- "$@" -Xcc "-fmodule-map-file=$map"; done
+    grep -v '/assay.build/\\|/CStartup.build/' "$BUILT/assay.product/Objects.LinkFileList" > objects
+    swiftc -swift-version 6 -I "$BUILT/Modules" "$@" doctor/Sources/doctor/main.swift @objects \
+      -o doctor/.build/debug/doctor >&2
+    """
+
   @Test func `the program of the article builds against a tagged version, and repairs`() throws {
     let scratch = try Scratch()
     let page = Repository.path("Sources/DataDir/AssayKit/AssayKit.docc/AssayKit.md")
@@ -38,12 +52,11 @@ struct AssayKitPackageTests {
       git -C assay add --all
       git -C assay -c user.name=test -c user.email=test@example.com commit --quiet -m release
       git -C assay tag 0.1.0
-      swift build --package-path doctor --disable-dependency-cache --disable-index-store \
-        -debug-info-format none -Xswiftc -whole-module-optimization -Xswiftc -disable-batch-mode \
-        -Xswiftc -num-threads -Xswiftc 2 >&2
+      \(Self.isLab ? Self.buildAll : Self.buildWithCheckout)
       doctor/.build/debug/doctor torn repaired
       """
-    let places = ["WORK": scratch.path, "CHECKOUT": Repository.path("")]
+    let products = URL(filePath: Tool.path).deletingLastPathComponent().path
+    let places = ["WORK": scratch.path, "CHECKOUT": Repository.path(""), "BUILT": products]
     let run = try Tool.run("/bin/sh", ["-c", script], environment: places)
     try #require(run.status == 0, "\(run.errors.suffix(4000))")
     #expect(run.output == "warning wal.torn-tail\nrepaired: 7064 entries, 812 rows\n")

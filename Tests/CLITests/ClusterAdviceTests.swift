@@ -127,7 +127,7 @@ struct ClusterAdviceTests {
     }
     let repaired = try follow("rm m[12]/member/snap/db")
     #expect(try repaired.run("assay verify repaired-1.etcd repaired-2.etcd m3.tar").status == 0)
-    let unpacked = try follow("rm -r m1/member/wal/* m1/member/snap/*")
+    let unpacked = try follow("for m in m?; do truncate -s 20000 $m/member/wal/*.wal; done")
     #expect(try unpacked.run("ls -d m?/m?/member | wc -l").output == "3\n")
   }
 

@@ -1,8 +1,9 @@
+import Foundation
 import TestRunning
 import Testing
 import ToolDriver
 
-/// An operator pastes the command of a restore a second time.
+/// A member that was restored with `--bump-revision` is restored or damaged again.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct RepeatedRestoreTests {
   @Test func `a second restore in place does not undo the writes since the first`() throws {
@@ -23,5 +24,33 @@ struct RepeatedRestoreTests {
     #expect(try folder.start("m").keys() == ["early", "late"])
     try #require(try folder.run(restore + " --accept-loss").status == 0)
     #expect(try folder.start("m").keys() == ["early"])
+  }
+
+  @Test func `a repair soon after a restore does not take the root page of the backup`() throws {
+    let folder = try OutageFolder()
+    var server = try folder.start("first")
+    let large = String(repeating: "v", count: 2000)
+    for number in 0..<20 { try server.control("put", "key\(number)", large) }
+    try server.control("snapshot", "save", folder.path("0.db"))
+    server.kill()
+    try folder.run("assay snap restore 0.db --data-dir m --bump-revision 1000 --mark-compacted")
+    let file = URL(filePath: folder.path("m/member/snap/db"))
+    let restored = Array(try Data(contentsOf: file))
+    server = try folder.start("m")
+    try server.enableAuth()
+    try server.control("snapshot", "save", folder.path("commit.db"), user: "root:x")
+    server.kill()
+    try folder.damage("m") { bytes in
+      bytes.replaceSubrange(0..<8192, with: repeatElement(0, count: 8192))
+      // Which free pages etcd uses again is chance, so the roots of the restore are put at the end.
+      for start in stride(from: 0, to: restored.count - 4095, by: 4096)
+      where restored[start..<start + 4096].firstRange(of: "scheduledCompactRev".utf8) != nil {
+        let number = (0..<8).map { UInt8(truncatingIfNeeded: (bytes.count / 4096) >> (8 * $0)) }
+        bytes += number + restored[start + 8..<start + 4096]
+      }
+    }
+    try #require(try folder.repair("m", acceptsLoss: true).status == 1)
+    server = try folder.start("new")
+    #expect(try server.control("auth", "status", user: "root:x").contains("true"))
   }
 }

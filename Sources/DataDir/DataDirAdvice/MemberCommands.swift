@@ -134,11 +134,19 @@ extension ShellCommand {
 
 extension RecoveryStep {
   /// Sets the files of a member aside; etcd then does not start until that is allowed.
-  package static func setAside(_ layout: DataDirLayout, _ purpose: Purpose, loses: [DataLoss])
+  ///
+  /// With the last entry of its WAL, the step is refused once the member has gone on.
+  package static func setAside(
+    _ layout: DataDirLayout,
+    endingAt index: UInt64?,
+    _ purpose: Purpose,
+    loses: [DataLoss]
+  )
     -> RecoveryStep
   {
     let root = layout.rootPath ?? layout.path
     let command = ShellCommand(["assay", "member", "set-aside", root]).adding(layout.logOption)
+      .adding(index.map { ["--last-entry", "\($0)"] } ?? [])
     return RecoveryStep(command, purpose, loses: loses).on(root)
   }
 

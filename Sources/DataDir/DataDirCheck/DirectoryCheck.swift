@@ -1,4 +1,5 @@
 internal import BoltFormat
+internal import ByteCoding
 internal import DataDirReading
 package import Environment
 internal import Findings
@@ -45,6 +46,15 @@ package struct DirectoryCheck<Runner: WorkRunner> {
     follower: (any CheckFollower)? = nil
   ) throws -> TargetReport {
     let layout = try DataDirLayout(path, walDirectory: walDirectory, on: fileSystem)
+    if let path = layout.lockedDatabase?.path, layout.kind == .dataDir, try fileSystem.exists(path),
+      try fileSystem.status(path).kind == .directory
+    {
+      throw NotEtcd(
+        message:
+          "\(path): is a directory, as after `assay member set-aside`, so etcd does not start. "
+          + "Once it has the flags of a member that joins: \(ShellCommand(["rmdir", path]).text)"
+      )
+    }
     return try checkFiles(of: layout) { () throws in try read(layout, follower) }
   }
 

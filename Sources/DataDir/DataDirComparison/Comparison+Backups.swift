@@ -53,12 +53,39 @@ extension Comparison {
     }
   }
 
+  /// Reports a backup with keys beside members that have neither a WAL nor a database (N3).
+  private mutating func checkEmptyMembers() {
+    let directories = members.indices.filter { members[$0].parts.layout.kind == .dataDir }
+    let backups = members.indices.filter {
+      !directories.contains($0) && members[$0].hasSoundDatabase
+    }
+    guard !directories.isEmpty,
+      directories.allSatisfy({
+        members[$0].database == nil && members[$0].witnesses.report?.verdict != .errors
+      }),
+      let newest = backups.max(by: {
+        members[$0].database?.revision ?? 0 < members[$1].database?.revision ?? 0
+      }),
+      let revision = members[newest].database?.revision, revision > 1
+    else { return }
+    report.laterBackup = LaterBackup(place: newest, isProven: false, isAheadOfQuorum: true)
+    add(
+      .behindBackup,
+      newest,
+      observed: "keys up to revision \(revision)",
+      expected: "none, because \(paths(directories)) would start without data",
+      consequence: "etcd starts as a new, empty cluster"
+    )
+  }
+
   /// Finds the newest backup that the members have not reached (N3).
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func checkBackups() throws {
     let logs = grouping.places.map { members[$0] }
-    guard let last = logs.map({ max($0.lastEntry.index, $0.appliedIndex) }).max() else { return }
+    guard let last = logs.map({ max($0.lastEntry.index, $0.appliedIndex) }).max() else {
+      return checkEmptyMembers()
+    }
     // An index alone may be one from before a restore.
     let stored = members.filter { $0.parts.layout.kind == .dataDir && $0.database != nil }
     let revision =

@@ -99,6 +99,8 @@ struct Comparison {
   var logs: [Int: ComparedLog] = [:]
   /// Why a directory must not be used although its own report may be clean, by position.
   var faults: [Int: String] = [:]
+  /// Positions of the members that were restored while others kept their WAL.
+  var restored: Set<Int> = []
   /// Index of the first entry that was never committed, by position.
   var tails: [Int: UInt64] = [:]
   /// Lower bound of the applied index of each damaged database, from its rows; by position.
@@ -196,6 +198,7 @@ struct Comparison {
       of: members,
       standings: grouping.standings,
       faults: faults,
+      restored: restored,
       tails: tails,
       committedIndex: max(committedIndex, backup.map { members[$0.place].appliedIndex } ?? 0),
       voterCount: grouping.roster.voters.count

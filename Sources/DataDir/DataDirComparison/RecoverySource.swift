@@ -90,6 +90,7 @@ extension RecoverySource {
   ///   - standings: The standing of each directory.
   ///   - faults: Why a directory must not be used although its own report may be clean, by
   ///     position.
+  ///   - restored: Those that a restore has given a new WAL, while others have the old one.
   ///   - tails: Index of the first entry that was never committed, by position.
   ///   - committedIndex: The highest index that any of them knows to be committed.
   ///   - voterCount: Number of voters in the cluster.
@@ -100,6 +101,7 @@ extension RecoverySource {
     of members: [ComparedMember],
     standings: [MemberStanding],
     faults: [Int: String],
+    restored: Set<Int>,
     tails: [Int: UInt64],
     committedIndex: UInt64,
     voterCount: Int
@@ -115,8 +117,10 @@ extension RecoverySource {
       + received.filter { $0 < WALReport.indexBound }
     let last = max(newest?.index ?? 0, committedIndex, (hidden + saved).max() ?? 0)
     let logs = places.map { members[$0] }.filter { $0.log != nil }
-    let voters = places.filter { standings[$0] == .voter }.map { members[$0] }
-    let wholeCount = voters.count { $0.witnesses.report?.mayLackEnd == false }
+    let voters = places.filter { standings[$0] == .voter }
+    let wholeCount = voters.count {
+      members[$0].witnesses.report?.mayLackEnd == false && !restored.contains($0)
+    }
     let isEndUnknown = wholeCount < voters.count && voterCount - wholeCount > voterCount / 2
     let sources = try places.map { place in
       var source = RecoverySource(

@@ -9,6 +9,15 @@ package struct ReplacedMember: Equatable, Sendable {
     package var path: String
     /// Where the old one is.
     package var oldPath: String
+    /// A free name for the new one, in case the exchange is undone.
+    package var undonePath: String
+
+    fileprivate init(_ path: String, keptWith suffix: String, on fileSystem: any FileSystem)
+      throws(FileError)
+    {
+      (self.path, oldPath) = (path, try fileSystem.freeName(path + suffix))
+      undonePath = try fileSystem.freeName(path + ".undone")
+    }
   }
 
   /// The directory `member`.
@@ -98,22 +107,19 @@ package struct MemberExchange {
       }
     }
     var result = ReplacedMember(
-      member: .init(path: member, oldPath: try fileSystem.freeName(member + suffix)),
+      member: try .init(member, keptWith: suffix, on: fileSystem),
       linkedPaths: linked.filter { $0.name != "wal" || outerLog == nil }.map(\.output.target)
     )
     guard let outerLog, let newLog = linked.first(where: { $0.name == "wal" })?.output.target else {
-      try exchange(result.member, for: staged.target)
+      try exchange(member, for: staged.target, keptAs: result.member.oldPath)
       return result
     }
-    let log = ReplacedMember.Part(
-      path: outerLog,
-      oldPath: try fileSystem.freeName(outerLog + suffix)
-    )
+    let log = try ReplacedMember.Part(outerLog, keptWith: suffix, on: fileSystem)
     let stop = try fileSystem.freeName(member + ".stop")
     try fileSystem.createFile(stop, Array(Self.stopText.utf8))
-    try exchange(result.member, for: stop)
-    try exchange(log, for: newLog)
-    try exchange(.init(path: member, oldPath: stop), for: staged.target)
+    try exchange(member, for: stop, keptAs: result.member.oldPath)
+    try exchange(outerLog, for: newLog, keptAs: log.oldPath)
+    try exchange(member, for: staged.target, keptAs: stop)
     try fileSystem.remove(stop)
     result.log = log
     return result
@@ -138,17 +144,17 @@ package struct MemberExchange {
   /// Puts something in the place of a directory, atomically if the file system can.
   ///
   /// If it cannot, a crash between two renames leaves both under their other names.
-  private func exchange(_ part: ReplacedMember.Part, for new: String) throws(FileError) {
-    let folder = part.path.parentDirectory
+  private func exchange(_ path: String, for new: String, keptAs old: String) throws(FileError) {
+    let folder = path.parentDirectory
     do {
-      try fileSystem.exchange(new, with: part.path)
+      try fileSystem.exchange(new, with: path)
     } catch {
-      try fileSystem.rename(part.path, to: part.oldPath)
-      try fileSystem.rename(new, to: part.path)
+      try fileSystem.rename(path, to: old)
+      try fileSystem.rename(new, to: path)
       return try fileSystem.syncDirectory(folder)
     }
     try fileSystem.syncDirectory(folder)
-    try fileSystem.rename(new, to: part.oldPath)
+    try fileSystem.rename(new, to: old)
     try fileSystem.syncDirectory(folder)
   }
 }

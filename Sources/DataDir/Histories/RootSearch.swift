@@ -87,12 +87,14 @@ package struct RootSearch {
     return found
   }
 
-  /// The compact revision only rises, also where a restore sets the index back.
-  private func rank(of tree: SalvageTree) -> (Int, Int64, UInt64) {
+  /// Both compaction marks only rise, also where a restore sets the index back.
+  ///
+  /// `--mark-compacted` schedules its compaction in a commit that still has the index of the backup.
+  private func rank(of tree: SalvageTree) -> (Int, Int64, Int64, UInt64) {
     let marks = RootMarks(index: tree.consistentIndex ?? 0, compactRevision: tree.compactRevision)
     return (
       marks.index <= trustedIndexMax || marks.isAfterRestore ? 1 : 0, marks.compactRevision,
-      marks.index
+      tree.finishedCompactRevision, marks.index
     )
   }
 

@@ -19,6 +19,8 @@ package struct SalvageTree: Sendable {
   package private(set) var term: UInt64?
   /// The compact revision after a restart; 0 if nothing was compacted.
   package private(set) var compactRevision: Int64 = 0
+  /// The revision of the last compaction that has ended; 0 for none.
+  private(set) var finishedCompactRevision: Int64 = 0
   /// Whether all of bucket `meta` can be read.
   private(set) var isMetaWhole = false
 
@@ -41,6 +43,7 @@ package struct SalvageTree: Sendable {
     term = integers[.term]
     let marks = [integers[.finishedCompactRev], integers[.scheduledCompactRev]].compactMap { $0 }
     compactRevision = Int64(clamping: marks.max() ?? 0)
+    finishedCompactRevision = Int64(clamping: integers[.finishedCompactRev] ?? 0)
   }
 
   /// Calls a body with each pair of a bucket that a server can read.

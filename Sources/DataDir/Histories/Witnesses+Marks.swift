@@ -55,7 +55,9 @@ extension Witnesses {
   package func isRootSuspect() throws -> Bool {
     let start = report?.parts?.wal?.restorePoint
     guard damage.isMixed, let index = consistentIndex, index != start,
+      // The backup may itself be from after an earlier restore.
       !RootMarks(index: index, compactRevision: compactRevision).isAfterRestore
+        || damage.isRootLost && index > damage.trustedIndexMax
     else { return false }
     let puts = try log().writes.lazy.filter { $0.kind == .put }
     let indexes = Dictionary(puts.map { ($0.content, $0.index) }) { $1 }

@@ -1,5 +1,6 @@
 internal import AssayKit
 internal import ByteCoding
+internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 internal import Deployments
@@ -38,9 +39,11 @@ extension Command {
       On an empty directory, etcd with its old flags may start a new cluster that looks
       healthy. So `member/snap/db` becomes an empty directory, on which etcd does not start.
       Change the flags, and then remove it with rmdir.
+
+      The steps of `assay verify` give --last-entry, so that they do no harm if they are run again.
       """,
     arguments: [directory],
-    options: [.logDirectory],
+    options: [.logDirectory, lastEntry],
     examples: [Example("member set-aside demo.etcd", "before it is added to its cluster again")],
     run: setAside
   )
@@ -68,6 +71,11 @@ extension Command {
 
 private let directory = Argument("DIR", "data directory of a member")
 private let timeout = Option.number("timeout", "SECONDS", "how long to wait (default: 120)")
+private let lastEntry = Option.number(
+  "last-entry",
+  "N",
+  "refuse if the WAL ends with another entry"
+)
 private let file = Argument("FILE", "manifest, unit, Compose, configuration or environment file")
 private let assignments = Argument("NAME=VALUE", "a flag without its dashes", count: .any)
 private let inPlace = Option.flag("in-place", "write the change")
@@ -106,6 +114,17 @@ private func setAside(_ arguments: ParsedArguments, _ output: Output) throws -> 
     walDirectory: arguments.text(.logDirectory),
     on: userFiles
   )
+  let files = MemberDirectory(root: layout.path, log: layout.outerLogPath, files: userFiles)
+  if let expected = try arguments.integer(lastEntry),
+    let last = try files.report(progress: output.progress)?.parts?.wal?.lastValidIndex, last > 0,
+    last != expected
+  {
+    output.line(
+      "nothing was changed: the WAL ends with entry \(last), not \(expected), so etcd has run here "
+        + "since the plan was made; verify all members again"
+    )
+    return .errorsFound
+  }
   for line in try MemberExchange.setAside(layout, on: userFiles).lines { output.line(line) }
   let allow: ShellCommand = ["rmdir", layout.lockedDatabase?.path ?? ""]
   output.line("etcd does not start here until you allow it: \(allow.text)")

@@ -1,7 +1,10 @@
 internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 internal import Environment
+internal import SystemIO
 
 /// The files of a member that is being replaced.
 struct MemberDirectory {
@@ -45,6 +48,19 @@ struct MemberDirectory {
   func isSetAside() throws -> Bool {
     try layout() != nil && files.exists(database)
       && files.status(database).kind == .directory
+  }
+
+  /// Verifies the files that are still in place; nil if there are none.
+  func report(progress: any ProgressSink) throws -> TargetReport? {
+    guard try layout() != nil else { return nil }
+    let readable = SectorSkippingFileSystem(files)
+    let verifier = Verifier(readable, runner: ThreadRunner(), progress: progress)
+    guard try isSetAside() else { return try verifier.verify(root, walDirectory: log) }
+    // The run that set the files aside may not have been told of this log.
+    guard let log, try !WALDirectory(fileSystem: readable, path: log).segments.isEmpty else {
+      return nil
+    }
+    return try verifier.verify(log)
   }
 
   /// Sets the old files aside; returns where they are.

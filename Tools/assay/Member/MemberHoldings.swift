@@ -46,21 +46,9 @@ struct MemberHoldings {
 
   /// Reads what can be read of a directory.
   init(_ directory: MemberDirectory, progress: any ProgressSink) throws {
-    guard try directory.layout() != nil else { return }
-    let files = SectorSkippingFileSystem(directory.files)
-    let verifier = Verifier(files, runner: ThreadRunner(), progress: progress)
-    let report: TargetReport
-    if try !directory.isSetAside() {
-      report = try verifier.verify(directory.root, walDirectory: directory.log)
-    } else if let log = directory.log,
-      try !WALDirectory(fileSystem: files, path: log).segments.isEmpty
-    {
-      // The run that set the files aside was not told of this log.
-      report = try verifier.verify(log)
-    } else {
+    guard let report = try directory.report(progress: progress), let parts = report.parts else {
       return
     }
-    guard let parts = report.parts else { return }
     (ids, owner) = (parts.wal?.metadata, parts.owner ?? parts.removedOwner)
     lacksLog = parts.wal == nil
     others = parts.members.filter { $0.id != ids?.nodeID }

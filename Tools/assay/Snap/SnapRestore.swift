@@ -266,18 +266,10 @@ private func restore(
       return .clean
     }
     if arguments.has(inPlace), plan.revisionBump != nil,
-      let last = try lastRevision(of: target, afterBumpTo: restore.revision)
+      try goesBack(target, to: restore.revision, output), !arguments.has(acceptLoss)
     {
-      output.line(
-        "LOSES revisions \(restore.revision + 1) to \(last): \(shown(target)) was restored like this "
-          + "before, and etcd has written to it since"
-      )
-      guard arguments.has(acceptLoss) else {
-        output.line(
-          "nothing was written; to go back, give --accept-loss and a higher --bump-revision"
-        )
-        return .errorsFound
-      }
+      output.line("nothing was written; to go back all the same, give a higher --bump-revision")
+      return .errorsFound
     }
     for line in advice { output.remark(line) }
     if let member = plan.member, arguments.has(inPlace) {
@@ -307,21 +299,23 @@ private func restore(
   }
 }
 
-/// Returns the revision of a member that a restore has bumped to `bumped`, if it has later writes.
+/// Returns the revision of a member; nil if its database is missing or damaged.
+private func revision(of member: String) throws -> Int64? {
+  guard case .success(var rows) = Result(catching: { try openRows(of: member) }) else { return nil }
+  try rows.forEach(progress: SilentProgress()) { _, _ in true }
+  return rows.damage.isEmpty ? rows.currentRevision : nil
+}
+
+/// Says so if a bump leaves the revision below that of the member which is replaced.
 ///
-/// That shows a printed step which is run a second time. A damaged database gives nil.
-private func lastRevision(of member: String, afterBumpTo bumped: Int64) throws -> Int64? {
-  // Most databases that a restore replaces are missing or damaged.
-  guard case .success(var rows) = Result(catching: { try openRows(of: member) }),
-    rows.compactRevision >= bumped
-  else { return nil }
-  var isBumped = false
-  try rows.forEach(progress: SilentProgress()) { row, _ in
-    if row.main == bumped, row.view.key.isEmpty { isBumped = true }
-    return true
-  }
-  return isBumped && rows.damage.isEmpty && rows.currentRevision > bumped
-    ? rows.currentRevision : nil
+/// That shows a restore that is run again, after etcd has written to the first result.
+private func goesBack(_ member: String, to bumped: Int64, _ output: Output) throws -> Bool {
+  guard let last = try revision(of: member), last > bumped else { return false }
+  output.line(
+    "LOSES revisions \(bumped + 1) to \(last) of \(shown(member)), which is ahead even of the "
+      + "bumped revision; it may have been restored before"
+  )
+  return true
 }
 
 /// Returns which options the database asks for, where they are missing.

@@ -348,6 +348,7 @@ struct ClusterRecovery {
     }
     let layout = own.map { sites[$0].parts.layout }
     var new = NewMember(member: member, cluster: comparison.roster, old: layout, losses: losses)
+    new.lastEntry = own.flatMap { sites[$0].lastEntry }
     new.needsName = !member.name.isEmpty && own.flatMap { sites[$0].parts.owner } == nil
     return new
   }

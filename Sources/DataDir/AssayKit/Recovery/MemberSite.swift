@@ -35,6 +35,13 @@ struct MemberSite {
   /// The path that steps name.
   var directory: String { root ?? parts.layout.path }
 
+  /// The last entry of its WAL; nil if a server runs, or if a digest may be out of date.
+  var lastEntry: UInt64? {
+    let mayGoOn =
+      report.origin?.isConnected == false || report.findings.contains { $0.problem == .inUse }
+    return mayGoOn ? nil : parts.wal?.lastValidIndex ?? 0
+  }
+
   /// The path from which a command reads it; a digest has no rows to give.
   var source: String { report.origin == nil ? report.path : parts.layout.path }
 
@@ -43,7 +50,8 @@ struct MemberSite {
     let isError = finding.severity == .error
     if isError, finding.isRepairable, let root, parts.isUnstarted {
       return [
-        .setAside(parts.layout, .setEmptyAside, loses: []), .allowStart(in: root, .allowFirstStart),
+        .setAside(parts.layout, endingAt: lastEntry, .setEmptyAside, loses: []),
+        .allowStart(in: root, .allowFirstStart),
       ]
     }
     let steps: [RecoveryStep]? =

@@ -16,6 +16,8 @@ struct NewMember {
   let losses: [DataLoss]
   /// Whether the old directory alone does not tell the member's name.
   var needsName = false
+  /// The last entry of the old directory; nil if it may still change.
+  var lastEntry: UInt64?
 
   private var name: String { member.shownName }
   private var directory: String { old.map { $0.rootPath ?? $0.path } ?? "\(name).etcd" }
@@ -75,7 +77,7 @@ struct NewMember {
   }
 
   private func setAside(_ purpose: Purpose) -> [RecoveryStep] {
-    old.map { [.setAside($0, purpose, loses: losses)] } ?? []
+    old.map { [.setAside($0, endingAt: lastEntry, purpose, loses: losses)] } ?? []
   }
 }
 

@@ -32,6 +32,8 @@ package struct Recovery {
     var unreadPaths: [String] = []
     /// Whether a path was unpacked, and cannot be changed.
     var isPacked: (String) -> Bool = { _ in false }
+    /// Returns the earlier `member.*` directories in a data directory.
+    var setAsidePaths: (String) throws -> [String] = { _ in [] }
     /// Receives the number of bytes read.
     var progress: any ProgressSink = SilentProgress()
 
@@ -184,6 +186,15 @@ extension Recovery {
   private var planWithoutLogs: RecoveryPlan? {
     let bare = reports.compactMap(MemberSite.init).filter { $0.root != nil }
       .ordered { $0.parts.backend?.revision ?? 0 > $1.parts.backend?.revision ?? 0 }
+    if let comparison, let backup = comparison.laterBackup, comparison.sources.isEmpty {
+      let restore = ShellCommand.restore(comparison.members[backup.place].path, to: "NEW")
+      var plan = RecoveryPlan(
+        summary: "Start no member: none has any data. If its disk is mounted and the backup is of "
+          + "this cluster, restore it, with your --name and peer URLs: `\(restore.text)`."
+      )
+      plan.fates = comparison.members.map { _ in .undecided }
+      return plan
+    }
     if comparison?.findings.isEmpty == true, bare.count == 1, bare[0].report.verdict == .errors {
       var plan = RecoveryPlan(
         summary: "\(shown(bare[0].directory)) has errors: its report above says what to do."
@@ -203,6 +214,17 @@ extension Recovery {
     )
     plan.fates = comparison?.members.map { _ in .undecided } ?? []
     return plan
+  }
+
+  /// Returns the advice to name the files that an earlier step has set aside; empty for none.
+  private func setAsideClause() throws -> String {
+    let roots = reports.filter { $0.origin == nil }.compactMap(\.parts?.layout.rootPath)
+    let paths = try roots.flatMap(setting.setAsidePaths).filter {
+      !reports.map(\.path).contains($0)
+    }
+    return paths.isEmpty
+      ? ""
+      : " But first verify with \(listed(paths.map(shown))) too: files that were set aside may have what is lost."
   }
 
   /// Makes the plan of the comparison, and returns the positions of the paths that it is for.
@@ -245,7 +267,7 @@ extension Recovery {
     }
     leftovers += found.spares(among: damaged, repaired: Set(repairs.keys))
     damaged.removeAll(where: leftovers.contains)
-    let plan = ClusterRecovery(
+    var plan = ClusterRecovery(
       comparison: found,
       sites: compared.compactMap { MemberSite(reports[$0]) },
       damaged: damaged,
@@ -257,6 +279,7 @@ extension Recovery {
       unreadPaths: setting.unreadPaths,
       hostOptions: setting.hostOptions
     ).plan()
+    if plan.steps.contains(where: { !$0.losses.isEmpty }) { plan.summary += try setAsideClause() }
     found.plan = plan
     comparison = found
     // A member gets its own steps for a torn tail, unless it must not be started yet.
@@ -345,50 +368,5 @@ extension Recovery {
       let step = step(for: alone, of: report)
     else { return }
     reports[place].wayOut = [step]
-  }
-}
-
-extension Finding {
-  /// Whether the files of the member must change, and no step does that yet.
-  ///
-  /// The steps for a torn copy and for a leftover term are the second best.
-  var asksForRecovery: Bool {
-    (isRepairable || severity == .error && has(.spoilsDatabase))
-      && (steps.isEmpty || isOne(of: [.tornCopy, .termLeftover]))
-  }
-}
-
-extension TargetReport {
-  /// Findings that ask for something first that no repair does, such as to stop a running server.
-  fileprivate var firstThings: [Finding] {
-    findings.filter { finding in
-      finding.isOne(of: [.inUse, .changing, .brokenLogLink])
-        || finding.severity == .error && finding.has(.hasOwnSteps) && !finding.asksForRecovery
-    }
-  }
-
-  var isDiskFull: Bool { findings.contains { $0.problem == .diskFull } }
-
-  /// Whether a repair of another path can take rows from it, without fetching all of its files.
-  fileprivate var givesRows: Bool { origin.map { $0.isConnected && verdict != .errors } ?? true }
-
-  /// Gives steps to the findings that ask for a recovery.
-  fileprivate mutating func offer(_ steps: [RecoveryStep]) {
-    revise { if $0.asksForRecovery { $0.steps = steps } }
-  }
-
-  /// Tells the findings that ask for a recovery why the planner has refused one, if it has.
-  fileprivate mutating func explainRefusal(of prospect: RepairProspect) {
-    guard let refusal = prospect.refusal else { return }
-    let text = "not possible\(origin == nil ? "" : " on its host alone"), because \(refusal)"
-    revise { if $0.asksForRecovery { $0.refusal = text } }
-  }
-
-  /// Gives a finding that follows from another one the steps of its cause.
-  fileprivate mutating func passStepsToConsequences() {
-    var steps = zip(findings, findings.causes).map { own, cause in
-      cause.map { findings[$0].steps } ?? own.steps
-    }[...]
-    revise { $0.steps = steps.removeFirst() }
   }
 }

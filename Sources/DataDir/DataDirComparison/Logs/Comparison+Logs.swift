@@ -192,6 +192,7 @@ extension Comparison {
         members[original].lastEntry.index > index
       else { continue }
       faults[place] = "it was restored from a backup, and the others were not"
+      restored.insert(place)
       add(
         .restoredAlone,
         place,

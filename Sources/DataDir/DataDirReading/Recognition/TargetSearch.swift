@@ -95,6 +95,15 @@ struct TargetSearch {
   ///
   /// - Throws: ``NotEtcd``, which says what was found instead.
   func found() throws -> String {
+    if names.contains("member"), try fileSystem.status(root + "/member").kind == .file,
+      directories.contains(where: DataDirLayout.isSetAside)
+    {
+      throw NotEtcd(
+        message: "\(root): `member` is a file, as after an interrupted exchange, so etcd does not "
+          + "start. Delete it, and move back either the old `member.*` and the old WAL of --wal-dir, "
+          + "or both that end in .new"
+      )
+    }
     if !directories.isEmpty, directories.allSatisfy(DataDirLayout.isSetAside) {
       let paths = directories.prefix(Self.listedCountMax).map(shellWord).joined(separator: " ")
       throw NotEtcd(
