@@ -157,7 +157,8 @@ package struct Lineage: Sendable {
         try kinship.sharedRevision != nil || own.damage.skippedRestore != nil
         || !own.rows().rows.contains(where: \.isIntact)
       let isExpected = kinship.witness == .expectedRows
-      if isExpected || known?.contains(revision) ?? isOpen {
+      let bumped = try revision + (OriginFit(other, under: own)?.bump ?? 0)
+      if isExpected || known.map({ $0.contains(revision) || $0.contains(bumped) }) ?? isOpen {
         // An alarm blocks puts, so a later backup can have the same revision.
         let hadAlarm = try own.log().beginsWithAlarm || !other.pairs(of: .alarm).pairs.isEmpty
         let isSame = (isExpected || known == revision...revision) && !hadAlarm
@@ -284,7 +285,7 @@ package struct Lineage: Sendable {
   private mutating func followChains() throws {
     let open = relatives.indices.filter { relatives[$0].use == .unproven }
     // Where nothing can be read, there is nothing to mix.
-    if try !open.isEmpty && own.isBlank() { try adoptUnproven() }
+    if try !open.isEmpty && (own.isBlank() || own.isAloneWithoutKeys()) { try adoptUnproven() }
     var known = relatives.indices.filter { relatives[$0].use == .everything }[...]
     // Two branches of a fork both continue their common ancestor, so a conflict ends a chain.
     var conflicting: Set<Int> = []

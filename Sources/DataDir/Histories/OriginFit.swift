@@ -52,9 +52,13 @@ package struct OriginFit: Sendable {
       try database.rows().rows, log.writes.prefix { $0.index <= run.upperBound }
     )
     self.init(writes, on: rows, at: revision, bump: 0)
-    guard let neededBump else { return }
-    let bumped = Self(writes, on: rows, at: revision, bump: neededBump)
-    if bumped.madeCount > max(madeCount, 1) { self = bumped }
+    if let neededBump, case let bumped = Self(writes, on: rows, at: revision, bump: neededBump),
+      bumped.madeCount > max(madeCount, 1)
+    {
+      self = bumped
+    } else if !isProven, let mark = member.markOfRestore, mark > revision {
+      self = Self(writes, on: rows, at: revision, bump: mark - revision)
+    }
   }
 
   private init(
@@ -87,6 +91,19 @@ package struct OriginFit: Sendable {
       }
       keys.apply(write, isCertain: true)
     }
+  }
+}
+
+extension Witnesses {
+  /// The compact revision of a damaged database, if no entry of its WAL has asked for a compaction.
+  ///
+  /// The restore has then left it: it is that of the backup, or the revision of `--mark-compacted`.
+  fileprivate var markOfRestore: Int64? {
+    guard isDamaged, damage.skippedRestore == nil, let wal = report?.parts?.wal,
+      wal.compactions.isEmpty, consistentIndex ?? .max <= wal.lastValidIndex,
+      compactRevision < .max / 2
+    else { return nil }
+    return compactRevision
   }
 }
 

@@ -31,6 +31,14 @@ extension Witnesses {
     try !rows().rows.contains(where: \.isIntact) && !log().entries.contains(where: \.isUnique)
   }
 
+  /// Returns whether it is a damaged single member that has no row, and no write in its WAL.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  func isAloneWithoutKeys() throws -> Bool {
+    try report?.verdict == .errors && report?.parts?.members.count == 1 && log().writes.isEmpty
+      && !rows().rows.contains(where: \.isIntact) && !isSound()
+  }
+
   /// Returns the last row of its tree that is no tombstone.
   ///
   /// - Throws: `FileError` if the database cannot be read.

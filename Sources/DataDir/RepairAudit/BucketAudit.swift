@@ -149,9 +149,12 @@ struct BucketAudit {
 
   /// The members, if neither the database nor the log has them whole.
   private func lostMembers() throws -> DataLoss? {
+    // Damage may hide entries that the database has not applied.
+    let isBehindDamage =
+      own.report?.parts?.wal?.soundPart != nil && own.consistentIndex ?? 0 < result.consistentIndex
     if result.claim != .latest, own.layout.kind == .dataDir,
       own.report?.parts?.wal?.segments.isEmpty ?? true
-        || (rows.isJoined || own.isDamaged) && lacksEntries
+        || (rows.isJoined || own.isDamaged || isBehindDamage) && lacksEntries
     {
       return DataLoss(.mayBeLost, .bucket(.members))
     }

@@ -76,6 +76,7 @@ package struct LossAudit: Sendable {
           $0.use == .origin(isProven: false) || $0.mayBeWhole
         }.count
       }
+      if !rows.isProven || result.claim == .mixed { found += try rows.keysOfUnusedSources() }
       if rows.isUnproven { found += try entriesOfSuspectRoot(after: result) }
       let dropped = try droppedEntries(in: result, rows)
       if dropped.contains(where: { !$0.keys.isEmpty }) { verdict.isProven = false }

@@ -71,6 +71,23 @@ extension ResultComparison {
     return keys
   }
 
+  /// Returns the keys that only sources have which are not used, because nothing can be compared.
+  ///
+  /// If the member has lost its rows, these may be the very keys that it had.
+  func keysOfUnusedSources() throws -> [HashedLoss] {
+    guard isJoined, result.isAlone else { return [] }
+    return try lineage.relatives.filter { $0.use == .unproven }.compactMap { relative in
+      let last = Dictionary(
+        try relative.source.rows().rows.filter(\.isReached).map { ($0.content.key, $0) }
+      ) { $1 }
+      let keys = last.filter {
+        !$1.isTombstone && newest[$0] == nil && $0 != WrittenContent.emptyKey
+      }.keys
+      return keys.isEmpty
+        ? nil : HashedLoss(.mayBeLost, .rows(of: relative.source.path), keys: Set(keys))
+    }
+  }
+
   /// Returns the keys that are not as the last applied entry about them asks.
   func keysWithoutLastWrite() throws -> Set<UInt64> {
     let writes = try lineage.own.log().writes.lazy.filter { $0.index <= result.consistentIndex }

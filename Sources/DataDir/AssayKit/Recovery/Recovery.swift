@@ -288,14 +288,11 @@ extension Recovery {
         || !plan.allowsStart && !damaged.isEmpty && own.contains($0)
     }
     for number in decided {
-      let isChanged = [.repaired, .replaced].contains(plan.fates[number])
-      reports[compared[number]].revise { finding in
-        let setsAside = finding.steps.contains(where: \.purpose.setsAside)
-        let isMended = isChanged && finding.severity == .error
-        guard isMended || finding.asksForRecovery || setsAside && found.isUndecided else { return }
-        if isChanged || setsAside { finding.steps = isChanged ? plan.steps : [] }
-        finding.refusal = finding.refusal ?? "see the last line, about all paths"
-      }
+      reports[compared[number]].follow(
+        plan,
+        fate: plan.fates[number],
+        mustChoose: found.isUndecided
+      )
     }
     return decided.map { compared[$0] }
   }

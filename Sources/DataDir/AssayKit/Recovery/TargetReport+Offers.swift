@@ -1,4 +1,5 @@
 internal import DataDirCheck
+internal import DataDirComparison
 internal import Findings
 
 // Which findings of a report wait for a ``Recovery``, and how they get its steps.
@@ -30,6 +31,18 @@ extension TargetReport {
   /// Gives steps to the findings that ask for a recovery.
   mutating func offer(_ steps: [RecoveryStep]) {
     revise { if $0.asksForRecovery { $0.steps = steps } }
+  }
+
+  /// Points the findings to the plan for the cluster, in place of steps of their own.
+  mutating func follow(_ plan: RecoveryPlan, fate: RecoveryPlan.Fate, mustChoose: Bool) {
+    let isChanged = [.repaired, .replaced].contains(fate)
+    revise { finding in
+      let setsAside = finding.steps.contains(where: \.purpose.setsAside)
+      let isMended = isChanged && finding.severity == .error
+      guard isMended || finding.asksForRecovery || setsAside && mustChoose else { return }
+      if isChanged || setsAside { finding.steps = isChanged ? plan.steps : [] }
+      finding.refusal = finding.refusal ?? "see the last line, about all paths"
+    }
   }
 
   /// Tells the findings that ask for a recovery why the planner has refused one, if it has.

@@ -70,6 +70,8 @@ package struct RootMarks: Equatable, Sendable {
   package var index: UInt64
   /// The revision of the last compaction that was begun; 0 for none.
   package var compactRevision: Int64
+  /// The revision of the last compaction that has ended; 0 for none.
+  var finishedCompactRevision: Int64 = 0
 
   /// Creates the marks.
   package init(index: UInt64, compactRevision: Int64) {

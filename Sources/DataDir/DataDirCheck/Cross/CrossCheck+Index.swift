@@ -161,8 +161,10 @@ extension BackendFacts {
     // No page of the backup has the mark of a compaction that was asked for after the restore.
     let asked = Set(wal.compactions.map(\.revision))
     let roots = freeRoots.filter { root in
+      // The commit of `--mark-compacted` has the index of the backup, and an older finished mark.
       !wal.isRestored
         || root.isAfterRestore && (isInterrupted || asked.contains(root.compactRevision))
+          && root.finishedCompactRevision >= finishedCompactRevision ?? 0
     }
     let loose = looseIndex(after: wal.restorePoint ?? 0, margin: isInterrupted ? 1 : 10)
     return (roots.map(\.index) + [loose].compactMap { $0 })

@@ -59,9 +59,7 @@ extension PlanSearch {
       || (database.isNewState || goal.goesOnAlone)
         && (old.members + parts.members).contains { $0.id != metadata.nodeID }
     let membership = leavesOthers ? try alone(metadata.nodeID, in: old) : old
-    let isAlone =
-      membership.confState.voters.count == 1
-      && !membership.confState.learners.contains(metadata.nodeID)
+    let isAlone = membership.servesAlone(metadata.nodeID)
     if let missing = source.missing, !isAlone { throw RepairRefusal.wouldForget(missing) }
     guard start < WALReport.indexBound, isAlone || isReached(start) else {
       throw RepairRefusal.indexUnproven(start)
@@ -270,4 +268,11 @@ extension PlanSearch {
 extension EntrySource {
   /// Term of the last entry; 0 without entries.
   fileprivate var lastTerm: UInt64 { entries?.survey.lastTerm ?? 0 }
+}
+
+extension Membership {
+  /// Whether there is one voter, and the member is no learner beside it.
+  fileprivate func servesAlone(_ id: UInt64) -> Bool {
+    confState.voters.count == 1 && !confState.learners.contains(id)
+  }
 }

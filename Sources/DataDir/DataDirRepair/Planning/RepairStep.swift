@@ -200,7 +200,7 @@ extension RepairStep {
         + "you have added the users again and run `etcdctl auth enable`"
     case .compact: "watchers then list again, and do not read a history with gaps"
     case .earlierKeys, .provenKeys, .salvageKeys:
-      "the revision goes forward and all older ones count as compacted, so clients list again"
+      "the revision goes beyond all that a file shows, and older ones count as compacted, so clients list again"
     }
   }
 }

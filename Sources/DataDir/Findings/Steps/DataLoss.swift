@@ -190,7 +190,7 @@ extension DataLoss {
           : ": keys that they created are missing, and they may have changed any of "
             + countedGrouped(count, "older key"))
     case .unreadableRows([2 ... .max]):
-      "changes of any revision: no file proves that the rows are complete"
+      "any key, or any change of one: no file proves that the rows are complete"
     case .unreadableRows(let ranges):
       "what cannot be read of \(Self.text(ranges)), because pages are damaged or gone: "
         + "keys may be missing or out of date"

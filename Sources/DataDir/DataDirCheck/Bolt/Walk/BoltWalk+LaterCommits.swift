@@ -92,6 +92,8 @@ extension BoltWalk {
             found = RootMarks(index: bucket.bigEndian(at: start), compactRevision: 0)
           } else if name.isEqual(to: compactionName.rawSpan) {
             found?.compactRevision = bucket.bigEndian(at: start)
+          } else if name.isEqual(to: finishedName.rawSpan) {
+            found?.finishedCompactRevision = bucket.bigEndian(at: start)
           }
         }
       }
@@ -103,5 +105,6 @@ extension BoltWalk {
 
   private static let metaName = Array(EtcdBucket.meta.rawValue.utf8)
   private static let indexName = Array(MetaKey.consistentIndex.rawValue.utf8)
+  private static let finishedName = Array(MetaKey.finishedCompactRev.rawValue.utf8)
   private static let compactionName = Array(MetaKey.scheduledCompactRev.rawValue.utf8)
 }
