@@ -265,12 +265,7 @@ private func restore(
       output.line("nothing was written; give --data-dir for one member, or --cluster and --output")
       return .clean
     }
-    if arguments.has(inPlace), plan.revisionBump != nil,
-      try goesBack(target, to: restore.revision, output), !arguments.has(acceptLoss)
-    {
-      output.line("nothing was written; to go back all the same, give a higher --bump-revision")
-      return .errorsFound
-    }
+    if try refusesBump(to: restore.revision, of: target, arguments, output) { return .errorsFound }
     for line in advice { output.remark(line) }
     if let member = plan.member, arguments.has(inPlace) {
       let old = try DataDirLayout(target, walDirectory: arguments.text(walDirectory), on: disk)
@@ -306,15 +301,24 @@ private func revision(of member: String) throws -> Int64? {
   return rows.damage.isEmpty ? rows.currentRevision : nil
 }
 
-/// Says so if a bump leaves the revision below that of the member which is replaced.
+/// Warns if the replaced member is ahead of the bumped revision; true if that is not accepted.
 ///
-/// That shows a restore that is run again, after etcd has written to the first result.
-private func goesBack(_ member: String, to bumped: Int64, _ output: Output) throws -> Bool {
-  guard let last = try revision(of: member), last > bumped else { return false }
+/// That happens if a restore is run again after etcd has written to the first result.
+private func refusesBump(
+  to bumped: Int64,
+  of member: String,
+  _ arguments: ParsedArguments,
+  _ output: Output
+) throws -> Bool {
+  guard arguments.has(inPlace), arguments.has(bumpRevision), let last = try revision(of: member),
+    last > bumped
+  else { return false }
   output.line(
     "LOSES revisions \(bumped + 1) to \(last) of \(shown(member)), which is ahead even of the "
       + "bumped revision; it may have been restored before"
   )
+  guard !arguments.has(acceptLoss) else { return false }
+  output.line("nothing was written; to go back all the same, give a higher --bump-revision")
   return true
 }
 
