@@ -14,9 +14,9 @@ import ToolDriver
 struct AssayKitPackageTests {
   private static let isLab = ProcessInfo.processInfo.environment["ASSAY_PEERS"] == "lab"
   private static let buildAll = "swift build --package-path doctor --disable-dependency-cache >&2"
-  /// The package manager checks all targets of the tagged version, but compiles only the lowest.
+  /// Resolves the tagged version, but compiles only its lowest module.
   ///
-  /// The rest would take minutes, so the program gets the modules that this checkout has built.
+  /// A full build takes minutes, so the program is linked with the modules of this checkout.
   private static let buildWithCheckout = """
     \(buildAll) --target ByteCoding
     set --
@@ -33,7 +33,7 @@ struct AssayKitPackageTests {
       .components(separatedBy: "```swift\n").dropFirst()
       .compactMap { $0.components(separatedBy: "```").first }
     try #require(blocks.count == 2)
-    // A tagged version must pass more checks than a folder, such as that for unsafe flags.
+    // Users depend on a tagged version, which the package manager treats differently from a folder.
     let tagged = #"url: "file://\#(scratch.path("assay"))", from: "0.1.0""#
     let manifest = blocks[0].replacing(#"path: "../assay""#, with: tagged)
     try #require(manifest != blocks[0])

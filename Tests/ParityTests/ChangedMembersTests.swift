@@ -124,7 +124,7 @@ struct ChangedMembersTests {
     cluster.kill()
     try tearLog(of: "m1", at: "later")
     try cluster.run("rm m1/member/snap/db")
-    // Started as it is, the voter would serve without the last key.
+    // Without a repair, the voter would start and serve without the last key.
     #expect(try Tool.assay("verify", scratch.path("m1"), scratch.path("m2")).status == 4)
     let run = try Tool.assay("repair", scratch.path("m2"))
     #expect(run.status == 0 && run.output.contains("it needs a quorum"), "\(run)")

@@ -13,7 +13,7 @@ struct LostLeaseTests {
   @Test func `a key keeps its lease if only the branch page above the leases is lost`() throws {
     let folder = try OutageFolder()
     var server = try folder.start("first")
-    // So many need more than one leaf.
+    // 120 leases need more than one leaf page.
     let leases = try (0..<120).map { _ in try grant(on: server) }
     try server.control("put", "leased", "value", "--lease", leases[7])
     try server.control("lease", "revoke", leases[8])
@@ -25,7 +25,7 @@ struct LostLeaseTests {
     try server.control("snapshot", "save", folder.path("commit.db"))
     server.kill()
     try folder.damage("m") { bytes in
-      // A branch page has the flag 1, and its first element has the size of a lease's id.
+      // Find branch pages (flags == 1) whose first key has 8 bytes, like a lease id.
       for page in stride(from: 0, to: bytes.count, by: 4096)
       where bytes[page + 8] == 1 && bytes[page + 20] == 8 {
         bytes.replaceSubrange(page..<page + 4096, with: repeatElement(0, count: 4096))

@@ -3,7 +3,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// A member loses its rows soon after a repair or a restore, so its WAL has little to compare.
+/// A member loses its rows soon after a repair or a restore, while its WAL has few writes.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct LostRowsTests {
   private let folder: OutageFolder
@@ -12,7 +12,7 @@ struct LostRowsTests {
   init() throws {
     folder = try OutageFolder()
     let server = try folder.start("first")
-    // So large a value gives the keys pages of their own.
+    // Large values put the `key` bucket on separate pages.
     for key in ["one", "two"] {
       try server.control("put", key, String(repeating: "v", count: 1500))
     }
@@ -21,7 +21,7 @@ struct LostRowsTests {
     server.kill()
   }
 
-  /// Gives `first` a new WAL by a repair, saves `1.db`, and then writes some keys.
+  /// Repairs `first` so that it has a new WAL, saves `1.db`, writes `keys`, and deletes the db.
   private func repairAndWrite(_ keys: [String]) throws {
     try folder.cutLog(of: "first", before: "two")
     try #require(try folder.run("assay repair first --in-place --accept-loss").status == 1)
@@ -32,7 +32,7 @@ struct LostRowsTests {
     try folder.run("rm first/member/snap/db")
   }
 
-  /// Restores `m` with a bump of 1000, and writes the key `three` at revision 1004.
+  /// Restores `m` with `--bump-revision 1000`, and writes the key `three` at revision 1004.
   private func restoreAndWrite() throws {
     try folder.run("assay snap restore 0.db --data-dir m --bump-revision 1000 --mark-compacted")
     let server = try folder.start("m")

@@ -42,7 +42,7 @@ struct RepeatedRestoreTests {
     server.kill()
     try folder.damage("m") { bytes in
       bytes.replaceSubrange(0..<8192, with: repeatElement(0, count: 8192))
-      // Which free pages etcd uses again is chance, so the roots of the restore are put at the end.
+      // etcd may have reused the restore's root pages, so append copies of them to the file.
       for start in stride(from: 0, to: restored.count - 4095, by: 4096)
       where restored[start..<start + 4096].firstRange(of: "scheduledCompactRev".utf8) != nil {
         let number = (0..<8).map { UInt8(truncatingIfNeeded: (bytes.count / 4096) >> (8 * $0)) }

@@ -160,7 +160,7 @@ extension ReplacedMember {
       : "the old files stay, but there was no room for a copy of the database; to put them back"
         + " before etcd has started:"
     let undo = [member, log].compactMap { $0 }.map { part in
-      // Without the test, a second run would leave no member, and etcd would start empty.
+      // Without `test -d`, a second run would move `member` away, and etcd would start empty.
       ShellCommand(["test", "-d", part.oldPath])
         .followed(by: .and, ["mv", "-T", part.path, part.undonePath])
         .followed(by: .and, ["mv", "-T", part.oldPath, part.path]).text

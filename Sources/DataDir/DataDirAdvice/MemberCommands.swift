@@ -123,7 +123,7 @@ extension ShellCommand {
   package static func restore(_ database: String, to directory: String, above revision: Int64 = 0)
     -> ShellCommand
   {
-    // The backup may be from before an earlier bump. The limit is for a corrupt revision.
+    // The bump must also cover earlier bumps. It is capped, because `revision` may be corrupt.
     let count = min(max(revision, 0) / MemberCommands.revisionBump, 999) + 1
     return [
       "assay", "snap", "restore", database, "--data-dir", directory, "--bump-revision",
@@ -135,7 +135,7 @@ extension ShellCommand {
 extension RecoveryStep {
   /// Sets the files of a member aside; etcd then does not start until that is allowed.
   ///
-  /// With the last entry of its WAL, the step is refused once the member has gone on.
+  /// If `index` is given, the command fails when the WAL ends at a different index.
   package static func setAside(
     _ layout: DataDirLayout,
     endingAt index: UInt64?,

@@ -107,7 +107,7 @@ struct Comparison {
   var salvagedIndexes: [Int: UInt64] = [:]
   /// Groups of directories that hold different histories; a directory counts in its last group.
   var rivals: [[Int]] = []
-  /// How many of these groups are copies of the first one's history that differ from it in a row.
+  /// Number of these groups that share the first group's history, but differ in a row.
   var disputedCopyCount = 0
   /// Keys that a directory with a fault has, and the cluster lacks or has otherwise, by position.
   var ownKeys: [Int: [[UInt8]]] = [:]

@@ -90,7 +90,7 @@ extension RecoverySource {
   ///   - standings: The standing of each directory.
   ///   - faults: Why a directory must not be used although its own report may be clean, by
   ///     position.
-  ///   - restored: Those that a restore has given a new WAL, while others have the old one.
+  ///   - restored: Positions of the members that were restored while others kept their WAL.
   ///   - tails: Index of the first entry that was never committed, by position.
   ///   - committedIndex: The highest index that any of them knows to be committed.
   ///   - voterCount: Number of voters in the cluster.

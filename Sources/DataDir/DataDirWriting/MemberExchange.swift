@@ -9,7 +9,7 @@ package struct ReplacedMember: Equatable, Sendable {
     package var path: String
     /// Where the old one is.
     package var oldPath: String
-    /// A free name for the new one, in case the exchange is undone.
+    /// An unused path to which the undo command moves the new directory.
     package var undonePath: String
 
     fileprivate init(_ path: String, keptWith suffix: String, on fileSystem: any FileSystem)

@@ -95,9 +95,9 @@ package struct OriginFit: Sendable {
 }
 
 extension Witnesses {
-  /// The compact revision of a damaged database, if no entry of its WAL has asked for a compaction.
+  /// The compact revision of a damaged database whose WAL has no compaction; otherwise nil.
   ///
-  /// The restore has then left it: it is that of the backup, or the revision of `--mark-compacted`.
+  /// That revision comes from the restore: either from the backup, or from `--mark-compacted`.
   fileprivate var markOfRestore: Int64? {
     guard isDamaged, damage.skippedRestore == nil, let wal = report?.parts?.wal,
       wal.compactions.isEmpty, consistentIndex ?? .max <= wal.lastValidIndex,

@@ -87,7 +87,7 @@ package struct RootSearch {
     return found
   }
 
-  /// Both compaction marks only rise, also where a restore sets the index back.
+  /// Ranks by the compact revisions first: unlike the index, they do not decrease at a restore.
   ///
   /// `--mark-compacted` schedules its compaction in a commit that still has the index of the backup.
   private func rank(of tree: SalvageTree) -> (Int, Int64, Int64, UInt64) {

@@ -300,7 +300,7 @@ package final class Witnesses: Sendable {
     return try pages?.pairs(of: bucket) ?? ([:], false)
   }
 
-  /// Returns every lease that the file still has, also one that has ended or that damage hides.
+  /// Returns all leases in the file; if it is damaged, this includes revoked ones on free pages.
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func knownLeases() throws -> [[UInt8]: [UInt8]] {

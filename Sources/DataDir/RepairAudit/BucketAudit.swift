@@ -113,7 +113,7 @@ struct BucketAudit {
         ? nil : DataLoss(.mayBeLost, .bucket(bucket), keys: errors.compactMap(\.place.key?.bytes))
     }
     guard rows.isReplay, isWhole, isComparable(bucket) else { return nil }
-    // A lease that the WAL grants and the database has lost comes back without keys, and expires.
+    // Restoring a lease that the WAL grants and the database has lost is not a data loss.
     let granted = bucket == .lease ? Set(errors.compactMap(\.place.key?.bytes)) : []
     var changed = dropped + kept.keys.filter { old[$0] == nil && !granted.contains($0) }
     // etcd does not keep the order of permissions, and the rest of a lease depends on flags.

@@ -155,7 +155,7 @@ package struct LossAudit: Sendable {
     }
     let sound = Dictionary(reached.map { ($0.revision, $0.sum.crc) }) { $1 }
     var keys: Set<[UInt8]> = []
-    // An older database has rows that later entries replace, and that the member has compacted.
+    // Ignore rows of an older database that the member has since overwritten and compacted.
     let isOlder = result.consistentIndex < lineage.own.consistentIndex ?? 0
     let compacted = isOlder ? lineage.own.compactRevision : 0
     try result.forEachRow { at, value in

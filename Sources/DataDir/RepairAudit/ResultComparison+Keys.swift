@@ -71,9 +71,9 @@ extension ResultComparison {
     return keys
   }
 
-  /// Returns the keys that only sources have which are not used, because nothing can be compared.
+  /// Reports keys that are missing in the result but exist in an unused, unproven source.
   ///
-  /// If the member has lost its rows, these may be the very keys that it had.
+  /// The member may have had these keys before it lost its rows.
   func keysOfUnusedSources() throws -> [HashedLoss] {
     guard isJoined, result.isAlone else { return [] }
     return try lineage.relatives.filter { $0.use == .unproven }.compactMap { relative in

@@ -46,7 +46,7 @@ extension ResultComparison {
     return try sources.filter { try !lineage.own.isRepaired(since: $0.witnesses) }
   }
 
-  /// Whether only backups have a row, and they may have it from a corrupt member.
+  /// Whether only backups have this row, and they may have been taken from a corrupt member.
   ///
   /// A backup proves that the row of a member without errors has changed only if it is an earlier
   /// state of that very member. It does not say which member of a cluster it was taken from.

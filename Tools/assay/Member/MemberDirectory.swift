@@ -56,7 +56,7 @@ struct MemberDirectory {
     let readable = SectorSkippingFileSystem(files)
     let verifier = Verifier(readable, runner: ThreadRunner(), progress: progress)
     guard try isSetAside() else { return try verifier.verify(root, walDirectory: log) }
-    // The run that set the files aside may not have been told of this log.
+    // An earlier `set-aside` without --wal-dir has left this WAL in place.
     guard let log, try !WALDirectory(fileSystem: readable, path: log).segments.isEmpty else {
       return nil
     }

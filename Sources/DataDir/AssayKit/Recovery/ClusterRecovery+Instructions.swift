@@ -23,7 +23,7 @@ extension ClusterRecovery {
       ["assay", "verify"] + paths + sites[0].parts.layout.logOption + hostOptions
     )
     let areMembersEqual = ofBackups.count == groups.count - 1
-    // A restore of the backup would give up all later writes for one row.
+    // Do not suggest a restore: it would lose all later writes to fix one row.
     if comparison.isOneHistory, areMembersEqual, let member = sites.first(where: { $0.root != nil })
     {
       let repair = repairCommand(of: member, alone: false).text
@@ -62,7 +62,7 @@ extension ClusterRecovery {
     )
   }
 
-  /// What is known if copies of one history differ in a row, and what can decide between them.
+  /// The advice if copies of one history differ in a row: verify with a third source.
   private var corruptCopyClause: String {
     let third = absent.isEmpty ? "another backup" : "the directory of \(names(absent))"
     return "These files are of one history, so one of them is corrupt in the keys above; verify "
@@ -96,9 +96,9 @@ extension ClusterRecovery {
     )
   }
 
-  /// A plan to wait if the WAL of a member on another host has entries that `best` lacks; or nil.
+  /// A plan without steps if a remote member's WAL has entries that `best` lacks; otherwise nil.
   ///
-  /// Another host plans its repair without the other members, whose rows may be all that it needs.
+  /// A remote host plans without the other members' files, so it may miss a lossless repair.
   func planToRepairRemote(beyond best: RecoverySource?) -> RecoveryPlan? {
     guard let best, best.lostEntryCount > 0, sites[best.place].parts.backend != nil,
       let later = damaged.first(where: {

@@ -30,12 +30,12 @@ struct MemberSite {
   var root: String? { parts.layout.rootPath }
   /// The product that runs the member; nil for none.
   var product: RancherProduct? { root.flatMap(RancherProduct.init(owning:)) }
-  /// Whether it does not serve alone.
+  /// Whether it needs other members for a quorum.
   var needsOthers: Bool { parts.needsOthers }
   /// The path that steps name.
   var directory: String { root ?? parts.layout.path }
 
-  /// The last entry of its WAL; nil if a server runs, or if a digest may be out of date.
+  /// Index of the last WAL entry; nil if etcd is running, or if the report comes from a digest.
   var lastEntry: UInt64? {
     let mayGoOn =
       report.origin?.isConnected == false || report.findings.contains { $0.problem == .inUse }

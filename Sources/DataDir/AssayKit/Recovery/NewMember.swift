@@ -16,7 +16,7 @@ struct NewMember {
   let losses: [DataLoss]
   /// Whether the old directory alone does not tell the member's name.
   var needsName = false
-  /// The last entry of the old directory; nil if it may still change.
+  /// Index of the last WAL entry in the old directory; nil if it may still change.
   var lastEntry: UInt64?
 
   private var name: String { member.shownName }

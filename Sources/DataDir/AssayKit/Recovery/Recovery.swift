@@ -129,7 +129,7 @@ package struct Recovery {
     ).on(root)
   }
 
-  /// Returns the name of the repaired copy of an archive; each of several members gets its own.
+  /// Returns the output directory for the repair of an archive; numbered if there are several.
   private func outputName(for report: TargetReport) -> String {
     let packed = reports.filter { $0.kind == .dataDir && setting.isPacked($0.path) }.map(\.path)
     guard packed.count > 1, let place = packed.firstIndex(of: report.path) else {

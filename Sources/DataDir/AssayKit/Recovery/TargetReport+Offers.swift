@@ -2,7 +2,7 @@ internal import DataDirCheck
 internal import DataDirComparison
 internal import Findings
 
-// Which findings of a report wait for a ``Recovery``, and how they get its steps.
+// Attaches the steps of a ``Recovery`` to the findings of a report.
 
 extension Finding {
   /// Whether the files of the member must change, and no step does that yet.
@@ -28,12 +28,12 @@ extension TargetReport {
   /// Whether a repair of another path can take rows from it, without fetching all of its files.
   var givesRows: Bool { origin.map { $0.isConnected && verdict != .errors } ?? true }
 
-  /// Gives steps to the findings that ask for a recovery.
+  /// Sets the steps of the findings that need a recovery.
   mutating func offer(_ steps: [RecoveryStep]) {
     revise { if $0.asksForRecovery { $0.steps = steps } }
   }
 
-  /// Points the findings to the plan for the cluster, in place of steps of their own.
+  /// Replaces the steps of the findings with those of the cluster's recovery plan.
   mutating func follow(_ plan: RecoveryPlan, fate: RecoveryPlan.Fate, mustChoose: Bool) {
     let isChanged = [.repaired, .replaced].contains(fate)
     revise { finding in
@@ -52,7 +52,7 @@ extension TargetReport {
     revise { if $0.asksForRecovery { $0.refusal = text } }
   }
 
-  /// Gives a finding that follows from another one the steps of its cause.
+  /// Copies the recovery steps of each finding to the findings that it causes.
   mutating func passStepsToConsequences() {
     var steps = zip(findings, findings.causes).map { own, cause in
       cause.map { findings[$0].steps } ?? own.steps

@@ -33,7 +33,7 @@ extension Verification {
     }
     let generic = comparison?.plan?.steps ?? []
     var common = fitted(generic, in: nil)
-    // The plan cannot be carried out in archives, and one unpacked member would get another plan.
+    // Steps cannot change an archive. Unpack all members, because the plan depends on all of them.
     if generic.contains(where: {
       $0.purpose.needsPlainFiles && $0.directory.flatMap(unpacking) != nil
     }) {

@@ -161,7 +161,7 @@ extension BackendFacts {
     // No page of the backup has the mark of a compaction that was asked for after the restore.
     let asked = Set(wal.compactions.map(\.revision))
     let roots = freeRoots.filter { root in
-      // The commit of `--mark-compacted` has the index of the backup, and an older finished mark.
+      // Skip the root page that `--mark-compacted` wrote: it still has the backup's index.
       !wal.isRestored
         || root.isAfterRestore && (isInterrupted || asked.contains(root.compactRevision))
           && root.finishedCompactRevision >= finishedCompactRevision ?? 0

@@ -72,7 +72,7 @@ extension DirectoryParts {
     return members.first { $0.id == id }
   }
 
-  /// Whether the member does not serve alone, because it is one of several voters, or a learner.
+  /// Whether the member needs others for a quorum: it is a learner, or one of several voters.
   package var needsOthers: Bool { members.count { !$0.isLearner } > 1 || owner?.isLearner == true }
 
   /// The member whose directory this is, if the cluster removed it; otherwise nil.

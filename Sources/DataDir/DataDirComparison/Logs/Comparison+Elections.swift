@@ -17,7 +17,7 @@ extension Comparison {
       grouping.standings[$0] == .removed
     }
     report.staleQuorum = Set(removed + report.staleQuorum).sorted()
-    // The report of a damaged member already says that it has lost entries, if it has an error.
+    // Skip members with errors: their own reports already show the lost entries.
     let starting = behind.filter {
       members[$0].isSound
         || members[$0].witnesses.report?.verdict != .errors && members[$0].lastEntry.index > 0

@@ -182,7 +182,7 @@ extension Comparison {
 }
 
 extension Witnesses {
-  /// Returns the rows that another database has with other bytes, or lacks without a reason.
+  /// Returns the rows that differ in `other`, or are missing there although not compacted.
   fileprivate func rows(differingFrom other: Witnesses) throws -> [WitnessRow] {
     let (theirs, last) = (try other.rows(), try other.revision())
     let live = Set(try liveRows(at: .max).values.map(\.revision))
@@ -190,7 +190,7 @@ extension Witnesses {
       guard row.isReached, row.sum.main <= last else { return false }
       let copies = theirs.copies(at: row.revision).filter(\.isReached)
       guard copies.isEmpty else { return !copies.contains { $0.isSame(as: row) } }
-      // A compaction removes a row if its key has changed since, which only the later one shows.
+      // Compaction keeps the latest row of a live key, so `other` must have that row.
       return try row.sum.main > other.compactRevision
         || live.contains(row.revision) && other.compactRevision <= revision()
     }

@@ -86,9 +86,9 @@ package struct JoinedDatabase: Sendable {
     mendMarks()
   }
 
-  /// Adds the leases that keys have and the bucket lacks; without them these keys never expire.
+  /// Adds missing leases that keys are attached to; without them these keys never expire.
   ///
-  /// A lease exists as long as a key has it, so a copy on any page or in an older backup will do.
+  /// A lease with attached keys is not revoked, so any old copy of its row can be used.
   private mutating func addLeasesOfKeys(from sources: [Witnesses]) throws {
     let newest = Dictionary(try rows.witnessRows().lazy.map { ($0.content.key, $0.lease) }) { $1 }
     var missing = Set(

@@ -271,7 +271,7 @@ extension EntrySource {
 }
 
 extension Membership {
-  /// Whether there is one voter, and the member is no learner beside it.
+  /// Whether the cluster has exactly one voter, and this member is not a learner.
   fileprivate func servesAlone(_ id: UInt64) -> Bool {
     confState.voters.count == 1 && !confState.learners.contains(id)
   }
