@@ -28,16 +28,23 @@ struct ClusterAdviceTests {
     let comparison: Comparison?
   }
 
-  private static func law<Outage: ClusterOutage & SendableMetatype>(
-    _ kind: Outage.Type,
-    _ statement: String
-  ) -> Law {
+  private enum Kind {
+    case partial, restored, changing
+
+    func outage(in folder: String, _ choices: Choices) throws -> any ClusterOutage {
+      self == .changing
+        ? try ChangingOutage(in: folder, choices)
+        : try PartialOutage(in: folder, choices, isRestored: self == .restored)
+    }
+  }
+
+  private static func law(_ kind: Kind, _ statement: String) -> Law {
     Law(statement, cases: triesAllCases ? 12 : 3) { try follow(kind, $0) }
   }
 
-  private static func follow(_ kind: (some ClusterOutage).Type, _ choices: Choices) throws {
+  private static func follow(_ kind: Kind, _ choices: Choices) throws {
     let desk = try Desk("true")
-    let outage = try kind.init(in: desk.scratch.path("c"), choices)
+    let outage = try kind.outage(in: desk.scratch.path("c"), choices)
     func run(_ command: String, status: Set<Int32>) throws -> Run {
       let run = try desk.run("cd c && " + command)
       try choices.hold(status.contains(run.status), "\(command): \(run)")
@@ -83,6 +90,7 @@ struct ClusterAdviceTests {
       + plan.fates.filter { $0.fate == "repaired" }.map(\.path)
     started = outage.names.filter(started.contains)
     choices.tally("\(started.count) start")
+    try choices.hold(!started.isEmpty, "no member starts, although one has every write")
     try choices.hold(
       Set(outage.undamaged).isSubset(of: started) || !outage.hasMajority,
       "a member of an undamaged majority is replaced"
@@ -132,20 +140,24 @@ struct ClusterAdviceTests {
   }
 
   @Test func `the plan loses no write that one member has, and keeps a majority`() throws {
-    try Self.law(PartialOutage.self, "the plan for three members can be followed").check()
+    try Self.law(.partial, "the plan for three members can be followed").check()
+  }
+
+  @Test func `a database from before a restore never replaces the writes since`() throws {
+    try Self.law(.restored, "the plan for a restored cluster can be followed").check()
   }
 
   @Test func `after membership changes, no member that the plan starts serves old data`() throws {
-    try Self.law(ChangingOutage.self, "the plan after membership changes can be followed").check()
+    try Self.law(.changing, "the plan after membership changes can be followed").check()
   }
 
   @Test func `a repaired member still counts as a source for the next repair of the plan`() {
-    let law = Self.law(PartialOutage.self, "three repairs succeed one after the other")
+    let law = Self.law(.partial, "three repairs succeed one after the other")
     #expect(law.search(seed: 7, case: 169, shrinkRuns: 0) == nil)
   }
 
   @Test func `the plan starts enough members for a voter whose addition is pending`() {
-    let law = Self.law(ChangingOutage.self, "the started members serve")
+    let law = Self.law(.changing, "the started members serve")
     #expect(law.search(seed: 1, case: 337, shrinkRuns: 0) == nil)
   }
 }

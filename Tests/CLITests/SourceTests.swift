@@ -65,6 +65,13 @@ struct SourceTests {
     )
   }
 
+  @Test func `preflight warns a member of 3-3 with a v2 key that 3-4 turns the API off`() throws {
+    let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/etcd-3.3.tar.gz"))'")
+    #expect(try desk.run("assay preflight etcd-3.3 --to 3.4").output.contains("--enable-v2"))
+    let later = try desk.run("assay preflight '\(Repository.path("Fixtures/etcd-3.4"))' --to 3.5")
+    #expect(later.status == 0 && !later.output.contains("--enable-v2"), "\(later)")
+  }
+
   @Test(arguments: ["3.1", "3.3"])
   func `a healthy member of an old release is named as such, and accused of nothing`(
     release: String

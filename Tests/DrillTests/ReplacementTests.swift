@@ -112,6 +112,26 @@ struct ReplacementTests {
     try expectReplaced(cluster, before: before, keys: 40)
   }
 
+  @Test func `a member with users is not replaced by a cluster restored without them`() throws {
+    let cluster = try ServedCluster()
+    let peers = (1...3).map { "m\($0)=\(cluster.peerURL($0))" }.joined(separator: ",")
+    try cluster.run(
+      """
+      \(cluster.control(1)) snapshot save old.db && \(cluster.control(3)) user add app:x &&
+      \(cluster.control(3)) snapshot save commit.db &&
+      for m in m1 m2 m3; do systemctl stop $m; done &&
+      for m in m1 m2; do
+        assay snap restore old.db --data-dir $m --in-place --name $m --initial-cluster \(peers) \\
+          --bump-revision 1000000000 --mark-compacted && systemctl start $m
+      done
+      """
+    )
+    try cluster.put(21...60)
+    #expect(try cluster.run("\(cluster.control(1)) user list").isEmpty)
+    let refused = try cluster.attempt("\(Self.replace) --timeout 60 --yes")
+    #expect(refused.status == 4 && refused.errors.contains("may lack its users"), "\(refused)")
+  }
+
   @Test func `a copy does not stand for a member that runs, nor its files for another member`()
     throws
   {

@@ -70,9 +70,16 @@ struct FlippedBackupTests {
     }
   }
 
+  @Test func `an outvoted key is named, also if the member has other damage`() throws {
+    try folder.flipByteOfLog(of: "m", in: "night1")
+    let run = try folder.run("assay repair m 1.db 2.db --output new --accept-loss")
+    try #require(run.status == 1 && run.output.contains("changes victim, because"), "\(run)")
+    #expect(try folder.start("new").control("get", "victim").hasSuffix("right-value\n"))
+  }
+
   @Test func `backups from before a repair do not undo it`() throws {
     let first = try folder.run("assay repair m 1.db 2.db --output new")
-    try #require(first.status == 1 && first.output.contains("changes victim, although"), "\(first)")
+    try #require(first.status == 1 && first.output.contains("changes victim, because"), "\(first)")
     let run = try folder.run("assay repair new 3.db --output again")
     #expect(run.status == 4 && run.output.contains("differ in 1 key"), "\(run)")
     #expect(try folder.start("new").control("get", "victim").hasSuffix("right-value\n"))

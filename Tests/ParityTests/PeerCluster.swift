@@ -93,7 +93,7 @@ final class PeerCluster {
     )
     // `assay repair` says 1 for repaired.
     guard run.status == 0 || run.status == 1 && line.hasPrefix("assay repair ") else {
-      throw PeerError(description: "\(line): \(run.errors)")
+      throw PeerError(description: "\(line): \(run.output)\(run.errors)")
     }
   }
 

@@ -28,4 +28,20 @@ struct PendingAlarmTests {
     server = try folder.start("m")
     #expect(try server.control("alarm", "list").contains("NOSPACE") == isRaised)
   }
+
+  @Test func `an alarm does not hide the way out of a lost quorum`() throws {
+    let scratch = try Scratch()
+    let cluster = PeerCluster(.v3_5, in: scratch.path)
+    try cluster.start(0, 1, 2, options: ["--quota-backend-bytes", "100000"])
+    #expect(throws: (any Error).self) {
+      try cluster.control(0, "put", "large", String(repeating: "v", count: 100_000))
+    }
+    try cluster.control(0, "snapshot", "save", scratch.path("commit.db"))
+    cluster.kill()
+    let verify = #"cd '\#(scratch.path)' && "$ASSAY" verify m1"#
+    #expect(try Tool.shell(verify).output.contains("alarm disarm"))
+    try cluster.run("rm -r m[23]/member")
+    let report = try Tool.shell(verify + " m2 m3").output
+    #expect(report.contains("repair m1 --alone") && !report.contains("etcdctl"), "\(report)")
+  }
 }

@@ -1,3 +1,4 @@
+import Foundation
 import TestRunning
 import Testing
 import ToolDriver
@@ -64,6 +65,69 @@ struct RepairedV2Tests {
       return try ask(server, "ls", "/queue")
     }
     #expect(queues[0] == queues[1] && queues[0].count == 1)
+  }
+
+  @Test(arguments: [Release.v3_4, .v3_5])
+  func `a repair gives a directory a TTL only if its release has`(release: Release) throws {
+    let server = try start("m", release)
+    for key in ["/services/web", "/later"] { try ask(server, "set", key, "value") }
+    // 3.5 refuses this.
+    _ = try Tool.run(
+      server.program("etcdctl"),
+      ["--endpoints", server.endpoint, "--no-sync", "updatedir", "/services", "--ttl", "1"],
+      environment: ["ETCDCTL_API": "2"]
+    )
+    for key in ["middle", "last"] { try server.control("put", key, "value") }
+    try server.control("snapshot", "save", scratch.path("commit.db"))
+    server.kill()
+    let run = try Tool.shell(
+      #"cd '\#(scratch.path)' && cp -a m copy && sed -i s/middle/muddle/ m/member/wal/*.wal && "#
+        + #""$ASSAY" repair m --output new --accept-loss"#
+    )
+    try #require(run.status == 1, "\(run)")
+    let servers = try [start("new", release), start("copy", release)]
+    // Keys expire in the order of their times, so this one goes after the directory.
+    let left = try servers.map { server in
+      try ask(server, "set", "/clock", "value", "--ttl", "2")
+      while try ask(server, "ls").contains("/clock") { Thread.sleep(forTimeInterval: 0.2) }
+      return try ask(server, "ls")
+    }
+    #expect(left[0] == left[1] && left[0].contains("/services") == (release == .v3_5), "\(left)")
+  }
+
+  @Test func `lost entries are named as a loss of v2 keys, too`() throws {
+    let plan = try afterWrites(
+      .v3_5,
+      #"sed -i s/middle/muddle/ m/member/wal/*.wal && rm m/member/snap/db && "#
+        + #""$ASSAY" repair m --output new --accept-loss"#
+    )
+    #expect(plan.contains("LOSES perhaps keys of the v2 API"), "\(plan)")
+    #expect(try ask(start("new", .v3_5), "ls") == ["/first", "/deleted"])
+  }
+
+  @Test func `an earlier revision keeps the latest v2 keys, and the plan says so`() throws {
+    let plan = try afterWrites(.v3_5, #""$ASSAY" repair m --revision 1 --output new --accept-loss"#)
+    #expect(plan.contains("keeps the latest keys of the v2 API"), "\(plan)")
+    let repaired = try start("new", .v3_5)
+    #expect(try ask(repaired, "ls") == ["/first", "/middle", "/last"] && repaired.keys().isEmpty)
+  }
+
+  @Test(arguments: [
+    ("sed -i s/value/vaXue/", "LOSES perhaps keys of the v2 API"),
+    ("rm", "drops the keys and users of the v2 API"),
+  ])
+  func `v2 keys that only lost snapshots had are named`(damage: String, line: String) throws {
+    // A repair leaves a WAL without the v2 requests, as a purge does.
+    _ = try afterWrites(
+      .v3_5,
+      #"rm -r m/member/wal && "$ASSAY" repair m copy --output purged --accept-loss"#
+    )
+    let run = try Tool.shell(
+      #"cd '\#(scratch.path)' && \#(damage) purged/member/snap/*.snap && "#
+        + #""$ASSAY" repair purged --output new --accept-loss"#
+    )
+    try #require(run.status == 1 && run.output.contains(line), "\(run)")
+    #expect(try ask(start("new", .v3_5), "ls").isEmpty)
   }
 
   @Test func `a copy that fills a damaged record leaves no loss`() throws {

@@ -26,6 +26,46 @@ struct RepeatedRestoreTests {
     #expect(try folder.start("m").keys() == ["early"])
   }
 
+  @Test func `a restore in place says that it turns auth off`() throws {
+    let folder = try OutageFolder()
+    let server = try folder.start("m")
+    try server.control("put", "key", "value")
+    try server.control("snapshot", "save", folder.path("open.db"))
+    try server.enableAuth()
+    try server.control("snapshot", "save", folder.path("closed.db"), user: "root:x")
+    server.kill()
+    let same = try folder.run("assay snap restore closed.db --data-dir m --in-place")
+    #expect(same.status == 0 && !same.errors.contains("auth"), "\(same)")
+    let run = try folder.run("assay snap restore open.db --data-dir m --in-place")
+    #expect(run.errors.contains("auth is on in m and off in open.db"), "\(run)")
+    #expect(run.errors.contains("lacks 1 user of m, such as root"), "\(run)")
+    #expect(try folder.start("m").keys() == ["key"])
+  }
+
+  @Test(arguments: ["m", "m 0.db"])
+  func `the revision goes beyond a bump that only a compaction in the WAL shows`(paths: String)
+    throws
+  {
+    let folder = try OutageFolder()
+    var server = try folder.start("first")
+    try server.control("put", "early", "value")
+    try server.control("snapshot", "save", folder.path("0.db"))
+    server.kill()
+    try folder.run(
+      "assay snap restore 0.db --data-dir m --bump-revision 3000000000 --mark-compacted"
+    )
+    server = try folder.start("m")
+    try server.control("put", "late", "value")
+    let seen = try server.facts().revision
+    try server.control("compact", "\(seen)")
+    server.kill()
+    let run = try folder.run(
+      "rm m/member/snap/db && assay repair \(paths) --accept-loss --output new"
+    )
+    try #require(run.status == 1, "\(run)")
+    #expect(try folder.start("new").facts().revision >= seen, "\(run)")
+  }
+
   @Test func `a repair soon after a restore does not take the root page of the backup`() throws {
     let folder = try OutageFolder()
     var server = try folder.start("first")

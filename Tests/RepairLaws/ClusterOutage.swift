@@ -1,7 +1,6 @@
 internal import Environment
 internal import EtcdMember
 internal import MemberDriver
-package import PropertyTesting
 internal import SystemIO
 
 /// The directories of several members on disk, of which at least one has every write.
@@ -15,8 +14,6 @@ package protocol ClusterOutage {
   /// Whether the undamaged members are a quorum that can go on as it is.
   var hasMajority: Bool { get }
 
-  /// Draws the files, and writes them into a new folder.
-  init(in folder: String, _ choices: Choices) throws
   /// Starts some members on their directories, then others on empty ones, and checks their data.
   func checkCluster(of started: [String], filled: [String]) throws
   /// Starts a single-member cluster on a directory, and checks its data.

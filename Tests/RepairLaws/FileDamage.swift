@@ -96,11 +96,11 @@ struct DamagedFiles {
     }
   }
 
-  /// Copies a backup over the database of `m1`.
-  mutating func replaceDatabase(by backup: String) {
-    damages.append(.rollBackDatabase)
-    (files["m1/member/snap/db"], hasCopiedDatabase) = (files[backup], true)
-    choices.note("\(backup) is copied over the database")
+  /// Copies a backup over the database of a member.
+  mutating func replaceDatabase(of member: String = "m1", by backup: String) {
+    if member == "m1" { damages.append(.rollBackDatabase) }
+    (files[member + "/member/snap/db"], hasCopiedDatabase) = (files[backup], true)
+    choices.note("\(backup) is copied over the database of \(member)")
   }
 
   /// Replaces the files of `m1` with those from a run of the server on the damaged files.

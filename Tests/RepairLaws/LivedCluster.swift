@@ -9,6 +9,7 @@ internal import EtcdMessages
 internal import MemberDriver
 internal import PropertyTesting
 internal import ProtoWire
+internal import SchemaFormat
 
 /// The files of real members after a random life, with a ledger of what clients were told.
 struct LivedCluster {
@@ -198,18 +199,21 @@ struct LivedCluster {
     client.goBack(to: count)
   }
 
-  /// Renames `member` to `old`, restores `origin.db` in its place, and starts the member.
+  /// Renames `member` to `old`, restores `origin.db` in its place, and starts the members.
   private mutating func startRestored(after count: Int) throws {
     try stopAll()
-    let (disk, cluster) = (group.disks[0], try InitialCluster(parsing: "m1=http://m1:2380"))
-    disk.set("origin.db", files["origin.db"] ?? [])
-    let source = try CheckedDatabase("origin.db", on: disk, runner: SerialRunner())
-    defer { source.close() }
-    try MemberRestore(source, as: cluster, on: disk, runner: SerialRunner())
-      .write(cluster.members[0], to: "restored")
-    try disk.rename("member", to: "old")
-    try disk.rename("restored/member", to: "member")
-    try group.start(0)
+    let urls = (1...memberCount).map { "m\($0)=http://m\($0):2380" }
+    let cluster = try InitialCluster(parsing: urls.joined(separator: ","))
+    for (disk, member) in zip(group.disks, cluster.members.sorted { $0.name < $1.name }) {
+      disk.set("origin.db", files["origin.db"] ?? [])
+      let source = try CheckedDatabase("origin.db", on: disk, runner: SerialRunner())
+      defer { source.close() }
+      try MemberRestore(source, as: cluster, on: disk, runner: SerialRunner())
+        .write(member, to: "restored")
+      try disk.rename("member", to: "old")
+      try disk.rename("restored/member", to: "member")
+    }
+    for place in 0..<memberCount { try group.start(place) }
     group.pass(10_000)
     client.goBack(to: count)
     try client.dropLearners()

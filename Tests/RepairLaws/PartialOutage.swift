@@ -22,8 +22,12 @@ package struct PartialOutage: ClusterOutage {
   private let choices: Choices
 
   /// Draws the files, and writes them into a new folder.
-  package init(in folder: String, _ choices: Choices) throws {
-    let past: LivedCluster.Past = choices.element(of: [.nothing, .thirdLags, .firstIsDeposed])
+  ///
+  /// If the cluster was restored, a member may have a database from before the restore.
+  package init(in folder: String, _ choices: Choices, isRestored: Bool = false) throws {
+    let past: LivedCluster.Past = choices.element(
+      of: isRestored ? [.restored, .forked] : [.nothing, .thirdLags, .firstIsDeposed]
+    )
     let traffic: Traffic = choices.element(of: [.plain, .varied])
     let cluster = try LivedCluster(choices, traffic, memberCount: 3, past: past)
     let behind = past == .thirdLags ? "m3" : past == .firstIsDeposed ? "m1" : nil
@@ -32,8 +36,14 @@ package struct PartialOutage: ClusterOutage {
     if choices.bool() { others = [choices.element(of: others)] }
     // Damage to one part alone nearly always has a simple repair.
     let ofLog = FileDamage.allCases.filter { !FileDamage.ofDatabase.contains($0) } + [.removeLog]
-    var mayLookOlder = false
+    var (mayLookOlder, hasOtherHistory) = (false, false)
     for member in others {
+      if isRestored, choices.bool() {
+        let backup = choices.element(of: ["origin.db"] + (past == .forked ? ["abandoned.db"] : []))
+        files.replaceDatabase(of: member, by: backup)
+        hasOtherHistory = hasOtherHistory || backup == "abandoned.db"
+        continue
+      }
       var plans = [[FileDamage.ofDatabase, ofLog], [FileDamage.allCases], [[.removeDatabase]]]
       if choices.bool() {
         files.rollBack(member)
@@ -46,9 +56,10 @@ package struct PartialOutage: ClusterOutage {
       }
     }
     // A WAL from entry 1 has every write without the database.
-    if cluster.files.keys.contains(where: {
-      $0.hasPrefix(complete) && $0.hasSuffix("0-0000000000000000.wal")
-    }),
+    if !isRestored,
+      cluster.files.keys.contains(where: {
+        $0.hasPrefix(complete) && $0.hasSuffix("0-0000000000000000.wal")
+      }),
       choices.chance(1, in: 3)
     {
       files.apply(.removeDatabase, to: complete)
@@ -57,7 +68,10 @@ package struct PartialOutage: ClusterOutage {
     for path in [folder, ThisProcess.environment("ASSAY_KEEP")] { try path.map(files.write) }
     undamaged = Self.names.filter { !others.contains($0) }
     // A lagging member and a truncated WAL together look like a rollback of the majority.
-    hasMajority = undamaged.count == 2 && !(mayLookOlder && undamaged.contains(behind ?? ""))
+    // Only the operator chooses between histories.
+    hasMajority =
+      undamaged.count == 2 && !(mayLookOlder && undamaged.contains(behind ?? ""))
+      && !hasOtherHistory
     (self.complete, ledger, self.folder, self.choices) = (complete, cluster.ledger, folder, choices)
   }
 

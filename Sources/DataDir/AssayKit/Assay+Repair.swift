@@ -109,8 +109,6 @@ extension Assay {
       return PlannedRepair(
         plan: plan,
         staleKeys: try plan.staleKeys(),
-        outvotedKeys: plan.report.verdict == .errors || plan.losesData || others.isEmpty
-          ? [] : try plan.mendedKeys(progress: progress),
         fileSystem: fileSystem,
         progress: progress
       )

@@ -35,12 +35,12 @@ extension PlannedRepair {
 
   /// A warning about keys that change only because other sources outvote the member; may be empty.
   private var outvotedLines: [String] {
-    guard let first = outvotedKeys.first else { return [] }
-    let rest =
-      outvotedKeys.count > 1 ? " and \(countedGrouped(outvotedKeys.count - 1, "more key"))" : ""
+    let keys = plan.outvotedKeys
+    guard let first = keys.first else { return [] }
+    let rest = keys.count > 1 ? " and \(countedGrouped(keys.count - 1, "more key"))" : ""
     return [
-      "changes \(ObjectKey.title(of: first) ?? printable(first))\(rest), although this member has no "
-        + "error, because the other sources outvote it"
+      "changes \(ObjectKey.title(of: first) ?? printable(first))\(rest), because the other sources "
+        + "outvote this member"
     ]
   }
 
@@ -111,8 +111,8 @@ extension PlannedRepair {
     }
     writer.objects("losses", plan.losses) { writer, loss in loss.writeFields(to: &writer) }
     if !staleKeys.isEmpty { writer.objects("staleKeys", staleKeys) { $0.fields(ofKey: $1) } }
-    if !outvotedKeys.isEmpty {
-      writer.objects("outvotedKeys", outvotedKeys) { $0.fields(ofKey: $1) }
+    if !plan.outvotedKeys.isEmpty {
+      writer.objects("outvotedKeys", plan.outvotedKeys) { $0.fields(ofKey: $1) }
     }
     writer.objects("sources", plan.sources) { writer, source in
       writer.field("path", source.path)

@@ -27,8 +27,6 @@ public struct PlannedRepair: Sendable {
   public internal(set) var remarks: [String] = []
   /// The keys that may be out of date, because a later revision is lost; in order.
   public let staleKeys: [[UInt8]]
-  /// The keys that change in a member without errors, because other sources outvote it; in order.
-  let outvotedKeys: [[UInt8]]
   let fileSystem: UnpackingFileSystem
   let progress: any ProgressSink
 

@@ -28,6 +28,8 @@ package struct MemberCommands: Sendable {
   ///
   /// > Source: etcd's operations guide, "Disaster recovery", "Restoring with revision bump".
   package static let revisionBump: Int64 = 1_000_000_000
+  /// A thousand bumps; a higher revision is taken to be corrupt.
+  package static let plausibleRevisionBound = 1_000 * revisionBump
 
   /// Starts the member with an empty directory in a cluster that exists.
   ///
@@ -123,8 +125,9 @@ extension ShellCommand {
   package static func restore(_ database: String, to directory: String, above revision: Int64 = 0)
     -> ShellCommand
   {
-    // The bump must also cover earlier bumps. It is capped, because `revision` may be corrupt.
-    let count = min(max(revision, 0) / MemberCommands.revisionBump, 999) + 1
+    // The bump must also cover earlier bumps.
+    let seen = min(max(revision, 0), MemberCommands.plausibleRevisionBound - 1)
+    let count = seen / MemberCommands.revisionBump + 1
     return [
       "assay", "snap", "restore", database, "--data-dir", directory, "--bump-revision",
       "\(count * MemberCommands.revisionBump)", "--mark-compacted",

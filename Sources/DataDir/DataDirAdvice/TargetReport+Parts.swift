@@ -33,12 +33,7 @@ extension TargetReport {
     guard isLogSound, !hasUnloggedRows, let parts, let wal = parts.wal, wal.beginsWithoutDatabase,
       MissingEntries(wal, consistentIndex: parts.backend?.consistentIndex) == nil
     else { return false }
-    return (minorVersion ?? 5) < 7 || wal.snapshots.allSatisfy { $0.snapshot.index == 0 }
-  }
-
-  /// Minor version of the etcd 3 that wrote last; nil if it is not known.
-  package var minorVersion: Int? {
-    facts.etcdVersion?.split(separator: ".").last.flatMap { Int($0) }
+    return (facts.minor ?? 5) < 7 || wal.snapshots.allSatisfy { $0.snapshot.index == 0 }
   }
 
   private func hasError(in layers: [Layer], besides problem: Problem? = nil) -> Bool {

@@ -19,9 +19,9 @@ struct ClusterRoster: Sendable {
   /// The member with an id; nil if there is none.
   func member(_ id: UInt64) -> MemberRecord? { members.first { $0.id == id } }
 
-  /// Takes the membership from the directory with the highest committed index that has one.
+  /// Takes the membership from the directory that knows it for the highest committed index.
   init(_ directories: [ComparedMember]) {
-    let newestFirst = directories.ordered { $0.committedIndex > $1.committedIndex }
+    let newestFirst = directories.ordered { $0.membershipRank > $1.membershipRank }
     for directory in newestFirst {
       guard let state = directory.committedMembership, !state.members.isEmpty else { continue }
       members = state.members.values.ordered { $0.id < $1.id }
@@ -74,12 +74,21 @@ extension String {
 }
 
 extension ComparedMember {
+  /// Whether the WAL and the snapshot before it give the membership; otherwise the database does.
+  private var logsMembership: Bool {
+    guard let log, log.isWhole || parts.hasForeignMembers else { return false }
+    return log.firstIndex.map { $0 - 1 <= parts.snap?.loaded?.index ?? 0 } ?? true
+  }
+
+  /// Sort key: whether its files belong together, then the index of ``committedMembership``.
+  fileprivate var membershipRank: (Int, UInt64) {
+    (hasForeignDatabase ? 0 : 1, logsMembership ? committedIndex : appliedIndex)
+  }
+
   /// The membership after the last entry that is known to be committed.
   fileprivate var committedMembership: MembershipState? {
     let start = parts.snap?.loaded
-    guard let log, log.isWhole || parts.hasForeignMembers,
-      log.firstIndex.map({ $0 - 1 <= start?.index ?? 0 }) ?? true
-    else { return membershipOfDatabase }
+    guard let log, logsMembership else { return membershipOfDatabase }
     var state = parts.initialMembership
     for entry in log.keptEntries where entry.index > start?.index ?? 0 {
       if entry.index <= committedIndex { _ = state.apply(entry.payload) }

@@ -16,7 +16,7 @@ struct ComparedMember: Sendable {
   var parts: DirectoryParts
   /// Whether its database has rows that no entry of its log has made.
   var hasUnloggedRows: Bool
-  /// Whether its database is one of another cluster.
+  /// Whether its database may belong to another WAL, so that its consistent index says nothing.
   var hasForeignDatabase: Bool
   /// Parts in which its own report found an error.
   var damagedLayers: Set<Layer>
@@ -32,7 +32,7 @@ struct ComparedMember: Sendable {
   let witnesses: Witnesses
 
   /// Creates the member from a source; nil if that was not verified.
-  init?(_ source: Witnesses) {
+  init?(_ source: Witnesses) throws {
     guard let report = source.report, let parts = report.parts else { return nil }
     witnesses = source
     path = report.path
@@ -40,7 +40,7 @@ struct ComparedMember: Sendable {
     hasUnloggedRows = report.hasUnloggedRows
     facts = report.facts
     let errors = report.findings.filter { $0.severity == .error }
-    hasForeignDatabase = errors.contains { $0.problem == .databaseForeign }
+    hasForeignDatabase = try source.hasForeignDatabase()
     damagedLayers = Set(errors.map(\.problem.layer))
     hasWrongRows = errors.contains {
       $0.has(.foundByReplay) && $0.problem != .rowsUnlogged || $0.problem == .rowChangedSinceDigest
@@ -84,13 +84,19 @@ struct ComparedMember: Sendable {
 extension ComparedMember {
   /// Whether the rows are reliable: the database is complete and has no error.
   var hasSoundDatabase: Bool {
-    database?.isWhole == true && !hasWrongRows
+    database?.isWhole == true && !hasWrongRows && !isFromBeforeRestore
       && damagedLayers.isDisjoint(with: [.bolt, .mvcc])
+  }
+
+  /// Whether its WAL is from a restore, and its database may be from before that.
+  var isFromBeforeRestore: Bool {
+    hasForeignDatabase && log?.isRestored == true && !hasUnloggedRows
   }
 
   /// Why the rows are not reliable, if they are not.
   var databaseFault: String {
     guard database != nil else { return "no database" }
+    if isFromBeforeRestore { return "the database has none of the writes since the restore" }
     return witnesses.damage.hasOtherHistory && witnesses.damage.hasWholeTree
       ? "the database and the WAL have different histories" : "the database is damaged"
   }

@@ -29,7 +29,7 @@ package struct MemberComparer {
   /// - Throws: `FileError` if a file can no longer be read.
   /// - Complexity: O(*n*) in the bytes of all logs and databases
   package func compare(_ sources: [Witnesses]) throws -> MembersReport? {
-    let members = sources.compactMap(ComparedMember.init)
+    let members = try sources.compactMap(ComparedMember.init)
     guard members.count > 1 else { return nil }
     var state = Comparison(members)
     try state.readLogs()
@@ -107,6 +107,8 @@ struct Comparison {
   var salvagedIndexes: [Int: UInt64] = [:]
   /// Groups of directories that hold different histories; a directory counts in its last group.
   var rivals: [[Int]] = []
+  /// Positions of the directories that are such a group because of their rows.
+  var differingRows: Set<Int> = []
   /// Number of these groups that share the first group's history, but differ in a row.
   var disputedCopyCount = 0
   /// Keys that a directory with a fault has, and the cluster lacks or has otherwise, by position.
@@ -177,6 +179,12 @@ struct Comparison {
     guard case .foreign = grouping.standings[place] else {
       return grouping.standings[place].isMember ? id : nil
     }
+    return successor(of: place)
+  }
+
+  /// The member that has the peer URL of a directory, and whose own directory is not named.
+  func successor(of place: Int) -> UInt64? {
+    guard let id = members[place].identity?.nodeID else { return nil }
     let urls = Set(ClusterRoster([members[place]]).member(id)?.peerURLs ?? [])
     return grouping.roster.members.first { member in
       !urls.isDisjoint(with: member.peerURLs ?? [])

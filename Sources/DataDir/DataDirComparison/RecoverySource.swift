@@ -201,8 +201,9 @@ extension ComparedMember {
   }
 
   /// Whether its consistent index refers to these members' WAL; a restore resets the raft index.
-  fileprivate func isIndexed(like logs: [ComparedMember]) throws -> Bool {
-    try log != nil || logs.contains { try Kinship($0.witnesses, witnesses).sharesLog }
+  func isIndexed(like logs: [ComparedMember]) throws -> Bool {
+    guard log == nil else { return !hasForeignDatabase }
+    return try logs.contains { try Kinship($0.witnesses, witnesses).sharesLog }
   }
 }
 

@@ -262,10 +262,11 @@ package struct Kinship: Equatable, Sendable {
     let writes = log.writes.prefix { $0.index <= applied }
     let rows = try database.rows().rows.filter(\.isReached)
     let made = LoggedRows(rows, log, applied: applied, compacted: database.compactRevision)
+    let isContinued = try log.runs.last?.contains(applied &+ 1) == true && database.isSound()
     let lastLogged = try made.isWitness || !database.isSound() ? made.lastPosition : nil
     outcome.revision =
       lastLogged.map { rows[$0].sum.main }
-      ?? lastExpected(of: rows, log.writes.dropFirst(writes.count))
+      ?? lastExpected(of: rows, log.writes.dropFirst(writes.count), follow: isContinued)
     outcome.hasWeakMatch = outcome.revision == nil && made.lastPosition != nil
     if outcome.revision != nil { outcome.shared = .loggedRows }
     if let term = database.term {
@@ -293,15 +294,20 @@ package struct Kinship: Equatable, Sendable {
   }
 
   /// Returns the last of some rows, if later transactions compare many keys with their revisions.
-  private static func lastExpected(of rows: [WitnessRow], _ writes: ArraySlice<WitnessWrite>)
-    -> Int64?
-  {
+  ///
+  /// If the writes directly follow the rows, the first one of a key cannot expect a later revision.
+  private static func lastExpected(
+    of rows: [WitnessRow],
+    _ writes: ArraySlice<WitnessWrite>,
+    follow: Bool
+  ) -> Int64? {
+    let last = follow ? .max : max(rows.last?.sum.main ?? 1, 1)
     var newest = Dictionary(rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
     var (matches, otherCount) = ([Int64](), 0)
     for write in writes {
       guard let own = newest.removeValue(forKey: write.content.key),
         let expected = write.expectedRevision,
-        (1...max(rows.last?.sum.main ?? 1, 1)).contains(expected)
+        (1...last).contains(expected)
       else { continue }
       if own == expected { matches.append(own) } else { otherCount += 1 }
     }

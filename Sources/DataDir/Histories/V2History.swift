@@ -20,16 +20,20 @@ package struct V2History: Sendable {
   package let isUsed: Bool
   /// Number of clients' keys in the snapshot if no request follows; otherwise nil.
   package var keyCount: Int? { requests.isEmpty ? snapshot.nodes.customLeafCount : nil }
-  /// Whether v2 writes may be missing: the API is in use, and the WAL has a gap after the snapshot.
-  package private(set) var mayLackRequests = false
+  /// Whether the API is in use, and the result may differ from the store that etcd had.
+  ///
+  /// The WAL then has a gap after the snapshot, or a request whose outcome is not known.
+  package private(set) var mayDiffer = false
+  /// Whether no file shows if the API is in use, because the snapshots and entry 1 are gone.
+  package private(set) var isUnknown = false
 
   /// Loads the newest snapshot, and collects the later v2 requests up to `index`.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the bytes of the WALs after that snapshot, if they have such requests
   package init(of lineage: Lineage, through index: UInt64) throws {
-    let all = [lineage.own] + lineage.relatives.filter { $0.use == .everything }.map(\.source)
-    isUsed = try all.contains { try $0.usesV2() }
+    let all = lineage.sourcesOfV2
+    isUsed = try lineage.usesV2()
     let sources = isUsed ? all.filter { $0.report?.origin?.isConnected != false } : [lineage.own]
     var applied: UInt64 = 0
     for source in sources {
@@ -37,6 +41,9 @@ package struct V2History: Sendable {
         (snapshot, applied) = found
       }
     }
+    let minor = lineage.own.report?.facts.minor ?? 5
+    snapshot.rules.updatesDirectories = minor < 5
+    isUnknown = !isUsed && index > 0 && minor < 6 && !all.contains(where: \.showsV2Use)
     guard isUsed, applied < index else { return }
     var (open, found) = ([applied + 1...index], [UInt64: EntryPayload]())
     for source in sources where !open.isEmpty {
@@ -55,19 +62,37 @@ package struct V2History: Sendable {
       }
       open = open.flatMap { $0.subtracting(runs) }
     }
-    mayLackRequests = !open.isEmpty
     requests = found.sorted { $0.key < $1.key }.map(\.value)
+    // etcd compares bytes that are not UTF-8, until a snapshot replaces them by U+FFFD, as we do.
+    mayDiffer =
+      !open.isEmpty
+      || requests.contains { $0.v2Request?.prevValue.unicodeScalars.contains("\u{FFFD}") == true }
   }
 }
 
+extension Lineage {
+  /// The member, and the other sources of its WAL.
+  fileprivate var sourcesOfV2: [Witnesses] {
+    [own] + relatives.filter { $0.use == .everything }.map(\.source)
+  }
+
+  /// Returns whether any file shows that a client has written with the v2 API.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func usesV2() throws -> Bool { try sourcesOfV2.contains { try $0.usesV2() } }
+}
+
 extension EntryPayload {
+  fileprivate var v2Request: V2Request? {
+    if case .v2(let request) = self { return request }
+    if case .request(let outer) = self, case .v2(let request) = outer.request { return request }
+    return nil
+  }
+
   /// Whether it writes a client's key of the v2 API.
   var isV2Write: Bool {
-    var found: V2Request?
-    if case .v2(let request) = self { found = request }
-    if case .request(let outer) = self, case .v2(let request) = outer.request { found = request }
-    guard let found, ["PUT", "POST"].contains(found.method) else { return false }
-    return !found.path.utf8.starts(with: "/0/".utf8)
+    guard let v2Request, ["PUT", "POST"].contains(v2Request.method) else { return false }
+    return !v2Request.path.utf8.starts(with: "/0/".utf8)
   }
 
   /// Decodes an entry that can change the v2 store; nil for any other.
@@ -86,7 +111,31 @@ extension Witnesses {
   fileprivate func usesV2() throws(FileError) -> Bool {
     let files = report?.parts?.snap?.candidates ?? []
     if files.contains(where: { $0.store?.customLeafCount ?? 0 > 0 }) { return true }
-    return report?.parts?.wal?.clientV2Requests.isEmpty == false ? try log().hasV2Writes : false
+    if report?.parts?.wal?.clientV2Requests.isEmpty == false, try log().hasV2Writes { return true }
+    return try hasV2KeyInDamagedSnapshot()
+  }
+
+  /// Whether it has a snapshot that can be read, or the WAL from its first entry.
+  fileprivate var showsV2Use: Bool {
+    report?.parts?.snap?.candidates.contains { $0.store != nil } == true
+      || report?.parts?.wal?.firstIndex == 1
+  }
+
+  /// Returns whether the JSON in a damaged snapshot file has a node of a client.
+  private func hasV2KeyInDamagedSnapshot() throws(FileError) -> Bool {
+    guard !isFar, let snap = report?.parts?.snap, let folder = layout.snap?.path else {
+      return false
+    }
+    for file in snap.files where file.byteCount <= SnapFile.byteCountMax {
+      switch (file.fault, file.kind) {
+      case (.file, _), (.store, _), (_, .broken): break
+      case (_, _): continue
+      }
+      let path = "\(folder)/\(file.name)"
+      let bytes = try fileSystem.contents(of: path, byteCountMax: SnapFile.byteCountMax)
+      if bytes.contains(Array(#""Path":"/1/"#.utf8)) { return true }
+    }
+    return false
   }
 
   /// Returns the store of the newest snapshot file that can be read and is not newer than an index.

@@ -17,6 +17,21 @@ extension Witnesses {
     }
   }
 
+  /// Returns whether the database, with its consistent index, may belong to another WAL.
+  ///
+  /// That is also assumed, without a proof, if it is ahead of a restored WAL and has none of its
+  /// writes: a database from before the restore looks like that.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func hasForeignDatabase() throws -> Bool {
+    guard let report, let wal = report.parts?.wal, report.verdict == .errors else { return false }
+    let errors = report.findings.filter { $0.severity == .error }.map(\.problem)
+    if errors.contains(.databaseForeign) || errors.contains(.databaseUnrestored) { return true }
+    let isAhead = consistentIndex ?? 0 > wal.lastValidIndex
+    if errors.contains(.rowsUnlogged) { return try isAhead || !overlap().hasSharedRow }
+    return try isAhead && wal.isRestored && hasNoRowOfItsLog()
+  }
+
   private func loggedRows(upTo index: UInt64) throws -> LoggedRows {
     try LoggedRows(rows().rows, log(), applied: index, compacted: compactRevision)
   }

@@ -12,7 +12,13 @@ internal import WALFormat
 extension LossAudit {
   /// Returns the losses of entries.
   func entryLosses(of result: RepairResult) throws -> [HashedLoss] {
-    var losses = try lostV2Keys(in: result)
+    let losses = try lostEntries(of: result)
+    let lacksEntries = losses.contains { DataLoss($0.kind, $0.subject).isOfEntries }
+    return try lostV2Keys(in: result, lacksEntries: lacksEntries) + losses
+  }
+
+  private func lostEntries(of result: RepairResult) throws -> [HashedLoss] {
+    var losses: [HashedLoss] = []
     if case .earlier(_, let index?) = result.claim { losses += try bucketChanges(after: index) }
     guard result.claim == .latest else { return losses }
     let reached = max(result.lastIndex, result.consistentIndex)
@@ -176,19 +182,20 @@ extension LossAudit {
   }
 
   /// The snapshot of a new log must have the v2 requests of all entries before it.
-  private func lostV2Keys(in result: RepairResult) throws -> [HashedLoss] {
+  private func lostV2Keys(in result: RepairResult, lacksEntries: Bool) throws -> [HashedLoss] {
+    let doubt = [HashedLoss(.mayBeLost, .v2Keys)]
+    let lacksWrites = try lacksEntries && result.isAlone && lineage.usesV2()
     let wal = own.parts?.wal
     let keepsLog =
       wal?.firstIndex.map { $0 == result.firstIndex }
       ?? (own.verdict != .errors && result.lastIndex == wal?.lastValidIndex)
     guard own.kind == .dataDir, !keepsLog, result.firstIndex == result.consistentIndex &+ 1 else {
-      return []
+      return lacksWrites ? doubt : []
     }
     let known = try V2History(of: lineage, through: result.consistentIndex)
     if result.v2KeyCount ?? .max < known.keyCount ?? 0 { return [HashedLoss(.lost, .v2Keys)] }
     let lacksEnd = result.isAlone && own.isEndMissing(in: result, root: 0)
-    return known.mayLackRequests || known.isUsed && lacksEnd
-      ? [HashedLoss(.mayBeLost, .v2Keys)] : []
+    return known.mayDiffer || lacksWrites || known.isUsed && lacksEnd ? doubt : []
   }
 }
 

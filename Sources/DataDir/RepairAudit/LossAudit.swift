@@ -25,6 +25,8 @@ package struct LossAudit: Sendable {
     package var droppedKeyCount = 0
     /// Number of keys of lost revisions that an unproven backup has, and the result has not.
     package var omittedKeyCount = 0
+    /// The keys that change because other sources outvote the member, in order; they are no loss.
+    package var outvotedKeys: [[UInt8]] = []
   }
 
   /// What is repaired, and all other sources.
@@ -68,6 +70,7 @@ package struct LossAudit: Sendable {
       var rows = try ResultComparison(result, lineage, replay)
       found += try rows.losses()
       (verdict.isProven, verdict.droppedKeyCount) = (rows.isProven, rows.droppedKeyCount)
+      verdict.outvotedKeys = try outvotedKeys(of: rows, besides: found)
       usesOwnRows = rows.usesOwnPages || result.claim == .mixed
       if rows.isJoined, !rows.isUnproven {
         verdict.omittedKeyCount = try rows.keysOfUnprovenRows(
@@ -269,7 +272,7 @@ package struct LossAudit: Sendable {
     let voters = parts.members.filter { !$0.isLearner }
     let owner = parts.wal?.metadata?.nodeID ?? (voters.count == 1 ? voters[0].id : nil)
     return try lineage.relatives.compactMap { relative in
-      let id = relative.source.report?.parts?.wal?.metadata?.nodeID
+      let id = relative.source.report?.facts.memberID.flatMap { parseHexID($0) }
       // The first source does not choose between two branches that both continue it.
       guard
         relative.rivalPath != nil || id != owner && parts.members.contains(where: { $0.id == id }),
@@ -277,6 +280,14 @@ package struct LossAudit: Sendable {
       else { return nil }
       return HashedLoss(.lost, .rows(of: relative.source.path), keys: keys)
     }
+  }
+
+  /// Returns the outvoted keys that no loss names, in order.
+  private func outvotedKeys(of rows: ResultComparison, besides losses: [HashedLoss]) throws
+    -> [[UInt8]]
+  {
+    try keys(rows.outvotedKeys().subtracting(losses.flatMap(\.keys)), in: rows.result).values
+      .sorted { $0.lexicographicallyPrecedes($1) }
   }
 
   /// Finds the keys that have some hashes.

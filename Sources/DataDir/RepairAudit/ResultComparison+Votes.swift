@@ -38,6 +38,26 @@ extension ResultComparison {
       && !mayBeInherited(from: holders[0], against: holders[1])
   }
 
+  /// Returns the keys that the member has otherwise or lacks, although no check of it shows that.
+  ///
+  /// - Throws: `FileError` if a source cannot be read.
+  /// - Complexity: O(*n* log *n*) in the keys
+  func outvotedKeys() throws -> Set<UInt64> {
+    let own = lineage.own
+    guard result.claim == .latest, !isReplay, !lineage.relatives.isEmpty else { return [] }
+    let (stored, last) = (try own.rows(), try own.revision())
+    // An older database has rows that the member has since overwritten and compacted.
+    let showsAll =
+      try own.report?.verdict != .errors && own.isSound()
+      && own.consistentIndex ?? 0 <= result.consistentIndex
+    let changed = newest.values.lazy.map { rows[$0] }.filter { row in
+      guard !row.isTombstone, row.sum.main <= last else { return false }
+      let copy = stored.copies(at: row.revision).first(where: \.isReached)
+      return copy.map { $0.isIntact && !$0.sum.isEqual(to: row.sum) } ?? showsAll
+    }
+    return Set(changed.map(\.content.key))
+  }
+
   /// Returns the sources that have a vote on some versions of a row.
   ///
   /// An earlier repair may have mended the member's row, which older backups still have wrong.

@@ -158,7 +158,7 @@ package struct SetAsideAudit: Sendable {
       of: whole,
       through: max(log.runs.last?.upperBound ?? 0, own.consistentIndex ?? 0)
     )
-    if v2.mayLackRequests { losses.append(HashedLoss(.mayBeLost, .v2Keys)) }
+    if v2.mayDiffer { losses.append(HashedLoss(.mayBeLost, .v2Keys)) }
     return losses + HashedLoss.ofAllBuckets
   }
 }

@@ -40,7 +40,8 @@ extension Command {
       healthy. So `member/snap/db` becomes an empty directory, on which etcd does not start.
       Change the flags, and then remove it with rmdir.
 
-      The steps of `assay verify` give --last-entry, so that they do no harm if they are run again.
+      For a stopped member, the steps of `assay verify` give --last-entry. If they are run again
+      after the member has got new entries, it is then left as it is.
       """,
     arguments: [directory],
     options: [.logDirectory, lastEntry],

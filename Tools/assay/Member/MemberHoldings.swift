@@ -36,6 +36,8 @@ struct MemberHoldings {
   private var term: UInt64 = 0
   /// The revision of the database; nil if that is damaged.
   private var revision: Int64?
+  /// The consistent index of the database if it has users or roles; otherwise nil.
+  private var indexWithUsers: UInt64?
   /// The newest rows, the last one first.
   private var rows: [Row] = []
 
@@ -56,6 +58,8 @@ struct MemberHoldings {
     term = parts.wal?.term(at: commit) ?? 0
     guard let backend = parts.backend else { return }
     revision = report.isDatabaseSound ? backend.revision : nil
+    let hasUsers = !backend.pairs(.authUsers).isEmpty || !backend.pairs(.authRoles).isEmpty
+    indexWithUsers = hasUsers ? backend.consistentIndex : nil
     do {
       let browser = try BoltBrowser(
         opening: directory.database,
@@ -87,6 +91,13 @@ struct MemberHoldings {
     }
     if let revision, revision > current {
       return "its database is at revision \(revision), and the others are at \(current)"
+    }
+    // An entry makes at most one revision, and 3.5.0 to 3.5.2 can commit its index before its rows.
+    if let revision, let index = indexWithUsers,
+      current - revision - 1 > status.raftIndex - min(index, status.raftIndex)
+    {
+      return "the others were restored or repaired with a revision bump, and may lack its users "
+        + "and roles"
     }
     var compared: [(row: Row, isHeld: Bool)] = []
     for row in rows where revision != nil || compared.count < Self.damagedRowCountMin {

@@ -80,8 +80,10 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
     throw UsageError("the deployment runs \(shown(own)), and not \(shown(root))")
   }
   if deployment?.supervisor == nil, !arguments.has(noStart) {
+    let missing = deployment == nil ? "--deployment or --unit" : "the --unit that reads this file"
     throw UsageError(
-      "nothing is known that starts etcd; give --deployment or --unit, or stop and start it yourself and give --no-start"
+      "nothing is known that starts etcd; give \(missing), or stop and start it yourself and give "
+        + "--no-start"
     )
   }
   let log = arguments.text(.logDirectory) ?? deployment?["wal-dir"]

@@ -236,7 +236,7 @@ final class Replacement {
         "cluster \(hexadecimal(journal.clusterID)) has a quorum without \(name): "
           + listed(others.map(\.title)),
         excess.map { "LOSES data of \(name): \($0)" }
-          ?? "they have all data that is found in the files of \(name)",
+          ?? "they have all keys that are found in the files of \(name)",
       ]
         + (isSecond
           ? ["as the second voter, it is needed for a quorum: start it right afterwards"] : [])

@@ -69,7 +69,7 @@ final class RunningCluster {
     case .failure(let failure):
       let codes: [StatusCode] = [.permissionDenied, .unauthenticated, .invalidArgument]
       let isDenied = codes.contains(failure.error.code) || failure.needsNewToken
-      let advice = isDenied ? "; give --user root, or a certificate of that user" : ""
+      let advice = isDenied ? "; give --user root with its password, or its certificate" : ""
       let reason = "\(shown(url)): \(shown(failure.error.message))\(advice)"
       throw Refusal(reason: reason, isTemporary: !isDenied)
     }
@@ -103,8 +103,10 @@ final class RunningCluster {
         reasons.append(refusal.reason)
       }
     }
+    let usesTLS = endpoints.contains { $0.hasPrefix("https:") }
     throw Refusal(
-      reason: "no other member answers with a quorum (\(reasons.joined(separator: "; ")))",
+      reason: "no other member answers with a quorum (\(reasons.joined(separator: "; ")))"
+        + (usesTLS ? "; if they run, check --cacert, --cert and --key" : ""),
       isTemporary: true
     )
   }

@@ -265,10 +265,15 @@ private func restore(
       output.line("nothing was written; give --data-dir for one member, or --cluster and --output")
       return .clean
     }
-    if try refusesBump(to: restore.revision, of: target, arguments, output) { return .errorsFound }
+    if arguments.has(inPlace), arguments.has(bumpRevision),
+      try output.refusesBump(to: restore.revision, of: target, accepts: arguments.has(acceptLoss))
+    {
+      return .errorsFound
+    }
     for line in advice { output.remark(line) }
     if let member = plan.member, arguments.has(inPlace) {
       let old = try DataDirLayout(target, walDirectory: arguments.text(walDirectory), on: disk)
+      try output.describeAuth(of: old, replacedBy: source)
       let (summary, replaced) = try restore.write(member, replacing: old)
       output.describeEntries(summary)
       output.line(
@@ -292,34 +297,6 @@ private func restore(
   } catch let refusal as DatabaseRefusal {
     return try output.describe(refusal)
   }
-}
-
-/// Returns the revision of a member; nil if its database is missing or damaged.
-private func revision(of member: String) throws -> Int64? {
-  guard case .success(var rows) = Result(catching: { try openRows(of: member) }) else { return nil }
-  try rows.forEach(progress: SilentProgress()) { _, _ in true }
-  return rows.damage.isEmpty ? rows.currentRevision : nil
-}
-
-/// Warns if the replaced member is ahead of the bumped revision; true if that is not accepted.
-///
-/// That happens if a restore is run again after etcd has written to the first result.
-private func refusesBump(
-  to bumped: Int64,
-  of member: String,
-  _ arguments: ParsedArguments,
-  _ output: Output
-) throws -> Bool {
-  guard arguments.has(inPlace), arguments.has(bumpRevision), let last = try revision(of: member),
-    last > bumped
-  else { return false }
-  output.line(
-    "LOSES revisions \(bumped + 1) to \(last) of \(shown(member)), which is ahead even of the "
-      + "bumped revision; it may have been restored before"
-  )
-  guard !arguments.has(acceptLoss) else { return false }
-  output.line("nothing was written; to go back all the same, give a higher --bump-revision")
-  return true
 }
 
 /// Returns which options the database asks for, where they are missing.

@@ -47,7 +47,10 @@ extension ClusterRecovery {
       )
     }
     let commands = zip(comparison.histories, groups).map { history, own in
-      guard let first = own.first(where: { $0.root != nil }) else { return restoreCommand(of: own) }
+      let roots = own.filter { $0.root != nil }
+      guard let first = roots.first(where: { $0.report.verdict != .errors }) ?? roots.first else {
+        return restoreCommand(of: own)
+      }
       // A repair would take the later entries from a member that has the same WAL.
       let isRollback =
         history.lastIndex < comparison.committedIndex
@@ -188,6 +191,8 @@ extension ClusterRecovery {
       let urls =
         member == first ? [] : ["--peer-urls", (member.peerURLs ?? []).joined(separator: ",")]
       return "`\(ShellCommand(words + urls + control.options + ["--no-start", "--yes"]).text)`"
+        + (control.hints.contains(.addCertificates)
+          ? " (add its --deployment, or --cacert, --cert and --key)" : "")
     }
     guard absent.count > 1 else {
       return " If \(names(absent)) has lost its files, run this on its host once the others serve, "

@@ -275,7 +275,9 @@ struct ClusterRecovery {
     }
     let others = complete.filter { $0 != best.place }
     let kept = [best.place] + others
-    let lost = voters.filter { !(place(of: $0).map(kept.contains) ?? false) }
+    // The repair gives a directory without a WAL the id of the only voter that has none.
+    let owner = members[best.place].seat == nil && absent.count == 1 ? absent : []
+    let lost = voters.filter { !(place(of: $0).map(kept.contains) ?? owner.contains($0)) }
     let later = others.isEmpty ? "" : " Start \(names(others)) when that is done."
     let (first, steps) = repair(kept, thenStart: [best.place])
     var filling = lost.flatMap { newMember($0, from: kept, lacking: best.losses).filling }
@@ -296,6 +298,7 @@ struct ClusterRecovery {
     let longest = members.indices.filter {
       members[$0].standing == .voter && sites[$0].report.isLogSound
     }
+    .ordered { !sites[$0].isDatabaseAhead && sites[$1].isDatabaseAhead }
     .max { members[$0].lastIndex < members[$1].lastIndex }
     if let longest, members[longest].lastIndex > best.keptIndex, !best.hasIndexes,
       sites[longest].parts.wal?.isRestored == true

@@ -32,6 +32,9 @@ struct MemberSite {
   var product: RancherProduct? { root.flatMap(RancherProduct.init(owning:)) }
   /// Whether it needs other members for a quorum.
   var needsOthers: Bool { parts.needsOthers }
+  /// Whether its database is ahead of its WAL, so that a repair would keep the database.
+  var isDatabaseAhead: Bool { report.findings.contains { $0.has(.logEndsEarly) } }
+
   /// The path that steps name.
   var directory: String { root ?? parts.layout.path }
 
@@ -97,6 +100,12 @@ struct MemberSite {
 // MARK: With running members
 
 extension MemberSite {
+  /// Returns whether there is no quorum if so many other members have lost their files.
+  func lacksQuorum(emptyCount: Int) -> Bool {
+    let count = members.count { !$0.isLearner }
+    return count > 1 && count - emptyCount <= count / 2
+  }
+
   /// Returns the steps that replace the member; nil if the other members with data have no quorum.
   func replacement(emptyCount: Int) -> [RecoveryStep]? {
     let voters = members.filter { !$0.isLearner }
@@ -193,7 +202,7 @@ extension MemberSite {
   /// Defragments the database, which removes its unreachable pages.
   private var defragment: [RecoveryStep]? {
     guard report.isDatabaseSound, let root else { return nil }
-    let tool = (report.minorVersion ?? 5) >= 5 ? "etcdutl" : "etcdctl"
+    let tool = (report.facts.minor ?? 5) >= 5 ? "etcdutl" : "etcdctl"
     return [RecoveryStep([tool, "defrag", "--data-dir", root], .defragmentFile)]
   }
 

@@ -69,8 +69,10 @@ package struct Recovery {
       guard let site = MemberSite(reports[place]) else { continue }
       // Beside a member, the alarm of a backup says nothing about the running cluster.
       let isPast = reports[place].kind != .dataDir && reports.contains { $0.kind == .dataDir }
+      // The steps that end an alarm need a quorum.
+      let skipsAlarm = isPast || site.lacksQuorum(emptyCount: setting.emptyPaths.count)
       self.reports[place].revise { finding in
-        guard finding.steps.isEmpty, !isPast || finding.problem != .noSpaceAlarm else { return }
+        guard finding.steps.isEmpty, !skipsAlarm || finding.problem != .noSpaceAlarm else { return }
         finding.steps = site.steps(for: finding)
       }
     }

@@ -36,6 +36,7 @@ extension TargetReport {
     if hasOtherHistory { return .otherHistory }
     if worst.problem == .noSpaceAlarm { return .noSpace }
     if worst.problem == .noSegments { return .noLog }
+    if worst.problem == .snapshotFileMissing { return .snapshot }
     if worst.has(.logEndsEarly) { return .shortLog }
     // Later rows on free pages do not show whether the tree is too old or the WAL too short.
     if worst.problem == .orphanRows, case .torn = parts?.wal?.end { return .other(worst.problem) }

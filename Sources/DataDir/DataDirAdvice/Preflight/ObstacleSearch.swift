@@ -19,7 +19,8 @@ struct ObstacleSearch {
   /// Returns the obstacles; one of them is an error if the forecast is bad.
   func run() -> [Obstacle] {
     let checks: [Obstacle?] = [
-      skippedRelease, clusterVersion, storageVersion, activeDowngrade, v2Content, v2Requests,
+      skippedRelease, clusterVersion, storageVersion, activeDowngrade, v2Disabled, v2Content,
+      v2Requests,
       invalidNames, newerRequests, newerFields,
     ]
     var found = checks.compactMap { $0 } + memberObstacles
@@ -160,9 +161,30 @@ extension ObstacleSearch {
       + "keys through the v3 API, and stop it"
   }
 
+  /// The v2 store of the snapshot that a server loads; nil if there is none.
+  private var v2Store: V2StoreSummary? {
+    parts.snap?.candidates.first { $0.metadata?.index == snapshotIndex }?.store
+  }
+
+  private var v2Disabled: Obstacle? {
+    guard report.facts.minor ?? .max <= 3, (4...5).contains(target.minor) else { return nil }
+    let keyCount = v2Store?.customLeafCount ?? 0
+    let requestCount = parts.wal?.clientV2Requests.count ?? 0
+    guard keyCount > 0 || requestCount > 0 else { return nil }
+    return Obstacle(
+      id: "v2-disabled",
+      severity: .warning,
+      observed: keyCount > 0
+        ? "the v2 store has \(counted(keyCount, "key")) of clients"
+        : "the WAL has \(counted(requestCount, "v2 request")), of clients or of health checks",
+      consequence: "from 3.4 on, the v2 API is off by default, and its clients get 404",
+      remedy: "if clients use the v2 API, start every member with --enable-v2",
+      references: ["etcd#10935"]
+    )
+  }
+
   private var v2Content: Obstacle? {
-    let file = parts.snap?.candidates.first { $0.metadata?.index == snapshotIndex }
-    guard target.minor >= 6, let store = file?.store, !store.customPaths.isEmpty else { return nil }
+    guard target.minor >= 6, let store = v2Store, !store.customPaths.isEmpty else { return nil }
     return Obstacle(
       id: "v2-content",
       severity: target.minor == 6 ? .error : .warning,

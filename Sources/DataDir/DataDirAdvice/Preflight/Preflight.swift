@@ -31,11 +31,6 @@ package struct TargetRelease: Equatable, Sendable, CustomStringConvertible {
   package var description: String { "3.\(minor)" + (patch.map { ".\($0)" } ?? "") }
 }
 
-extension Facts {
-  /// Minor version of the etcd 3 that wrote last.
-  var minor: Int? { etcdVersion.flatMap { $0.hasPrefix("3.") ? Int($0.dropFirst(2)) : nil } }
-}
-
 /// Something in a directory that stands in the way of another release.
 package struct Obstacle: Sendable {
   /// Stable name, such as `v2-requests`; preflight.md lists them.

@@ -229,6 +229,14 @@ extension DirectoryParts {
       let later = initialMembership
       members = members.filter { later.members[$0.key] != nil || later.removed.contains($0.key) }
     }
+    // A repair removes members without an entry, and the database may be from before it.
+    var removed = Set(removedIDs)
+    if let state = wal?.snapshots.last(where: { $0.snapshot.index == index })?.snapshot.confState,
+      state.voters.contains(where: members.keys.contains)
+    {
+      removed.formUnion(Set(members.keys).subtracting(state.voters + state.learners))
+      members = members.filter { !removed.contains($0.key) }
+    }
     if let state = backend?.confState {
       for id in members.keys { members[id]?.isLearner = state.learners.contains(id) }
     }
@@ -238,7 +246,7 @@ extension DirectoryParts {
     )
     return Membership(
       members: members.values.ordered { $0.id < $1.id },
-      removed: removedIDs.sorted(),
+      removed: removed.sorted(),
       version: version.map { String(decoding: $0.value, as: UTF8.self) }
     )
   }

@@ -29,6 +29,10 @@ package enum Verdict: String, Sendable {
 package struct Facts: Sendable {
   /// Minor version of the server that wrote last, such as `3.5`.
   package var etcdVersion: String?
+  /// The number after `3.` in that version; nil if it is not known.
+  package var minor: Int? {
+    etcdVersion.flatMap { $0.hasPrefix("3.") ? Int($0.dropFirst(2)) : nil }
+  }
   /// Cluster id, hexadecimal.
   package var clusterID: String?
   /// Member id, hexadecimal.

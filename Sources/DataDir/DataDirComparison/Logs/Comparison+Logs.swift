@@ -143,8 +143,19 @@ extension Comparison {
 // MARK: Members that do not belong to the cluster
 
 extension Comparison {
+  /// The removed members in the data directories of voters, if the rest is no quorum; otherwise empty.
+  private var removedInPlaceOfQuorum: [Int] {
+    let places = members.indices.filter { place in
+      grouping.standings[place] == .removed && members[place].parts.layout.rootPath != nil
+        && grouping.roster.voters.contains { $0.id == successor(of: place) }
+    }
+    let count = Set(places.map(successor)).count
+    return grouping.roster.voters.count - count < grouping.roster.quorumCount ? places : []
+  }
+
   /// Reports members of other clusters and those that were removed.
   mutating func checkStandings() {
+    let takesQuorum = removedInPlaceOfQuorum
     for place in members.indices {
       let identity = members[place].identity
       let id = identity.map { hexadecimal($0.nodeID) } ?? ""
@@ -169,6 +180,9 @@ extension Comparison {
             ? "it does not know that: with other removed members it can elect a leader, and serve "
               + "old data as a second cluster" : nil
         )
+        if takesQuorum.contains(place) {
+          report.findings[report.findings.count - 1].severity = .error
+        }
       case .unknown:
         report.addUnproven(
           "whether member \(id) in \(members[place].path) belongs to the cluster:"

@@ -10,10 +10,16 @@ extension Comparison {
   /// A member that was restored or founded apart from the others is a history of its own as soon as
   /// it has such a key.
   mutating func compareHistories() throws {
-    let trusted = grouping.places.filter { faults[$0] == nil }
+    // A database that is only assumed to be from before a restore may have later writes.
+    let trusted = grouping.places.filter { place in
+      faults[place] == nil
+        && (!members[place].isFromBeforeRestore
+          || members[place].witnesses.damage.skippedRestore != nil)
+    }
     for place in members.indices where !trusted.contains(place) {
       guard seat(of: place) != nil else { continue }
-      let keys = try self.keys(onlyIn: [place], besides: [trusted])
+      let own = members[place].database?.isWhole == true ? members[place] : nil
+      let keys = try self.keys(onlyIn: own, besides: [trusted])
       self.ownKeys[place] = keys
       let isApart =
         !grouping.places.contains(place)
@@ -30,13 +36,15 @@ extension Comparison {
         members[group[0]].witnesses, try unappliedEntries(of: group, besides: others)
       )
       let found =
-        try keys(onlyIn: group, besides: others).map { try $0 + keys(of: entries, in: source) }
+        try keys(onlyIn: newestDatabase(of: group), besides: others).map {
+          try $0 + keys(of: entries, in: source)
+        }
         ?? entriesAfterFork(of: group, from: others).map { try keys(of: $0, in: source) }
       let ownKeys = found.map { Set($0).sorted { $0.lexicographicallyPrecedes($1) } }
       let ownBuckets =
         try buckets(onlyIn: group, besides: others)
         + source.log().buckets(changedBy: entries.contains)
-      addHistory(group, keys: ownKeys, buckets: EtcdBucket.allCases.filter(ownBuckets.contains))
+      try addHistory(group, keys: ownKeys, buckets: EtcdBucket.allCases.filter(ownBuckets.contains))
     }
   }
 
@@ -48,18 +56,24 @@ extension Comparison {
     let sources = groups.map { newestDatabase(of: $0)?.witnesses }
     for (group, source) in zip(groups, sources) {
       let keys = try source.map { own in
-        Set(try sources.compactMap { $0 }.flatMap { try own.rows(differingFrom: $0) }.map(own.name))
+        let others = sources.compactMap { $0 }.filter { $0 !== own }
+        return Set(try others.flatMap { try own.rows(differingFrom: $0) }.map(own.name))
       }
-      addHistory(group, keys: keys?.sorted { $0.lexicographicallyPrecedes($1) }, buckets: [])
+      try addHistory(group, keys: keys?.sorted { $0.lexicographicallyPrecedes($1) }, buckets: [])
     }
   }
 
-  private mutating func addHistory(_ group: [Int], keys: [[UInt8]]?, buckets: [EtcdBucket]) {
+  private mutating func addHistory(_ group: [Int], keys: [[UInt8]]?, buckets: [EtcdBucket]) throws {
+    // The index of a backup may be from before a restore.
+    let all = group.map { members[$0] }
+    let indexed = try all.filter { try $0.isIndexed(like: all.filter { $0.log != nil }) }
     report.histories.append(
       MembersReport.History(
-        paths: group.map { members[$0].path },
-        lastIndex: group.map { max(members[$0].lastEntry.index, members[$0].appliedIndex) }.max()
-          ?? 0,
+        paths: all.map(\.path),
+        lastIndex: (indexed.isEmpty ? all : indexed).map {
+          max($0.lastEntry.index, $0.appliedIndex)
+        }
+        .max() ?? 0,
         revision: newestDatabase(of: group)?.database?.revision,
         ownKeys: keys,
         ownBuckets: buckets
@@ -88,13 +102,11 @@ extension Comparison {
     }
   }
 
-  /// The keys of some directories that none of the other groups has in the same state, in order.
+  /// The keys of a database that none of some groups has in the same state, in order.
   ///
   /// - Returns: The keys; nil if a group has no database that can be read.
-  private func keys(onlyIn group: [Int], besides others: [[Int]]) throws
-    -> [[UInt8]]?
-  {
-    guard let own = newestDatabase(of: group)?.witnesses, !others.isEmpty else { return nil }
+  private func keys(onlyIn own: ComparedMember?, besides others: [[Int]]) throws -> [[UInt8]]? {
+    guard let own = own?.witnesses, !others.isEmpty else { return nil }
     var rows = try own.liveRows(at: .max)
     rows[WrittenContent.emptyKey] = nil
     for other in others {
@@ -163,6 +175,7 @@ extension Comparison {
   mutating func addRival(_ place: Int) {
     if rivals.isEmpty { rivals = [members.indices.filter(hasComparableRows)] }
     rivals.append([place])
+    if grouping.places.contains(place) { differingRows.insert(place) }
   }
 
   /// The directories of each history, the most up to date first, in the order of the command line.
@@ -175,8 +188,11 @@ extension Comparison {
   }
 
   /// The one of some directories whose database has come furthest; nil if none is whole.
+  ///
+  /// The database of another WAL stands only for a member that its rows have set apart.
   fileprivate func newestDatabase(of places: [Int]) -> ComparedMember? {
-    places.map { members[$0] }.filter { $0.database?.isWhole == true }
+    places.filter { !members[$0].hasForeignDatabase || differingRows.contains($0) }
+      .map { members[$0] }.filter { $0.database?.isWhole == true }
       .max { ($0.database?.revision ?? 0) < ($1.database?.revision ?? 0) }
   }
 }

@@ -42,11 +42,12 @@ extension MemberComparer {
       let makers = try RowMakers(log: witness.witnesses, both[0].source, both[1].source)
       evidence = holdings.map { $0.row.map(makers.evidence) ?? .unknown }
     }
+    let all = try sides.map { ($0.position, try $0.holding(at: revision)) }
     var verdict = RowVerdict(
       difference,
       evidence: evidence,
-      holdings: try sides.map { ($0.position, try $0.holding(at: revision)) },
-      isSound: places.map { state.members[$0].hasSoundDatabase },
+      holdings: all,
+      isSound: zip(places, holdings).map { state.trusts($1, of: $0, among: all) },
       mayVote: try !both[0].source.hasLeft(both[1].source)
     )
     if let index = verdict.index, let witness {
@@ -59,10 +60,11 @@ extension MemberComparer {
     }
     let holder = holdings[0].row?.isSame(as: difference.row) == true ? both[0] : both[1]
     let key = try named?.holding.pair?.key ?? holder.source.name(of: difference.row)
-    // Copies of one history have the same row again at their last common revision.
-    let last = Revision(main: min(both[0].revision, both[1].revision))
-    let ends = try both.map { try $0.holding(at: last) }
-    let agreesAgain = last.main > revision.main && ends[0] == ends[1] && ends[0].row != nil
+    // Copies of one history have the same row again at their last common revision without damage.
+    let ends = try both.map { try $0.revision - ($0.source.lastPut()?.isIntact == false ? 1 : 0) }
+    let last = Revision(main: min(ends[0], ends[1]))
+    let rows = try both.map { try $0.holding(at: last) }
+    let agreesAgain = last.main > revision.main && rows[0] == rows[1] && rows[0].row != nil
     let rivalCount = state.rivals.count
     state.take(verdict, at: revision, key: key, agreesAgain: agreesAgain)
     if state.rivals.count > rivalCount, verdict.proof == .none,
@@ -240,6 +242,16 @@ extension Comparison {
       }
       return !known.isDisjoint(with: own)
     }
+  }
+
+  /// Whether a row has a vote; in a database with wrong rows, a sound source must have it too.
+  fileprivate func trusts(_ holding: RowHolding, of place: Int, among all: [(Int, RowHolding)])
+    -> Bool
+  {
+    guard !members[place].hasSoundDatabase else { return true }
+    let damage = members[place].witnesses.damage
+    return holding.row?.isIntact == true && !damage.isMixed && !damage.contradictsLog
+      && all.contains { $1 == holding && members[$0].hasSoundDatabase }
   }
 
   /// The best log to check some databases: of the logs that reach their consistent indexes, the one

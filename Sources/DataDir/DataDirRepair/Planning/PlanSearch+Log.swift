@@ -59,7 +59,9 @@ extension PlanSearch {
       || (database.isNewState || goal.goesOnAlone)
         && (old.members + parts.members).contains { $0.id != metadata.nodeID }
     let membership = leavesOthers ? try alone(metadata.nodeID, in: old) : old
-    let isAlone = membership.servesAlone(metadata.nodeID)
+    let isAlone =
+      membership.servesAlone(metadata.nodeID)
+      && (leavesOthers || !addsVoter(after: start, through: source.lastIndex))
     if let missing = source.missing, !isAlone { throw RepairRefusal.wouldForget(missing) }
     guard start < WALReport.indexBound, isAlone || isReached(start) else {
       throw RepairRefusal.indexUnproven(start)
@@ -102,8 +104,18 @@ extension PlanSearch {
       isGuessed ? owner.map { .takeOwner($0.name.isEmpty ? $0.idText : $0.name) } : nil,
       leavesOthers ? .dropMembers(others.map { $0.name.isEmpty ? $0.idText : $0.name }) : nil,
       move?.1, .newLog(after: start, entryCount: source.lastIndex - start, from: source.owner),
+      log.v2.isUnknown ? .emptyV2Store : log.v2.isUsed && database.isNewState ? .keepV2Keys : nil,
     ]
     return (log, steps.compactMap { $0 })
+  }
+
+  /// Whether some entries add a voter that the cluster still has.
+  private func addsVoter(after start: UInt64, through last: UInt64) -> Bool {
+    parts.needsOthers
+      && (parts.wal?.keptEntries ?? []).contains { entry in
+        guard case .confChange(let change) = entry.payload else { return false }
+        return change.type == .addNode && entry.index > start && entry.index <= last
+      }
   }
 
   /// Returns term, vote and commit index for a new log.

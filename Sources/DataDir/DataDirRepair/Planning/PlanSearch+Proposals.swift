@@ -127,7 +127,7 @@ extension PlanSearch {
   ///
   /// The member's own is among them if it has no row of its log: the backup was copied over it.
   /// Of those without a proof, only the ones count that fit best: by the transactions of the log,
-  /// and then by their leases, users and roles. The newest comes first.
+  /// and then by their leases, users and roles. Backups come first, and of them the newest.
   func origins() throws -> [DatabaseChoice] {
     let own = lineage.own
     guard report.kind == .dataDir, let index = try own.log().restoreIndex else { return [] }
@@ -135,7 +135,7 @@ extension PlanSearch {
       sources.filter { $0.relative.use == .origin(isProven: isProven) && $0.hasSoundDatabase }
         .ordered { $0.parts.backend?.consistentIndex ?? 0 > $1.parts.backend?.consistentIndex ?? 0 }
         .ordered { $0.parts.backend?.revision ?? 0 > $1.parts.backend?.revision ?? 0 }
-        .map(\.relative.source)
+        .map(\.relative.source).ordered { $0.isSealed && !$1.isSealed }
     }
     let isCopied =
       try own.damage.skippedRestore != nil
@@ -153,17 +153,28 @@ extension PlanSearch {
       chosen.removeAll { $0.report?.facts.hashKV != report.facts.hashKV }
     }
     chosen += proven
+    let compacted = parts.wal?.compactions.map(\.revision).first {
+      (1..<MemberCommands.plausibleRevisionBound).contains($0)
+    }
     return try all.compactMap { source, fit in
       guard let origin = source.report, chosen.contains(where: { $0 === source }) else {
         return nil
       }
+      let revision = origin.parts?.backend?.revision ?? 1
+      var bump = fit?.bump ?? 0
+      // Only a bump explains a compaction beyond all writes. This one is at least the real one.
+      if bump == 0, !proven.contains(where: { $0 === source }), let compacted,
+        compacted - revision > parts.wal?.lastKnownIndex ?? .max
+      {
+        bump = compacted - revision
+      }
       var choice = DatabaseChoice(
         origin: try substitution(by: origin),
-        .restoreAgain(from: origin.path, index: index, bump: fit?.bump ?? 0),
+        .restoreAgain(from: origin.path, index: index, bump: bump),
         index: index,
-        revision: (origin.parts?.backend?.revision ?? 1) + (fit?.bump ?? 0)
+        revision: revision + bump
       )
-      choice.isBumped = fit?.bump ?? 0 > 0
+      choice.isBumped = bump > 0
       return choice
     }
   }

@@ -193,10 +193,22 @@ extension PlanSearch {
       + [lineage.own.consistentIndex]
     let index = marks.compactMap { $0 }.filter { $0 < WALReport.indexBound }.max()
     let known = (all.compactMap(\.backend?.revision) + [last]).filter { $0 < .max / 2 }
-    let revision = (known.max() ?? 0) + MemberCommands.revisionBump
+    let revision = max(known.max() ?? 0, try revisionOfClients()) + MemberCommands.revisionBump
     return try plan(
       refounding: DatabaseChoice(state, step, index: max(index ?? 0, 1), revision: revision)
     )
+  }
+
+  /// Returns the highest revision that a request names or any source has; 0 for none.
+  ///
+  /// It shows an earlier bump, also if the rows since then are lost.
+  private func revisionOfClients() throws -> Int64 {
+    let named =
+      try (parts.wal?.compactions.map(\.revision) ?? [])
+      + lineage.own.log().writes.compactMap(\.expectedRevision)
+      + lineage.relatives.map { try $0.source.revision() }
+    // A request can name any number.
+    return named.filter { $0 < MemberCommands.plausibleRevisionBound }.max() ?? 0
   }
 
   /// Proposes to go on from a database whose index and members must become those of the new log.

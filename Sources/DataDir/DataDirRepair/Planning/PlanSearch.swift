@@ -186,7 +186,7 @@ struct PlanSearch {
       result.isAuthEnabled = false
     }
     let verdict = try auditor.verdict(on: result)
-    (plan.audit, plan.losses) = (auditor, verdict.losses)
+    (plan.audit, plan.losses, plan.outvotedKeys) = (auditor, verdict.losses, verdict.outvotedKeys)
     if !result.isAlone, let loss = plan.losses.first(where: \.splitsCluster) {
       throw RepairRefusal.wouldDiffer(loss)
     }

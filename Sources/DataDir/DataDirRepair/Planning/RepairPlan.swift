@@ -103,6 +103,8 @@ package struct RepairPlan: Sendable {
   package var verdict: Verdict
   /// What the audit has found missing or in doubt in the result.
   package internal(set) var losses: [DataLoss] = []
+  /// The keys that change because other sources outvote the member, in order.
+  package internal(set) var outvotedKeys: [[UInt8]] = []
   /// The second result where something is lost: the newest state that the cluster really had.
   package internal(set) var consistent: ConsistentResult?
   /// What became of each further path.

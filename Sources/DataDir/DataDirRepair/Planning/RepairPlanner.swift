@@ -95,10 +95,8 @@ package struct RepairPlanner<Runner: WorkRunner> {
     guard kinds.contains(report.kind),
       let own = try Witnesses(report, on: fileSystem, runner: runner, progress: progress)
     else { return RepairPlan(report, on: fileSystem, .refused(.notWhole)) }
-    let relatives = try others.compactMap {
-      try Witnesses($0, on: fileSystem, runner: runner, progress: progress)
-    }
-    .filter { $0.layout != own.layout }
+    let sources = try others.map { try self.sources(in: $0, beside: own) }
+    let relatives = Array(sources.joined())
     var lineage = try Lineage(own, relatives)
     let loose = others.filter { $0.kind == .segment }.map(\.path)
     let mending = try LogMending(lineage, loose: loose, on: fileSystem)
@@ -127,8 +125,12 @@ package struct RepairPlanner<Runner: WorkRunner> {
     }
     plan.add(mending)
     (plan.goal, plan.otherReports) = (goal, others)
-    plan.sources = try others.map { other in
-      if mending.paths.contains(other.path) { return SourceUse(path: other.path, isUsed: true) }
+    plan.sources = try zip(others, sources).map { other, parts in
+      let paths = [other.path] + parts.map(\.path)
+      if paths.contains(where: mending.paths.contains) {
+        return SourceUse(path: other.path, isUsed: true)
+      }
+      if parts.count > 1 { return try plan.use(ofParts: parts, at: other.path, in: lineage) }
       let relative = lineage.relatives.first { $0.source.path == other.path }
       let reason =
         other.parts == nil
@@ -140,6 +142,27 @@ package struct RepairPlanner<Runner: WorkRunner> {
       SourceUse(path: digest.path, isUsed: digest.rowCount > 0, reason: digest.doubt)
     }
     return plan
+  }
+
+  /// Returns the sources at a further path; a WAL and a database of different histories are two.
+  ///
+  /// Otherwise the entries of that WAL would vouch for rows that they have not made.
+  private func sources(in report: TargetReport, beside own: Witnesses) throws -> [Witnesses] {
+    func open(_ report: TargetReport) throws -> Witnesses? {
+      try Witnesses(report, on: fileSystem, runner: runner, progress: progress)
+    }
+    guard let whole = try open(report), whole.layout != own.layout else { return [] }
+    // If both have such rows, all members may serve them; the choice of a history decides that.
+    guard !whole.isFar, !(whole.damage.hasOtherHistory && own.damage.hasOtherHistory),
+      try whole.hasForeignDatabase()
+        || whole.damage.hasOtherHistory && own.report?.verdict != .errors,
+      let log = whole.layout.wal?.path, let database = whole.layout.database?.path
+    else { return [whole] }
+    return try [log, database].compactMap { path in
+      var part = try fileSystem.verify(path, runner, progress).report
+      part.facts.memberID = report.facts.memberID
+      return try open(part)
+    }
   }
 
   /// Verifies a directory again, as it would be after some changes.
@@ -248,6 +271,21 @@ extension RepairPlan {
     }
     return promise.revision
       + Int64(clamping: promise.lastIndex - min(promise.lastIndex, promise.consistentIndex))
+  }
+
+  /// Says what the plan makes of a member whose WAL and database are two sources.
+  fileprivate func use(ofParts parts: [Witnesses], at path: String, in lineage: Lineage) throws
+    -> SourceUse
+  {
+    let uses = try lineage.relatives.filter { relative in parts.contains { $0 === relative.source }
+    }
+    .map { try use(of: $0, in: lineage) }
+    let reasons = uses.compactMap { use in use.reason.map { "\(shown(use.path)): \($0)" } }
+    return SourceUse(
+      path: path,
+      isUsed: uses.contains(where: \.isUsed),
+      reason: reasons.isEmpty ? nil : reasons.joined(separator: "; ")
+    )
   }
 
   /// Says what the plan makes of a source.

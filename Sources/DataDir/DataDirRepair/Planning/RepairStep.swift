@@ -28,6 +28,10 @@ package enum RepairStep: Equatable, Sendable {
   case takeOwner(String)
   /// Begins a new log after the last entry of the database.
   case newLog(after: UInt64, entryCount: UInt64, from: Entries)
+  /// Begins the v2 store without keys of clients, because no file shows whether there were any.
+  case emptyV2Store
+  /// Keeps the latest keys of the v2 API, although the other keys go back.
+  case keepV2Keys
   /// Takes the database back to the state before its last commit.
   case olderState(transaction: UInt64)
   /// Takes the database of another member, or a backup.
@@ -84,6 +88,8 @@ extension RepairStep {
     case .cutTail: "cut-tail"
     case .takeOwner: "take-member-id"
     case .newLog: "new-log"
+    case .emptyV2Store: "empty-v2-store"
+    case .keepV2Keys: "keep-v2-keys"
     case .olderState: "older-state"
     case .copyDatabase: "copy-database"
     case .rebuild: "rebuild-database"
@@ -119,6 +125,8 @@ extension RepairStep {
       let entries = ", with \(countedGrouped(Int(clamping: count), "later entry")) of \(owner)"
       return "writes a new WAL that begins where the database ends, at entry \(start)"
         + (count > 0 ? entries : "")
+    case .emptyV2Store: return "drops the keys and users of the v2 API, if clients use that"
+    case .keepV2Keys: return "keeps the latest keys of the v2 API, which do not go back"
     case .olderState(let transaction):
       return "takes the database back to transaction \(transaction), the one before its last"
     case .copyDatabase(let path, let index):
@@ -182,6 +190,8 @@ extension RepairStep {
     case .newLog(_, _, .newestLog(let count)):
       "\(applied), and it is the most up-to-date of \(count) other members, so it has every "
         + "committed entry of their WALs"
+    case .emptyV2Store: "only snapshot files and the WAL have them, and what is left shows none"
+    case .keepV2Keys: "they have no revisions"
     case .olderState: "its pages are whole"
     case .copyDatabase: "all members make the same database from the same entries"
     case .rebuild(_, let proof): proof

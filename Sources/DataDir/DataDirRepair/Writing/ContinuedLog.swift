@@ -45,10 +45,10 @@ struct ContinuedLog {
 
   private var confState: ConfState { membership.confState }
 
-  /// Returns the number of voters after the committed entries; a lone member stays alone.
+  /// Returns the number of voters after the committed entries.
   func remainingVoterCount() throws(FileError) -> Int {
     var voters = Set(confState.voters)
-    guard voters.count > 1, let entries else { return voters.count }
+    guard !dropsMemberChanges, let entries else { return voters.count }
     try entries.log.forEach(of: entries.survey) { entry, data, _ in
       guard entry.index <= state.commit else { return false }
       if entry.index > start.index, entry.type == .confChange,

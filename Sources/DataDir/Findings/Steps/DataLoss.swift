@@ -212,7 +212,8 @@ extension DataLoss {
       "the leases of keys: etcd deletes these keys \(Self.shortLeaseSeconds) s after its start, "
         + "unless clients renew them"
     case .passwords: "the passwords of users: they are empty, or libcrypt is needed to hash them"
-    case .v2Keys: "keys of the v2 API that no usable snapshot or entry has"
+    case .v2Keys:
+      "keys of the v2 API: if one write is lost or has another outcome, later ones may differ too"
     case .database(.databaseRestored):
       "all rows: this undoes the restore that has made the database"
     case .database(let problem): "all rows: \(problem.title) (\(problem.id))"
