@@ -107,7 +107,8 @@ struct WALRepairTests {
     if recipe.severity == "error" {
       #expect(try LogCut(plan, on: disk) == nil, "\(plan.verdict)")
       try #require(!plan.isRefused, "\(plan.verdict)")
-      #expect(plan.steps.map(\.name) == ["new-log"])
+      // No recipe has a snapshot file, so the plan may also warn of lost v2 keys.
+      #expect([["new-log"], ["new-log", "empty-v2-store"]].contains(plan.steps.map(\.name)))
       try Repair(plan, on: disk, runner: SerialRunner()).write(to: "/repaired")
     } else {
       try plan.cut(on: disk).write(to: "/repaired")

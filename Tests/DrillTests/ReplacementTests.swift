@@ -132,6 +132,22 @@ struct ReplacementTests {
     #expect(refused.status == 4 && refused.errors.contains("may lack its users"), "\(refused)")
   }
 
+  @Test func `a single member whose last write the others cannot show is not replaced`() throws {
+    let cluster = try ServedCluster()
+    try cluster.run(
+      """
+      \(cluster.control(3)) snapshot save commit.db && systemctl stop m3 &&
+      { assay repair m3 --alone --in-place --accept-loss; test $? = 1; }
+      """
+    )
+    try cluster.put(1...30, value: "later")
+    try cluster.run("\(cluster.control(1)) compact --physical 50")
+    let refused = try cluster.attempt(
+      "\(Self.replace) --endpoints \(cluster.clientURL(1)) --timeout 60 --yes"
+    )
+    #expect(refused.status == 4 && refused.errors.contains("single member"), "\(refused)")
+  }
+
   @Test func `a copy does not stand for a member that runs, nor its files for another member`()
     throws
   {

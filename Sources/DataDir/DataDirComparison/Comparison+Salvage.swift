@@ -21,6 +21,7 @@ extension Comparison {
       .ordered { $0.database?.revision ?? 0 > $1.database?.revision ?? 0 }
     guard !grouping.places.isEmpty else { return }
     for place in local where !members[place].hasSoundDatabase && faults[place] == nil {
+      guard !members[place].hasForeignDatabase else { continue }
       let source = members[place].witnesses
       let last = try source.lastRowRevision()
       guard last > newest?.database?.revision ?? 1,

@@ -33,7 +33,7 @@ package struct MemberComparer {
     guard members.count > 1 else { return nil }
     var state = Comparison(members)
     try state.readLogs()
-    state.compareLogs()
+    try state.compareLogs()
     state.report.electorate = Electorate(members, roster: state.grouping.roster)
     state.checkStandings()
     state.checkRestores()

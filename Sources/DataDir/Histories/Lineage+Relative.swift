@@ -67,11 +67,36 @@ extension Lineage.Relative {
       && OriginBuckets(source).fit(own) != .consistent
   }
 
-  /// Returns the hashes of the keys that the source wrote after the fork; empty without a fork.
+  /// Whether its WAL has an entry of the first source.
+  var sharesEntry: Bool { if case .sameEntry = kinship.witness { true } else { false } }
+
+  /// Returns its fork from the first source, if a third one is on one of the branches; otherwise nil.
+  func fork(shownBy third: Self) throws -> Kinship? {
+    guard !source.damage.contradictsLog, !third.source.damage.contradictsLog else { return nil }
+    if third.sharesEntry, third.use == .everything {
+      guard try source.log().metadata != nil, try source.isSound() else { return nil }
+      let found = try Kinship(third.source, source)
+      return found.kind == .forked ? found : nil
+    }
+    guard third.kinship.kind == .forked,
+      kinship.sharedRevision ?? 0 <= third.kinship.sharedRevision ?? 0,
+      try source.revision() > third.kinship.sharedRevision ?? 0,
+      case let found = try Kinship(third.source, source), found.kind == .same
+    else { return nil }
+    let isOnBranch =
+      switch (third.kinship.witness, found.witness) {
+      case (.otherEntry(let first), .sameEntry(let last)): last >= first
+      case (.otherRow(let first), _): found.sharedRevision ?? 0 >= first
+      case (_, _): false
+      }
+    return isOnBranch ? third.kinship : nil
+  }
+
+  /// Returns the hashes of the keys that the source wrote after the fork; empty without a conflict.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func keysAfterFork() throws -> Set<UInt64> {
-    guard kinship.kind == .forked || rivalPath != nil else { return [] }
+    guard kinship.isConflict || rivalPath != nil else { return [] }
     let log = try source.log()
     var (keys, first) = ([UInt64](), (source.consistentIndex ?? 0) &+ 1)
     if case .otherEntry(let index) = kinship.witness, !log.entries.isEmpty {

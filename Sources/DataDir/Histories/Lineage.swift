@@ -60,6 +60,7 @@ package struct Lineage: Sendable {
     }
     try followChains()
     try trustThroughLogs()
+    try followForks()
     try separateBranches()
     try doubtRivalOrigins()
   }
@@ -235,6 +236,20 @@ package struct Lineage: Sendable {
     }
   }
 
+  /// Marks sources whose fork from the first one only a third source shows.
+  ///
+  /// A compaction and a purge can remove every row and entry in which two branches differ.
+  private mutating func followForks() throws {
+    let all = relatives
+    for place in all.indices where all[place].use == .everything && !all[place].sharesEntry {
+      for third in all where third.source !== all[place].source {
+        guard let fork = try all[place].fork(shownBy: third) else { continue }
+        let shared = min(fork.sharedRevision ?? 0, all[place].kinship.sharedRevision ?? .max)
+        (relatives[place].use, relatives[place].kinship) = (.rows(through: shared), fork)
+      }
+    }
+  }
+
   /// Keeps the first branch if other sources fork after the end of the first source.
   private mutating func separateBranches() throws {
     var longest: Witnesses?
@@ -265,9 +280,7 @@ package struct Lineage: Sendable {
   ///
   /// After a repair or a snapshot, its own WAL may have no entry to compare with the first source.
   private mutating func trustThroughLogs() throws {
-    let links = relatives.filter {
-      if case .sameEntry = $0.kinship.witness { $0.use == .everything } else { false }
-    }
+    let links = relatives.filter { $0.sharesEntry && $0.use == .everything }
     for place in relatives.indices where relatives[place].kinship.kind == .same {
       let source = relatives[place].source
       guard case .rows = relatives[place].use, try source.log().metadata != nil else { continue }

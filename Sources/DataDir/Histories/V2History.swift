@@ -43,7 +43,7 @@ package struct V2History: Sendable {
     }
     let minor = lineage.own.report?.facts.minor ?? 5
     snapshot.rules.updatesDirectories = minor < 5
-    isUnknown = !isUsed && index > 0 && minor < 6 && !all.contains(where: \.showsV2Use)
+    isUnknown = try !isUsed && index > 0 && minor < 6 && !all.contains { try $0.showsV2Use() }
     guard isUsed, applied < index else { return }
     var (open, found) = ([applied + 1...index], [UInt64: EntryPayload]())
     for source in sources where !open.isEmpty {
@@ -115,10 +115,12 @@ extension Witnesses {
     return try hasV2KeyInDamagedSnapshot()
   }
 
-  /// Whether it has a snapshot that can be read, or the WAL from its first entry.
-  fileprivate var showsV2Use: Bool {
-    report?.parts?.snap?.candidates.contains { $0.store != nil } == true
-      || report?.parts?.wal?.firstIndex == 1
+  /// Returns whether it has a snapshot that can be read, or entries from before the first snapshot.
+  fileprivate func showsV2Use() throws -> Bool {
+    if report?.parts?.snap?.candidates.contains(where: { $0.store != nil }) == true { return true }
+    guard let wal = report?.parts?.wal else { return false }
+    return try wal.firstIndex == 1
+      || wal.snapshots.allSatisfy { $0.snapshot.index == 0 } && !log().runs.isEmpty
   }
 
   /// Returns whether the JSON in a damaged snapshot file has a node of a client.

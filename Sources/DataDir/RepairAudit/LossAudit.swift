@@ -273,9 +273,16 @@ package struct LossAudit: Sendable {
     let owner = parts.wal?.metadata?.nodeID ?? (voters.count == 1 ? voters[0].id : nil)
     return try lineage.relatives.compactMap { relative in
       let id = relative.source.report?.facts.memberID.flatMap { parseHexID($0) }
+      // A member that was founded anew has another id, and the same peer URL.
+      let urls = relative.source.report?.parts?.owner?.peerURLs ?? []
+      let isDropped =
+        mayDropMembers && parts.members.count > 1 && relative.source.layout.rootPath != nil
+        && parts.members.contains { ($0.peerURLs ?? []).contains(where: urls.contains) }
       // The first source does not choose between two branches that both continue it.
       guard
-        relative.rivalPath != nil || id != owner && parts.members.contains(where: { $0.id == id }),
+        isDropped || relative.rivalPath != nil
+          || relative.kinship.kind == .forked && id != owner
+            && parts.members.contains(where: { $0.id == id }),
         case let keys = try relative.keysAfterFork(), !keys.isEmpty
       else { return nil }
       return HashedLoss(.lost, .rows(of: relative.source.path), keys: keys)

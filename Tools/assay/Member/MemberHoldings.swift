@@ -102,7 +102,13 @@ struct MemberHoldings {
     var compared: [(row: Row, isHeld: Bool)] = []
     for row in rows where revision != nil || compared.count < Self.damagedRowCountMin {
       let isHeld = row.revision > current ? false : try isHeld(row, at: url, in: cluster)
-      if let isHeld { compared.append((row, isHeld)) }
+      if let isHeld {
+        compared.append((row, isHeld))
+      } else if compared.isEmpty, row.value != nil, revision != nil, owner != nil, others.isEmpty {
+        // Such files need no quorum, so they may have taken writes that the others never saw.
+        return "it is a single member by its files, and the others have compacted past its newest "
+          + "change, that of \(printable(row.key)) at revision \(row.revision)"
+      }
     }
     let lacking = compared.filter { !$0.isHeld }.map(\.row)
     guard let newest = lacking.first,

@@ -305,9 +305,12 @@ extension ClusterRecovery {
       let newest = places.ordered(by: { members[$0].revision ?? 0 > members[$1].revision ?? 0 })
         .first
     else { return nil }
+    let other = damaged.first { members[$0].seat != nil && !sites[$0].report.hasUnloggedRows }
+      .map { repairCommand(of: sites[$0], alone: true) }
     return RecoveryPlan(
       summary: "The WAL lacks writes that the database has in \(names(places)). "
         + adviceToGoOnAlone(newest, keeping: "them")
+        + (other.map { " If they are of another cluster, use `\($0.text)` instead." } ?? "")
     )
   }
 

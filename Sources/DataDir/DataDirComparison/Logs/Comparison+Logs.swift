@@ -21,14 +21,16 @@ extension Comparison {
   ///
   /// A group of logs that agree is a history. The directories are described from that of the first
   /// one. That chooses nothing: only the operator can decide which history to keep.
-  mutating func compareLogs() {
+  mutating func compareLogs() throws {
     let newestFirst = grouping.places.ordered {
       let entries = (members[$0].lastEntry, members[$1].lastEntry)
       return entries.0 == entries.1 ? $0 < $1 : entries.0 > entries.1
     }
     var ways: [[Int]] = []
     for place in newestFirst {
-      let way = ways.firstIndex { way in way.allSatisfy { conflict($0, place) == nil } }
+      let way = try ways.firstIndex { way in
+        try way.allSatisfy { try conflict($0, place) == nil && fork($0, place) == nil }
+      }
       if let way { ways[way].append(place) } else { ways.append([place]) }
     }
     guard let main = ways.firstIndex(where: { $0.contains(grouping.places[0]) }) else { return }
@@ -37,7 +39,7 @@ extension Comparison {
       rivals += ways
     }
     for (number, way) in ways.enumerated() where number != main {
-      for place in way.sorted() { reportOtherWay(place, than: ways[main]) }
+      for place in way.sorted() { try reportOtherWay(place, than: ways[main]) }
     }
     findCopies(ways[main])
     summarize(ways[main], wayCount: ways.count)
@@ -51,6 +53,23 @@ extension Comparison {
   /// The first index where two logs have different entries although raft allows only one.
   private func conflict(_ one: Int, _ other: Int) -> UInt64? {
     if case .conflict(let index) = agreement(one, other) { index } else { nil }
+  }
+
+  /// Returns the revision at which the rows of two members fork, if their WALs do not overlap.
+  ///
+  /// If compactions have removed these rows, a backup may still have them.
+  private func fork(_ one: Int, _ other: Int) throws -> Int64? {
+    let both = [members[one], members[other]]
+    guard agreement(one, other) == .apart,
+      !both.contains(where: { $0.hasForeignDatabase || $0.witnesses.damage.contradictsLog })
+    else { return nil }
+    let pair = both.ordered { $0.lastEntry.index < $1.lastEntry.index }.map(\.witnesses)
+    let backups = members.filter { $0.log == nil && $0.hasSoundDatabase }.map(\.witnesses)
+    let kinship = try Lineage(pair[0], [pair[1]] + backups).relatives[0].kinship
+    guard kinship.kind == .forked, case .otherRow(let revision) = kinship.witness else {
+      return nil
+    }
+    return revision
   }
 
   private mutating func summarize(_ places: [Int], wayCount: Int) {
@@ -97,12 +116,25 @@ extension Comparison {
 // MARK: Logs with another history
 
 extension Comparison {
-  private mutating func reportOtherWay(_ place: Int, than main: [Int]) {
-    guard let other = main.first(where: { conflict($0, place) != nil }),
-      let index = conflict(other, place)
-    else { return }
+  /// Reports a member whose rows have another history, although no entry shows that.
+  private mutating func reportFork(of place: Int, from main: [Int]) throws {
+    guard let revision = try main.compactMap({ try fork($0, place) }).min() else { return }
+    faults[place] = "its rows differ from revision \(revision) on"
+    add(
+      .rowsDiffer,
+      place,
+      revision: Place.Row(Revision(main: revision)),
+      observed: "other writes than \(paths(main.sorted()))",
+      expected: "one history"
+    )
+  }
+
+  private mutating func reportOtherWay(_ place: Int, than main: [Int]) throws {
     let twin = main.first { members[$0].identity?.nodeID == members[place].identity?.nodeID }
     grouping.set(place, twin.map { .secondHistory(of: $0) } ?? .otherHistory)
+    guard let other = main.first(where: { conflict($0, place) != nil }),
+      let index = conflict(other, place)
+    else { return try reportFork(of: place, from: main) }
     faults[place] = "its WAL differs from entry \(index) on"
     let terms = [place, other].map { members[$0].log?.term(at: index) ?? 0 }
     add(

@@ -143,7 +143,10 @@ struct PlanSearch {
       let result = try plan.result(RepairPromise(report))
       let losses = try auditor.verdict(on: result).losses
       // The leader sends a member the entries that it lacks, if a quorum has them.
-      let needsEntries = result.isAlone || auditor.commitWithoutQuorum > result.lastIndex
+      // A mended WAL is written and audited, so that does not hold for it.
+      let needsEntries =
+        result.isAlone || auditor.commitWithoutQuorum > result.lastIndex
+        || auditor.lastIndexBeforeMending != nil
       doubts = losses.filter { needsEntries || !$0.isOfEntries }
       if doubts.isEmpty { return plan }
       // A sound member can stay as it is; one whose log had to be mended needs a result.
@@ -171,7 +174,10 @@ struct PlanSearch {
       return least
     }
     let doubt = scope == .log && sources.isEmpty && lineage.own.isDamaged ? nil : doubts.first
-    return mended ?? refused(doubt.map(RepairRefusal.undecided) ?? refusal ?? lastRefusal)
+    let reason: RepairRefusal? = doubt.map {
+      $0.isOfEntries && auditor.lastIndexBeforeMending != nil ? .wouldForget($0) : .undecided($0)
+    }
+    return mended ?? refused(reason ?? refusal ?? lastRefusal)
   }
 
   /// Gives a plan the losses that the audit finds in what it is going to write.
