@@ -156,6 +156,11 @@ struct ClusterAdviceTests {
     #expect(law.search(seed: 7, case: 169, shrinkRuns: 0) == nil)
   }
 
+  @Test func `the second repair of a plan takes no uncommitted entries of a former leader`() {
+    let law = Self.law(.partial, "the first repair has shortened the only right WAL")
+    #expect(law.search(seed: 0x51, case: 16, shrinkRuns: 0) == nil)
+  }
+
   @Test func `the plan starts enough members for a voter whose addition is pending`() {
     let law = Self.law(.changing, "the started members serve")
     #expect(law.search(seed: 1, case: 337, shrinkRuns: 0) == nil)

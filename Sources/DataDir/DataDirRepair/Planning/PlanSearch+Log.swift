@@ -204,7 +204,8 @@ extension PlanSearch {
       || hasQuorum(without: metadata.nodeID, of: membership)
         && newestFirst.count == witnesses.count
     if leavesOthers || isBehind && isComplete, let (witness, log, survey) = newestFirst.first,
-      survey.lastIndex > start, witness.lastEntry > (own.lastTerm, own.lastIndex)
+      survey.lastIndex > start, witness.lastEntry > (own.lastTerm, own.lastIndex),
+      !witnesses.contains(where: witness.mayBeOverwritten)
     {
       let owner = RepairStep.Entries.newestLog(of: witnesses.count)
       return EntrySource(entries: (log, survey), lastIndex: survey.lastIndex, owner: owner)

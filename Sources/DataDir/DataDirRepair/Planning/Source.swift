@@ -58,6 +58,13 @@ struct PeerLog {
     (parts, self.wal, self.metadata) = (source.parts, wal, metadata)
   }
 
+  /// Whether another log is more up to date, and may have other entries in place of the last ones.
+  ///
+  /// This is then the log of a former leader, whose last entries were never committed.
+  func mayBeOverwritten(by other: PeerLog) -> Bool {
+    other.lastEntry.term > lastEntry.term && other.wal.term(at: lastEntry.index) != lastEntry.term
+  }
+
   /// Term and index of the last entry; the greater one is more up to date.
   ///
   /// > Source: Raft, section 5.4.1.
