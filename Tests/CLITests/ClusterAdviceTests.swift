@@ -161,6 +161,16 @@ struct ClusterAdviceTests {
     #expect(law.search(seed: 0x51, case: 16, shrinkRuns: 0) == nil)
   }
 
+  @Test func `a later repair of the plan still finds the entries that an earlier one drops`() {
+    let law = Self.law(.partial, "only the old WAL of the first member overlaps with the others")
+    #expect(law.search(seed: 0x52, case: 194, shrinkRuns: 0) == nil)
+  }
+
+  @Test func `a repaired member without entries is not taken for the backup of the restore`() {
+    let law = Self.law(.restored, "the second repair needs both other members")
+    #expect(law.search(seed: 0x52, case: 275, shrinkRuns: 0) == nil)
+  }
+
   @Test func `the plan starts enough members for a voter whose addition is pending`() {
     let law = Self.law(.changing, "the started members serve")
     #expect(law.search(seed: 1, case: 337, shrinkRuns: 0) == nil)

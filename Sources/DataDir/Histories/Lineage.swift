@@ -281,9 +281,11 @@ package struct Lineage: Sendable {
   /// After a repair or a snapshot, its own WAL may have no entry to compare with the first source.
   private mutating func trustThroughLogs() throws {
     let links = relatives.filter { $0.sharesEntry && $0.use == .everything }
-    for place in relatives.indices where relatives[place].kinship.kind == .same {
-      let source = relatives[place].source
-      guard case .rows = relatives[place].use, try source.log().metadata != nil else { continue }
+    for (place, relative) in relatives.enumerated() where !relative.kinship.isConflict {
+      let source = relative.source
+      var isOpen = relative.use == .origin(isProven: false)
+      if case .rows = relative.use { isOpen = true }
+      guard isOpen, try source.log().metadata != nil else { continue }
       let kinships = try links.map { try Kinship($0.source, source) }
       let revision = try source.revision()
       if !kinships.contains(where: \.isConflict),

@@ -106,16 +106,22 @@ package struct Recovery {
   }
 
   /// Returns the command that carries out an offer; nil if it is no repair.
-  private func step(for offer: Offer, of report: TargetReport) -> RecoveryStep? {
+  ///
+  /// `old` are further sources, which earlier steps set aside.
+  private func step(for offer: Offer, of report: TargetReport, old: [String] = []) -> RecoveryStep?
+  {
     guard !offer.prospect.actions.isEmpty, let layout = report.parts?.layout else { return nil }
     let (root, isInPlace) = (layout.rootPath ?? report.path, !setting.isPacked(report.path))
     let digests = report.digests.filter { $0.isError && report.origin == nil }.map(\.path)
     var goal = offer.plan?.goal ?? RepairGoal()
     // `Supervision` and `OtherHosts` fit a step to the deployment and to its host.
     (goal.keptHistory, goal.carriedOptions) = (offer.plan?.keptHistory?.part, [])
-    let command = goal.command(for: [root] + digests + (offer.plan?.neededPaths ?? []), in: layout)
-      .adding(isInPlace ? ["--in-place"] : ["--output", outputName(for: report)])
-      .adding(offer.losesData ? ["--accept-loss"] : [])
+    let command = goal.command(
+      for: [root] + digests + (offer.plan?.neededPaths ?? []) + old,
+      in: layout
+    )
+    .adding(isInPlace ? ["--in-place"] : ["--output", outputName(for: report)])
+    .adding(offer.losesData ? ["--accept-loss"] : [])
     let text = offer.prospect.actions.reduce(into: [String]()) {
       if !$0.contains($1) { $0.append($1) }
     }
@@ -234,7 +240,7 @@ extension Recovery {
     guard var found = comparison, found.isUndecided || found.voterCount > 0 else { return [] }
     let compared = reports.indices.filter { reports[$0].parts != nil }
     let own = compared.indices.filter { found.members[$0].belongs(to: reports[compared[$0]]) }
-    var repairs: [Int: RecoveryStep] = [:]
+    var (repairs, oldLogs) = ([Int: RecoveryStep](), ReplacedLogs())
     var leftovers = own.filter(found.isLeftover)
     var damaged = own.filter {
       found.members[$0].isDamaged(reports[compared[$0]]) && !leftovers.contains($0)
@@ -256,7 +262,8 @@ extension Recovery {
         offer.prospect.lastIndex, min(found.members[number].lastIndex, found.committedIndex)
       )
       guard found.voterCount <= 1 || !offer.losesData && last >= owed else { continue }
-      repairs[number] = step(for: offer, of: reports[place])
+      repairs[number] = step(for: offer, of: reports[place], old: oldLogs.needed(by: offer.plan))
+      try oldLogs.note(offer.plan, setting)
       // On a damaged member, a torn tail may hide acknowledged entries that no other WAL has.
       if Set(found.members.compactMap(\.seat)).count < found.voterCount
         || found.voterCount > 1 && found.isEndUnknown,

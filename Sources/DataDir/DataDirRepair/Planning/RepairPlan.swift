@@ -93,6 +93,9 @@ package struct RepairPlan: Sendable {
     case keys(KeptState)
   }
 
+  /// A repair in place keeps the old files as `member.` with this name after it.
+  package static let keptName = "before-repair"
+
   /// The data directory.
   package let path: String
   /// The report on it.

@@ -24,7 +24,7 @@ extension Repair {
     let (promise, parts) = details
     let lock = try lockDatabase(.exclusive)
     defer { lock?.unlock() }
-    let exchange = try MemberExchange(parts.layout, keptAs: "before-repair", on: fileSystem)
+    let exchange = try MemberExchange(parts.layout, keptAs: RepairPlan.keptName, on: fileSystem)
     let sharesDatabase = try keptDatabaseByteCount > room / 2
     var shared = sharesDatabase ? SharedFiles.withDatabase : .withoutDatabase
     if plan.hasUnreadableSectors { shared = .none }
