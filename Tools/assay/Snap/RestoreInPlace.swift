@@ -12,8 +12,8 @@ extension Output {
   /// Warns if the member is ahead of the bumped revision; true if that loss is not accepted.
   ///
   /// That happens if a restore is run again after etcd has written to the first result.
-  func refusesBump(to bumped: Int64, of member: String, accepts: Bool) throws -> Bool {
-    guard let last = try revision(of: member), last > bumped else { return false }
+  func refusesBump(to bumped: Int64?, of member: String, accepts: Bool) throws -> Bool {
+    guard let bumped, let last = try revision(of: member), last > bumped else { return false }
     line(
       "LOSES revisions \(bumped + 1) to \(last) of \(shown(member)), which is ahead even of the "
         + "bumped revision; it may have been restored before"

@@ -265,11 +265,9 @@ private func restore(
       output.line("nothing was written; give --data-dir for one member, or --cluster and --output")
       return .clean
     }
-    if arguments.has(inPlace), arguments.has(bumpRevision),
-      try output.refusesBump(to: restore.revision, of: target, accepts: arguments.has(acceptLoss))
-    {
-      return .errorsFound
-    }
+    let bumped = arguments.has(inPlace) && arguments.has(bumpRevision) ? restore.revision : nil
+    let accepts = arguments.has(acceptLoss)
+    if try output.refusesBump(to: bumped, of: target, accepts: accepts) { return .errorsFound }
     for line in advice { output.remark(line) }
     if let member = plan.member, arguments.has(inPlace) {
       let old = try DataDirLayout(target, walDirectory: arguments.text(walDirectory), on: disk)

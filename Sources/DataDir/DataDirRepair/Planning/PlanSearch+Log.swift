@@ -94,19 +94,25 @@ extension PlanSearch {
       ),
       dropsMemberChanges: leavesOthers
     )
-    let others =
-      (old.members + parts.members.filter { member in !old.members.contains { $0.id == member.id } })
-      .filter { $0.id != metadata.nodeID }
-    let owner = old.members.first { $0.id == metadata.nodeID }
-    let isGuessed =
-      wal?.metadata?.nodeID != metadata.nodeID && !others.isEmpty && goal.peerURLs.isEmpty
     let steps: [RepairStep?] = [
-      isGuessed ? owner.map { .takeOwner($0.name.isEmpty ? $0.idText : $0.name) } : nil,
-      leavesOthers ? .dropMembers(others.map { $0.name.isEmpty ? $0.idText : $0.name }) : nil,
       move?.1, .newLog(after: start, entryCount: source.lastIndex - start, from: source.owner),
       log.v2.isUnknown ? .emptyV2Store : log.v2.isUsed && database.isNewState ? .keepV2Keys : nil,
     ]
-    return (log, steps.compactMap { $0 })
+    let first = memberSteps(of: metadata.nodeID, in: old, leavesOthers: leavesOthers)
+    return (log, first + steps.compactMap { $0 })
+  }
+
+  /// Returns the steps that give the directory a member's id, and that remove the other members.
+  private func memberSteps(of id: UInt64, in old: Membership, leavesOthers: Bool) -> [RepairStep] {
+    func name(_ member: MemberRecord) -> String {
+      member.name.isEmpty ? member.idText : member.name
+    }
+    let later = parts.members.filter { member in !old.members.contains { $0.id == member.id } }
+    let others = (old.members + later).filter { $0.id != id }
+    let isGuessed = parts.wal?.metadata?.nodeID != id && !others.isEmpty && goal.peerURLs.isEmpty
+    let owner = isGuessed ? old.members.filter { $0.id == id } : []
+    return owner.map { .takeOwner(name($0)) }
+      + (leavesOthers ? [.dropMembers(others.map(name))] : [])
   }
 
   /// Whether some entries add a voter that the cluster still has.
