@@ -20,8 +20,7 @@ struct ObstacleSearch {
   func run() -> [Obstacle] {
     let checks: [Obstacle?] = [
       skippedRelease, clusterVersion, storageVersion, activeDowngrade, v2Disabled, v2Content,
-      v2Requests,
-      invalidNames, newerRequests, newerFields,
+      v2Requests, invalidNames, newerRequests, newerFields,
     ]
     var found = checks.compactMap { $0 } + memberObstacles
     let isExplained = forecast.severity == nil || found.contains { $0.severity == .error }

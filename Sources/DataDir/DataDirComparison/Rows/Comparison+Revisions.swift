@@ -87,25 +87,13 @@ extension Comparison {
     return misfits.max { suspicion($0.place) < suspicion($1.place) }
   }
 
-  /// Returns the lowest revision that fits a database which is ahead of its WAL; nil if it has that.
-  ///
-  /// The revision never falls, so this needs no entries. If it did, the index is of another WAL.
-  private func lowestRevision(of place: Int, from other: Int) -> String? {
-    let (own, base) = (members[place], members[other])
-    guard [place, other].allSatisfy({ grouping.standings[$0].isMember }), base.isSound,
-      own.appliedIndex > max(own.lastEntry.index, base.appliedIndex),
-      let revision = own.database?.revision, let lowest = base.database?.revision,
-      lowest - revision > Self.slack
-    else { return nil }
-    return "at least revision \(lowest)"
-  }
-
-  /// The revisions that would fit another database; nil if the database has one of them.
+  /// The revisions that would fit another database; nil if the database has one of them, or if no
+  /// log has the entries in between.
   private func expectedRevisions(of place: Int, from other: Int) -> String? {
     guard let own = members[place].database, let base = members[other].database,
       let witness = witness(between: place, other), let entries = logs[witness],
       let log = members[witness].log, !log.hasOverwrites
-    else { return lowestRevision(of: place, from: other) }
+    else { return nil }
     let indexes = [members[place].appliedIndex, members[other].appliedIndex].sorted()
     let (certain, most) = entries.revisionCount(after: indexes[0], through: indexes[1])
     let fewest = mayRefusePuts(log, own, base) ? 0 : certain
