@@ -107,8 +107,12 @@ struct WALRepairTests {
     if recipe.severity == "error" {
       #expect(try LogCut(plan, on: disk) == nil, "\(plan.verdict)")
       try #require(!plan.isRefused, "\(plan.verdict)")
-      // No recipe has a snapshot file, so the plan may also warn of lost v2 keys.
-      #expect([["new-log"], ["new-log", "empty-v2-store"]].contains(plan.steps.map(\.name)))
+      // These have neither a snapshot file nor the start of the WAL, so v2 keys may be lost.
+      let mayLoseV2Keys = [
+        "W1 the only file is a preallocated one", "W2 a bit of an entry's data is flipped",
+        "W1 by the names, reading starts after the first entry that follows the snapshot",
+      ].contains(recipe.description)
+      #expect(plan.steps.map(\.name) == ["new-log"] + (mayLoseV2Keys ? ["empty-v2-store"] : []))
       try Repair(plan, on: disk, runner: SerialRunner()).write(to: "/repaired")
     } else {
       try plan.cut(on: disk).write(to: "/repaired")

@@ -3,7 +3,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// Three members were restored with the same ids, and files from before the restore lie around.
+/// Three members were restored with the same ids, and the old files still exist.
 ///
 /// They were restored from `origin0.db`. The old members, in `old`, went on to `abandoned0.db`.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))

@@ -107,7 +107,7 @@ struct Comparison {
   var salvagedIndexes: [Int: UInt64] = [:]
   /// Groups of directories that hold different histories; a directory counts in its last group.
   var rivals: [[Int]] = []
-  /// Positions of the directories that are such a group because of their rows.
+  /// Positions of the members that count as a separate history because their rows differ.
   var differingRows: Set<Int> = []
   /// Number of these groups that share the first group's history, but differ in a row.
   var disputedCopyCount = 0

@@ -295,7 +295,8 @@ package struct Kinship: Equatable, Sendable {
 
   /// Returns the last of some rows, if later transactions compare many keys with their revisions.
   ///
-  /// If the writes directly follow the rows, the first one of a key cannot expect a later revision.
+  /// With `follow`, no entry is missing between the rows and the writes. The first write to a key
+  /// then counts as a mismatch also if it expects a revision after the last row.
   private static func lastExpected(
     of rows: [WitnessRow],
     _ writes: ArraySlice<WitnessWrite>,

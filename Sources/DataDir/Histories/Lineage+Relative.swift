@@ -70,7 +70,7 @@ extension Lineage.Relative {
   /// Whether its WAL has an entry of the first source.
   var sharesEntry: Bool { if case .sameEntry = kinship.witness { true } else { false } }
 
-  /// Returns its fork from the first source, if a third one is on one of the branches; otherwise nil.
+  /// Returns how it has diverged from the first source, if `third` proves that; otherwise nil.
   func fork(shownBy third: Self) throws -> Kinship? {
     guard !source.damage.contradictsLog, !third.source.damage.contradictsLog else { return nil }
     if third.sharesEntry, third.use == .everything {

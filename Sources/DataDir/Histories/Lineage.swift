@@ -236,7 +236,7 @@ package struct Lineage: Sendable {
     }
   }
 
-  /// Marks sources whose fork from the first one only a third source shows.
+  /// Marks sources as forked if a third source proves that they have diverged from the first.
   ///
   /// A compaction and a purge can remove every row and entry in which two branches differ.
   private mutating func followForks() throws {

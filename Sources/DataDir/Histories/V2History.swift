@@ -24,7 +24,7 @@ package struct V2History: Sendable {
   ///
   /// The WAL then has a gap after the snapshot, or a request whose outcome is not known.
   package private(set) var mayDiffer = false
-  /// Whether no file shows if the API is in use, because the snapshots and entry 1 are gone.
+  /// Whether v2 usage is unknown, because the snapshots and the start of the WAL are lost.
   package private(set) var isUnknown = false
 
   /// Loads the newest snapshot, and collects the later v2 requests up to `index`.
@@ -32,7 +32,7 @@ package struct V2History: Sendable {
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the bytes of the WALs after that snapshot, if they have such requests
   package init(of lineage: Lineage, through index: UInt64) throws {
-    let all = lineage.sourcesOfV2
+    let all = lineage.logs
     isUsed = try lineage.usesV2()
     let sources = isUsed ? all.filter { $0.report?.origin?.isConnected != false } : [lineage.own]
     var applied: UInt64 = 0
@@ -63,7 +63,7 @@ package struct V2History: Sendable {
       open = open.flatMap { $0.subtracting(runs) }
     }
     requests = found.sorted { $0.key < $1.key }.map(\.value)
-    // etcd compares bytes that are not UTF-8, until a snapshot replaces them by U+FFFD, as we do.
+    // Our replay turns invalid UTF-8 into U+FFFD. etcd does that only when it saves a snapshot.
     mayDiffer =
       !open.isEmpty
       || requests.contains { $0.v2Request?.prevValue.unicodeScalars.contains("\u{FFFD}") == true }
@@ -71,15 +71,10 @@ package struct V2History: Sendable {
 }
 
 extension Lineage {
-  /// The member, and the other sources of its WAL.
-  fileprivate var sourcesOfV2: [Witnesses] {
-    [own] + relatives.filter { $0.use == .everything }.map(\.source)
-  }
-
   /// Returns whether any file shows that a client has written with the v2 API.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  package func usesV2() throws -> Bool { try sourcesOfV2.contains { try $0.usesV2() } }
+  package func usesV2() throws -> Bool { try logs.contains { try $0.usesV2() } }
 }
 
 extension EntryPayload {
@@ -112,10 +107,10 @@ extension Witnesses {
     let files = report?.parts?.snap?.candidates ?? []
     if files.contains(where: { $0.store?.customLeafCount ?? 0 > 0 }) { return true }
     if report?.parts?.wal?.clientV2Requests.isEmpty == false, try log().hasV2Writes { return true }
-    return try hasV2KeyInDamagedSnapshot()
+    return hasV2KeyInDamagedSnapshot
   }
 
-  /// Returns whether it has a snapshot that can be read, or entries from before the first snapshot.
+  /// Returns whether v2 keys would be visible: it has a readable snapshot, or never needed one.
   fileprivate func showsV2Use() throws -> Bool {
     if report?.parts?.snap?.candidates.contains(where: { $0.store != nil }) == true { return true }
     guard let wal = report?.parts?.wal else { return false }
@@ -123,8 +118,8 @@ extension Witnesses {
       || wal.snapshots.allSatisfy { $0.snapshot.index == 0 } && !log().runs.isEmpty
   }
 
-  /// Returns whether the JSON in a damaged snapshot file has a node of a client.
-  private func hasV2KeyInDamagedSnapshot() throws(FileError) -> Bool {
+  /// Whether a damaged snapshot file contains the path of a v2 key.
+  private var hasV2KeyInDamagedSnapshot: Bool {
     guard !isFar, let snap = report?.parts?.snap, let folder = layout.snap?.path else {
       return false
     }
@@ -134,8 +129,11 @@ extension Witnesses {
       case (_, _): continue
       }
       let path = "\(folder)/\(file.name)"
-      let bytes = try fileSystem.contents(of: path, byteCountMax: SnapFile.byteCountMax)
-      if bytes.contains(Array(#""Path":"/1/"#.utf8)) { return true }
+      // etcd does not need this file, so a read error must not stop the repair.
+      let read = Result { try fileSystem.contents(of: path, byteCountMax: SnapFile.byteCountMax) }
+      if case .success(let bytes) = read, bytes.contains(Array(#""Path":"/1/"#.utf8)) {
+        return true
+      }
     }
     return false
   }

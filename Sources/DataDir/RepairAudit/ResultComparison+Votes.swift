@@ -38,7 +38,7 @@ extension ResultComparison {
       && !mayBeInherited(from: holders[0], against: holders[1])
   }
 
-  /// Returns the keys that the member has otherwise or lacks, although no check of it shows that.
+  /// Returns the keys that other sources replace or add, although the member's rows look intact.
   ///
   /// - Throws: `FileError` if a source cannot be read.
   /// - Complexity: O(*n* log *n*) in the keys

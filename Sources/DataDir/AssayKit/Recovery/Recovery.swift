@@ -107,7 +107,7 @@ package struct Recovery {
 
   /// Returns the command that carries out an offer; nil if it is no repair.
   ///
-  /// `old` are further sources, which earlier steps set aside.
+  /// `old` lists extra sources: the directories that earlier steps set aside.
   private func step(for offer: Offer, of report: TargetReport, old: [String] = []) -> RecoveryStep?
   {
     guard !offer.prospect.actions.isEmpty, let layout = report.parts?.layout else { return nil }

@@ -2,15 +2,15 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirRepair
 
-/// The WALs that the earlier repairs of a plan replace by shorter ones.
+/// Tracks the WALs that earlier repair steps of a plan replace with shorter ones.
 ///
-/// Only their old entries may show that a later member has the same history, so its repair must
-/// name the old files too.
+/// A later step may need the dropped entries to prove that two members share a history. It then
+/// gets the old directory as an extra source.
 struct ReplacedLogs {
-  /// For each member: its path, where its old files will be, and the entry before its new WAL.
+  /// Per member: its path, the path of its old files, and the snapshot index of its new WAL.
   private var logs: [(path: String, oldPath: String, start: UInt64)] = []
 
-  /// Notes a repair, if it writes a new WAL and the place of the old one is certain.
+  /// Records a repair that writes a new WAL, if the path of the old files is known in advance.
   mutating func note(_ plan: RepairPlan?, _ setting: Recovery.Setting) throws {
     guard let plan, case .repair(let steps, _) = plan.verdict, !setting.isPacked(plan.path),
       let layout = plan.report.parts?.layout, let root = layout.rootPath,
@@ -22,7 +22,7 @@ struct ReplacedLogs {
     }
   }
 
-  /// Returns the old files of a repair's sources whose new WALs have no entry of its member.
+  /// Returns the old directories of the sources whose new WAL does not overlap the member's WAL.
   func needed(by plan: RepairPlan?) -> [String] {
     guard let plan, let last = plan.report.parts?.wal?.lastValidIndex else { return [] }
     return logs.filter { $0.start >= last && plan.neededPaths.contains($0.path) }.map(\.oldPath)

@@ -29,7 +29,7 @@ package enum Verdict: String, Sendable {
 package struct Facts: Sendable {
   /// Minor version of the server that wrote last, such as `3.5`.
   package var etcdVersion: String?
-  /// The number after `3.` in that version; nil if it is not known.
+  /// The minor version as a number, such as 5 for `3.5`; nil if it is not known.
   package var minor: Int? {
     etcdVersion.flatMap { $0.hasPrefix("3.") ? Int($0.dropFirst(2)) : nil }
   }

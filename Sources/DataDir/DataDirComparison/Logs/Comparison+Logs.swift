@@ -175,7 +175,7 @@ extension Comparison {
 // MARK: Members that do not belong to the cluster
 
 extension Comparison {
-  /// The removed members in the data directories of voters, if the rest is no quorum; otherwise empty.
+  /// Removed members with the peer URLs of missing voters; empty if the other voters have a quorum.
   private var removedInPlaceOfQuorum: [Int] {
     let places = members.indices.filter { place in
       grouping.standings[place] == .removed && members[place].parts.layout.rootPath != nil

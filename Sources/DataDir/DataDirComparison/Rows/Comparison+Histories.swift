@@ -102,7 +102,7 @@ extension Comparison {
     }
   }
 
-  /// The keys of a database that none of some groups has in the same state, in order.
+  /// Returns the sorted keys of `own` that are missing or different in every group of `others`.
   ///
   /// - Returns: The keys; nil if a group has no database that can be read.
   private func keys(onlyIn own: ComparedMember?, besides others: [[Int]]) throws -> [[UInt8]]? {
@@ -189,7 +189,7 @@ extension Comparison {
 
   /// The one of some directories whose database has come furthest; nil if none is whole.
   ///
-  /// The database of another WAL stands only for a member that its rows have set apart.
+  /// A database of another WAL is skipped, unless its rows are why the member is a separate history.
   fileprivate func newestDatabase(of places: [Int]) -> ComparedMember? {
     places.filter { !members[$0].hasForeignDatabase || differingRows.contains($0) }
       .map { members[$0] }.filter { $0.database?.isWhole == true }

@@ -60,7 +60,7 @@ extension MemberComparer {
     }
     let holder = holdings[0].row?.isSame(as: difference.row) == true ? both[0] : both[1]
     let key = try named?.holding.pair?.key ?? holder.source.name(of: difference.row)
-    // Copies of one history have the same row again at their last common revision without damage.
+    // Copies of one history agree at their last common revision. Skip a corrupt last row.
     let ends = try both.map { try $0.revision - ($0.source.lastPut()?.isIntact == false ? 1 : 0) }
     let last = Revision(main: min(ends[0], ends[1]))
     let rows = try both.map { try $0.holding(at: last) }

@@ -115,7 +115,7 @@ extension PlanSearch {
       + (leavesOthers ? [.dropMembers(others.map(name))] : [])
   }
 
-  /// Whether some entries add a voter that the cluster still has.
+  /// Whether these entries add a voter, and the member now needs others for a quorum.
   private func addsVoter(after start: UInt64, through last: UInt64) -> Bool {
     parts.needsOthers
       && (parts.wal?.keptEntries ?? []).contains { entry in

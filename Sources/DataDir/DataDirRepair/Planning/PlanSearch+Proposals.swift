@@ -162,7 +162,7 @@ extension PlanSearch {
       }
       let revision = origin.parts?.backend?.revision ?? 1
       var bump = fit?.bump ?? 0
-      // Only a bump explains a compaction beyond all writes. This one is at least the real one.
+      // A compaction past all writes suggests a bump. Use an upper bound, so no revision goes back.
       if bump == 0, !proven.contains(where: { $0 === source }), let compacted,
         compacted - revision > parts.wal?.lastKnownIndex ?? .max
       {

@@ -143,7 +143,7 @@ struct PlanSearch {
       let result = try plan.result(RepairPromise(report))
       let losses = try auditor.verdict(on: result).losses
       // The leader sends a member the entries that it lacks, if a quorum has them.
-      // A mended WAL is written and audited, so that does not hold for it.
+      // A mended WAL is an exception: the audit of the written files would report these entries.
       let needsEntries =
         result.isAlone || auditor.commitWithoutQuorum > result.lastIndex
         || auditor.lastIndexBeforeMending != nil

@@ -93,7 +93,7 @@ package struct RepairPlan: Sendable {
     case keys(KeptState)
   }
 
-  /// A repair in place keeps the old files as `member.` with this name after it.
+  /// Suffix of the directory in which a repair in place keeps the old files.
   package static let keptName = "before-repair"
 
   /// The data directory.

@@ -144,15 +144,15 @@ package struct RepairPlanner<Runner: WorkRunner> {
     return plan
   }
 
-  /// Returns the sources at a further path; a WAL and a database of different histories are two.
+  /// Opens a source, and splits it in two if its WAL and its database have different histories.
   ///
-  /// Otherwise the entries of that WAL would vouch for rows that they have not made.
+  /// Without the split, a matching WAL would make us trust the rows of a foreign database.
   private func sources(in report: TargetReport, beside own: Witnesses) throws -> [Witnesses] {
     func open(_ report: TargetReport) throws -> Witnesses? {
       try Witnesses(report, on: fileSystem, runner: runner, progress: progress)
     }
     guard let whole = try open(report), whole.layout != own.layout else { return [] }
-    // If both have such rows, all members may serve them; the choice of a history decides that.
+    // Do not split if both members have such rows: the whole cluster may be serving them.
     guard !whole.isFar, !(whole.damage.hasOtherHistory && own.damage.hasOtherHistory),
       try whole.hasForeignDatabase()
         || whole.damage.hasOtherHistory && own.report?.verdict != .errors,
