@@ -41,6 +41,10 @@ struct `repair under damage` {
     try RepairLaws.audit().sample()
   }
 
+  @Test func `the audit tells entries by their terms, too`() throws {
+    try RepairLaws.auditOfEntries().sample()
+  }
+
   @Test func `a repair after a restore or a forced start names every write that it loses`() throws {
     try RepairLaws.hiddenPast().sample()
   }

@@ -66,6 +66,7 @@ package enum LawCatalog {
       "foreign": RepairLaws.foreignDatabase(traffic),
       "keep": RepairLaws.keptHistory(traffic),
       "audit": RepairLaws.audit(traffic),
+      "terms": RepairLaws.auditOfEntries(traffic),
       "past": RepairLaws.hiddenPast(traffic),
       "restarted": RepairLaws.restarted(traffic),
       "rollback": RepairLaws.rolledBack(traffic),

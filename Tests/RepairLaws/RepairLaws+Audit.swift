@@ -44,6 +44,31 @@ extension RepairLaws {
     }
   }
 
+  /// Returns the law that lets a former leader go on alone with all entries of its WAL.
+  package static func auditOfEntries(_ traffic: Traffic = .plain, cases: Int = 4) -> Law {
+    traffic.law("the audit tells entries by their terms, too", cases: cases) { choices in
+      let cluster = try LivedCluster(choices, traffic, memberCount: 3, past: .firstIsDeposed)
+      let (disk, runner) = (InMemoryFileSystem(cluster.files), SerialRunner())
+      let reports = try ["m1", "m2", "m3"].map { try Verifier(disk, runner: runner).verify($0) }
+      let sources = try reports.compactMap {
+        try Witnesses($0, on: disk, progress: SilentProgress())
+      }
+      var result = try RepairResult(reports[0], on: disk, runner: runner)
+      let missed = cluster.ledger.writes.filter {
+        $0.index <= result.lastIndex && !$0.items.isEmpty
+          && reports[0].parts?.wal?.term(at: $0.index) != reports[1].parts?.wal?.term(at: $0.index)
+          && reports[1].parts?.wal?.term(at: $0.index) != nil && $0.index > result.consistentIndex
+      }
+      guard let first = missed.first else { try choices.discard() }
+      result.isAlone = true
+      let audit = LossAudit(try Lineage(sources[0], Array(sources.dropFirst())))
+      let isDeclared = try audit.verdict(on: result).losses.contains { loss in
+        if case .entries(let range) = loss.subject { range.contains(first.index) } else { false }
+      }
+      try choices.hold(isDeclared, "entry \(first.index) is not declared as lost")
+    }
+  }
+
   /// Repairs `m1` from its WAL, and returns a new audit with the written result.
   private static func rebuilt(on disk: InMemoryFileSystem) throws -> (LossAudit, RepairResult) {
     let runner = SerialRunner()

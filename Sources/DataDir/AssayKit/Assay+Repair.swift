@@ -163,7 +163,9 @@ extension Assay {
       }
       return source
     }
-    let lineage = try Lineage(sources[0], Array(sources.dropFirst()))
+    let audit = ReplayAudit(files, showsContents: false, progress: progress)
+    let further = try sources.dropFirst().flatMap { try audit.parts(of: $0, beside: sources[0]) }
+    let lineage = try Lineage(sources[0], further)
     let keys = try EarlierState(at: moment, of: lineage).read(in: files, progress: progress)
     return (keys, ClusterHistory(lineage, in: files, progress: progress).remarks)
   }

@@ -60,6 +60,8 @@ package struct Divergence: Sendable {
       (rows, proof) = (found, .skippedPuts)
     } else if case let found = search.rowsOfOverwrittenEntries(), !found.isEmpty {
       (rows, proof) = (found, .laterTerm)
+    } else if case let found = search.rowsCreatedInPlaceOfPuts(), !found.isEmpty {
+      (rows, proof) = (found, .loggedRevisions)
     } else {
       return nil
     }

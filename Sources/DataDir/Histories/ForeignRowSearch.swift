@@ -217,6 +217,22 @@ struct ForeignRowSearch {
     return foreign.count >= max(countMin, laterCount / countMin) ? foreign : []
   }
 
+  /// Returns the rows of keys that were created at revisions which the WAL has made for other keys.
+  ///
+  /// A `create_revision` outlasts every compaction. One such key may be a flipped bit.
+  func rowsCreatedInPlaceOfPuts() -> [WitnessRow] {
+    guard isWhole, log.isFounding, log.droppedByForce.isEmpty, let run = log.runs.first else {
+      return []
+    }
+    let last = 1 + Int64(leastRevisionCount(after: 0, through: run.upperBound))
+    let keys = Set(log.writes.lazy.map(\.content.key))
+    let found = puts.map(\.row).filter {
+      $0.isReached && (1...last).contains($0.numbers.createRevision)
+        && !keys.contains($0.content.key)
+    }
+    return Set(found.map(\.content.key)).count > 1 ? found : []
+  }
+
   /// Returns the last rows if they stand in the place of applied puts, and no lost write explains that.
   func rowsInPlaceOfPuts() -> [WitnessRow] {
     let tail = puts.reversed().prefix { !$0.isLogged }.map(\.row).reversed()
@@ -249,8 +265,15 @@ struct ForeignRowSearch {
   ///
   /// A database without a row of the WAL may be an older or a later one, or was copied here.
   private var possibleFork: Ties.Tie? {
-    guard puts.last?.isLogged == false, let end = log.runs.last?.upperBound else { return nil }
+    guard let last = puts.last, let end = log.runs.last?.upperBound else { return nil }
     let written = log.writes.filter { $0.kind == .put }
+    // An old database that has applied none of these puts can match one only by a repeated value.
+    if isWhole, applied < written.first?.index ?? 0, log.runs[0].lowerBound > applied,
+      member.hasError(.databaseBehindSnapshot)
+    {
+      return (0, 0)
+    }
+    guard !last.isLogged else { return nil }
     let isLinked = [applied, max(applied, end)].contains { index in
       LoggedRows(rows, log, applied: index, compacted: member.compactRevision).isWitness
     }

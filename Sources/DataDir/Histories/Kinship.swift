@@ -283,7 +283,8 @@ package struct Kinship: Equatable, Sendable {
     if let run, let last = made.lastPosition,
       writes.contains(where: { run.contains($0.index) && $0.content == rows[last].content })
     {
-      isWrong = made.hasUnloggedTail
+      // The last row of another branch may repeat a value.
+      isWrong = made.hasUnloggedTail || made.unloggedCount >= 4
     }
     // Later entries may have ended an alarm or auth, so only a database within the WAL shows them.
     if try run != nil && !log.mayRefuse && !database.mayRefuse() {

@@ -1,5 +1,6 @@
 internal import DataDirCheck
 internal import DataDirReading
+package import SchemaFormat
 
 /// What a repair may take from a source, and why.
 extension Lineage.Relative {
@@ -29,6 +30,11 @@ extension Lineage.Relative {
     return use == .origin(isProven: false) || lastRevision > 0
   }
 
+  /// The revision of its database; one more if its WAL has later writes.
+  private var reachedRevision: Int64 {
+    (source.report?.facts.revision ?? 0) &+ (hasPendingWrites ? 1 : 0)
+  }
+
   /// Returns whether nothing tells if its writes after a revision are of a member's history.
   ///
   /// - Throws: `FileError` if the WAL of the member cannot be read.
@@ -41,9 +47,7 @@ extension Lineage.Relative {
       return source.report?.facts.revision ?? 0 > revision
     }
     guard case .rows(let last) = use else { return use == .unproven }
-    guard kinship.kind == .same, source.report?.facts.revision ?? 0 > max(last, revision) else {
-      return false
-    }
+    guard kinship.kind == .same, reachedRevision > max(last, revision) else { return false }
     // Otherwise it would have a row of the member's WAL.
     return try kinship.sharesLog || kinship.hasWeakMatch || source.compactRevision > last
       || !own.log().writes.contains { $0.kind == .put }
@@ -108,6 +112,15 @@ extension Lineage.Relative {
     return Set(keys + writes.map(\.content.key))
   }
 
+  /// Returns the buckets besides `key` that its entries have changed after the fork.
+  ///
+  /// - Throws: `FileError` if its WAL cannot be read.
+  package func bucketsAfterFork() throws -> [EtcdBucket] {
+    guard case .otherEntry(let first) = kinship.witness else { return [] }
+    let log = try source.log()
+    return log.buckets { $0 >= first && !log.droppedByForce.holds($0) }.filter { $0 != .alarm }
+  }
+
   /// Why the source cannot be used in full, as part of a sentence; nil if it can.
   package var remark: String? {
     let why = kinship.witness.text
@@ -120,7 +133,7 @@ extension Lineage.Relative {
       .rowsBeforeRepair(let last) where kinship.kind == .forked:
       return "it has another history after revision \(last): \(why)"
     case .rows(through: 0): return "nothing proves up to which revision it is of this history"
-    case .rows(let last) where last == source.report?.facts.revision:
+    case .rows(let last) where last == reachedRevision:
       return "it is of this history, but has nothing after revision \(last)"
     case .rows(let last):
       return "only its rows up to revision \(last) are proven to be of this history"

@@ -34,6 +34,8 @@ package struct Lineage: Sendable {
     package fileprivate(set) var kinship: Kinship
     /// What it can give.
     package internal(set) var use: Use
+    /// Whether its WAL has writes that its database has not applied.
+    let hasPendingWrites: Bool
     /// Whether it is used without any witness: nothing can be compared, or the operator has chosen it.
     package fileprivate(set) var isAdopted = false
     /// An earlier source that continues the first one differently; ``kinship`` is then with that.
@@ -56,10 +58,15 @@ package struct Lineage: Sendable {
     self.own = own
     for other in others {
       let kinship = try Kinship(own, other)
-      relatives.append(Relative(source: other, kinship: kinship, use: try use(of: other, kinship)))
+      let (use, isPending) = (try use(of: other, kinship), try other.hasPendingWrites())
+      relatives.append(
+        Relative(source: other, kinship: kinship, use: use, hasPendingWrites: isPending)
+      )
     }
+    guard !relatives.isEmpty else { return }
     try followChains()
     try trustThroughLogs()
+    try adoptOtherMembers()
     try followForks()
     try separateBranches()
     try doubtRivalOrigins()
@@ -280,7 +287,10 @@ package struct Lineage: Sendable {
   ///
   /// After a repair or a snapshot, its own WAL may have no entry to compare with the first source.
   private mutating func trustThroughLogs() throws {
-    let links = relatives.filter { $0.sharesEntry && $0.use == .everything }
+    let hasLog = try !own.log().entries.isEmpty
+    let links = try relatives.filter {
+      try $0.use == .everything && ($0.sharesEntry || !hasLog && !$0.source.log().entries.isEmpty)
+    }
     for (place, relative) in relatives.enumerated() where !relative.kinship.isConflict {
       let source = relative.source
       var isOpen = relative.use == .origin(isProven: false)
@@ -294,6 +304,24 @@ package struct Lineage: Sendable {
         relatives[place].use = .everything
       }
     }
+  }
+
+  /// Uses the other members of a cluster if they have all that is left of a member: a few rows.
+  private mutating func adoptOtherMembers() throws {
+    guard own.layout.kind == .dataDir, own.isDamaged, own.consistentIndex == nil,
+      try own.log().entries.isEmpty, case let last = try own.lastRowRevision()
+    else { return }
+    let places = relatives.indices.filter { place in
+      guard case .rows = relatives[place].use, let parts = relatives[place].source.report?.parts
+      else { return false }
+      return relatives[place].kinship.kind == .same && parts.owner != nil && parts.needsOthers
+    }
+    guard places.contains(where: { relatives[$0].lastRevision >= last }),
+      try places.dropFirst().allSatisfy({
+        try Kinship(relatives[places[0]].source, relatives[$0].source).sharesLog
+      })
+    else { return }
+    for place in places { (relatives[place].use, relatives[place].isAdopted) = (.everything, true) }
   }
 
   /// Relates the sources that have nothing to compare with the first one through the others.

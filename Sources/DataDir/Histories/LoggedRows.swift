@@ -17,6 +17,8 @@ struct LoggedRows {
   let lastPosition: Int?
   /// Whether a later row has a content that no entry writes.
   private(set) var hasUnloggedTail = false
+  /// Number of such rows after the last ones that have convincingly come from the WAL.
+  private(set) var unloggedCount = 0
   /// Number of keys that lack a put which neither a comparison nor a known alarm has refused.
   private(set) var missingCount = 0
   /// The highest number of different contents in adjacent rows that are in the order of the WAL.
@@ -52,6 +54,7 @@ struct LoggedRows {
     }
     hasUnloggedTail = lastPosition != nil && comparable.first.flatMap { places[$0.content] } == nil
     countOrdered(comparable, places, writes)
+    if !isConvincing || log.runs.count != 1 { unloggedCount = 0 }
     let missing =
       if let run = log.runs.first(where: { $0.contains(applied) }) {
         Self.missingLastPuts(of: writes.drop { $0.index < run.lowerBound }, in: rows)
@@ -82,6 +85,7 @@ struct LoggedRows {
     }
     for row in rows where !isConvincing {
       let all = places[row.content] ?? []
+      if all.isEmpty { unloggedCount += 1 }
       if all.first ?? .max >= end { (adjacent, end) = ([], .max) }
       guard let place = all[..<all.partitioningIndex { $0 >= end }].last else { continue }
       adjacent.insert(row.content)

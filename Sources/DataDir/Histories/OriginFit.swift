@@ -39,6 +39,9 @@ package struct OriginFit: Sendable {
       && count > max(failedCount, 8 * aheadCount) && !endsInLog
   }
 
+  /// Whether most transactions expect other rows than the database leads to.
+  package var isRefuted: Bool { failedCount >= max(8, 2 * (storedCount + madeCount)) }
+
   /// Compares a database with a WAL; nil unless the first is sound and a restore began the second.
   ///
   /// - Throws: `FileError` if a file cannot be read.

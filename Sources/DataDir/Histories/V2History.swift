@@ -103,7 +103,7 @@ extension Witnesses {
   /// Returns whether a snapshot file or an entry shows that a client has written with the v2 API.
   ///
   /// A health check reads through the WAL (`QGET`), also if no client uses that API.
-  fileprivate func usesV2() throws(FileError) -> Bool {
+  package func usesV2() throws -> Bool {
     let files = report?.parts?.snap?.candidates ?? []
     if files.contains(where: { $0.store?.customLeafCount ?? 0 > 0 }) { return true }
     if report?.parts?.wal?.clientV2Requests.isEmpty == false, try log().hasV2Writes { return true }

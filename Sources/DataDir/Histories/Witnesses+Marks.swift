@@ -120,7 +120,14 @@ extension Witnesses {
   package func isLater(thanEntry index: UInt64, revision: Int64) throws -> Bool {
     let (logged, own) = (try log().runs.last?.upperBound ?? 0, try self.revision())
     guard max(logged, consistentIndex ?? 0) > index else { return false }
-    return try logged == 0 && isSound() ? own > revision : own != revision
+    return try logged == 0 && isSound() ? own > revision : own != revision || hasPendingWrites()
+  }
+
+  /// Returns whether the WAL has writes that the database has not applied.
+  ///
+  /// - Throws: `FileError` if the WAL cannot be read.
+  func hasPendingWrites() throws -> Bool {
+    try log().writes.last?.index ?? 0 > consistentIndex ?? .max
   }
 
   /// Returns whether the database has an alarm or auth, so that any write may have been refused.

@@ -60,6 +60,8 @@ extension Witnesses {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   func isBumped(since source: Witnesses) throws -> Bool {
+    // The revision of a copied backup says nothing of the WAL beside it.
+    guard source.damage.skippedRestore == nil else { return false }
     let last = try rows().rows.reversed().lazy.filter(\.isIntact).prefix(2).map(\.sum.main)
     // One high revision may be a flipped bit.
     guard let revision = (last + [compactRevision]).sorted().dropLast().last, revision > 0,

@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
@@ -21,7 +22,7 @@ extension LossAudit {
     var losses: [HashedLoss] = []
     if case .earlier(_, let index?) = result.claim { losses += try bucketChanges(after: index) }
     guard result.claim == .latest else { return losses }
-    let reached = max(result.lastIndex, result.consistentIndex)
+    let reached = max(try lastValidIndex(of: result), result.consistentIndex)
     // The last root may lie on a free page.
     let root =
       try result.isAlone && !lineage.own.isRootSuspect() ? lineage.own.consistentIndex ?? 0 : 0
@@ -39,7 +40,7 @@ extension LossAudit {
       losses.append(HashedLoss(.lost, .entries(all), keys: Set(writes.map(\.content.key))))
       if result.isAlone { losses += try bucketChanges(in: range) }
     }
-    let isProven = !result.isAlone && isEveryQuorumNamed
+    let isProven = isEveryQuorumNamed(for: result)
     if !isProven,
       try own.isEndMissing(in: result, root: root) || endsWithCopy || hasCommitBehindTear(result)
     {
@@ -51,6 +52,21 @@ extension LossAudit {
       losses += try entriesAfterLastRow(of: result) + rowsAfterStaleTree(of: result)
     }
     return losses
+  }
+
+  /// Returns the last entry of a result before the first that a later leader has overwritten.
+  private func lastValidIndex(of result: RepairResult) throws -> UInt64 {
+    guard !lineage.relatives.isEmpty else { return result.lastIndex }
+    let runs = result.termRuns
+    let overwritten = try lineage.logs.compactMap { source in
+      let log = try source.log()
+      return log.entries.first { entry in
+        let run = runs[..<runs.partitioningIndex { $0.firstIndex > entry.index }].last
+        return entry.index > result.consistentIndex && log.committed.contains(entry.index)
+          && entry.term > run?.term ?? .max
+      }?.index
+    }
+    return overwritten.map { $0 - 1 }.reduce(result.lastIndex, min)
   }
 
   /// The entries up to a root page that may be from before a restore, or else shows a cut WAL.
@@ -108,7 +124,11 @@ extension LossAudit {
     let changes =
       try lacksRows || result.revision > lineage.own.revision()
       ? bucketChanges(in: first + 1...end) : []
-    guard lacksRows else { return changes }
+    // Free pages and other sources may have given the result later rows than the tree has.
+    guard lacksRows,
+      try isOwn(result)
+        || result.rows().last(where: { !$0.isTombstone })?.sum.main ?? 0 <= last.sum.main
+    else { return changes }
     let keys = writes.filter { $0.index > made && !$0.isWide }
     return [HashedLoss(.mayBeLost, .entries(made + 1...end), keys: Set(keys.map(\.content.key)))]
       + changes
@@ -146,9 +166,7 @@ extension LossAudit {
     let isOwner = voters.count == 1 && parts.removedOwner == nil && parts.owner?.isLearner != true
     guard !isOwner, unseen.count > voters.count / 2 else { return [] }
     let rest = unseen.filter { $0.id != parts.wal?.metadata?.nodeID }
-    return [
-      HashedLoss(.mayBeLost, .writesOfOthers(rest.map { $0.name.isEmpty ? $0.idText : $0.name }))
-    ]
+    return [HashedLoss(.mayBeLost, .writesOfOthers(rest.map(\.shownName)))]
   }
 
   /// Whether a hard state behind a torn write says that later entries were committed.

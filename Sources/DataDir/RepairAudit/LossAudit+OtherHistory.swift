@@ -18,7 +18,7 @@ extension LossAudit {
     let index = lineage.own.consistentIndex ?? 0
     guard result.isAlone, let wal = own.parts?.wal,
       result.claim == .mixed || result.claim == .latest && index == result.consistentIndex,
-      try isLossy || mayBeUnrestored(at: index), let fork = try lineage.possibleFork(),
+      try isLossy || isContradicted(at: index), let fork = try lineage.possibleFork(),
       case let log = try lineage.own.log(), let last = log.runs.last?.upperBound
     else { return [] }
     let rows = try lineage.own.rows().rows
@@ -51,6 +51,21 @@ extension LossAudit {
       own.findings.contains(where: { $0.severity == .error && $0.has(.foundByReplay) })
     else { return nil }
     return SetAsideAudit(keeping: .wal, of: lineage)
+  }
+
+  /// Returns whether an earlier state has rows that nothing ties to the WAL of a restored member.
+  func mayBeOfOtherHistory(_ rows: ResultComparison) throws -> Bool {
+    guard rows.isJoined, rows.result.claim != .latest,
+      try mayBeUnrestored(at: lineage.own.consistentIndex ?? 0)
+    else { return false }
+    return try lineage.possibleFork().map { $0.revision < rows.bounds.last } ?? false
+  }
+
+  /// Whether the database cannot be the one that etcd has last written beside this WAL.
+  private func isContradicted(at index: UInt64) throws -> Bool {
+    try mayBeUnrestored(at: index)
+      || lineage.own.damage.hasWholeTree
+        && own.findings.contains { $0.problem == .databaseBehindSnapshot }
   }
 
   /// Whether the database of a restored member counts puts as applied, and contradicts its WAL.

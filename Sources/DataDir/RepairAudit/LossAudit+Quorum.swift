@@ -33,13 +33,20 @@ extension LossAudit {
   }
 
   /// Whether each quorum with this member has another member whose WAL is among the sources.
-  var isEveryQuorumNamed: Bool {
+  ///
+  /// No leader corrects a result that goes on alone, so for that only WALs with its last entry count.
+  func isEveryQuorumNamed(for result: RepairResult) -> Bool {
     let newest = ([own] + others).max {
       $0.parts?.wal?.lastValidIndex ?? 0 < $1.parts?.wal?.lastValidIndex ?? 0
     }
     let voters = newest?.voterIDs ?? []
-    let count = voters.count {
-      $0 != own.parts?.wal?.metadata?.nodeID && !directories(of: $0).isEmpty
+    let count = voters.count { id in
+      id != own.parts?.wal?.metadata?.nodeID
+        && directories(of: id).contains { other in
+          !result.isAlone
+            || own.parts?.wal?.metadata != nil && !other.mayHaveLostEntries
+              && other.parts?.wal?.lastValidIndex == result.lastIndex
+        }
     }
     return count > 0 && count >= voters.count - voters.count / 2
   }

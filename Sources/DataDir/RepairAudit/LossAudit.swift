@@ -82,7 +82,8 @@ package struct LossAudit: Sendable {
       if !rows.isProven || result.claim == .mixed { found += try rows.keysOfUnusedSources() }
       if rows.isUnproven { found += try entriesOfSuspectRoot(after: result) }
       let dropped = try droppedEntries(in: result, rows)
-      if dropped.contains(where: { !$0.keys.isEmpty }) { verdict.isProven = false }
+      let lacksKeys = dropped.contains { !$0.keys.isEmpty }
+      if try lacksKeys || mayBeOfOtherHistory(rows) { verdict.isProven = false }
       found += dropped
       verdict.losses = try BucketAudit(result, rows).losses()
       verdict.losses += refutedParts(of: result, rows)
@@ -102,10 +103,8 @@ package struct LossAudit: Sendable {
       verdict.losses = try unexplainedFindings(isUnchanged: true)
     }
     if usesOwnRows {
-      found += try doubtsAboutHistory(
-        of: result,
-        isLossy: !found.isEmpty || !verdict.losses.isEmpty
-      )
+      let isLossy = !found.isEmpty || !verdict.losses.isEmpty
+      found += try doubtsAboutHistory(of: result, isLossy: isLossy)
     }
     // Entries that are applied to such a database undo the restore, and so does any other database.
     let isSame =
@@ -271,7 +270,7 @@ package struct LossAudit: Sendable {
     guard result.isAlone, let parts = own.parts else { return [] }
     let voters = parts.members.filter { !$0.isLearner }
     let owner = parts.wal?.metadata?.nodeID ?? (voters.count == 1 ? voters[0].id : nil)
-    return try lineage.relatives.compactMap { relative in
+    return try lineage.relatives.flatMap { relative -> [HashedLoss] in
       let id = relative.source.report?.facts.memberID.flatMap { parseHexID($0) }
       // A member that was founded anew has another id, and the same peer URL.
       let urls = relative.source.report?.parts?.owner?.peerURLs ?? []
@@ -282,10 +281,12 @@ package struct LossAudit: Sendable {
       guard
         isDropped || relative.rivalPath != nil
           || relative.kinship.kind == .forked && id != owner
-            && parts.members.contains(where: { $0.id == id }),
-        case let keys = try relative.keysAfterFork(), !keys.isEmpty
-      else { return nil }
-      return HashedLoss(.lost, .rows(of: relative.source.path), keys: keys)
+            && parts.members.contains(where: { $0.id == id })
+      else { return [] }
+      let keys = try relative.keysAfterFork()
+      return try
+        (keys.isEmpty ? [] : [HashedLoss(.lost, .rows(of: relative.source.path), keys: keys)])
+        + relative.bucketsAfterFork().map { HashedLoss(.mayBeLost, .bucket($0)) }
     }
   }
 

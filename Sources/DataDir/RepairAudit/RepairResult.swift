@@ -1,6 +1,6 @@
 internal import ByteCoding
 package import DataDirCheck
-internal import DataDirReading
+package import DataDirReading
 package import Environment
 internal import EtcdMessages
 package import Histories
@@ -30,6 +30,8 @@ package struct RepairResult {
   package var firstIndex: UInt64
   /// Index of the last entry of the log.
   package var lastIndex: UInt64
+  /// Terms of the entries of the log; they may go on after ``lastIndex``.
+  package var termRuns: [TermRun] = []
   /// Current revision of the database.
   package var revision: Int64
   /// The revisions of its last compaction that was begun, and that was finished; 0 for none.
@@ -68,7 +70,7 @@ package struct RepairResult {
       lastIndex: parts?.wal?.lastValidIndex ?? index,
       revision: parts?.backend?.revision ?? 1
     )
-    firstIndex = parts?.wal?.firstIndex ?? lastIndex &+ 1
+    (firstIndex, termRuns) = (parts?.wal?.firstIndex ?? lastIndex &+ 1, parts?.wal?.termRuns ?? [])
     (hashKV, hasDatabase) = (report.facts.hashKV, parts?.backend != nil)
     isAlone = report.kind != .dataDir || parts?.needsOthers != true
     let loaded = parts?.snap?.candidates.first { $0.metadata?.index == parts?.snap?.loaded?.index }

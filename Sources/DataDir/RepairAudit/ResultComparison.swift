@@ -54,6 +54,8 @@ struct ResultComparison {
   /// Whether no key and no row is lost or in doubt, up to the revision of the result.
   private(set) var isProven = true
   /// Number of keys whose newest row the member's own pages have, and the result has not.
+  ///
+  /// It is 0 if these pages are of another history, whose rows no result may take.
   private(set) var droppedKeyCount = 0
   private(set) var differences: [Difference] = []
   /// Sources that the result has rows of, although nothing proves that they are of this history.
@@ -294,7 +296,7 @@ struct ResultComparison {
     var vanished = try VanishedRows(&self)
     try disputeDeletedKeys()
     isProven = isProven && vanished.firstRevision ?? .max > bounds.last
-    droppedKeyCount = vanished.ownKeyCount
+    droppedKeyCount = vanished.hasForeignRows ? 0 : vanished.ownKeyCount
     if case .earlier(let revision, let index) = result.claim {
       let later = try keysChanged(after: revision, index: index)
       losses.append(
@@ -312,7 +314,9 @@ struct ResultComparison {
     try readResult()
     let unproven = try UnprovenRows(self).losses()
     isProven = isProven && unproven.allSatisfy { $0.subject == .keptRows(.version) }
-    guard result.claim == .latest, result.consistentIndex < result.lastIndex, !unproven.isEmpty,
+    // No transaction compares with an old version of a key.
+    let mayMislead = unproven.contains { !$0.keys.isEmpty || $0.subject != .keptRows(.disputed) }
+    guard result.claim == .latest, result.consistentIndex < result.lastIndex, mayMislead,
       case let compared = try keysOfLaterComparisons(), !compared.isEmpty
     else { return losses + unproven }
     let range = result.consistentIndex + 1...result.lastIndex

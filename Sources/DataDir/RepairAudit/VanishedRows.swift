@@ -12,6 +12,8 @@ struct VanishedRows {
   private var beyond = (last: Int64(0), keys: Set<UInt64>())
   /// The lowest revision of such a row up to that of the result; nil for none.
   private(set) var firstRevision: Int64?
+  /// Whether the member's damaged database has rows of another history than its WAL.
+  private(set) var hasForeignRows = false
   /// The last tombstone of each key that the result lacks.
   private var deletions: [UInt64: Revision] = [:]
   /// The highest revision up to the compact revision for which no source has a row.
@@ -45,6 +47,12 @@ struct VanishedRows {
         comparison.compactedAtStart.append(row.revision)
         continue
       }
+      if try isForeign(difference, &comparison) {
+        hasForeignRows = true
+        keys[0, default: []].insert(row.content.key)
+        continue
+      }
+      if try hasWrongSubRevision(difference, &comparison) { continue }
       if let position = difference.position {
         guard try !isDamage(row, of: source, at: position, &comparison) else { continue }
         if difference.source > 0 || !row.isReached {
@@ -75,6 +83,38 @@ struct VanishedRows {
       let isSuperseded = try isSuperseded(difference, comparison)
       keys[difference.source, default: []].formUnion(isSuperseded ? [] : [row.content.key])
     }
+  }
+
+  /// Whether the replay has another key at the revision of an intact row that no entry writes.
+  ///
+  /// Damage leaves the key or the value of a row.
+  private mutating func isForeign(
+    _ difference: ResultComparison.Difference,
+    _ comparison: inout ResultComparison
+  ) throws -> Bool {
+    let row = difference.row
+    guard comparison.isReplay, difference.source == 0, comparison.lineage.own.isDamaged,
+      let position = difference.position, row.isIntact, !row.isTombstone,
+      try !writes(comparison).parts.contains(row.content.value)
+    else { return false }
+    try comparison.readResult()
+    return comparison.rows[position].content.key != row.content.key
+  }
+
+  /// Whether the result has the same put under another sub revision, which no other field confirms.
+  private func hasWrongSubRevision(
+    _ difference: ResultComparison.Difference,
+    _ comparison: inout ResultComparison
+  ) throws -> Bool {
+    let row = difference.row
+    guard difference.position == nil, row.revision.sub > 0, !row.isTombstone,
+      row.sum.main > comparison.bounds.compacted, row.sum.main <= comparison.bounds.last,
+      comparison.sources[difference.source].witnesses.isDamaged
+    else { return false }
+    try comparison.readResult()
+    let rows = comparison.rows
+    return rows[rows.partitioningIndex { $0.sum.main >= row.sum.main }...]
+      .prefix { $0.sum.main == row.sum.main }.contains { $0.content == row.content }
   }
 
   /// Whether the result only leaves out a row that etcd would remove in its first compaction.

@@ -4,7 +4,7 @@ package import DataDirCheck
 internal import DataDirReading
 package import Environment
 internal import Findings
-internal import Histories
+package import Histories
 internal import SchemaFormat
 
 /// All checks of a directory, and whether its rows match the entries of its log.
@@ -53,6 +53,25 @@ package struct ReplayAudit<Runner: WorkRunner> {
     // They are only for the replay, and large.
     report.parts?.rowSums = []
     return (report, replay)
+  }
+
+  /// Returns a further source; as two, if its WAL and its database have different histories.
+  ///
+  /// Without the split, a matching WAL would make us trust the rows of a foreign database.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func parts(of whole: Witnesses, beside own: Witnesses) throws -> [Witnesses] {
+    // Do not split if both members have such rows: the whole cluster may be serving them.
+    guard !whole.isFar, !(whole.damage.hasOtherHistory && own.damage.hasOtherHistory),
+      try whole.hasForeignDatabase()
+        || whole.damage.hasOtherHistory && own.report?.verdict != .errors,
+      let log = whole.layout.wal?.path, let database = whole.layout.database?.path
+    else { return [whole] }
+    return try [log, database].compactMap { path in
+      var part = try verify(path).report
+      part.facts.memberID = whole.report?.facts.memberID
+      return try Witnesses(part, on: files, runner: whole.runner, progress: progress)
+    }
   }
 
   private func run(on report: inout TargetReport, _ early: EarlyReplay) throws -> FinishedReplay? {

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirAdvice
+internal import DataDirCheck
 internal import DataDirReading
 internal import Findings
 internal import SchemaFormat
@@ -90,9 +91,4 @@ struct Control {
 
   /// `etcdctl` with them.
   var command: ShellCommand { ShellCommand(["etcdctl"] + options) }
-}
-
-extension MemberRecord {
-  /// The name, or the id if the member has no name.
-  var shownName: String { name.isEmpty ? idText : name }
 }

@@ -274,6 +274,9 @@ extension BackendFacts {
 }
 
 extension MemberRecord {
+  /// The name, or the id if the member has no name.
+  package var shownName: String { name.isEmpty ? idText : name }
+
   /// Fills in missing fields from another record of the same member.
   fileprivate mutating func fill(from other: MemberRecord) {
     if name.isEmpty { name = other.name }

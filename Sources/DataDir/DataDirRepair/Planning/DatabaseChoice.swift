@@ -144,6 +144,8 @@ extension RepairPlan {
     if log == nil, let first = firstIndex ?? report.parts?.wal?.firstIndex {
       result.firstIndex = first
     }
+    result.termRuns =
+      log.map { $0.entries?.survey.entries.termRuns ?? [] } ?? report.parts?.wal?.termRuns ?? []
     let members = report.parts?.members ?? []
     let counts = [
       try log?.remainingVoterCount(), members.isEmpty ? nil : members.count { !$0.isLearner },

@@ -44,13 +44,16 @@ extension PlanSearch {
   )? {
     guard scope == .everything, report.kind == .dataDir else { return nil }
     let asked = goal.keptHistory
-    let isProven = try lineage.own.damage.hasOtherHistory || isRefutedBySource(view)
+    let isProven =
+      try lineage.own.damage.hasOtherHistory || isWrongBackup() || isRefutedBySource(view)
     guard asked != nil || isProven else { return nil }
     guard let wal = parts.wal, !wal.segments.isEmpty else {
       if asked == .wal { throw RepairRefusal.noLogToKeep }
       return nil
     }
-    let hasServed = try lineage.own.overlap().endsInLog
+    // An export has rows of the WAL too, but no consistent index.
+    let isExport = parts.backend?.isWhole == true && parts.backend?.consistentIndex ?? 0 == 0
+    let hasServed = try !isExport && lineage.own.overlap().endsInLog
     // The other members may serve the same rows, so only a comparison can decide.
     if asked == nil, !isAlone, hasServed {
       if changesMembers { return nil }
@@ -97,6 +100,12 @@ extension PlanSearch {
       && peers.contains {
         PeerLog($0, for: parts)?.lastEntry.index ?? 0 >= applied && $0.report.verdict != .errors
       }
+  }
+
+  /// Whether the database is a copied backup, and the WAL was begun with another one.
+  private func isWrongBackup() throws -> Bool {
+    let own = lineage.own
+    return try own.damage.skippedRestore != nil && OriginFit(own, under: own)?.isRefuted == true
   }
 
   /// Whether the database has no row of the WAL, and contradicts a source that has some.

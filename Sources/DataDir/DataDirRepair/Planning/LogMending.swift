@@ -5,6 +5,7 @@ internal import Environment
 internal import EtcdMessages
 internal import Histories
 internal import ProtoWire
+internal import SchemaFormat
 internal import WALFormat
 
 /// Puts records of a member's own log back that lie elsewhere.
@@ -80,9 +81,11 @@ struct LogMending {
   /// - Throws: `FileError` if a file cannot be read.
   init(_ lineage: Lineage, loose: [String], on fileSystem: any FileSystem) throws {
     self.fileSystem = fileSystem
-    guard let parts = lineage.own.report?.parts, let wal = parts.wal,
-      let folder = parts.layout.wal?.path
-    else { return }
+    guard let parts = lineage.own.report?.parts, let folder = parts.layout.wal?.path else { return }
+    guard let wal = parts.wal, !wal.segments.isEmpty else {
+      if try fileSystem.exists(folder) { try begin(folder, with: loose, of: parts.members) }
+      return
+    }
     for relative in lineage.relatives where relative.use == .everything {
       guard let copy = relative.source.report?.parts, let theirs = copy.layout.wal?.path,
         copy.wal?.metadata != nil, copy.wal?.metadata == wal.metadata
@@ -108,7 +111,11 @@ struct LogMending {
       }
     }
     if !loose.isEmpty {
-      try place(loose, in: try WALDirectory(fileSystem: fileSystem, path: folder), wal.metadata)
+      let known = try WALDirectory(fileSystem: fileSystem, path: folder).segments.map {
+        ($0.name.sequence, try Segment($0.path, on: fileSystem))
+      }
+      let open = try loose.map { try Segment($0, on: fileSystem) }
+      place(open.filter { $0.metadata == wal.metadata }, in: folder, beside: known)
     }
   }
 
@@ -143,16 +150,37 @@ struct LogMending {
     }
   }
 
+  /// Makes a log of the segments of one member, if it has none left.
+  ///
+  /// The check of the directory then tells whether they fit the database.
+  private mutating func begin(_ folder: String, with loose: [String], of members: [MemberRecord])
+    throws
+  {
+    var open = try loose.map { try Segment($0, on: fileSystem) }.filter { segment in
+      members.isEmpty || members.contains { $0.id == segment.metadata?.nodeID }
+    }
+    .ordered { $0.indexes?.first ?? .max < $1.indexes?.first ?? .max }
+    guard let index = open.first?.indexes?.first, let owner = open[0].metadata,
+      open.allSatisfy({ $0.metadata == owner })
+    else { return }
+    let first = open.removeFirst()
+    // Only the first segment of a log begins with the checksum 0.
+    let name = SegmentName(
+      sequence: first.seed == 0 ? 0 : 1,
+      firstIndex: first.seed == 0 ? 0 : index
+    )
+    changes.substitutes[folder + "/" + name.fileName] = first.path
+    paths.append(first.path)
+    place(open, in: folder, beside: [(name.sequence, first)])
+  }
+
   /// Gives each segment the name at which it continues the checksums, or is continued.
   private mutating func place(
-    _ loose: [String],
-    in directory: WALDirectory,
-    _ owner: MemberMetadata?
-  ) throws {
-    var known = try directory.segments.map {
-      ($0.name.sequence, try Segment($0.path, on: fileSystem))
-    }
-    var open = try loose.map { try Segment($0, on: fileSystem) }.filter { $0.metadata == owner }
+    _ loose: [Segment],
+    in folder: String,
+    beside own: [(UInt64, Segment)]
+  ) {
+    var (known, open) = (own, loose)
     func name(of segment: Segment) -> SegmentName? {
       let isFree = { (sequence: UInt64) in !known.contains { $0.0 == sequence } }
       if let (sequence, before) = known.first(where: { $1.crc != nil && $1.crc == segment.seed }),
@@ -169,7 +197,7 @@ struct LogMending {
       let name = name(of: open[place])
     {
       let segment = open.remove(at: place)
-      changes.substitutes[directory.path + "/" + name.fileName] = segment.path
+      changes.substitutes[folder + "/" + name.fileName] = segment.path
       paths.append(segment.path)
       known.append((name.sequence, segment))
     }

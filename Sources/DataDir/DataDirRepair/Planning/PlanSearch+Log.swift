@@ -66,6 +66,8 @@ extension PlanSearch {
     guard start < WALReport.indexBound, isAlone || isReached(start) else {
       throw RepairRefusal.indexUnproven(start)
     }
+    // Neither a snapshot nor an entry would name the voters.
+    guard source.lastIndex > 0 || !isAlone else { throw RepairRefusal.indexUnreadable }
     let isVoteKnown = wal?.isHardStateCertain ?? false
     guard isVoteKnown || isAlone || hasQuorum(without: metadata.nodeID, of: membership) else {
       throw RepairRefusal.voteUnknown
@@ -104,15 +106,12 @@ extension PlanSearch {
 
   /// Returns the steps that give the directory a member's id, and that remove the other members.
   private func memberSteps(of id: UInt64, in old: Membership, leavesOthers: Bool) -> [RepairStep] {
-    func name(_ member: MemberRecord) -> String {
-      member.name.isEmpty ? member.idText : member.name
-    }
     let later = parts.members.filter { member in !old.members.contains { $0.id == member.id } }
     let others = (old.members + later).filter { $0.id != id }
     let isGuessed = parts.wal?.metadata?.nodeID != id && !others.isEmpty && goal.peerURLs.isEmpty
     let owner = isGuessed ? old.members.filter { $0.id == id } : []
-    return owner.map { .takeOwner(name($0)) }
-      + (leavesOthers ? [.dropMembers(others.map(name))] : [])
+    return owner.map { .takeOwner($0.shownName) }
+      + (leavesOthers ? [.dropMembers(others.map(\.shownName))] : [])
   }
 
   /// Whether these entries add a voter, and the member now needs others for a quorum.
@@ -199,6 +198,8 @@ extension PlanSearch {
         $0.lastEntry > (own.lastTerm, own.lastIndex) && $0.lastEntry.index > start
       }
     guard leavesOthers || isBehind || own.missing != nil else { return own }
+    // Nobody relies on the entries of a single voter, so it takes all that it can get.
+    let takesNewest = leavesOthers || membership.servesAlone(metadata.nodeID) && !parts.needsOthers
     let newestFirst = try witnesses.sorted { $0.lastEntry > $1.lastEntry }.compactMap { witness in
       try witness.parts.entries(from: start, on: fileSystem).map { log, survey in
         (witness, log, survey.after(snapshot: start))
@@ -209,7 +210,7 @@ extension PlanSearch {
       own.missing == nil
       || hasQuorum(without: metadata.nodeID, of: membership)
         && newestFirst.count == witnesses.count
-    if leavesOthers || isBehind && isComplete, let (witness, log, survey) = newestFirst.first,
+    if takesNewest || isBehind && isComplete, let (witness, log, survey) = newestFirst.first,
       survey.lastIndex > start, witness.lastEntry > (own.lastTerm, own.lastIndex),
       !witnesses.contains(where: witness.mayBeOverwritten)
     {

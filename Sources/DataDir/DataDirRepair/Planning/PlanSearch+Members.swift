@@ -65,7 +65,7 @@ extension PlanSearch {
         // A member has no name before its first start.
         let known = result.members.map { other in
           let urls = (other.peerURLs ?? []).joined(separator: " ")
-          return "\(other.name.isEmpty ? other.idText : other.name) at \(urls)"
+          return "\(other.shownName) at \(urls)"
         }
         throw .noSuchMember(member.name, known: known)
       }

@@ -95,7 +95,11 @@ package struct RepairPlanner<Runner: WorkRunner> {
     guard kinds.contains(report.kind),
       let own = try Witnesses(report, on: fileSystem, runner: runner, progress: progress)
     else { return RepairPlan(report, on: fileSystem, .refused(.notWhole)) }
-    let sources = try others.map { try self.sources(in: $0, beside: own) }
+    let audit = ReplayAudit(fileSystem, runner: runner, showsContents: false, progress: progress)
+    let sources = try others.map { other in
+      try Witnesses(other, on: fileSystem, runner: runner, progress: progress)
+        .map { $0.layout == own.layout ? [] : try audit.parts(of: $0, beside: own) } ?? []
+    }
     let relatives = Array(sources.joined())
     var lineage = try Lineage(own, relatives)
     let loose = others.filter { $0.kind == .segment }.map(\.path)
@@ -134,7 +138,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
       let relative = lineage.relatives.first { $0.source.path == other.path }
       let reason =
         other.parts == nil
-        ? "it has no whole record that the member's WAL lacks" : "it is what is repaired"
+        ? "it has no whole record that fills a gap in the member's WAL" : "it is what is repaired"
       return try relative.map { try plan.use(of: $0, in: lineage) }
         ?? SourceUse(path: other.path, isUsed: false, reason: reason)
     }
@@ -142,27 +146,6 @@ package struct RepairPlanner<Runner: WorkRunner> {
       SourceUse(path: digest.path, isUsed: digest.rowCount > 0, reason: digest.doubt)
     }
     return plan
-  }
-
-  /// Opens a source, and splits it in two if its WAL and its database have different histories.
-  ///
-  /// Without the split, a matching WAL would make us trust the rows of a foreign database.
-  private func sources(in report: TargetReport, beside own: Witnesses) throws -> [Witnesses] {
-    func open(_ report: TargetReport) throws -> Witnesses? {
-      try Witnesses(report, on: fileSystem, runner: runner, progress: progress)
-    }
-    guard let whole = try open(report), whole.layout != own.layout else { return [] }
-    // Do not split if both members have such rows: the whole cluster may be serving them.
-    guard !whole.isFar, !(whole.damage.hasOtherHistory && own.damage.hasOtherHistory),
-      try whole.hasForeignDatabase()
-        || whole.damage.hasOtherHistory && own.report?.verdict != .errors,
-      let log = whole.layout.wal?.path, let database = whole.layout.database?.path
-    else { return [whole] }
-    return try [log, database].compactMap { path in
-      var part = try fileSystem.verify(path, runner, progress).report
-      part.facts.memberID = report.facts.memberID
-      return try open(part)
-    }
   }
 
   /// Verifies a directory again, as it would be after some changes.

@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
+internal import EtcdMessages
 internal import Findings
 internal import SchemaFormat
 
@@ -22,7 +23,10 @@ extension RepairRefusal {
     case .historyUnknown:
       let verify = ShellCommand(["assay", "verify"] + named).text
       return "compare their histories: \(verify); then name only those of the history to keep"
-    case .noDatabase, .indexUnreadable: return further
+    case .noDatabase, .indexUnreadable:
+      guard plan.report.showsNoData else { return further }
+      let aside = ShellCommand(["assay", "member", "set-aside", path] + log).text
+      return "\(further); only if this was its first start, begin again: \(aside)"
     case .noRightValue:
       return "\(further); or put the key again with etcdctl, and delete the digest"
     case .noStateProven:
@@ -137,5 +141,16 @@ extension RepairPlan {
     change(&goal)
     let paths = [path] + report.digests.map(\.path) + sources
     return goal.command(for: paths, in: report.parts?.layout).text
+  }
+}
+
+extension TargetReport {
+  /// Whether a data directory has no snapshot, no entry of a client and no row.
+  fileprivate var showsNoData: Bool {
+    guard kind == .dataDir, let parts else { return false }
+    return parts.snap?.files.contains { $0.name.contains(".snap") } != true
+      && parts.backend?.rowCount ?? 0 == 0
+      && parts.wal?.segments.allSatisfy { $0.sequence == 0 } == true
+      && parts.wal?.hardState?.term ?? 0 <= 1
   }
 }

@@ -65,7 +65,8 @@ package final class ClusterHistory {
       return try report.flatMap { try Witnesses($0, on: files, runner: runner, progress: progress) }
         ?? Witnesses(layout, on: files, runner: runner, progress: progress)
     }
-    self.init(try Lineage(all[0], Array(all.dropFirst())), in: files, progress: progress)
+    let further = try all.dropFirst().flatMap { try audit.parts(of: $0, beside: all[0]) }
+    self.init(try Lineage(all[0], further), in: files, progress: progress)
   }
 
   /// Uses the first source, and those that have its log or may have it.
