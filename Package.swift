@@ -480,4 +480,5 @@ if Context.environment["ASSAY_OPTIMIZE"] != nil {
     let flags = whole + (isOptimized ? ["-O", "-assert-config", "Debug"] : [])
     target.swiftSettings?.append(.unsafeFlags(flags, .when(configuration: .debug)))
   }
+  package.targets.first { $0.name == "CChecksum" }?.cSettings = [.unsafeFlags(["-O2"])]
 }

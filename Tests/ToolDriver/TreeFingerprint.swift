@@ -27,8 +27,10 @@ package struct TreeFingerprint: Equatable, Sendable {
     }
   }
 
-  /// FNV-1a of some bytes.
-  private static func sum(_ bytes: Data) -> UInt64 {
-    bytes.reduce(0xcbf2_9ce4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }
+  /// A hash of all bytes, within this process; that of `Data` covers only the first 80.
+  private static func sum(_ bytes: Data) -> Int {
+    var hasher = Hasher()
+    unsafe bytes.withUnsafeBytes { unsafe hasher.combine(bytes: $0) }
+    return hasher.finalize()
   }
 }
