@@ -160,6 +160,14 @@ struct ReplacementTests {
     let ofOther = try cluster.attempt("\(Self.replace) --timeout 60 --yes")
     #expect(ofOther.status == 4 && ofOther.errors.contains("of one member"), "\(ofOther)")
     #expect(try cluster.members() == before)
+    // Both `verify` and the refusal say what then helps.
+    let report = try cluster.attempt("assay verify m1 m3 m2").output
+    #expect(
+      [report, ofOther.errors].allSatisfy { $0.contains("`assay member set-aside") },
+      "\(report)"
+    )
+    try cluster.run("assay member set-aside m3 && \(Self.replace) --timeout 60 --yes")
+    try expectReplaced(cluster, before: before)
   }
 
   @Test func `a member with an empty disk and flags for discovery joins again`() throws {

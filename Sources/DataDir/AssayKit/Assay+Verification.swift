@@ -37,10 +37,7 @@ extension Assay {
     (setting.emptyPaths, setting.hostOptions) = (result.emptyPaths, hostOptions(for: member.paths))
     setting.isDeployed = member.deployment != nil
     (setting.isPacked, setting.progress) = (fileSystem.isUnpacked, progress)
-    setting.setAsidePaths = { [fileSystem] root in
-      try fileSystem.list(root).filter { $0.status.kind == .directory }.map { root + "/" + $0.name }
-        .filter(DataDirLayout.isSetAside)
-    }
+    setting.setAsidePaths = fileSystem.setAsidePaths
     let recovery = try Recovery(of: result.reports, comparison: comparison, setting)
     (result.reports, result.comparison) = (recovery.reports, recovery.comparison)
     result.complete(

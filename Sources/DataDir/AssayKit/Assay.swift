@@ -136,6 +136,7 @@ public struct Assay: Sendable {
         ), nil
       )
     report.addUnreadableSectors(of: files)
+    report.addDataSetAside(on: files)
     if report.verdict != .errors { replay = nil }
     return (report, replay)
   }

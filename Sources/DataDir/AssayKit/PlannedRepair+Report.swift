@@ -161,7 +161,7 @@ extension DataLoss {
       switch subject {
       case .revisions, .unreadableRows: "at least "
       case .bucket where kind == .mayBeLost: "at least "
-      case _: ""
+      case _: isOfLostEntries ? "at least " : ""
       }
     return ["LOSES \(clause); \(least)\(countedGrouped(keys.count, namesKeys ? "key" : "item")):"]
       + names

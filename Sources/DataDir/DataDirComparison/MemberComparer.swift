@@ -58,6 +58,7 @@ package struct MemberComparer {
     try state.findSalvagedIndexes()
     try state.rankSources()
     try addTimes(&state)
+    state.report.usesV2 = try state.grouping.places.contains { try members[$0].witnesses.usesV2() }
     state.finish()
     return state.report
   }

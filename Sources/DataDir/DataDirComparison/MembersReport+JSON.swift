@@ -101,6 +101,7 @@ extension MembersReport.History {
     writer.field("lastIndex", lastIndex)
     writer.field("revision", revision)
     writer.strings("buckets", ownBuckets.map(\.rawValue))
+    writer.field("lackedKeyCount", lackedKeyCount)
     guard let ownKeys else { return }
     writer.objects("keys", ownKeys) { writer, key in
       writer.field("key", Base64.encode(key))

@@ -16,6 +16,12 @@ extension MembersReport {
     for history in histories {
       lines += form.wrap(history.text, after: label(isOneHistory ? "copy" : "history"))
       lines += history.keyLines.map { label("") + "  " + $0 }
+      // With two histories, these are the keys of the other one.
+      guard histories.count > 2, let count = history.lackedKeyCount, count > 0 else { continue }
+      lines += form.wrap(
+        "it lacks \(countedGrouped(count, "key")) of the others, or has them otherwise",
+        after: label("")
+      )
     }
     if histories.count > 2 {
       lines += form.wrap(

@@ -45,6 +45,8 @@ package struct MembersReport: Sendable {
     package var ownKeys: [[UInt8]]?
     /// The buckets of leases, auth and alarms in which it has changes that no other history has.
     package var ownBuckets: [EtcdBucket]
+    /// Number of keys of the other histories that it lacks or has otherwise; nil if not known.
+    package var lackedKeyCount: Int?
   }
 
   /// The first difference between rows, and which directory is right.
@@ -105,6 +107,8 @@ package struct MembersReport: Sendable {
   package var histories: [History] = []
   /// Whether these are copies of one history that differ in a row, so that one of them is corrupt.
   package var isOneHistory = false
+  /// Whether clients have written keys of the v2 API, which no database has.
+  package var usesV2 = false
   /// The newest backup that goes on after all members; nil for none.
   package var laterBackup: LaterBackup?
   /// Positions of removed members that do not know it, and are a quorum by their own membership.

@@ -36,6 +36,8 @@ package struct Impact: Equatable, Sendable {
   package var outlook: Outlook?
   /// Number of keys that are lost, or else of those that the repair mends.
   package var keyCount = 0
+  /// Whether entries are lost too, which may have written further keys.
+  package var mayConcernMore = false
   /// Whether these are objects of Kubernetes.
   package var areObjects = false
   /// The name of the one that matters most; nil if it must not be shown.
@@ -57,7 +59,8 @@ package struct Impact: Equatable, Sendable {
     case .mended: return "\(harm.text); \(harm.verb) \(keys); a repair loses nothing"
     case .mayLose, .loses:
       let verb = outlook == .loses ? "loses" : "may lose"
-      return "\(harm.text); a repair \(verb) " + (keyCount == 0 ? "writes" : "changes of \(keys)")
+      let changes = "changes of \(mayConcernMore ? "at least " : "")\(keys)"
+      return "\(harm.text); a repair \(verb) " + (keyCount == 0 ? "writes" : changes)
     }
   }
 }

@@ -129,7 +129,8 @@ final class Replacement {
     guard found.count <= 1 else {
       throw Refusal(
         reason: "the files, the name and the peer URL lead to \(listed(found.map(\.title))); "
-          + "they must all be of one member. Nothing was changed"
+          + "they must all be of one member. If the files were copied from another one, run "
+          + "`assay member set-aside` on them first. Nothing was changed"
       )
     }
     return found.first

@@ -166,7 +166,19 @@ extension ClusterRecovery {
     return places.isEmpty
       ? ""
       : " Before a start, move \(names(places)) to `member` in the data directory: etcd looks "
-        + "nowhere else, and would start without data."
+        + "nowhere else. If there is a `member` already, give that another name first."
+  }
+
+  /// The warning about data directories with the files of one member, if another member has none.
+  var copyClause: String {
+    let places = members.indices.filter { sites[$0].root != nil && members[$0].memberID != nil }
+    let groups = Dictionary(grouping: places) { members[$0].memberID }.values
+      .filter { $0.count > 1 }.sorted { $0[0] < $1[0] }
+    guard !groups.isEmpty, !absent.isEmpty || comparison.isUndecided else { return "" }
+    return groups.map { " \(names($0)) have the files of the same member." }.joined()
+      + " Start only the original. Where a copy stands in the place of another member, run "
+      + "`assay member set-aside DIR` before `assay member replace`, and give that the --name, and "
+      + "for a removed member the --peer-urls."
   }
 
   /// The warning about members whose disks are full; empty if there are none.
@@ -239,7 +251,14 @@ extension ClusterRecovery {
 
   /// Suggests `repair --alone` if a damaged member has later entries; otherwise empty.
   func salvageClause(beyond best: RecoverySource) -> String {
-    guard let later = damagedMember(beyond: best), let command = aloneCommand else { return "" }
+    // Damage in a WAL may lie before the entries that a restore loses.
+    let hidden = damaged.first {
+      best.lostEntryCount > 0
+        && sites[$0].parts.wal?.entries.laterIndexes?.upperBound ?? 0 > best.keptIndex
+    }
+    guard let later = damagedMember(beyond: best) ?? hidden, let command = aloneCommand else {
+      return ""
+    }
     return " \(names([later])) shows later entries; first see whether `\(command.text)` keeps more."
   }
 

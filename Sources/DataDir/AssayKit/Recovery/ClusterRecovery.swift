@@ -59,12 +59,12 @@ struct ClusterRecovery {
       if own.contains(where: \.purpose.setsAside) { return .replaced }
       return own.contains(where: \.isRepair) ? .repaired : .kept
     }
-    plan.summary += misplacedClause(plan.fates) + fullDiskClause
+    plan.summary += copyClause + misplacedClause(plan.fates) + fullDiskClause
     return plan
   }
 
   private func decided() -> RecoveryPlan {
-    if let backup = comparison.laterBackup, backup.isAheadOfQuorum {
+    if let backup = comparison.laterBackup, backup.isAheadOfQuorum || !backup.isProven && isEmpty {
       return planToCatchUp(with: backup)
     }
     guard waiting.isEmpty else {
@@ -132,6 +132,12 @@ struct ClusterRecovery {
     return plan
   }
 
+  /// Whether the cluster has started without data, and has no key.
+  private var isEmpty: Bool {
+    let seated = members.filter { $0.seat != nil }
+    return seated.contains(where: \.isSound) && seated.allSatisfy { $0.revision ?? 1 <= 1 }
+  }
+
   /// The voters that may be started although they lack committed entries.
   private var behind: [Int] {
     members.indices.filter { place in
@@ -149,6 +155,12 @@ struct ClusterRecovery {
 
   /// Repairs and starts the members before `later`, which might form a quorum with a lagging one.
   private func planToRepair(before later: [MemberRecord]) -> RecoveryPlan {
+    // One repaired directory is enough for a single voter; the others are its copies.
+    let isSingle = comparison.roster.count == 1 && damaged.count > 1
+    let damaged =
+      isSingle
+      ? [damaged.min { repairs[$0]?.losses.count ?? 0 < repairs[$1]?.losses.count ?? 0 } ?? 0]
+      : damaged
     let steps = damaged.compactMap { repairs[$0] }
     let hasQuorum =
       voters.count - absent.count + damaged.count { members[$0].seat == nil } >= quorumCount
@@ -157,8 +169,9 @@ struct ClusterRecovery {
     let others = members.indices.filter { members[$0].seat != nil && !damaged.contains($0) }
     // If each member has a directory already, one without a WAL is a second copy.
     let hasCopy =
-      !others.isEmpty && damaged.contains { members[$0].seat == nil }
-      && comparison.roster.allSatisfy { place(of: $0) != nil }
+      isSingle
+      || !others.isEmpty && damaged.contains { members[$0].seat == nil }
+        && comparison.roster.allSatisfy { place(of: $0) != nil }
     let warning =
       hasCopy
       ? " Never start the other directory of that member again."
@@ -230,7 +243,15 @@ struct ClusterRecovery {
   func names(_ places: [Int]) -> String { listed(places.map { shown(members[$0].path) }) }
 
   func names(_ members: [MemberRecord]) -> String {
-    listed(members.map(\.shownName))
+    listed(
+      members.map { member in
+        // A directory with that name may have the files of another member.
+        let isTaken = self.members.contains {
+          $0.path == member.name && $0.memberID ?? member.idText != member.idText
+        }
+        return (isTaken ? "member " : "") + member.shownName
+      }
+    )
   }
 
   /// Starts the usable members before `later`, which might form a quorum with a lagging member.
@@ -304,6 +325,13 @@ struct ClusterRecovery {
       sites[longest].parts.wal?.isRestored == true
     {
       return RecoveryPlan(summary: adviceToGoOnAlone(longest, keeping: "the writes of its WAL"))
+    }
+    if comparison.usesV2, let goingOnAlone {
+      return RecoveryPlan(
+        summary: "A restore would lose the keys of the v2 API, which no database has. So "
+          + "\(goingOnAlone) That writes nothing yet. Then add the other members anew, with "
+          + "`assay member replace`."
+      )
     }
     return RecoveryPlan(
       summary: "Restore a new cluster from \(names([best.place])),"

@@ -24,6 +24,7 @@ extension TargetReport {
     let isCertain = repair.losses.contains(where: \.isCertain)
     found.outlook = repair.losses.isEmpty ? .mended : isCertain ? .loses : .mayLose
     (found.keyCount, found.areObjects, found.example) = repair.keys
+    found.mayConcernMore = repair.losses.contains(where: \.isOfLostEntries)
     (impact, prospect) = (found, repair)
   }
 

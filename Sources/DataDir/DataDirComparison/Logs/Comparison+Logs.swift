@@ -93,7 +93,9 @@ extension Comparison {
 
 extension Comparison {
   /// Finds directories of a member for which there is a more up-to-date directory.
-  private mutating func findCopies(_ newestFirst: [Int]) {
+  private mutating func findCopies(_ places: [Int]) {
+    let newestFirst = places.ordered { likelihood(of: $0) > likelihood(of: $1) }
+      .ordered { members[$0].lastEntry > members[$1].lastEntry }
     for (rank, place) in newestFirst.enumerated() {
       let id = members[place].identity?.nodeID
       let other = newestFirst[..<rank].first { members[$0].identity?.nodeID == id }
@@ -109,7 +111,23 @@ extension Comparison {
           ? "only one directory of this member; \(newer.path) is the same"
           : "up to entry \(newer.lastEntry.index), as in \(newer.path)"
       )
+      // etcd starts on `member`, and not on what was set aside beside it.
+      if newer.lastEntry > own.lastEntry, newer.isSound, let root = own.parts.layout.rootPath,
+        newer.parts.layout.path.hasPrefix(root + "/member.")
+      {
+        report.findings[report.findings.count - 1].severity = .error
+        report.findings[report.findings.count - 1].consequence =
+          "etcd starts on these files, and not on the newer ones that were set aside"
+      }
     }
+  }
+
+  /// Ranks equal copies: the original is a data directory, whose path may have the member's name.
+  private func likelihood(of place: Int) -> Int {
+    let member = members[place]
+    guard member.parts.layout.rootPath != nil else { return 0 }
+    let name = member.identity.flatMap { grouping.roster.member($0.nodeID)?.name }
+    return member.path.split { "/.:@".contains($0) }.contains { $0 == name?[...] } ? 2 : 1
   }
 }
 

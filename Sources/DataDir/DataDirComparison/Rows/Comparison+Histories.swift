@@ -17,7 +17,10 @@ extension Comparison {
           || members[place].witnesses.damage.skippedRestore != nil)
     }
     for place in members.indices where !trusted.contains(place) {
-      guard seat(of: place) != nil else { continue }
+      guard seat(of: place) != nil else {
+        if try isCopyWithOwnData(place, besides: trusted) { addRival(place) }
+        continue
+      }
       let own = members[place].database?.isWhole == true ? members[place] : nil
       let keys = try self.keys(onlyIn: own, besides: [trusted])
       self.ownKeys[place] = keys
@@ -45,7 +48,22 @@ extension Comparison {
         try buckets(onlyIn: group, besides: others)
         + source.log().buckets(changedBy: entries.contains)
       try addHistory(group, keys: ownKeys, buckets: EtcdBucket.allCases.filter(ownBuckets.contains))
+      let lacked = try others.compactMap {
+        try keys(onlyIn: newestDatabase(of: $0), besides: [group])
+      }
+      if lacked.count == others.count {
+        report.histories[report.histories.count - 1].lackedKeyCount = Set(lacked.joined()).count
+      }
     }
+  }
+
+  /// Whether a directory only looks like an older copy of a member, and has data that all others lack.
+  private func isCopyWithOwnData(_ place: Int, besides trusted: [Int]) throws -> Bool {
+    guard case .olderCopy = grouping.standings[place], faults[place] != nil,
+      members[place].database?.isWhole == true, !rivals.joined().contains(place)
+    else { return false }
+    return try keys(onlyIn: members[place], besides: [trusted])?.isEmpty == false
+      || !buckets(onlyIn: [place], besides: [trusted]).isEmpty
   }
 
   /// Finds the keys whose rows differ between copies of one history; later writes do not count.

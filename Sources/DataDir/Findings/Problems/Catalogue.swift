@@ -63,6 +63,7 @@ extension Problem {
     .otherFormat,
     .diskFull,
     .brokenLogLink,
+    .dataSetAside,
     .revisionKeyFormat,
     .rowDecode,
     .rowChain,

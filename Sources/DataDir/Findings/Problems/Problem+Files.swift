@@ -82,6 +82,19 @@ extension Problem {
     traits: .hasOwnSteps,
     redacts: .key
   )
+  /// D11: `member` has less data than a directory that was set aside beside it.
+  package static let dataSetAside = Problem(
+    "file.data-set-aside",
+    "D11",
+    "a directory that was set aside has more data than this member",
+    .warning,
+    .cross,
+    consequence:
+      "etcd has started on an empty directory: as a new cluster, or as a member that has "
+      + "not caught up yet; verify both together before clients write to it",
+    traits: .leavesDataIntact,
+    redacts: .key
+  )
   /// D7: the file in place of the database is compressed, encrypted or of another kind.
   package static let otherFormat = Problem(
     "file.other-format",

@@ -113,6 +113,9 @@ package struct DataLoss: Equatable, Sendable {
     }
   }
 
+  /// Whether entries are lost; those that no file has may have written any key.
+  package var isOfLostEntries: Bool { if case .entries = subject { kind == .lost } else { false } }
+
   /// Whether a source shows that it happens.
   package var isCertain: Bool { kind == .lost || kind == .changed }
 
