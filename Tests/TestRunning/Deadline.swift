@@ -33,7 +33,9 @@ package struct Deadline: SuiteTrait, TestTrait, TestScoping {
     testCase: Test.Case?,
     performing function: @Sendable () async throws -> Void
   ) async throws {
-    try await Self.watch("\(test.sourceLocation): \(test.displayName ?? test.name)", function)
+    try await withTaskExecutorPreference(TestThreads.shared) {
+      try await Self.watch("\(test.sourceLocation): \(test.displayName ?? test.name)", function)
+    }
   }
 
   /// Runs work, and ends the process with its name if it hangs.
