@@ -48,6 +48,25 @@ struct MovedAsideTests {
     #expect(report.hasPrefix("the database and the WAL have different histories"), "\(report)")
   }
 
+  @Test func `a restored member with writes is no older copy of the damaged old files`() throws {
+    try folder.run("mkdir before && mv m/member.bak before/member && rmdir m")
+    try folder.restore("old.db", as: "m")
+    let server = try folder.start("m")
+    try server.control("put", "new", "value")
+    server.kill()
+    try folder.run("cp before/member/snap/db m/member/snap/db")
+    // The WAL of a repair begins after the entries of the restored member, as a purged one does.
+    try folder.run("rm -r before/member/wal && assay repair before --in-place --accept-loss")
+    try folder.damage("m") { $0.replaceSubrange(..<8_192, with: repeatElement(0, count: 8_192)) }
+    let plan = try Comparison.of("m before", in: folder.path("")).recovery
+    let repair = try #require(plan.summary.firstMatch(of: /`(assay repair m [^`]*)`/), "\(plan)").1
+    #expect(plan.steps.isEmpty)
+    // The damaged database is that of the old files, so the operator chooses the WAL.
+    #expect(try folder.run(String(repair)).output.contains("\n      new\n"))
+    try folder.run("\(repair) --keep wal --output new --accept-loss")
+    #expect(try folder.start("new").keys() == Self.oldKeys + ["new"])
+  }
+
   @Test func `writes that only the WAL of the old files has are named beside a restore`() throws {
     try folder.run("mv m/member.bak m/member")
     let server = try folder.start("m")

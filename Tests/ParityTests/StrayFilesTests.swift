@@ -25,9 +25,13 @@ struct StrayFilesTests {
     try folder.run(
       "mkdir lost+found && mv m/member/wal/*.wal lost+found/#12 && cp old m/member/snap/db"
     )
-    let repair = try folder.repair("m", "lost+found/#12")
+    #expect(try folder.run("assay repair m lost+found --keep database").status == 4)
+    let report = try folder.run("assay verify m lost+found").output
+    #expect(!report.hasSuffix("clean\n"))
+    let step = try #require(report.firstMatch(of: /next: (assay repair .*)/), "\(report)").1
+    let repair = try folder.run(String(step))
     try #require(repair.status == 1, "\(repair)")
-    #expect(try folder.start("new").keys() == Self.keys)
+    #expect(try folder.start("m").keys() == Self.keys)
   }
 
   @Test func `a member without a WAL gets the entries of its copy`() throws {
@@ -81,6 +85,71 @@ struct StrayFilesTests {
     server = try folder.start("new")
     #expect(try server.keys() == Self.keys + added)
     #expect(try server.control("get", "early").hasSuffix("value 39\n"))
+  }
+
+  @Test func `entries that etcd has cut off at a zeroed sector are named`() throws {
+    var server = try folder.start("m")
+    let padding = String(repeating: "x", count: 1_500)
+    for key in ["hit", "cut", "last"] {
+      try server.control("put", key, "\(key)-start\(padding)\(key)-end")
+    }
+    server.kill()
+    try folder.zeroLog(of: "m", from: "hit-start", to: "hit-end")
+    try folder.run("cp old m/member/snap/db")
+    server = try folder.start("m")
+    #expect(try server.keys() == Self.keys)
+    server.kill()
+    let report = try folder.verify("m")
+    #expect(report.status == 0 && report.output.contains("has cut committed entries"), "\(report)")
+    try folder.damage("m") { $0.replaceSubrange(..<8_192, with: repeatElement(0, count: 8_192)) }
+    let plan = try folder.repair("m")
+    #expect(plan.status == 4 && plan.output.contains(/LOSES.*wal\.broken/), "\(plan)")
+  }
+
+  @Test func `a damaged member is repaired although its older copy has a longer WAL`() throws {
+    try folder.run("cp -a m copy")
+    let server = try folder.start("m")
+    try server.control("put", "newest", "value")
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    try folder.flipByteOfLog(of: "m", in: "value of middle")
+    let plan = try Comparison.of("m copy", in: folder.path("")).recovery
+    try #require(plan.summary.hasPrefix("Repair m,"), "\(plan.summary)")
+    for step in plan.steps { try folder.run(step.command) }
+    #expect(try folder.start("m").keys() == Self.keys + ["newest"])
+  }
+
+  @Test func `an export in the place of a restored database ends in a member`() throws {
+    try folder.restore("late.db", as: "restored")
+    let server = try folder.start("restored")
+    try server.control("put", "newest", "value")
+    server.kill()
+    try folder.run(
+      "assay export late.db --prefix late --as db --output part.db && cp part.db restored/member/snap/db"
+    )
+    let repair = try folder.repair("restored", acceptsLoss: true)
+    try #require(repair.status == 1, "\(repair)")
+    #expect(try folder.start("new").keys().contains("newest"))
+  }
+
+  @Test func `a backup is used after a round bump that the transactions do not calculate`() throws {
+    try folder.run(
+      "assay snap restore late.db --data-dir restored --bump-revision 1000000000 --mark-compacted"
+    )
+    var server = try folder.start("restored")
+    try server.control("del", "unused", "--prefix")
+    let added = ["p", "q", "r", "s", "t", "u", "v", "w", "x"]
+    for key in added { try server.control("put", key, "value of \(key)") }
+    let transaction = #"mod("x") = "1000000013"\n\nput x swapped\n\n\n"#
+    let control = "\(server.program("etcdctl")) --endpoints \(server.endpoint)"
+    #expect(try folder.run("printf '\(transaction)' | \(control) txn").output.hasPrefix("SUCCESS"))
+    server.kill()
+    try folder.run("rm restored/member/snap/db")
+    let repair = try folder.repair("restored", "late.db", acceptsLoss: true)
+    try #require(repair.status == 1, "\(repair)")
+    server = try folder.start("new")
+    #expect(try server.keys() == Self.keys + added)
+    #expect(try server.control("get", "x").hasSuffix("swapped\n"))
   }
 
   @Test func `a member whose files are all empty is told how to begin again`() throws {

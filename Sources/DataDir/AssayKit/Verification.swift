@@ -124,6 +124,8 @@ extension Verification {
     var parts = reports.map { (reports.count > 1 ? [shown($0.path) + ":"] : []) + layout($0, form) }
     if reports.count > 1, let headline {
       parts.insert([form.paint(headline, worstSeverity)], at: 0)
+      // Otherwise the last line would be the verdict on the last path alone.
+      if comparison == nil, reports.last?.impact == nil { parts.append(parts[0]) }
     }
     return Array(
       (parts + [histories?.lines, comparison?.lines(form)].compactMap { $0 }).joined(separator: [""]

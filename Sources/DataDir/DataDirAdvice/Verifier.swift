@@ -5,6 +5,7 @@ internal import Findings
 /// Checks a data directory, and predicts how each release starts on it.
 package struct Verifier<Runner: WorkRunner> {
   private let check: DirectoryCheck<Runner>
+  private let fileSystem: any FileSystem
 
   /// Creates a verifier; the parameters are those of `DirectoryCheck`.
   package init(
@@ -12,6 +13,7 @@ package struct Verifier<Runner: WorkRunner> {
     runner: Runner,
     progress: any ProgressSink = SilentProgress()
   ) {
+    self.fileSystem = fileSystem
     check = DirectoryCheck(fileSystem, runner: runner, progress: progress)
   }
 
@@ -30,6 +32,7 @@ package struct Verifier<Runner: WorkRunner> {
     follower: (any CheckFollower)? = nil
   ) throws -> TargetReport {
     var report = try check.run(path, walDirectory: walDirectory, follower: follower)
+    try report.addEntriesCutOff(on: fileSystem)
     report.forecastStart()
     let isReplayable = report.isReplayable
     report.revise { if $0.problem == .missingBucket { $0.isInLog = isReplayable } }

@@ -77,6 +77,9 @@ struct ComparedMember: Sendable {
     max(log?.hardState?.commit ?? 0, log == nil ? 0 : appliedIndex)
   }
 
+  /// The highest index that its WAL, also behind damage, or its database shows.
+  var reachedIndex: UInt64 { max(log?.lastKnownIndex ?? 0, appliedIndex) }
+
   /// Term of the last hard state.
   var term: UInt64 { log?.hardState?.term ?? 0 }
 }

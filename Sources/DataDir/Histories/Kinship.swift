@@ -225,6 +225,13 @@ package struct Kinship: Equatable, Sendable {
 
   // MARK: - Entries
 
+  /// Returns the first index at which two logs conflict, also before or behind damage.
+  ///
+  /// - Throws: `FileError` if a log cannot be read.
+  package static func conflictingIndex(_ one: Witnesses, _ other: Witnesses) throws -> UInt64? {
+    if case .otherEntry(let index) = try compareLogs(one, other).conflict { index } else { nil }
+  }
+
   /// Compares two logs by the rules of raft: a term has one entry at an index, and so has a commit.
   ///
   /// > Source: Raft, section 5.3, Log Matching.

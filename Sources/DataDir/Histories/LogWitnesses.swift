@@ -370,7 +370,7 @@ package struct LogWitnesses: Sendable {
   }
 
   /// Returns the term of an entry; nil if the log lacks it.
-  func term(at index: UInt64) -> UInt64? {
+  package func term(at index: UInt64) -> UInt64? {
     let place = entries.partitioningIndex { $0.index >= index }
     return place < entries.count && entries[place].index == index ? entries[place].term : nil
   }

@@ -61,7 +61,25 @@ package struct OriginFit: Sendable {
       self = bumped
     } else if !isProven, let mark = member.markOfRestore, mark > revision {
       self = Self(writes, on: rows, at: revision, bump: mark - revision)
+    } else if let bump = Self.roundBump(of: writes, after: revision) {
+      self = Self(writes, on: rows, at: revision, bump: bump)
     }
+  }
+
+  /// Returns the round number that explains the first revision which the writes cannot have made.
+  ///
+  /// After a write whose outcome is open, the bump cannot be calculated. Operators choose round ones.
+  private static func roundBump(of writes: ArraySlice<WitnessWrite>, after revision: Int64)
+    -> Int64?
+  {
+    let (count, unit) = (Int64(writes.count), Int64(1_000_000))
+    guard
+      let expected = writes.lazy.compactMap(\.expectedRevision).first(where: {
+        $0 > revision + count && $0 < .max / 2
+      })
+    else { return nil }
+    let (units, made) = (expected - revision).quotientAndRemainder(dividingBy: unit)
+    return units > 0 && (1...count).contains(made) ? units * unit : nil
   }
 
   private init(

@@ -47,7 +47,7 @@ extension LossAudit {
       losses.append(HashedLoss(.mayBeLost, .entriesAfter(known)))
     }
     if result.isAlone {
-      losses += writesOfOthers + rowsOnFreePages(after: result)
+      losses += writesOfOthers + rowsOnFreePages(after: result) + entriesCutOff
       losses += try laterRowsOfOthers(than: result)
       losses += try entriesAfterLastRow(of: result) + rowsAfterStaleTree(of: result)
     }
@@ -67,6 +67,15 @@ extension LossAudit {
       }?.index
     }
     return overwritten.map { $0 - 1 }.reduce(result.lastIndex, min)
+  }
+
+  /// The committed entries that only a `.broken` file has, unless the member needs no repair.
+  private var entriesCutOff: [HashedLoss] {
+    guard own.verdict == .errors, let folder = own.parts?.layout.wal?.path else { return [] }
+    let files = own.findings.filter { $0.problem == .entriesCutOff }.compactMap(\.place.file)
+    return files.compactMap { $0.split(separator: "/").last }.map {
+      HashedLoss(.mayBeLost, .unusedSource("\(folder)/\($0)"))
+    }
   }
 
   /// The entries up to a root page that may be from before a restore, or else shows a cut WAL.

@@ -174,7 +174,9 @@ extension ClusterRecovery {
     let places = members.indices.filter { sites[$0].root != nil && members[$0].memberID != nil }
     let groups = Dictionary(grouping: places) { members[$0].memberID }.values
       .filter { $0.count > 1 }.sorted { $0[0] < $1[0] }
-    guard !groups.isEmpty, !absent.isEmpty || comparison.isUndecided else { return "" }
+    guard !groups.isEmpty, voters.count > 1, !absent.isEmpty || comparison.isUndecided else {
+      return ""
+    }
     return groups.map { " \(names($0)) have the files of the same member." }.joined()
       + " Start only the original. Where a copy stands in the place of another member, run "
       + "`assay member set-aside DIR` before `assay member replace`, and give that the --name, and "

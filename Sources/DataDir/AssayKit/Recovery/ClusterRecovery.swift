@@ -305,9 +305,10 @@ struct ClusterRecovery {
     if steps.isEmpty, !filling.isEmpty {
       filling[0].hints.append(.firstStart(members[best.place].path))
     }
+    let fill = lost.isEmpty ? "" : "; then fill \(names(lost)) from it"
     return RecoveryPlan(
-      summary: "\(first) \(names([best.place])) alone, which \(best.lossClause);"
-        + " then fill \(names(lost)) from it.\(later)\(best.watchClause)",
+      summary: "\(first) \(names([best.place])) alone, which \(best.lossClause)\(fill)."
+        + later + best.watchClause,
       steps: steps + filling
     )
   }

@@ -101,7 +101,9 @@ package struct Recovery {
     guard report.origin == nil else { return report.prospect.map { Offer(prospect: $0) } }
     var usual = place == 0 ? setting.goal : RepairGoal()
     usual.carriedOptions = setting.hostOptions
-    let plan = try planner(report, others.map { reports[$0] }, goal ?? usual)
+    // No comparison has single segments, such as those from `lost+found`.
+    let segments = reports.filter { $0.kind == .segment && $0.origin == nil }
+    let plan = try planner(report, others.map { reports[$0] } + segments, goal ?? usual)
     return Offer(prospect: plan.prospect, plan: plan)
   }
 

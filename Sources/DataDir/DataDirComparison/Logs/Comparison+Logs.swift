@@ -51,8 +51,12 @@ extension Comparison {
   }
 
   /// The first index where two logs have different entries although raft allows only one.
-  private func conflict(_ one: Int, _ other: Int) -> UInt64? {
-    if case .conflict(let index) = agreement(one, other) { index } else { nil }
+  private func conflict(_ one: Int, _ other: Int) throws -> UInt64? {
+    switch agreement(one, other) {
+    case .conflict(let index): index
+    case .apart: try Kinship.conflictingIndex(members[one].witnesses, members[other].witnesses)
+    case .same, .uncommittedTail: nil
+    }
   }
 
   /// Returns the revision at which the rows of two members fork, if their WALs do not overlap.
@@ -96,6 +100,7 @@ extension Comparison {
   private mutating func findCopies(_ places: [Int]) {
     let newestFirst = places.ordered { likelihood(of: $0) > likelihood(of: $1) }
       .ordered { members[$0].lastEntry > members[$1].lastEntry }
+      .ordered { isDamagedOriginal($0, among: places) && !isDamagedOriginal($1, among: places) }
     for (rank, place) in newestFirst.enumerated() {
       let id = members[place].identity?.nodeID
       let other = newestFirst[..<rank].first { members[$0].identity?.nodeID == id }
@@ -120,6 +125,16 @@ extension Comparison {
           "etcd starts on these files, and not on the newer ones that were set aside"
       }
     }
+  }
+
+  /// Whether a member has come further than all its copies, although damage has shortened its WAL.
+  private func isDamagedOriginal(_ place: Int, among places: [Int]) -> Bool {
+    let own = members[place]
+    return !own.isSound
+      && places.allSatisfy {
+        $0 == place || members[$0].identity?.nodeID != own.identity?.nodeID
+          || members[$0].reachedIndex < own.reachedIndex
+      }
   }
 
   /// Ranks equal copies: the original is a data directory, whose path may have the member's name.
@@ -150,11 +165,11 @@ extension Comparison {
   private mutating func reportOtherWay(_ place: Int, than main: [Int]) throws {
     let twin = main.first { members[$0].identity?.nodeID == members[place].identity?.nodeID }
     grouping.set(place, twin.map { .secondHistory(of: $0) } ?? .otherHistory)
-    guard let other = main.first(where: { conflict($0, place) != nil }),
-      let index = conflict(other, place)
+    guard let other = try main.first(where: { try conflict($0, place) != nil }),
+      let index = try conflict(other, place)
     else { return try reportFork(of: place, from: main) }
     faults[place] = "its WAL differs from entry \(index) on"
-    let terms = [place, other].map { members[$0].log?.term(at: index) ?? 0 }
+    let terms = try [place, other].map { try members[$0].witnesses.log().term(at: index) ?? 0 }
     add(
       twin == nil ? .logsDiffer : .secondHistory,
       place,

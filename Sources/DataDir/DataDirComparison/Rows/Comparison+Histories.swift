@@ -29,6 +29,9 @@ extension Comparison {
         || members[place].lastEntry.term <= 1 && members[place].hasSoundDatabase
       if isApart, keys?.isEmpty != true { addRival(place) }
     }
+    for place in grouping.places where try mayBeRestoredSinceCopy(place) {
+      rivals = (rivals.isEmpty ? [grouping.places] : rivals) + [[place]]
+    }
     if disputedCopyCount > 0, rivals.count == disputedCopyCount + 1 { return try compareCopies() }
     try placeDatabases()
     let groups = rivalGroups
@@ -55,6 +58,20 @@ extension Comparison {
         report.histories[report.histories.count - 1].lackedKeyCount = Set(lacked.joined()).count
       }
     }
+  }
+
+  /// Whether a damaged member has writes since a restore, and nothing shows that its copy has them.
+  ///
+  /// A restore begins the indexes again, so the copy with the higher ones may be from before it.
+  private func mayBeRestoredSinceCopy(_ place: Int) throws -> Bool {
+    let own = members[place]
+    guard case .olderCopy(let other) = grouping.standings[place], !own.isSound,
+      own.log?.isRestored == true, !rivals.contains([place]),
+      let last = try own.witnesses.log().writes.last(where: { $0.kind == .put }),
+      case let copy = members[other].witnesses
+    else { return false }
+    return try !copy.log().writes.contains { $0.content == last.content }
+      && Lineage(own.witnesses, [copy]).relatives[0].use != .everything
   }
 
   /// Whether a directory only looks like an older copy of a member, and has data that all others lack.

@@ -72,7 +72,8 @@ struct ChangedView: FileSystem {
       }
       entries.append(entry)
     }
-    for target in changes.substitutes.keys where target.hasPrefix(prefix) {
+    for target in changes.substitutes.keys
+    where target.hasPrefix(prefix) && !changes.hidden.contains(target) {
       let name = String(target.dropFirst(prefix.count))
       guard !name.contains("/"), !entries.contains(where: { $0.name == name }) else { continue }
       entries.append(DirectoryEntry(name: name, status: try status(target)))

@@ -66,8 +66,10 @@ extension PlanSearch {
     guard start < WALReport.indexBound, isAlone || isReached(start) else {
       throw RepairRefusal.indexUnproven(start)
     }
-    // Neither a snapshot nor an entry would name the voters.
-    guard source.lastIndex > 0 || !isAlone else { throw RepairRefusal.indexUnreadable }
+    // Without a snapshot, entries must name the voters and make every row.
+    guard start > 0 || source.lastIndex > 0 && database.revision <= 1 || !isAlone else {
+      throw RepairRefusal.indexUnreadable
+    }
     let isVoteKnown = wal?.isHardStateCertain ?? false
     guard isVoteKnown || isAlone || hasQuorum(without: metadata.nodeID, of: membership) else {
       throw RepairRefusal.voteUnknown

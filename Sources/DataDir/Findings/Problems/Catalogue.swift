@@ -140,6 +140,7 @@ extension Problem {
     .entriesOutsideSegment,
     .foreignFile,
     .brokenFile,
+    .entriesCutOff,
     .leftoverDirectory,
     .crcMismatch,
     .crcMismatchAtEnd,

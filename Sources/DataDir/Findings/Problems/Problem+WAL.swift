@@ -106,6 +106,20 @@ extension Problem {
     evidence: .stage(0),
     redacts: .detailsOfKey
   )
+  /// Such a copy has committed entries that the WAL lacks.
+  package static let entriesCutOff = Problem(
+    "wal.entries-cut-off",
+    "W1",
+    "a repair has cut committed entries off the WAL",
+    .warning,
+    .wal,
+    consequence:
+      "etcd took damage for a torn write, and their writes may be lost; `assay wal dump` "
+      + "of this file shows them, and `assay diff` with a later backup the keys",
+    evidence: .stage(0),
+    traits: .leavesDataIntact,
+    redacts: .key
+  )
   /// A temporary directory from the creation of the log.
   package static let leftoverDirectory = Problem(
     "wal.leftover-directory",
