@@ -171,6 +171,12 @@ struct ClusterAdviceTests {
     #expect(law.search(seed: 0x52, case: 275, shrinkRuns: 0) == nil)
   }
 
+  @Test func `a former leader gets the members of the newest WAL, not of the first that is named`()
+  {
+    let law = Self.law(.partial, "a learner was removed after the end of two WALs")
+    #expect(law.search(seed: 0x63, case: 42, shrinkRuns: 0) == nil)
+  }
+
   @Test func `the plan starts enough members for a voter whose addition is pending`() {
     let law = Self.law(.changing, "the started members serve")
     #expect(law.search(seed: 1, case: 337, shrinkRuns: 0) == nil)

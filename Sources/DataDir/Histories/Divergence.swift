@@ -110,14 +110,21 @@ extension Lineage {
   package func possibleFork() throws -> Ties.Tie? {
     guard let fork = try own.overlap().possibleFork else { return nil }
     // If the WAL continues a backup, the rows up to that backup's revision are shared.
-    let linked = try relatives.filter { relative in
+    let linked = relatives.filter { relative in
       switch relative.kinship.witness {
       case .sameEntry, .loggedRows: relative.use == .everything
       case .expectedRows: relative.use == .origin(isProven: true)
       case _: false
       }
-    }.map { try $0.source.revision() }.max()
-    guard fork.revision == 0, let linked else { return fork }
-    return try own.rows().rows.last?.sum.main ?? 0 > linked ? (linked, 0) : nil
+    }
+    guard fork.revision == 0, let shared = try linked.map({ try $0.source.revision() }).max() else {
+      return fork
+    }
+    // The database may also count later puts as applied, and have none of their rows.
+    let start = linked.filter { $0.use == .everything }.compactMap(\.source.consistentIndex).max()
+    let skipped = try own.log().writes.count {
+      $0.kind == .put && $0.index > start ?? .max && $0.index <= own.consistentIndex ?? 0
+    }
+    return try own.rows().rows.last?.sum.main ?? 0 > shared || skipped >= 4 ? (shared, 0) : nil
   }
 }

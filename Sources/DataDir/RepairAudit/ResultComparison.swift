@@ -80,6 +80,14 @@ struct ResultComparison {
   /// Whether the result rests on the member's own pages.
   var usesOwnPages: Bool { result.claim == .latest && !isReplay && original ?? 0 == 0 }
 
+  /// Whether the replay has rows of another size at several revisions, which no damage explains.
+  private var differsFromReplay: Bool {
+    let rivals = replay?.rowSums.count { sum in
+      position(of: sum).map { sums[$0].byteCount != sum.byteCount } ?? false
+    }
+    return rivals ?? 0 > 1
+  }
+
   /// Reads the result and the sources.
   init(_ result: RepairResult, _ lineage: Lineage, _ replay: ReplayedLog?) throws {
     (self.result, self.lineage, self.replay) = (result, lineage, replay)
@@ -289,6 +297,7 @@ struct ResultComparison {
       isProven = false
       losses.append(HashedLoss(.mayBeLost, .unreadableRows([2 ... .max])))
     }
+    if result.claim != .latest, isJoined, differsFromReplay { isProven = false }
     if result.claim == .mixed {
       let open = HashedLoss(.mayBeLost, .unreadableRows([2 ... .max]), keys: try unsureKeys())
       return losses + [open, HashedLoss(.doubtful, .mixedTimes)]

@@ -31,6 +31,8 @@ struct HistoryChoice {
   let audit: SetAsideAudit
   /// Makes the new WAL, with this member's ids and vote; nil if the WAL is kept.
   let newLog: NewLog?
+  /// Whether it keeps, unasked, a copied backup whose state this member has never had.
+  let keepsWrongBackup: Bool
 }
 
 extension PlanSearch {
@@ -44,8 +46,9 @@ extension PlanSearch {
   )? {
     guard scope == .everything, report.kind == .dataDir else { return nil }
     let asked = goal.keptHistory
+    let isWrongBackup = try isWrongBackup()
     let isProven =
-      try lineage.own.damage.hasOtherHistory || isWrongBackup() || isRefutedBySource(view)
+      try lineage.own.damage.hasOtherHistory || isWrongBackup || isRefutedBySource(view)
     guard asked != nil || isProven else { return nil }
     guard let wal = parts.wal, !wal.segments.isEmpty else {
       if asked == .wal { throw RepairRefusal.noLogToKeep }
@@ -63,7 +66,8 @@ extension PlanSearch {
       HistoryChoice(
         kept: KeptHistory(part: part, isAsked: asked != nil, isProven: isProven),
         audit: SetAsideAudit(keeping: part, of: lineage),
-        newLog: newLog
+        newLog: newLog,
+        keepsWrongBackup: part == .database && asked == nil && isWrongBackup
       )
     }
     if asked != .database {

@@ -40,14 +40,8 @@ extension PlanSearch {
   ) {
     let wal = parts.wal
     let start = database.index
-    var joined = parts
-    if let facts = database.facts { joined.database = .read(facts) }
     let isOverwritten = try lineage.firstOverwrittenIndex() ?? .max <= start
-    let found = ((isOverwritten ? [] : [joined]) + peers.map(\.parts)).lazy.map {
-      $0.membership(at: start)
-    }
-    .first { !$0.confState.voters.isEmpty }
-    let old = try membershipBesideForeignDatabase ?? found ?? lastKnownMembership()
+    let old = try self.membership(after: database, usingOwnLog: !isOverwritten)
     let metadata = try metadata(old)
     let source =
       takesEntries
@@ -104,6 +98,17 @@ extension PlanSearch {
     ]
     let first = memberSteps(of: metadata.nodeID, in: old, leavesOthers: leavesOthers)
     return (log, first + steps.compactMap { $0 })
+  }
+
+  /// Returns the members after the last entry that a database has applied.
+  private func membership(after database: DatabaseChoice, usingOwnLog: Bool) throws -> Membership {
+    var joined = parts
+    if let facts = database.facts { joined.database = .read(facts) }
+    // A WAL that ends before the database may lack a change of the members.
+    let others = witnesses.ordered { $0.lastEntry > $1.lastEntry }.map(\.parts) + peers.map(\.parts)
+    let found = ((usingOwnLog ? [joined] : []) + others).lazy
+      .map { $0.membership(at: database.index) }.first { !$0.confState.voters.isEmpty }
+    return try membershipBesideForeignDatabase ?? found ?? lastKnownMembership()
   }
 
   /// Returns the steps that give the directory a member's id, and that remove the other members.

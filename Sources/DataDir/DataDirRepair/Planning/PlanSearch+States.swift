@@ -53,7 +53,7 @@ extension PlanSearch {
   /// - Returns: The audited plan; nil if no state can be proven.
   /// - Throws: `FileError` if a file cannot be read.
   func consistentPlan() throws -> RepairPlan? {
-    guard isAlone, scope == .everything else { return nil }
+    guard isAlone, scope == .everything, choice?.keepsWrongBackup != true else { return nil }
     var proposals = try replayProposals(trustsDatabase: true)
     if let revision = try lineage.history().lastProvenRevision() {
       proposals.append((revision, { try provenPlan(at: revision) }))
