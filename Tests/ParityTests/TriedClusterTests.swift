@@ -90,6 +90,15 @@ struct TriedClusterTests {
     #expect(plan.summary.hasPrefix("Start no member"), "\(plan)")
   }
 
+  @Test func `a member without a WAL does not get the segment of another one`() throws {
+    cluster.kill()
+    try cluster.run("rm m1/member/wal/* && cp m2/member/wal/*.wal stray")
+    let repair = try run("repair m1 m2 m3 stray --in-place")
+    try #require(repair.status == 1 && repair.errors.contains("stray: not used"), "\(repair)")
+    try cluster.start(0, 2, options: Self.options)
+    #expect(try cluster.keys(0) == ["shared"])
+  }
+
   @Test func `a member that was put back to an old copy is an error beside its newer files`() throws
   {
     cluster.kill()

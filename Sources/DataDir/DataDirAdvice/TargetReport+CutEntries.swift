@@ -11,14 +11,18 @@ internal import WALFormat
 // and keeps the whole segment as `*.broken`.
 extension TargetReport {
   /// W1: adds the `.broken` files whose last committed entry is not in the WAL.
-  mutating func addEntriesCutOff(on files: any FileSystem) throws(FileError) {
+  mutating func addEntriesCutOff(on files: any FileSystem) {
     guard let part = parts?.layout.wal, let wal = parts?.wal else { return }
     for name in wal.foreignNames where LogFileKind(name) == .broken {
-      let path = part.path + "/" + name
-      guard try files.status(path).kind == .file,
-        let last = try Self.lastCommittedEntry(in: path, on: files),
-        last.index >= wal.firstIndex ?? .max, wal.isWhole,
-        wal.term(at: last.index) != last.term
+      var last: (index: UInt64, term: UInt64)?
+      do throws(FileError) {
+        last = try Self.lastCommittedEntry(in: part.path + "/" + name, on: files)
+      } catch {
+        // etcd does not read this file, so it need not be readable.
+        addUnproven("whether a `.broken` file has committed entries: \(error) (W1)")
+      }
+      guard let last, last.index >= wal.firstIndex ?? .max,
+        wal.term(at: last.index).map({ $0 != last.term }) ?? wal.isWhole
       else { continue }
       add([
         Finding(

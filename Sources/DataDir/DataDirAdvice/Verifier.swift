@@ -32,7 +32,7 @@ package struct Verifier<Runner: WorkRunner> {
     follower: (any CheckFollower)? = nil
   ) throws -> TargetReport {
     var report = try check.run(path, walDirectory: walDirectory, follower: follower)
-    try report.addEntriesCutOff(on: fileSystem)
+    report.addEntriesCutOff(on: fileSystem)
     report.forecastStart()
     let isReplayable = report.isReplayable
     report.revise { if $0.problem == .missingBucket { $0.isInLog = isReplayable } }

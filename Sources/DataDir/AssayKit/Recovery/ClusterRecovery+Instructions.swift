@@ -166,7 +166,7 @@ extension ClusterRecovery {
     return places.isEmpty
       ? ""
       : " Before a start, move \(names(places)) to `member` in the data directory: etcd looks "
-        + "nowhere else. If there is a `member` already, give that another name first."
+        + "nowhere else, and would start without this data. Rename any other `member` first."
   }
 
   /// The warning about data directories with the files of one member, if another member has none.

@@ -101,8 +101,9 @@ package struct Recovery {
     guard report.origin == nil else { return report.prospect.map { Offer(prospect: $0) } }
     var usual = place == 0 ? setting.goal : RepairGoal()
     usual.carriedOptions = setting.hostOptions
-    // No comparison has single segments, such as those from `lost+found`.
-    let segments = reports.filter { $0.kind == .segment && $0.origin == nil }
+    // Among several members, only a WAL tells whose the segments from `lost+found` are.
+    let takesSegments = report.parts?.wal?.metadata != nil || report.parts?.needsOthers == false
+    let segments = reports.filter { takesSegments && $0.kind == .segment && $0.origin == nil }
     let plan = try planner(report, others.map { reports[$0] } + segments, goal ?? usual)
     return Offer(prospect: plan.prospect, plan: plan)
   }
@@ -265,7 +266,8 @@ extension Recovery {
       )
       guard found.voterCount <= 1 || !offer.losesData && last >= owed else { continue }
       repairs[number] = step(for: offer, of: reports[place], old: oldLogs.needed(by: offer.plan))
-      try oldLogs.note(offer.plan, setting)
+      // Of the copies of a single member, only one is repaired.
+      if found.roster.count > 1 { try oldLogs.note(offer.plan, setting) }
       // On a damaged member, a torn tail may hide acknowledged entries that no other WAL has.
       if Set(found.members.compactMap(\.seat)).count < found.voterCount
         || found.voterCount > 1 && found.isEndUnknown,

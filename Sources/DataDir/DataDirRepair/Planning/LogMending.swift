@@ -83,7 +83,12 @@ struct LogMending {
     self.fileSystem = fileSystem
     guard let parts = lineage.own.report?.parts, let folder = parts.layout.wal?.path else { return }
     guard let wal = parts.wal, !wal.segments.isEmpty else {
-      if try fileSystem.exists(folder) { try begin(folder, with: loose, of: parts.members) }
+      // With the WAL of another member, this one would take its id.
+      let taken = lineage.relatives.compactMap { $0.source.report?.parts?.wal?.metadata?.nodeID }
+      let owners = parts.members.filter { !parts.needsOthers || !taken.contains($0.id) }
+      guard try fileSystem.exists(folder), !owners.isEmpty || taken.isEmpty || !parts.needsOthers
+      else { return }
+      try begin(folder, with: loose, of: owners)
       return
     }
     for relative in lineage.relatives where relative.use == .everything {
