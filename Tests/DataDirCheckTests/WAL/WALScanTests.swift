@@ -1,4 +1,5 @@
 import DamageRecipes
+import DataDirAdvice
 import DataDirCheck
 import DataDirReading
 import Environment
@@ -73,7 +74,26 @@ struct WALScanTests {
   @Test func `every problem that the log alone shows has a recipe`() throws {
     let problems = Problem.catalogue.filter { $0.layer == .wal }
     let found = try WALRecipes.all.flatMap { try findings(of: $0) }.map(\.problem)
-    #expect(Set(problems).subtracting(found) == [.snapshotFileMissing, .noVoter])
+    let besideCopy = try self.problems(ofCutLogCommitting: 2)
+    #expect(Set(problems).subtracting(found + besideCopy) == [.snapshotFileMissing, .noVoter])
+  }
+
+  /// Verifies a log beside a `.broken` copy that has three more entries, and commits some of them.
+  private func problems(ofCutLogCommitting count: Int) throws -> [Problem] {
+    var log = LogBuilder()
+    log.join()
+    log.put()
+    var files = log.files()
+    for _ in 0..<count { log.put() }
+    for _ in count..<3 { log.proposePut(byteCount: 1) }
+    files[log.path(0) + ".broken"] = log.files()[log.path(0)]
+    let disk = InMemoryFileSystem(Dictionary(uniqueKeysWithValues: files.map { ("d/" + $0, $1) }))
+    return try Verifier(disk, runner: SerialRunner()).verify("d").findings.map(\.problem)
+  }
+
+  @Test(arguments: 0...3)
+  func `entries that were cut off are reported only if one was committed`(count: Int) throws {
+    #expect(try problems(ofCutLogCommitting: count).contains(.entriesCutOff) == (count > 0))
   }
 
   @Test func `a purged log starts at a later segment`() throws {
