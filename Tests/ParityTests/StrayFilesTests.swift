@@ -3,7 +3,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// A part of a member is gone or replaced, and another path has what it lacks.
+/// A member's WAL or database is lost or replaced; a copy, backup or stray segment has the data.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct StrayFilesTests {
   private static let keys = ["early", "late", "middle"]

@@ -44,7 +44,7 @@ extension RepairLaws {
     }
   }
 
-  /// Returns the law that lets a former leader go on alone with all entries of its WAL.
+  /// Returns the law that the audit reports committed entries which a stale leader's WAL lacks.
   package static func auditOfEntries(_ traffic: Traffic = .plain, cases: Int = 4) -> Law {
     traffic.law("the audit tells entries by their terms, too", cases: cases) { choices in
       let cluster = try LivedCluster(choices, traffic, memberCount: 3, past: .firstIsDeposed)

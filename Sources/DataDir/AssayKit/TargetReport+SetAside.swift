@@ -14,9 +14,9 @@ extension FileSystem {
 }
 
 extension TargetReport {
-  /// D11: reports a directory beside `member` that has come further than a WAL from entry 1.
+  /// D11: warns if the WAL starts at index 1 and a `member.*` directory has a higher applied index.
   ///
-  /// The old files of a repair do not count, because it has named what it loses.
+  /// `member.before-*` directories are skipped: the repair that made them has reported its loss.
   package mutating func addDataSetAside(on files: any FileSystem) {
     guard let root = parts?.layout.rootPath, let wal = parts?.wal, wal.beginsWithoutDatabase,
       wal.isWhole

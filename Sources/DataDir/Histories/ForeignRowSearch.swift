@@ -217,7 +217,7 @@ struct ForeignRowSearch {
     return foreign.count >= max(countMin, laterCount / countMin) ? foreign : []
   }
 
-  /// Returns the rows of keys that were created at revisions which the WAL has made for other keys.
+  /// Returns rows whose `create_revision` the WAL covers, although it never writes their keys.
   ///
   /// A `create_revision` outlasts every compaction. One such key may be a flipped bit.
   func rowsCreatedInPlaceOfPuts() -> [WitnessRow] {

@@ -306,7 +306,7 @@ package struct Lineage: Sendable {
     }
   }
 
-  /// Uses the other members of a cluster if they have all that is left of a member: a few rows.
+  /// Trusts the other members if only a few rows of this one are left, and they have these too.
   private mutating func adoptOtherMembers() throws {
     guard own.layout.kind == .dataDir, own.isDamaged, own.consistentIndex == nil,
       try own.log().entries.isEmpty, case let last = try own.lastRowRevision()

@@ -17,7 +17,7 @@ struct LoggedRows {
   let lastPosition: Int?
   /// Whether a later row has a content that no entry writes.
   private(set) var hasUnloggedTail = false
-  /// Number of such rows after the last ones that have convincingly come from the WAL.
+  /// Number of rows without a matching entry, after the last run of rows that match the WAL.
   private(set) var unloggedCount = 0
   /// Number of keys that lack a put which neither a comparison nor a known alarm has refused.
   private(set) var missingCount = 0

@@ -110,7 +110,7 @@ extension Witnesses {
     return hasV2KeyInDamagedSnapshot
   }
 
-  /// Returns whether v2 keys would be visible: it has a readable snapshot, or never needed one.
+  /// Returns whether its files can show v2 keys: it has a readable snapshot, or the whole WAL.
   fileprivate func showsV2Use() throws -> Bool {
     if report?.parts?.snap?.candidates.contains(where: { $0.store != nil }) == true { return true }
     guard let wal = report?.parts?.wal else { return false }

@@ -53,7 +53,7 @@ extension LossAudit {
     return SetAsideAudit(keeping: .wal, of: lineage)
   }
 
-  /// Returns whether an earlier state has rows that nothing ties to the WAL of a restored member.
+  /// Returns whether an earlier state of a restored member may have rows of another history.
   func mayBeOfOtherHistory(_ rows: ResultComparison) throws -> Bool {
     guard rows.isJoined, rows.result.claim != .latest,
       try mayBeUnrestored(at: lineage.own.consistentIndex ?? 0)

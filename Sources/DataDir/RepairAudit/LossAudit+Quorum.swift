@@ -34,7 +34,7 @@ extension LossAudit {
 
   /// Whether each quorum with this member has another member whose WAL is among the sources.
   ///
-  /// No leader corrects a result that goes on alone, so for that only WALs with its last entry count.
+  /// For a single-member result, only undamaged WALs that end at the same index count.
   func isEveryQuorumNamed(for result: RepairResult) -> Bool {
     let newest = ([own] + others).max {
       $0.parts?.wal?.lastValidIndex ?? 0 < $1.parts?.wal?.lastValidIndex ?? 0

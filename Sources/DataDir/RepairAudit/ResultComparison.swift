@@ -55,7 +55,7 @@ struct ResultComparison {
   private(set) var isProven = true
   /// Number of keys whose newest row the member's own pages have, and the result has not.
   ///
-  /// It is 0 if these pages are of another history, whose rows no result may take.
+  /// It is 0 if these pages belong to another history, so that the planner does not salvage them.
   private(set) var droppedKeyCount = 0
   private(set) var differences: [Difference] = []
   /// Sources that the result has rows of, although nothing proves that they are of this history.
@@ -80,7 +80,7 @@ struct ResultComparison {
   /// Whether the result rests on the member's own pages.
   var usesOwnPages: Bool { result.claim == .latest && !isReplay && original ?? 0 == 0 }
 
-  /// Whether the replay has rows of another size at several revisions, which no damage explains.
+  /// Whether two or more rows differ in size from the WAL replay; corruption keeps a row's size.
   private var differsFromReplay: Bool {
     let rivals = replay?.rowSums.count { sum in
       position(of: sum).map { sums[$0].byteCount != sum.byteCount } ?? false
@@ -323,7 +323,7 @@ struct ResultComparison {
     try readResult()
     let unproven = try UnprovenRows(self).losses()
     isProven = isProven && unproven.allSatisfy { $0.subject == .keptRows(.version) }
-    // No transaction compares with an old version of a key.
+    // Transactions compare only a key's latest version, so disputed old versions cannot affect them.
     let mayMislead = unproven.contains { !$0.keys.isEmpty || $0.subject != .keptRows(.disputed) }
     guard result.claim == .latest, result.consistentIndex < result.lastIndex, mayMislead,
       case let compared = try keysOfLaterComparisons(), !compared.isEmpty

@@ -55,7 +55,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
     return (report, replay)
   }
 
-  /// Returns a further source; as two, if its WAL and its database have different histories.
+  /// Splits a source into its WAL and its database if they have different histories.
   ///
   /// Without the split, a matching WAL would make us trust the rows of a foreign database.
   ///

@@ -132,7 +132,7 @@ struct ClusterRecovery {
     return plan
   }
 
-  /// Whether the cluster has started without data, and has no key.
+  /// Whether the cluster is empty: a member is healthy, and no database has a write.
   private var isEmpty: Bool {
     let seated = members.filter { $0.seat != nil }
     return seated.contains(where: \.isSound) && seated.allSatisfy { $0.revision ?? 1 <= 1 }

@@ -101,7 +101,7 @@ package struct Recovery {
     guard report.origin == nil else { return report.prospect.map { Offer(prospect: $0) } }
     var usual = place == 0 ? setting.goal : RepairGoal()
     usual.carriedOptions = setting.hostOptions
-    // Among several members, only a WAL tells whose the segments from `lost+found` are.
+    // In a multi-member cluster, matching a stray segment needs the member id from the WAL.
     let takesSegments = report.parts?.wal?.metadata != nil || report.parts?.needsOthers == false
     let segments = reports.filter { takesSegments && $0.kind == .segment && $0.origin == nil }
     let plan = try planner(report, others.map { reports[$0] } + segments, goal ?? usual)

@@ -127,7 +127,7 @@ extension Comparison {
     }
   }
 
-  /// Whether a member has come further than all its copies, although damage has shortened its WAL.
+  /// Whether a member is damaged, but has reached a higher index than all its copies.
   private func isDamagedOriginal(_ place: Int, among places: [Int]) -> Bool {
     let own = members[place]
     return !own.isSound

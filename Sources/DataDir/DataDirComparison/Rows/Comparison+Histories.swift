@@ -60,9 +60,9 @@ extension Comparison {
     }
   }
 
-  /// Whether a damaged member has writes since a restore, and nothing shows that its copy has them.
+  /// Whether a damaged, restored member has writes that its seemingly newer copy may lack.
   ///
-  /// A restore begins the indexes again, so the copy with the higher ones may be from before it.
+  /// A restore resets the raft index, so the copy with the higher index may be the older one.
   private func mayBeRestoredSinceCopy(_ place: Int) throws -> Bool {
     let own = members[place]
     guard case .olderCopy(let other) = grouping.standings[place], !own.isSound,

@@ -31,7 +31,7 @@ struct HistoryChoice {
   let audit: SetAsideAudit
   /// Makes the new WAL, with this member's ids and vote; nil if the WAL is kept.
   let newLog: NewLog?
-  /// Whether it keeps, unasked, a copied backup whose state this member has never had.
+  /// Whether the database is kept without `--keep`, although it is a backup of another history.
   let keepsWrongBackup: Bool
 }
 

@@ -83,7 +83,7 @@ struct LogMending {
     self.fileSystem = fileSystem
     guard let parts = lineage.own.report?.parts, let folder = parts.layout.wal?.path else { return }
     guard let wal = parts.wal, !wal.segments.isEmpty else {
-      // With the WAL of another member, this one would take its id.
+      // Skip segments of other named members: using one would give two members the same id.
       let taken = lineage.relatives.compactMap { $0.source.report?.parts?.wal?.metadata?.nodeID }
       let owners = parts.members.filter { !parts.needsOthers || !taken.contains($0.id) }
       guard try fileSystem.exists(folder), !owners.isEmpty || taken.isEmpty || !parts.needsOthers
@@ -155,9 +155,9 @@ struct LogMending {
     }
   }
 
-  /// Makes a log of the segments of one member, if it has none left.
+  /// Builds a WAL from stray segments of one member, for a directory that has no segment.
   ///
-  /// The check of the directory then tells whether they fit the database.
+  /// The directory is verified afterwards, which checks the segments against the database.
   private mutating func begin(_ folder: String, with loose: [String], of members: [MemberRecord])
     throws
   {

@@ -60,7 +60,7 @@ extension PlanSearch {
     guard start < WALReport.indexBound, isAlone || isReached(start) else {
       throw RepairRefusal.indexUnproven(start)
     }
-    // Without a snapshot, entries must name the voters and make every row.
+    // At index 0 there is no snapshot, so the entries must provide the voters and all rows.
     guard start > 0 || source.lastIndex > 0 && database.revision <= 1 || !isAlone else {
       throw RepairRefusal.indexUnreadable
     }
@@ -205,7 +205,7 @@ extension PlanSearch {
         $0.lastEntry > (own.lastTerm, own.lastIndex) && $0.lastEntry.index > start
       }
     guard leavesOthers || isBehind || own.missing != nil else { return own }
-    // Nobody relies on the entries of a single voter, so it takes all that it can get.
+    // A single voter needs no proof from a quorum, so it takes the most up-to-date WAL.
     let takesNewest = leavesOthers || membership.servesAlone(metadata.nodeID) && !parts.needsOthers
     let newestFirst = try witnesses.sorted { $0.lastEntry > $1.lastEntry }.compactMap { witness in
       try witness.parts.entries(from: start, on: fileSystem).map { log, survey in

@@ -113,7 +113,7 @@ package struct DataLoss: Equatable, Sendable {
     }
   }
 
-  /// Whether entries are lost; those that no file has may have written any key.
+  /// Whether WAL entries are lost; an unreadable one may have written any key.
   package var isOfLostEntries: Bool { if case .entries = subject { kind == .lost } else { false } }
 
   /// Whether a source shows that it happens.
