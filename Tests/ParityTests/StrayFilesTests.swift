@@ -101,9 +101,16 @@ struct StrayFilesTests {
     server.kill()
     let report = try folder.verify("m")
     #expect(report.status == 0 && report.output.contains("has cut committed entries"), "\(report)")
+    let dump = try #require(report.output.firstMatch(of: /`(assay wal\s+dump\s+--index\s+\S+)`/)).1
+    let words = dump.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    let entries = try folder.run("\(words) m/member/wal/*.broken")
+    #expect(
+      entries.output.contains("put cut") && !entries.output.contains("put late"),
+      "\(entries)"
+    )
     try folder.damage("m") { $0.replaceSubrange(..<8_192, with: repeatElement(0, count: 8_192)) }
     let plan = try folder.repair("m")
-    #expect(plan.status == 4 && plan.output.contains(/LOSES.*wal\.broken/), "\(plan)")
+    #expect(plan.status == 4 && plan.output.contains(/LOSES.*wal\.broken.*\n +cut\n/), "\(plan)")
   }
 
   @Test func `a damaged member is repaired although its older copy has a longer WAL`() throws {

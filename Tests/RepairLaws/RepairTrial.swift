@@ -327,7 +327,7 @@ struct RepairTrial {
     switch loss.subject {
     case .revisions(let ranges, _), .unreadableRows(let ranges):
       return ranges.contains { $0.contains(revision) }
-    case .entries(let range): return range.contains(write.index)
+    case .entries(let range), .cutEntries(let range, _): return range.contains(write.index)
     case .entriesAfter(let index), .truncatedWrites(let index): return write.index > index
     case .writesOfOthers, .unusedSource: return write.index > traces.entries.max() ?? 0
     case _: return false

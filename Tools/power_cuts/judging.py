@@ -9,9 +9,10 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
+from .disks import copy_files
 from .ledger import Life, State, Write, moments_of, state_after
-from .servers import Dead, served_by
-from .traces import traces_of
+from .servers import Dead, served_by, start_and_kill
+from .traces import database_of, indexes_in, traces_of
 
 # With fewer cuts that hurt etcd, their share says nothing.
 HURT_COUNT_MIN = 40
@@ -44,15 +45,27 @@ class Trial:
     """One cut, its repairs, and what etcd serves from them."""
 
     def __init__(self, cut: Path, assay: Path) -> None:
-        self.cut, self.assay, self.life = cut, assay, Life.load(cut.parent)
+        self.cut, self.data, self.assay, self.life = cut, cut / "data", assay, Life.load(cut.parent)
         self.facts = json.loads((cut / "cut.json").read_text())
         self.writes = self.life.writes[:self.facts["writeCount"]]
-        self.traces = traces_of(cut / "data", cut.parent / "wal", self.writes, self.life.stale_indexes)
+        self.traces = traces_of(self.data, cut.parent / "wal", self.writes, self.life.stale_indexes)
         self.counts, self.faults = Counter(["cuts"]), list[str]()
 
-    def run(self) -> None:
+    def restart(self, data: Path) -> None:
+        """Goes on with a copy of the cut on which etcd was started twice, as a supervisor does."""
+        copy_files(self.data, data)
+        for _ in range(2):
+            start_and_kill(self.life.release, data)
+        # A start may erase traces, and its own consistent indexes are no trace of a client's write.
+        own = indexes_in(database_of(data)) - indexes_in(database_of(self.data))
+        self.data = data
+        self.traces = traces_of(data, self.cut.parent / "wal", self.writes, [*self.life.stale_indexes, *own])
+
+    def run(self, restarts: bool) -> None:
         is_hurt = self.is_etcd_hurt()
         with tempfile.TemporaryDirectory(prefix="powercuts.") as work:
+            if restarts:
+                self.restart(Path(work) / "restarted")
             is_offered = self.judge_repairs(Path(work))
         self.counts["hurt, and offered a state that existed"] += is_hurt and is_offered
         if not is_offered and self.life.age == "young" and self.traces.whole_count > 0:
@@ -106,7 +119,7 @@ class Trial:
 
     def judge_repairs(self, work: Path) -> bool:
         """Returns whether a state that existed is offered as one."""
-        data, result = self.cut / "data", work / "result"
+        data, result = self.data, work / "result"
         plan = self.repair(data, "--output", result)
         if plan.get("losses") and result.exists():
             self.faults.append("unasked: a loss is written without --accept-loss")
@@ -177,7 +190,7 @@ class Trial:
         return counts
 
     def judge_consistent(self, offer: Any, result: Path) -> bool:
-        plan = self.repair(self.cut / "data", "--consistent", "--output", result, "--accept-loss")
+        plan = self.repair(self.data, "--consistent", "--output", result, "--accept-loss")
         if not result.exists():
             self.faults.append(f"refused: --consistent is offered, and not written: {plan.get('reason')}")
             return False
@@ -207,7 +220,7 @@ def print_table(columns: dict[str, Counter[str]]) -> None:
         print(f"{row:{width}}" + "".join(f"{counts[row]:9}" for counts in columns.values()))
 
 
-def judge_all(folder: Path, assay: Path, only: list[str], job_count: int) -> int:
+def judge_all(folder: Path, assay: Path, only: list[str], job_count: int, restarts: bool) -> int:
     """Prints each broken rule and then a table; returns the exit status."""
     cuts = [path.parent for path in sorted(folder.glob("*/*/cut.json"))]
     cuts = [cut for cut in cuts if not only or any(part in str(cut.relative_to(folder)) for part in only)]
@@ -216,7 +229,7 @@ def judge_all(folder: Path, assay: Path, only: list[str], job_count: int) -> int
 
     def judged(cut: Path) -> Trial:
         trial = Trial(cut, assay)
-        trial.run()
+        trial.run(restarts)
         return trial
 
     columns = {name: Counter[str]() for name in ["all", "ext4", "xfs", "btrfs", "young", "purged", "restored"]}

@@ -9,7 +9,7 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
@@ -125,3 +125,10 @@ def served_by(release: str, data: Path) -> State:
         state = etcd.state()
         etcd.call("kv/put", key=encoded("/probe"), value=encoded("1"))
         return state
+
+
+def start_and_kill(release: str, data: Path) -> None:
+    """Lets etcd do to a directory what it does at a start, also if it dies of it."""
+    with suppress(Dead), running(release, data):
+        # The database is committed every 100 ms.
+        time.sleep(0.15)

@@ -47,6 +47,11 @@ def frames_of(segment: bytes) -> Iterator[tuple[slice, int | None]]:
         offset += 8 + length + padding
 
 
+def database_of(data: Path) -> bytes:
+    path = data / "member/snap/db"
+    return contents_of(path) if path.exists() else b""
+
+
 def indexes_in(database: bytes) -> set[int]:
     """Returns the consistent indexes on all pages, in use or not."""
     return {int.from_bytes(found, "big") for found in CONSISTENT_INDEX.findall(database)}
@@ -68,15 +73,17 @@ def traces_of(data: Path, whole_log: Path, writes: list[Write], stale_indexes: l
     for segment in sorted(whole_log.glob("*.wal")):
         path = data / "member/wal" / segment.name
         sound, found = contents_of(segment), contents_of(path) if path.exists() else b""
+        # etcd keeps a segment that it has cut short under this name.
+        broken = path.with_suffix(".wal.broken")
+        uncut = contents_of(broken) if broken.exists() else b""
         for place, index in frames_of(sound):
-            is_there = found[place] == sound[place]
+            is_there = sound[place] in (found[place], uncut[place])
             is_whole = is_whole and is_there
             if is_there and index is not None:
                 entries.add(index)
                 whole_index = index if is_whole else whole_index
 
-    path = data / "member/snap/db"
-    database = contents_of(path) if path.exists() else b""
+    database = database_of(data)
     revisions = {int.from_bytes(found, "big") for found in ROW.findall(database)}
     snapshots = [int(path.stem[17:], 16) for path in data.glob("member/snap/????????????????-????????????????.snap")]
 

@@ -11,6 +11,12 @@ package struct AuthRules: Hashable, Sendable {
   ///
   /// Then `prev_kv` needs permission to read, and a lease needs permission to write all its keys.
   package var checksTxnPutsFully = true
+  /// Whether to use or revoke a lease needs permission to write all its keys; since 3.3.
+  package var checksLeaseKeys = true
+  /// Whether the range end 0 means all keys from the first on; 3.1 takes it for a key.
+  package var knowsOpenRanges = true
+  /// Whether user and role `root` stay while auth is on, and a deleted role leaves its users; since 3.2.
+  package var guardsDeletions = true
   /// Whether role `root` may use a lease with keys at any auth revision; since 3.4.27 and 3.5.10.
   package var exemptsRootFromLeaseKeys = true
   /// Whether a user without a password gets one by a change of the password; 3.4 only.

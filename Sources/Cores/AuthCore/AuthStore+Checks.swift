@@ -87,6 +87,7 @@ extension AuthStore {
     if isRoot(user) { return }
     let range = KeyRange(key: name, rangeEnd: rangeEnd)
     let known = permissions[user.name] ?? lookUpPermissions(user)
+    if !rules.knowsOpenRanges, rangeEnd == [0], allowed(known).hasRange(from: name) { return }
     guard allowed(known).contains(range) else { throw .permissionDenied }
     guard rules.missesInvertedRanges, range.isEmpty else { return }
     for permission in granted(to: user) {
@@ -126,7 +127,8 @@ extension AuthStore {
     by info: AuthInfo,
     _ keysOfLease: KeysOfLease
   ) throws(AuthError) {
-    guard isEnabled, !(rules.exemptsRootFromLeaseKeys && isAdmin(info)) else { return }
+    guard isEnabled, rules.checksLeaseKeys, !(rules.exemptsRootFromLeaseKeys && isAdmin(info))
+    else { return }
     for key in keysOfLease(lease) { try checkWrite(info, key: key) }
   }
 

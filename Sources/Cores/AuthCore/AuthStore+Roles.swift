@@ -32,15 +32,16 @@ extension AuthStore {
     into changes: inout [RowChange]
   ) throws(AuthError) -> AuthRoleDeleteResponse {
     let name = request.role.nameBytes
-    if isEnabled, name == Self.root { throw .invalidAuthMgmt }
+    if isEnabled, rules.guardsDeletions, name == Self.root { throw .invalidAuthMgmt }
     guard roles.removeValue(forKey: name) != nil else { throw .roleNotFound }
     changes.append(RowChange(.authRoles, key: name, value: nil))
     for userName in sortedNames(users.keys)
     where userName.first != 0xff || !rules.overlooksLastNames {
       guard var user = users[userName], has(user, name) else { continue }
+      defer { refreshPermissions(of: userName) }
+      guard rules.guardsDeletions else { continue }
       user.roles.removeAll { $0.nameBytes == name }
       put(user, into: &changes)
-      refreshPermissions(of: userName)
     }
     commitRevision(into: &changes)
     return AuthRoleDeleteResponse()

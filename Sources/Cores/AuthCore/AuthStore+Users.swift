@@ -34,7 +34,7 @@ extension AuthStore {
     into changes: inout [RowChange]
   ) throws(AuthError) -> AuthUserDeleteResponse {
     let name = key(request.name)
-    if isEnabled, name == Self.root { throw .invalidAuthMgmt }
+    if isEnabled, rules.guardsDeletions, name == Self.root { throw .invalidAuthMgmt }
     guard users.removeValue(forKey: name) != nil else { throw .userNotFound }
     changes.append(RowChange(.authUsers, key: name, value: nil))
     commitRevision(into: &changes)
@@ -86,7 +86,9 @@ extension AuthStore {
   ) throws(AuthError) -> AuthUserRevokeRoleResponse {
     let name = key(request.name)
     let role = request.role.nameBytes
-    if isEnabled, name == Self.root, role == Self.root { throw .invalidAuthMgmt }
+    if isEnabled, rules.guardsDeletions, name == Self.root, role == Self.root {
+      throw .invalidAuthMgmt
+    }
     guard var user = users[name] else { throw .userNotFound }
     guard has(user, role) else { throw .roleNotGranted }
     user.roles.removeAll { $0.nameBytes == role }

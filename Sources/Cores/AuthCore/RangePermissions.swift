@@ -38,6 +38,15 @@ package struct RangePermissions: Equatable, Sendable {
     return range.isPoint || !KeyRange.precedes(interval.end, range.end)
   }
 
+  /// Whether a range of several keys begins at or before a key.
+  ///
+  /// That is all that 3.1 checks of a request with the range end 0, which sorts below any other end.
+  ///
+  /// > Source: `auth/range_perm_cache.go`, `isSubset`, in etcd v3.1.20.
+  func hasRange(from key: [UInt8]) -> Bool {
+    merged.contains { !$0.isPoint && !KeyRange.precedes(key, $0.begin) }
+  }
+
   /// Returns the merged range that contains a key.
   private func interval(at key: [UInt8]) -> KeyRange? {
     var low = 0

@@ -156,13 +156,7 @@ extension DataLoss {
       "      " + (namesKeys ? ObjectKey.title(of: key) ?? printable(key) : name(of: key))
     }
     let rest = keys.count - names.count
-    // Only keys that some file shows can be named.
-    let least =
-      switch subject {
-      case .revisions, .unreadableRows: "at least "
-      case .bucket where kind == .mayBeLost: "at least "
-      case _: isOfLostEntries ? "at least " : ""
-      }
+    let least = mayConcernMore ? "at least " : ""
     return ["LOSES \(clause); \(least)\(countedGrouped(keys.count, namesKeys ? "key" : "item")):"]
       + names
       + (rest > 0 ? ["      and \(grouped(rest)) more, which -w json lists"] : [])
@@ -183,6 +177,10 @@ extension DataLoss {
     case .entries(let range):
       writer.field("firstIndex", range.lowerBound)
       writer.field("lastIndex", range.upperBound)
+    case .cutEntries(let range, let path):
+      writer.field("firstIndex", range.lowerBound)
+      writer.field("lastIndex", range.upperBound)
+      writer.field("source", path)
     case .entriesAfter(let index), .truncatedWrites(let index):
       writer.field("firstIndex", index + 1)
     case .revisions(let ranges, _), .unreadableRows(let ranges):

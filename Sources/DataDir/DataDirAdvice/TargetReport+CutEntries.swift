@@ -2,57 +2,37 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
-internal import EtcdMessages
 internal import Findings
-internal import ProtoWire
+internal import Histories
 internal import WALFormat
 
-// etcd takes a zeroed sector of its last segment for a torn write. It cuts off all that follows,
-// and keeps the whole segment as `*.broken`.
 extension TargetReport {
-  /// W1: adds the `.broken` files whose last committed entry is not in the WAL.
+  /// W1: adds the `.broken` files with committed entries that the WAL lacks.
   mutating func addEntriesCutOff(on files: any FileSystem) {
     guard let part = parts?.layout.wal, let wal = parts?.wal else { return }
     for name in wal.foreignNames where LogFileKind(name) == .broken {
-      var last: (index: UInt64, term: UInt64)?
+      var cut: CutEntries?
       do throws(FileError) {
-        last = try Self.lastCommittedEntry(in: part.path + "/" + name, on: files)
+        cut = try CutEntries(in: part.path + "/" + name, beside: wal, on: files)
       } catch {
         // etcd does not read this file, so it need not be readable.
         addUnproven("whether a `.broken` file has committed entries: \(error) (W1)")
       }
-      guard let last, last.index >= wal.firstIndex ?? .max,
-        wal.term(at: last.index).map({ $0 != last.term }) ?? wal.isWhole
-      else { continue }
+      guard let cut else { continue }
+      let (first, last) = (cut.indexes.lowerBound, cut.indexes.upperBound)
+      let keys = countedGrouped(cut.lastWrites.count, "key")
       add([
         Finding(
           .entriesCutOff,
-          at: Place(file: (part.name.isEmpty ? "" : part.name + "/") + name, index: last.index),
-          observed: "committed entries up to \(last.index), of term \(last.term)",
-          expected: "the same entries in the WAL"
+          at: Place(file: (part.name.isEmpty ? "" : part.name + "/") + name, index: last),
+          observed: "committed entries up to \(last)",
+          expected: "the same entries in the WAL",
+          consequence: "etcd took damage for a torn write, so the writes of "
+            + DataLoss.text(ofEntries: cut.indexes) + " may be lost"
+            + (cut.lastWrites.isEmpty ? "" : ", to at least \(keys)")
+            + "; `assay wal dump --index \(first)..` of this file shows those that can be read"
         )
       ])
     }
-  }
-
-  private static func lastCommittedEntry(in path: String, on files: any FileSystem)
-    throws(FileError) -> (index: UInt64, term: UInt64)?
-  {
-    var (entries, commit) = ([(index: UInt64, term: UInt64)](), UInt64(0))
-    var reader = try SegmentReader(fileSystem: files, path: path, seed: nil)
-    try reader.forEach { step, window in
-      guard case .record(let record) = step, record.crcState == .verified else { return true }
-      let data = window.extracting(record.data ?? 0..<0)
-      do throws(ProtoError) {
-        if record.kind == .state { commit = try HardState(decoding: data).commit }
-        guard record.kind == .entry else { return true }
-        let entry = try EntryView(decoding: data)
-        entries.append((entry.index, entry.term))
-      } catch {
-        // A record that does not decode shows nothing.
-      }
-      return true
-    }
-    return entries.last { $0.index == commit }
   }
 }

@@ -23,9 +23,9 @@ struct ClusterRoster: Sendable {
   init(_ directories: [ComparedMember]) {
     let newestFirst = directories.ordered { $0.membershipRank > $1.membershipRank }
     for directory in newestFirst {
-      guard let state = directory.committedMembership, !state.members.isEmpty else { continue }
-      members = state.members.values.ordered { $0.id < $1.id }
-      removed = state.removed
+      let state = directory.parts.membership(at: directory.membershipRank.index)
+      guard !state.members.isEmpty else { continue }
+      (members, removed) = (state.members, Set(state.removed))
       takeLastRemoval(of: directory, among: directories)
       break
     }
@@ -74,36 +74,9 @@ extension String {
 }
 
 extension ComparedMember {
-  /// Whether the WAL and the snapshot before it give the membership; otherwise the database does.
-  private var logsMembership: Bool {
-    guard let log, log.isWhole || parts.hasForeignMembers else { return false }
-    return log.firstIndex.map { $0 - 1 <= parts.snap?.loaded?.index ?? 0 } ?? true
-  }
-
-  /// Sort key: whether its files belong together, then the index of ``committedMembership``.
-  fileprivate var membershipRank: (Int, UInt64) {
-    (hasForeignDatabase ? 0 : 1, logsMembership ? committedIndex : appliedIndex)
-  }
-
-  /// The membership after the last entry that is known to be committed.
-  fileprivate var committedMembership: MembershipState? {
-    let start = parts.snap?.loaded
-    guard let log, logsMembership else { return membershipOfDatabase }
-    var state = parts.initialMembership
-    for entry in log.keptEntries where entry.index > start?.index ?? 0 {
-      if entry.index <= committedIndex { _ = state.apply(entry.payload) }
-    }
-    return state.members.isEmpty ? membershipOfDatabase : state
-  }
-
-  private var membershipOfDatabase: MembershipState? {
-    guard let database else { return nil }
-    var state = MembershipState()
-    for member in membersOfDatabase { state.members[member.id] = member }
-    for pair in database.pairs(.membersRemoved) {
-      if let id = parseHexID(String(decoding: pair.key, as: UTF8.self)) { state.removed.insert(id) }
-    }
-    return state
+  /// Sort key: whether its files belong together, then the last committed entry with known members.
+  fileprivate var membershipRank: (Int, index: UInt64) {
+    (hasForeignDatabase ? 0 : 1, max(min(committedIndex, parts.lastIndexWithMembers), appliedIndex))
   }
 
   /// Rows of bucket `members` that can be read.

@@ -100,6 +100,6 @@ extension Finding {
       return false
     }
     return severity == .error && has(.spoilsDatabase) || has(.rowsBeyondLog)
-      || isOne(of: [.missingBucket, .rowUnmade])
+      || isOne(of: [.missingBucket, .rowUnmade, .strayPair])
   }
 }

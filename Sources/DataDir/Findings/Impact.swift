@@ -24,6 +24,8 @@ package struct Impact: Equatable, Sendable {
   package enum Outlook: Equatable, Sendable {
     /// A repair loses nothing, may lose something, or does.
     case mended, mayLose, loses
+    /// A repair keeps what can be read, and no file shows what else there was.
+    case mayLoseAnyKey
     /// A repair cuts off a torn tail, which loses nothing unless something else has cut the log.
     case mendedAfterPowerCut
     /// The other members have everything.
@@ -36,7 +38,7 @@ package struct Impact: Equatable, Sendable {
   package var outlook: Outlook?
   /// Number of keys that are lost, or else of those that the repair mends.
   package var keyCount = 0
-  /// Whether entries are lost too, which may have written further keys.
+  /// Whether further keys may be lost, which no file shows.
   package var mayConcernMore = false
   /// Whether these are objects of Kubernetes.
   package var areObjects = false
@@ -54,6 +56,8 @@ package struct Impact: Equatable, Sendable {
     switch outlook {
     case nil: return harm.text
     case .replaced: return "\(harm.text); the other members can replace this one"
+    case .mayLoseAnyKey:
+      return "\(harm.text); a repair may lose any key, also one that no file shows"
     case .mendedAfterPowerCut: return "\(harm.text); after a power cut, a repair loses nothing"
     case .mended where keyCount == 0: return "\(harm.text); a repair loses nothing"
     case .mended: return "\(harm.text); \(harm.verb) \(keys); a repair loses nothing"

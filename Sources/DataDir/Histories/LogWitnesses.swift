@@ -78,6 +78,8 @@ package struct LogWitnesses: Sendable {
   package internal(set) var runs: [ClosedRange<UInt64>] = []
   /// Indexes that are known to be committed; entries before a snapshot of the leader may not be.
   package internal(set) var committed: Range<UInt64> = 0..<0
+  /// The highest term of a hard state; 0 in a digest.
+  var lastTerm: UInt64 = 0
   /// Whether an entry is about alarms or switches auth, so that any write may have been refused.
   package internal(set) var mayRefuse = false
   /// Index of the first such entry; 0 if there is none.
@@ -147,7 +149,8 @@ package struct LogWitnesses: Sendable {
           firstWrites.append(allWrites.count)
           all.append(take(entry, bytes.extracting(entry.data ?? 0..<0), into: &allWrites))
         case .state:
-          commit = max(commit, try HardState(decoding: bytes).commit)
+          let state = try HardState(decoding: bytes)
+          (commit, lastTerm) = (max(commit, state.commit), max(lastTerm, state.term))
           valid.take(commit: commit)
           if isCopied { (lastCopiedIndex, isCopied) = (all.last?.index, false) }
         case .snapshot:
@@ -373,24 +376,5 @@ package struct LogWitnesses: Sendable {
   package func term(at index: UInt64) -> UInt64? {
     let place = entries.partitioningIndex { $0.index >= index }
     return place < entries.count && entries[place].index == index ? entries[place].term : nil
-  }
-}
-
-extension InternalRaftRequest.Request {
-  /// The keys of the auth buckets that the request changes, apart from the auth revision.
-  fileprivate var authKeys: [(EtcdBucket, String?)] {
-    switch self {
-    case .authEnable, .authDisable: [(.auth, AuthKey.authEnabled.rawValue)]
-    case .authUserAdd(let add): [(.authUsers, add.name)]
-    case .authUserDelete(let delete): [(.authUsers, delete.name)]
-    case .authUserChangePassword(let change): [(.authUsers, change.name)]
-    case .authUserGrantRole(let grant): [(.authUsers, grant.user)]
-    case .authUserRevokeRole(let revoke): [(.authUsers, revoke.name)]
-    case .authRoleAdd(let add): [(.authRoles, add.name)]
-    case .authRoleGrantPermission(let grant): [(.authRoles, grant.name)]
-    case .authRoleRevokePermission(let revoke): [(.authRoles, revoke.role)]
-    case .authRoleDelete(let delete): [(.authUsers, nil), (.authRoles, delete.role)]
-    case _: []
-    }
   }
 }

@@ -254,12 +254,7 @@ package final class Witnesses: Sendable {
   package func forEachWrittenKey(from index: UInt64 = 0, _ body: (RawSpan) -> Void)
     throws(FileError)
   {
-    try forEachWrite(from: index) { write, data in
-      switch write {
-      case .put(let key, _, _), .update(let key), .deletion(let key): body(data.extracting(key))
-      case .deletions: break
-      }
-    }
+    try walk(from: index)?.forEachWrittenKey(progress: progress, body)
   }
 
   /// Reads the log again, and calls a body with each write and the data of its entry.
@@ -271,17 +266,7 @@ package final class Witnesses: Sendable {
 
   /// The same with each entry that can be read, also one that was overwritten later.
   func forEachEntry(from index: UInt64, _ body: (EntryView, RawSpan) -> Void) throws(FileError) {
-    _ = try walk(from: index)?.forEach(progress: progress) { _, step, window in
-      guard case .record(let record) = step, record.kind == .entry else { return true }
-      let bytes = window.extracting(record.data ?? 0..<0)
-      do throws(ProtoError) {
-        let entry = try EntryView(decoding: bytes)
-        body(entry, bytes.extracting(entry.data ?? 0..<0))
-      } catch {
-        return true
-      }
-      return true
-    }
+    try walk(from: index)?.forEachEntry(progress: progress, body)
   }
 
   private func walk(from index: UInt64 = 0) throws(FileError) -> WALWalk? {

@@ -36,9 +36,14 @@ extension LossAudit {
       let writes = try lineage.logs.flatMap { try $0.log().writes }.filter { write in
         range.contains(write.index) && !write.isWide
       }
-      let all = min(own.firstIndexAfterLoss ?? .max, range.lowerBound)...known
+      let all = try min(firstIndexAfterLoss(), range.lowerBound)...known
       losses.append(HashedLoss(.lost, .entries(all), keys: Set(writes.map(\.content.key))))
       if result.isAlone { losses += try bucketChanges(in: range) }
+    } else if result.isAlone, let replaced = replacedEntries {
+      losses += [
+        HashedLoss(.mayBeLost, .entries(replaced)),
+        HashedLoss(.mayBeLost, .truncatedWrites(after: replaced.upperBound)),
+      ]
     }
     let isProven = isEveryQuorumNamed(for: result)
     if !isProven,
@@ -47,11 +52,29 @@ extension LossAudit {
       losses.append(HashedLoss(.mayBeLost, .entriesAfter(known)))
     }
     if result.isAlone {
-      losses += writesOfOthers + rowsOnFreePages(after: result) + entriesCutOff
+      losses += writesOfOthers + rowsOnFreePages(after: result)
       losses += try laterRowsOfOthers(than: result)
       losses += try entriesAfterLastRow(of: result) + rowsAfterStaleTree(of: result)
     }
     return losses
+  }
+
+  /// The applied entries that only a free page still shows, because etcd has gone on without them.
+  private var replacedEntries: ClosedRange<UInt64>? {
+    guard let wal = own.parts?.wal, !lineage.own.damage.hasOtherHistory else { return nil }
+    return own.parts?.backend?.replacedEntries(in: wal)
+  }
+
+  /// Returns the first index that etcd may have used again, at a start after the WAL had lost its end.
+  private func firstIndexAfterLoss() throws -> UInt64 {
+    let runs = own.parts?.wal?.termRuns ?? []
+    let indexes = own.findings.filter { $0.problem == .snapshotAhead }.map(\.place.index)
+    let ahead = own.parts?.snap?.candidates.compactMap(\.metadata)
+    let term = ahead?.filter { indexes.contains($0.index) }.map(\.term).max() ?? .max
+    // A mark without a term may be older than the starts after the last write.
+    let written = try lineage.own.log().writes.last?.index ?? .max
+    let first = runs.first { $0.term > term || $0.firstIndex > written }?.firstIndex
+    return min(first ?? .max, replacedEntries?.lowerBound ?? .max)
   }
 
   /// Returns the last entry of a result before the first that a later leader has overwritten.
@@ -67,15 +90,6 @@ extension LossAudit {
       }?.index
     }
     return overwritten.map { $0 - 1 }.reduce(result.lastIndex, min)
-  }
-
-  /// The committed entries that only a `.broken` file has, unless the member needs no repair.
-  private var entriesCutOff: [HashedLoss] {
-    guard own.verdict == .errors, let folder = own.parts?.layout.wal?.path else { return [] }
-    let files = own.findings.filter { $0.problem == .entriesCutOff }.compactMap(\.place.file)
-    return files.compactMap { $0.split(separator: "/").last }.map {
-      HashedLoss(.mayBeLost, .unusedSource("\(folder)/\($0)"))
-    }
   }
 
   /// The entries up to a root page that may be from before a restore, or else shows a cut WAL.
@@ -166,18 +180,6 @@ extension LossAudit {
       }
   }
 
-  /// What a member that goes on alone may lack: the others can have been a quorum without it.
-  private var writesOfOthers: [HashedLoss] {
-    guard own.kind == .dataDir, let parts = own.parts else { return [] }
-    let voters = parts.members.filter { !$0.isLearner }
-    let logs = ([own] + others).filter { !$0.mayLackEnd }.compactMap(\.parts?.wal).filter(\.isWhole)
-    let unseen = voters.filter { voter in !logs.contains { $0.metadata?.nodeID == voter.id } }
-    let isOwner = voters.count == 1 && parts.removedOwner == nil && parts.owner?.isLearner != true
-    guard !isOwner, unseen.count > voters.count / 2 else { return [] }
-    let rest = unseen.filter { $0.id != parts.wal?.metadata?.nodeID }
-    return [HashedLoss(.mayBeLost, .writesOfOthers(rest.map(\.shownName)))]
-  }
-
   /// Whether a hard state behind a torn write says that later entries were committed.
   ///
   /// It may be a part of that write, or the disk has lost a sector of writes that it had synced.
@@ -259,13 +261,5 @@ extension TargetReport {
       return finding.problem == .unreadableSectors && isInLast
         && last.hasNoEnd(before: finding.place.offset ?? 0, wal.end)
     }
-  }
-
-  /// The first entry of a later term than a snapshot beyond the log: it has replaced a lost one.
-  fileprivate var firstIndexAfterLoss: UInt64? {
-    let indexes = findings.filter { $0.problem == .snapshotAhead }.map(\.place.index)
-    let ahead = parts?.snap?.candidates.compactMap(\.metadata).filter { indexes.contains($0.index) }
-    guard let term = ahead?.map(\.term).max() else { return nil }
-    return parts?.wal?.termRuns.first { $0.term > term }?.firstIndex
   }
 }

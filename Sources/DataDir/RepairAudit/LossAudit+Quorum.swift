@@ -36,10 +36,7 @@ extension LossAudit {
   ///
   /// For a single-member result, only undamaged WALs that end at the same index count.
   func isEveryQuorumNamed(for result: RepairResult) -> Bool {
-    let newest = ([own] + others).max {
-      $0.parts?.wal?.lastValidIndex ?? 0 < $1.parts?.wal?.lastValidIndex ?? 0
-    }
-    let voters = newest?.voterIDs ?? []
+    let voters = newest.voterIDs
     let count = voters.count { id in
       id != own.parts?.wal?.metadata?.nodeID
         && directories(of: id).contains { other in
@@ -49,6 +46,31 @@ extension LossAudit {
         }
     }
     return count > 0 && count >= voters.count - voters.count / 2
+  }
+
+  /// What a member that goes on alone may lack: the others can have been a quorum without it.
+  var writesOfOthers: [HashedLoss] {
+    guard own.kind == .dataDir, let parts = own.parts else { return [] }
+    let logs = ([own] + others).filter { !$0.mayLackEnd }.compactMap(\.parts?.wal).filter(\.isWhole)
+    let isOwner =
+      own.voterIDs.count == 1 && parts.removedOwner == nil && parts.owner?.isLearner != true
+    // The members may have changed after the end of this one's WAL.
+    let hasChanged = newest.voterIDs != own.voterIDs
+    for report in (hasChanged ? [newest] : []) + (isOwner ? [] : [own]) {
+      let voters = (report.parts?.members ?? []).filter { !$0.isLearner }
+      let unseen = voters.filter { voter in !logs.contains { $0.metadata?.nodeID == voter.id } }
+      guard unseen.count > voters.count / 2 else { continue }
+      let rest = unseen.filter { $0.id != parts.wal?.metadata?.nodeID }
+      return [HashedLoss(.mayBeLost, .writesOfOthers(rest.map(\.shownName)))]
+    }
+    return []
+  }
+
+  /// The directory whose WAL goes furthest; the member's own among equal ones.
+  private var newest: TargetReport {
+    others.reduce(own) {
+      $0.parts?.wal?.lastValidIndex ?? 0 < $1.parts?.wal?.lastValidIndex ?? 0 ? $1 : $0
+    }
   }
 
   private func directories(of member: UInt64) -> [TargetReport] {

@@ -120,7 +120,9 @@ package struct LossAudit: Sendable {
     }
     let names = try keys(Set(found.flatMap(\.keys)), in: result)
     let named = found.map { DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] }) }
-    for loss in named where !verdict.losses.contains(loss) { verdict.losses.append(loss) }
+    for loss in try named + cutEntries(in: result) where !verdict.losses.contains(loss) {
+      verdict.losses.append(loss)
+    }
     if let setAside = setAside ?? (usesOwnRows ? nil : auditOfEarlierTerm(beside: result)) {
       verdict.losses.removeAll(where: setAside.replaces)
       verdict.losses += try setAside.losses(of: result, members: own.facts.members).filter {

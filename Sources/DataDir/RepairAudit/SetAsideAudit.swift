@@ -62,7 +62,7 @@ package struct SetAsideAudit: Sendable {
   }
 
   /// Returns the newest row of each key that exists.
-  private static func liveRows(_ rows: some Sequence<WitnessRow>) -> [UInt64: WitnessRow] {
+  static func liveRows(_ rows: some Sequence<WitnessRow>) -> [UInt64: WitnessRow] {
     rows.reduce(into: [:]) { live, row in
       if row.content.key != WrittenContent.emptyKey {
         live[row.content.key] = row.isTombstone ? nil : row

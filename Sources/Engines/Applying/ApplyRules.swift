@@ -18,7 +18,7 @@ package struct ApplyRules: Hashable, Sendable {
   /// Rules of the newest release.
   package static let latest = ApplyRules(SemanticVersion(major: 3, minor: 8))
 
-  /// Creates the rules of a version; versions before 3.4 follow 3.4.
+  /// Creates the rules of a version; versions before 3.4 follow 3.4, except in ``auth``.
   package init(_ version: SemanticVersion) {
     self.version = version
     store = StoreRules(of: version)
@@ -44,6 +44,8 @@ package struct ApplyRules: Hashable, Sendable {
   /// > release-3.5.
   package var auth: AuthRules {
     AuthRules {
+      ($0.knowsOpenRanges, $0.guardsDeletions) = (isAtLeast(2), isAtLeast(2))
+      $0.checksLeaseKeys = isAtLeast(3)
       $0.validatesRanges = isSince((4, 25), (5, 8))
       $0.checksNestedTxns = isSince((4, 42), (5, 28), (6, 9))
       $0.checksTxnPutsFully = isSince((4, 44), (5, 30), (6, 11))

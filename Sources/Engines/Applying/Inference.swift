@@ -41,6 +41,8 @@ struct Inference {
 
   /// The release lines that the log and the database show.
   private var minors: ClosedRange<Int>
+  /// The release lines before 3.3 that may apply the next entry; they check fewer permissions.
+  private var oldMinors = 3..<3
   /// The chain of a server that has started since the last change of the alarms.
   private var restartedChain: ApplierChain
   /// The chain of a server before 3.6 that has not.
@@ -62,6 +64,7 @@ struct Inference {
     guard version.major == 3, (1...ApplyRules.latest.version.minor).contains(version.minor)
     else { return }
     usual = .common(minor: version.minor)
+    oldMinors = min(version.minor, 3)..<3
     oldestMinor = min(oldestMinor, version.minor)
     let minor = usual.version.minor
     minors = min(minors.lowerBound, minor)...max(minors.upperBound, minor)
@@ -89,6 +92,9 @@ struct Inference {
       $0.version.minor >= minors.lowerBound && $0.version.minor - 1 <= minors.upperBound
     }
     admissions = []
+    for minor in oldMinors {
+      add(ApplyRules(SemanticVersion(major: 3, minor: minor)), hasRestarted: hasRestarted)
+    }
     add(usual, hasRestarted: hasRestarted)
     for release in releases {
       for hasRestarted in [false, true] { add(release, hasRestarted: hasRestarted) }

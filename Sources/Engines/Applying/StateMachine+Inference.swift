@@ -63,6 +63,9 @@ extension StateMachine {
     try inferNegativeLeases(of: request, at: index)
     do throws(RequestFailure) {
       auth.rules = try admission(of: request, header, at: index).auth
+      if !auth.rules.guardsDeletions, request.deletesUserOrRole {
+        auth.rules.guardsDeletions = outcome(of: .permission, at: index) > 0
+      }
       if case .authRoleGrantPermission(let grant) = request { arrangeRole(for: grant, at: index) }
       if case .authRoleDelete(let delete) = request, auth.isHeldByLastName(delete.role),
         inference?.releases.contains(where: { !$0.listsAllUsers }) == true
@@ -336,6 +339,14 @@ extension InternalRaftRequest.Request {
       .authRoleList:
       false
     default: true
+    }
+  }
+
+  /// Whether it deletes a user or a role, or takes a role from a user.
+  fileprivate var deletesUserOrRole: Bool {
+    switch self {
+    case .authUserDelete, .authRoleDelete, .authUserRevokeRole: true
+    default: false
     }
   }
 }

@@ -287,17 +287,23 @@ extension ClusterRecovery {
   /// The advice to verify the remaining members first, because they may restore the quorum.
   var adviceWithoutQuorum: String {
     let (voter, alone) = (bestVoter, goingOnAlone)
-    if let voter, let alone,
-      Set(absent.map(\.id)).isSubset(of: sites[voter.place].parts.absentVoters.map(\.id))
-    {
+    let unstarted = voter.map { sites[$0.place].parts.absentVoters.map(\.id) } ?? []
+    let started = absent.filter { !unstarted.contains($0.id) }
+    if let alone, started.isEmpty {
       return "There is no quorum without \(names(absent)), which was added and has not joined yet: "
         + "start it with the flags that `member add` printed. If it is not to join, \(alone)"
     }
     if unseatedPaths.count >= absent.count, let alone {
-      return "Without the WAL of \(listed(unseatedPaths.map(shown))) there is no quorum. If it is "
+      let undamaged = damaged.contains { members[$0].seat != nil } ? " of undamaged members" : ""
+      return
+        "Without the WAL of \(listed(unseatedPaths.map(shown))) there is no quorum\(undamaged). If it is "
         + "lost, and not under a --wal-dir, \(alone)"
     }
-    let names = listed(absent.map { "\($0.shownName) (\($0.idText))" })
+    let names = listed(
+      (started.isEmpty ? absent : started).map {
+        $0.name.isEmpty ? $0.idText : "\($0.name) (\($0.idText))"
+      }
+    )
     return "Before you change anything, verify the directory of \(names) too: with it the cluster "
       + "may still have a quorum." + (alone.map { " If it is lost, \($0)" } ?? "")
   }

@@ -157,10 +157,11 @@ struct ClusterRecovery {
   private func planToRepair(before later: [MemberRecord]) -> RecoveryPlan {
     // One repaired directory is enough for a single voter; the others are its copies.
     let isSingle = comparison.roster.count == 1 && damaged.count > 1
-    let damaged =
-      isSingle
-      ? [damaged.min { repairs[$0]?.losses.count ?? 0 < repairs[$1]?.losses.count ?? 0 } ?? 0]
-      : damaged
+    let cost = { (place: Int) in
+      let sizes = DataLoss.sizes(of: repairs[place]?.losses ?? [])
+      return (sizes.certain, sizes.possible, members[place].seat == nil ? 1 : 0)
+    }
+    let damaged = isSingle ? Array(damaged.ordered { cost($0) < cost($1) }.prefix(1)) : damaged
     let steps = damaged.compactMap { repairs[$0] }
     let hasQuorum =
       voters.count - absent.count + damaged.count { members[$0].seat == nil } >= quorumCount
@@ -339,7 +340,8 @@ struct ClusterRecovery {
         + " which \(best.lossClause).\(best.watchClause)"
         + (absent.isEmpty ? "" : " Start \(names(absent)) on the new --data-dir of its step."),
       steps: inOrder.map { voter in
-        var new = newMember(voter, from: [], lacking: best.losses)
+        let v2Keys = comparison.usesV2 ? [DataLoss(.lost, .v2Keys)] : []
+        var new = newMember(voter, from: [], lacking: best.losses + v2Keys)
         new.cluster = voters
         return new.restoring(
           database,

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
+internal import DataDirComparison
 internal import DataDirReading
 internal import DataDirRepair
 internal import Deployments
@@ -14,7 +15,7 @@ struct MemberSite {
   let report: TargetReport
   /// Results for its parts.
   let parts: DirectoryParts
-  private let members: [MemberRecord]
+  private var members: [MemberRecord]
   /// The member whose directory this is; nil if the log does not show it and there are several.
   private let owner: MemberRecord?
 
@@ -24,6 +25,15 @@ struct MemberSite {
     (self.report, self.parts) = (report, parts)
     members = parts.members
     owner = parts.owner ?? (members.count == 1 ? members[0] : nil)
+  }
+
+  /// Takes the members from a comparison, whose other directories may know of later changes.
+  mutating func learn(from comparison: MembersReport) {
+    guard !comparison.isUndecided, !comparison.roster.isEmpty,
+      let standing = comparison.members.first(where: { $0.path == report.path })?.standing,
+      standing.isMember || standing == .removed
+    else { return }
+    members = comparison.roster
   }
 
   /// Path of the data directory; nil if only a part of one was checked.
@@ -165,17 +175,22 @@ extension MemberSite {
   /// Frees space in a cluster that refuses writes because its quota is exceeded.
   private var makeSpace: [RecoveryStep]? {
     guard let backend = parts.backend else { return nil }
-    let one = control(of: owner.map { [$0] } ?? [])
+    // A learner answers none of these requests.
+    let voters = members.filter { !$0.isLearner }
+    let one = control(of: owner.map { $0.isLearner ? Array(voters.prefix(1)) : [$0] } ?? [])
+    // With several endpoints, `etcdctl` may use a token before another member knows it.
+    let isEachAlone = one.options.contains("--user=root") && voters.count > 1
+    let defragmentations = (isEachAlone ? voters.map { [$0] } : [voters]).map {
+      RecoveryStep(control(of: $0).command.adding(["defrag"]), .defragmentCluster)
+    }
     let compaction = RecoveryStep(
       one.command.adding(["compact", "\(backend.revision)"]),
       .compact,
       hints: one.hints,
       loses: [DataLoss(.lost, .history(before: backend.revision))]
     )
-    return (backend.revision > backend.finishedCompactRevision ?? 0 ? [compaction] : []) + [
-      RecoveryStep(control(of: members).command.adding(["defrag"]), .defragmentCluster),
-      RecoveryStep(one.command.adding(["alarm", "disarm"]), .disarm),
-    ]
+    return (backend.revision > backend.finishedCompactRevision ?? 0 ? [compaction] : [])
+      + defragmentations + [RecoveryStep(one.command.adding(["alarm", "disarm"]), .disarm)]
   }
 }
 

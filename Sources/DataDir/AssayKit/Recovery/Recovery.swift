@@ -66,7 +66,8 @@ package struct Recovery {
   {
     (self.reports, self.comparison, self.setting) = (reports, comparison, setting)
     for place in reports.indices {
-      guard let site = MemberSite(reports[place]) else { continue }
+      guard var site = MemberSite(reports[place]) else { continue }
+      if let comparison { site.learn(from: comparison) }
       // Beside a member, the alarm of a backup says nothing about the running cluster.
       let isPast = reports[place].kind != .dataDir && reports.contains { $0.kind == .dataDir }
       // The steps that end an alarm need a quorum.

@@ -72,6 +72,8 @@ package struct RootMarks: Equatable, Sendable {
   package var compactRevision: Int64
   /// The revision of the last compaction that has ended; 0 for none.
   var finishedCompactRevision: Int64 = 0
+  /// The term of the entry at the consistent index; 0 up to 3.4.
+  var term: UInt64 = 0
 
   /// Creates the marks.
   package init(index: UInt64, compactRevision: Int64) {

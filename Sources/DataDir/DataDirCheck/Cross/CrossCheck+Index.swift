@@ -27,7 +27,20 @@ extension CrossCheck {
     }
     checkRestoredDatabase(backend, index, wal)
     checkReach(backend, index, wal)
-    guard index <= wal.lastKnownIndex, let later = backend.laterIndex(than: wal) else { return }
+    if index <= wal.lastKnownIndex { checkFreePages(backend, wal) }
+  }
+
+  /// C1: no free page is from a commit with entries that the log lacks.
+  private mutating func checkFreePages(_ backend: BackendFacts, _ wal: WALReport) {
+    guard let later = backend.laterIndex(than: wal) else {
+      guard let lost = backend.replacedEntries(in: wal) else { return }
+      return add(
+        .commitBeyondLog,
+        at: Place(file: backend.file, index: lost.upperBound),
+        observed: "a free page with consistent index \(lost.upperBound), of an earlier term",
+        expected: "at most \(lost.lowerBound - 1), the last index of that term in the WAL"
+      )
+    }
     add(
       .commitBeyondLog,
       at: Place(file: backend.file, index: later),
@@ -140,47 +153,5 @@ extension WALReport {
   /// Last index that the log covers: its last entry, or a snapshot that was received later.
   package var lastValidIndex: UInt64 {
     max(lastIndex ?? 0, snapshots.map(\.snapshot.index).max() ?? 0)
-  }
-}
-
-extension BackendFacts {
-  /// Returns the highest index beyond a log that a free page shows to have been applied, or nil.
-  ///
-  /// A database that was restored, or received as a snapshot, has free pages of another log. Those of
-  /// an earlier restore hardly lie just above the end of this one.
-  package func laterIndex(than wal: WALReport) -> UInt64? {
-    guard let first = wal.firstIndex else { return nil }
-    // Nobody sends a snapshot to the only voter, but a repair begins its WAL with one.
-    let isPurged = wal.segments.first?.sequence ?? 0 > 0
-    let mayBeReceived = wal.snapshots.map(\.snapshot).contains { snapshot in
-      snapshot.index == first - 1
-        && (!isPurged || snapshot.confState?.voters != [wal.metadata?.nodeID ?? 0])
-    }
-    guard first == 1 || wal.isRestored || !mayBeReceived else { return nil }
-    let (last, isInterrupted) = (wal.lastKnownIndex, wal.end != .clean || !newerOrphans.isEmpty)
-    // No page of the backup has the mark of a compaction that was asked for after the restore.
-    let asked = Set(wal.compactions.map(\.revision))
-    let roots = freeRoots.filter { root in
-      // Skip the root page that `--mark-compacted` wrote: it still has the backup's index.
-      !wal.isRestored
-        || root.isAfterRestore && (isInterrupted || asked.contains(root.compactRevision))
-          && root.finishedCompactRevision >= finishedCompactRevision ?? 0
-    }
-    let loose = looseIndex(after: wal.restorePoint ?? 0, margin: isInterrupted ? 1 : 10)
-    return (roots.map(\.index) + [loose].compactMap { $0 })
-      .filter { $0 > last && $0 - last <= 1_000 }.max()
-  }
-
-  /// Returns the first entry that can have made the newest row on a free page, if no leaf has it.
-  ///
-  /// Each entry makes one revision at most. Rows that came with a backup are hardly further ahead
-  /// than the member has come since its restore; `margin` is the factor by which that must hold.
-  private func looseIndex(after start: UInt64, margin: UInt64) -> UInt64? {
-    let known = max(revision, newerOrphans.map(\.last).max() ?? 0)
-    guard isWhole, looseRevision > known, let index = consistentIndex,
-      case let distance = UInt64(looseRevision - revision), index >= start,
-      start == 0 || (index - start) / margin >= distance
-    else { return nil }
-    return index &+ distance
   }
 }

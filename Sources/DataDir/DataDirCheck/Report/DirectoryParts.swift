@@ -55,9 +55,8 @@ extension DirectoryParts {
   package var members: [MemberRecord] {
     let stored = storedMembers
     var members = loggedMembers.current
-    if members.isEmpty || wal?.isWhole != true || !isMembershipLogged, !stored.isEmpty,
-      !hasForeignMembers
-    {
+    let isLogged = isMembershipLogged && (wal?.isWhole == true || isDamageSuperseded)
+    if members.isEmpty || !isLogged, !stored.isEmpty, !hasForeignMembers {
       members = stored
     }
     for id in members.keys {
@@ -100,6 +99,38 @@ extension DirectoryParts {
   /// Whether the log goes on from the snapshot, or from nothing; a lost snapshot leaves a gap.
   private var isMembershipLogged: Bool { wal?.firstIndex ?? 0 <= (snap?.loaded?.index ?? 0) &+ 1 }
 
+  /// Whether the log has no damage from the snapshot to its end, which the database has not passed.
+  private var isDamageSuperseded: Bool {
+    guard let wal, let first = wal.firstIndex, let sound = wal.soundPart else { return false }
+    return first > sound.lastIndex && wal.entries.laterIndexes == nil
+      && backend?.consistentIndex ?? 0 <= wal.lastValidIndex
+  }
+
+  /// Index of the last entry up to which the log can be read without a gap.
+  private var soundIndex: UInt64 {
+    min(isDamageSuperseded ? .max : wal?.soundPart?.lastIndex ?? .max, wal?.lastValidIndex ?? 0)
+  }
+
+  /// Index of the last entry for which the log and its snapshot give the members; 0 for none.
+  package var lastIndexWithMembers: UInt64 { isMembershipLogged ? soundIndex : 0 }
+
+  /// Returns the peer URLs in the last snapshot and entries that the database has applied.
+  private func loggedPeerURLs() -> [UInt64: [String]] {
+    let applied = backend?.consistentIndex ?? 0
+    let file = snap?.candidates.first { $0.store != nil && $0.metadata?.index ?? .max <= applied }
+    var urls: [UInt64: [String]] = [:]
+    for member in file?.store?.membership.members ?? [] { urls[member.id] = member.peerURLs }
+    let start = file?.metadata?.index ?? 0
+    for entry in wal?.keptEntries ?? [] where entry.index > start && entry.index <= applied {
+      guard case .confChange(let change) = entry.payload, change.type == .updateNode,
+        let new = MembershipState.record(of: change).peerURLs,
+        !urls.contains(where: { $0 != change.nodeID && $1.contains(where: new.contains) })
+      else { continue }
+      urls[change.nodeID] = new
+    }
+    return urls
+  }
+
   /// Rows of bucket `members` that can be read.
   private var storedMembers: [UInt64: MemberRecord] {
     var members: [UInt64: MemberRecord] = [:]
@@ -108,6 +139,12 @@ extension DirectoryParts {
         let member = try MemberRecord(parsing: pair.value.rawSpan)
         members[member.id] = member
       } catch { continue }
+    }
+    // 3.5.1 to 3.5.19 never rewrite a row, so it has no client URL, and misses a `member update`.
+    if backend?.confState != nil, members.values.contains(where: \.clientURLs.isEmpty) {
+      for (id, urls) in loggedPeerURLs() where members[id]?.clientURLs.isEmpty == true {
+        members[id]?.peerURLs = urls
+      }
     }
     // A forced removal at the index of an applied entry changes only the ConfState. A restore
     // leaves an outdated ConfState instead, but no removed member.
@@ -195,7 +232,6 @@ extension DirectoryParts {
   /// database, in which 3.5 leaves promoted learners as learners; its ConfState is right.
   package func membership(at index: UInt64) -> Membership {
     let start = snap?.loaded?.index ?? 0
-    let soundIndex = min(wal?.soundPart?.lastIndex ?? .max, wal?.lastValidIndex ?? 0)
     if index > soundIndex, soundIndex >= start, hasForeignMembers {
       return membership(at: soundIndex)
     }

@@ -320,7 +320,7 @@ extension Problem {
     .bolt,
     consequence: "etcd refuses to start: failed to create a bucket",
     evidence: .stage(40, loses: .pages, reliesOn: [.database, .pages]),
-    traits: [.decidesStart, .deletable, .spoilsDatabase, .mendedAsWarning],
+    traits: [.decidesStart, .spoilsDatabase, .mendedAsWarning],
     redacts: .detailsOfKey
   )
   /// B9: a bucket is inside a bucket of etcd, where only keys with values are allowed.

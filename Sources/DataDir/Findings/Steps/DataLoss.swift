@@ -19,6 +19,8 @@ package struct DataLoss: Equatable, Sendable {
   package enum Subject: Equatable, Sendable {
     /// Entries of the log.
     case entries(ClosedRange<UInt64>)
+    /// Entries that etcd has cut off the WAL, and the `.broken` file that has them.
+    case cutEntries(ClosedRange<UInt64>, path: String)
     /// Whatever was written after an entry.
     case entriesAfter(UInt64)
     /// The same, if a WAL without any sign of damage was truncated at a record.
@@ -104,7 +106,7 @@ package struct DataLoss: Equatable, Sendable {
   package var isOfEntries: Bool {
     switch subject {
     case .entries, .entriesAfter, .writesOfOthers, .v2Keys, .unusedSource, .tornWrites,
-      .truncatedWrites:
+      .truncatedWrites, .cutEntries:
       true
     case .revisions, .unreadableRows, .rows, .keptRows, .bucket, .passwords, .database,
       .unprovenSource, .mixedTimes, .unloggedRows, .history, .backup, .told, .otherHistory,
@@ -113,8 +115,18 @@ package struct DataLoss: Equatable, Sendable {
     }
   }
 
-  /// Whether WAL entries are lost; an unreadable one may have written any key.
-  package var isOfLostEntries: Bool { if case .entries = subject { kind == .lost } else { false } }
+  /// Whether it may concern further keys than it names, because no file shows them.
+  package var mayConcernMore: Bool {
+    switch subject {
+    case .entries: kind == .lost
+    case .bucket: kind == .mayBeLost
+    case .cutEntries, .revisions, .unreadableRows: true
+    case _: false
+    }
+  }
+
+  /// Whether no file proves any key to be complete.
+  package var isOfAnyKey: Bool { subject == .unreadableRows([2 ... .max]) }
 
   /// Whether a source shows that it happens.
   package var isCertain: Bool { kind == .lost || kind == .changed }
@@ -136,7 +148,8 @@ package struct DataLoss: Equatable, Sendable {
   /// About how many writes it concerns.
   private var size: Double {
     switch subject {
-    case .entries(let range): Double(range.upperBound - range.lowerBound) + 1
+    case .entries(let range), .cutEntries(let range, _):
+      Double(range.upperBound - range.lowerBound) + 1
     case .revisions(let ranges, _):
       ranges.reduce(0) { $0 + Double($1.upperBound - $1.lowerBound) + 1 }
     case .database, .mixedTimes: .infinity
@@ -182,6 +195,8 @@ extension DataLoss {
   package var text: String {
     switch subject {
     case .entries(let range): Self.text(ofEntries: range) + " of the WAL"
+    case .cutEntries(let range, let path):
+      Self.text(ofEntries: range) + ", which etcd has cut off into \(shown(path))"
     case .entriesAfter(let index):
       "later writes: the end of the WAL is missing, and no file shows an entry after \(index)"
     case .truncatedWrites(let index): "later writes, if the WAL was truncated after entry \(index)"

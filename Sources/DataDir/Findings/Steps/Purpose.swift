@@ -173,7 +173,8 @@ extension Purpose {
       "starts the copy as a cluster with one member; add your other flags, and leave out "
         + "--force-new-cluster at later starts"
     case .compact: "while etcd runs: removes overwritten and deleted values"
-    case .defragmentCluster: "returns the free space to the disk, one member after the other"
+    case .defragmentCluster:
+      "returns the free space to the disk, one member after the other; leave out any that is down"
     case .disarm: "allows writes again"
     }
   }

@@ -94,6 +94,8 @@ extension BoltWalk {
             found?.compactRevision = bucket.bigEndian(at: start)
           } else if name.isEqual(to: finishedName.rawSpan) {
             found?.finishedCompactRevision = bucket.bigEndian(at: start)
+          } else if name.isEqual(to: termName.rawSpan) {
+            found?.term = bucket.bigEndian(at: start)
           }
         }
       }
@@ -105,6 +107,7 @@ extension BoltWalk {
 
   private static let metaName = Array(EtcdBucket.meta.rawValue.utf8)
   private static let indexName = Array(MetaKey.consistentIndex.rawValue.utf8)
+  private static let termName = Array(MetaKey.term.rawValue.utf8)
   private static let finishedName = Array(MetaKey.finishedCompactRev.rawValue.utf8)
   private static let compactionName = Array(MetaKey.scheduledCompactRev.rawValue.utf8)
 }

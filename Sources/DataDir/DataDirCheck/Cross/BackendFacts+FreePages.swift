@@ -1,0 +1,72 @@
+internal import DataDirReading
+internal import EtcdMessages
+
+extension BackendFacts {
+  /// Returns the highest index beyond a log that a free page shows to have been applied, or nil.
+  ///
+  /// The pages of an earlier restore hardly lie just above the end of this log.
+  package func laterIndex(than wal: WALReport) -> UInt64? {
+    guard let roots = freeRoots(writtenWith: wal) else { return nil }
+    let last = wal.lastKnownIndex
+    let loose = looseIndex(after: wal.restorePoint ?? 0, margin: isInterrupted(wal) ? 1 : 10)
+    return (roots.map(\.index) + [loose].compactMap { $0 })
+      .filter { $0 > last && $0 - last <= 1_000 }.max()
+  }
+
+  /// Returns the entries that a free page shows as applied, and that a later term has replaced.
+  ///
+  /// etcd was then started after the disk had lost the end of the log and the last commit.
+  package func replacedEntries(in wal: WALReport) -> ClosedRange<UInt64>? {
+    // Otherwise the database itself may have these entries, or a term that 3.4 did not update.
+    guard let index = consistentIndex, let term, wal.term(at: index) == term,
+      wal.entries.droppedByForce.isEmpty
+    else { return nil }
+    let runs = wal.termRuns
+    return (freeRoots(writtenWith: wal) ?? []).compactMap { root in
+      guard root.term > 1, let own = runs.firstIndex(where: { $0.term == root.term }),
+        let next = runs.dropFirst(own + 1).first?.firstIndex, root.index >= next,
+        root.index - next <= 1_000
+      else { return nil }
+      return next...root.index
+    }.max { $0.upperBound < $1.upperBound }
+  }
+
+  /// Returns the free root pages of commits beside a log; nil if the file may be from elsewhere.
+  ///
+  /// A database that was restored, or received as a snapshot, has free pages of another log.
+  private func freeRoots(writtenWith wal: WALReport) -> [RootMarks]? {
+    guard let first = wal.firstIndex else { return nil }
+    // Nobody sends a snapshot to the only voter, but a repair begins its WAL with one.
+    let isPurged = wal.segments.first?.sequence ?? 0 > 0
+    let mayBeReceived = wal.snapshots.map(\.snapshot).contains { snapshot in
+      snapshot.index == first - 1
+        && (!isPurged || snapshot.confState?.voters != [wal.metadata?.nodeID ?? 0])
+    }
+    guard first == 1 || wal.isRestored || !mayBeReceived else { return nil }
+    // No page of the backup has the mark of a compaction that was asked for after the restore.
+    let asked = Set(wal.compactions.map(\.revision))
+    return freeRoots.filter { root in
+      // Skip the root page that `--mark-compacted` wrote: it still has the backup's index.
+      !wal.isRestored
+        || root.isAfterRestore && (isInterrupted(wal) || asked.contains(root.compactRevision))
+          && root.finishedCompactRevision >= finishedCompactRevision ?? 0
+    }
+  }
+
+  private func isInterrupted(_ wal: WALReport) -> Bool {
+    wal.end != .clean || !newerOrphans.isEmpty
+  }
+
+  /// Returns the first entry that can have made the newest row on a free page, if no leaf has it.
+  ///
+  /// Each entry makes one revision at most. Rows that came with a backup are hardly further ahead
+  /// than the member has come since its restore; `margin` is the factor by which that must hold.
+  private func looseIndex(after start: UInt64, margin: UInt64) -> UInt64? {
+    let known = max(revision, newerOrphans.map(\.last).max() ?? 0)
+    guard isWhole, looseRevision > known, let index = consistentIndex,
+      case let distance = UInt64(looseRevision - revision), index >= start,
+      start == 0 || (index - start) / margin >= distance
+    else { return nil }
+    return index &+ distance
+  }
+}
