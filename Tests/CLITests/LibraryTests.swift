@@ -31,6 +31,18 @@ struct LibraryTests {
     #expect(try result.briefText == desk.run("assay verify \"$PWD/all/a.db\"").output)
   }
 
+  @Test func `the reading of rows or records that is canceled says so`() throws {
+    let desk = try Desk("true")
+    var options = Assay.Options()
+    options.isCanceled = { true }
+    let (assay, path) = (Assay(options: options), desk.scratch.path("d"))
+    let ofRows = #expect(throws: AssayError.self) { try assay.forEachRow(at: path) { _ in true } }
+    let ofLog = #expect(throws: AssayError.self) {
+      try assay.forEachRecord(inLogAt: path) { _ in true }
+    }
+    #expect(ofRows?.isCanceled == true && ofLog?.isCanceled == true)
+  }
+
   @Test func `a repair that is canceled at any time throws, and leaves nothing behind`() throws {
     let desk = try Desk("\(zeroMetaPages) && cp -a d before")
     let (names, output) = (try desk.names(), desk.scratch.path("new"))

@@ -20,6 +20,20 @@ struct SourceTests {
     #expect(try desk.run("find d | sort | cmp - before").status == 0)
   }
 
+  @Test func `the row that a revision bump writes is no key`() throws {
+    let desk = try Desk("true")
+    try #require(
+      try desk.run(
+        "assay snap restore backup.db --data-dir new --bump-revision 1000 --mark-compacted"
+      ).status == 0
+    )
+    #expect(try desk.run("assay diff backup.db new").status == 0)
+    let keys = try ["backup.db", "new"].map {
+      try desk.run("assay mvcc get \($0) '' --prefix --keys-only").output
+    }
+    #expect(keys[0] == keys[1] && !keys[0].isEmpty)
+  }
+
   @Test func `no output lands in the WAL beside a single database`() throws {
     let desk = try Desk("true")
     let run = try desk.run("assay export d/member/snap/db --output d/member/wal/x")

@@ -10,6 +10,30 @@ struct LostLeaseTests {
     String(try server.control("lease", "grant", "9000").split(separator: " ")[1])
   }
 
+  @Test func `the revocation of lease 0 deletes no key that has no lease`() throws {
+    let folder = try OutageFolder()
+    var server = try folder.start("first")
+    for number in 1...8 {
+      try server.control(
+        "put",
+        "key\(number)",
+        "value \(number)" + String(repeating: "x", count: 1_500)
+      )
+    }
+    try server.control("snapshot", "save", folder.path("0.db"))
+    server.kill()
+    try folder.restore("0.db", as: "m")
+    server = try folder.start("m")
+    try server.control("put", "new", "value")
+    #expect(throws: PeerError.self) { try server.control("lease", "revoke", "0") }
+    try server.control("put", "last", "value")
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    try folder.zeroPages(of: "m", with: "value 3")
+    try #require(try folder.repair("m", acceptsLoss: true).status == 1)
+    #expect(Set(try folder.start("new").keys()).isSuperset(of: ["key1", "key8", "new", "last"]))
+  }
+
   @Test func `a key keeps its lease if only the branch page above the leases is lost`() throws {
     let folder = try OutageFolder()
     var server = try folder.start("first")

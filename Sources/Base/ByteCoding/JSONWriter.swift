@@ -234,13 +234,22 @@ extension JSONWriter {
     _ elements: Elements,
     _ write: (inout JSONWriter, Elements.Element) throws -> Void
   ) rethrows {
+    try values(name, elements) { writer, element in
+      writer.beginObject()
+      try write(&writer, element)
+      writer.endObject()
+    }
+  }
+
+  /// Writes a field with an array; `write` writes each element as a whole value.
+  package mutating func values<Elements: Sequence>(
+    _ name: String,
+    _ elements: Elements,
+    _ write: (inout JSONWriter, Elements.Element) throws -> Void
+  ) rethrows {
     key(name)
     beginArray()
-    for element in elements {
-      beginObject()
-      try write(&self, element)
-      endObject()
-    }
+    for element in elements { try write(&self, element) }
     endArray()
   }
 }

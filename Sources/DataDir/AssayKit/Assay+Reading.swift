@@ -46,7 +46,7 @@ extension Assay {
   ///   - body: Receives the records in the order of the files.
   /// - Throws: ``AssayError`` if the log cannot be read, or after the last record if damage hid some.
   public func forEachRecord(inLogAt path: String, _ body: (Record) -> Bool) throws(AssayError) {
-    let damageCount = try AssayError.describing {
+    let damageCount = try cancelable {
       unpack([path])
       let directory = try WALDirectory.find(fileSystem, at: path)
       return try WALWalk(fileSystem, directory).forEach(progress: progress) {
@@ -80,7 +80,7 @@ extension Assay {
   ///   - body: Receives the rows in revision order.
   /// - Throws: ``AssayError`` if there is no database, or after the last row if damage hid some.
   public func forEachRow(at path: String, _ body: (Row) -> Bool) throws(AssayError) {
-    let damageCount = try AssayError.describing {
+    let damageCount = try cancelable {
       unpack([path])
       var rows = try RowStream(
         BoltBrowser(opening: path, acceptsOtherPrograms: false, in: fileSystem)

@@ -25,6 +25,9 @@ extension Redaction {
     for place in report.histories.indices {
       copy.histories[place].ownKeys = report.histories[place].ownKeys?.map(key)
     }
+    for place in report.members.indices {
+      copy.members[place].ownKeys = report.members[place].ownKeys.map(key)
+    }
     if var first = report.firstDivergence {
       first.key = path(first.key)
       first.request = first.request.map(message)

@@ -142,10 +142,7 @@ extension Verification {
     writer.field("tool", "assay")
     writer.field("version", Version.current)
     writer.field("summary", headline)
-    writer.key("targets")
-    writer.beginArray()
-    for report in reports { report.write(to: &writer) }
-    writer.endArray()
+    writer.values("targets", reports) { $1.write(to: &$0) }
     if let histories {
       writer.key("histories")
       histories.write(to: &writer)

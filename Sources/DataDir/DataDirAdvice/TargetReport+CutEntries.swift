@@ -13,7 +13,7 @@ extension TargetReport {
     for name in wal.foreignNames where LogFileKind(name) == .broken {
       var cut: CutEntries?
       do throws(FileError) {
-        cut = try CutEntries(in: part.path + "/" + name, beside: wal, on: files)
+        cut = try CutEntries.read(part.path + "/" + name, beside: wal, on: files)
       } catch {
         // etcd does not read this file, so it need not be readable.
         addUnproven("whether a `.broken` file has committed entries: \(error) (W1)")

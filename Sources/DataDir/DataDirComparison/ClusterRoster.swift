@@ -79,21 +79,9 @@ extension ComparedMember {
     (hasForeignDatabase ? 0 : 1, max(min(committedIndex, parts.lastIndexWithMembers), appliedIndex))
   }
 
-  /// Rows of bucket `members` that can be read.
-  private var membersOfDatabase: [MemberRecord] {
-    (database?.pairs(.members) ?? []).compactMap { pair in
-      do throws(RecordError) {
-        return try MemberRecord(parsing: pair.value.rawSpan)
-      } catch {
-        // The directory's own report has a finding about it.
-        return nil
-      }
-    }
-  }
-
   /// Names and client URLs that members published, the latest first.
   fileprivate var publishedRecords: [MemberRecord] {
     let entries = (log?.keptEntries ?? []).reversed().compactMap(\.payload.publishedRecord)
-    return entries + membersOfDatabase + (parts.snap?.loaded?.membership?.members ?? [])
+    return entries + (database?.memberRows ?? []) + (parts.snap?.loaded?.membership?.members ?? [])
   }
 }

@@ -52,6 +52,7 @@ package struct MemberComparer {
     try state.checkDroppedWrites()
     try compareBuckets(&state)
     try state.compareHistories()
+    try state.checkCutEntries()
     state.checkLogsAlone()
     try state.checkBackups()
     try state.checkForkedBackups()

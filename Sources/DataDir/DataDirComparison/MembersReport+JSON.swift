@@ -29,10 +29,7 @@ extension MembersReport {
     if isUndecided {
       writer.objects("histories", histories) { writer, history in history.write(to: &writer) }
     }
-    writer.key("findings")
-    writer.beginArray()
-    for finding in findings { finding.write(to: &writer, path: "") }
-    writer.endArray()
+    writer.values("findings", findings) { $1.write(to: &$0, path: "") }
     writer.strings("unproven", unproven)
     if let plan {
       writer.key("recovery")
@@ -42,10 +39,7 @@ extension MembersReport {
         writer.field("path", pair.0.path)
         writer.field("fate", pair.1.rawValue)
       }
-      writer.key("steps")
-      writer.beginArray()
-      for step in plan.steps { step.write(to: &writer) }
-      writer.endArray()
+      writer.values("steps", plan.steps) { $1.write(to: &$0) }
       writer.endObject()
     }
     writer.endObject()
@@ -62,6 +56,7 @@ extension MembersReport.Member {
     writer.field("lastTerm", lastTerm)
     writer.field("lastIndex", lastIndex)
     writer.field("revision", revision)
+    if !ownKeys.isEmpty { writer.keys(ownKeys) }
     guard let source else { return }
     writer.key("source")
     writer.beginObject()
@@ -102,8 +97,13 @@ extension MembersReport.History {
     writer.field("revision", revision)
     writer.strings("buckets", ownBuckets.map(\.rawValue))
     writer.field("lackedKeyCount", lackedKeyCount)
-    guard let ownKeys else { return }
-    writer.objects("keys", ownKeys) { writer, key in
+    if let ownKeys { writer.keys(ownKeys) }
+  }
+}
+
+extension JSONWriter {
+  fileprivate mutating func keys(_ keys: [[UInt8]]) {
+    objects("keys", keys) { writer, key in
       writer.field("key", Base64.encode(key))
       writer.field("text", printable(key, limit: .max))
     }

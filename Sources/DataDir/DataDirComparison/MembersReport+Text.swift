@@ -13,6 +13,14 @@ extension MembersReport {
     if let logMatching { lines += form.wrap(logMatching, after: label("logs")) }
     if let rowText { lines += form.wrap(rowText, after: label("rows")) }
     if !isUndecided { lines += sourceLines }
+    for member in members where !isUndecided && !member.ownKeys.isEmpty {
+      let keys = countedGrouped(member.ownKeys.count, "key")
+      lines += form.wrap(
+        "\(shown(member.path)) has \(keys) that the others lack, or have otherwise:",
+        after: label("keys")
+      )
+      lines += History.lines(of: member.ownKeys).map { label("") + "  " + $0 }
+    }
     for history in histories {
       lines += form.wrap(history.text, after: label(isOneHistory ? "copy" : "history"))
       lines += history.keyLines.map { label("") + "  " + $0 }
@@ -117,9 +125,11 @@ extension MembersReport.History {
   }
 
   /// The first of these keys, and the number of the others.
-  package var keyLines: [String] {
-    let names = (ownKeys ?? []).prefix(Self.listedCountMax).map { printable($0, limit: 120) }
-    let rest = (ownKeys?.count ?? 0) - names.count
+  package var keyLines: [String] { Self.lines(of: ownKeys ?? []) }
+
+  fileprivate static func lines(of keys: [[UInt8]]) -> [String] {
+    let names = keys.prefix(listedCountMax).map { printable($0, limit: 120) }
+    let rest = keys.count - names.count
     return names + (rest > 0 ? ["and \(grouped(rest)) more, which -w json lists"] : [])
   }
 }

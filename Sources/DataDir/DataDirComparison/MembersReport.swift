@@ -109,6 +109,8 @@ package struct MembersReport: Sendable {
   package var isOneHistory = false
   /// Whether clients have written keys of the v2 API, which no database has.
   package var usesV2 = false
+  /// Whether a member shows committed entries that the cluster has gone on without.
+  package var hasLostCommits = false
   /// The newest backup that goes on after all members; nil for none.
   package var laterBackup: LaterBackup?
   /// Positions of removed members that do not know it, and are a quorum by their own membership.

@@ -44,6 +44,18 @@ package struct FindingCollector: Sendable {
     for finding in findings { add(finding) }
   }
 
+  /// Adds the findings of another collector, also those that it has only counted.
+  package mutating func add(contentsOf other: FindingCollector) {
+    add(contentsOf: other.listed)
+    for tally in other.counts where tally.count > Self.listedCountMax {
+      guard let kind = counts.firstIndex(where: { $0.last.problem == tally.last.problem }) else {
+        continue
+      }
+      counts[kind].count += tally.count - Self.listedCountMax
+      (counts[kind].last, counts[kind].worst) = (tally.last, max(counts[kind].worst, tally.worst))
+    }
+  }
+
   /// The listed findings in the order they came, then one line for each kind that had more.
   package var findings: [Finding] {
     listed

@@ -5,57 +5,102 @@ package import Environment
 internal import EtcdMessages
 internal import Findings
 internal import SchemaFormat
+internal import WALFormat
 
-/// Committed entries that only a `.broken` file has.
+/// Committed entries that a WAL lacks, and that are left in a place which etcd no longer reads.
 ///
 /// etcd takes a zeroed sector of its last segment for a torn write. It cuts off all that follows,
-/// keeps the whole segment as `*.broken`, and gives the same indexes to other entries.
+/// keeps the whole segment as `*.broken`, and gives the same indexes to other entries. A snapshot
+/// of the leader likewise leaves the entries before it in the WAL, whatever they are.
 package struct CutEntries {
+  /// The `.broken` file or the WAL that has them.
+  package let path: String
   /// The entries, from the first that the WAL lacks to the last committed one.
   package let indexes: ClosedRange<UInt64>
   /// The last of their writes for each key that they name, as far as they can be read.
-  package private(set) var lastWrites: [[UInt8]: WitnessWrite] = [:]
-  /// The log in that file.
+  package let lastWrites: [[UInt8]: WitnessWrite]
+  /// The log at that path.
   package let log: LogWitnesses
 
-  /// Reads a `.broken` file; nil if the WAL has its committed entries, or has purged them.
+  /// Reads a `.broken` file; nil if a WAL has its committed entries, or has purged them.
   ///
   /// - Throws: `FileError` if the file cannot be read.
-  package init?(in path: String, beside wal: WALReport, on files: any FileSystem) throws(FileError)
+  package static func read(_ path: String, beside wal: WALReport, on files: any FileSystem)
+    throws(FileError) -> CutEntries?
   {
     let walk = WALWalk(files, try WALDirectory(fileSystem: files, file: path))
     let log = try LogWitnesses(walk, progress: SilentProgress())
-    guard let commit = log.committed.last, let start = wal.firstIndex, commit >= start else {
-      return nil
-    }
+    guard let commit = log.committed.last else { return nil }
+    return try find(in: log, at: path, walk, through: commit, beside: wal)
+  }
+
+  fileprivate static func find(
+    in log: LogWitnesses,
+    at path: String,
+    _ walk: WALWalk,
+    through commit: UInt64,
+    beside wal: WALReport
+  ) throws(FileError) -> CutEntries? {
+    guard let start = wal.firstIndex, commit >= start else { return nil }
     // If the entry cannot be read, a term that the file has never seen still proves another one.
     let isReplaced = wal.term(at: commit).map { term in
       log.term(at: commit).map { $0 != term } ?? (term > log.lastTerm)
     }
-    guard isReplaced ?? wal.isWhole else { return nil }
+    // Damage may hide these entries in the WAL itself.
+    guard isReplaced ?? (!wal.end.isCorrupt && wal.entries.laterIndexes == nil) else { return nil }
     let shared = log.entries.last { $0.index < commit && wal.term(at: $0.index) == $0.term }
     let first = max(shared.map { $0.index + 1 } ?? log.entries.first?.index ?? commit, start)
-    (self.log, indexes) = (log, min(first, commit)...commit)
-    let writes = log.writes.filter { $0.index >= first && !$0.isWide }
+    // The entries after the last hard state may have been acknowledged too.
+    let term = log.entries.last { $0.index <= commit }?.term
+    let writes = log.writes.filter {
+      $0.index >= first && !$0.isWide && ($0.index <= commit || log.term(at: $0.index) == term)
+    }
     let last = Dictionary(writes.map { ($0.content.key, $0) }) { $1 }
+    var named: [[UInt8]: WitnessWrite] = [:]
     try walk.forEachWrittenKey { key in
-      if let write = last[WrittenContent(key: key).key] { lastWrites[key.array()] = write }
+      if let write = last[WrittenContent(key: key).key] { named[key.array()] = write }
+    }
+    return CutEntries(path: path, indexes: min(first, commit)...commit, lastWrites: named, log: log)
+  }
+
+  /// Returns the keys that a database has otherwise, unless a later write has replaced their value.
+  ///
+  /// - Parameters:
+  ///   - served: The newest row of each key that exists.
+  ///   - later: The log that has gone on without these entries.
+  /// - Returns: The keys, in no order.
+  package func keys(lackedBy served: [UInt64: WitnessRow], after later: LogWitnesses) -> [[UInt8]] {
+    let own = Set(log.writes.filter { indexes.contains($0.index) }.map(\.content))
+    let puts = later.writes.filter { $0.index >= indexes.lowerBound && $0.kind == .put }
+    let newer = Set(puts.map(\.content)).subtracting(own)
+    return lastWrites.compactMap { key, write in
+      let content = served[write.content.key]?.content
+      let isKept = content == (write.kind == .deletion ? nil : write.content)
+      return isKept || content.map(newer.contains) == true ? nil : key
     }
   }
 }
 
 extension Witnesses {
-  /// Reads the `.broken` files in which `verify` has found committed entries.
+  /// Returns the committed entries that this member still shows, and that a WAL lacks.
   ///
-  /// - Throws: `FileError` if one cannot be read.
-  package func cutEntries() throws(FileError) -> [(path: String, cut: CutEntries)] {
-    guard let report, let wal = report.parts?.wal, let folder = layout.wal?.path else { return [] }
-    var found: [(String, CutEntries)] = []
-    for finding in report.findings where finding.problem == .entriesCutOff {
-      let path = folder + "/" + (finding.place.file?.split(separator: "/").last ?? "")
-      if let cut = try CutEntries(in: path, beside: wal, on: fileSystem) {
-        found.append((path, cut))
-      }
+  /// A `.broken` file that cannot be read is left out; the report of the member says so.
+  ///
+  /// - Parameter wal: The WAL of this member, or of another one of its cluster.
+  /// - Returns: The entries of each place that has some.
+  /// - Throws: `FileError` if its own WAL cannot be read.
+  package func cutEntries(beside wal: WALReport) throws(FileError) -> [CutEntries] {
+    guard !isFar, let own = report?.parts?.wal, let folder = layout.wal?.path else { return [] }
+    var found = own.foreignNames.filter { LogFileKind($0) == .broken }.compactMap { name in
+      do throws(FileError) {
+        return try CutEntries.read(folder + "/" + name, beside: wal, on: fileSystem)
+      } catch { return nil }
+    }
+    // Damage could hide the entries that have replaced those before a commit.
+    if own.soundPart == nil, let commit = own.entries.commitBeforeSnapshot, let walk = try walk(),
+      let cut = try CutEntries.find(in: try log(), at: folder, walk, through: commit, beside: wal)
+    {
+      found.append(cut)
     }
     return found
   }

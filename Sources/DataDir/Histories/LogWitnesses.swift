@@ -186,7 +186,11 @@ package struct LogWitnesses: Sendable {
       allWrites[firstWrites[$0.lowerBound]..<firstWrites[$0.upperBound]]
     }
     removeReplacedRequests()
-    let first = min(valid.baseIndex, commit, .max - 1) + 1
+    noteCommit(commit, after: valid.baseIndex)
+  }
+
+  private mutating func noteCommit(_ commit: UInt64, after base: UInt64) {
+    let first = min(base, commit, .max - 1) + 1
     committed = first..<max(first, min(commit, .max - 1) + 1)
     // A leader never replaces its own entries, so a commit of its term commits those before a gap.
     for run in runs.reversed() where run.upperBound < committed.lowerBound {
@@ -283,19 +287,16 @@ package struct LogWitnesses: Sendable {
     }
     found.isCertainPut = field == 4 && UnconditionalPut(decoding: data) != nil
     guard hasRange else { return found }
-    var operations: [RequestOp.Request] =
+    let operations: [RequestOp.Request] =
       switch Self.request(in: data) {
       case .deleteRange(let range): [.deleteRange(range)]
-      case .txn(let txn): [.txn(txn)]
+      case .txn(let txn): txn.operations
       case _: []
       }
-    while let operation = operations.popLast() {
-      if case .txn(let txn) = operation {
-        operations += (txn.success + txn.failure).compactMap(\.request)
-      } else if case .deleteRange(let range) = operation, !range.rangeEnd.isEmpty {
-        let keys = KeyInterval(key: range.key, rangeEnd: range.rangeEnd)
-        ranges.append((entry.index, entry.term, keys))
-      }
+    for case .deleteRange(let range) in operations where !range.rangeEnd.isEmpty {
+      ranges.append(
+        (entry.index, entry.term, KeyInterval(key: range.key, rangeEnd: range.rangeEnd))
+      )
     }
     return found
   }
@@ -334,27 +335,15 @@ package struct LogWitnesses: Sendable {
   }
 
   private static func request(in data: RawSpan) -> InternalRaftRequest.Request? {
-    do throws(ProtoError) { return try InternalRaftRequest(decoding: data).request } catch {
-      return nil
-    }
+    InternalRaftRequest(ifValid: data)?.request
   }
 
   /// Reads `header.auth_revision` without decoding the request; nil if it has none.
   private static func authRevision(in data: RawSpan) -> UInt64? {
-    do throws(ProtoError) {
-      var reader = ProtoReader(data)
-      while !reader.isAtEnd {
-        let tag = try reader.tag(data)
-        if tag.number == 100, tag.wireType == .lengthDelimited {
-          let header = try RequestHeader(
-            decoding: data.extracting(try reader.lengthDelimited(data))
-          )
-          return header.authRevision > 0 ? header.authRevision : nil
-        }
-        try reader.skip(tag, data)
-      }
-      return nil
-    } catch { return nil }
+    guard let header = data.field(100, of: 0..<data.byteCount),
+      let revision = RequestHeader(ifValid: data.extracting(header))?.authRevision
+    else { return nil }
+    return revision > 0 ? revision : nil
   }
 
   /// Returns the term of an entry that is known to be committed; otherwise nil.

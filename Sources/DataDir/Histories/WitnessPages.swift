@@ -305,7 +305,7 @@ struct WitnessPages: Sendable {
   }
 
   private static func header(_ page: RawSpan) -> PageHeader? {
-    do throws(BoltError) { return try PageHeader(decoding: page) } catch { return nil }
+    PageHeader(ifValid: page)
   }
 }
 

@@ -227,8 +227,7 @@ package final class Witnesses: Sendable {
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func pair(of row: WitnessRow) throws -> KeyValue? {
-    guard let value = try values(beside: row)[row.revision] else { return nil }
-    do throws(ProtoError) { return try KeyValue(decoding: value.rawSpan) } catch { return nil }
+    try values(beside: row)[row.revision].flatMap { KeyValue(ifValid: $0) }
   }
 
   /// Returns the key of a row; from a digest, the first digits of its SHA-256 after a `#`.
@@ -269,7 +268,7 @@ package final class Witnesses: Sendable {
     try walk(from: index)?.forEachEntry(progress: progress, body)
   }
 
-  private func walk(from index: UInt64 = 0) throws(FileError) -> WALWalk? {
+  func walk(from index: UInt64 = 0) throws(FileError) -> WALWalk? {
     guard let path = layout.wal?.path, layout.kind != .segment, try fileSystem.exists(path) else {
       return nil
     }

@@ -224,12 +224,8 @@ struct BucketAudit {
     guard rows.isReplay || result.claim.isOfEntry else { return nil }
     let old = try own.pairs(of: .authUsers).pairs
     let users = (result.buckets[.authUsers] ?? [:]).filter { name, row in
-      do throws(ProtoError) {
-        let user = try AuthUser(decoding: row.rawSpan)
-        return user.password.isEmpty && user.options?.noPassword != true && old[name] != row
-      } catch {
-        return true
-      }
+      guard let user = AuthUser(ifValid: row) else { return true }
+      return user.password.isEmpty && user.options?.noPassword != true && old[name] != row
     }
     return users.isEmpty ? nil : DataLoss(.lost, .passwords, keys: users.keys)
   }

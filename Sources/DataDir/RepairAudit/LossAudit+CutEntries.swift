@@ -1,28 +1,26 @@
 internal import DataDirCheck
 internal import DataDirReading
+internal import EtcdMessages
 internal import Findings
 internal import Histories
 
 extension LossAudit {
-  /// Returns the writes that only a `.broken` file has, unless the member needs no repair.
+  /// Returns the committed writes that only `.broken` files have, unless the member stays as it is.
   ///
-  /// No result has that file, so no later check could find them.
+  /// No result has such a file, so no later check could find them.
   func cutEntries(in result: RepairResult) throws -> [DataLoss] {
-    guard result.isAlone, own.verdict == .errors else { return [] }
-    let files = try lineage.own.cutEntries().filter { _, cut in
-      let last = cut.log.entries.last { cut.indexes.contains($0.index) }
-      return try !lineage.logs.contains { other in
-        try last?.index == cut.indexes.upperBound
-          && other.log().term(at: cut.indexes.upperBound) == last?.term
-      }
+    guard result.isAlone, own.verdict == .errors || mayDropMembers, let wal = newest.parts?.wal
+    else { return [] }
+    // The other members are given up together with their files.
+    let members = lineage.relatives.map(\.source).filter {
+      mayDropMembers && $0.report?.parts?.wal?.metadata?.clusterID == wal.metadata?.clusterID
     }
-    guard !files.isEmpty else { return [] }
+    let cuts = try ([lineage.own] + members).flatMap { try $0.cutEntries(beside: wal) }
+    guard !cuts.isEmpty else { return [] }
     let served = SetAsideAudit.liveRows(try result.rows())
-    return files.flatMap { path, cut in
-      let keys = cut.lastWrites.filter { _, write in
-        served[write.content.key]?.content != (write.kind == .deletion ? nil : write.content)
-      }.keys
-      return [DataLoss(.mayBeLost, .cutEntries(cut.indexes, path: path), keys: keys)]
+    return try cuts.flatMap { cut in
+      let keys = cut.keys(lackedBy: served, after: try lineage.own.log())
+      return [DataLoss(.mayBeLost, .cutEntries(cut.indexes, path: cut.path), keys: keys)]
         + cut.log.buckets(changedBy: cut.indexes.contains).map { DataLoss(.mayBeLost, .bucket($0)) }
     }
   }

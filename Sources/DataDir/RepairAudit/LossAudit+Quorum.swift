@@ -67,7 +67,7 @@ extension LossAudit {
   }
 
   /// The directory whose WAL goes furthest; the member's own among equal ones.
-  private var newest: TargetReport {
+  var newest: TargetReport {
     others.reduce(own) {
       $0.parts?.wal?.lastValidIndex ?? 0 < $1.parts?.wal?.lastValidIndex ?? 0 ? $1 : $0
     }

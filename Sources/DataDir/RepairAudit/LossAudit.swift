@@ -115,12 +115,8 @@ package struct LossAudit: Sendable {
     }
     if result.claim != .latest, !mayDropMembers { verdict.losses += droppedMembers }
     if verdict.losses.contains(where: \.isOfAllRows) { verdict.isProven = false }
-    found = found.reduce(into: []) { all, loss in
-      if !all.indices.contains(where: { all[$0].absorb(loss) }) { all.append(loss) }
-    }
-    let names = try keys(Set(found.flatMap(\.keys)), in: result)
-    let named = found.map { DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] }) }
-    for loss in try named + cutEntries(in: result) where !verdict.losses.contains(loss) {
+    for loss in try named(found, in: result) + cutEntries(in: result)
+    where !verdict.losses.contains(loss) {
       verdict.losses.append(loss)
     }
     if let setAside = setAside ?? (usesOwnRows ? nil : auditOfEarlierTerm(beside: result)) {
@@ -129,8 +125,9 @@ package struct LossAudit: Sendable {
         !verdict.losses.contains($0)
       }
     }
-    let all = verdict.losses
-    verdict.losses = DataLoss.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
+    verdict.losses = DataLoss.Kind.allCases.flatMap { kind in
+      verdict.losses.filter { $0.kind == kind }
+    }
     return verdict
   }
 
@@ -245,12 +242,7 @@ package struct LossAudit: Sendable {
   /// Returns the keys of the entries that a server applies a second time.
   private func keysWrittenAgain() throws -> Set<[UInt8]> {
     let later = try lineage.own.log().writes.filter { $0.index > lineage.own.consistentIndex ?? 0 }
-    let hashes = Set(later.map(\.content.key))
-    var keys: Set<[UInt8]> = []
-    try lineage.own.forEachWrittenKey { key in
-      if hashes.contains(WrittenContent(key: key).key) { keys.insert(key.array()) }
-    }
-    return keys
+    return Set(try lineage.keys(Set(later.map(\.content.key))).values)
   }
 
   /// Returns the sources that may be of this history, and have writes that a result cannot reach.
@@ -298,6 +290,15 @@ package struct LossAudit: Sendable {
   {
     try keys(rows.outvotedKeys().subtracting(losses.flatMap(\.keys)), in: rows.result).values
       .sorted { $0.lexicographicallyPrecedes($1) }
+  }
+
+  /// Joins the losses of one subject, and finds their keys.
+  private func named(_ losses: [HashedLoss], in result: RepairResult) throws -> [DataLoss] {
+    let joined = losses.reduce(into: [HashedLoss]()) { all, loss in
+      if !all.indices.contains(where: { all[$0].absorb(loss) }) { all.append(loss) }
+    }
+    let names = try keys(Set(joined.flatMap(\.keys)), in: result)
+    return joined.map { DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] }) }
   }
 
   /// Finds the keys that have some hashes.

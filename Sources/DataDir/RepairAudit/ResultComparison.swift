@@ -226,9 +226,7 @@ struct ResultComparison {
 
   /// The fields of a row; none if it does not decode, which the check of the result then reports.
   static func view(_ value: RawSpan) -> KeyValueView {
-    do throws(ProtoError) { return try KeyValueView(decoding: value) } catch {
-      return KeyValueView()
-    }
+    KeyValueView(ifValid: value) ?? KeyValueView()
   }
 
   /// Returns the position of the result's row at a revision, tombstone or not.

@@ -306,7 +306,8 @@ struct VanishedRows {
       writes += log.writes.filter {
         $0.index > result.consistentIndex && $0.index <= last && !known.holds($0.index)
       }
-      known = (known + log.runs.map { $0.clamped(to: 0...last) }).merged()
+      known = (known + log.runs.filter { $0.lowerBound <= last }.map { $0.clamped(to: 0...last) })
+        .merged()
     }
     let found = PendingWrites(
       writes.ordered { $0.index < $1.index },

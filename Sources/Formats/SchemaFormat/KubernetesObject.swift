@@ -127,21 +127,6 @@ extension RawSpan {
     byteCount >= prefix.count && extracting(0..<prefix.count).isEqual(to: prefix.rawSpan)
   }
 
-  /// Returns the first length-delimited field with a number; nil if the message has none.
-  fileprivate func field(_ number: Int32, of message: Range<Int>) -> Range<Int>? {
-    var reader = ProtoReader(range: message, depth: 0)
-    do throws(ProtoError) {
-      while !reader.isAtEnd {
-        let tag = try reader.tag(self)
-        if tag.number == number, tag.wireType == .lengthDelimited {
-          return try reader.lengthDelimited(self)
-        }
-        try reader.skip(tag, self)
-      }
-    } catch { return nil }
-    return nil
-  }
-
   /// Returns bytes as a string; nil if they are too long or not UTF-8.
   fileprivate func text(_ range: Range<Int>) -> String? {
     guard range.count <= KubernetesObject.textByteCountMax else { return nil }

@@ -158,6 +158,15 @@ struct WALScanTests {
     #expect(findings.last?.observed.hasPrefix("30 more of W9") == true)
   }
 
+  @Test func `findings that were counted in several batches add up`() {
+    let finding = Finding(.rowChain, at: Place(), observed: "a row", expected: "another")
+    var (all, batch) = (FindingCollector(), FindingCollector())
+    batch.add(contentsOf: Array(repeating: finding, count: 1_000))
+    for _ in 0..<2 { all.add(contentsOf: batch) }
+    #expect(all.findings.map(\.count).reduce(0, +) == 2_000)
+    #expect(all.findings.last?.observed == "1980 more of M3; the last: a row")
+  }
+
   @Test func `any cut after the head of the last segment is clean or a torn tail`() throws {
     let log = LogBuilder.sound
     let whole = log.current.bytes

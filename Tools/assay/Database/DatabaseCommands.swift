@@ -125,6 +125,7 @@ private func maintain(
     output.line(
       "the database has \(humanSize(UInt64(summary.byteCount))), before \(humanSize(UInt64(source.byteCount)))"
     )
+    output.describe(usersWithoutPassword: summary.usersWithoutPassword)
     for line in source.layout.logAdvice(forCopy: target) { output.line(line) }
     return output.describe(
       summary.keptErrors,

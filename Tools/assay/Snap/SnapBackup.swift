@@ -194,7 +194,12 @@ extension Output {
     if let entries = summary.appliedEntries {
       line("applied \(countedGrouped(entries.count, "entry")) of the WAL to the copy")
     }
-    for user in summary.usersWithoutPassword {
+    describe(usersWithoutPassword: summary.usersWithoutPassword)
+  }
+
+  /// Says whose passwords a new database lacks.
+  func describe(usersWithoutPassword users: [String]) {
+    for user in users {
       line("set the password of \(printable(Array(user.utf8))) again: only the WAL has it")
     }
   }

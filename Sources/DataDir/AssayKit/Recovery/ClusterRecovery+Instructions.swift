@@ -61,8 +61,23 @@ extension ClusterRecovery {
       summary: "\(decide) The directory that is named first in `assay repair ... --alone` chooses: "
         + commands.map { "`\($0.text)`" }.joined(separator: " or ")
         + ". A repair writes nothing yet; a restore also needs your --name and peer URLs. Then add "
-        + "the other members anew, with `assay member replace`."
+        + "the other members anew, with `assay member replace`." + quorumClause(groups)
     )
+  }
+
+  /// How to keep the history of members that are a quorum without a repair; empty if none are.
+  private func quorumClause(_ groups: [[MemberSite]]) -> String {
+    let ids = Set(voters.map(\.id))
+    let sound = groups.map { group in
+      group.filter { site in
+        site.root != nil && site.report.verdict != .errors && site.parts.owner?.isLearner == false
+          && Set(site.parts.members.filter { !$0.isLearner }.map(\.id)) == ids
+      }
+    }.filter { Set($0.map(\.parts.owner?.id)).count >= quorumCount }
+    guard voters.count > 1, sound.count == 1 else { return "" }
+    let paths = sound[0].map(\.report.path)
+    return " \(listed(paths.map(shown))) are a quorum, so their history needs no repair: "
+      + "`\(ShellCommand(["assay", "verify"] + paths + hostOptions).text)` says how to replace the rest."
   }
 
   /// The advice if copies of one history differ in a row: verify with a third source.
@@ -141,6 +156,12 @@ extension ClusterRecovery {
     return " Nothing proves that \(names([backup.place])) is of this history, but it is newer than "
       + "the members; `assay diff` lists the keys. If it is, restore it instead, with your "
       + "--name and peer URLs: `\(restore.text)`. If it is not, verify again without it."
+  }
+
+  /// What complete members have if that may be less than every committed entry; otherwise nil.
+  var lesserEnd: String? {
+    if comparison.hasLostCommits { return "all but the lost entries above" }
+    return comparison.isEndUnknown ? "all that the files show" : nil
   }
 
   /// The warning against removed members that can serve by themselves; empty if there are none.
@@ -267,7 +288,7 @@ extension ClusterRecovery {
   /// The instructions if a damaged database has later rows than the best source; otherwise nil.
   func planToSalvage(beyond best: RecoverySource?) -> RecoveryPlan? {
     guard let best, best.hasIndexes, let later = damagedMember(beyond: best),
-      damaged.contains(where: { members[$0].salvagedIndex ?? 0 > best.keptIndex }),
+      damaged.contains(where: { hasWrites($0, after: best.keptIndex) }),
       let command = aloneCommand
     else { return nil }
     return RecoveryPlan(
@@ -276,6 +297,12 @@ extension ClusterRecovery {
         + "files, and writes nothing yet. Then add the other members anew, with "
         + "`assay member replace`."
     )
+  }
+
+  /// Whether a damaged member has later rows, or later entries in a WAL without damage.
+  private func hasWrites(_ place: Int, after index: UInt64) -> Bool {
+    members[place].salvagedIndex ?? 0 > index
+      || sites[place].report.isLogSound && sites[place].parts.wal?.lastValidIndex ?? 0 > index
   }
 
   /// The warning that the named members are too few to serve.

@@ -165,7 +165,9 @@ struct ClusterRecovery {
     let steps = damaged.compactMap { repairs[$0] }
     let hasQuorum =
       voters.count - absent.count + damaged.count { members[$0].seat == nil } >= quorumCount
-    let kept = hasQuorum ? "nothing is lost" : "nothing of these files is lost"
+    let kept =
+      comparison.hasLostCommits
+      ? "nothing more is lost" : hasQuorum ? "nothing is lost" : "nothing of these files is lost"
     let end = steps.allSatisfy(\.losses.isEmpty) ? kept : "that loses least"
     let others = members.indices.filter { members[$0].seat != nil && !damaged.contains($0) }
     // If each member has a directory already, one without a WAL is a second copy.
@@ -262,9 +264,7 @@ struct ClusterRecovery {
     let (first, steps) = repair(repairs.keys.sorted().filter(isUsable), thenStart: started)
     // A member with only a torn tail is not replaced; its own report has the repair step.
     guard !lost.compactMap(place).allSatisfy(isOnlyTorn) else {
-      let end =
-        comparison.isEndUnknown
-        ? "they have all that the files show" : "no committed entry is missing"
+      let end = lesserEnd.map { "they have \($0)" } ?? "no committed entry is missing"
       let summary = "\(first) \(names(started)): \(end)."
       return RecoveryPlan(summary: summary + orderClause(later + lost) + absentClause, steps: steps)
     }
@@ -280,8 +280,7 @@ struct ClusterRecovery {
     }
     return RecoveryPlan(
       summary: "\(first) \(names(started)), which \(together)have "
-        + (comparison.isEndUnknown ? "all that the files show," : "every committed entry,")
-        + " then replace \(names(lost)).",
+        + (lesserEnd ?? "every committed entry") + ", then replace \(names(lost)).",
       steps: steps + removals + replacements
     )
   }

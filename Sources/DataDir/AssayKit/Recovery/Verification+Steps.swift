@@ -68,8 +68,11 @@ extension Verification {
       return comparison?.findings.first { $0.severity == .error }?.problem.title
     }
     guard reports.count > 1 else { return impact.text }
+    let isLossy =
+      comparison?.plan?.steps.contains { $0.losses.contains(where: \.isCertain) } == true
     let others = hit.dropFirst().map { shown($0.path) }
     return "\(shown(worst.path)): \(impact.text)"
+      + (impact.outlook == .mended && isLossy ? " of this member, but the plan for all does" : "")
       + (others.isEmpty ? "" : "; see also \(listed(others))")
   }
 }

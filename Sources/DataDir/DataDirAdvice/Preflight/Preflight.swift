@@ -120,10 +120,7 @@ package struct Preflight: Sendable {
     writer.field("memberID", facts.memberID)
     writer.field("from", facts.etcdVersion)
     writer.field("ready", isReady)
-    writer.key("start")
-    writer.beginArray()
-    for forecast in start { forecast.write(to: &writer) }
-    writer.endArray()
+    writer.values("start", start) { $1.write(to: &$0) }
     writer.objects("obstacles", obstacles) { writer, obstacle in
       writer.field("id", obstacle.id)
       writer.field("severity", obstacle.severity.rawValue)

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import EtcdMessages
 internal import ProtoWire
 internal import SchemaFormat
@@ -36,12 +37,7 @@ extension BackendFacts {
   /// > Source: seen on 3.7.1; `unsafeGetAllUsers` in `server/storage/schema/auth_users.go`.
   var userWithInvalidRole: [UInt8]? {
     pairs(.authUsers).first { pair in
-      do throws(ProtoError) {
-        return try AuthUser(decoding: pair.value.rawSpan).roles.contains(where: \.isInvalidName)
-      } catch {
-        // The check of users reports it.
-        return false
-      }
+      AuthUser(ifValid: pair.value)?.roles.contains(where: \.isInvalidName) == true
     }?.key
   }
 }

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import EtcdMessages
 internal import ProtoWire
 internal import SchemaFormat
@@ -24,14 +25,8 @@ extension StartSequence {
 
   private func restoreLeases(_ backend: BackendFacts, hasSnapshot: Bool) throws(StartEnd) {
     for pair in backend.pairs(.lease) where release.readsAllLeases || pair.key.first ?? 0 < 0x80 {
-      do throws(ProtoError) {
-        _ = try Lease(decoding: pair.value.rawSpan)
-      } catch {
-        guard hasSnapshot || !release.hangsOverLeases else {
-          throw .hangsOverLease
-        }
-        throw .panics("lease proto item")
-      }
+      guard Lease(ifValid: pair.value) == nil else { continue }
+      throw hasSnapshot || !release.hangsOverLeases ? .panics("lease proto item") : .hangsOverLease
     }
   }
 
@@ -96,10 +91,9 @@ extension StartSequence {
   private func readUsers(_ backend: BackendFacts) throws(StartEnd) {
     let names = Set(backend.pairs(.authUsers).map(\.key))
     for pair in backend.pairs(.authUsers) {
-      let user: AuthUser
-      do throws(ProtoError) {
-        user = try AuthUser(decoding: pair.value.rawSpan)
-      } catch { throw .panics("failed to unmarshal 'authpb.User'") }
+      guard let user = AuthUser(ifValid: pair.value) else {
+        throw .panics("failed to unmarshal 'authpb.User'")
+      }
       // 3.4 reports such a user to a logger that only `--logger=zap` creates.
       if release.line == .v3_4, !names.contains(user.name) {
         throw .panics("nil pointer dereference")
@@ -108,9 +102,7 @@ extension StartSequence {
         guard let value = backend.value(role, in: EtcdBucket.authRoles.rawValue)?.value else {
           continue
         }
-        do throws(ProtoError) {
-          _ = try AuthRole(decoding: value.rawSpan)
-        } catch { throw .panics("failed to unmarshal 'authpb.Role'") }
+        if AuthRole(ifValid: value) == nil { throw .panics("failed to unmarshal 'authpb.Role'") }
       }
     }
   }

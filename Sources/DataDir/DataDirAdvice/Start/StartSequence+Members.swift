@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import ProtoWire
@@ -202,10 +203,7 @@ extension StartSequence {
   }
 
   private func isPromotion(_ change: ConfChange) -> Bool {
-    let context = change.context ?? []
-    do throws(RecordError) {
-      return try MemberRecord(parsing: context.rawSpan).isPromote ?? false
-    } catch { return false }
+    MemberRecord(ifValid: change.context ?? [])?.isPromote == true
   }
 }
 

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import ProtoWire
@@ -67,10 +68,9 @@ struct StartSequence {
   /// - Returns: The member's id.
   private func restartRaft(_ log: LogAtStart) throws(StartEnd) -> UInt64 {
     let bytes = log.metadata ?? []
-    let metadata: MemberMetadata
-    do throws(ProtoError) {
-      metadata = try MemberMetadata(decoding: bytes.rawSpan)
-    } catch { throw .panics("unmarshal should never fail") }
+    guard let metadata = MemberMetadata(ifValid: bytes) else {
+      throw .panics("unmarshal should never fail")
+    }
     guard metadata.nodeID != 0 else {
       throw .panics("cannot use none as id")
     }

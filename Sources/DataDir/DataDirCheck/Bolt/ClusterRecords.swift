@@ -113,12 +113,7 @@ package struct ClusterRecords: Sendable {
     try reader.forEach { step, window in
       guard case .record(let record) = step else { return false }
       guard record.kind == .metadata else { return record.kind == .crc }
-      do throws(ProtoError) {
-        let data = window.extracting(record.data ?? 0..<0)
-        id = try MemberMetadata(decoding: data).nodeID
-      } catch {
-        id = nil
-      }
+      id = MemberMetadata(ifValid: window.extracting(record.data ?? 0..<0))?.nodeID
       return false
     }
     return id

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirReading
 package import SchemaFormat
 
 /// Access to the facts about a database by the names of the schema.
@@ -58,11 +59,7 @@ extension BackendFacts {
 
   /// Rows of bucket `members` that can be read.
   package var memberRows: [MemberRecord] {
-    pairs(.members).compactMap { pair in
-      do throws(RecordError) {
-        return try MemberRecord(parsing: pair.value.rawSpan)
-      } catch { return nil }
-    }
+    pairs(.members).compactMap { MemberRecord(ifValid: $0.value) }
   }
 
   /// Whether `term` is a leftover: 3.5 wrote it, and later 3.4 or its tools used the database.

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirReading
 package import EtcdMessages
 package import SchemaFormat
 internal import SnapFormat
@@ -137,10 +138,7 @@ package struct MembershipState: Equatable, Sendable {
 
   /// Returns the member in a change; if its context does not decode, only the id is known.
   static func record(of change: ConfChange) -> MemberRecord {
-    let context = change.context ?? []
-    do throws(RecordError) {
-      return try MemberRecord(parsing: context.rawSpan)
-    } catch { return MemberRecord(id: change.nodeID) }
+    MemberRecord(ifValid: change.context ?? []) ?? MemberRecord(id: change.nodeID)
   }
 
   private func isTaken(_ peerURLs: [String]?, by id: UInt64) -> Bool {

@@ -133,13 +133,7 @@ extension DirectoryParts {
 
   /// Rows of bucket `members` that can be read.
   private var storedMembers: [UInt64: MemberRecord] {
-    var members: [UInt64: MemberRecord] = [:]
-    for pair in backend?.pairs(.members) ?? [] {
-      do throws(RecordError) {
-        let member = try MemberRecord(parsing: pair.value.rawSpan)
-        members[member.id] = member
-      } catch { continue }
-    }
+    var members = Dictionary((backend?.memberRows ?? []).map { ($0.id, $0) }) { $1 }
     // 3.5.1 to 3.5.19 never rewrite a row, so it has no client URL, and misses a `member update`.
     if backend?.confState != nil, members.values.contains(where: \.clientURLs.isEmpty) {
       for (id, urls) in loggedPeerURLs() where members[id]?.clientURLs.isEmpty == true {

@@ -24,18 +24,8 @@ extension TargetReport {
     writer.endArray()
     writer.strings("unproven", unproven)
     if !digests.isEmpty { writer.objects("digests", digests) { $1.writeFields(to: &$0) } }
-    if !start.isEmpty {
-      writer.key("start")
-      writer.beginArray()
-      for forecast in start { forecast.write(to: &writer) }
-      writer.endArray()
-    }
-    if !wayOut.isEmpty {
-      writer.key("ifQuorumIsLost")
-      writer.beginArray()
-      for step in wayOut { step.write(to: &writer) }
-      writer.endArray()
-    }
+    if !start.isEmpty { writer.values("start", start) { $1.write(to: &$0) } }
+    if !wayOut.isEmpty { writer.values("ifQuorumIsLost", wayOut) { $1.write(to: &$0) } }
     writer.key("covered")
     writer.beginObject()
     writer.field("bytes", covered.readByteCount)
@@ -54,12 +44,7 @@ extension Facts {
     writer.field("clusterID", clusterID)
     writer.field("memberID", memberID)
     writer.field("memberName", memberName)
-    if !members.isEmpty {
-      writer.key("members")
-      writer.beginArray()
-      for member in members { member.write(to: &writer) }
-      writer.endArray()
-    }
+    if !members.isEmpty { writer.values("members", members) { $1.write(to: &$0) } }
     writer.field("revision", revision)
     writer.field("compactRevision", compactRevision)
     writer.field("consistentIndex", consistentIndex)

@@ -58,7 +58,8 @@ package struct BackupAudit: Sendable {
     }
   }
 
-  private static func digest(
+  /// Returns the SHA-256 of the first bytes of a file.
+  package static func digest(
     of file: any ReadableFile,
     byteCount: Int,
     _ progress: any ProgressSink

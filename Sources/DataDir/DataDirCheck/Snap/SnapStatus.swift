@@ -46,6 +46,7 @@ package struct SnapStatus: Sendable {
     hash = walk.statusHash
     revision = walk.statusRevision
     totalKey = walk.statusPairCount
-    totalSize = walk.highWaterMark * UInt64(database.pageByteCount)
+    let size = walk.highWaterMark.multipliedReportingOverflow(by: UInt64(database.pageByteCount))
+    totalSize = size.overflow ? .max : size.partialValue
   }
 }

@@ -18,10 +18,8 @@ extension LogHistory {
       report.soundPart = SoundPart(
         file: segmentName,
         offset: place.first.offset,
-        firstIndex: report.firstIndex,
         lastIndex: report.lastValidIndex,
-        commit: report.hardState?.commit ?? 0,
-        endsInHead: corruptionEvidence == .head
+        commit: report.hardState?.commit ?? 0
       )
     }
     if place.isTorn {

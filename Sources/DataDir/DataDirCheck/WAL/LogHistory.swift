@@ -71,7 +71,6 @@ struct LogHistory {
     let isLast = report.segments.count == segmentCount - 1
     corruptionEvidence = segment.write?.corruptionEvidence
     join(isLast ? segment.asLast : segment.whole, isLast: isLast)
-    report.segments[report.segments.count - 1].earlierEntryCount = entryCount
     entryCount += segment.whole.entryCount
   }
 

@@ -1,3 +1,4 @@
+internal import ByteCoding
 package import DataDirReading
 package import EtcdMessages
 package import Findings
@@ -19,8 +20,6 @@ package struct SegmentSummary: Equatable, Sendable {
   package var recordCount: Int
   /// Lowest and highest entry index; nil without entries.
   package var entryIndexes: ClosedRange<UInt64>?
-  /// Number of entry records in all earlier segments.
-  package var earlierEntryCount = 0
   /// How the records end.
   package var end: SegmentEnd = .endOfFile
   /// Number of places where records could not be read.
@@ -124,14 +123,10 @@ package struct SoundPart: Equatable, Sendable {
   package var file: String
   /// Offset after the last valid record before the damage.
   package var offset: Int
-  /// First entry; nil without entries.
-  package var firstIndex: UInt64?
   /// Index of the last entry or snapshot.
   package var lastIndex: UInt64
   /// Commit index of the last hard state.
   package var commit: UInt64
-  /// Whether the damage is in the first records of the segment.
-  package var endsInHead: Bool
 }
 
 /// Contents of a write-ahead log, without overwritten entries.
@@ -197,12 +192,7 @@ package struct WALReport: Sendable {
   package func term(at index: UInt64) -> UInt64? {
     guard entries.indexes?.contains(index) == true else { return nil }
     let termRuns = termRuns
-    var low = 0
-    var high = termRuns.count
-    while low < high {
-      let middle = (low + high) / 2
-      if termRuns[middle].firstIndex <= index { low = middle + 1 } else { high = middle }
-    }
+    let low = termRuns.partitioningIndex { $0.firstIndex > index }
     return low > 0 ? termRuns[low - 1].term : nil
   }
 }

@@ -52,11 +52,12 @@ extension Comparison {
 
   /// The first index where two logs have different entries although raft allows only one.
   private func conflict(_ one: Int, _ other: Int) throws -> UInt64? {
-    switch agreement(one, other) {
-    case .conflict(let index): index
-    case .apart: try Kinship.conflictingIndex(members[one].witnesses, members[other].witnesses)
-    case .same, .uncommittedTail: nil
-    }
+    let found = agreement(one, other)
+    if case .conflict(let index) = found { return index }
+    // The agreement is only about the entries that count, and not those before or behind damage.
+    guard found == .apart || [one, other].contains(where: { members[$0].log?.soundPart != nil })
+    else { return nil }
+    return try Kinship.conflictingIndex(members[one].witnesses, members[other].witnesses)
   }
 
   /// Returns the revision at which the rows of two members fork, if their WALs do not overlap.

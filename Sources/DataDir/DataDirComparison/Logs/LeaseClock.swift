@@ -64,7 +64,7 @@ struct LeaseClock: Sendable {
       // runtime.Unknown.raw, Lease.spec, LeaseSpec.renewTime, MicroTime.seconds
       var bytes = value.extracting(magic.count..<value.byteCount)
       for number: Int32 in [2, 2, 4] {
-        guard let field = try Self.field(number, of: bytes) else { return nil }
+        guard let field = bytes.field(number, of: 0..<bytes.byteCount) else { return nil }
         bytes = bytes.extracting(field)
       }
       var reader = ProtoReader(bytes)
@@ -76,18 +76,6 @@ struct LeaseClock: Sendable {
         try reader.skip(tag, bytes)
       }
     } catch { return nil }
-    return nil
-  }
-
-  private static func field(_ number: Int32, of bytes: RawSpan) throws(ProtoError) -> Range<Int>? {
-    var reader = ProtoReader(bytes)
-    while !reader.isAtEnd {
-      let tag = try reader.tag(bytes)
-      if tag.number == number, tag.wireType == .lengthDelimited {
-        return try reader.lengthDelimited(bytes)
-      }
-      try reader.skip(tag, bytes)
-    }
     return nil
   }
 }

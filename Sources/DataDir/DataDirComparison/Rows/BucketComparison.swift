@@ -103,19 +103,19 @@ struct BucketComparison: Sendable {
     }
     for pair in backend.pairs(.lease) {
       // The remaining time of a lease depends on flags of the member, but its TTL does not.
-      guard let lease = decoded(Lease.self, pair.value) else { continue }
+      guard let lease = Lease(ifValid: pair.value) else { continue }
       let id = hexadecimal(UInt64(bitPattern: lease.id))
       add(.lease, .lease(lease.id), "lease \(id)", "\(lease.ttl) s")
       items["lease \(id)"]?.ttl = lease.ttl
     }
     for pair in backend.pairs(.authUsers) {
       // Passwords are not compared: before 3.5 each member hashes them with its own salt.
-      guard let user = decoded(AuthUser.self, pair.value) else { continue }
+      guard let user = AuthUser(ifValid: pair.value) else { continue }
       let roles = user.roles.joined(separator: ", ")
       add(.authUsers, .auth, "user \(printable(pair.key))", roles.isEmpty ? "no role" : roles)
     }
     for pair in backend.pairs(.authRoles) {
-      guard let role = decoded(AuthRole.self, pair.value) else { continue }
+      guard let role = AuthRole(ifValid: pair.value) else { continue }
       let permissions = role.keyPermission.map { permission in
         "\(permission.permType) \(printable(permission.key)) to \(printable(permission.rangeEnd))"
       }
@@ -137,14 +137,5 @@ struct BucketComparison: Sendable {
       add(.cluster, .version, "cluster version", printable(version.value, limit: 32))
     }
     return items
-  }
-
-  private static func decoded<Message: ProtoMessage>(
-    _ type: Message.Type,
-    _ bytes: [UInt8]
-  ) -> Message? {
-    do throws(ProtoError) {
-      return try Message(decoding: bytes.rawSpan)
-    } catch { return nil }
   }
 }

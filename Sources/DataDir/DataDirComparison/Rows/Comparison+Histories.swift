@@ -29,6 +29,9 @@ extension Comparison {
         || members[place].lastEntry.term <= 1 && members[place].hasSoundDatabase
       if isApart, keys?.isEmpty != true { addRival(place) }
     }
+    for place in trusted where !members[place].hasSoundDatabase {
+      ownKeys[place] = try keysAfterFork(of: place, besides: trusted)
+    }
     for place in grouping.places where try mayBeRestoredSinceCopy(place) {
       rivals = (rivals.isEmpty ? [grouping.places] : rivals) + [[place]]
     }
@@ -58,6 +61,25 @@ extension Comparison {
         report.histories[report.histories.count - 1].lackedKeyCount = Set(lacked.joined()).count
       }
     }
+  }
+
+  /// Returns the keys that a damaged database has of entries which a later term has replaced.
+  private func keysAfterFork(of place: Int, besides trusted: [Int]) throws -> [[UInt8]]? {
+    let own = members[place].witnesses
+    let sound = trusted.filter { members[$0].hasSoundDatabase && members[$0].log != nil }
+    guard !own.isFar, let newest = newestDatabase(of: sound)?.witnesses,
+      case let relative = try Lineage(newest, [own]).relatives[0], relative.kinship.kind == .forked,
+      // The term of the database has no checksum, so its own WAL must not contradict it.
+      members[place].lastEntry.term < newest.report?.parts?.wal?.termRuns.last?.term ?? 0
+    else { return nil }
+    let (served, shared) = (try newest.liveRows(at: .max), relative.kinship.sharedRevision ?? 0)
+    let known = Set(try newest.log().writes.map(\.content))
+    let rows = try own.rows().rows.filter {
+      $0.isIntact && $0.sum.main > shared && !$0.isTombstone && !known.contains($0.content)
+        && served[$0.content.key]?.content != $0.content
+    }
+    return try Lineage(own, []).keys(Set(rows.map(\.content.key))).values
+      .sorted { $0.lexicographicallyPrecedes($1) }
   }
 
   /// Whether a damaged, restored member has writes that its seemingly newer copy may lack.
@@ -225,7 +247,7 @@ extension Comparison {
   /// The one of some directories whose database has come furthest; nil if none is whole.
   ///
   /// A database of another WAL is skipped, unless its rows are why the member is a separate history.
-  fileprivate func newestDatabase(of places: [Int]) -> ComparedMember? {
+  func newestDatabase(of places: [Int]) -> ComparedMember? {
     places.filter { !members[$0].hasForeignDatabase || differingRows.contains($0) }
       .map { members[$0] }.filter { $0.database?.isWhole == true }
       .max { ($0.database?.revision ?? 0) < ($1.database?.revision ?? 0) }

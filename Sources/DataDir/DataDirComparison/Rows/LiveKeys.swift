@@ -71,27 +71,7 @@ package struct LiveKeys: Sendable {
     from rows: inout RowStream,
     progress: any ProgressSink
   ) throws {
-    let isCompacted = revision > 0 && revision < rows.compactRevision
-    var isPast = false
-    try rows.forEach(progress: progress) { row, value in
-      if revision > 0, row.main > revision {
-        isPast = true
-        // The error needs the current revision, so all rows are read.
-        return isCompacted
-      }
-      if interval.contains(value.extracting(row.view.key)) { take(row, value) }
-      return true
-    }
-    guard revision > 0 else { return }
-    if isCompacted {
-      throw RangeError.compacted(
-        asked: revision,
-        compactRevision: rows.compactRevision,
-        current: rows.currentRevision
-      )
-    }
-    if !isPast, revision > rows.currentRevision {
-      throw RangeError.future(asked: revision, current: rows.currentRevision)
-    }
+    let last = revision > 0 ? revision : nil
+    try rows.forEach(in: interval, upTo: last, readsAll: false, progress: progress) { take($0, $1) }
   }
 }

@@ -109,6 +109,9 @@ package struct ValidEntries: Equatable, Sendable {
   /// Places of the valid entries, by index.
   package var pieces: [Piece] { valid?.pieces ?? [] }
 
+  /// The last committed entry before the valid ones, which a snapshot has replaced; nil for none.
+  package var commitBeforeSnapshot: UInt64? { parts.prefix(partPosition).map(\.commit).max() }
+
   /// Indexes of the last entries that do not count because of a gap or damage; nil without a gap.
   package var laterIndexes: ClosedRange<UInt64>? {
     guard let last = parts.last, partPosition + 1 < parts.count else { return nil }

@@ -36,9 +36,6 @@ package struct JoinedDatabase: Sendable {
   private let compacted: Int64
   private let progress: any ProgressSink
 
-  /// Number of bytes that are written with one commit.
-  private static let batchByteCount = 4 << 20
-
   /// Joins the sources, without writing anything.
   ///
   /// - Parameters:
@@ -171,28 +168,7 @@ extension JoinedDatabase {
     to path: String,
     on fileSystem: any WritableFileSystem
   ) throws -> any WritableFile {
-    let options = BoltOptions {
-      $0.pageByteCount = root.browser.pageByteCount
-      $0.noFreelistSync = true
-      // One sync at the end is enough, since an unfinished file is not used.
-      $0.noSync = true
-      // The file then grows only by the pages it needs.
-      $0.release = .v1_3_6
-    }
-    do {
-      let database = try Database.open(path, in: fileSystem, options)
-      do {
-        try copy(to: database)
-      } catch {
-        // The first error tells more than that of closing.
-        _ = Result { () throws(BoltStoreError) in try database.close() }
-        throw error
-      }
-      try database.close()
-    } catch let error as BoltStoreError {
-      throw MemberFilesError.database(error)
-    }
-    return try fileSystem.openForWriting(path)
+    try PendingRows.writeDatabase(path, root.browser.pageByteCount, on: fileSystem, copy)
   }
 
   private func copy(to database: Database) throws {
@@ -203,51 +179,21 @@ extension JoinedDatabase {
     }
     for bucket in EtcdBucket.allCases {
       guard let pairs = buckets[bucket] else { continue }
-      var batch = Batch(database, bucket)
+      var batch = PendingRows(database, Array(bucket.rawValue.utf8))
       for (key, value) in pairs.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
         try batch.put(key, value)
       }
-      try batch.commit()
+      try batch.flush()
     }
     progress.begin("write", totalByteCount: root.browser.fileByteCount)
-    var batch = Batch(database, .key)
+    var batch = PendingRows(database, Array(EtcdBucket.key.rawValue.utf8))
     try rows.forEachRow { at, bytes in
       let (key, value) = (at.encoded, bytes.array())
       progress.advance(byteCount: key.count + value.count)
       try batch.put(key, value)
     }
-    try batch.commit()
+    try batch.flush()
     // With an empty commit, both meta pages lead to the same rows.
     try database.update { _ in }
-  }
-
-  /// Pairs of a bucket that are written with one commit.
-  private struct Batch {
-    private let database: Database
-    private let bucket: EtcdBucket
-    private var pairs: [(key: [UInt8], value: [UInt8])] = []
-    private var byteCount = 0
-
-    init(_ database: Database, _ bucket: EtcdBucket) {
-      self.database = database
-      self.bucket = bucket
-    }
-
-    mutating func put(_ key: [UInt8], _ value: [UInt8]) throws(BoltStoreError) {
-      pairs.append((key, value))
-      byteCount += key.count + value.count
-      if byteCount >= JoinedDatabase.batchByteCount { try commit() }
-    }
-
-    mutating func commit() throws(BoltStoreError) {
-      try database.update { transaction throws(BoltStoreError) in
-        let name = Array(bucket.rawValue.utf8)
-        let target = try transaction.createBucketIfNeeded(name)
-        // Rows are only appended, so full pages stay full.
-        target.fillPercent = 0.9
-        for (key, value) in pairs { try target.put(value, for: key) }
-      }
-      (pairs, byteCount) = ([], 0)
-    }
   }
 }

@@ -105,11 +105,9 @@ extension PlanSearch {
     else { return nil }
     var membership = parts.membership(at: index)
     if parts.backend == nil {
-      membership.members = try lineage.own.pairs(of: .members).pairs.values.compactMap { value in
-        do throws(RecordError) { return try MemberRecord(parsing: value.rawSpan) } catch {
-          return nil
-        }
-      }
+      membership.members = try lineage.own.pairs(of: .members).pairs.values.compactMap(
+        MemberRecord.init(ifValid:)
+      )
     }
     let voters = membership.confState.voters
     if membership.removed.contains(id), !voters.isEmpty { return .removed(member: id) }

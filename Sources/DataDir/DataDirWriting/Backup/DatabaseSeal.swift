@@ -1,5 +1,6 @@
 internal import BoltFormat
 internal import ByteCoding
+internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
 
@@ -26,27 +27,13 @@ struct DatabaseSeal {
     }
     let byteCount = Int(meta.highWaterMark.rawValue) * pageByteCount
     try file.truncate(to: byteCount)
-    try file.write(try digest(of: path, byteCount: byteCount), at: byteCount)
-    try file.sync()
-  }
-
-  private func digest(of path: String, byteCount: Int) throws(FileError) -> [UInt8] {
-    let file = try fileSystem.open(path)
-    var hash = SHA256()
-    var offset = 0
     progress.begin("sha256", totalByteCount: byteCount)
-    while offset < byteCount {
-      let piece = try file.bytes(
-        at: offset,
-        byteCount: min(FileCopy.pieceByteCount, byteCount - offset)
-      )
-      guard !piece.isEmpty else {
-        throw .failed(path: path, operation: "read", reason: "the file ends at byte \(offset)")
-      }
-      hash.update(piece.rawSpan)
-      offset += piece.count
-      progress.advance(byteCount: piece.count)
-    }
-    return hash.finalized()
+    let digest = try BackupAudit.digest(
+      of: try fileSystem.open(path),
+      byteCount: byteCount,
+      progress
+    )
+    try file.write(digest, at: byteCount)
+    try file.sync()
   }
 }

@@ -90,7 +90,7 @@ package struct ExportedDatabase<Runner: WorkRunner> {
         for row in buckets[bucket] ?? [] { try batch.put(row.key, row.value) }
         try batch.flush()
       }
-    }
+    }.sync()
   }
 
   /// Adds the leases that have ended since the keys had them, or these keys would stay for ever.

@@ -59,26 +59,13 @@ package struct ExportedKeys {
     let browser = try BoltBrowser(opening: path, acceptsOtherPrograms: false, in: files)
     var rows = try RowStream(browser)
     var found: [[UInt8]: Key] = [:]
-    try rows.forEach(progress: progress) { row, value in
-      guard row.main <= asked ?? .max else { return true }
-      let key = value.extracting(row.view.key)
-      // The row without a key, which `--bump-revision` writes, is no key of a client.
-      guard key.byteCount > 0, interval.contains(key), isWanted(key) else { return true }
-      let bytes = key.array()
+    try rows.forEach(in: interval, upTo: asked, progress: progress) { row, value in
+      guard isWanted(value.extracting(row.view.key)) else { return }
+      let bytes = value.array(row.view.key)
       found[bytes] =
         row.at.isTombstone ? nil : Key(bytes: bytes, modified: row.at.revision, place: row.place)
-      return true
     }
-    let current = rows.currentRevision
-    revision = asked ?? current
-    if revision > current { throw RangeError.future(asked: revision, current: current) }
-    if revision < rows.compactRevision {
-      throw RangeError.compacted(
-        asked: revision,
-        compactRevision: rows.compactRevision,
-        current: current
-      )
-    }
+    revision = asked ?? rows.currentRevision
     keys = found.values.sorted { $0.bytes.rawSpan.compare($1.bytes.rawSpan) < 0 }
     (damage, lacksRows) = (rows.damage.map(\.line), !rows.damage.isEmpty)
     (index, databasePath) = (asked == nil ? rows.consistentIndex : nil, browser.path)

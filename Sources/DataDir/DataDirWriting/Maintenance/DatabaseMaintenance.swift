@@ -73,14 +73,16 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
       try copy(root, to: new.path, without: [source.path])
     }
     let database = new.path + source.path.dropFirst(root.count)
+    var users: [String] = []
     if case .defragment = change {
       try DatabaseRewrite(fileSystem: fileSystem, progress: progress)
         .write(source.path, to: database)
     } else {
       try propose(change, in: new.path)
-      try applyLog(of: new.path, to: database, endingWith: change)
+      users = try applyLog(of: new.path, to: database, endingWith: change)
     }
     var summary = MaintenanceSummary(byteCount: try fileSystem.status(database).byteCount)
+    summary.usersWithoutPassword = users
     let ownership = try Ownership(directory: root, file: source.path, on: fileSystem)
     try new.complete(like: ownership) { path in summary.keptErrors = try verify(path, change) }
     return summary
@@ -142,12 +144,13 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
 
   /// Writes the database as it is after the last entry of the new directory's log.
   ///
+  /// - Returns: The users whose passwords could not be hashed.
   /// - Throws: ``MaintenanceRefusal`` if the entries before the change make it impossible.
   private func applyLog(
     of directory: String,
     to target: String,
     endingWith change: MaintenanceChange
-  ) throws {
+  ) throws -> [String] {
     let base = target + ".old"
     try FileCopy(fileSystem, progress: progress)
       .copy(source.path, to: base, byteCount: source.byteCount)
@@ -169,6 +172,7 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
     }
     try rewrite(base, outcome, to: target)
     try fileSystem.remove(base)
+    return outcome.usersWithoutPassword
   }
 
   private func rewrite(
@@ -273,6 +277,8 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
 package struct MaintenanceSummary: Sendable {
   /// Size of the new database in bytes.
   package let byteCount: Int
+  /// Users whose passwords only the WAL of 3.4 has, as plain text that could not be hashed.
+  package fileprivate(set) var usersWithoutPassword: [String] = []
   /// Errors of the source that the result has, too, such as those of the WAL.
   package fileprivate(set) var keptErrors: [Problem] = []
 }

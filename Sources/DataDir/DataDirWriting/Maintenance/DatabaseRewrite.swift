@@ -28,7 +28,7 @@ struct DatabaseRewrite {
     progress.begin("rewrite", totalByteCount: browser.fileByteCount)
     try PendingRows.writeDatabase(target, browser.pageByteCount, on: fileSystem) { database in
       for name in try names(browser) { try copy(name, from: browser, to: database) }
-    }
+    }.sync()
   }
 
   /// Returns the names of all top-level buckets.

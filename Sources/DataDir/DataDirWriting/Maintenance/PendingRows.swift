@@ -1,10 +1,10 @@
 internal import BackendStore
-internal import BoltStore
-internal import Environment
+package import BoltStore
+package import Environment
 internal import Replay
 
 /// Rows of a bucket in a new database that wait for the next commit; put them in order.
-struct PendingRows {
+package struct PendingRows {
   /// Number of rows of a commit.
   private static let rowCountMax = 10_000
   /// Number of bytes of a commit.
@@ -15,19 +15,21 @@ struct PendingRows {
   private var rows: [StoredRow] = []
   private var byteCount = 0
 
-  init(_ database: Database, _ bucket: [UInt8]) {
+  /// Begins with the rows of a bucket.
+  package init(_ database: Database, _ bucket: [UInt8]) {
     self.database = database
     self.bucket = bucket
   }
 
-  mutating func put(_ key: [UInt8], _ value: [UInt8]) throws(BoltStoreError) {
+  /// Adds the next row.
+  package mutating func put(_ key: [UInt8], _ value: [UInt8]) throws(BoltStoreError) {
     rows.append(StoredRow(key, value))
     byteCount += key.count + value.count
     if rows.count >= Self.rowCountMax || byteCount >= Self.byteCountMax { try flush() }
   }
 
   /// Commits the rows, and creates the bucket if there is none.
-  mutating func flush() throws(BoltStoreError) {
+  package mutating func flush() throws(BoltStoreError) {
     let (name, waiting) = (bucket, rows)
     try database.update { transaction throws(BoltStoreError) in
       let bucket = try transaction.createBucketIfNeeded(name)
@@ -40,15 +42,16 @@ struct PendingRows {
 }
 
 extension PendingRows {
-  /// Creates a database, lets a body fill it, and makes it durable.
+  /// Creates a database, and lets a body fill it.
   ///
+  /// - Returns: The file, which the caller makes durable.
   /// - Throws: ``MemberFilesError/database(_:)``, `FileError` and the errors of the body.
-  static func writeDatabase(
+  package static func writeDatabase(
     _ path: String,
     _ pageByteCount: Int,
     on fileSystem: any WritableFileSystem,
     _ fill: (Database) throws -> Void
-  ) throws {
+  ) throws -> any WritableFile {
     var options = BackendOptions().storage
     options.pageByteCount = pageByteCount
     options.initialMapByteCount = 0
@@ -57,11 +60,14 @@ extension PendingRows {
     (options.noSync, options.noGrowSync) = (true, true)
     do {
       let database = try Database.open(path, in: fileSystem, options)
-      try fill(database)
-      try database.close()
+      let filling = Result { try fill(database) }
+      let closing = Result { try database.close() }
+      // The first error tells more than that of closing.
+      try filling.get()
+      try closing.get()
     } catch let error as BoltStoreError {
       throw MemberFilesError.database(error)
     }
-    try fileSystem.openForWriting(path).sync()
+    return try fileSystem.openForWriting(path)
   }
 }

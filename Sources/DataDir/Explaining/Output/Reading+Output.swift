@@ -69,10 +69,7 @@ extension Reading {
       writer.field("text", printable(unknownEnd.text, limit: 4096))
       writer.endObject()
     }
-    writer.key("answers")
-    writer.beginArray()
-    for answer in guesses + answers { answer.write(to: &writer) }
-    writer.endArray()
+    writer.values("answers", guesses + answers) { $1.write(to: &$0) }
     writer.endObject()
   }
 }

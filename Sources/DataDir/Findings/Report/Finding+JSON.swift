@@ -25,12 +25,7 @@ extension Finding {
     writer.beginObject()
     writer.field("class", repair.rawValue)
     writer.field("command", (steps.firstAction?.command ?? command(for: path))?.text)
-    if !steps.isEmpty {
-      writer.key("steps")
-      writer.beginArray()
-      for step in steps { step.write(to: &writer) }
-      writer.endArray()
-    }
+    if !steps.isEmpty { writer.values("steps", steps) { $1.write(to: &$0) } }
     writer.endObject()
     writer.strings("references", problem.references)
     writer.endObject()

@@ -196,7 +196,7 @@ extension DataLoss {
     switch subject {
     case .entries(let range): Self.text(ofEntries: range) + " of the WAL"
     case .cutEntries(let range, let path):
-      Self.text(ofEntries: range) + ", which etcd has cut off into \(shown(path))"
+      Self.text(ofEntries: range) + ", which only \(shown(path)) still has"
     case .entriesAfter(let index):
       "later writes: the end of the WAL is missing, and no file shows an entry after \(index)"
     case .truncatedWrites(let index): "later writes, if the WAL was truncated after entry \(index)"

@@ -45,6 +45,8 @@ struct KeyChanges: Sendable {
         let write = log.writes[position]
         switch write.kind {
         case .range: break
+        // etcd logs the revocation of lease 0 and refuses it; 0 is also the lease of keys without one.
+        case .revocation where write.lease == 0: break
         case .revocation:
           for lease in [write.lease, nil] { revocations[lease, default: []].append(number) }
         case .put, .update, .deletion:

@@ -88,12 +88,7 @@ final class LaterRows: RowStorage {
 
   private func newValue(of row: RevisionKey) -> [UInt8]? {
     let key = row.encoded
-    var low = 0
-    var high = rows.count
-    while low < high {
-      let middle = (low + high) / 2
-      if rows[middle].key.lexicographicallyPrecedes(key) { low = middle + 1 } else { high = middle }
-    }
+    let low = rows.partitioningIndex { !$0.key.lexicographicallyPrecedes(key) }
     return low < rows.count && rows[low].key == key ? rows[low].value : nil
   }
 

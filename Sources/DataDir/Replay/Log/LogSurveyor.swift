@@ -75,7 +75,8 @@ struct LogSurveyor {
       self.state = state
       tail?.write.takeState(state, at: record.offset)
       survey.commit = max(survey.commit, state.commit)
-      survey.entries.take(commit: state.commit)
+      // A snapshot of the leader has replaced the entries.
+      if survey.entries.take(commit: state.commit) == .begin { breaks.append(.log) }
       if state.term == 1, state.vote != 0 { survey.isRestored = true }
     case .snapshot:
       tail?.write.takeOther(.snapshot, at: record.offset)

@@ -165,12 +165,7 @@ private struct RowFind {
   /// The last put of the row's key is taken. If there is none, the key itself may be damaged: then,
   /// if only one entry is possible, its put of the same value is taken, or else any of its puts.
   mutating func take(_ data: RawSpan, _ index: UInt64, _ place: EntryPlace) {
-    let view: KeyValueView
-    do throws(ProtoError) {
-      view = try KeyValueView(decoding: stored.rawSpan)
-    } catch {
-      return
-    }
+    guard let view = KeyValueView(ifValid: stored.rawSpan) else { return }
     let (stored, isAlone) = (stored, search.writes.count == 1)
     var (found, isOfKey) = (original, isOfKey)
     LoggedWrite.visit(data) { write in

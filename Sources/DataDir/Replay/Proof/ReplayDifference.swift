@@ -1,6 +1,7 @@
 internal import Applying
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 package import Findings
@@ -73,12 +74,10 @@ package struct ReplayDifference: Equatable, Sendable {
   }
 
   private static func userKey(_ value: [UInt8]) -> Place.Key {
-    do throws(ProtoError) {
-      let view = try KeyValueView(decoding: value.rawSpan)
-      return .text(value.rawSpan.array(view.key), limit: 256)
-    } catch {
+    guard let view = KeyValueView(ifValid: value.rawSpan) else {
       return .words("that does not decode")
     }
+    return .text(value.rawSpan.array(view.key), limit: 256)
   }
 
   /// Returns the offset of the first difference between the user values of two rows; 0 for none.

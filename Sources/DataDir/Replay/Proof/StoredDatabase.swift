@@ -102,11 +102,7 @@ package struct StoredDatabase: Sendable {
   /// - Complexity: O(log *n*)
   func value(_ key: [UInt8], in bucket: EtcdBucket) -> [UInt8]? {
     let rows = buckets[bucket] ?? []
-    var (low, high) = (0, rows.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if rows[middle].key.lexicographicallyPrecedes(key) { low = middle + 1 } else { high = middle }
-    }
+    let low = rows.partitioningIndex { !$0.key.lexicographicallyPrecedes(key) }
     return low < rows.count && rows[low].key == key ? rows[low].value : nil
   }
 
@@ -184,12 +180,7 @@ extension StoredDatabase {
   }
 
   private func revision(_ key: MetaKey) -> Int64 {
-    guard let value = value(key.rawValue, in: .meta) else { return 0 }
-    do throws(RevisionKeyError) {
-      return try RevisionKey(parsing: value.rawSpan).revision.main
-    } catch {
-      return 0
-    }
+    value(key.rawValue, in: .meta).flatMap { RevisionKey(ifValid: $0.rawSpan) }?.revision.main ?? 0
   }
 }
 

@@ -30,12 +30,7 @@ extension ReplayReport {
     writer.endObject()
     writer.key("firstDifference")
     if let firstDifference { firstDifference.write(to: &writer) } else { writer.null() }
-    if !differences.isEmpty {
-      writer.key("differences")
-      writer.beginArray()
-      for difference in differences { difference.write(to: &writer) }
-      writer.endArray()
-    }
+    if !differences.isEmpty { writer.values("differences", differences) { $1.write(to: &$0) } }
     writer.endObject()
   }
 }

@@ -184,13 +184,7 @@ final class ReplayedRows: RowStorage {
   ///
   /// - Complexity: O(log *n*)
   func position(of row: RowSum) -> Int {
-    var low = 0
-    var high = records.count
-    while low < high {
-      let middle = (low + high) / 2
-      if records[middle].sum.isBelow(row) { low = middle + 1 } else { high = middle }
-    }
-    return low
+    records.partitioningIndex { !$0.sum.isBelow(row) }
   }
 
   /// Returns the record of a row; nil if there is no such row.

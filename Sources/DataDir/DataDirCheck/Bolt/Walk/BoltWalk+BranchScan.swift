@@ -28,11 +28,9 @@ extension BoltWalk {
     scan.pending = [BranchScan.Node(ref: root, parent: -1, depth: 0)]
     var leafDepth: Int?
     while let node = scan.pending.popLast() {
-      scan.levelCount = max(scan.levelCount, node.depth + 1)
       if !isCareful, let leafDepth, node.depth >= leafDepth {
         scan.leaves.append(node.ref)
       } else if let page = try branchPage(node.ref, bucket.path) {
-        scan.branchPageCount += page.count / database.pageByteCount
         scan.branches.append((node.ref.page, node.parent))
         expand(page.rawSpan, node, &scan, bucket.path)
       } else {
@@ -51,13 +49,9 @@ extension BoltWalk {
   ) throws(FileError) -> [UInt8]? {
     let size = database.pageByteCount
     let first = try database.file.bytes(at: Int(ref.page) * size, byteCount: size)
-    let header: PageHeader
-    do throws(BoltError) {
-      header = try PageHeader(decoding: first.rawSpan)
-    } catch {
+    guard let header = PageHeader(ifValid: first.rawSpan), header.flags == .branch else {
       return nil
     }
-    guard header.flags == .branch else { return nil }
     let pageCount = checkBranchHeader(header, ref, bucket)
     reachOverflow(ref.page, pageCount)
     readByteCount += Int(pageCount) * size
@@ -155,8 +149,6 @@ struct BranchScan {
 
   var leaves: [LeafRef] = []
   var separators = SeparatorTable()
-  var levelCount = 0
-  var branchPageCount = 0
   /// Branch pages, each with the position of its parent, to find cycles.
   var branches: [(page: UInt64, parent: Int)] = []
   /// Pages that were not read yet; the next one in tree order is the last element.

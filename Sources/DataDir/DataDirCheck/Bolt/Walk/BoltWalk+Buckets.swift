@@ -5,22 +5,6 @@ internal import Environment
 internal import Findings
 internal import SchemaFormat
 
-/// Summary of one bucket.
-package struct BucketSummary: Sendable {
-  /// Printable path: the names from the root bucket on, joined by `/`.
-  package var path: String
-  /// How deep the bucket is nested; 0 for a top-level bucket.
-  package var depth: Int
-  /// Number of pairs, inner buckets included.
-  package var pairCount = 0
-  /// Bytes of all keys and values.
-  package var pairByteCount = 0
-  /// Number of pages of its tree, overflow included; 0 for an inline bucket.
-  package var pageCount = 0
-  /// Levels of its tree; 0 for an inline bucket.
-  package var levelCount = 0
-}
-
 extension BoltWalk {
   /// A bucket that was not walked yet.
   struct PendingBucket {
@@ -103,7 +87,8 @@ extension BoltWalk {
         EtcdBucket.names.map { Array($0.utf8) }.contains($0)
       }
       facts.isRootALeafOfRows =
-        found.subBuckets.isEmpty && facts.strayRootKeys.allSatisfy(RevisionKey.isOne)
+        found.subBuckets.isEmpty
+        && facts.strayRootKeys.allSatisfy { RevisionKey(ifValid: $0.rawSpan) != nil }
       if isTaken { isWhole = false }
       let consequence =
         facts.isRootALeafOfRows
@@ -263,15 +248,5 @@ extension BoltWalk {
         item: item
       )
     }
-  }
-}
-
-extension RevisionKey {
-  /// Whether some bytes are the key of a row.
-  fileprivate static func isOne(_ bytes: [UInt8]) -> Bool {
-    do throws(RevisionKeyError) { _ = try RevisionKey(parsing: bytes.rawSpan) } catch {
-      return false
-    }
-    return true
   }
 }

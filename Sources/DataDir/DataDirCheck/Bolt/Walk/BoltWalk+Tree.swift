@@ -22,7 +22,7 @@ struct BucketWalk {
   var sum = TreeSum()
   var subBuckets: [SubBucket] = []
   var pairs: [BucketPair] = []
-  var summary: BucketSummary
+  let path: String
   var audit: RowAudit?
   var rowSums: [RowSum] = []
   var rowContents: [RowContent]?
@@ -39,7 +39,7 @@ extension BoltWalk {
     _ progress: some ProgressSink
   ) throws(FileError) -> BucketWalk {
     let found = try bucket.root == 0 ? walkInline(bucket) : walkTree(bucket, runner, progress)
-    if bucket.depth >= 0 { buckets.append(found.summary) }
+    if bucket.depth >= 0 { bucketCount += 1 }
     if let audit = found.audit {
       (rows, rowSums, rowContents) = (audit, found.rowSums, found.rowContents)
     }
@@ -68,7 +68,7 @@ extension BoltWalk {
   }
 
   private func begin(_ bucket: PendingBucket) -> BucketWalk {
-    var found = BucketWalk(summary: BucketSummary(path: bucket.path, depth: bucket.depth))
+    var found = BucketWalk(path: bucket.path)
     if wants(bucket).contains(.valueChecksums) { found.rowContents = [] }
     if wants(bucket).contains(.rows), options.comparesRows {
       found.audit = RowAudit(
@@ -137,8 +137,6 @@ extension BoltWalk {
   ) throws(FileError) -> BucketWalk {
     var found = begin(bucket)
     let scan = try scanBranches(bucket, isCareful: isCareful)
-    found.summary.levelCount = scan.levelCount
-    found.summary.pageCount = scan.branchPageCount
     let reader = LeafReader(
       database: database,
       reached: reached,
@@ -159,13 +157,10 @@ extension BoltWalk {
     readByteCount += leaves.byteCount
     if leaves.hasMisfit { found.isLevel = false }
     if leaves.isDamaged { isWhole = false }
-    collector.add(contentsOf: leaves.findings.findings)
+    collector.add(contentsOf: leaves.findings)
     for extent in leaves.extents {
       reachOverflow(extent.page, extent.pageCount)
     }
-    found.summary.pageCount += leaves.extents.reduce(0) { $0 + Int($1.pageCount) }
-    found.summary.pairCount += leaves.pairCount
-    found.summary.pairByteCount += leaves.pairByteCount
     found.sum.pairCount += leaves.pairCount
     found.subBuckets += leaves.subBuckets
     if !leaves.lastKey.isEmpty { found.lastKey = leaves.lastKey }
@@ -193,7 +188,7 @@ extension BoltWalk {
     guard !pairs.isEmpty else { return }
     found.copiedByteCount += pairs.reduce(0) { $0 + $1.key.count + $1.value.count }
     guard found.copiedByteCount <= options.copiedByteCountMax else {
-      facts.truncatedBuckets.insert(found.summary.path)
+      facts.truncatedBuckets.insert(found.path)
       return
     }
     found.pairs += pairs
@@ -206,11 +201,7 @@ extension BoltWalk {
 
   /// The revision that `snapshot status` prints: the main part of the last row's key.
   private mutating func noteRevision(_ lastKey: [UInt8]) {
-    do throws(RevisionKeyError) {
-      statusRevision = try RevisionKey(parsing: lastKey.rawSpan).revision.main
-    } catch {
-      statusRevision = 0
-    }
+    statusRevision = RevisionKey(ifValid: lastKey.rawSpan)?.revision.main ?? 0
   }
 
   /// Whether bucket `meta` exists and its compaction marks decode.
@@ -223,11 +214,6 @@ extension BoltWalk {
 
   /// A compaction mark of bucket `meta`; nil if it is absent or malformed.
   func compactionMark(_ key: String) -> Int64? {
-    guard let pair = facts.value(key, in: "meta") else { return nil }
-    do throws(RevisionKeyError) {
-      return try RevisionKey(parsing: pair.value.rawSpan).revision.main
-    } catch {
-      return nil
-    }
+    facts.value(key, in: "meta").flatMap { RevisionKey(ifValid: $0.value.rawSpan) }?.revision.main
   }
 }

@@ -28,8 +28,8 @@ package struct BoltWalk {
   var collector = FindingCollector()
   /// Facts about the database.
   package internal(set) var facts: BackendFacts
-  /// Buckets in the order of the walk.
-  package internal(set) var buckets: [BucketSummary] = []
+  /// Number of buckets that were walked, inner ones included.
+  var bucketCount = 0
   /// Result of checking the rows; nil if not requested, or without bucket `key`.
   package internal(set) var rows: RowAudit?
   /// Checksums of all rows in revision order, if requested.
@@ -172,7 +172,7 @@ extension BoltWalk {
   /// The number of pages and buckets in one line of text.
   package var summaryLine: String {
     "\(grouped(highWaterMark)) pages of \(database.pageByteCount) bytes,"
-      + " \(buckets.count) bucket\(buckets.count == 1 ? "" : "s"), transaction \(meta.txid)"
+      + " \(counted(bucketCount, "bucket")), transaction \(meta.txid)"
   }
 }
 

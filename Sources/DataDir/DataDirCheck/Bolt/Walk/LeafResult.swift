@@ -44,7 +44,6 @@ struct LeafResult: Sendable {
   var segments: [RowSegment] = []
   var findings = FindingCollector()
   var pairCount = 0
-  var pairByteCount = 0
   var byteCount = 0
   /// Whether a page is a branch page, so that the leaves are on different levels.
   var hasMisfit = false

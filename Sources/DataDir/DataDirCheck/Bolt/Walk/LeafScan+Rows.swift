@@ -1,5 +1,6 @@
 internal import BoltFormat
 internal import ByteCoding
+internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import ProtoWire
@@ -69,10 +70,7 @@ extension LeafScan {
   /// Keeps a pair on which a server can fail when it restores the index.
   private mutating func noteStray(_ key: RawSpan, value: RawSpan) {
     guard result.strayRows.count < BackendFacts.strayCountMax else { return }
-    var isReadable = true
-    do throws(ProtoError) {
-      _ = try KeyValueView(decoding: value)
-    } catch { isReadable = false }
+    let isReadable = KeyValueView(ifValid: value) != nil
     result.strayRows.append(StrayRow(key: key.array(), isReadable: isReadable))
   }
 }

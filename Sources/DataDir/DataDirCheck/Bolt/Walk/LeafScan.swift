@@ -1,5 +1,6 @@
 internal import BoltFormat
 internal import ByteCoding
+internal import DataDirReading
 internal import Findings
 internal import SchemaFormat
 
@@ -97,7 +98,6 @@ struct LeafScan {
     hasRowChecksums: Bool
   ) {
     result.pairCount += 1
-    result.pairByteCount += element.key.count + element.value.count
     if element.isBucket {
       result.subBuckets.append(
         SubBucket(
@@ -125,11 +125,7 @@ struct LeafScan {
     } catch {
       return false
     }
-    do throws(RevisionKeyError) {
-      return try RevisionKey(parsing: key).revision.main <= rowChecksumsUpTo
-    } catch {
-      return true
-    }
+    return RevisionKey(ifValid: key).map { $0.revision.main <= rowChecksumsUpTo } ?? true
   }
 
   /// The checksum of the run that this page continues; nil if the page begins a new run.

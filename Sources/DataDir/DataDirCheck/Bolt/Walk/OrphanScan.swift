@@ -109,27 +109,18 @@ struct OrphanScan: Sendable {
 
   /// The main revision of an element, if it is a row that the tree does not have; otherwise nil.
   private func lostRevision(_ leaf: RawSpan, _ element: LeafElement) -> Int64? {
-    do throws(RevisionKeyError) {
-      let key = try RevisionKey(parsing: leaf.extracting(element.key))
-      let at = key.revision
-      // A compaction at revision N keeps the puts made at N.
-      let isKept = at.main > boundary || at.main == boundary && endsEarly && !key.isTombstone
-      guard isKept, !runs.contains(main: at.main, sub: at.sub),
-        isRow(leaf.extracting(element.value), key)
-      else { return nil }
-      return at.main
-    } catch {
-      return nil
-    }
+    guard let key = RevisionKey(ifValid: leaf.extracting(element.key)) else { return nil }
+    let at = key.revision
+    // A compaction at revision N keeps the puts made at N.
+    let isKept = at.main > boundary || at.main == boundary && endsEarly && !key.isTombstone
+    guard isKept, !runs.contains(main: at.main, sub: at.sub),
+      isRow(leaf.extracting(element.value), key)
+    else { return nil }
+    return at.main
   }
 
   private func isRow(_ value: RawSpan, _ key: RevisionKey) -> Bool {
-    do throws(ProtoError) {
-      let view = try KeyValueView(decoding: value)
-      return key.isTombstone ? view.modRevision == 0 : view.modRevision == key.revision.main
-    } catch {
-      return false
-    }
+    KeyValueView(ifValid: value)?.modRevision == (key.isTombstone ? 0 : key.revision.main)
   }
 }
 

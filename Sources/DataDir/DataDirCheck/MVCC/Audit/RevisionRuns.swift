@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import SchemaFormat
 
 /// The revisions that have rows, stored as runs of transactions with the same number of changes.
@@ -32,12 +33,7 @@ package struct RevisionRuns: Sendable {
   ///
   /// - Complexity: O(log *n*) in the number of runs
   package func contains(main: Int64, sub: Int64) -> Bool {
-    var low = 0
-    var high = runs.count
-    while low < high {
-      let middle = (low + high) / 2
-      if runs[middle].last < main { low = middle + 1 } else { high = middle }
-    }
+    let low = runs.partitioningIndex { $0.last >= main }
     guard low < runs.count else { return false }
     return runs[low].first <= main && sub < runs[low].subCount
   }

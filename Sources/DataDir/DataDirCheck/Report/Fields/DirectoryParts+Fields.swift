@@ -108,7 +108,7 @@ extension MemberRecord: JSONField {
 
   package init?(json: JSONValue) {
     guard let bytes = JSONBytes(json: json)?.bytes else { return nil }
-    do throws(RecordError) { try self.init(parsing: bytes.rawSpan) } catch { return nil }
+    self.init(ifValid: bytes)
   }
 }
 

@@ -134,7 +134,7 @@ extension SegmentSummary: JSONRecord {
 
 extension SoundPart: JSONRecord {
   package static var blank: Self {
-    Self(file: "", offset: 0, lastIndex: 0, commit: 0, endsInHead: false)
+    Self(file: "", offset: 0, lastIndex: 0, commit: 0)
   }
 
   package mutating func visit(_ fields: inout JSONFields) {

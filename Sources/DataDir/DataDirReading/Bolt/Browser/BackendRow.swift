@@ -96,12 +96,7 @@ package struct BackendRow: Equatable, Sendable {
   }
 
   /// Whether bytes are a valid key of bucket `key`.
-  package static func isRevisionKey(_ key: RawSpan) -> Bool {
-    do throws(RevisionKeyError) {
-      _ = try RevisionKey(parsing: key)
-      return true
-    } catch { return false }
-  }
+  package static func isRevisionKey(_ key: RawSpan) -> Bool { RevisionKey(ifValid: key) != nil }
 
   /// A row of bucket `key` in one line: user key, version, size and Kubernetes object.
   package static func rowSummary(_ value: RawSpan, redaction: Redaction) -> String {

@@ -83,10 +83,8 @@ extension BoltBrowser {
   }
 
   private func header(_ bytes: [UInt8], at start: Int) -> PageHeader {
-    do throws(BoltError) {
-      let end = start + PageHeader.byteCount
-      return try PageHeader(decoding: bytes.rawSpan.extracting(start..<end))
-    } catch { return PageHeader(id: 0, flags: []) }
+    PageHeader(ifValid: bytes.rawSpan.extracting(start..<start + PageHeader.byteCount))
+      ?? PageHeader(id: 0, flags: [])
   }
 
   private func freePages(in survey: BoltSurvey?) -> PageSet {

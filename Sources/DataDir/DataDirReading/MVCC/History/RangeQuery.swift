@@ -80,25 +80,15 @@ package struct RangeQuery: Sendable {
     from rows: inout RowStream,
     progress: any ProgressSink
   ) throws -> RangeAnswer {
-    let asked = revision > 0 ? revision : .max
     var found: [[UInt8]: FoundKey] = [:]
-    try rows.forEach(progress: progress) { row, value in
-      guard row.main <= asked else { return true }
-      let key = value.extracting(row.view.key)
-      guard interval.contains(key) else { return true }
-      found[key.array()] = row.at.isTombstone ? nil : FoundKey(row, key.array())
-      return true
+    try rows.forEach(in: interval, upTo: revision > 0 ? revision : nil, progress: progress) {
+      row,
+      value in
+      let key = value.array(row.view.key)
+      found[key] = row.at.isTombstone ? nil : FoundKey(row, key)
     }
     let current = rows.currentRevision
     let read = revision > 0 ? revision : current
-    if read > current { throw RangeError.future(asked: read, current: current) }
-    if read < rows.compactRevision {
-      throw RangeError.compacted(
-        asked: read,
-        compactRevision: rows.compactRevision,
-        current: current
-      )
-    }
     let sorted = found.values.sorted { $0.key.lexicographicallyPrecedes($1.key) }
     let shown = limit > 0 ? Array(sorted.prefix(limit)) : sorted
     return RangeAnswer(revision: read, current: current, keys: shown, count: sorted.count)

@@ -74,7 +74,7 @@ package struct RowStream: Sendable {
       let meta = try browser.findBucket([Array(EtcdBucket.meta.rawValue.utf8)], damage: &damage)
       for key in [MetaKey.finishedCompactRev, .scheduledCompactRev] {
         let value = try Self.value(key, meta, browser, &damage)
-        let mark = value.flatMap { Self.revision($0) } ?? 0
+        let mark = value.flatMap { RevisionKey(ifValid: $0.rawSpan) }?.revision.main ?? 0
         compactRevision = max(compactRevision, mark)
         if key == .finishedCompactRev { finishedCompactRevision = mark }
       }
@@ -97,6 +97,42 @@ package struct RowStream: Sendable {
   ///
   /// > Source: formats.md §7.4, Restart.
   package var currentRevision: Int64 { max(lastMain, compactRevision, 1) }
+
+  /// Calls `body` with each row of some keys, up to a revision that a server can read.
+  ///
+  /// - Parameters:
+  ///   - interval: Which keys; the row without a key, which `--bump-revision` writes, is never one.
+  ///   - revision: The highest main revision; nil for the current one.
+  ///   - readsAll: Whether the later rows are read too, for their damage and the current revision.
+  ///   - progress: Receives the number of bytes read.
+  ///   - body: Called with a row and its encoded value.
+  /// - Throws: ``RangeError``, or `FileError` if the file cannot be read.
+  package mutating func forEach(
+    in interval: KeyInterval,
+    upTo revision: Int64?,
+    readsAll: Bool = true,
+    progress: any ProgressSink,
+    _ body: (StreamedRow, RawSpan) -> Void
+  ) throws {
+    let isCompacted = revision ?? .max < compactRevision
+    try forEach(progress: progress) { row, value in
+      guard row.main <= revision ?? .max else { return readsAll || isCompacted }
+      let key = value.extracting(row.view.key)
+      if key.byteCount > 0, interval.contains(key) { body(row, value) }
+      return true
+    }
+    guard let revision else { return }
+    if revision > currentRevision {
+      throw RangeError.future(asked: revision, current: currentRevision)
+    }
+    if isCompacted {
+      throw RangeError.compacted(
+        asked: revision,
+        compactRevision: compactRevision,
+        current: currentRevision
+      )
+    }
+  }
 
   /// Calls `body` with each row in revision order.
   ///
@@ -216,13 +252,5 @@ extension RowStream {
       let found = try browser.findItem(Array(key.rawValue.utf8), in: meta, damage: &damage)
     else { return nil }
     return found.page.bytes.rawSpan.array(found.element.value)
-  }
-
-  private static func revision(_ value: [UInt8]) -> Int64? {
-    do throws(RevisionKeyError) {
-      return try RevisionKey(parsing: value.rawSpan).revision.main
-    } catch {
-      return nil
-    }
   }
 }
