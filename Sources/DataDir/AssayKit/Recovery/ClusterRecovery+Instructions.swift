@@ -299,10 +299,11 @@ extension ClusterRecovery {
     )
   }
 
-  /// Whether a damaged member has later rows, or later entries in a WAL without damage.
+  /// Whether a damaged member has later rows, or a local WAL without damage that has the next entries.
   private func hasWrites(_ place: Int, after index: UInt64) -> Bool {
     members[place].salvagedIndex ?? 0 > index
-      || sites[place].report.isLogSound && sites[place].parts.wal?.lastValidIndex ?? 0 > index
+      || sites[place].report.origin == nil && sites[place].report.isLogSound
+        && sites[place].parts.wal?.term(at: index &+ 1) != nil
   }
 
   /// The warning that the named members are too few to serve.
