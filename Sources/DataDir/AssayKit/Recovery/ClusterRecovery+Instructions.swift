@@ -299,11 +299,12 @@ extension ClusterRecovery {
     )
   }
 
-  /// Whether a damaged member has later rows, or a local WAL without damage that has the next entries.
+  /// Whether a damaged member has later rows, or a sound local WAL that overlaps and goes on.
   private func hasWrites(_ place: Int, after index: UInt64) -> Bool {
-    members[place].salvagedIndex ?? 0 > index
-      || sites[place].report.origin == nil && sites[place].report.isLogSound
-        && sites[place].parts.wal?.term(at: index &+ 1) != nil
+    let report = sites[place].report
+    let goesOn = [index, index &+ 1].allSatisfy { report.parts?.wal?.term(at: $0) != nil }
+    return members[place].salvagedIndex ?? 0 > index
+      || report.origin == nil && report.isLogSound && goesOn
   }
 
   /// The warning that the named members are too few to serve.
