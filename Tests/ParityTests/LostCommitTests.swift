@@ -3,7 +3,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// The disks of `m1` and `m2` have lost committed writes, and the two have gone on without `m3`.
+/// `m1` and `m2` lose committed writes, then form a quorum while `m3` is down.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct LostCommitTests {
   private static let options = ["--heartbeat-interval", "50", "--election-timeout", "500"]

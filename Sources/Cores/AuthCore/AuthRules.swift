@@ -11,11 +11,11 @@ package struct AuthRules: Hashable, Sendable {
   ///
   /// Then `prev_kv` needs permission to read, and a lease needs permission to write all its keys.
   package var checksTxnPutsFully = true
-  /// Whether to use or revoke a lease needs permission to write all its keys; since 3.3.
+  /// Whether using or revoking a lease needs write permission for all its keys; since 3.3.
   package var checksLeaseKeys = true
-  /// Whether the range end 0 means all keys from the first on; 3.1 takes it for a key.
+  /// Whether permission checks treat the range end 0 (`--from-key`) as unbounded; since 3.2.
   package var knowsOpenRanges = true
-  /// Whether user and role `root` stay while auth is on, and a deleted role leaves its users; since 3.2.
+  /// Whether auth protects `root` from deletion, and deleting a role revokes it; since 3.2.
   package var guardsDeletions = true
   /// Whether role `root` may use a lease with keys at any auth revision; since 3.4.27 and 3.5.10.
   package var exemptsRootFromLeaseKeys = true

@@ -7,19 +7,19 @@ internal import Findings
 internal import SchemaFormat
 internal import WALFormat
 
-/// Committed entries that a WAL lacks, and that are left in a place which etcd no longer reads.
+/// Committed entries that are missing from the WAL, but still on disk where etcd ignores them.
 ///
 /// etcd takes a zeroed sector of its last segment for a torn write. It cuts off all that follows,
 /// keeps the whole segment as `*.broken`, and gives the same indexes to other entries. A snapshot
-/// of the leader likewise leaves the entries before it in the WAL, whatever they are.
+/// from the leader also leaves old entries in the WAL, even if the cluster has overwritten them.
 package struct CutEntries {
-  /// The `.broken` file or the WAL that has them.
+  /// Path of the `.broken` file or WAL directory that contains these entries.
   package let path: String
-  /// The entries, from the first that the WAL lacks to the last committed one.
+  /// Raft indexes, from the first missing entry to the commit index.
   package let indexes: ClosedRange<UInt64>
-  /// The last of their writes for each key that they name, as far as they can be read.
+  /// The last write to each key in the readable entries.
   package let lastWrites: [[UInt8]: WitnessWrite]
-  /// The log at that path.
+  /// All readable entries at ``path``.
   package let log: LogWitnesses
 
   /// Reads a `.broken` file; nil if a WAL has its committed entries, or has purged them.
@@ -63,7 +63,7 @@ package struct CutEntries {
     return CutEntries(path: path, indexes: min(first, commit)...commit, lastWrites: named, log: log)
   }
 
-  /// Returns the keys that a database has otherwise, unless a later write has replaced their value.
+  /// Returns the keys whose write is missing from a database, unless a later put has replaced it.
   ///
   /// - Parameters:
   ///   - served: The newest row of each key that exists.

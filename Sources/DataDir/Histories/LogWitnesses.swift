@@ -78,7 +78,7 @@ package struct LogWitnesses: Sendable {
   package internal(set) var runs: [ClosedRange<UInt64>] = []
   /// Indexes that are known to be committed; entries before a snapshot of the leader may not be.
   package internal(set) var committed: Range<UInt64> = 0..<0
-  /// The highest term of a hard state; 0 in a digest.
+  /// The highest term in any hard state record; 0 if this log was loaded from a digest.
   var lastTerm: UInt64 = 0
   /// Whether an entry is about alarms or switches auth, so that any write may have been refused.
   package internal(set) var mayRefuse = false

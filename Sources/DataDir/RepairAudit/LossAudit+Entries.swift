@@ -71,7 +71,7 @@ extension LossAudit {
     let indexes = own.findings.filter { $0.problem == .snapshotAhead }.map(\.place.index)
     let ahead = own.parts?.snap?.candidates.compactMap(\.metadata)
     let term = ahead?.filter { indexes.contains($0.index) }.map(\.term).max() ?? .max
-    // A mark without a term may be older than the starts after the last write.
+    // Restarts after the last client write add empty entries, which may reuse lost indexes.
     let written = try lineage.own.log().writes.last?.index ?? .max
     let first = runs.first { $0.term > term || $0.firstIndex > written }?.firstIndex
     return min(first ?? .max, replacedEntries?.lowerBound ?? .max)

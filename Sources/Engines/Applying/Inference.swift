@@ -41,7 +41,7 @@ struct Inference {
 
   /// The release lines that the log and the database show.
   private var minors: ClosedRange<Int>
-  /// The release lines before 3.3 that may apply the next entry; they check fewer permissions.
+  /// Minor versions before 3.3 that may apply the next entry; their auth checks are looser.
   private var oldMinors = 3..<3
   /// The chain of a server that has started since the last change of the alarms.
   private var restartedChain: ApplierChain

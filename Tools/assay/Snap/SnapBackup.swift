@@ -197,7 +197,7 @@ extension Output {
     describe(usersWithoutPassword: summary.usersWithoutPassword)
   }
 
-  /// Says whose passwords a new database lacks.
+  /// Prints the users whose passwords must be set again.
   func describe(usersWithoutPassword users: [String]) {
     for user in users {
       line("set the password of \(printable(Array(user.utf8))) again: only the WAL has it")

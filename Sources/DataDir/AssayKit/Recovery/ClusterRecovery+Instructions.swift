@@ -158,7 +158,7 @@ extension ClusterRecovery {
       + "--name and peer URLs: `\(restore.text)`. If it is not, verify again without it."
   }
 
-  /// What complete members have if that may be less than every committed entry; otherwise nil.
+  /// The text to print instead of "every committed entry" if some may be lost; otherwise nil.
   var lesserEnd: String? {
     if comparison.hasLostCommits { return "all but the lost entries above" }
     return comparison.isEndUnknown ? "all that the files show" : nil

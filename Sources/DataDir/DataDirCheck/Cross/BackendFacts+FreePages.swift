@@ -4,7 +4,7 @@ internal import EtcdMessages
 extension BackendFacts {
   /// Returns the highest index beyond a log that a free page shows to have been applied, or nil.
   ///
-  /// The pages of an earlier restore hardly lie just above the end of this log.
+  /// Only indexes up to 1,000 past the WAL count; higher ones are likely from before a restore.
   package func laterIndex(than wal: WALReport) -> UInt64? {
     guard let roots = freeRoots(writtenWith: wal) else { return nil }
     let last = wal.lastKnownIndex
@@ -17,7 +17,7 @@ extension BackendFacts {
   ///
   /// etcd was then started after the disk had lost the end of the log and the last commit.
   package func replacedEntries(in wal: WALReport) -> ClosedRange<UInt64>? {
-    // Otherwise the database itself may have these entries, or a term that 3.4 did not update.
+    // If the terms differ, the database may contain these entries, or 3.4 left a stale term.
     guard let index = consistentIndex, let term, wal.term(at: index) == term,
       wal.entries.droppedByForce.isEmpty
     else { return nil }
@@ -31,7 +31,7 @@ extension BackendFacts {
     }.max { $0.upperBound < $1.upperBound }
   }
 
-  /// Returns the free root pages of commits beside a log; nil if the file may be from elsewhere.
+  /// Returns the free root pages that belong to this WAL; nil if the file may be from a leader.
   ///
   /// A database that was restored, or received as a snapshot, has free pages of another log.
   private func freeRoots(writtenWith wal: WALReport) -> [RootMarks]? {
@@ -57,10 +57,10 @@ extension BackendFacts {
     wal.end != .clean || !newerOrphans.isEmpty
   }
 
-  /// Returns the first entry that can have made the newest row on a free page, if no leaf has it.
+  /// Returns the lowest raft index that can have written the newest row outside any leaf page.
   ///
-  /// Each entry makes one revision at most. Rows that came with a backup are hardly further ahead
-  /// than the member has come since its restore; `margin` is the factor by which that must hold.
+  /// An entry adds at most one revision. After a restore, such a row may come from the backup. It
+  /// then counts only if the member has applied `margin` entries for each missing revision.
   private func looseIndex(after start: UInt64, margin: UInt64) -> UInt64? {
     let known = max(revision, newerOrphans.map(\.last).max() ?? 0)
     guard isWhole, looseRevision > known, let index = consistentIndex,

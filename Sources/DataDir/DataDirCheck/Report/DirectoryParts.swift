@@ -99,7 +99,7 @@ extension DirectoryParts {
   /// Whether the log goes on from the snapshot, or from nothing; a lost snapshot leaves a gap.
   private var isMembershipLogged: Bool { wal?.firstIndex ?? 0 <= (snap?.loaded?.index ?? 0) &+ 1 }
 
-  /// Whether the log has no damage from the snapshot to its end, which the database has not passed.
+  /// Whether all WAL damage lies before the snapshot, and the database is not ahead of the WAL.
   private var isDamageSuperseded: Bool {
     guard let wal, let first = wal.firstIndex, let sound = wal.soundPart else { return false }
     return first > sound.lastIndex && wal.entries.laterIndexes == nil

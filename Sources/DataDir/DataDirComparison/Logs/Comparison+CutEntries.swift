@@ -5,9 +5,9 @@ internal import Findings
 internal import Histories
 
 extension Comparison {
-  /// N3: finds committed entries that no member uses any more, because a quorum had lost them.
+  /// N3: reports committed entries that a quorum has lost, and that are only left in old files.
   ///
-  /// The members may agree again by now, so these entries are no history to choose.
+  /// The members may be consistent again, so this is reported as a loss and not as a fork.
   mutating func checkCutEntries() throws {
     let places = grouping.places.filter { grouping.standings[$0].isMember }
     guard rivals.isEmpty, places.count > 1,

@@ -63,13 +63,13 @@ extension Comparison {
     }
   }
 
-  /// Returns the keys that a damaged database has of entries which a later term has replaced.
+  /// Returns the keys that a damaged database has written after its fork from the other members.
   private func keysAfterFork(of place: Int, besides trusted: [Int]) throws -> [[UInt8]]? {
     let own = members[place].witnesses
     let sound = trusted.filter { members[$0].hasSoundDatabase && members[$0].log != nil }
     guard !own.isFar, let newest = newestDatabase(of: sound)?.witnesses,
       case let relative = try Lineage(newest, [own]).relatives[0], relative.kinship.kind == .forked,
-      // The term of the database has no checksum, so its own WAL must not contradict it.
+      // Damage can look like a fork, so also require that its WAL ends in an older term.
       members[place].lastEntry.term < newest.report?.parts?.wal?.termRuns.last?.term ?? 0
     else { return nil }
     let (served, shared) = (try newest.liveRows(at: .max), relative.kinship.sharedRevision ?? 0)
