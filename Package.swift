@@ -187,7 +187,10 @@ let package = Package(
       "DataDir/Histories",
       formats + ["StoreV2", "DataDirReading", "Findings", "DataDirCheck"]
     ),
-    module("DataDir/DataDirAdvice", formats + ["DataDirReading", "Findings", "DataDirCheck"]),
+    module(
+      "DataDir/DataDirAdvice",
+      formats + ["DataDirReading", "Findings", "DataDirCheck", "Histories"]
+    ),
     module("DataDir/DataDirComparison", formats + directory),
     module("DataDir/Explaining", formats + ["Findings"]),
     module("DataDir/ReportDrawing", formats + directory + ["DataDirComparison"]),
