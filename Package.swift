@@ -357,8 +357,8 @@ let package = Package(
     tests(
       "DataDirRepair",
       formats + directory + [
-        "DamageRecipes", "DataDirRepair", "FileImages", "PropertyTesting", "RepairAudit",
-        "LawCatalog", "RepairLaws", "Replay", "SystemIO", "ToolDriver",
+        "DamageRecipes", "DataDirRepair", "DataDirWriting", "FileImages", "PropertyTesting",
+        "RepairAudit", "LawCatalog", "RepairLaws", "Replay", "SystemIO", "ToolDriver",
       ],
       exclude: ["rare-cases.txt"]
     ),
