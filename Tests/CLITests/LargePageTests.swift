@@ -59,6 +59,12 @@ struct LargePageTests {
   }
 
   @Test(arguments: members)
+  func `without meta pages, the page size is taken from the leaves`(member: Member) throws {
+    let run = try member.desk(zeroing: [0, 1]).run("assay bolt info m")
+    #expect(run.output.contains("page size        \(member.pageKiB << 10) "), "\(run)")
+  }
+
+  @Test(arguments: members)
   func `without a log, all rows are found behind a lost branch`(member: Member) throws {
     let desk = try member.desk(zeroing: [member.root - 1], then: "mv m/member/snap/db .")
     #expect(try desk.run("assay repair db --output new.db --accept-loss").status == 1)

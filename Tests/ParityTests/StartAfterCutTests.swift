@@ -52,6 +52,50 @@ struct StartAfterCutTests {
     #expect(try folder.start("new").keys().contains("kept"))
   }
 
+  /// Writes `kept`, and then a transaction of which the disk keeps only an overflow page.
+  private func loseAllButOverflowPage(in folder: OutageFolder) throws {
+    let server = try folder.start("m")
+    try server.control("put", "kept", "value")
+    try server.control("snapshot", "save", folder.path("before.db"))
+    try folder.run("cp m/member/snap/db old")
+    let puts = "put lost-first \(String(repeating: "x", count: 5_000))\\nput lost-second value\\n"
+    let control = "\(server.program("etcdctl")) --endpoints \(server.endpoint)"
+    try folder.run("printf '\\n\(puts)\\n\\n' | ETCDCTL_API=3 \(control) txn")
+    try server.control("snapshot", "save", folder.path("after.db"))
+    server.kill()
+    try folder.cutLog(of: "m", before: "lost-first")
+    let old = Array(try Data(contentsOf: URL(filePath: folder.path("old"))))
+    try folder.damage("m") { bytes in
+      let page = (bytes.firstRange(of: Array("lost-second".utf8))?.lowerBound ?? 0) / 4096 * 4096
+      // Far behind the pages that a start writes.
+      bytes = old + repeatElement(0, count: (1 << 20) - old.count) + bytes[page..<page + 4096]
+    }
+  }
+
+  @Test(arguments: [Release.v3_4, .v3_5], [true, false])
+  func `a later row on an overflow page is a loss, also after starts and without a root page`(
+    release: Release,
+    isRootLost: Bool
+  ) throws {
+    let folder = try OutageFolder(release)
+    try loseAllButOverflowPage(in: folder)
+    if isRootLost {
+      try folder.zeroPages(of: "m", with: "consistent_index")
+    } else {
+      for _ in 1...2 {
+        let server = try folder.start("m", options: Self.options)
+        #expect(try server.keys() == ["kept"])
+        server.kill()
+      }
+    }
+    #expect(try !folder.verify("m").output.hasSuffix("clean\n"))
+    let plan = try folder.repair("m")
+    #expect(plan.status == 4 && plan.output.contains("LOSES"), "\(plan)")
+    try #require(try folder.repair("m", acceptsLoss: true).status == 1)
+    #expect(try folder.repair("new").status == 0)
+    #expect(try folder.start("new").keys() == ["kept"])
+  }
+
   @Test func `a repair takes a pair out of the root bucket, so that etcd can defragment`() throws {
     let folder = try OutageFolder()
     var server = try folder.start("m")

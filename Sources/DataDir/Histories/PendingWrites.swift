@@ -11,7 +11,7 @@ package struct PendingWrites {
   /// The revision of the database.
   private let revision: Int64
   /// The highest revision that the writes can lead to.
-  private var lastRevision: Int64
+  package private(set) var lastRevision: Int64
   /// Numbers of the entries that write, from 1: the last one for each content and for each key.
   private var puts: [WrittenContent: (number: Int64, isOnly: Bool)] = [:]
   private var changes: [UInt64: Int64] = [:]

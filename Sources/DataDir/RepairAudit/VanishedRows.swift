@@ -10,6 +10,8 @@ struct VanishedRows {
   private var keys: [Int: Set<UInt64>] = [:]
   /// Rows in a damaged file that lie beyond all that the result leads to.
   private var beyond = (last: Int64(0), keys: Set<UInt64>())
+  /// The first revision that the result cannot reach, if only an overflow page shows a later one.
+  private var firstUnreached: Int64?
   /// The lowest revision of such a row up to that of the result; nil for none.
   private(set) var firstRevision: Int64?
   /// Whether the member's damaged database has rows of another history than its WAL.
@@ -83,6 +85,18 @@ struct VanishedRows {
       let isSuperseded = try isSuperseded(difference, comparison)
       keys[difference.source, default: []].formUnion(isSuperseded ? [] : [row.content.key])
     }
+    firstUnreached = try firstRevisionBeforeLooseRow(comparison)
+  }
+
+  private mutating func firstRevisionBeforeLooseRow(_ comparison: ResultComparison) throws -> Int64?
+  {
+    let (own, result) = (comparison.lineage.own, comparison.result)
+    guard result.claim == .latest, result.isAlone, own.isDamaged,
+      let loose = own.report?.parts?.backend?.looseRevision, loose > comparison.bounds.last
+    else { return nil }
+    let reached = try pending(comparison).lastRevision
+    // A row far beyond the result is likely from before a restore, or inside a client's value.
+    return loose > reached && loose - reached <= 1_000 ? reached + 1 : nil
   }
 
   /// Whether the replay has another key at the revision of an intact row that no entry writes.
@@ -166,7 +180,10 @@ struct VanishedRows {
         keys: keys
       )
     }
-    guard case let (last, keys) = beyond, !keys.isEmpty else { return losses }
+    guard case let (last, keys) = beyond, !keys.isEmpty else {
+      guard let firstUnreached else { return losses }
+      return losses + [HashedLoss(.mayBeLost, .unreadableRows([firstUnreached ... .max]))]
+    }
     // The log ends too early, and nothing tells where the history did.
     return losses + [
       HashedLoss(

@@ -5,6 +5,7 @@ import DataDirReading
 import Environment
 import EtcdMessages
 import Findings
+import ProtoWire
 import SystemIO
 import TestRunning
 import TestSupport
@@ -45,6 +46,16 @@ struct WALScanTests {
     #expect(report.metadata?.nodeID == 0x1122)
     #expect(report.mutationCount == 6)
     #expect(report.segments.map(\.entryIndexes) == [1...3, 4...6, 7...9])
+  }
+
+  @Test func `an entry with index 0 does not take the place of a later request`() throws {
+    var log = LogBuilder.sound
+    let next = log.nextIndex
+    for index in [0, next] {
+      log.nextIndex = index
+      log.propose(.compaction(CompactionRequest.with { $0.revision = 2 }))
+    }
+    #expect(try scan(log.files()).keptEntries.last?.index == next)
   }
 
   @Test(arguments: WALRecipes.all)

@@ -138,10 +138,10 @@ package struct BackendFacts: Sendable {
 
   /// The root pages of other commits.
   var freeRoots: [RootMarks] = []
-  /// The highest revision of a row on a free overflow page; 0 for none.
-  var looseRevision: Int64 = 0
   /// Whether one of them has a higher consistent index.
   package var hasLaterRoot: Bool { freeRoots.contains { $0.index > consistentIndex ?? .max } }
+  /// The highest revision of a row on an overflow page that may have lost its leaf; 0 for none.
+  package internal(set) var looseRevision: Int64 = 0
   /// Free pages with rows above the last revision.
   ///
   /// They are from a commit that never finished, or from a lost part of the tree; the log shows

@@ -60,8 +60,12 @@ package struct ClusterRecords: Sendable {
       faults.append("the database is damaged; see `assay verify`")
     }
     members = read(facts, .members) { try MemberRecord(parsing: $0.value.rawSpan) }
-    removedMembers = read(facts, .membersRemoved) { pair in
-      UInt64(printable(pair.key), radix: 16) ?? 0
+    for name in facts.pairs(.membersRemoved).map({ printable($0.key) }) {
+      if let id = UInt64(name, radix: 16) {
+        removedMembers.append(id)
+      } else {
+        faults.append("bucket \(EtcdBucket.membersRemoved.rawValue), key \(name): not a member id")
+      }
     }
     alarms = read(facts, .alarm) { try AlarmMember(decoding: $0.key.rawSpan) }
     let keyCounts = Dictionary(

@@ -17,18 +17,37 @@ extension BackendFacts {
   ///
   /// etcd was then started after the disk had lost the end of the log and the last commit.
   package func replacedEntries(in wal: WALReport) -> ClosedRange<UInt64>? {
+    guard wal.entries.droppedByForce.isEmpty, let roots = freeRoots(writtenWith: wal) else {
+      return nil
+    }
+    return entries(replacedIn: wal, upTo: roots) ?? entriesOfLooseRow(replacedIn: wal)
+  }
+
+  private func entries(replacedIn wal: WALReport, upTo roots: [RootMarks]) -> ClosedRange<UInt64>? {
     // If the terms differ, the database may contain these entries, or 3.4 left a stale term.
-    guard let index = consistentIndex, let term, wal.term(at: index) == term,
-      wal.entries.droppedByForce.isEmpty
-    else { return nil }
+    guard let index = consistentIndex, let term, wal.term(at: index) == term else { return nil }
     let runs = wal.termRuns
-    return (freeRoots(writtenWith: wal) ?? []).compactMap { root in
+    return roots.compactMap { root in
       guard root.term > 1, let own = runs.firstIndex(where: { $0.term == root.term }),
         let next = runs.dropFirst(own + 1).first?.firstIndex, root.index >= next,
         root.index - next <= 1_000
       else { return nil }
       return next...root.index
     }.max { $0.upperBound < $1.upperBound }
+  }
+
+  /// Each start adds entries that make no revision: the no-op of the election, and the member's name.
+  private func entriesOfLooseRow(replacedIn wal: WALReport) -> ClosedRange<UInt64>? {
+    guard let needed = looseIndex(after: wal.restorePoint ?? 0, margin: 10),
+      let applied = consistentIndex, let last = wal.lastIndex, needed <= last
+    else { return nil }
+    // No entry that the report keeps can raise the revision.
+    let idle = Set(wal.termRuns.dropFirst().map(\.firstIndex) + wal.keptEntries.map(\.index))
+    let idleCount = UInt64(idle.count { $0 > applied && $0 <= last })
+    guard idleCount > last - needed, idle.contains(last) else { return nil }
+    var first = last
+    while idle.contains(first - 1), first > 1 { first -= 1 }
+    return first...first &+ min(idleCount - (last - needed) - 1, .max - first)
   }
 
   /// Returns the free root pages that belong to this WAL; nil if the file may be from a leader.

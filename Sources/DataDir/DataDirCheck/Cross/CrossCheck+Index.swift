@@ -34,11 +34,16 @@ extension CrossCheck {
   private mutating func checkFreePages(_ backend: BackendFacts, _ wal: WALReport) {
     guard let later = backend.laterIndex(than: wal) else {
       guard let lost = backend.replacedEntries(in: wal) else { return }
+      let isOfRoot = backend.freeRoots.contains { $0.index == lost.upperBound && $0.term > 1 }
       return add(
         .commitBeyondLog,
         at: Place(file: backend.file, index: lost.upperBound),
-        observed: "a free page with consistent index \(lost.upperBound), of an earlier term",
-        expected: "at most \(lost.lowerBound - 1), the last index of that term in the WAL"
+        observed: isOfRoot
+          ? "a free page with consistent index \(lost.upperBound), of an earlier term"
+          : "a free page with revision \(backend.looseRevision)",
+        expected: isOfRoot
+          ? "at most \(lost.lowerBound - 1), the last index of that term in the WAL"
+          : "only revisions that the entries of the WAL can make"
       )
     }
     add(

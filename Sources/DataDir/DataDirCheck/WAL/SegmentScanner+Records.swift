@@ -26,7 +26,8 @@ extension SegmentScanner {
         scan.mutationCount += 1
         if kind == .put { takePut(payload, index: entry.index) }
       }
-      if kind.isKept { try keep(payload, entry, kind, record) }
+      // An entry with index 0 belongs to no run.
+      if kind.isKept, entry.index > 0 { try keep(payload, entry, kind, record) }
     } catch {
       add(
         .payloadUndecodable,

@@ -24,14 +24,9 @@ package struct DatabaseFile: Sendable {
   package init(_ file: any ReadableFile, name: String) throws(FileError) {
     self.file = file
     self.name = name
-    let detection = try PageSizeDetector.detect(fileByteCount: file.byteCount) {
-      (offset, byteCount) throws(FileError) in
-      try file.bytes(at: offset, byteCount: byteCount)
-    }
-    isPageSizeKnown = detection?.source != nil
-    pageByteCount =
-      (isPageSizeKnown ? detection?.pageByteCount : Self.pageByteCount(ofLeavesIn: file))
-      ?? PageSize.byteCountDefault
+    let size = try Self.pageSize(of: file)
+    isPageSizeKnown = size?.source != nil
+    pageByteCount = size?.pageByteCount ?? PageSize.byteCountDefault
     var metas: [Meta?] = []
     for page in 0..<2 {
       let bytes = try file.bytes(
@@ -45,6 +40,18 @@ package struct DatabaseFile: Sendable {
       }
     }
     self.metas = metas
+  }
+
+  /// Returns the page size from a meta page, or else from the leaves; nil if the file is empty.
+  static func pageSize(of file: any ReadableFile) throws(FileError) -> PageSizeDetector.Detection? {
+    var size = try PageSizeDetector.detect(fileByteCount: file.byteCount) {
+      (offset, byteCount) throws(FileError) in
+      try file.bytes(at: offset, byteCount: byteCount)
+    }
+    if size?.source == nil, let shown = pageByteCount(ofLeavesIn: file) {
+      size?.pageByteCount = shown
+    }
+    return size
   }
 
   /// Returns the page size that the leaves show; nil if none is found, or the disk fails before.

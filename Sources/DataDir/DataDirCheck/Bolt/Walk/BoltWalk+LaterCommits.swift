@@ -18,14 +18,17 @@ extension BoltWalk {
   ///   commit.
   /// - Throws: `FileError` if the file cannot be read.
   /// - Complexity: O(*n*) in the size of the file
-  package func checkLaterCommits(_ runner: some WorkRunner) throws(FileError) -> Finding? {
-    guard !isWhole else { return nil }
+  package mutating func checkLaterCommits(_ runner: some WorkRunner) throws(FileError) -> Finding? {
+    guard !isWhole || rows == nil else { return nil }
     let own = facts.consistentIndex
     // A restore lets the indexes begin again, and free pages keep the roots of the old cluster.
     let marks = own.map {
       RootMarks(index: $0, compactRevision: facts.scheduledCompactRevision ?? 0)
     }
-    let roots = try rootMarks(runner).filter { $0.isAfterRestore || marks?.isAfterRestore != true }
+    let roots = try scanAllPages(runner).filter {
+      $0.isAfterRestore || marks?.isAfterRestore != true
+    }
+    guard !isWhole else { return nil }
     let indexes = Set(roots.map(\.index))
     let later = indexes.filter { $0 > own ?? .max }
     // If the root page now has rows, it was freed and used again, which takes two commits.
@@ -43,35 +46,18 @@ extension BoltWalk {
     return finding
   }
 
-  /// Returns the marks on all pages of the file that look like etcd's root page.
-  private func rootMarks(_ runner: some WorkRunner) throws(FileError) -> [RootMarks] {
-    let (file, size) = (database.file, database.pageByteCount)
-    let pageCount = UInt64(database.byteCount / size)
-    var pieces: [Range<UInt64>] = []
-    for run in try database.storedPages([2..<max(2, pageCount)]) {
-      for start in stride(from: run.lowerBound, to: run.upperBound, by: 256) {
-        pieces.append(start..<min(start + 256, run.upperBound))
-      }
+  /// Returns the marks of all root pages in the file, and notes the last row on an overflow page.
+  ///
+  /// Without a root page there is no tree of rows, and so no search for orphans.
+  private mutating func scanAllPages(_ runner: some WorkRunner) throws(FileError) -> [RootMarks] {
+    let pageCount = UInt64(database.byteCount / database.pageByteCount)
+    let scan = OrphanScan(database: database, boundary: .max, runs: .init(), endsEarly: false)
+    var roots: [RootMarks] = []
+    try scan.scan(try database.storedPages([2..<max(2, pageCount)]), runner) { found in
+      roots += found.roots
+      facts.looseRevision = max(facts.looseRevision, found.looseRevision)
     }
-    var marks: [RootMarks] = []
-    var failure: FileError?
-    runner.inOrder(pieces.count) { [pieces] piece in
-      Result { () throws(FileError) -> [RootMarks] in
-        let pages = pieces[piece]
-        let bytes = try file.bytes(at: Int(pages.lowerBound) * size, byteCount: pages.count * size)
-        return stride(from: size, through: bytes.count, by: size).compactMap { end in
-          Self.marks(onRoot: bytes.rawSpan.extracting(end - size..<end))
-        }
-      }
-    } consume: { result in
-      switch result {
-      case .success(let found): marks += found
-      case .failure(let error): failure = error
-      }
-      return failure == nil
-    }
-    if let failure { throw failure }
-    return marks
+    return roots
   }
 
   /// The marks on a page of etcd's root bucket; nil for any other page.

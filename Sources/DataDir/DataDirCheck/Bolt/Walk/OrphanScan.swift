@@ -28,7 +28,7 @@ package struct OrphanPage: Sendable {
 /// > Source: problems.md, law 4 and B8; bbolt#1033.
 struct OrphanScan: Sendable {
   /// Number of pages that are read at once.
-  static let piecePageCount: UInt64 = 256
+  private static let piecePageCount: UInt64 = 256
   /// Number of further pages that are read, for the overflow of the last leaf.
   private static let marginPageCount: UInt64 = 16
 
@@ -38,44 +38,63 @@ struct OrphanScan: Sendable {
   /// Whether the last row of the tree is older than the compact revision.
   let endsEarly: Bool
 
-  /// Divides ranges of pages into pieces of work.
-  static func pieces(_ gaps: [Range<UInt64>]) -> [(pages: Range<UInt64>, end: UInt64)] {
-    gaps.flatMap { gap in
-      stride(from: gap.lowerBound, to: gap.upperBound, by: Int(piecePageCount)).map { start in
+  /// What some pages have.
+  struct Found {
+    var orphans: [OrphanPage] = []
+    var roots: [RootMarks] = []
+    /// The highest revision of a row on an overflow page; 0 for none.
+    var looseRevision: Int64 = 0
+    var byteCount = 0
+  }
+
+  /// Scans runs of pages, and calls a body with each piece of them, in order.
+  func scan(
+    _ runs: [Range<UInt64>],
+    _ runner: some WorkRunner,
+    _ body: (Found) -> Void
+  ) throws(FileError) {
+    let pieces = runs.flatMap { run in
+      stride(from: run.lowerBound, to: run.upperBound, by: Int(Self.piecePageCount)).map { start in
         (
-          start..<min(start + piecePageCount, gap.upperBound),
-          min(start + piecePageCount + marginPageCount, gap.upperBound)
+          pages: start..<min(start + Self.piecePageCount, run.upperBound),
+          end: min(start + Self.piecePageCount + Self.marginPageCount, run.upperBound)
         )
       }
     }
+    var failure: FileError?
+    runner.inOrder(pieces.count) { piece in
+      Result { () throws(FileError) in try scan(pieces[piece].pages, readingTo: pieces[piece].end) }
+    } consume: { result in
+      switch result {
+      case .success(let found): body(found)
+      case .failure(let error): failure = error
+      }
+      return failure == nil
+    }
+    if let failure { throw failure }
   }
 
   /// Scans the pages of one piece for rows, and for root pages.
-  func scan(
-    _ pages: Range<UInt64>,
-    readingTo end: UInt64
-  ) throws(FileError) -> (
-    found: [OrphanPage], roots: [RootMarks], looseRevision: Int64, byteCount: Int
-  ) {
+  fileprivate func scan(_ pages: Range<UInt64>, readingTo end: UInt64) throws(FileError) -> Found {
     let size = database.pageByteCount
     let bytes = try database.file.bytes(
       at: Int(pages.lowerBound) * size,
       byteCount: Int(end - pages.lowerBound) * size
     )
-    var found: [OrphanPage] = []
-    var (roots, loose) = ([RootMarks](), Int64(0))
+    var found = Found(byteCount: pages.count * size)
     for page in pages {
       let offset = Int(page - pages.lowerBound) * size
       guard offset + size <= bytes.count else { break }
       let rest = bytes.rawSpan.extracting(offset..<bytes.count)
       guard rest.littleEndian(at: 0, as: UInt64.self) == page else {
-        loose = max(loose, LooseRows.lastRevision(on: rest.extracting(0..<size)))
+        let last = LooseRows.lastRevision(on: rest.extracting(0..<size))
+        found.looseRevision = max(found.looseRevision, last)
         continue
       }
-      if let orphan = rows(on: rest, page: page) { found.append(orphan) }
-      if let marks = BoltWalk.marks(onRoot: rest.extracting(0..<size)) { roots.append(marks) }
+      if let orphan = rows(on: rest, page: page) { found.orphans.append(orphan) }
+      if let marks = BoltWalk.marks(onRoot: rest.extracting(0..<size)) { found.roots.append(marks) }
     }
-    return (found, roots, loose, pages.count * size)
+    return found
   }
 
   /// Rows on a leaf page that the tree does not have; nil if there are none.
@@ -141,30 +160,16 @@ extension BoltWalk {
     )
     let gaps = reached.gaps(in: 2..<max(filePageCount, bound))
     let stored = try database.storedPages(gaps)
-    let pieces = OrphanScan.pieces(stored)
     passHoles(pageCount: Self.pageCount(gaps) - Self.pageCount(stored), progress)
     let last = max(rows.lastRevision?.main ?? 0, rows.boundary)
-    var failure: FileError?
-    runner.inOrder(pieces.count) { piece in
-      Result { () throws(FileError) in
-        try scan.scan(pieces[piece].pages, readingTo: pieces[piece].end)
-      }
-    } consume: { result in
-      switch result {
-      case .success(let orphans):
-        for orphan in orphans.found { note(orphan, lastRevision: last) }
-        facts.freeRoots += orphans.roots
-        facts.looseRevision = max(facts.looseRevision, orphans.looseRevision)
-        readByteCount += orphans.byteCount
-        searchedPageCount += orphans.byteCount / database.pageByteCount
-        progress.advance(byteCount: orphans.byteCount)
-        return true
-      case .failure(let error):
-        failure = error
-        return false
-      }
+    try scan.scan(stored, runner) { found in
+      for orphan in found.orphans { note(orphan, lastRevision: last) }
+      facts.freeRoots += found.roots
+      facts.looseRevision = max(facts.looseRevision, found.looseRevision)
+      readByteCount += found.byteCount
+      searchedPageCount += found.byteCount / database.pageByteCount
+      progress.advance(byteCount: found.byteCount)
     }
-    if let failure { throw failure }
     // The root of another commit may have been reached in the place of a leaf.
     for nested in facts.nestedBuckets where nested.name.elementsEqual(EtcdBucket.meta.rawValue.utf8)
     {

@@ -56,11 +56,9 @@ package struct BoltBrowser: Sendable {
 
   /// Reads the meta pages of an open file.
   package init(file: any ReadableFile, path: String) throws {
-    let found = try PageSizeDetector.detect(fileByteCount: file.byteCount) {
-      (offset, byteCount) throws(FileError) in
-      try file.bytes(at: offset, byteCount: byteCount)
+    guard let pageSize = try DatabaseFile.pageSize(of: file) else {
+      throw BoltBrowserError.notDatabase(path: path)
     }
-    guard let pageSize = found else { throw BoltBrowserError.notDatabase(path: path) }
     var metas: [MetaReading] = []
     for page in 0...1 {
       let start = page * pageSize.pageByteCount
