@@ -11,6 +11,9 @@ enum Release: String, CaseIterable, Sendable {
   /// Those of conda-forge, which lack most of today's flags.
   case v3_1 = "3.1.16", v3_2 = "3.2.21"
 
+  /// That of Debian sid.
+  case newest
+
   /// The releases that a test runs on unless it names others.
   static let allCases: [Release] = [.v3_4, .v3_5]
 
@@ -21,6 +24,8 @@ enum Release: String, CaseIterable, Sendable {
 
   /// The path of one of its programs.
   func program(_ name: String) -> String {
+    let others = ProcessInfo.processInfo.environment["ASSAY_ETCD_OTHERS"]?.split(separator: ":")
+    if self == .newest { return "\(others?.dropFirst().first ?? "/no sid")/\(name)" }
     let variable = "ASSAY_ETCD_3_" + rawValue.split(separator: ".")[1]
     let folder = ProcessInfo.processInfo.environment[variable] ?? "/no \(variable)"
     return folder + "/" + name

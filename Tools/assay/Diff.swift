@@ -53,7 +53,7 @@ extension Option {
 
 private let prefix = Option.text(
   "prefix",
-  "TEXT",
+  "KEY",
   "only keys with this prefix; or 0x and hex"
 )
 private let keysOnly = Option.flag("keys-only", "list only the keys, not what changed")
@@ -72,7 +72,7 @@ private func compareKeys(_ arguments: ParsedArguments, _ output: Output) throws 
   }
   var (first, second) = (sides[0], sides[1])
   let word = arguments.text(prefix) ?? ""
-  let bytes = BackendRow.bytes(hexadecimalText: word) ?? Array(word.utf8)
+  let bytes = BackendRow.bytes(ofArgument: word)
   let comparison = KeyComparison(
     bytes.isEmpty ? .all : .prefix(bytes),
     firstRevision: first.revision,

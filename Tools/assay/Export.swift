@@ -41,7 +41,7 @@ extension Command {
   )
 }
 
-private let prefix = Option.text("prefix", "TEXT", "only keys with this prefix; or 0x and hex")
+private let prefix = Option.text("prefix", "KEY", "only keys with this prefix; or 0x and hex")
 private let form = Option.choice(
   "as",
   ["json", "files", "etcdctl", "db"],
@@ -62,9 +62,7 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
   var query = ExportQuery(history, interval, at: moment)
   query.needsAllBuckets = kind == "db"
   let keys = try query.run()
-  for line in keys.damage { output.remark(line) }
-  output.describe(uncertain: keys.uncertainEntries, by: output.remark)
-  if moment == .end, try history.endsInTornWrite() { tornWriteWarning.forEach(output.remark) }
+  output.describeDoubts(of: keys, by: output.remark)
   if kind == "db", interval == .all, let keys = try v2Keys(in: history.layouts[0], output) {
     output.remark("a database leaves out \(keys)")
   }

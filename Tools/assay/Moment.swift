@@ -47,14 +47,19 @@ extension ParsedArguments {
 
   /// Returns a key that is given as text, or as `0x` and hexadecimal digits.
   func bytes(of option: Option) -> [UInt8]? {
-    text(option).map { BackendRow.bytes(hexadecimalText: $0) ?? Array($0.utf8) }
+    text(option).map { BackendRow.bytes(ofArgument: $0) }
   }
 
   /// Opens a path with further ones and those of `--source`; says which are of no use.
   func history(of path: String, and more: [String] = [], _ output: Output) throws -> ClusterHistory
   {
+    try history(of: path, with: more + texts(.source), output)
+  }
+
+  /// The same without `--source`.
+  func history(of path: String, with named: [String], _ output: Output) throws -> ClusterHistory {
     output.freezeIfRunning(path, walDirectory: text(.logDirectory))
-    let others = try output.sources(more + texts(.source), of: path)
+    let others = try output.sources(named, of: path)
     for other in others { output.freezeIfRunning(other) }
     let history = try ClusterHistory(
       path,
@@ -62,9 +67,17 @@ extension ParsedArguments {
       others: others,
       in: frozenFiles,
       runner: ThreadRunner(),
-      progress: output.progress,
-      isRunning: frozenFiles.isFrozen
-    )
+      progress: output.progress
+    ) { layout, check in
+      guard frozenFiles.isFrozen(layout) else { return try check() }
+      let log = layout.outerLogPath
+      return try frozenFiles.report(
+        layout.path,
+        walDirectory: log,
+        progress: output.progress,
+        check
+      )
+    }
     output.remark(sources: history.remarks)
     return history
   }

@@ -1,3 +1,4 @@
+internal import AssayKit
 internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
@@ -54,7 +55,9 @@ private func checkRelease(_ arguments: ParsedArguments, _ output: Output) throws
   let verifier = Verifier(frozenFiles, runner: ThreadRunner(), progress: output.progress)
   let reports = try arguments.all(paths).map { path in
     try frozenFiles.reading(path, walDirectory: log, progress: output.progress) {
-      try verifier.verify(path, walDirectory: log)
+      var report = try verifier.verify(path, walDirectory: log)
+      report.addDataSetAside(on: frozenFiles)
+      return report
     }
   }
   guard let target = asked ?? TargetRelease(after: reports) else {

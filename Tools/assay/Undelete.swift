@@ -43,7 +43,7 @@ private let ignoreLeases = Option.flag("ignore-leases", "also put back keys whos
 private func undeleteKeys(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let (word, all) = (arguments.one(prefix), arguments.all(paths))
   if arguments.has(outputPath) { try arguments.refuse([.redact], with: "--output") }
-  let bytes = BackendRow.bytes(hexadecimalText: word) ?? Array(word.utf8)
+  let bytes = BackendRow.bytes(ofArgument: word)
   let interval: KeyInterval = bytes.isEmpty ? .all : .prefix(bytes)
   var moment = try arguments.moment()
   let history = try arguments.history(of: all[0], and: Array(all.dropFirst()), output)
@@ -55,8 +55,10 @@ private func undeleteKeys(_ arguments: ParsedArguments, _ output: Output) throws
   }
   let then = try ExportQuery(history, interval, at: moment).run()
   let now = try ExportQuery(history, interval, at: .end).run()
-  damage += then.damage + now.damage.filter { !then.damage.contains($0) }
+  damage += then.damage.filter { !now.damage.contains($0) }
   for line in damage { output.remark(line) }
+  output.describeDoubts(of: now, by: output.remark)
+  damage += now.damage
   let undeletion = Undeletion(from: then, to: now)
   for key in try undeletion.recreated() {
     output.line("kept, because it was written since: \(output.name(of: key))")

@@ -32,6 +32,14 @@ package struct LockHolder: Equatable, Sendable {
     self.command = command
     self.mode = mode
   }
+
+  /// The process in a few words, such as `process 4711, "etcd --name m1"`.
+  package var text: String {
+    guard let processID else { return "an unknown process" }
+    guard let command else { return "process \(processID)" }
+    let shown = command.count > 100 ? command.prefix(100) + "…" : command[...]
+    return "process \(processID), \"\(shown)\""
+  }
 }
 
 /// The locks on the files of an ``InMemoryFileSystem``.

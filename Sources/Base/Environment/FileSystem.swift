@@ -254,9 +254,13 @@ package protocol WritableFileSystem: FileSystem {
   /// - Returns: The lock, which is held until it is unlocked or its last reference is gone.
   /// - Throws: ``FileError/locked(path:)`` if there is a conflicting lock.
   func lock(_ path: String, _ mode: LockMode) throws(FileError) -> any FileLock
+  /// Returns the other visible processes that have a file open for writing, as to wait for its lock.
+  func otherWriters(of path: String) throws(FileError) -> [LockHolder]
 }
 
 extension WritableFileSystem {
+  package func otherWriters(of path: String) throws(FileError) -> [LockHolder] { [] }
+
   package func setOwnership(of path: String, to details: FileDetails) throws(FileError) {}
 
   package func exchange(_ first: String, with second: String) throws(FileError) {

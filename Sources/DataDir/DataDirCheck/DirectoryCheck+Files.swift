@@ -46,13 +46,13 @@ extension DirectoryCheck {
     return []
   }
 
-  /// D2: reports the process that has locked the database or the single segment.
+  /// D2: reports the process that has locked the database, or else the last segment.
   private func addLocks(_ layout: DataDirLayout, _ report: inout TargetReport) throws {
-    for part in [layout.lockedDatabase, layout.kind == .segment ? layout.wal : nil] {
+    for part in [layout.lockedDatabase, layout.lockedSegment(on: fileSystem)] {
       guard let part, try fileSystem.exists(part.path),
         let holder = try fileSystem.lockHolders(of: part.path).first
       else { continue }
-      report.add([
+      return report.add([
         Finding(
           .inUse,
           at: Place(file: part.name),

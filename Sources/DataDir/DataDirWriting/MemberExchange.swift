@@ -1,3 +1,4 @@
+internal import ByteCoding
 package import DataDirReading
 package import Environment
 
@@ -36,7 +37,8 @@ package struct ReplacedMember: Equatable, Sendable {
 /// stays, and what it leads to stays on its disk. A log under `--wal-dir` is exchanged, too.
 ///
 /// A supervisor may start etcd at any time, also after a crash in the middle. It then finds the old
-/// files, the new ones, or a file called `member` on which it does not start.
+/// files, the new ones, or a file called `member` on which it does not start. One that has opened the
+/// old database and waits for its lock would get it with the new WAL, so the exchange is refused.
 package struct MemberExchange {
   /// Path of `member`, behind any symbolic link.
   package let member: String
@@ -67,6 +69,7 @@ package struct MemberExchange {
     guard layout.kind == .dataDir, let snap = layout.snap?.path, let wal = layout.wal?.path else {
       throw .failed(path: layout.path, operation: "replace", reason: "it is no data directory")
     }
+    try Self.requireMovable(layout, on: fileSystem)
     (self.fileSystem, self.suffix) = (fileSystem, "." + suffix)
     member = try fileSystem.realPath(snap.parentDirectory)
     outerLog = wal == layout.defaultLogPath ? nil : try fileSystem.realPath(wal)
@@ -97,6 +100,7 @@ package struct MemberExchange {
   ) throws -> ReplacedMember {
     try staged.complete(like: owner) { path in
       try verify(path)
+      try requireNoWaitingServer()
       for (name, output) in linked {
         try output.complete(like: owner) { _ in }
         try fileSystem.remove(path + "/" + name)
@@ -110,34 +114,82 @@ package struct MemberExchange {
       member: try .init(member, keptWith: suffix, on: fileSystem),
       linkedPaths: linked.filter { $0.name != "wal" || outerLog == nil }.map(\.output.target)
     )
+    try requireNoWaitingServer()
     guard let outerLog, let newLog = linked.first(where: { $0.name == "wal" })?.output.target else {
       try exchange(member, for: staged.target, keptAs: result.member.oldPath)
       return result
     }
     let log = try ReplacedMember.Part(outerLog, keptWith: suffix, on: fileSystem)
     let stop = try fileSystem.freeName(member + ".stop")
-    try fileSystem.createFile(stop, Array(Self.stopText.utf8))
+    try fileSystem.createFile(stop, Array(stopText(log, newLog: newLog).utf8))
     try exchange(member, for: stop, keptAs: result.member.oldPath)
-    try exchange(outerLog, for: newLog, keptAs: log.oldPath)
+    // An atomic exchange would give the old WAL the name of the new one for a moment.
+    try fileSystem.rename(outerLog, to: log.oldPath)
+    try fileSystem.rename(newLog, to: outerLog)
+    try fileSystem.syncDirectory(outerLog.parentDirectory)
     try exchange(member, for: staged.target, keptAs: stop)
     try fileSystem.remove(stop)
     result.log = log
     return result
   }
 
-  private static let stopText =
-    "assay was interrupted while it exchanged `member` and the WAL. This file keeps etcd from\n"
-    + "starting on a mix of both. Put both old directories in place, or both that end in .new.\n"
+  /// etcd opens the database, waits for its lock without a limit, and only then opens the WAL.
+  ///
+  /// > Source: `openBackend` in etcd's `server/etcdserver/backend.go`.
+  private func requireNoWaitingServer() throws(FileError) {
+    let path = member + "/snap/db"
+    guard try fileSystem.exists(path), let server = try fileSystem.otherWriters(of: path).first
+    else { return }
+    let reason =
+      "\(server.text) has opened it meanwhile; nothing was changed. Stop etcd and whatever "
+      + "restarts it, then try again"
+    throw .failed(path: path, operation: "replace", reason: reason)
+  }
+
+  private func stopText(_ log: ReplacedMember.Part, newLog: String) -> String {
+    func text(_ words: String...) -> String { ShellCommand(words).text }
+    return """
+      # assay was interrupted while it exchanged `member` and the WAL. This file keeps etcd from
+      # starting on a mix of both. To finish, stop whatever starts etcd, and run this file with sh.
+      set -e
+      if \(text("test", "-e", newLog)); then
+        \(text("test", "!", "-e", log.path)) || \(text("mv", "-T", log.path, log.oldPath))
+        \(text("mv", "-T", newLog, log.path))
+      fi
+      \(text("rm", member)) && \(text("mv", "-T", staged.target, member))
+
+      """
+  }
+
+  /// Throws if the files of a member cannot be exchanged, because a part of them is a mount point.
+  package static func requireMovable(_ layout: DataDirLayout, on fileSystem: any WritableFileSystem)
+    throws(FileError)
+  {
+    guard let snap = layout.snap?.path else { return }
+    for part in [snap.parentDirectory, snap, layout.wal?.path].compactMap({ $0 })
+    where try fileSystem.exists(part) {
+      try requireNoMountPoint(try fileSystem.realPath(part), on: fileSystem)
+    }
+  }
+
+  /// Throws if a directory is a mount point, which cannot be renamed.
+  package static func requireNoMountPoint(_ path: String, on fileSystem: any FileSystem)
+    throws(FileError)
+  {
+    if try fileSystem.details(path)?.isMountPoint == true { throw mountPoint(path) }
+  }
+
+  private static func mountPoint(_ path: String) -> FileError {
+    let reason = "it is a mount point, beside which nothing fits; write a copy elsewhere"
+    return .failed(path: path, operation: "replace", reason: reason)
+  }
 
   private static func stage(
     beside path: String,
     on fileSystem: any WritableFileSystem
   ) throws(FileError) -> StagedOutput {
-    let (own, parent) = (try fileSystem.details(path), try fileSystem.details(path.parentDirectory))
-    guard own?.device == parent?.device, own?.isMountPoint != true else {
-      let reason = "it is a mount point, beside which nothing fits; write a copy elsewhere"
-      throw .failed(path: path, operation: "replace", reason: reason)
-    }
+    guard try fileSystem.details(path)?.device == fileSystem.details(path.parentDirectory)?.device
+    else { throw mountPoint(path) }
     return try StagedOutput(directory: try fileSystem.freeName(path + ".new"), on: fileSystem)
   }
 
@@ -187,13 +239,19 @@ extension MemberExchange {
 extension DataDirLayout {
   /// Keeps servers from opening the database; nil if there is none.
   ///
-  /// - Throws: `FileError`, also if a server has it open.
-  package func lockDatabase(on fileSystem: any WritableFileSystem) throws(FileError) -> (
-    any FileLock
-  )? {
-    guard let path = lockedDatabase?.path, try fileSystem.exists(path),
+  /// - Throws: `FileError`, also if a server has it or the WAL open.
+  package func lockDatabase(_ mode: LockMode = .shared, on fileSystem: any WritableFileSystem)
+    throws(FileError) -> (any FileLock)?
+  {
+    var lock: (any FileLock)?
+    if let path = lockedDatabase?.path, try fileSystem.exists(path),
       try fileSystem.status(path).kind == .file
-    else { return nil }
-    return try fileSystem.lock(path, .shared)
+    {
+      lock = try fileSystem.lock(path, mode)
+    }
+    if let segment = lockedSegment(on: fileSystem) {
+      try fileSystem.lock(segment.path, .shared).unlock()
+    }
+    return lock
   }
 }

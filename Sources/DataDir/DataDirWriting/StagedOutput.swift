@@ -60,7 +60,7 @@ package final class StagedOutput: Sendable {
   /// Makes all names durable, checks the output, and gives it its name.
   ///
   /// - Parameters:
-  ///   - model: Where owner, group and permissions of a directory and its files come from; nil
+  ///   - model: Where owner, group and permissions of a file, or a directory and its files, come from; nil
   ///     leaves them as they are.
   ///   - verify: Checks the output at the given path, and throws if it is not as it should be.
   /// - Returns: Whether owner and group are those of the model; only root can give files away.
@@ -72,7 +72,8 @@ package final class StagedOutput: Sendable {
     verifying verify: (_ path: String) throws -> Void
   ) throws -> Bool {
     let isDirectory = try fileSystem.status(path).kind == .directory
-    let isGiven = try !isDirectory || prepare(like: model)
+    let isGiven =
+      try isDirectory ? prepare(like: model) : model.map { try give(path, to: $0.file) } ?? true
     try verify(path)
     // A rename replaces what another run has written meanwhile; a link does not.
     if try isDirectory || !link() {

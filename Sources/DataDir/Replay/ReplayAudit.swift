@@ -100,6 +100,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
       return nil
     }
     report.unproven.removeAll { $0 == TargetReport.unreplayed }
+    report.parts?.hasRareOutcomes = finished?.assumptions ?? Assumptions() != Assumptions()
     var found = replay.findings(in: parts.layout.database?.name)
     if replay.hasUnmadeTail, found.isEmpty { found = try findingsOfLaterRows(report) }
     report.addReplayed(try findingsOfHistory(report, replay, beside: found))

@@ -234,6 +234,10 @@ extension UnpackingFileSystem: WritableFileSystem {
     return try entry(path) == nil ? try disk.lock(path, mode) : NeedlessLock()
   }
 
+  package func otherWriters(of path: String) throws(FileError) -> [LockHolder] {
+    try writable(path).otherWriters(of: path)
+  }
+
   package func createDirectory(_ path: String) throws(FileError) {
     try writable(path).createDirectory(path)
   }

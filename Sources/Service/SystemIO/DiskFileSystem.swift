@@ -62,6 +62,10 @@ package struct DiskFileSystem: WritableFileSystem {
     return ProcessTable.lockHolders(of: details)
   }
 
+  package func otherWriters(of path: String) throws(FileError) -> [LockHolder] {
+    try details(path).map(ProcessTable.otherWriters) ?? []
+  }
+
   package func createDirectory(_ path: String) throws(FileError) {
     _ = try retryingInterrupts { unsafe mkdir(path.systemPath, 0o700) }.orThrow(path, "create")
   }

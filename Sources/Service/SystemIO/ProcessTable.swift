@@ -29,15 +29,27 @@ enum ProcessTable {
     return holders.indices.filter { !holders[..<$0].contains(holders[$0]) }.map { holders[$0] }
   }
 
+  /// Returns the processes besides this one that have a file open for writing.
+  static func otherWriters(of file: FileDetails) -> [LockHolder] {
+    processes().filter { $0 != getpid() && hasOpen(file, $0, forWriting: true) }
+      .map { LockHolder(processID: $0, command: command($0), mode: .exclusive) }
+  }
+
   /// Returns the ids of the running processes, ascending.
   private static func processes() -> [Int] { names(in: root).compactMap { Int($0) }.sorted() }
 
   /// Whether a process has a file open; false if this process may not see its files.
-  private static func hasOpen(_ file: FileDetails, _ process: Int) -> Bool {
+  private static func hasOpen(_ file: FileDetails, _ process: Int, forWriting: Bool = false) -> Bool
+  {
     let folder = "\(root)/\(process)/fd"
     return names(in: folder).contains { name in
       var buffer = stat()
-      guard unsafe stat("\(folder)/\(name)", &buffer) == 0 else { return false }
+      let link = "\(folder)/\(name)"
+      // The permissions of the link are the access mode of the descriptor.
+      if forWriting, unsafe lstat(link, &buffer) != 0 || buffer.st_mode & S_IWUSR == 0 {
+        return false
+      }
+      guard unsafe stat(link, &buffer) == 0 else { return false }
       return UInt64(buffer.st_dev) == file.device && UInt64(buffer.st_ino) == file.inode
     }
   }

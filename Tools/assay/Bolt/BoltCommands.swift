@@ -54,7 +54,7 @@ func browsing(_ verb: () throws -> ExitStatus) throws -> ExitStatus {
 /// Parses the path of a bucket from the command line.
 func bucketPath(_ word: String) -> [[UInt8]] {
   word.split(separator: "/").map { part in
-    BackendRow.bytes(hexadecimalText: String(part)) ?? Array(part.utf8)
+    BackendRow.bytes(ofArgument: String(part))
   }
 }
 

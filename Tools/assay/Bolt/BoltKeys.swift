@@ -22,7 +22,7 @@ extension Command {
   )
 }
 
-private let prefix = Option.text("prefix", "TEXT", "only keys with this prefix; or 0x and hex")
+private let prefix = Option.text("prefix", "KEY", "only keys with this prefix; or 0x and hex")
 private let limit = Option.number("limit", "COUNT", "stop after COUNT keys")
 private let hex = Option.flag("hex", "show keys as hexadecimal bytes")
 
@@ -92,7 +92,7 @@ private func keys(_ arguments: ParsedArguments, _ output: Output) throws -> Exit
     output: output,
     arguments: arguments,
     bucket: bucket.pathText,
-    prefix: BackendRow.bytes(hexadecimalText: word) ?? Array(word.utf8),
+    prefix: BackendRow.bytes(ofArgument: word),
     limit: try arguments.integer(limit) ?? .max
   )
   lister.damage = damage

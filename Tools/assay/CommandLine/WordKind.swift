@@ -8,13 +8,16 @@ enum WordKind {
   case path
   /// A message or a path, which the verb tells apart.
   case either
-  /// No path.
+  /// A key or a bucket, which may have any bytes.
+  case key
+  /// Any other text.
   case text
 
   init(placeholder: String) {
     switch placeholder {
     case "PATH", "OTHER": self = .source
     case "DIR", "FILE", "NEW", "SCRIPT", "merge FILE": self = .path
+    case "KEY", "PREFIX", "BUCKET": self = .key
     default: self = .text
     }
   }
@@ -31,7 +34,7 @@ enum WordKind {
   func value(of word: String) -> String {
     switch self {
     case .source, .path: word.utf8.first == UInt8(ascii: "-") && word != "-" ? "./" + word : word
-    case .either: word
+    case .either, .key: word
     case .text: String(decoding: word.systemBytes, as: UTF8.self)
     }
   }

@@ -54,6 +54,7 @@ extension Command {
     ]
   ) { arguments, output in
     guard let revision = try arguments.integer(compactRevision).map(Int64.init) else {
+      if arguments.has(outputPath) { throw UsageError("--output needs --revision") }
       return try maintain(nil, arguments, output)
     }
     return try maintain(.compact(at: revision), arguments, output)
@@ -176,6 +177,9 @@ extension Output {
     case .noLog:
       line("nothing was written: the WAL is missing or damaged; `assay verify` says what to do")
       line("if etcd runs with --wal-dir, give that option here, too")
+    case .missingWrites(let reason):
+      line("nothing was written, because writes may be missing: \(reason)")
+      line("`assay verify` says what to do")
     case .futureRevision(let current):
       line("nothing was written: the current revision is \(current)")
     case .alreadyCompacted(let revision):

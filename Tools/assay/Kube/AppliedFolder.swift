@@ -27,12 +27,19 @@ struct AppliedFolder {
         omitted[reason, default: 0] += 1
         list += "\(shown(name)): \(reason.rawValue)\n"
       } else {
-        kept.append(("/\(AppliedObject(object).stage.rawValue)\(name).yaml", entry))
+        let applied = AppliedObject(object)
+        kept.append(("/\(applied.stage.rawValue)\(name)", entry))
+        if let field = applied.json.firstUnknownField {
+          let key = cluster.keys.keys[entry.position].bytes
+          cluster.reader.fail(key, "its file has the field \(field), which kubectl cannot apply")
+        }
       }
     }
     let names = kept.map(\.name) + (list.isEmpty ? [] : ["/left-out.txt"])
     try ExportFolder(on: DiskFileSystem(), progress: output.progress)
       .write(names.map { Array($0.utf8) }, to: target) { place in
+        place < kept.count ? ".yaml" : ""
+      } reading: { place in
         guard place < kept.count else { return Array(list.utf8) }
         return try cluster.object(kept[place].entry).map {
           YAMLWriter.document(AppliedObject($0).json)

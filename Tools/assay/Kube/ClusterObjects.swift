@@ -106,7 +106,7 @@ struct ClusterObjects {
     var query = ExportQuery(history, .all, at: moment)
     if let selection, let filter = SelectionFilter(selection) { query.isWanted = filter.passes }
     let keys = try query.run()
-    for line in keys.damage { output.remark(line) }
+    output.describeDoubts(of: keys, by: output.remark)
     (self.keys, self.reader) = (keys, reader)
     catalog = ObjectCatalog(
       keys.keys.map(\.bytes),

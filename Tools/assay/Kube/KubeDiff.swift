@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 internal import DataDirWriting
+internal import EtcdMessages
 internal import KubernetesObjects
 internal import Replay
 
@@ -126,7 +127,15 @@ private struct ObjectComparison {
 
 private func compareObjects(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let objects = try ObjectReader(arguments, output)
-  let sides = try arguments.comparedSides().map { path, revision in
+  var named = try arguments.comparedSides()
+  // A later source would move the end of the old side forward.
+  if named[0].revision == 0, arguments.has(.source) {
+    let own = try arguments.history(of: named[0].path, with: [], output)
+    // If it cannot be read alone, only the sources can give it an end.
+    let end = Result { try ExportQuery(own, .key([0]), at: .end).run() }
+    if case .success(let keys) = end, !keys.lacksRows { named[0].revision = keys.revision }
+  }
+  let sides = try named.map { path, revision in
     let moment: LogMoment = revision == 0 ? .end : .revision(revision)
     return try ClusterObjects(arguments.history(of: path, output), at: moment, objects, output)
   }

@@ -19,7 +19,7 @@ extension ParsedArguments {
   /// The key, or all keys with the prefix, that the command line selects.
   var keyInterval: KeyInterval {
     let word = one(.userKey)
-    let key = BackendRow.bytes(hexadecimalText: word) ?? Array(word.utf8)
+    let key = BackendRow.bytes(ofArgument: word)
     guard has(.keyPrefix) else { return .key(key) }
     return key.isEmpty ? .all : .prefix(key)
   }

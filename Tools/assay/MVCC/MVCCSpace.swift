@@ -33,7 +33,7 @@ private let depth = Option.number(
 )
 private let prefix = Option.text(
   "prefix",
-  "TEXT",
+  "KEY",
   "only keys with this prefix; or 0x and hex"
 )
 private let separator = Option.text("separator", "TEXT", "separator of components (default: /)")
@@ -43,7 +43,7 @@ private let keys = Option.flag("keys", "also list the largest keys")
 private func space(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   var grouping = SpaceSurvey.Grouping()
   if let word = arguments.text(prefix) {
-    grouping.prefix = BackendRow.bytes(hexadecimalText: word) ?? Array(word.utf8)
+    grouping.prefix = BackendRow.bytes(ofArgument: word)
     grouping.depth = 1
   }
   if let word = arguments.text(separator) { grouping.separator = Array(word.utf8) }

@@ -65,6 +65,7 @@ private func writeBackup(_ arguments: ParsedArguments, _ output: Output) throws 
   if arguments.namesHistory {
     let (path, log) = (arguments.one(.dataDirectory), arguments.text(.logDirectory))
     let keys = try output.state(of: path, walDirectory: log, arguments)
+    try output.describeV2Keys(in: try DataDirLayout(path, walDirectory: log, on: disk))
     guard keys.damage.isEmpty || output.accepts(loss: arguments.has(acceptLoss)) else {
       return .errorsFound
     }
@@ -94,9 +95,7 @@ private func writeBackup(_ arguments: ParsedArguments, _ output: Output) throws 
       progress: output.progress
     )
     let lacksWrites = output.describeLosses(backup.log, source)
-    if let keys = try v2Keys(in: source.layout, output) {
-      output.line("a backup leaves out \(keys)")
-    }
+    try output.describeV2Keys(in: source.layout)
     guard !lacksWrites || output.accepts(loss: arguments.has(acceptLoss)) else {
       return .errorsFound
     }
@@ -112,7 +111,7 @@ private func writeBackup(_ arguments: ParsedArguments, _ output: Output) throws 
 }
 
 /// The lines that say that a result lacks the last write of the WAL.
-let tornWriteWarning = [
+private let tornWriteWarning = [
   "the WAL ends in a torn write, which is left out; without a power cut, writes that",
   "succeeded may be missing: compare with another member, with `assay verify`",
 ]
@@ -147,9 +146,15 @@ extension Output {
       "\(countedGrouped(keys.keys.count, "key")) as of revision \(keys.revision), from \(source)"
     )
     if keys.index == nil { line("users, roles and leases are as that database has them now") }
-    for text in keys.damage { line(text) }
-    describe(uncertain: keys.uncertainEntries) { line($0) }
+    describeDoubts(of: keys) { line($0) }
     return keys
+  }
+
+  /// Says what some keys lack or may lack, and which of their writes may not be committed.
+  func describeDoubts(of keys: ExportedKeys, by say: (String) -> Void) {
+    keys.damage.forEach(say)
+    describe(uncertain: keys.uncertainEntries, by: say)
+    if keys.lacksTornWrite { tornWriteWarning.forEach(say) }
   }
 
   /// Returns `isAccepted`; if it is false, prints a hint about `--accept-loss`.
@@ -176,10 +181,15 @@ extension Output {
   }
 
   /// Warns if a result has entries that the other members may have replaced.
-  func describe(uncertain entries: ClosedRange<UInt64>?, by say: (String) -> Void) {
+  private func describe(uncertain entries: ClosedRange<UInt64>?, by say: (String) -> Void) {
     guard let entries else { return }
     let text = DataLoss.text(ofEntries: entries)
     say("\(text) may not be committed; `assay verify` with the other members tells")
+  }
+
+  /// Says how many keys of the v2 API a backup of a directory leaves out.
+  fileprivate func describeV2Keys(in layout: DataDirLayout) throws {
+    if let keys = try v2Keys(in: layout, self) { line("a backup leaves out \(keys)") }
   }
 
   /// Says what a backup holds.

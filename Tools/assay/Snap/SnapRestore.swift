@@ -8,6 +8,7 @@ internal import Environment
 internal import EtcdMessages
 internal import Findings
 internal import KubernetesObjects
+internal import Replay
 internal import SchemaFormat
 internal import SystemIO
 internal import Unpacking
@@ -127,6 +128,9 @@ private struct RestorePlan {
       throw UsageError("--in-place needs --data-dir")
     }
     guard let all = arguments.text(wholeCluster) else {
+      if arguments.has(outputDirectory), !arguments.has(dataDirectory) {
+        throw UsageError("--output needs --cluster; for one member, give --data-dir")
+      }
       let own = arguments.text(memberName) ?? "default"
       let list = arguments.text(initialCluster) ?? "\(own)=http://localhost:2380"
       founders = try Self.founders(list, arguments, initialCluster)
@@ -189,6 +193,7 @@ private func restore(_ arguments: ParsedArguments, _ output: Output) throws -> E
   let log = try oldLog(of: path, plan, arguments)
   let layout = try DataDirLayout(path, walDirectory: log, on: userFiles)
   let keys = try output.state(of: path, walDirectory: log, arguments)
+  if try arguments.moment() == .end { output.describeUnusedLog(beside: layout, after: keys.index) }
   guard
     try !losesV2Keys(in: layout, arguments, output) && keys.damage.isEmpty
       || output.accepts(loss: arguments.has(acceptLoss))
@@ -258,6 +263,7 @@ private func restore(
       try !losesV2Keys(in: source.layout, arguments, output) && !lacksWrites
         || output.accepts(loss: arguments.has(acceptLoss))
     else { return .errorsFound }
+    output.describeUnusedLog(beside: source.layout)
     let advice = try advice(on: source, arguments)
     guard let target = plan.target else {
       output.line("the database is sound, at revision \(restore.revision)")
@@ -345,6 +351,21 @@ extension Output {
         directory: directory
       )
       line("  " + commands.startRestored.text)
+    }
+  }
+
+  /// Warns that the database of a member was named without its WAL, if that has later entries.
+  fileprivate func describeUnusedLog(beside layout: DataDirLayout, after index: UInt64? = nil) {
+    do {
+      guard let (path, entries) = try layout.unusedEntries(on: userFiles),
+        entries.upperBound > index ?? 0
+      else { return }
+      line(
+        "this database lacks the writes of \(DataLoss.text(ofEntries: entries)), which the WAL of "
+          + "\(shown(path)) has; name that directory to restore them, too"
+      )
+    } catch {
+      line("this database may lack writes: the WAL beside it cannot be read: \(message(of: error))")
     }
   }
 

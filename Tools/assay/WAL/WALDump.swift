@@ -120,8 +120,8 @@ extension RecordFilter {
     if arguments.has(keyOption), arguments.has(prefixOption) {
       throw UsageError("--key and --prefix cannot be used together")
     }
-    if let text = arguments.text(keyOption) { keys = .key(Array(text.utf8)) }
-    if let text = arguments.text(prefixOption) { keys = .prefix(Array(text.utf8)) }
+    if let text = arguments.text(keyOption) { keys = .key(text.systemBytes) }
+    if let text = arguments.text(prefixOption) { keys = .prefix(text.systemBytes) }
   }
 
   private static func range(_ text: String) throws -> ClosedRange<UInt64> {

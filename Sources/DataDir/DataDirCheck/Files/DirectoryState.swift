@@ -136,16 +136,6 @@ extension DirectoryState.Entry {
   }
 }
 
-extension LockHolder {
-  /// The process in a few words, such as `process 4711, "etcd --name m1"`.
-  var text: String {
-    guard let processID else { return "an unknown process" }
-    guard let command else { return "process \(processID)" }
-    let shown = command.count > 100 ? command.prefix(100) + "…" : command[...]
-    return "process \(processID), \"\(shown)\""
-  }
-}
-
 extension ShellCommand {
   /// Takes a backup of a running server, and verifies it.
   static let verifiedBackup = ShellCommand(["etcdctl", "snapshot", "save", "backup.db"])

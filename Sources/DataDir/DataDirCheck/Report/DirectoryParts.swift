@@ -27,6 +27,8 @@ package struct DirectoryParts: Sendable {
   package var database: Database = .absent
   /// Checksums of the database's rows in revision order, if a follower of the check wants them.
   package var rowSums: [RowSum] = []
+  /// Whether the replay fits the database only if some entries in doubt had a rare outcome.
+  package var hasRareOutcomes = false
   /// The log; nil if its directory is missing, and without segments if the directory is empty.
   @Indirect package var wal: WALReport? = nil
   /// Whether the log's directory is a link whose target is missing.
@@ -220,6 +222,12 @@ extension DirectoryParts {
     }
   }
 
+  /// Whether the log and its snapshot give the members after an entry.
+  package func logsMembers(at index: UInt64) -> Bool {
+    snap?.loaded?.index ?? 0 <= index && soundIndex >= index && isMembershipLogged
+      && snap?.loaded?.isConsistent != false
+  }
+
   /// The membership after an entry.
   ///
   /// It comes from the log and the snapshot before it. If they are damaged, it comes from the
@@ -229,8 +237,7 @@ extension DirectoryParts {
     if index > soundIndex, soundIndex >= start, hasForeignMembers {
       return membership(at: soundIndex)
     }
-    if start <= index, soundIndex >= index, isMembershipLogged, snap?.loaded?.isConsistent != false
-    {
+    if logsMembers(at: index) {
       let state = loggedMembership(upTo: index).state
       if !state.members.isEmpty {
         let stored = storedMembers

@@ -208,15 +208,6 @@ package struct RepairPlan: Sendable {
     return parts.layout.database?.path ?? path
   }
 
-  /// Locks the database against a server; nil if there is none.
-  func lockDatabase(_ mode: LockMode, on fileSystem: any WritableFileSystem) throws(FileError) -> (
-    any FileLock
-  )? {
-    guard let path = report.parts?.layout.lockedDatabase?.path, try fileSystem.exists(path) else {
-      return nil
-    }
-    return try fileSystem.lock(path, mode)
-  }
 }
 
 extension RepairPromise {

@@ -37,7 +37,7 @@ package struct LogCut: Sendable {
   package func write(to target: String) throws {
     let source = layout.path.trimmingSlashes
     try checkBroken()
-    let lock = try plan.lockDatabase(.shared, on: fileSystem)
+    let lock = try layout.lockDatabase(.shared, on: fileSystem)
     defer { lock?.unlock() }
     let new = try StagedOutput(directory: target, on: fileSystem, outside: [source])
     try copyTree(source, to: new.path)
@@ -54,7 +54,7 @@ package struct LogCut: Sendable {
   /// - Throws: `FileError` or ``RepairError``.
   package func repairInPlace() throws {
     guard !changes.isEmpty, let directory = layout.wal?.path else { return }
-    let lock = try plan.lockDatabase(.exclusive, on: fileSystem)
+    let lock = try layout.lockDatabase(.exclusive, on: fileSystem)
     defer { lock?.unlock() }
     try checkBroken()
     // The oldest first, so that after a crash the log has no gap.
@@ -75,7 +75,13 @@ package struct LogCut: Sendable {
     guard try !fileSystem.exists(segment.brokenPath) else { return }
     let copy = try StagedOutput(file: segment.brokenPath, on: fileSystem)
     try copier.copy(segment.path, to: copy.path)
-    try copy.complete { path in
+    let owner = try Ownership(
+      directory: segment.path.parentDirectory,
+      file: segment.path,
+      on: fileSystem
+    )
+    // etcd writes to this name, too, when it repairs the segment.
+    try copy.complete(like: owner) { path in
       guard try copier.isSame(path, segment.path) else {
         throw RepairError.unverified(path: segment.brokenPath, reason: "the saved segment differs")
       }

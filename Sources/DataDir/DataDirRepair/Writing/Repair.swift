@@ -98,7 +98,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
   }
 
   func lockDatabase(_ mode: LockMode) throws(FileError) -> (any FileLock)? {
-    try plan.lockDatabase(mode, on: fileSystem)
+    try details.1.layout.lockDatabase(mode, on: fileSystem)
   }
 
   /// Writes everything below `member`, the database and the rest at the same time.

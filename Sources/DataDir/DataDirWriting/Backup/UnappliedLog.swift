@@ -1,7 +1,8 @@
 internal import BoltStore
 internal import DataDirCheck
-internal import DataDirReading
-internal import Environment
+package import DataDirReading
+package import Environment
+internal import Histories
 internal import Replay
 internal import SchemaFormat
 
@@ -66,6 +67,27 @@ package struct UnappliedLog {
       appliedEntries: entries,
       usersWithoutPassword: outcome.usersWithoutPassword
     )
+  }
+}
+
+extension DataDirLayout {
+  /// Returns the later writes of the member in whose directory the database lies, if only the
+  /// database was named; otherwise nil.
+  ///
+  /// - Throws: `FileError` if that WAL cannot be read.
+  package func unusedEntries(on fileSystem: any WritableFileSystem) throws
+    -> (path: String, entries: ClosedRange<UInt64>)?
+  {
+    guard kind != .dataDir, let real = try database.map({ try fileSystem.realPath($0.path) }),
+      real.hasSuffix("/snap/db"), case let path = real.parentDirectory.parentDirectory,
+      try fileSystem.exists(path + "/wal")
+    else { return nil }
+    let (own, member) = (self, try DataDirLayout(path, on: fileSystem))
+    let applied = try Witnesses(own, on: fileSystem, progress: SilentProgress()).consistentIndex
+    let writes = try Witnesses(member, on: fileSystem, progress: SilentProgress()).log().writes
+    let later = writes.map(\.index).filter { $0 > applied ?? 0 }
+    guard let first = later.min(), let last = later.max() else { return nil }
+    return (path, first...last)
   }
 }
 

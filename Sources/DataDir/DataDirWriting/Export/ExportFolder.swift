@@ -21,7 +21,11 @@ package struct ExportFolder {
   ///   - target: The new folder; does not exist.
   /// - Throws: `FileError`.
   package func write(_ keys: ExportedKeys, to target: String) throws {
-    try write(keys.keys.map(\.bytes), to: target) { try keys.pair(of: keys.keys[$0]).value }
+    try write(
+      keys.keys.map(\.bytes),
+      to: target,
+      reading: { try keys.pair(of: keys.keys[$0]).value }
+    )
   }
 
   /// Writes a file for each name.
@@ -29,11 +33,13 @@ package struct ExportFolder {
   /// - Parameters:
   ///   - names: Names, from which ``KeyPaths`` makes paths.
   ///   - target: The new folder; does not exist.
+  ///   - suffix: Returns the extension of the file at a position, which a long name must keep whole.
   ///   - read: Returns the content for the name at a position; nil for no file.
   /// - Throws: `FileError`, and what `read` throws.
   package func write(
     _ names: [[UInt8]],
     to target: String,
+    suffix: (_ position: Int) -> String = { _ in "" },
     reading read: (_ position: Int) throws -> [UInt8]?
   ) throws {
     let folder = try StagedOutput(directory: target, on: fileSystem)
@@ -47,7 +53,7 @@ package struct ExportFolder {
       let (path, head) = paths.file(of: name)
       let content = head + value
       try createDirectories(of: path, in: folder.path, &made)
-      let file = try fileSystem.create(folder.path + "/" + path)
+      let file = try fileSystem.create(folder.path + "/" + path + suffix(position))
       if !content.isEmpty { try file.write(content, at: 0) }
       files.append(file)
       if files.count == Self.openFileCountMax { try Self.sync(&files) }

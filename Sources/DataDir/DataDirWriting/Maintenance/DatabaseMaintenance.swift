@@ -199,19 +199,24 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
     return summary
   }
 
-  private func requirePossible(_ change: MaintenanceChange) throws(MaintenanceRefusal) {
+  private func requirePossible(_ change: MaintenanceChange) throws {
     if case .defragment = change { return }
     if source.layout.kind == .dataDir {
       let count = source.report.facts.members.count
-      if count > 1 { throw .severalMembers(count) }
-      guard source.report.parts?.wal?.end == .clean else { throw .noLog }
+      if count > 1 { throw MaintenanceRefusal.severalMembers(count) }
+      guard source.report.parts?.wal?.end == .clean else { throw MaintenanceRefusal.noLog }
+      // The new database would count the missing entries as applied, and so hide their loss.
+      if let reason = try UnappliedLog(of: source, on: fileSystem, progress: progress).missing.first
+      {
+        throw MaintenanceRefusal.missingWrites(reason)
+      }
     }
     guard case .compact(let revision) = change else { return }
     let compacted = source.report.facts.compactRevision ?? 0
-    if revision <= compacted { throw .alreadyCompacted(at: compacted) }
+    if revision <= compacted { throw MaintenanceRefusal.alreadyCompacted(at: compacted) }
     // Entries that the database lacks may reach the revision, which shows when they are applied.
     if revision > source.facts.revision, source.unappliedEntryCount == 0 {
-      throw .futureRevision(current: source.facts.revision)
+      throw MaintenanceRefusal.futureRevision(current: source.facts.revision)
     }
   }
 
@@ -299,6 +304,8 @@ package enum MaintenanceRefusal: Error, Equatable, Sendable {
   case severalMembers(Int)
   /// The log is missing, or does not end cleanly.
   case noLog
+  /// The log does not continue the database with all writes, for this reason.
+  case missingWrites(String)
   /// The revision is above the current one.
   case futureRevision(current: Int64)
   /// Everything before this revision is compacted.

@@ -246,3 +246,16 @@ extension [JSONMember] {
     return enumerated().filter { positions[$1.name] == $0 }.map(\.element)
   }
 }
+
+extension JSONValue {
+  /// The name of the first field of a decoded object that the tables lack; nil if there is none.
+  package var firstUnknownField: String? {
+    switch self {
+    case .array(let items): items.reduce(nil) { $0 ?? $1.firstUnknownField }
+    case .object(let members):
+      members.first { $0.name.hasPrefix("unknown(") }?.name
+        ?? JSONValue.array(members.map(\.value)).firstUnknownField
+    case .null, .bool, .number, .string: nil
+    }
+  }
+}

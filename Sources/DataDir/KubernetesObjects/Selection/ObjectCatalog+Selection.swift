@@ -39,7 +39,7 @@ extension ObjectCatalog {
       guard let name = parts.first, let kind = try kind(called: name) else {
         throw SelectionError.unknownKind(parts.first ?? "")
       }
-      let found = entries(of: [kind]).filter { $0.key.isIn(namespace) }
+      let found = entries(of: [kind]).filter { $0.key.namespace == nil || $0.key.isIn(namespace) }
       guard parts.count > 1 else { return found }
       let named = found.filter { $0.key.name == parts[1] }
       if named.isEmpty { throw SelectionError.notFound(String(word)) }

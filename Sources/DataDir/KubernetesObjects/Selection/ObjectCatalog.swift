@@ -113,16 +113,19 @@ package struct ObjectCatalog {
   package func kind(called word: String) throws -> ResourceKind? {
     if let found = ResourceKind.builtIn.first(where: { $0.isCalled(word) }) { return found }
     let definitions = ResourceKind.builtIn.filter { $0.kind == "CustomResourceDefinition" }
-    var unread: [ResourceKind] = []
+    var (unread, called) = ([ResourceKind](), [ResourceKind]())
     for entry in entries(of: definitions) {
       let value = decrypt(try value(of: entry), keys[entry.position])
       if let found = ResourceKind(definition: value) {
-        if found.isCalled(word) { return found }
+        if found.isCalled(word) { called.append(found) }
       } else if let named = ResourceKind(fullName: entry.key.name) {
         unread.append(named)
       }
     }
-    if let found = unread.first(where: { $0.isCalled(word) }) { return found }
+    called += unread.filter { $0.isCalled(word) }
+    // The name of one group may be the beginning of another's.
+    let exact = called.first { word.lowercased().hasSuffix("." + $0.group) }
+    if let found = exact ?? called.first { return found }
     let paths = entries().lazy.map(\.key.path)
     if let path = paths.first(where: { $0.split(separator: "/").last == word[...] }) {
       return ResourceKind(path: path)

@@ -78,7 +78,10 @@ package struct ResourceKind: Equatable, Sendable {
       return true
     }
     // kubectl also accepts the version: deployments.v1.apps.
-    return parts.count == 1 || group.hasPrefix(parts[1]) || parts[1].hasSuffix("." + group)
+    guard parts.count > 1, !group.hasPrefix(parts[1]) else { return true }
+    let labels = parts[1].split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
+    return labels.count == 2 && labels[1] == group && labels[0].first == "v"
+      && labels[0].dropFirst().first?.isNumber == true
   }
 
   /// The built-in kinds.

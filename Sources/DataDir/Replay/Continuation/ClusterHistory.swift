@@ -1,6 +1,6 @@
 internal import ByteCoding
 internal import DataDirAdvice
-internal import DataDirCheck
+package import DataDirCheck
 package import DataDirReading
 package import Environment
 internal import EtcdMessages
@@ -44,8 +44,8 @@ package final class ClusterHistory {
   ///   - files: File system of all paths.
   ///   - runner: Runs the verification.
   ///   - progress: Receives the number of bytes read.
-  ///   - isRunning: Whether etcd has a member open. Such a member is not verified: up to 3.5.5, a
-  ///     commit may have a wrong consistent index that the next one corrects.
+  ///   - confirm: Runs the check of a path. For a running member it may run it again on a later
+  ///     moment: up to 3.5.5, a commit may have a wrong consistent index that the next one corrects.
   /// - Throws: `FileError`, `NotEtcd` or ``ReplayError``.
   package convenience init(
     _ path: String,
@@ -54,15 +54,17 @@ package final class ClusterHistory {
     in files: any FileSystem,
     runner: some WorkRunner = SerialRunner(),
     progress: any ProgressSink = SilentProgress(),
-    isRunning: (DataDirLayout) -> Bool = { _ in false }
+    confirming confirm: (DataDirLayout, () throws -> TargetReport) throws -> TargetReport = {
+      try $1()
+    }
   ) throws {
     let own = try DataDirLayout(path, walDirectory: walDirectory, on: files)
     let audit = ReplayAudit(files, runner: runner, showsContents: false, progress: progress)
     let all = try ([own] + others.map { try DataDirLayout($0, on: files) }).map { layout in
-      let report =
-        isRunning(layout)
-        ? nil : try audit.verify(layout.path, walDirectory: layout.outerLogPath).report
-      return try report.flatMap { try Witnesses($0, on: files, runner: runner, progress: progress) }
+      let report = try confirm(layout) {
+        try audit.verify(layout.path, walDirectory: layout.outerLogPath).report
+      }
+      return try Witnesses(report, on: files, runner: runner, progress: progress)
         ?? Witnesses(layout, on: files, runner: runner, progress: progress)
     }
     let further = try all.dropFirst().flatMap { try audit.parts(of: $0, beside: all[0]) }
@@ -107,7 +109,11 @@ package final class ClusterHistory {
   /// Returns a path with its log, which is read only once.
   func directory(_ layout: DataDirLayout) throws -> LoggedDirectory {
     if let known = directories[layout.path] { return known }
-    let read = try LoggedDirectory(layout, in: files, progress: progress)
+    var read = try LoggedDirectory(layout, in: files, progress: progress)
+    let source = sources.first { $0.layout.path == layout.path }
+    if source?.report?.parts?.hasRareOutcomes == true, source?.hasDatabaseError == false {
+      try read.followDatabase()
+    }
     directories[layout.path] = read
     return read
   }

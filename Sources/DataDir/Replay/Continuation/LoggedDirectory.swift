@@ -21,6 +21,8 @@ struct LoggedDirectory {
   private(set) var survey: LogSurvey
   /// Up to this index, the database has shown which dropped entries were applied.
   private var decidedIndex: UInt64 = 0
+  /// The outcomes of entries in doubt with which the log leads to the database, at this index.
+  private var followed: (assumptions: Assumptions, rules: ApplyRules, index: UInt64)?
   private let layout: DataDirLayout
   private let files: any FileSystem
   private let progress: any ProgressSink
@@ -61,6 +63,19 @@ struct LoggedDirectory {
     } catch is ReplayError {
       // Then `missing(after:)` names these entries.
     }
+  }
+
+  /// Makes replays of earlier states give entries in doubt the outcomes that the database shows.
+  ///
+  /// - Throws: ``ReplayError`` or `FileError`.
+  /// - Complexity: that of several replays of the whole log
+  mutating func followDatabase() throws {
+    guard let log, let stored = try ownDatabase() else { return }
+    var context = try ReplayContext(path: path, log, search, stored: stored, progress: progress)
+    context.showsContents = false
+    var replay = try context.replayFollowingDatabase()
+    try replay.giveUpRun()
+    followed = (replay.assumptions, context.rules, stored.consistentIndex)
   }
 
   private var search: BaseSearch { BaseSearch(files: files, layout: layout, survey: survey) }
@@ -149,7 +164,8 @@ struct LoggedDirectory {
       throw ReplayError.failed(path: path, index: index, .backend(error))
     }
     var options = ApplyOptions()
-    options.rules = .common(in: base?.schema, survey)
+    let known = followed.flatMap { index < $0.index ? $0 : nil }
+    options.rules = known?.rules ?? .common(in: base?.schema, survey)
     options.memberID = survey.metadata?.nodeID ?? 0
     options.keepsLastVoter = true
     if base != nil { options.snapshot = try search.snapshot(upTo: index) }
@@ -159,7 +175,7 @@ struct LoggedDirectory {
         path: "db",
         options,
         storage: storage,
-        arbiter: DatabaseArbiter()
+        arbiter: DatabaseArbiter(known?.assumptions ?? Assumptions(), after: index)
       )
     } catch {
       throw ReplayError.failed(path: path, index: index, error)

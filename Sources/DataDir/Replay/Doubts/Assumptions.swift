@@ -19,6 +19,12 @@ struct Assumptions: Hashable, Sendable {
     set { outcomes[Start(kind: doubt.kind, index: doubt.index)] = newValue }
   }
 
+  /// Returns the outcome that holds for each kind of doubt after an entry.
+  func outcomes(after index: UInt64) -> [Doubt.Kind: Int] {
+    let earlier = outcomes.filter { $0.key.index <= index }.sorted { $0.key.index < $1.key.index }
+    return Dictionary(earlier.map { ($0.key.kind, $0.value) }) { $1 }
+  }
+
   /// The same assumptions, except that refused transactions write nothing.
   var withoutDroppedRanges: Assumptions {
     var rest = self

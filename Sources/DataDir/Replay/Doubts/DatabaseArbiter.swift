@@ -13,10 +13,15 @@ final class DatabaseArbiter: Arbiter {
   /// The database to follow; nil if there is none.
   private let stored: StoredDatabase?
   /// The outcome that holds for each kind of doubt.
-  private var outcomes: [Doubt.Kind: Int] = [:]
+  private var outcomes: [Doubt.Kind: Int]
 
   /// Creates an arbiter; without arguments, every entry has its usual outcome.
-  init(_ assumptions: Assumptions = Assumptions(), following stored: StoredDatabase? = nil) {
+  init(
+    _ assumptions: Assumptions = Assumptions(),
+    after index: UInt64 = 0,
+    following stored: StoredDatabase? = nil
+  ) {
+    outcomes = assumptions.outcomes(after: index)
     self.assumptions = assumptions
     self.stored = stored
   }

@@ -54,10 +54,7 @@ package final class FrozenFileSystem: Sendable {
   /// - Throws: What ``freeze(_:progress:database:)`` throws.
   package func freezeIfLocked(_ layout: DataDirLayout, progress: any ProgressSink) throws {
     guard layout.isWrittenByServers, !isFrozen(layout) else { return }
-    // A defragmentation closes the database for a moment, but the last segment stays locked.
-    let segment = try layout.wal.flatMap { try PinnedFile.paths(in: $0.path, on: base) }?
-      .last { $0.hasSuffix(".wal") }
-    for path in [layout.lockedDatabase?.path, segment].compactMap({ $0 })
+    for path in [layout.lockedDatabase, layout.lockedSegment(on: base)].compactMap({ $0?.path })
     where try base.exists(path) {
       guard try base.lockHolders(of: path).contains(where: { $0.mode == .exclusive }) else {
         continue

@@ -125,7 +125,7 @@ package struct BackendRow: Equatable, Sendable {
   ///   - bucket: Name of the top-level bucket.
   /// - Returns: At least one key.
   package static func keys(_ text: String, bucket: String) -> [[UInt8]] {
-    let verbatim = Array(text.utf8)
+    let verbatim = text.systemBytes
     if let bytes = bytes(hexadecimalText: text) { return [bytes, verbatim] }
     switch EtcdBucket(rawValue: bucket) {
     case .key:
@@ -140,6 +140,11 @@ package struct BackendRow: Equatable, Sendable {
     case .meta, .alarm, .cluster, .members, .membersRemoved, .auth, .authUsers, .authRoles, nil:
       return [verbatim]
     }
+  }
+
+  /// The bytes of a key on the command line: `0x` and hexadecimal digits, or the argument itself.
+  package static func bytes(ofArgument text: String) -> [UInt8] {
+    bytes(hexadecimalText: text) ?? text.systemBytes
   }
 
   /// Bytes written as `0x` and pairs of hexadecimal digits; nil for any other text.
