@@ -48,6 +48,22 @@ struct NightlyTests {
     #expect(try desk.run("assay verify --max-key-drop 100 b").status == 0)
   }
 
+  @Test func `a backup from the future does not hide a failed one`() throws {
+    let desk = try desk(newest: "head -c 9000 backup.db > b/a.db && touch -d '+1 year' b/z.db")
+    let run = try desk.run("assay verify -q --max-age 26h b")
+    #expect(run.status == 4 && run.output.contains("in the future"), "\(run)")
+  }
+
+  @Test func `a fall in the number of keys that cannot be checked fails, except at the first`()
+    throws
+  {
+    let desk = try desk(
+      newest: "cp backup.db b/a.db && truncate -s 50000 b/z.db && touch -d yesterday b/z.db"
+    )
+    #expect(try desk.run("assay verify -q --max-key-drop 20 b").status == 4)
+    #expect(try desk.run("rm b/z.db && assay verify -q --max-key-drop 20 b").status == 0)
+  }
+
   @Test func `the quota is compared with the size that etcd counts`() throws {
     // The database of the fixture has 116 pages.
     let line = "assay verify d --max-quota-use 50 --quota-backend-bytes"

@@ -102,6 +102,40 @@ struct StepsTests {
     #expect(try desk.run("\(command) && test -f 12:30/d/member/snap/db").status == 0)
   }
 
+  @Test func `steps after an interruption start the API server that the first ones stopped`()
+    throws
+  {
+    try requireYAML()
+    let pod =
+      "{kind: Pod, spec: {containers: [{name: etcd, command: [etcd, --data-dir=/in],"
+      + " volumeMounts: [{name: v, mountPath: /in}]}], volumes: [{name: v, hostPath: {path: $PWD/d}}]}}"
+    let desk = try Desk(
+      "\(zeroMetaPages) && mkdir -p k/manifests && echo \"\(pod)\" > k/etcd.yaml.stopped"
+        + " && touch k/kube-apiserver.yaml.stopped k/manifests/other.yaml"
+    )
+    let run = try desk.run(
+      "assay verify --deployment $PWD/k/manifests/etcd.yaml | grep '^  [a-z#()]' > pasted; "
+        + "PATH=${ASSAY%/*}:$PATH sh < pasted > out; ls k/manifests"
+    )
+    #expect(run.output == "etcd.yaml\nkube-apiserver.yaml\nother.yaml\n", "\(run)")
+  }
+
+  @Test func `the saved copy of a torn segment has the permissions of that segment`() throws {
+    let desk = try Desk(
+      "set -- d/member/wal/*.wal && chmod 640 $1"
+        + " && end=$(assay wal dump d | awk '$4 == \"state\" { last = $2 } END { print last }')"
+        + " && truncate -s $((end + 12)) $1"
+    )
+    let run = try desk.run("assay wal repair d --in-place > out; stat -c %a d/member/wal/*.broken")
+    #expect(run.output == "640\n", "\(run)")
+  }
+
+  @Test(arguments: ["d", "d/member"])
+  func `files with another last entry are not set aside`(path: String) throws {
+    let run = try Desk("true").run("assay member set-aside \(path) --last-entry 5 > out; ls d")
+    #expect(run.output == "member\n", "\(run)")
+  }
+
   @Test func `the old manifest of a running pod is kept outside the folder of the kubelet`() throws
   {
     try requireYAML()
@@ -121,6 +155,8 @@ struct StepsTests {
     "N=a; export ETCD_DATA_DIR=/d/$N # where\nset -eu; nice -n 1 etcd --name=\"${N}\" --x ${Y:-z}",
     "A='--name a --data-dir /d'\nif true; then :; fi\nETCD_X=1 exec env ETCD_Y=2 etcd $A 2>&1",
     "ETCD_LOCAL=1\nset -a\n. $HERE/vars\nset +a\nunset ETCD_GONE && exec etcd",
+    "A='--name a --initial-cluster-state new'\nA+=' --data-dir /d'\nreadonly B=--x=1\n"
+      + "declare -x ETCD_Y=2\ndeclare -i n=1+1\nA+=\" --initial-cluster a=http://b:1\"; exec etcd $A $B",
   ])
   func `the flags of a script are those that a shell gives, also after a change`(script: String)
     throws
@@ -135,7 +171,8 @@ struct StepsTests {
 
       """
     try desk.scratch.write(Array(server.utf8), to: "bin/etcd")
-    try desk.scratch.write(Array("#!/bin/sh\n\(script)\n".utf8), to: "start")
+    let shell = script.contains("+=") ? "bash" : "sh"
+    try desk.scratch.write(Array("#!/bin/\(shell)\n\(script)\n".utf8), to: "start")
     _ = try desk.run(
       "chmod +x bin/etcd; printf '%s\\n' [Service] Environment=HERE=$PWD ExecStart=$PWD/start > units/e.service"
     )
@@ -143,7 +180,7 @@ struct StepsTests {
       ":", "assay member flags units/e.service name=b initial-cluster-state=existing --in-place",
     ] {
       #expect(try desk.run(change).status == 0)
-      let real = try desk.run("HERE=$PWD PATH=$PWD/bin:$PATH sh start | LC_ALL=C sort").output
+      let real = try desk.run("HERE=$PWD PATH=$PWD/bin:$PATH \(shell) start | LC_ALL=C sort").output
       #expect(try desk.run("assay member flags units/e.service | LC_ALL=C sort").output == real)
       #expect(real.contains(change == ":" ? "--name=a\n" : "--initial-cluster-state=existing\n"))
     }

@@ -57,6 +57,10 @@ struct BackupChoice {
         ? nil : firstCounted(of: folder?.backups.dropFirst() ?? [], &result)
       let age = written.map { ThisProcess.timeOfDayMilliseconds / 1_000 - $0 }
       result.exceededLimits? += limits.exceeded(by: report, ageSeconds: age, earlier: earlier)
+      if limits.keyDropPercentMax != nil, earlier == nil, folder?.backups.count ?? 0 > 1 {
+        let text = "the keys of no earlier backup can be counted"
+        result.exceededLimits?.append(ExceededLimit(kind: .keyDrop, path: report.path, text: text))
+      }
     }
   }
 

@@ -28,6 +28,9 @@ public struct Limits: Sendable {
   /// The quota of the server; etcd's default is 2 GiB.
   public var quotaByteCount = 2 << 30
 
+  /// How far the clock of a file server may be ahead.
+  private static let clockSkewSecondsMax: Int64 = 600
+
   /// Creates no limits.
   public init() {}
 
@@ -57,6 +60,10 @@ public struct Limits: Sendable {
     }
     if let ageSeconds, let limit = ageSecondsMax, ageSeconds > limit {
       add(.age, "it is \(Self.span(ageSeconds)) old; the limit is \(Self.span(limit))")
+    }
+    // Such a file stays the newest, so no later backup would be checked.
+    if let ageSeconds, ageSecondsMax != nil, ageSeconds < -Self.clockSkewSecondsMax {
+      add(.age, "its time lies \(Self.span(-ageSeconds)) in the future, which hides newer backups")
     }
     if let earlier, let count = report.facts.keys, let limit = keyDropPercentMax,
       (earlier.keyCount - count) * 100 > earlier.keyCount * min(max(limit, 0), 100)

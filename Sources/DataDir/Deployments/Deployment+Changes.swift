@@ -19,6 +19,11 @@ extension Deployment {
     }
   }
 
+  /// Whether each start removes all other members; k3s and RKE2 take that flag away themselves.
+  package var forcesNewCluster: Bool {
+    product == nil && flagsAgainstJoining.contains("force-new-cluster")
+  }
+
   /// Returns the changes with which the member joins a cluster, given as for `--initial-cluster`.
   package func changes(toJoin cluster: String) -> [FlagChange] {
     flagsAgainstJoining.map { ($0, "") }

@@ -115,7 +115,11 @@ private func setAside(_ arguments: ParsedArguments, _ output: Output) throws -> 
     walDirectory: arguments.text(.logDirectory),
     on: userFiles
   )
-  let files = MemberDirectory(root: layout.path, log: layout.outerLogPath, files: userFiles)
+  if arguments.has(lastEntry), layout.rootPath == nil {
+    throw UsageError("--last-entry needs a data directory with `member` in it")
+  }
+  let root = layout.rootPath ?? layout.path
+  let files = MemberDirectory(root: root, log: layout.outerLogPath, files: userFiles)
   if let expected = try arguments.integer(lastEntry),
     let last = try files.report(progress: output.progress)?.parts?.wal?.lastValidIndex, last > 0,
     last != expected

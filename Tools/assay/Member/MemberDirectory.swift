@@ -63,6 +63,14 @@ struct MemberDirectory {
     return try verifier.verify(log)
   }
 
+  /// Throws if the files cannot be set aside; `asWhole` is for a product that moves the data directory.
+  func requireMovable(asWhole: Bool) throws {
+    if asWhole {
+      return try MemberExchange.requireNoMountPoint(try files.realPath(root), on: files)
+    }
+    if let layout = try layout() { try MemberExchange.requireMovable(layout, on: files) }
+  }
+
   /// Sets the old files aside; returns where they are.
   func setAside() throws -> [String] {
     if try layout() == nil {

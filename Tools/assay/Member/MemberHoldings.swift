@@ -22,6 +22,17 @@ struct MemberHoldings {
     var revision: Int64
     /// Hash of the value, within this process; nil for a deletion.
     var value: Int?
+
+    var text: String { "that of \(printable(key)) at revision \(revision)" }
+  }
+
+  /// What a member shows of a row.
+  private enum Answer {
+    case held, lacked
+    /// A compaction hides its revision.
+    case keyIsGone, keyIsNewer
+
+    var isCertain: Bool { self == .held || self == .lacked }
   }
 
   /// The ids in the log; nil if it is lost.
@@ -36,8 +47,10 @@ struct MemberHoldings {
   private var term: UInt64 = 0
   /// The revision of the database; nil if that is damaged.
   private var revision: Int64?
-  /// The consistent index of the database if it has users or roles; otherwise nil.
-  private var indexWithUsers: UInt64?
+  /// The consistent index of the database.
+  private var appliedIndex: UInt64?
+  /// Whether the database has users or roles.
+  private var hasUsers = false
   /// The newest rows, the last one first.
   private var rows: [Row] = []
 
@@ -58,8 +71,8 @@ struct MemberHoldings {
     term = parts.wal?.term(at: commit) ?? 0
     guard let backend = parts.backend else { return }
     revision = report.isDatabaseSound ? backend.revision : nil
-    let hasUsers = !backend.pairs(.authUsers).isEmpty || !backend.pairs(.authRoles).isEmpty
-    indexWithUsers = hasUsers ? backend.consistentIndex : nil
+    hasUsers = !backend.pairs(.authUsers).isEmpty || !backend.pairs(.authRoles).isEmpty
+    appliedIndex = backend.consistentIndex
     do {
       let browser = try BoltBrowser(
         opening: directory.database,
@@ -81,60 +94,80 @@ struct MemberHoldings {
     rows = rows.suffix(Self.rowCountMax).filter { !$0.key.isEmpty }.reversed()
   }
 
-  /// Returns what the files have and a member lacks; nil if nothing is found.
-  func excess(over url: String, in cluster: RunningCluster) throws -> String? {
+  /// What a comparison with a running member shows.
+  enum Verdict {
+    /// No change is lacking, but a compaction hides some; one of their keys may not exist any more.
+    case held(hiddenCount: Int, of: Int, goneKey: [UInt8]?)
+    /// What the files have, and the member lacks or may lack.
+    case excess(String)
+  }
+
+  /// Compares the files with the member at a client URL.
+  func compare(with url: String, in cluster: RunningCluster) throws -> Verdict {
     let current = try cluster.catchUp(at: url).revision
     let status = try cluster.call(StatusRequest(), at: url)
     if commit > status.raftIndex || term > status.raftTerm {
-      return "its WAL has committed entry \(commit) of term \(term), and the others are at entry "
-        + "\(status.raftIndex) of term \(status.raftTerm)"
+      return .excess(
+        "its WAL has committed entry \(commit) of term \(term), and the others are at entry "
+          + "\(status.raftIndex) of term \(status.raftTerm)"
+      )
     }
     if let revision, revision > current {
-      return "its database is at revision \(revision), and the others are at \(current)"
+      return .excess("its database is at revision \(revision), and the others are at \(current)")
     }
     // An entry makes at most one revision, and 3.5.0 to 3.5.2 can commit its index before its rows.
-    if let revision, let index = indexWithUsers,
-      current - revision - 1 > status.raftIndex - min(index, status.raftIndex)
-    {
-      return "the others were restored or repaired with a revision bump, and may lack its users "
-        + "and roles"
+    let entryCount = status.raftIndex - min(appliedIndex ?? 0, status.raftIndex)
+    let isBumped = appliedIndex != nil && current - (revision ?? current) - 1 > entryCount
+    let bump = "the others were restored or repaired with a revision bump"
+    if isBumped, hasUsers { return .excess(bump + ", and may lack its users and roles") }
+    var found: [(row: Row, answer: Answer)] = []
+    for row in rows
+    where revision != nil || found.count(where: { $0.answer.isCertain }) < Self.damagedRowCountMin {
+      found.append((row, row.revision > current ? .lacked : try answer(for: row, url, cluster)))
     }
-    var compared: [(row: Row, isHeld: Bool)] = []
-    for row in rows where revision != nil || compared.count < Self.damagedRowCountMin {
-      let isHeld = row.revision > current ? false : try isHeld(row, at: url, in: cluster)
-      if let isHeld {
-        compared.append((row, isHeld))
-      } else if compared.isEmpty, row.value != nil, revision != nil, owner != nil, others.isEmpty {
-        // Such files need no quorum, so they may have taken writes that the others never saw.
-        return "it is a single member by its files, and the others have compacted past its newest "
-          + "change, that of \(printable(row.key)) at revision \(row.revision)"
+    let (compared, lacking) = (
+      found.filter(\.answer.isCertain), found.filter { $0.answer == .lacked }
+    )
+    if let newest = lacking.first, lacking.count >= (revision == nil ? Self.damagedRowCountMin : 1)
+    {
+      return .excess(
+        "the others lack \(lacking.count) of its \(compared.count) newest changes of keys, such as "
+          + newest.row.text
+      )
+    }
+    // The others have every write before the newest that they confirm.
+    let hidden = found.prefix { !$0.answer.isCertain }.filter { $0.row.value != nil }
+    if let newest = hidden.first, revision != nil {
+      let past = "have compacted past its newest change, \(newest.row.text)"
+      if isBumped { return .excess("\(bump), and \(past)") }
+      // Such files need no quorum, so they may have taken writes that the others never saw.
+      if owner != nil, others.isEmpty {
+        return .excess("it is a single member by its files, and the others \(past)")
       }
     }
-    let lacking = compared.filter { !$0.isHeld }.map(\.row)
-    guard let newest = lacking.first,
-      lacking.count >= (revision == nil ? Self.damagedRowCountMin : 1)
-    else { return nil }
-    return
-      "the others lack \(lacking.count) of its \(compared.count) newest changes of keys, such as "
-      + "that of \(printable(newest.key)) at revision \(newest.revision)"
+    return .held(
+      hiddenCount: compared.isEmpty ? found.count : hidden.count,
+      of: found.count,
+      goneKey: hidden.first { $0.answer == .keyIsGone }?.row.key
+    )
   }
 
-  /// Returns whether a member has a row; nil if a compaction hides that.
-  private func isHeld(_ row: Row, at url: String, in cluster: RunningCluster) throws -> Bool? {
+  /// Asks a member for a row.
+  private func answer(for row: Row, _ url: String, _ cluster: RunningCluster) throws -> Answer {
+    func answer(_ pair: KeyValue) -> Answer {
+      pair.modRevision == row.revision && pair.value.hashValue == row.value ? .held : .lacked
+    }
     var request = RangeRequest.with { ($0.key, $0.serializable) = (row.key, true) }
     request.revision = row.revision
     let result = try cluster.host.result(of: request, at: url, CallOptions())
     if case .failure(let failure) = result, failure.error.code == .outOfRange {
       request.revision = 0
-      guard let pair = try cluster.call(request, at: url).kvs.first,
-        pair.modRevision <= row.revision
-      else { return nil }
-      return pair.modRevision == row.revision && pair.value.hashValue == row.value
+      guard let pair = try cluster.call(request, at: url).kvs.first else { return .keyIsGone }
+      return pair.modRevision > row.revision ? .keyIsNewer : answer(pair)
     }
     guard case .success(let response) = result else {
       throw Refusal(reason: "\(shown(url)) does not answer a read", isTemporary: true)
     }
-    guard let pair = response.kvs.first else { return row.value == nil }
-    return pair.modRevision == row.revision && pair.value.hashValue == row.value
+    return response.kvs.first.map(answer) ?? (row.value == nil ? .held : .lacked)
   }
 }

@@ -67,7 +67,9 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
         + "owned by the user of etcd"
     )
   }
-  if deployment == nil, let given, RancherProduct(owning: try userFiles.realPath(given)) != nil {
+  if deployment == nil, let given,
+    try RancherProduct(owning: given) ?? RancherProduct(owning: userFiles.realPath(given)) != nil
+  {
     deployment = try Deployment(given + "/config", host: .current, on: userFiles)
   }
   guard let root = given ?? deployment?.dataDirectory?.trimmingSlashes else {

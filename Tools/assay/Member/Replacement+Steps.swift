@@ -84,7 +84,15 @@ extension Replacement {
   private func leave(to product: RancherProduct) throws {
     let root = try host.files.realPath(directory.root)
     let old = try host.files.freeName(root + ".old")
+    let owner = try host.files.details(root)
     try host.files.rename(root, to: old)
+    // The product cannot create its directory behind a link that leads nowhere.
+    if try host.files.realPath(directory.root.parentDirectory) != root.parentDirectory
+      || !root.hasSuffix("/etcd")
+    {
+      try host.files.createDirectory(root)
+      if let owner { try host.files.setOwnership(of: root, to: owner) }
+    }
     try host.files.syncDirectory(root.parentDirectory)
     host.tell("set the old files aside: \(shown(old))")
     guard request.startsServer, let start = deployment?.supervisor?.start else {
@@ -153,6 +161,12 @@ extension Replacement {
   }
 
   private func leaveStart() throws {
+    // An earlier run without --no-start has added a learner.
+    let new = isAdded && membersWithoutQuorum == nil ? try repeating(currentMembers).new : nil
+    let needsPromotion = new?.isLearner == true && !journal.isLearner
+    if needsPromotion, let new, try cluster.find(new, at: ownURLs(new)) != nil {
+      return try promote()
+    }
     if deployment == nil {
       let cluster = initialCluster(of: try membersWithoutQuorum ?? repeating(currentMembers).all)
       host.tell(
@@ -169,6 +183,7 @@ extension Replacement {
       host.tell("etcd does not start here until you remove this empty placeholder: \(allow.text)")
     }
     host.tell("then start etcd" + (deployment?.supervisor.map { ": " + $0.start.text } ?? ""))
+    if needsPromotion { host.tell("it is a learner: once it runs, the same command promotes it") }
   }
 
   private func start() throws {

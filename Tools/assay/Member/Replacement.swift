@@ -44,6 +44,8 @@ final class Replacement {
   /// All members, if the new one is the second voter: nobody can list them until it runs.
   var membersWithoutQuorum: [ClusterMember]?
   private let holdings: MemberHoldings
+  /// Whether the cluster lacks the member of the files, and no earlier run has removed it.
+  private let wasDropped: Bool
 
   /// Reads the files, and finds the member in the running cluster.
   init(
@@ -81,7 +83,11 @@ final class Replacement {
       name: name,
       peerURLs: urls ?? request.peerURLs
     )
-    let knownURLs = urls ?? seat?.peerURLs
+    let id = holdings.ids?.nodeID
+    wasDropped =
+      id != nil && !members.contains { $0.id == id } && (earlier == nil || earlier?.newID == id)
+    try Self.requireCurrentURLs(in: deployment, of: seat)
+    let knownURLs = deployment?.peerURLs ?? seat?.peerURLs ?? urls
     if let given = request.peerURLs, let knownURLs, Set(given) != Set(knownURLs) {
       throw UsageError(
         "--peer-urls: the member has \(listed(knownURLs.map(shown))); leave the option out"
@@ -104,12 +110,36 @@ final class Replacement {
       isLearner: seat?.isLearner ?? earlier?.isLearner ?? holdings.owner?.isLearner ?? false,
       endpoints: members.filter { $0.id != seat?.id }.flatMap(\.clientURLs)
     )
-    guard let seat, let earlier, earlier.clusterID == cluster.id else { return }
+    if let seat, let earlier, earlier.clusterID == cluster.id { try resume(earlier, at: seat) }
+  }
+
+  /// Finds out how far an earlier run came.
+  private func resume(_ earlier: MemberDirectory.Journal, at seat: ClusterMember) throws {
     // The answer to the addition can have been lost, and the journal then lacks the new id.
     let isUnnoted = try seat.id != earlier.oldID && seat.name.isEmpty && directory.isSetAside()
     isAdded = seat.id == earlier.newID || isUnnoted
     if isAdded { (journal.oldID, journal.newID) = (earlier.oldID, seat.id) }
-    if isAdded || seat.id == earlier.oldID { journal.isLearner = earlier.isLearner }
+    // A learner may have been promoted since.
+    if isAdded || seat.id == earlier.oldID {
+      journal.isLearner = earlier.isLearner && seat.isLearner
+    }
+  }
+
+  /// Refuses a deployment that still advertises the peer URL from before a `member update`.
+  ///
+  /// etcd ignores that flag after its first start, so the member has worked with it.
+  private static func requireCurrentURLs(in deployment: Deployment?, of seat: ClusterMember?) throws
+  {
+    guard let advertised = deployment?.peerURLs, let known = seat?.peerURLs,
+      let listened = deployment?["listen-peer-urls"]?.split(separator: ",").map(String.init),
+      known.contains(where: listened.contains), !advertised.contains(where: listened.contains)
+    else { return }
+    throw Refusal(
+      reason:
+        "the member listens at \(listed(known.map(shown))), where the cluster knows it, but its "
+        + "--initial-advertise-peer-urls has \(listed(advertised.map(shown))); correct that flag "
+        + "first. Nothing was changed"
+    )
   }
 
   /// Returns the member that has this id, name or URL; nil if the cluster has none.
@@ -153,6 +183,7 @@ final class Replacement {
       let changes = deployment.changes(toJoin: initialCluster(of: []))
       if deployment.product == nil { _ = try deployment.texts(setting: changes, on: host.files) }
     }
+    if !isAdded { try directory.requireMovable(asWhole: deployment?.product != nil) }
     let name = shown(journal.name)
     if holdings.lacksLog, directory.log == nil, deployment == nil {
       host.tell(
@@ -225,19 +256,29 @@ final class Replacement {
         )
       }
       let urls = try cluster.reach(others)
-      let excess = try holdings.excess(over: urls[0], in: cluster)
-      if let excess, !request.acceptsLoss {
+      let keys: String
+      switch try holdings.compare(with: urls[0], in: cluster) {
+      case .excess(let excess) where !request.acceptsLoss:
         throw Refusal(
           reason: "the files of \(name) have data that the cluster lacks: \(excess). Verify them "
             + "together with a backup of the others, or give --accept-loss"
         )
+      case .excess(let excess): keys = "LOSES data of \(name): \(excess)"
+      case .held(0, _, _): keys = "they have all keys that are found in the files of \(name)"
+      case .held(let hiddenCount, let count, let goneKey):
+        // That flag drops the other members, with the writes that only they had.
+        let doubt = (wasDropped ? goneKey : nil).map {
+          "; if they were started with --force-new-cluster, they may never have had \(printable($0))"
+        }
+        keys =
+          "they have compacted past \(hiddenCount) of the \(count) newest changes in the files of "
+          + "\(name), so these are not compared" + (doubt ?? "")
       }
       let isSecond = others.count == 1 && !request.startsServer && !journal.isLearner
       return [
         "cluster \(hexadecimal(journal.clusterID)) has a quorum without \(name): "
           + listed(others.map(\.title)),
-        excess.map { "LOSES data of \(name): \($0)" }
-          ?? "they have all keys that are found in the files of \(name)",
+        keys,
       ]
         + (isSecond
           ? ["as the second voter, it is needed for a quorum: start it right afterwards"] : [])

@@ -67,6 +67,12 @@ struct DeployedPaths {
     assay.unpack(given)
     guard let deployment else { return }
     self.deployment = deployment
+    if deployment.forcesNewCluster {
+      remarks.append(
+        "\(shown(deployment.path)): with --force-new-cluster, each start of this member removes all "
+          + "others; take that flag away"
+      )
+    }
     flags.learnerCountMax = deployment["max-learners"].flatMap { Int($0) }
     flags.electionMilliseconds = deployment["election-timeout"].flatMap { Int64($0) }
     try putOwnFirst(deployment, assay, takesCopy: takesCopy)

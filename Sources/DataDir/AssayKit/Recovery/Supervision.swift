@@ -17,11 +17,18 @@ struct Supervision {
   private var otherPeerURLs: [String] = []
   /// The manifest of the API server beside that of etcd; nil if there is none.
   private var apiServer: String?
+  /// Whether interrupted steps have left that manifest outside the folder of the kubelet.
+  private var isAPIServerStopped = false
   /// Why no command can give the deployment the flags of a member that joins; nil if one can.
   private var refusalOfFlags: String?
 
+  /// Whether a command can take `--force-new-cluster` away.
+  private var canEndForce = false
+
   /// Whether it is known where the server keeps its log.
   var knowsLog: Bool { deployment?.supervisor != nil || deployment?["wal-dir"] != nil }
+
+  private static let endOfForce: FlagChange = ("force-new-cluster", "")
 
   /// Knows no deployment.
   init() {}
@@ -38,13 +45,16 @@ struct Supervision {
     (self.deployment, self.root, self.otherPeerURLs) = (deployment, root, otherPeerURLs)
     if case .kubelet(let live, _, _) = deployment.supervisor {
       let path = live.parentDirectory + "/kube-apiserver.yaml"
-      if try files.exists(path) { apiServer = path }
+      isAPIServerStopped = try !files.exists(path) && files.exists(Supervisor.stoppedPath(of: path))
+      if try isAPIServerStopped || files.exists(path) { apiServer = path }
     }
     do {
       _ = try deployment.texts(setting: deployment.changes(toJoin: "a=http://a:1"), on: files)
     } catch let error as DeploymentError {
       refusalOfFlags = deployment.doubt ?? error.message
     }
+    let edit = Result { try deployment.texts(setting: [Self.endOfForce], on: files) }
+    if case .success = edit { canEndForce = true }
   }
 
   /// Returns steps with those that stop and start the members.
@@ -65,9 +75,12 @@ struct Supervision {
     changed.removeAll { shortenReplacement(of: $0, in: &steps) }
     for directory in changed { addStart(of: directory, to: &steps) }
     let stops = changed.flatMap(stop)
-    guard goesBack, let manifest = apiServer else { return stops + steps }
+    guard let manifest = apiServer, goesBack || isAPIServerStopped && !changed.isEmpty else {
+      return stops + steps
+    }
     let (stopped, name) = (Supervisor.stoppedPath(of: manifest), "the API server")
-    return [RecoveryStep(["mv", manifest, stopped], .stopPod(name: name))] + stops + steps
+    let stop = RecoveryStep(["mv", manifest, stopped], .stopPod(name: name))
+    return (isAPIServerStopped ? [] : [stop]) + stops + steps
       + [RecoveryStep(["mv", stopped, manifest], .startPod(name: name))]
   }
 
@@ -118,20 +131,26 @@ struct Supervision {
   private func addStart(of directory: String, to steps: inout [RecoveryStep]) {
     guard var last = steps.lastIndex(where: { $0.directory == directory }) else { return }
     let own = deployment(of: directory)
+    var reload: ShellCommand?
     if let cluster = steps[last].flags["initial-cluster"] {
       guard let own else { return }
       if let refusalOfFlags { return steps[0].hints.append(.flagsByHand(reason: refusalOfFlags)) }
       steps.remove(at: last)
       last -= 1
       // The step before allows the start, and must not do so unless the flags have changed.
-      let change = ShellCommand(["assay", "member", "flags", own.path] + own.unitOption)
-        .adding(own.changes(toJoin: cluster).map { "\($0.name)=\($0.value)" } + ["--in-place"])
       steps[last].command = [own.supervisor?.reload, steps[last].command].compactMap { $0 }
-        .reduce(change) { $0.followed(by: .and, $1) }
+        .reduce(own.command(for: own.changes(toJoin: cluster))) { $0.followed(by: .and, $1) }
       steps[last].purpose = .setFlags
+    } else if let own, own.forcesNewCluster {
+      guard canEndForce else { return steps[last].hints.append(.endForceByHand) }
+      last += 1
+      steps.insert(RecoveryStep(own.command(for: [Self.endOfForce]), .endForce), at: last)
+      // Before `&&`, a failure would not end the block of steps.
+      reload = own.supervisor?.reload
     }
     if let own, let start = own.supervisor?.start {
-      let step = RecoveryStep(start, own.isOfKubelet ? .startPod(name: "etcd") : .startService)
+      let command = reload?.followed(by: .and, start) ?? start
+      let step = RecoveryStep(command, own.isOfKubelet ? .startPod(name: "etcd") : .startService)
       steps.insert(step, at: last + 1)
     } else if !steps.contains(where: { $0.hints.contains(where: \.isAboutStart) }) {
       steps[last].hints.insert(.thenStartAsBefore, at: 0)
@@ -157,6 +176,12 @@ struct Supervision {
 }
 
 extension Deployment {
+  /// Returns the command that changes some flags.
+  fileprivate func command(for changes: [FlagChange]) -> ShellCommand {
+    ShellCommand(["assay", "member", "flags", path] + unitOption)
+      .adding(changes.map { "\($0.name)=\($0.value)" } + ["--in-place"])
+  }
+
   fileprivate var unitOption: [String] { unit.map { ["--unit", $0] } ?? [] }
   fileprivate var isOfKubelet: Bool { if case .kubelet = supervisor { true } else { false } }
 }

@@ -2,7 +2,7 @@ internal import DataDirReading
 
 /// Follows a script of the shell to the command that starts etcd, and runs nothing.
 ///
-/// It knows assignments, `export`, `unset`, `set -a`, `cd` and `.`. A variable that is set under a
+/// It knows assignments, also with `+=`, `export`, `declare`, `unset`, `set -a`, `cd` and `.`. A variable that is set under a
 /// condition is unknown. Whatever else can change the flags is a doubt.
 ///
 /// > Source: POSIX, "Shell Command Language".
@@ -89,6 +89,7 @@ struct ShellScript {
     guard !hasStarted else { return true }
     switch program {
     case "export": for word in rest { assign(word, exports: true, &server) }
+    case "declare", "typeset", "readonly": declare(rest, &server)
     case "unset":
       for name in rest where variables[name] != nil {
         variables[name] = isCertain ? nil : .unknown
@@ -103,6 +104,20 @@ struct ShellScript {
       return true
     }
     return false
+  }
+
+  private mutating func declare(_ words: [String], _ server: inout ServerStart) {
+    let options = words.prefix { $0.hasPrefix("-") || $0.hasPrefix("+") }
+    let letters = options.joined()
+    guard !letters.contains(where: "+n".contains) else {
+      return server.doubts.append("its script uses `declare \(options.joined(separator: " "))`")
+    }
+    // Other options make numbers, arrays or other letters of the value.
+    let isPlain = letters.allSatisfy("-xrgpf".contains)
+    for word in words.dropFirst(options.count) {
+      let unknown = (word.assignment?.name ?? word) + "=" + .unknown
+      assign(isPlain ? word : unknown, exports: exportsAll || letters.contains("x"), &server)
+    }
   }
 
   private mutating func set(_ options: [String], _ server: inout ServerStart) {
@@ -160,8 +175,14 @@ extension ShellScript {
       } else if let all = ["\"$@\"", "$@"].first(where: { rest.starts(with: $0.unicodeScalars) }) {
         (rest, words) = (rest.dropFirst(all.count), words + arguments)
       } else {
-        let isAssignment = rest.drop(while: \.isOfName).first == "=" && first.isOfName
-        words += nextWords(&rest, splits: !isAssignment)
+        let (name, after) = (String(rest.prefix(while: \.isOfName)), rest.drop(while: \.isOfName))
+        if !name.isEmpty, after.starts(with: "+=".unicodeScalars) {
+          rest = after.dropFirst(2)
+          let more = nextWords(&rest, splits: false).joined()
+          words.append("\(name)=\(variables[name] ?? .unknown)\(more)")
+        } else {
+          words += nextWords(&rest, splits: name.isEmpty || after.first != "=")
+        }
       }
     }
   }

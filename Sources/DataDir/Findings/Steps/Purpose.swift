@@ -27,7 +27,7 @@ package enum Purpose: Equatable, Sendable {
   /// Stops a server or an API server, by what is known of its supervisor.
   case stopPod(name: String), stopService, waitUntilStopped(product: String?, isStopped: Bool)
   /// Starts it again in the same way.
-  case setFlags, allowStartWithNewFlags, startPod(name: String), startService
+  case setFlags, endForce, allowStartWithNewFlags, startPod(name: String), startService
 
   /// Sets the files of a member aside, and allows a start on the empty directory.
   case setEmptyAside, setAside(member: String), allowFirstStart, allowJoining
@@ -129,14 +129,14 @@ extension Purpose {
     case .defragmentFile: "writes the database anew without the lost pages; not urgent"
     case .keepBackup: "keeps the backup as it is"
     case .extendBackup: "extends the copy to its full size; only free pages are missing"
-    case .extendDatabase:
-      "adds the free pages that the database lacks; without them `etcdctl snapshot save` hangs"
+    case .extendDatabase: "adds the missing free pages, without which `etcdctl snapshot save` hangs"
     case .stopPod(let name): "makes the kubelet stop \(name), and not start it again"
     case .stopService: "stops etcd"
-    case .waitUntilStopped(let product, let isStopped):
-      isStopped ? "waits until etcd has ended" : Self.stopText(product)
+    case .waitUntilStopped(_, isStopped: true): "waits until etcd has ended"
+    case .waitUntilStopped(let product, _): Self.stopText(product)
     case .setFlags:
       "changes the flags, keeps the old file, and only then lets etcd start on the empty directory"
+    case .endForce: "takes --force-new-cluster away: a start with it removes all other members"
     case .allowStartWithNewFlags: "lets etcd start on the empty directory, with the changed flags"
     case .startPod(let name): "makes the kubelet start \(name)"
     case .startService: "starts etcd"

@@ -25,6 +25,8 @@ package struct RecoveryStep: Equatable, Sendable {
     case restartClients
     /// Why no command changes the flags in the deployment.
     case flagsByHand(reason: String)
+    /// The deployment has `--force-new-cluster`, and no command can take that away.
+    case endForceByHand
     /// The flags that are taken out of the deployment.
     case removesFlags([String])
     /// The deployment does not show what stops and starts the member.
@@ -147,6 +149,8 @@ extension RecoveryStep.Hint {
     case .flagsByHand(let reason):
       ". Give the flags of the last command to whatever starts etcd; no command does that here: "
         + reason
+    case .endForceByHand:
+      ". Then take --force-new-cluster out of the flags by hand, and only then start etcd"
     case .removesFlags(let names):
       ". It takes \(listed(names.map { "--" + $0 })) out of the flags, for a member that joins"
     case .nameBackups:
