@@ -57,5 +57,13 @@ struct LostCommitTests {
     let report = try verify()
     #expect(report.status == 4 && report.output.contains(/\n +lost\n/), "\(report)")
     #expect(!report.output.contains("no committed entry is missing"), "\(report)")
+    // The manual's way to end this error.
+    try cluster.start(0, 1, 2, options: Self.options)
+    for place in 0..<3 { try cluster.waitForLeader(place) }
+    try cluster.putAndBackUp("lost")
+    cluster.kill()
+    try cluster.run("mv m3/member/wal/*.broken .")
+    let later = try verify()
+    #expect(later.status == 0, "\(later)")
   }
 }

@@ -6,6 +6,7 @@ package import Environment
 internal import Findings
 internal import Histories
 internal import RemoteFiles
+internal import SchemaFormat
 internal import SystemIO
 internal import Unpacking
 
@@ -45,12 +46,20 @@ extension Assay {
     -> [String: TargetReport]
   {
     let directories = others.filter { $0.kind == .dataDir }
-    let ownRoots = try directories.compactMap(\.parts?.layout.rootPath).map(absolute)
+    let roots = try directories.map { (try $0.parts?.layout.rootPath.map(absolute), $0.facts) }
+    func directory(inPlaceOf digest: Digest) -> Facts? {
+      guard digest.host == ThisProcess.hostName, let root = digest.report?.parts?.layout.rootPath
+      else { return nil }
+      return roots.first { $0.0 == root }?.1
+    }
     let standing = digests.filter { digest in
       guard let report = digest.report else { return false }
+      // A member that was replaced has a new id; one that the directory still lists is another.
       let isOwn =
-        digest.host == ThisProcess.hostName
-        && ownRoots.contains(report.parts?.layout.rootPath ?? "")
+        directory(inPlaceOf: digest).map { own in
+          own.memberID == report.facts.memberID
+            || !own.members.contains { $0.idText == report.facts.memberID }
+        } ?? false
       return isAlone
         || !isOwn && report.kind == .dataDir
           && directories.contains {
@@ -68,7 +77,9 @@ extension Assay {
         other.host == digest.host && other.report?.path == report.path
           && other.report?.facts.memberID != report.facts.memberID
       }
-      let isUsable = !isShared && RemotePath(host: digest.host, path: "/").fault == nil
+      let isUsable =
+        !isShared && directory(inPlaceOf: digest) == nil
+        && RemotePath(host: digest.host, path: "/").fault == nil
       var moved = report.moved(to: isUsable ? digest.host : "HOST-OF-DIGEST-\(place + 1)")
       moved.addUnproven("what has become of \(shown(moved.path)) since this digest was written")
       moved.path = digest.path

@@ -10,7 +10,7 @@ extension TargetReport {
   /// W1: adds the `.broken` files with committed entries that the WAL lacks.
   mutating func addEntriesCutOff(on files: any FileSystem) {
     guard let part = parts?.layout.wal, let wal = parts?.wal else { return }
-    for name in wal.foreignNames where LogFileKind(name) == .broken {
+    for name in wal.brokenNames {
       var cut: CutEntries?
       do throws(FileError) {
         cut = try CutEntries.read(part.path + "/" + name, beside: wal, on: files)

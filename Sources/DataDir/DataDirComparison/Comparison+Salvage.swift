@@ -10,9 +10,11 @@ extension Comparison {
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func findSalvagedIndexes() throws {
-    // A digest has no damaged pages, and may be older than its member.
-    let local = members.indices.filter { members[$0].witnesses.report?.origin == nil }
-    let sound = local.filter { faults[$0] == nil && members[$0].hasSoundDatabase }
+    // A stored digest has no damaged pages, and may be older than its member.
+    let current = members.indices.filter {
+      members[$0].witnesses.report?.origin?.isConnected != false
+    }
+    let sound = current.filter { faults[$0] == nil && members[$0].hasSoundDatabase }
     let newest = sound.filter(grouping.places.contains).map { members[$0] }
       .max { $0.appliedIndex < $1.appliedIndex }
     // The index of a backup may be from before a restore, so its revision decides.
@@ -20,7 +22,7 @@ extension Comparison {
     let bases = (backups + [newest].compactMap { $0 })
       .ordered { $0.database?.revision ?? 0 > $1.database?.revision ?? 0 }
     guard !grouping.places.isEmpty else { return }
-    for place in local where !members[place].hasSoundDatabase && faults[place] == nil {
+    for place in current where !members[place].hasSoundDatabase && faults[place] == nil {
       guard !members[place].hasForeignDatabase else { continue }
       let source = members[place].witnesses
       let last = try source.lastRowRevision()

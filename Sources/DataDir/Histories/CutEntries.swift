@@ -25,13 +25,16 @@ package struct CutEntries {
   /// Reads a `.broken` file; nil if a WAL has its committed entries, or has purged them.
   ///
   /// - Throws: `FileError` if the file cannot be read.
-  package static func read(_ path: String, beside wal: WALReport, on files: any FileSystem)
-    throws(FileError) -> CutEntries?
-  {
+  package static func read(
+    _ path: String,
+    beside wal: WALReport,
+    with others: LogWitnesses? = nil,
+    on files: any FileSystem
+  ) throws(FileError) -> CutEntries? {
     let walk = WALWalk(files, try WALDirectory(fileSystem: files, file: path))
     let log = try LogWitnesses(walk, progress: SilentProgress())
     guard let commit = log.committed.last else { return nil }
-    return try find(in: log, at: path, walk, through: commit, beside: wal)
+    return try find(in: log, at: path, walk, through: commit, beside: wal, with: others)
   }
 
   fileprivate static func find(
@@ -39,16 +42,23 @@ package struct CutEntries {
     at path: String,
     _ walk: WALWalk,
     through commit: UInt64,
-    beside wal: WALReport
+    beside wal: WALReport,
+    with others: LogWitnesses?
   ) throws(FileError) -> CutEntries? {
     guard let start = wal.firstIndex, commit >= start else { return nil }
     // If the entry cannot be read, a term that the file has never seen still proves another one.
     let isReplaced = wal.term(at: commit).map { term in
       log.term(at: commit).map { $0 != term } ?? (term > log.lastTerm)
     }
+    // A quorum that was rolled back reaches the same terms again.
+    let fork = log.entries.first { own in
+      guard own.index <= commit, let other = others?.entry(at: own.index) else { return false }
+      return other.term == own.term && other.hash != own.hash
+    }?.index
     // Damage may hide these entries in the WAL itself.
-    guard isReplaced ?? (!wal.end.isCorrupt && wal.entries.laterIndexes == nil) else { return nil }
-    let shared = log.entries.last { $0.index < commit && wal.term(at: $0.index) == $0.term }
+    guard fork != nil || isReplaced ?? (!wal.end.isCorrupt && wal.entries.laterIndexes == nil)
+    else { return nil }
+    let shared = log.entries.last { $0.index < fork ?? commit && wal.term(at: $0.index) == $0.term }
     let first = max(shared.map { $0.index + 1 } ?? log.entries.first?.index ?? commit, start)
     // The entries after the last hard state may have been acknowledged too.
     let term = log.entries.last { $0.index <= commit }?.term
@@ -86,19 +96,32 @@ extension Witnesses {
   ///
   /// A `.broken` file that cannot be read is left out; the report of the member says so.
   ///
-  /// - Parameter wal: The WAL of this member, or of another one of its cluster.
-  /// - Returns: The entries of each place that has some.
+  /// - Parameters:
+  ///   - wal: The WAL of this member, or of another one of its cluster.
+  ///   - others: The entries of that WAL; nil to compare only their terms.
+  /// - Returns: The entries of each place that has some; none for a stored digest.
   /// - Throws: `FileError` if its own WAL cannot be read.
-  package func cutEntries(beside wal: WALReport) throws(FileError) -> [CutEntries] {
-    guard !isFar, let own = report?.parts?.wal, let folder = layout.wal?.path else { return [] }
-    var found = own.foreignNames.filter { LogFileKind($0) == .broken }.compactMap { name in
+  package func cutEntries(beside wal: WALReport, with others: LogWitnesses? = nil)
+    throws(FileError) -> [CutEntries]
+  {
+    guard report?.origin?.isConnected != false, let own = report?.parts?.wal,
+      let folder = layout.wal?.path
+    else { return [] }
+    var found = own.brokenNames.compactMap { name in
       do throws(FileError) {
-        return try CutEntries.read(folder + "/" + name, beside: wal, on: fileSystem)
+        return try CutEntries.read(folder + "/" + name, beside: wal, with: others, on: fileSystem)
       } catch { return nil }
     }
     // Damage could hide the entries that have replaced those before a commit.
-    if own.soundPart == nil, let commit = own.entries.commitBeforeSnapshot, let walk = try walk(),
-      let cut = try CutEntries.find(in: try log(), at: folder, walk, through: commit, beside: wal)
+    if own.soundPart == nil, let commit = own.commitBeforeSnapshot, let walk = try walk(),
+      let cut = try CutEntries.find(
+        in: try log(),
+        at: folder,
+        walk,
+        through: commit,
+        beside: wal,
+        with: others
+      )
     {
       found.append(cut)
     }

@@ -245,7 +245,7 @@ package struct Kinship: Equatable, Sendable {
       if match.term == entry.term, match.hash == entry.hash {
         if entry.isUnique { outcome.shared = .sameEntry(entry.index) }
       } else if match.term == entry.term
-        || left.committed.contains(entry.index) && right.committed.contains(entry.index)
+        || left.committedTerm(at: entry.index) != nil && right.committedTerm(at: entry.index) != nil
       {
         outcome.conflict = .otherEntry(entry.index)
         break

@@ -78,6 +78,10 @@ package struct LogWitnesses: Sendable {
   package internal(set) var runs: [ClosedRange<UInt64>] = []
   /// Indexes that are known to be committed; entries before a snapshot of the leader may not be.
   package internal(set) var committed: Range<UInt64> = 0..<0
+  /// Uncommitted entries before damage, with their last term, if a later term follows the damage.
+  ///
+  /// The damage may hide the entries that have replaced them.
+  var beforeDamage: [(indexes: Range<UInt64>, term: UInt64)] = []
   /// The highest term in any hard state record; 0 if this log was loaded from a digest.
   var lastTerm: UInt64 = 0
   /// Whether an entry is about alarms or switches auth, so that any write may have been refused.
@@ -128,7 +132,10 @@ package struct LogWitnesses: Sendable {
     var (valid, commit, isEmpty, isCopied) = (ValidEntries(), UInt64(0), false, false)
     var (all, firstWrites, allWrites) = ([Entry](), [Int](), [WitnessWrite]())
     _ = try walk?.forEach(progress: progress) { _, step, window in
-      if case .damage = step { valid.takeDamage() }
+      if case .damage = step {
+        valid.takeDamage()
+        if let last = all.last { noteDamage(after: last, commit: commit) }
+      }
       guard case .record(let record) = step else { return true }
       let bytes = window.extracting(record.data ?? 0..<0)
       if record.kind != .snapshot { isEmpty = false }
@@ -186,7 +193,15 @@ package struct LogWitnesses: Sendable {
       allWrites[firstWrites[$0.lowerBound]..<firstWrites[$0.upperBound]]
     }
     removeReplacedRequests()
+    beforeDamage = beforeDamage.filter { [lastTerm] in $0.term < lastTerm }
     noteCommit(commit, after: valid.baseIndex)
+  }
+
+  private mutating func noteDamage(after last: Entry, commit: UInt64) {
+    guard last.index > commit, last.index < .max,
+      beforeDamage.last?.indexes.upperBound != last.index + 1
+    else { return }
+    beforeDamage.append((commit + 1..<last.index + 1, last.term))
   }
 
   private mutating func noteCommit(_ commit: UInt64, after base: UInt64) {
@@ -346,24 +361,12 @@ package struct LogWitnesses: Sendable {
     return revision > 0 ? revision : nil
   }
 
-  /// Returns the term of an entry that is known to be committed; otherwise nil.
-  func committedTerm(at index: UInt64) -> UInt64? {
-    committed.contains(index) ? term(at: index) : nil
-  }
-
-  /// Returns the first committed entry that conflicts with `term` at `index`; nil for none.
-  ///
-  /// Terms never fall, so that can be an earlier entry, as after a start on a truncated WAL.
-  func firstCommitted(against term: UInt64, at index: UInt64) -> UInt64? {
-    let later = entries.first {
-      $0.term > term && $0.index <= index && committed.contains($0.index)
-    }
-    return later?.index ?? (committedTerm(at: index) ?? term == term ? nil : index)
+  /// Returns the entry at an index; nil if the log lacks it.
+  func entry(at index: UInt64) -> Entry? {
+    let place = entries.partitioningIndex { $0.index >= index }
+    return place < entries.count && entries[place].index == index ? entries[place] : nil
   }
 
   /// Returns the term of an entry; nil if the log lacks it.
-  package func term(at index: UInt64) -> UInt64? {
-    let place = entries.partitioningIndex { $0.index >= index }
-    return place < entries.count && entries[place].index == index ? entries[place].term : nil
-  }
+  package func term(at index: UInt64) -> UInt64? { entry(at: index)?.term }
 }

@@ -104,15 +104,16 @@ extension Witnesses {
   ///
   /// A health check reads through the WAL (`QGET`), also if no client uses that API.
   package func usesV2() throws -> Bool {
-    let files = report?.parts?.snap?.candidates ?? []
-    if files.contains(where: { $0.store?.customLeafCount ?? 0 > 0 }) { return true }
-    if report?.parts?.wal?.clientV2Requests.isEmpty == false, try log().hasV2Writes { return true }
+    if report?.parts?.snap?.hasV2Keys == true { return true }
+    let mayHaveWrites = isFar || report?.parts?.wal?.clientV2Requests.isEmpty == false
+    if mayHaveWrites, try log().hasV2Writes { return true }
     return hasV2KeyInDamagedSnapshot
   }
 
   /// Returns whether its files can show v2 keys: it has a readable snapshot, or the whole WAL.
   fileprivate func showsV2Use() throws -> Bool {
     if report?.parts?.snap?.candidates.contains(where: { $0.store != nil }) == true { return true }
+    if isFar, report?.parts?.snap?.loaded?.membership != nil { return true }
     guard let wal = report?.parts?.wal else { return false }
     return try wal.firstIndex == 1
       || wal.snapshots.allSatisfy { $0.snapshot.index == 0 } && !log().runs.isEmpty
@@ -143,14 +144,19 @@ extension Witnesses {
     store: V2LiveStore, index: UInt64
   )? {
     guard let snap = report?.parts?.snap, let folder = layout.snap?.path else { return nil }
-    for file in snap.candidates where file.fault == nil && file.metadata?.index ?? .max <= index {
+    for file in snap.candidates where file.fault == nil {
+      // Of the files on another host only the names are known.
+      guard case .snapshot(_, let named) = file.kind,
+        (isFar ? named : file.metadata?.index ?? .max) <= index
+      else { continue }
       let bytes = try fileSystem.contents(
         of: "\(folder)/\(file.name)",
         byteCountMax: SnapFile.byteCountMax
       )
       do {
-        let data = try SnapFile(decoding: bytes.rawSpan).snapshot.data ?? []
-        return (try V2LiveStore(recovering: data.rawSpan), file.metadata?.index ?? 0)
+        let snapshot = try SnapFile(decoding: bytes.rawSpan).snapshot
+        let (data, last) = (snapshot.data ?? [], snapshot.metadata.index)
+        if last <= index { return (try V2LiveStore(recovering: data.rawSpan), last) }
       } catch {
         continue
       }

@@ -48,11 +48,9 @@ struct MemberSite {
   /// The path that steps name.
   var directory: String { root ?? parts.layout.path }
 
-  /// Index of the last WAL entry; nil if etcd is running, or if the report comes from a digest.
+  /// Index of the last WAL entry; nil if etcd is running.
   var lastEntry: UInt64? {
-    let mayGoOn =
-      report.origin?.isConnected == false || report.findings.contains { $0.problem == .inUse }
-    return mayGoOn ? nil : parts.wal?.lastValidIndex ?? 0
+    report.findings.contains { $0.problem == .inUse } ? nil : parts.wal?.lastValidIndex ?? 0
   }
 
   /// The path from which a command reads it; a digest has no rows to give.

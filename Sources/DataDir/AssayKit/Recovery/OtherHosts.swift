@@ -12,9 +12,19 @@ struct OtherHosts {
   var ownPaths: [String: String] = [:]
 
   /// Returns a step, and the commands in its hints, as they are typed on this host.
-  func fitted(_ step: RecoveryStep) -> RecoveryStep {
+  ///
+  /// `root` is the data directory of the report that has the step; nil for a plan of a cluster.
+  func fitted(_ step: RecoveryStep, of root: String?) -> RecoveryStep {
     var sent = step
-    sent.command = fitted(step.command, in: step.directory)
+    if case .restoreMember = step.purpose, step.directory == nil {
+      // The host of this member is not known, so its directory is written here.
+      sent.command = reaching(step.command)
+    } else {
+      sent.command = fitted(
+        step.command,
+        in: step.directory ?? (step.command.needsHost ? root : nil)
+      )
+    }
     sent.hints = step.hints.map { hint in
       switch hint {
       case .ifAlone(let command): .ifAlone(fitted(command, in: nil))
@@ -25,12 +35,13 @@ struct OtherHosts {
     return sent
   }
 
+  /// Returns a command with the options that reach the hosts of its paths.
+  private func reaching(_ command: ShellCommand) -> ShellCommand {
+    let isNeeded = command.allWords.contains { RemotePath($0) != nil } && command.program == "assay"
+    return command.adding(isNeeded ? shell.options : [])
+  }
+
   private func fitted(_ command: ShellCommand, in directory: String?) -> ShellCommand {
-    func reaching(_ command: ShellCommand) -> ShellCommand {
-      let isNeeded =
-        command.allWords.contains { RemotePath($0) != nil } && command.program == "assay"
-      return command.adding(isNeeded ? shell.options : [])
-    }
     let named = directory.map { [$0] } ?? command.allWords
     guard let place = named.lazy.compactMap(RemotePath.init).first else { return reaching(command) }
     let there = command.mappingWords { word in
@@ -38,5 +49,15 @@ struct OtherHosts {
       return path.host == place.host ? path.path : word
     }
     return shell.running(reaching(there), on: place)
+  }
+}
+
+extension ShellCommand {
+  /// Whether it is a client that finds its server only from that server's own host.
+  fileprivate var needsHost: Bool {
+    let endpoints = allWords.filter { $0.hasPrefix("--endpoints=") }.joined()
+    return program == "etcdctl"
+      && (endpoints.isEmpty
+        || ["://127.", "://localhost", "://[::1]"].contains { endpoints.contains($0) })
   }
 }

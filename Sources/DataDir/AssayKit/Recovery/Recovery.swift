@@ -99,7 +99,15 @@ package struct Recovery {
   private func offer(_ place: Int, with others: [Int], goal: RepairGoal? = nil) throws -> Offer? {
     let report = reports[place]
     guard let planner = setting.plan else { return nil }
-    guard report.origin == nil else { return report.prospect.map { Offer(prospect: $0) } }
+    guard report.origin == nil else {
+      guard let digest = report.digests.first(where: \.isError) else {
+        return report.prospect.map { Offer(prospect: $0) }
+      }
+      var prospect = RepairProspect()
+      prospect.refusal =
+        "only \(shown(digest.path)) shows the error; copy it there, and verify with it"
+      return Offer(prospect: prospect)
+    }
     var usual = place == 0 ? setting.goal : RepairGoal()
     usual.carriedOptions = setting.hostOptions
     // In a multi-member cluster, matching a stray segment needs the member id from the WAL.

@@ -29,7 +29,7 @@ extension Verification {
     {
       let used = steps.filter(\.purpose.needsPlainFiles).compactMap { $0.directory ?? root ?? path }
       return used.lazy.compactMap(unpacking).first
-        ?? supervision.steps(steps, in: root).map(hosts.fitted)
+        ?? supervision.steps(steps, in: root).map { hosts.fitted($0, of: root) }
     }
     let generic = comparison?.plan?.steps ?? []
     var common = fitted(generic, in: nil)

@@ -8,7 +8,13 @@ extension SnapReport {
   /// A snapshot that it has received and not installed still has its `.snap.db` file.
   package var lastUsedIndex: UInt64 {
     candidates.compactMap(\.metadata?.index)
-      .filter { $0 < WALReport.indexBound && !hasDatabaseSnapshot(index: $0) }.max() ?? 0
+      .filter { $0 < WALReport.indexBound && !hasDatabaseSnapshot(index: $0) }.max()
+      ?? digested.lastUsedIndex
+  }
+
+  /// Whether a snapshot has a client's key of the v2 API.
+  package var hasV2Keys: Bool {
+    digested.hasV2Keys || candidates.contains { $0.store?.customLeafCount ?? 0 > 0 }
   }
 }
 

@@ -47,6 +47,8 @@ package struct SnapReport: Sendable {
   package var unproven: [String] = []
   /// The snapshot that a server would start from; nil if there is none or if it is not known.
   package var loaded: LoadedSnapshot?
+  /// What a digest says of the contents of the files, which it does not have.
+  var digested: (lastUsedIndex: UInt64, hasV2Keys: Bool) = (0, false)
   /// Bytes of `.snap` files read.
   package var byteCount = 0
 

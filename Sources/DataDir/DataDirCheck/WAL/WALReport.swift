@@ -173,6 +173,8 @@ package struct WALReport: Sendable {
   package var traces: [SegmentTrace] = []
   /// Names of files in the directory that are not segments.
   package var foreignNames: [String] = []
+  /// What a digest says of the entries before the valid ones, which ``entries`` then lacks.
+  var digestedCommitBeforeSnapshot: UInt64?
   /// Whether nothing is damaged or missing, so that the report has everything that was written.
   package var isWhole = false
 
@@ -185,6 +187,12 @@ package struct WALReport: Sendable {
   package var lastIndex: UInt64? { entries.indexes?.upperBound }
   /// Terms of the entries, by index.
   package var termRuns: [TermRun] { entries.termRuns }
+  /// The last committed entry before the valid ones, which a snapshot has replaced; nil for none.
+  package var commitBeforeSnapshot: UInt64? {
+    digestedCommitBeforeSnapshot ?? entries.commitBeforeSnapshot
+  }
+  /// Names of the copies that etcd or a repair has made before it cut a segment.
+  package var brokenNames: [String] { foreignNames.filter { LogFileKind($0) == .broken } }
 
   /// The term of an entry; nil if the log does not have it.
   ///

@@ -30,6 +30,9 @@ struct ComparedLog: Sendable {
     return own.term == theirs.term && own.hash == theirs.hash
   }
 
+  /// Whether damage may hide that an entry was replaced.
+  func mayBeReplaced(at index: UInt64) -> Bool { all.mayBeReplaced(at: index) }
+
   private subscript(index: UInt64) -> LogWitnesses.Entry {
     entries[entries.startIndex + Int(index - entries[entries.startIndex].index)]
   }

@@ -1,8 +1,10 @@
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
+internal import EtcdMessages
 internal import Findings
 internal import Histories
+internal import SchemaFormat
 
 extension Comparison {
   /// N3: reports committed entries that a quorum has lost, and that are only left in old files.
@@ -14,12 +16,34 @@ extension Comparison {
       let newest = places.map({ members[$0] }).max(by: { $0.lastEntry < $1.lastEntry }),
       let wal = newest.log
     else { return }
+    // The newest member may have received a snapshot, and so lack the entries to compare with.
+    let earliest = places.map { members[$0] }.filter { $0.log?.soundPart == nil }
+      .min { $0.log?.firstIndex ?? .max < $1.log?.firstIndex ?? .max }
+    let database = newestDatabase(of: places)
+    let isEveryVoterNamed = grouping.roster.voters.allSatisfy { voter in
+      places.contains { members[$0].identity?.nodeID == voter.id }
+    }
     for place in places {
-      let cuts = try members[place].witnesses.cutEntries(beside: wal)
+      let own = members[place].witnesses
+      var found = try own.cutEntries(beside: wal, with: try newest.witnesses.log())
+      if let earliest, let log = earliest.log, log.firstIndex ?? .max < wal.firstIndex ?? .max {
+        found += try own.cutEntries(beside: log, with: try earliest.witnesses.log()).filter { cut in
+          cut.indexes.upperBound <= min(earliest.committedIndex, log.lastValidIndex)
+            && !found.contains { $0.path == cut.path }
+        }
+      }
+      let cuts = found.filter { cut in
+        let (first, last) = (cut.indexes.lowerBound, cut.indexes.upperBound)
+        // A database that is ahead of all WALs has applied these entries.
+        if first > wal.lastValidIndex, last <= database?.appliedIndex ?? 0 { return false }
+        // A single voter writes entries together with their commit, so a torn write has one, too.
+        // Its own report warns of them (W1).
+        return members[place].parts.membership(at: first - 1).confState.voters.count != 1
+      }
       guard let first = cuts.map(\.indexes.lowerBound).min(),
         let last = cuts.map(\.indexes.upperBound).max()
       else { continue }
-      let served = try newestDatabase(of: places)?.witnesses.liveRows(at: .max) ?? [:]
+      let served = try database?.witnesses.liveRows(at: .max) ?? [:]
       let keys = try cuts.flatMap { $0.keys(lackedBy: served, after: try newest.witnesses.log()) }
       ownKeys[place] = Set(keys + (ownKeys[place] ?? [])).sorted {
         $0.lexicographicallyPrecedes($1)
@@ -32,7 +56,8 @@ extension Comparison {
         observed: "committed \(DataLoss.text(ofEntries: first...last)), which no member uses",
         expected: "the same entries in the WAL of \(newest.path)",
         consequence:
-          "the acknowledged writes of \(DataLoss.text(ofEntries: first...last)) are lost; "
+          "the acknowledged writes of \(DataLoss.text(ofEntries: first...last)) are lost"
+          + (isEveryVoterNamed ? "; " : ", unless a member that is not named has them; ")
           + "`assay wal dump --index \(first)..\(last)` shows what is left of them in "
           + listed(cuts.map { shown($0.path) })
       )

@@ -45,7 +45,10 @@ extension LogAgreement {
       self = .conflict(at: index)
       return
     }
-    let isCommitted = (one.committedIndex >= index, other.committedIndex >= index)
+    let isCommitted = (
+      one.committedIndex >= index && !own.mayBeReplaced(at: index),
+      other.committedIndex >= index && !theirs.mayBeReplaced(at: index)
+    )
     let isLost =
       isCommitted.0 && otherTerm > one.committedTerm
       || isCommitted.1 && ownTerm > other.committedTerm

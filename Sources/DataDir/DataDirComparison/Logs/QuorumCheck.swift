@@ -73,6 +73,9 @@ struct QuorumCheck: Sendable {
     }
     let voteCount = (votes.values.max() ?? 0) + unknownCount
     guard voteCount < roster.quorumCount else { return nil }
+    // A member that never got to that term is the likeliest to have old files.
+    let lagging = voters.filter { $0.member.log?.hardState?.term ?? 0 < term }.map(\.place)
+    suspects = suspects.filter(lagging.contains) + suspects.filter { !lagging.contains($0) }
     return MissingVote(term: term, voteCount: voteCount, suspects: suspects)
   }
 

@@ -30,6 +30,10 @@ extension LogWitnesses {
     }
     packer.count(droppedByForce.count)
     for end in droppedByForce.flatMap({ [$0.lowerBound, $0.upperBound] }) { packer.number(end) }
+    packer.count(beforeDamage.count)
+    for (indexes, term) in beforeDamage {
+      for number in [indexes.lowerBound, indexes.upperBound, term] { packer.number(number) }
+    }
     return packer.bytes
   }
 
@@ -57,6 +61,12 @@ extension LogWitnesses {
         throw bytes.fault("a range of dropped entries is out of order")
       }
       droppedByForce.append(first...last)
+    }
+    // The events of earlier releases end here.
+    for _ in 0..<(bytes.isAtEnd ? 0 : try bytes.itemCount(eachAtLeast: 3)) {
+      let (first, end, term) = (try bytes.number(), try bytes.number(), try bytes.number())
+      guard first <= end else { throw bytes.fault("a range of entries is out of order") }
+      beforeDamage.append((first..<end, term))
     }
   }
 }

@@ -85,6 +85,9 @@ extension SnapReport: JSONRecord {
       files = names.map { SnapFileReport(name: $0, byteCount: 0) }
     }
     fields("loaded", &loaded)
+    let index = fields.derived("lastUsedIndex", lastUsedIndex) ?? 0
+    fields.require(index < WALReport.indexBound)
+    digested = (index, fields.derived("hasV2Keys", hasV2Keys) ?? false)
   }
 }
 

@@ -27,6 +27,12 @@ extension WALReport: JSONRecord {
     let isTorn = if case .torn = end { true } else { false }
     if fields.derived("isTorn", isTorn) == true { end = .torn(file: "", offset: 0) }
     if fields.derived("isCorrupt", end.isCorrupt) == true { end = .corrupt(file: "", offset: 0) }
+    digestedCommitBeforeSnapshot = fields.derived("commitBeforeSnapshot", commitBeforeSnapshot)
+    if let names = fields.derived("brokenFiles", brokenNames) {
+      // A path is built from each name.
+      fields.require(!names.contains { $0.utf8.contains(UInt8(ascii: "/")) })
+      foreignNames = names
+    }
     visitEntries(&fields)
   }
 

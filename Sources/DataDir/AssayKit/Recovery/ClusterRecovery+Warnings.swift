@@ -1,0 +1,115 @@
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirComparison
+internal import DataDirReading
+internal import EtcdMessages
+internal import Findings
+internal import RemoteFiles
+internal import SchemaFormat
+
+/// The sentences that a plan gets before or after its own.
+extension ClusterRecovery {
+  /// The warning that a member which is not named may have the lost entries; otherwise empty.
+  ///
+  /// They were on a quorum once. A leader without them overwrites them on that member, too.
+  var holderClause: String {
+    guard comparison.hasLostCommits, !absent.isEmpty else { return "" }
+    return "Before you start or change any member, verify with the directory of \(names(absent)) "
+      + "too, which may still have the missing entries. To give them up instead: "
+  }
+
+  /// What to do about a later backup that may be of another history; empty if there is none.
+  var backupClause: String {
+    guard let backup = comparison.laterBackup, !backup.isProven else { return "" }
+    let restore = ShellCommand.restore(sites[backup.place].source, to: "NEW")
+    return " Nothing proves that \(names([backup.place])) is of this history, but it is newer than "
+      + "the members; `assay diff` lists the keys. If it is, restore it instead, with your "
+      + "--name and peer URLs: `\(restore.text)`. If it is not, verify again without it."
+  }
+
+  /// The text to print instead of "every committed entry" if some may be lost; otherwise nil.
+  var lesserEnd: String? {
+    if comparison.hasLostCommits { return "all but the lost entries above" }
+    return comparison.isEndUnknown ? "all that the files show" : nil
+  }
+
+  /// The warning against removed members that can serve by themselves; empty if there are none.
+  var staleClause: String {
+    comparison.staleQuorum.isEmpty
+      ? ""
+      : " Never start etcd on \(names(comparison.staleQuorum)) again: that can give a second "
+        + "cluster with old data. `assay member replace` adds such a member anew."
+  }
+
+  /// The warning against earlier copies of a member; empty if there are none.
+  var leftoverClause: String {
+    leftovers.isEmpty
+      ? "" : " Never start etcd on \(names(leftovers)): it has older files of a member."
+  }
+
+  /// Returns a warning for member directories not named `member`; empty if there are none.
+  func misplacedClause(_ fates: [RecoveryPlan.Fate]) -> String {
+    let places = sites.indices.filter {
+      sites[$0].report.kind == .dataDir && sites[$0].root == nil && !leftovers.contains($0)
+        && fates[$0] != .undecided && (members[$0].seat != nil || fates[$0] != .kept)
+    }
+    return places.isEmpty
+      ? ""
+      : " Before a start, move \(names(places)) to `member` in the data directory: etcd looks "
+        + "nowhere else, and would start without this data. Rename any other `member` first."
+  }
+
+  /// The warning about data directories with the files of one member, if another member has none.
+  var copyClause: String {
+    let places = members.indices.filter { sites[$0].root != nil && members[$0].memberID != nil }
+    let groups = Dictionary(grouping: places) { members[$0].memberID }.values
+      .filter { $0.count > 1 }.sorted { $0[0] < $1[0] }
+    guard !groups.isEmpty, voters.count > 1, !absent.isEmpty || comparison.isUndecided else {
+      return ""
+    }
+    return groups.map { " \(names($0)) have the files of the same member." }.joined()
+      + " Start only the original. Where a copy stands in the place of another member, run "
+      + "`assay member set-aside DIR` before `assay member replace`, and give that the --name, and "
+      + "for a removed member the --peer-urls."
+  }
+
+  /// The warning about members whose disks are full; empty if there are none.
+  var fullDiskClause: String {
+    let places = sites.indices.filter { sites[$0].report.isDiskFull }
+    return places.isEmpty
+      ? "" : " First free space on the disk of \(names(places)): etcd stops when it cannot write."
+  }
+
+  /// The advice to replace voters that have no directory; empty if the rest has no quorum.
+  var absentClause: String {
+    // If a directory without a WAL is repaired, it gets the id of one of these voters.
+    guard let first = absent.first, absent.allSatisfy({ !$0.name.isEmpty }),
+      voters.count - absent.count >= quorumCount, sites.contains(where: { $0.root != nil }),
+      repairs.keys.allSatisfy({ members[$0].seat != nil })
+    else { return "" }
+    let path = absent.count == 1 && unseatedPaths.count == 1 ? unseatedPaths.first : nil
+    let directory = path.map { RemotePath($0)?.path ?? $0 }
+    let control = control(of: voters.filter { place(of: $0) != nil })
+    func replacement(of member: MemberRecord) -> String {
+      let words = ["assay", "member", "replace", directory ?? "DIR", "--name", member.name]
+      let urls =
+        member == first ? [] : ["--peer-urls", (member.peerURLs ?? []).joined(separator: ",")]
+      return "`\(ShellCommand(words + urls + control.options + ["--no-start", "--yes"]).text)`"
+        + (control.hints.contains(.addCertificates)
+          ? " (add its --deployment, or --cacert, --cert and --key)" : "")
+    }
+    guard absent.count > 1 else {
+      return " If \(names(absent)) has lost its files, run this on its host once the others serve, "
+        + (directory == nil ? "with its --data-dir as DIR, " : "")
+        + "and follow what it prints: \(replacement(of: first))."
+    }
+    // etcd adds no member while another one is down.
+    let removals = absent.dropFirst().map {
+      "`\(control.command.adding(["member", "remove", $0.idText]).text)`"
+    }
+    return " If \(names(absent)) have lost their files, run \(listed(removals)) once the others "
+      + "serve. Then replace one after the other, each on its host with its --data-dir as DIR, and "
+      + "follow what that prints: \(absent.map(replacement).joined(separator: ", then "))."
+  }
+}

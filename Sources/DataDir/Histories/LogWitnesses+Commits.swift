@@ -1,0 +1,22 @@
+/// Which entries of a log are committed.
+extension LogWitnesses {
+  /// Whether damage may hide that a later leader has replaced an entry, and committed its own.
+  package func mayBeReplaced(at index: UInt64) -> Bool {
+    beforeDamage.contains { $0.indexes.contains(index) && term(at: index) ?? 0 <= $0.term }
+  }
+
+  /// Returns the term of an entry that is known to be committed; otherwise nil.
+  func committedTerm(at index: UInt64) -> UInt64? {
+    committed.contains(index) && !mayBeReplaced(at: index) ? term(at: index) : nil
+  }
+
+  /// Returns the first committed entry that conflicts with `term` at `index`; nil for none.
+  ///
+  /// Terms never fall, so that can be an earlier entry, as after a start on a truncated WAL.
+  func firstCommitted(against term: UInt64, at index: UInt64) -> UInt64? {
+    let later = entries.first {
+      $0.term > term && $0.index <= index && committed.contains($0.index)
+    }
+    return later?.index ?? (committedTerm(at: index) ?? term == term ? nil : index)
+  }
+}
