@@ -272,4 +272,32 @@ struct ChangedMembersTests {
     try cluster.start(0, 3)
     #expect(try cluster.keys(3) == ["first", "later", "last"])
   }
+
+  @Test func `a member goes on alone with the entries of one that it has never heard of`() throws {
+    try grow(to: [0, 1])
+    try put("second", on: [0, 1])
+    try cluster.run("cp -a m2 stale")
+    try grow(to: [0, 1, 2])
+    try put("later", on: [0, 1, 2])
+    cluster.kill()
+    try cluster.run("rm -r m2 m1/member/snap/db && mv stale m2")
+    try cluster.run("assay repair m2 m1 --alone --in-place --accept-loss")
+    try start(1, knowing: [1])
+    #expect(try cluster.keys(1) == ["first", "second", "later"])
+  }
+
+  @Test func `the command that keeps a rolled-back history names the later writes`() throws {
+    try grow(to: [0, 1])
+    try put("later", on: [0, 1])
+    cluster.kill()
+    try cluster.run("rm -r m1 && mv old m1")
+    let commands = try plan("m1", "m2").summary.matches(of: /`assay (repair m[^`]*)`/).map(\.1)
+    try #require(commands.map { $0.prefix(9) } == ["repair m2", "repair m1"], "\(commands)")
+    let line = "cd '\(scratch.path)' && \"$ASSAY\" \(commands[1]) --in-place"
+    let run = try Tool.shell(line)
+    #expect(run.status == 4 && run.output.contains(/LOSES.*\n +later\n/), "\(run)")
+    try #require(try Tool.shell(line + " --accept-loss").status == 1)
+    try start(0, knowing: [0])
+    #expect(try cluster.keys(0) == ["first"])
+  }
 }

@@ -113,7 +113,7 @@ package struct LossAudit: Sendable {
     if !isSame, own.findings.contains(where: { $0.problem == .databaseRestored }) {
       verdict.losses.append(DataLoss(.changed, .database(.databaseRestored)))
     }
-    if result.claim != .latest, !mayDropMembers { verdict.losses += droppedMembers }
+    verdict.losses += droppedLearners(of: result, isLossy: found.count + verdict.losses.count > 0)
     if verdict.losses.contains(where: \.isOfAllRows) { verdict.isProven = false }
     for loss in try named(found, in: result) + cutEntries(in: result)
     where !verdict.losses.contains(loss) {
@@ -175,9 +175,13 @@ package struct LossAudit: Sendable {
     return keys.sorted { $0.lexicographicallyPrecedes($1) }
   }
 
-  /// The members besides the voter, which a result with another revision cannot keep.
-  private var droppedMembers: [DataLoss] {
-    guard let parts = own.parts else { return [] }
+  /// Returns the members besides the voter, which a result with other keys cannot keep.
+  private func droppedLearners(of result: RepairResult, isLossy: Bool) -> [DataLoss] {
+    guard !mayDropMembers, let parts = own.parts,
+      result.claim != .latest || result.isAlone && isLossy
+    else {
+      return []
+    }
     let end = parts.wal?.soundPart?.lastIndex ?? parts.wal?.lastValidIndex ?? 0
     let logged = parts.membership(at: end)
     let loaded = parts.initialMembership.members.values.filter { !logged.removed.contains($0.id) }
@@ -191,6 +195,10 @@ package struct LossAudit: Sendable {
         continue
       }
       learners.append(change.nodeID)
+    }
+    if result.claim == .latest {
+      // The last state may also have removed one with an entry.
+      learners = parts.members.filter(\.isLearner).map(\.id).filter(result.removedIDs.contains)
     }
     return learners.isEmpty
       ? []

@@ -52,6 +52,8 @@ package struct RepairResult {
   package var v2KeyCount: Int?
   /// Whether the member is the only voter, so that nobody sends it what it lacks.
   package var isAlone = true
+  /// Ids of the members that count as removed.
+  package var removedIDs: [UInt64] = []
 
   /// Describes a result without rows, and with a log that begins after its database.
   package init(consistentIndex: UInt64, lastIndex: UInt64, revision: Int64) {
@@ -73,6 +75,7 @@ package struct RepairResult {
     (firstIndex, termRuns) = (parts?.wal?.firstIndex ?? lastIndex &+ 1, parts?.wal?.termRuns ?? [])
     (hashKV, hasDatabase) = (report.facts.hashKV, parts?.backend != nil)
     isAlone = report.kind != .dataDir || parts?.needsOthers != true
+    removedIDs = parts?.membership(at: index).removed ?? []
     let loaded = parts?.snap?.candidates.first { $0.metadata?.index == parts?.snap?.loaded?.index }
     v2KeyCount = loaded?.store?.customLeafCount
     guard let path = parts?.layout.database?.path, hasDatabase else { return }

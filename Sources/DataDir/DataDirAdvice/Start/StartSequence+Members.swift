@@ -50,11 +50,15 @@ extension StartSequence {
     members.electors = members.voters
     let commit = max(log.state.commit, log.start.index)
     let refused = parts.refusedAdditions
+    let usesStore =
+      !release.trustsDatabase && parts.wal?.isWhole == true
+      && (snapshot?.membership != nil || log.start.index == 0)
     for entry in parts.wal?.keptEntries ?? []
     where entry.index > log.start.index && entry.index <= log.lastIndex {
       guard !refused.contains(entry.index) else { continue }
       try apply(entry, to: &members, isStored: entry.index <= consistentIndex)
-      if usesRows, let id = entry.payload.publishedRecord?.id, !members.known.contains(id),
+      if usesRows || usesStore, let id = entry.payload.publishedRecord?.id,
+        !members.known.contains(id),
         !members.removed.contains(id)
       {
         throw .unknownMember

@@ -92,7 +92,7 @@ enum StartEnd: Error, Equatable, Sendable {
   /// The server hangs without a message, because a lease does not decode.
   case hangsOverLease
 
-  /// A member that publishes its name is not in the database.
+  /// A member that publishes its name is not in the member list.
   static let unknownMember = StartEnd.panics("failed to update; member unknown")
 
   /// The same end as an outcome in a forecast.

@@ -152,6 +152,7 @@ extension RepairPlan {
     ]
     let voterCount = counts.compactMap { $0 }.min() ?? 0
     let owner = (log?.membership.members ?? members).first { $0.id == report.parts?.owner?.id }
+    result.removedIDs = log?.membership.removed ?? []
     result.isAlone = report.kind != .dataDir || voterCount <= 1 && owner?.isLearner != true
     return result
   }

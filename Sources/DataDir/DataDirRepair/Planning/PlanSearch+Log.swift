@@ -24,6 +24,16 @@ private struct EntrySource {
   var owner = RepairStep.Entries.own
   /// Entries that the member may have acknowledged and that are not among them; nil for none.
   var missing: DataLoss?
+  /// The entries of that log which a report keeps.
+  var kept: [LoggedEntry] = []
+
+  /// Returns those of them that change the members after an index.
+  func memberChanges(after start: UInt64) -> [LoggedEntry] {
+    kept.filter { entry in
+      entry.index > start && entry.index <= lastIndex
+        && [.confChange, .confChangeV2].contains(entry.payload.kind)
+    }
+  }
 }
 
 extension PlanSearch {
@@ -47,15 +57,17 @@ extension PlanSearch {
       takesEntries
       ? try entries(after: start, metadata, old)
       : EntrySource(lastIndex: start, missing: DataLoss(.mayBeLost, .entriesAfter(start)))
+    let changes = source.memberChanges(after: start)
     // A learner would keep the old keys.
     let leavesOthers =
       leavesOthers
       || (database.isNewState || goal.goesOnAlone)
         && (old.members + parts.members).contains { $0.id != metadata.nodeID }
-    let membership = leavesOthers ? try alone(metadata.nodeID, in: old) : old
+      || goal.goesOnAlone && source.owner != .own && !changes.isEmpty
+    let membership = leavesOthers ? try alone(metadata.nodeID, in: old, after: start) : old
     let isAlone =
       membership.servesAlone(metadata.nodeID)
-      && (leavesOthers || !addsVoter(after: start, through: source.lastIndex))
+      && (leavesOthers || !addsVoter(changes, from: source))
     if let missing = source.missing, !isAlone { throw RepairRefusal.wouldForget(missing) }
     guard start < WALReport.indexBound, isAlone || isReached(start) else {
       throw RepairRefusal.indexUnproven(start)
@@ -68,15 +80,12 @@ extension PlanSearch {
     guard isVoteKnown || isAlone || hasQuorum(without: metadata.nodeID, of: membership) else {
       throw RepairRefusal.voteUnknown
     }
-    let state = hardState(of: metadata.nodeID, after: database, source)
-    let startTerm =
-      database.term ?? (isOverwritten ? nil : wal?.term(at: start))
-      ?? witnesses.lazy.compactMap { $0.parts.wal?.term(at: start) }.first
-      ?? (isAlone ? state.term : nil)
-    guard let startTerm else {
+    let term = self.term(of: database, old, usingOwnLog: !isOverwritten, isAlone: isAlone)
+    let state = hardState(of: metadata.nodeID, after: (start, term), source)
+    guard let startTerm = term ?? (isAlone ? state.term : nil) else {
       throw RepairRefusal.termUnknown(start)
     }
-    let move = try moved(membership, at: start)
+    let move = try moved(membership, before: leavesOthers ? [] : changes)
     let log = ContinuedLog(
       start: (start, startTerm),
       metadata: metadata,
@@ -100,13 +109,35 @@ extension PlanSearch {
     return (log, first + steps.compactMap { $0 })
   }
 
+  /// Returns the term of the last entry that a database has applied; nil if no file shows it.
+  ///
+  /// With too high a term, a member would win an election without the committed entries. With too
+  /// low a term, it could not follow a leader.
+  private func term(
+    of database: DatabaseChoice,
+    _ membership: Membership,
+    usingOwnLog: Bool,
+    isAlone: Bool
+  ) -> UInt64? {
+    let logs = (usingOwnLog ? [parts.wal] : []) + witnesses.map(\.parts.wal)
+    let logged = logs.lazy.compactMap { $0?.term(at: database.index) }.first
+    // 3.4 leaves the term in the database as 3.5 or its restore has written it.
+    let isLeftover =
+      (database.report != nil || database.isJoined)
+      && membership.version.flatMap { SemanticVersion($0) }?.minor ?? 5 < 5
+    return isLeftover && !isAlone ? logged : database.term ?? logged
+  }
+
   /// Returns the members after the last entry that a database has applied.
   private func membership(after database: DatabaseChoice, usingOwnLog: Bool) throws -> Membership {
     var joined = parts
     if let facts = database.facts { joined.database = .read(facts) }
     // A WAL that ends before the database may lack a change of the members.
     let others = witnesses.ordered { $0.lastEntry > $1.lastEntry }.map(\.parts) + peers.map(\.parts)
-    let found = ((usingOwnLog ? [joined] : []) + others).lazy
+    // The rows of a database may have members from before a restore, or old peer URLs.
+    let isLogged = { (parts: DirectoryParts) in parts.logsMembers(at: database.index) }
+    let found = ((usingOwnLog ? [joined] : []) + others).ordered { isLogged($0) && !isLogged($1) }
+      .lazy
       .map { $0.membership(at: database.index) }.first { !$0.confState.voters.isEmpty }
     return try membershipBesideForeignDatabase ?? found ?? lastKnownMembership()
   }
@@ -121,29 +152,30 @@ extension PlanSearch {
       + (leavesOthers ? [.dropMembers(others.map(\.shownName))] : [])
   }
 
-  /// Whether these entries add a voter, and the member now needs others for a quorum.
-  private func addsVoter(after start: UInt64, through last: UInt64) -> Bool {
-    parts.needsOthers
-      && (parts.wal?.keptEntries ?? []).contains { entry in
-        guard case .confChange(let change) = entry.payload else { return false }
-        return change.type == .addNode && entry.index > start && entry.index <= last
+  /// Whether some changes add a voter, and the member then needs others for a quorum.
+  private func addsVoter(_ changes: [LoggedEntry], from source: EntrySource) -> Bool {
+    (parts.needsOthers || source.owner != .own)
+      && changes.contains { entry in
+        if case .confChange(let change) = entry.payload { change.type == .addNode } else { false }
       }
   }
 
   /// Returns term, vote and commit index for a new log.
-  private func hardState(of member: UInt64, after database: DatabaseChoice, _ source: EntrySource)
-    -> HardState
-  {
+  private func hardState(
+    of member: UInt64,
+    after start: (index: UInt64, term: UInt64?),
+    _ source: EntrySource
+  ) -> HardState {
     var state = parts.wal?.hardState ?? HardState()
     let terms =
-      witnesses.compactMap(\.parts.wal?.hardState?.term) + [source.lastTerm, database.term ?? 1]
+      witnesses.compactMap(\.parts.wal?.hardState?.term) + [source.lastTerm, start.term ?? 1]
     let term = max(state.term, terms.max() ?? 1)
     if term > state.term || parts.wal?.isHardStateCertain != true {
       // The member may have voted in this term; a vote for itself keeps it from voting again.
       state.vote = member
     }
     state.term = term
-    state.commit = max(database.index, min(state.commit, source.lastIndex))
+    state.commit = max(start.index, min(state.commit, source.lastIndex))
     return state
   }
 
@@ -195,7 +227,8 @@ extension PlanSearch {
     _ metadata: MemberMetadata,
     _ membership: Membership
   ) throws -> EntrySource {
-    let own = try ownEntries(after: start)
+    var own = try ownEntries(after: start)
+    own.kept = parts.wal?.keptEntries ?? []
     // The member may have acknowledged entries that were cut off its WAL.
     let isCut =
       report.mayHaveLostEntries || auditor.commitWithoutQuorum > own.lastIndex
@@ -222,7 +255,12 @@ extension PlanSearch {
       !witnesses.contains(where: witness.mayBeOverwritten)
     {
       let owner = RepairStep.Entries.newestLog(of: witnesses.count)
-      return EntrySource(entries: (log, survey), lastIndex: survey.lastIndex, owner: owner)
+      return EntrySource(
+        entries: (log, survey),
+        lastIndex: survey.lastIndex,
+        owner: owner,
+        kept: witness.wal.keptEntries
+      )
     }
     guard own.missing != nil else { return own }
     if let last = own.entries?.survey.lastWritten, last.index > start,
@@ -233,7 +271,8 @@ extension PlanSearch {
         return EntrySource(
           entries: (log, survey),
           lastIndex: last.index,
-          owner: .matchingLog(last.index)
+          owner: .matchingLog(last.index),
+          kept: witness.wal.keptEntries
         )
       }
     }
@@ -244,7 +283,8 @@ extension PlanSearch {
     return EntrySource(
       entries: (log, survey),
       lastIndex: max(survey.lastIndex, start),
-      owner: .newestLog(of: witnesses.count)
+      owner: .newestLog(of: witnesses.count),
+      kept: witness.wal.keptEntries
     )
   }
 

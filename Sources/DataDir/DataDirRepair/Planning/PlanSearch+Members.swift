@@ -16,9 +16,18 @@ extension PlanSearch {
   /// Whether the member is to go on alone, and is not the only voter yet.
   var leavesOthers: Bool {
     let members = parts.members
-    return goal.goesOnAlone && report.kind == .dataDir
+    return (goal.goesOnAlone || dropsLearners) && report.kind == .dataDir
       && (members.map(\.id) != [parts.wal?.metadata?.nodeID] || members[0].isLearner
         || waitsForRemovedVoter)
+  }
+
+  /// Whether a plan for the only voter keeps learners, which have what the voter loses.
+  ///
+  /// etcd would let them be promoted, and they would then answer other than the voter.
+  func leavesLearnersApart(_ plan: RepairPlan) -> Bool {
+    scope == .everything && report.kind == .dataDir && !parts.needsOthers
+      && plan.log?.dropsMemberChanges != true && parts.members.contains(where: \.isLearner)
+      && plan.losses.contains(where: \.splitsCluster)
   }
 
   /// Whether the WAL lacks the commit of a removal, so that raft still needs that member's vote.
@@ -34,12 +43,17 @@ extension PlanSearch {
   /// The cluster then rejects their messages, in case one of them runs again.
   ///
   /// - Throws: ``RepairRefusal`` if no part has a record of the member.
-  func alone(_ id: UInt64, in membership: Membership) throws(RepairRefusal) -> Membership {
+  func alone(_ id: UInt64, in membership: Membership, after index: UInt64) throws(RepairRefusal)
+    -> Membership
+  {
     let known = membership.members + parts.members + [parts.removedOwner].compactMap { $0 }
     guard var member = known.first(where: { $0.id == id }) else { throw .ownerUnknown }
     member.isLearner = false
-    // Later entries may have attributes of members that joined after the database's last entry.
-    let later = parts.membership(at: parts.wal?.lastValidIndex ?? 0).removed
+    // etcd panics at the attributes of a member that it knows neither as present nor as removed.
+    let entries = ([parts] + witnesses.map(\.parts)).flatMap { $0.wal?.keptEntries ?? [] }
+    let later =
+      parts.membership(at: parts.wal?.lastValidIndex ?? 0).removed
+      + entries.filter { $0.index > index }.compactMap { $0.payload.publishedRecord?.id }
     var result = membership
     result.members = [member]
     result.removed = Set(known.map(\.id) + membership.removed + later).subtracting([id]).sorted()
@@ -50,12 +64,12 @@ extension PlanSearch {
   ///
   /// - Parameters:
   ///   - membership: The membership after the last entry that the database has applied.
-  ///   - index: Index of that entry.
+  ///   - changes: The later changes of the members that the new log is going to have.
   /// - Returns: The new membership, and the step that makes it; nil if no URL is to change.
   /// - Throws: ``RepairRefusal`` if that is not possible.
   func moved(
     _ membership: Membership,
-    at index: UInt64
+    before changes: [LoggedEntry]
   ) throws(RepairRefusal) -> (Membership, RepairStep)? {
     guard !goal.peerURLs.isEmpty else { return nil }
     var result = membership
@@ -80,14 +94,7 @@ extension PlanSearch {
       }
     }
     // The server would apply it again, and take the URLs from it.
-    let later = parts.wal?.keptEntries.first { entry in
-      guard entry.index > index else { return false }
-      return switch entry.payload {
-      case .confChange, .confChangeV2: true
-      case .empty, .request, .v2: false
-      }
-    }
-    if let later, !leavesOthers { throw .membersChange(index: later.index) }
+    if let later = changes.first { throw .membersChange(index: later.index) }
     return (result, .movePeers(goal.peerURLs.map(\.name)))
   }
 }

@@ -49,6 +49,9 @@ struct PlanSearch {
   /// Whether the database or the WAL is kept; nil if the search uses both.
   var choice: HistoryChoice?
 
+  /// Whether the only voter is to go on without its learners.
+  private(set) var dropsLearners = false
+
   /// The plan that loses least so far.
   private var least: RepairPlan?
   /// The audit of this plan.
@@ -89,7 +92,9 @@ struct PlanSearch {
   /// - Throws: `FileError` if a file cannot be read.
   mutating func result() throws -> RepairPlan {
     var plan = try best()
-    let needsSecond = (plan.losesData || plan.isDeadEnd) && goal.moment == .end
+    // Nor may an earlier state make a member of several serve alone.
+    let needsSecond =
+      try (plan.losesData || plan.isDeadEnd) && goal.moment == .end && unloggedVoters() == nil
     plan = try withChoice(plan)
     guard needsSecond, goal.isConsistent || goal.offersConsistent else { return plan }
     let consistent = try consistentPlan().map(withChoice)
@@ -334,7 +339,14 @@ struct PlanSearch {
     guard !isSettled else { return }
     do {
       guard var plan = try propose(self) else { return }
-      let verdict = try audit(&plan)
+      var verdict = try audit(&plan)
+      if leavesLearnersApart(plan) {
+        var search = self
+        search.dropsLearners = true
+        guard let other = try propose(search) else { return }
+        plan = other
+        verdict = try audit(&plan)
+      }
       if case .joined(let rows) = plan.database,
         rows.lacksHistory || plan.losses.contains(where: \.leavesGaps)
       {
