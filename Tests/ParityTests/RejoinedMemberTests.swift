@@ -24,9 +24,8 @@ struct RejoinedMemberTests {
     try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" \(line)")
   }
 
-  @Test func `term and members of a backup do not come back after a restore by an older release`()
-    throws
-  {
+  /// Restores three members with 3.4, from a backup that 3.5 has made in a high term.
+  private func restoreWithOlderRelease() throws -> PeerCluster {
     let folder = try OutageFolder()
     for _ in 1...5 { try folder.start("m").control("put", "old", "value") }
     try folder.start("m").control("snapshot", "save", scratch.path("backup.db"))
@@ -38,6 +37,13 @@ struct RejoinedMemberTests {
           + " --initial-cluster \(all) --initial-advertise-peer-urls \(member.peerURL)"
       )
     }
+    return cluster
+  }
+
+  @Test func `term and members of a backup do not come back after a restore by an older release`()
+    throws
+  {
+    let cluster = try restoreWithOlderRelease()
     try cluster.start(0, 1, 2, options: Self.options)
     for key in ["first", "flipped", "last"] { try cluster.putAndBackUp(key) }
     cluster.kill(0)
@@ -84,6 +90,8 @@ struct RejoinedMemberTests {
     let cluster = try grow()
     try cluster.run("rm -r m1 m2/member/snap/db && mv early m1 && \(flip("flipped", of: "m1"))")
     try cluster.run("assay repair m1 m2 --alone --in-place --accept-loss")
+    // From 3.6 on, etcd knows the removed members only from the database.
+    #expect(try !assay("bolt keys m1 members_removed").output.isEmpty)
     try cluster.start(0, options: Self.options)
     try cluster.waitForLeader(0)
     #expect(try cluster.keys(0) == ["first", "flipped", "later"])
@@ -99,16 +107,44 @@ struct RejoinedMemberTests {
     #expect(refused.status == 4 && refused.output.contains("other members joined"), "\(refused)")
   }
 
-  @Test func `a voter that loses writes does not keep a learner which has them`() throws {
+  @Test(arguments: ["repair", "wal repair"])
+  func `a voter that loses writes does not keep a learner which has them`(verb: String) throws {
     let cluster = try grow("--learner")
-    try cluster.run(
-      "\(flip("later", of: "m1")); at=$(grep -abo later m1/member/snap/db | cut -d: -f1);"
-        + " for a in $at; do dd if=/dev/zero of=m1/member/snap/db bs=1 seek=$a count=40 conv=notrunc; done"
-    )
-    let repair = try assay("repair m1 --in-place --accept-loss")
+    try cluster.run("cp early/member/snap/db m1/member/snap && \(flip("later", of: "m1"))")
+    let repair = try assay("\(verb) m1 --in-place --accept-loss")
     try #require(repair.status == 1 && repair.output.contains("LOSES"), "\(repair)")
     try cluster.start(0, options: Self.options)
     try cluster.waitForLeader(0)
     #expect(try !cluster.control(0, "member", "list").contains("m2"))
+  }
+
+  @Test func `a voter that takes its lost writes from its learner keeps that learner`() throws {
+    let cluster = try grow("--learner")
+    try cluster.run("cp early/member/snap/db m1/member/snap && \(flip("later", of: "m1"))")
+    let repair = try assay("repair m1 m2 --in-place")
+    try #require(repair.status == 1, "\(repair)")
+    try cluster.start(0, 1, options: Self.options)
+    try cluster.waitForLeader(0)
+    #expect(try cluster.keys(0) == ["first", "flipped", "later"])
+    #expect(try cluster.control(0, "member", "list").contains("m2"))
+  }
+
+  @Test func `a member that has not started since a restore gets the term of that restore`() throws
+  {
+    let cluster = try restoreWithOlderRelease()
+    try cluster.start(1, 2, options: Self.options)
+    try cluster.waitForLeader(1)
+    try cluster.control(1, "put", "missed", "value")
+    cluster.kill()
+    // It has no name before its first start.
+    let url = cluster.members[0].peerURL
+    let refusal = try assay("repair m1 --peer-urls m1=\(url)").output
+    let id = try #require(refusal.firstMatch(of: try Regex("[0-9a-f]+(?= at \(url))"))).0
+    try cluster.run("assay repair m1 --peer-urls \(id)=\(url) --in-place")
+    // With a higher term than the others, it could win an election.
+    try cluster.run("test -f m1/member/snap/0000000000000001-0000000000000003.snap")
+    try cluster.start(0, 1, options: Self.options)
+    try cluster.waitForLeader(0)
+    #expect(try cluster.keys(0) == ["old", "missed"])
   }
 }

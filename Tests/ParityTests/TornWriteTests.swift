@@ -57,7 +57,8 @@ struct TornWriteTests {
     let scratch = try Scratch()
     let cluster = PeerCluster(.v3_5, in: scratch.path, names: ["m1", "m2"])
     let (first, second) = (cluster.members[0], cluster.members[1])
-    let alone = Self.options + ["--initial-cluster", "m1=\(first.peerURL)"]
+    let alone =
+      Self.options + ["--initial-cluster", "m1=\(first.peerURL)", "--snapshot-count", "10"]
     try cluster.start(0, options: alone)
     try cluster.waitForLeader(0)
     try cluster.control(0, "snapshot", "save", scratch.path("commit.db"))
@@ -72,6 +73,7 @@ struct TornWriteTests {
     )
     try cluster.start(1, options: Self.options + ["--initial-cluster-state", "existing"])
     try cluster.waitForLeader(1)
+    for number in 0..<12 { try cluster.control(0, "put", "other", "\(number)") }
     try cluster.putAndBackUp("later")
     cluster.kill()
     let report = try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" verify m1 m2")

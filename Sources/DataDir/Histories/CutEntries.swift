@@ -107,7 +107,9 @@ extension Witnesses {
     guard report?.origin?.isConnected != false, let own = report?.parts?.wal,
       let folder = layout.wal?.path
     else { return [] }
-    var found = own.brokenNames.compactMap { name in
+    // A whole segment is fetched from another host only if that has found entries in it.
+    let isWanted = !isFar || report?.findings.contains { $0.problem == .entriesCutOff } == true
+    var found = (isWanted ? own.brokenNames : []).compactMap { name in
       do throws(FileError) {
         return try CutEntries.read(folder + "/" + name, beside: wal, with: others, on: fileSystem)
       } catch { return nil }

@@ -113,7 +113,7 @@ package struct LossAudit: Sendable {
     if !isSame, own.findings.contains(where: { $0.problem == .databaseRestored }) {
       verdict.losses.append(DataLoss(.changed, .database(.databaseRestored)))
     }
-    verdict.losses += droppedLearners(of: result, isLossy: found.count + verdict.losses.count > 0)
+    verdict.losses += droppedLearners(of: result)
     if verdict.losses.contains(where: \.isOfAllRows) { verdict.isProven = false }
     for loss in try named(found, in: result) + cutEntries(in: result)
     where !verdict.losses.contains(loss) {
@@ -176,9 +176,9 @@ package struct LossAudit: Sendable {
   }
 
   /// Returns the members besides the voter, which a result with other keys cannot keep.
-  private func droppedLearners(of result: RepairResult, isLossy: Bool) -> [DataLoss] {
+  private func droppedLearners(of result: RepairResult) -> [DataLoss] {
     guard !mayDropMembers, let parts = own.parts,
-      result.claim != .latest || result.isAlone && isLossy
+      result.claim != .latest || result.isAlone
     else {
       return []
     }
@@ -198,7 +198,7 @@ package struct LossAudit: Sendable {
     }
     if result.claim == .latest {
       // The last state may also have removed one with an entry.
-      learners = parts.members.filter(\.isLearner).map(\.id).filter(result.removedIDs.contains)
+      learners = parts.learners.map(\.id).filter(result.removedIDs.contains)
     }
     return learners.isEmpty
       ? []

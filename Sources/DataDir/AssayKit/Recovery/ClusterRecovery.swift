@@ -172,7 +172,17 @@ struct ClusterRecovery {
       comparison.hasLostCommits
       ? "nothing more is lost" : hasQuorum ? "nothing is lost" : "nothing of these files is lost"
     let end = steps.allSatisfy(\.losses.isEmpty) ? kept : "that loses least"
-    let others = members.indices.filter { members[$0].seat != nil && !damaged.contains($0) }
+    // A lossy repair of the only voter removes its learners.
+    let losesMembers = steps.flatMap(\.losses).contains {
+      $0.kind == .lost && $0.subject == .bucket(.members)
+    }
+    let removed = losesMembers ? comparison.roster.filter(\.isLearner) : []
+    let others = members.indices.filter { place in
+      members[place].seat != nil && !damaged.contains(place)
+        && !removed.contains { $0.id == members[place].seat }
+    }
+    let addition =
+      removed.isEmpty ? "" : " Then add \(names(removed)) anew, with `assay member replace`."
     // If each member has a directory already, one without a WAL is a second copy.
     let hasCopy =
       isSingle
@@ -186,7 +196,7 @@ struct ClusterRecovery {
     let rest = others.isEmpty || hasCopy ? "" : ", and \(names(others)) if stopped"
     return RecoveryPlan(
       summary: "Repair \(names(damaged)), then start \(steps.count > 1 ? "them" : "it")\(rest): "
-        + "\(end).\(warning)\(orderClause(isWaiting ? later : []))"
+        + "\(end).\(addition)\(warning)\(orderClause(isWaiting ? later : []))"
         + (hasQuorum ? absentClause : minorityClause),
       steps: steps
     )

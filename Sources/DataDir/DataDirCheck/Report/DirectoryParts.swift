@@ -67,6 +67,15 @@ extension DirectoryParts {
     return members.values.ordered { $0.id < $1.id }
   }
 
+  /// The learners; with a damaged WAL also those that only its readable entries have added.
+  package var learners: [MemberRecord] {
+    let known = members
+    let logged = membership(at: soundIndex).members.filter { new in
+      !known.contains { $0.id == new.id } && !removedIDs.contains(new.id)
+    }
+    return (known + logged).filter(\.isLearner)
+  }
+
   /// The member whose directory this is; nil if no part knows it.
   package var owner: MemberRecord? {
     guard let id = wal?.metadata?.nodeID else { return nil }

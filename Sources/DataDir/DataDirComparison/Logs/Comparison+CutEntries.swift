@@ -38,7 +38,7 @@ extension Comparison {
         if first > wal.lastValidIndex, last <= database?.appliedIndex ?? 0 { return false }
         // A single voter writes entries together with their commit, so a torn write has one, too.
         // Its own report warns of them (W1).
-        return members[place].parts.membership(at: first - 1).confState.voters.count != 1
+        return members[place].voterCount(before: first) != 1
       }
       guard let first = cuts.map(\.indexes.lowerBound).min(),
         let last = cuts.map(\.indexes.upperBound).max()
@@ -62,5 +62,22 @@ extension Comparison {
           + listed(cuts.map { shown($0.path) })
       )
     }
+  }
+}
+
+extension ComparedMember {
+  /// Counts the voters before an entry of its WAL, by undoing the later changes.
+  fileprivate func voterCount(before index: UInt64) -> Int {
+    var voters = Set(parts.members.filter { !$0.isLearner }.map(\.id))
+    for entry in (log?.keptEntries ?? []).reversed().prefix(while: { $0.index >= index }) {
+      guard case .confChange(let change) = entry.payload else { continue }
+      // A removed learner counts, until the entry that added it is undone.
+      if change.type == .removeNode {
+        voters.insert(change.nodeID)
+      } else if change.type != .updateNode {
+        voters.remove(change.nodeID)
+      }
+    }
+    return voters.count
   }
 }

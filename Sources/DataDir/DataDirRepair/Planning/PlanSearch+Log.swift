@@ -80,7 +80,7 @@ extension PlanSearch {
     guard isVoteKnown || isAlone || hasQuorum(without: metadata.nodeID, of: membership) else {
       throw RepairRefusal.voteUnknown
     }
-    let term = self.term(of: database, old, usingOwnLog: !isOverwritten, isAlone: isAlone)
+    let term = try self.term(of: database, old, usingOwnLog: !isOverwritten, isAlone: isAlone)
     let state = hardState(of: metadata.nodeID, after: (start, term), source)
     guard let startTerm = term ?? (isAlone ? state.term : nil) else {
       throw RepairRefusal.termUnknown(start)
@@ -118,7 +118,9 @@ extension PlanSearch {
     _ membership: Membership,
     usingOwnLog: Bool,
     isAlone: Bool
-  ) -> UInt64? {
+  ) throws -> UInt64? {
+    // A restore writes its entries in term 1; that of 3.4 leaves the term of the backup.
+    if !isAlone, try lineage.own.log().restoreIndex == database.index { return 1 }
     let logs = (usingOwnLog ? [parts.wal] : []) + witnesses.map(\.parts.wal)
     let logged = logs.lazy.compactMap { $0?.term(at: database.index) }.first
     // 3.4 leaves the term in the database as 3.5 or its restore has written it.
@@ -144,7 +146,8 @@ extension PlanSearch {
 
   /// Returns the steps that give the directory a member's id, and that remove the other members.
   private func memberSteps(of id: UInt64, in old: Membership, leavesOthers: Bool) -> [RepairStep] {
-    let later = parts.members.filter { member in !old.members.contains { $0.id == member.id } }
+    let later = (parts.members.filter { !$0.isLearner } + parts.learners)
+      .filter { member in !old.members.contains { $0.id == member.id } }
     let others = (old.members + later).filter { $0.id != id }
     let isGuessed = parts.wal?.metadata?.nodeID != id && !others.isEmpty && goal.peerURLs.isEmpty
     let owner = isGuessed ? old.members.filter { $0.id == id } : []
@@ -237,7 +240,7 @@ extension PlanSearch {
       && witnesses.contains {
         $0.lastEntry > (own.lastTerm, own.lastIndex) && $0.lastEntry.index > start
       }
-    guard leavesOthers || isBehind || own.missing != nil else { return own }
+    guard leavesOthers || learnerRule != nil || isBehind || own.missing != nil else { return own }
     // A single voter needs no proof from a quorum, so it takes the most up-to-date WAL.
     let takesNewest = leavesOthers || membership.servesAlone(metadata.nodeID) && !parts.needsOthers
     let newestFirst = try witnesses.sorted { $0.lastEntry > $1.lastEntry }.compactMap { witness in

@@ -15,8 +15,9 @@ extension PlanSearch {
 
   /// Whether the member is to go on alone, and is not the only voter yet.
   var leavesOthers: Bool {
+    if learnerRule == .remove { return true }
     let members = parts.members
-    return (goal.goesOnAlone || dropsLearners) && report.kind == .dataDir
+    return goal.goesOnAlone && report.kind == .dataDir
       && (members.map(\.id) != [parts.wal?.metadata?.nodeID] || members[0].isLearner
         || waitsForRemovedVoter)
   }
@@ -25,8 +26,8 @@ extension PlanSearch {
   ///
   /// etcd would let them be promoted, and they would then answer other than the voter.
   func leavesLearnersApart(_ plan: RepairPlan) -> Bool {
-    scope == .everything && report.kind == .dataDir && !parts.needsOthers
-      && plan.log?.dropsMemberChanges != true && parts.members.contains(where: \.isLearner)
+    report.kind == .dataDir && !parts.needsOthers
+      && plan.log?.dropsMemberChanges != true && !parts.learners.isEmpty
       && plan.losses.contains(where: \.splitsCluster)
   }
 
@@ -46,7 +47,8 @@ extension PlanSearch {
   func alone(_ id: UInt64, in membership: Membership, after index: UInt64) throws(RepairRefusal)
     -> Membership
   {
-    let known = membership.members + parts.members + [parts.removedOwner].compactMap { $0 }
+    let known =
+      membership.members + parts.members + parts.learners + [parts.removedOwner].compactMap { $0 }
     guard var member = known.first(where: { $0.id == id }) else { throw .ownerUnknown }
     member.isLearner = false
     // etcd panics at the attributes of a member that it knows neither as present nor as removed.

@@ -242,7 +242,7 @@ extension PlanSearch {
     var plan = RepairPlan(report, on: fileSystem, .sound)
     (plan.database, plan.changes) = (database.source, database.changes)
     var (steps, lastIndex) = (database.steps, database.index)
-    if case .rebuilt = database.source, isLogUsable, !changesMembers {
+    if case .rebuilt = database.source, isLogUsable, !changesMembers, learnerRule == nil {
       plan.changes.add(logChanges.files)
       (steps, lastIndex) = (logChanges.steps + steps, parts.wal?.lastValidIndex ?? 0)
     } else if report.kind == .dataDir {
@@ -255,12 +255,13 @@ extension PlanSearch {
       let wiping =
         plan.wipedRanges.isEmpty ? [] : [RepairStep.zeroFreePages(count: plan.wipedRanges.count)]
       steps += edits.map(\.1) + logSteps + wiping
+      if database.term ?? log.start.term != log.start.term { plan.edits.append(position(of: log)) }
       let hasStaleMember =
         (scope == .everything || parts.wal?.entries.droppedByForce.isEmpty == false)
         && database.facts?.isOutdated(by: log.membership) == true
       if choice?.kept.part == .database {
         plan.edits += refounding(for: log)
-      } else if changesMembers || database.isJoined || hasStaleMember {
+      } else if changesMembers || log.dropsMemberChanges || database.isJoined || hasStaleMember {
         plan.edits.append(.replaceMembers(log.membership, hasConfState: report.release != .v3_4))
         plan.mustMatchOthers = changesMembers && log.membership.members.count > 1
       }

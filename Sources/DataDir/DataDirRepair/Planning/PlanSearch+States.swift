@@ -222,10 +222,11 @@ extension PlanSearch {
 
   /// Returns the changes that give a database the index and the members of a new log.
   func refounding(for log: ContinuedLog) -> [DatabaseChange] {
-    let isOld = report.release == .v3_4
-    return [
-      .setPosition(index: log.start.index, term: isOld ? nil : log.start.term),
-      .replaceMembers(log.membership, hasConfState: !isOld),
-    ]
+    [position(of: log), .replaceMembers(log.membership, hasConfState: report.release != .v3_4)]
+  }
+
+  /// Returns the change that gives a database the index and the term of a new log.
+  func position(of log: ContinuedLog) -> DatabaseChange {
+    .setPosition(index: log.start.index, term: report.release == .v3_4 ? nil : log.start.term)
   }
 }

@@ -49,8 +49,10 @@ struct PlanSearch {
   /// Whether the database or the WAL is kept; nil if the search uses both.
   var choice: HistoryChoice?
 
-  /// Whether the only voter is to go on without its learners.
-  private(set) var dropsLearners = false
+  /// What a proposal for the only voter does so that its learners do not differ from it.
+  enum LearnerRule: CaseIterable { case takeEntries, remove }
+  /// The rule of the current proposal; nil for none.
+  private(set) var learnerRule: LearnerRule?
 
   /// The plan that loses least so far.
   private var least: RepairPlan?
@@ -340,9 +342,9 @@ struct PlanSearch {
     do {
       guard var plan = try propose(self) else { return }
       var verdict = try audit(&plan)
-      if leavesLearnersApart(plan) {
+      for rule in LearnerRule.allCases where leavesLearnersApart(plan) {
         var search = self
-        search.dropsLearners = true
+        search.learnerRule = rule
         guard let other = try propose(search) else { return }
         plan = other
         verdict = try audit(&plan)

@@ -310,7 +310,9 @@ extension DatabaseChange {
     case .bump(let revision): try edit.bump(to: revision)
     case .setPosition(let index, let term):
       try edit.put(index, for: .consistentIndex)
-      if let term { try edit.put(term, for: .term) }
+      if let term { return try edit.put(term, for: .term) }
+      let name = Array(MetaKey.term.rawValue.utf8)
+      try edit.delete(name, isBucket: false, in: EtcdBucket.meta.rawValue)
     case .replaceMembers(let membership, let hasConfState):
       try edit.replaceMembers(membership.members, removed: membership.removed)
       if hasConfState {
