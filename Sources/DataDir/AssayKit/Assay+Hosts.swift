@@ -54,7 +54,7 @@ extension Assay {
     }
     let standing = digests.filter { digest in
       guard let report = digest.report else { return false }
-      // A member that was replaced has a new id; one that the directory still lists is another.
+      // The digest is another member's if the directory still lists its id; a replaced id is gone.
       let isOwn =
         directory(inPlaceOf: digest).map { own in
           own.memberID == report.facts.memberID

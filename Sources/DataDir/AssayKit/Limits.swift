@@ -61,7 +61,7 @@ public struct Limits: Sendable {
     if let ageSeconds, let limit = ageSecondsMax, ageSeconds > limit {
       add(.age, "it is \(Self.span(ageSeconds)) old; the limit is \(Self.span(limit))")
     }
-    // Such a file stays the newest, so no later backup would be checked.
+    // A file with a future time stays the newest, so no later backup would be checked.
     if let ageSeconds, ageSecondsMax != nil, ageSeconds < -Self.clockSkewSecondsMax {
       add(.age, "its time lies \(Self.span(-ageSeconds)) in the future, which hides newer backups")
     }

@@ -60,8 +60,8 @@ package final class StagedOutput: Sendable {
   /// Makes all names durable, checks the output, and gives it its name.
   ///
   /// - Parameters:
-  ///   - model: Where owner, group and permissions of a file, or a directory and its files, come from; nil
-  ///     leaves them as they are.
+  ///   - model: Where owner, group and permissions of the output come from; nil leaves
+  ///     them as they are.
   ///   - verify: Checks the output at the given path, and throws if it is not as it should be.
   /// - Returns: Whether owner and group are those of the model; only root can give files away.
   /// - Throws: What `verify` throws, and `FileError` if something cannot be written.

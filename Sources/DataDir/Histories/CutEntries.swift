@@ -107,7 +107,7 @@ extension Witnesses {
     guard report?.origin?.isConnected != false, let own = report?.parts?.wal,
       let folder = layout.wal?.path
     else { return [] }
-    // A whole segment is fetched from another host only if that has found entries in it.
+    // Download a remote `.broken` file only if its host's report found committed entries in it.
     let isWanted = !isFar || report?.findings.contains { $0.problem == .entriesCutOff } == true
     var found = (isWanted ? own.brokenNames : []).compactMap { name in
       do throws(FileError) {

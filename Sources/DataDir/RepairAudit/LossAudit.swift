@@ -175,7 +175,7 @@ package struct LossAudit: Sendable {
     return keys.sorted { $0.lexicographicallyPrecedes($1) }
   }
 
-  /// Returns the members besides the voter, which a result with other keys cannot keep.
+  /// Returns the loss of the learners that a repair of the only voter removes.
   private func droppedLearners(of result: RepairResult) -> [DataLoss] {
     guard !mayDropMembers, let parts = own.parts,
       result.claim != .latest || result.isAlone
@@ -197,7 +197,7 @@ package struct LossAudit: Sendable {
       learners.append(change.nodeID)
     }
     if result.claim == .latest {
-      // The last state may also have removed one with an entry.
+      // Count only current learners that the result lists as removed.
       learners = parts.learners.map(\.id).filter(result.removedIDs.contains)
     }
     return learners.isEmpty

@@ -266,7 +266,7 @@ final class Replacement {
       case .excess(let excess): keys = "LOSES data of \(name): \(excess)"
       case .held(0, _, _): keys = "they have all keys that are found in the files of \(name)"
       case .held(let hiddenCount, let count, let goneKey):
-        // That flag drops the other members, with the writes that only they had.
+        // --force-new-cluster removes the other members, with the writes that only they had.
         let doubt = (wasDropped ? goneKey : nil).map {
           "; if they were started with --force-new-cluster, they may never have had \(printable($0))"
         }

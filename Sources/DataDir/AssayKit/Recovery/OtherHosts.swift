@@ -53,7 +53,7 @@ struct OtherHosts {
 }
 
 extension ShellCommand {
-  /// Whether it is a client that finds its server only from that server's own host.
+  /// Whether it is an `etcdctl` command with a loopback endpoint, or with the default one.
   fileprivate var needsHost: Bool {
     let endpoints = allWords.filter { $0.hasPrefix("--endpoints=") }.joined()
     return program == "etcdctl"

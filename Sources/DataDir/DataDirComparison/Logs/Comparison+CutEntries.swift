@@ -36,8 +36,8 @@ extension Comparison {
         let (first, last) = (cut.indexes.lowerBound, cut.indexes.upperBound)
         // A database that is ahead of all WALs has applied these entries.
         if first > wal.lastValidIndex, last <= database?.appliedIndex ?? 0 { return false }
-        // A single voter writes entries together with their commit, so a torn write has one, too.
-        // Its own report warns of them (W1).
+        // A single voter saves entries and their commit index in one write, so a torn write looks
+        // committed although no client got an answer. Its own report has a warning (W1).
         return members[place].voterCount(before: first) != 1
       }
       guard let first = cuts.map(\.indexes.lowerBound).min(),

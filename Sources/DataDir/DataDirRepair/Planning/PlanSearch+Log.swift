@@ -24,10 +24,10 @@ private struct EntrySource {
   var owner = RepairStep.Entries.own
   /// Entries that the member may have acknowledged and that are not among them; nil for none.
   var missing: DataLoss?
-  /// The entries of that log which a report keeps.
+  /// The decoded entries from that log's report, which include all membership changes.
   var kept: [LoggedEntry] = []
 
-  /// Returns those of them that change the members after an index.
+  /// Returns the membership changes after an index that the new log would get.
   func memberChanges(after start: UInt64) -> [LoggedEntry] {
     kept.filter { entry in
       entry.index > start && entry.index <= lastIndex
@@ -119,11 +119,11 @@ extension PlanSearch {
     usingOwnLog: Bool,
     isAlone: Bool
   ) throws -> UInt64? {
-    // A restore writes its entries in term 1; that of 3.4 leaves the term of the backup.
+    // A restore writes its entries in term 1, but 3.4 leaves the backup's term in the database.
     if !isAlone, try lineage.own.log().restoreIndex == database.index { return 1 }
     let logs = (usingOwnLog ? [parts.wal] : []) + witnesses.map(\.parts.wal)
     let logged = logs.lazy.compactMap { $0?.term(at: database.index) }.first
-    // 3.4 leaves the term in the database as 3.5 or its restore has written it.
+    // 3.4 never updates the term that 3.5 has written into the database.
     let isLeftover =
       (database.report != nil || database.isJoined)
       && membership.version.flatMap { SemanticVersion($0) }?.minor ?? 5 < 5

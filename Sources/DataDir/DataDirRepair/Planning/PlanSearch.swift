@@ -49,7 +49,7 @@ struct PlanSearch {
   /// Whether the database or the WAL is kept; nil if the search uses both.
   var choice: HistoryChoice?
 
-  /// What a proposal for the only voter does so that its learners do not differ from it.
+  /// Ways to keep the only voter and its learners from diverging, in the order to try them.
   enum LearnerRule: CaseIterable { case takeEntries, remove }
   /// The rule of the current proposal; nil for none.
   private(set) var learnerRule: LearnerRule?
@@ -94,7 +94,7 @@ struct PlanSearch {
   /// - Throws: `FileError` if a file cannot be read.
   mutating func result() throws -> RepairPlan {
     var plan = try best()
-    // Nor may an earlier state make a member of several serve alone.
+    // If other voters have joined, --consistent must not make this member a cluster of its own.
     let needsSecond =
       try (plan.losesData || plan.isDeadEnd) && goal.moment == .end && unloggedVoters() == nil
     plan = try withChoice(plan)

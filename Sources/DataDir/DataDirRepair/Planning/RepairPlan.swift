@@ -60,7 +60,7 @@ enum DatabaseChange: Equatable, Sendable {
   case bump(to: Int64)
   /// Turns auth off.
   case disableAuth
-  /// Sets the consistent index, and its term; without a term, as for 3.4, one that is left over goes.
+  /// Sets the consistent index and its term; a nil term deletes that key, which 3.4 never updates.
   case setPosition(index: UInt64, term: UInt64?)
   /// Replaces the members, and raft's ConfState if the release keeps it there.
   case replaceMembers(Membership, hasConfState: Bool)

@@ -2,8 +2,8 @@ internal import DataDirReading
 
 /// Follows a script of the shell to the command that starts etcd, and runs nothing.
 ///
-/// It knows assignments, also with `+=`, `export`, `declare`, `unset`, `set -a`, `cd` and `.`. A variable that is set under a
-/// condition is unknown. Whatever else can change the flags is a doubt.
+/// It knows `=`, `+=`, `export`, `declare`, `unset`, `set -a`, `cd` and `.`. A variable that is set
+/// under a condition is unknown. Whatever else can change the flags is a doubt.
 ///
 /// > Source: POSIX, "Shell Command Language".
 struct ShellScript {
@@ -112,7 +112,7 @@ struct ShellScript {
     guard !letters.contains(where: "+n".contains) else {
       return server.doubts.append("its script uses `declare \(options.joined(separator: " "))`")
     }
-    // Other options make numbers, arrays or other letters of the value.
+    // Options such as -i, -a and -u change the value, so it is unknown.
     let isPlain = letters.allSatisfy("-xrgpf".contains)
     for word in words.dropFirst(options.count) {
       let unknown = (word.assignment?.name ?? word) + "=" + .unknown
