@@ -50,7 +50,8 @@ struct BackupFolderTests {
   }
 
   @Test func `a database that lacks only free pages is extended, and can be saved again`() throws {
-    var server = try folder.start("m")
+    // This freelist reuses the lowest pages, so the end of the file is free; the default takes any.
+    var server = try folder.start("m", options: ["--backend-bbolt-freelist-type", "array"])
     try put("old", 1, on: server)
     try save("old", of: server)
     try put("large", 3, on: server, byteCount: 60_000)
