@@ -56,7 +56,7 @@ extension ParsedArguments {
     try history(of: path, with: more + texts(.source), output)
   }
 
-  /// The same without `--source`.
+  /// Returns the history of a path with the sources in `named`; ignores `--source`.
   func history(of path: String, with named: [String], _ output: Output) throws -> ClusterHistory {
     output.freezeIfRunning(path, walDirectory: text(.logDirectory))
     let others = try output.sources(named, of: path)

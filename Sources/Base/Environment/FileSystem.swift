@@ -254,7 +254,9 @@ package protocol WritableFileSystem: FileSystem {
   /// - Returns: The lock, which is held until it is unlocked or its last reference is gone.
   /// - Throws: ``FileError/locked(path:)`` if there is a conflicting lock.
   func lock(_ path: String, _ mode: LockMode) throws(FileError) -> any FileLock
-  /// Returns the other processes that have a file open for writing, as far as they are visible.
+  /// Returns the other processes that have a file open for writing.
+  ///
+  /// Processes that the caller has no permission to inspect are left out.
   func otherWriters(of path: String) throws(FileError) -> [LockHolder]
 }
 

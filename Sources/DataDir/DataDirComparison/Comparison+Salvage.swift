@@ -10,7 +10,7 @@ extension Comparison {
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func findSalvagedIndexes() throws {
-    // A stored digest has no damaged pages, and may be older than its member.
+    // Skip members that are read from a digest file: it has no pages to salvage, and may be stale.
     let current = members.indices.filter {
       members[$0].witnesses.report?.origin?.isConnected != false
     }

@@ -19,7 +19,7 @@ extension Deployment {
     }
   }
 
-  /// Whether each start removes all other members; k3s and RKE2 take that flag away themselves.
+  /// Whether each start removes all other members; always false for k3s and RKE2.
   package var forcesNewCluster: Bool {
     product == nil && flagsAgainstJoining.contains("force-new-cluster")
   }

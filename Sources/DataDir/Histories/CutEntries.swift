@@ -17,7 +17,7 @@ package struct CutEntries {
   package let path: String
   /// Raft indexes, from the first missing entry to the commit index.
   package let indexes: ClosedRange<UInt64>
-  /// The last write to each key in the readable entries.
+  /// The last write to each key, among the WAL entries that can still be read.
   package let lastWrites: [[UInt8]: WitnessWrite]
   /// All readable entries at ``path``.
   package let log: LogWitnesses

@@ -1,6 +1,8 @@
 /// Which entries of a log are committed.
 extension LogWitnesses {
-  /// Whether damage may hide that a later leader has replaced an entry, and committed its own.
+  /// Whether a damaged part of the WAL may have overwritten the entry at `index`.
+  ///
+  /// A later leader may have committed another entry at that index, in a record that is now lost.
   package func mayBeReplaced(at index: UInt64) -> Bool {
     beforeDamage.contains { $0.indexes.contains(index) && term(at: index) ?? 0 <= $0.term }
   }

@@ -135,7 +135,7 @@ struct MemberHoldings {
           + newest.row.text
       )
     }
-    // The others have every write before the newest that they confirm.
+    // If the others confirm one write, they also have all earlier ones.
     let hidden = found.prefix { !$0.answer.isCertain }.filter { $0.row.value != nil }
     if let newest = hidden.first, revision != nil {
       let past = "have compacted past its newest change, \(newest.row.text)"

@@ -86,7 +86,7 @@ extension Replacement {
     let old = try host.files.freeName(root + ".old")
     let owner = try host.files.details(root)
     try host.files.rename(root, to: old)
-    // The product cannot create its directory behind a link that leads nowhere.
+    // k3s and RKE2 cannot create their directory through a dangling symbolic link.
     if try host.files.realPath(directory.root.parentDirectory) != root.parentDirectory
       || !root.hasSuffix("/etcd")
     {

@@ -354,7 +354,7 @@ extension Output {
     }
   }
 
-  /// Warns that the database of a member was named without its WAL, if that has later entries.
+  /// Warns if only a member's `db` file was given, and the WAL beside it has later writes.
   fileprivate func describeUnusedLog(beside layout: DataDirLayout, after index: UInt64? = nil) {
     do {
       guard let (path, entries) = try layout.unusedEntries(on: userFiles),

@@ -215,7 +215,9 @@ extension ClusterRecovery {
     )
   }
 
-  /// Whether a damaged member has later rows, or a sound local WAL that overlaps and goes on.
+  /// Whether a damaged member has writes after `index`.
+  ///
+  /// They are in its database, or in an undamaged local WAL that has `index` and the next entry.
   private func hasWrites(_ place: Int, after index: UInt64) -> Bool {
     let report = sites[place].report
     let goesOn = [index, index &+ 1].allSatisfy { report.parts?.wal?.term(at: $0) != nil }

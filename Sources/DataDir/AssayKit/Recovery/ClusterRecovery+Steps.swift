@@ -48,7 +48,8 @@ extension ClusterRecovery {
     }
     let others = complete.filter { $0 != best.place }
     let kept = [best.place] + others
-    // The repair gives a directory without a WAL the id of the only voter that has none.
+    // A directory without a WAL has no member ID. If exactly one voter has no directory, the repair
+    // assumes that this directory is that voter's.
     let owner = members[best.place].seat == nil && absent.count == 1 ? absent : []
     let lost = voters.filter { !(place(of: $0).map(kept.contains) ?? owner.contains($0)) }
     let later = others.isEmpty ? "" : " Start \(names(others)) when that is done."
@@ -67,7 +68,7 @@ extension ClusterRecovery {
 
   func planToRestore(from best: RecoverySource) -> RecoveryPlan {
     let database = sites[best.place].parts.layout.database?.path ?? members[best.place].path
-    // A restore in place moves the database that the others are made from.
+    // Restore the best member last: that moves its database, from which the others are restored.
     let inOrder = voters.ordered { place(of: $0) != best.place && place(of: $1) == best.place }
     let longest = members.indices.filter {
       members[$0].standing == .voter && sites[$0].report.isLogSound

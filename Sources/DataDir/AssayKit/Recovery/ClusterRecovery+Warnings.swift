@@ -12,7 +12,7 @@ internal import SchemaFormat
 extension ClusterRecovery {
   /// The warning that a member which is not named may have the lost entries; otherwise empty.
   ///
-  /// They were on a quorum once. A leader without them overwrites them on that member, too.
+  /// A quorum had stored these entries. A new leader that lacks them would overwrite that copy.
   var holderClause: String {
     guard comparison.hasLostCommits, !absent.isEmpty else { return "" }
     return "Before you start or change any member, verify with the directory of \(names(absent)) "
@@ -42,7 +42,7 @@ extension ClusterRecovery {
         + "cluster with old data. `assay member replace` adds such a member anew."
   }
 
-  /// The warning against earlier copies of a member; empty if there are none.
+  /// The warning not to start etcd on a stale copy of a member; empty if there is no such copy.
   var leftoverClause: String {
     leftovers.isEmpty
       ? "" : " Never start etcd on \(names(leftovers)): it has older files of a member."

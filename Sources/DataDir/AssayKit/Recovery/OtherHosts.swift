@@ -17,7 +17,8 @@ struct OtherHosts {
   func fitted(_ step: RecoveryStep, of root: String?) -> RecoveryStep {
     var sent = step
     if case .restoreMember = step.purpose, step.directory == nil {
-      // The host of this member is not known, so its directory is written here.
+      // The host of this member is unknown, so the step writes its data directory on the local
+      // host.
       sent.command = reaching(step.command)
     } else {
       sent.command = fitted(

@@ -30,7 +30,7 @@ struct ComparedLog: Sendable {
     return own.term == theirs.term && own.hash == theirs.hash
   }
 
-  /// Whether damage may hide that an entry was replaced.
+  /// Whether a damaged part of the WAL may have overwritten the entry at `index`.
   func mayBeReplaced(at index: UInt64) -> Bool { all.mayBeReplaced(at: index) }
 
   private subscript(index: UInt64) -> LogWitnesses.Entry {

@@ -42,7 +42,9 @@ package struct DatabaseFile: Sendable {
     self.metas = metas
   }
 
-  /// Returns the page size from a meta page, or else from the leaves; nil if the file is empty.
+  /// Returns the page size, or nil if the file is empty.
+  ///
+  /// It is read from a meta page. If none is valid, it is inferred from the leaf pages.
   static func pageSize(of file: any ReadableFile) throws(FileError) -> PageSizeDetector.Detection? {
     var size = try PageSizeDetector.detect(fileByteCount: file.byteCount) {
       (offset, byteCount) throws(FileError) in

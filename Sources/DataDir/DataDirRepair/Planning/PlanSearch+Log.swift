@@ -119,7 +119,8 @@ extension PlanSearch {
     usingOwnLog: Bool,
     isAlone: Bool
   ) throws -> UInt64? {
-    // A restore writes its entries in term 1, but 3.4 leaves the backup's term in the database.
+    // The WAL of a restore starts in term 1. On etcd 3.4 the database still has the term of the
+    // backup, so that term must not be used.
     if !isAlone, try lineage.own.log().restoreIndex == database.index { return 1 }
     let logs = (usingOwnLog ? [parts.wal] : []) + witnesses.map(\.parts.wal)
     let logged = logs.lazy.compactMap { $0?.term(at: database.index) }.first

@@ -49,7 +49,7 @@ struct PlanSearch {
   /// Whether the database or the WAL is kept; nil if the search uses both.
   var choice: HistoryChoice?
 
-  /// Ways to keep the only voter and its learners from diverging, in the order to try them.
+  /// The ways to repair the only voter so that its learners do not diverge, best first.
   enum LearnerRule: CaseIterable { case takeEntries, remove }
   /// The rule of the current proposal; nil for none.
   private(set) var learnerRule: LearnerRule?

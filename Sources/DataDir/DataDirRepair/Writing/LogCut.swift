@@ -80,7 +80,7 @@ package struct LogCut: Sendable {
       file: segment.path,
       on: fileSystem
     )
-    // etcd writes to this name, too, when it repairs the segment.
+    // etcd uses the same `.broken` file name when it repairs the segment.
     try copy.complete(like: owner) { path in
       guard try copier.isSame(path, segment.path) else {
         throw RepairError.unverified(path: segment.brokenPath, reason: "the saved segment differs")

@@ -282,7 +282,9 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
 package struct MaintenanceSummary: Sendable {
   /// Size of the new database in bytes.
   package let byteCount: Int
-  /// Users whose passwords only the WAL of 3.4 has, as plain text that could not be hashed.
+  /// Users who have no password in the result.
+  ///
+  /// etcd 3.4 logs a password as plain text, and it could not be hashed during the replay.
   package fileprivate(set) var usersWithoutPassword: [String] = []
   /// Errors of the source that the result has, too, such as those of the WAL.
   package fileprivate(set) var keptErrors: [Problem] = []

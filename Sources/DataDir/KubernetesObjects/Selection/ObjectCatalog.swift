@@ -123,7 +123,7 @@ package struct ObjectCatalog {
       }
     }
     called += unread.filter { $0.isCalled(word) }
-    // The name of one group may be the beginning of another's.
+    // Prefer an exact match: the name of one API group may be a prefix of another.
     let exact = called.first { word.lowercased().hasSuffix("." + $0.group) }
     if let found = exact ?? called.first { return found }
     let paths = entries().lazy.map(\.key.path)

@@ -21,7 +21,7 @@ struct LoggedDirectory {
   private(set) var survey: LogSurvey
   /// Up to this index, the database has shown which dropped entries were applied.
   private var decidedIndex: UInt64 = 0
-  /// The outcomes of entries in doubt with which the log leads to the database, at this index.
+  /// The assumptions and rules under which a replay up to `index` matches the database.
   private var followed: (assumptions: Assumptions, rules: ApplyRules, index: UInt64)?
   private let layout: DataDirLayout
   private let files: any FileSystem
@@ -65,7 +65,7 @@ struct LoggedDirectory {
     }
   }
 
-  /// Makes replays of earlier states give entries in doubt the outcomes that the database shows.
+  /// Finds the outcomes of uncertain entries that match the database, for use in later replays.
   ///
   /// - Throws: ``ReplayError`` or `FileError`.
   /// - Complexity: that of several replays of the whole log

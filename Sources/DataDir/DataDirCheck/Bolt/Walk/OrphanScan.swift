@@ -38,7 +38,7 @@ struct OrphanScan: Sendable {
   /// Whether the last row of the tree is older than the compact revision.
   let endsEarly: Bool
 
-  /// What some pages have.
+  /// The result of scanning a range of pages.
   struct Found {
     var orphans: [OrphanPage] = []
     var roots: [RootMarks] = []

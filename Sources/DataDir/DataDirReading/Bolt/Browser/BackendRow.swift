@@ -142,7 +142,7 @@ package struct BackendRow: Equatable, Sendable {
     }
   }
 
-  /// The bytes of a key on the command line: `0x` and hexadecimal digits, or the argument itself.
+  /// Parses a key argument: hexadecimal after `0x`, otherwise the bytes of the text.
   package static func bytes(ofArgument text: String) -> [UInt8] {
     bytes(hexadecimalText: text) ?? text.systemBytes
   }
