@@ -132,8 +132,12 @@ struct StepsTests {
 
   @Test(arguments: ["d", "d/member"])
   func `files with another last entry are not set aside`(path: String) throws {
-    let run = try Desk("true").run("assay member set-aside \(path) --last-entry 5 > out; ls d")
-    #expect(run.output == "member\n", "\(run)")
+    let desk = try Desk("true")
+    let run = try desk.run("assay member set-aside \(path) --last-entry 5")
+    #expect(run.status == 4 && run.output.contains("ends with entry 7064, not 5"), "\(run)")
+    #expect(try desk.run("ls d").output == "member\n")
+    let right = try desk.run("assay member set-aside \(path) --last-entry 7064 > out; ls d")
+    #expect(right.output == "member\nmember.old\n", "\(right)")
   }
 
   @Test func `the old manifest of a running pod is kept outside the folder of the kubelet`() throws
@@ -149,6 +153,18 @@ struct StepsTests {
     #expect(run.output == "etcd.yaml\n>     - --initial-cluster-state=existing\n")
   }
 
+  @Test(arguments: ["A=$A$A", "A+=$A"])
+  func `a variable that doubles on each line becomes unknown`(line: String) throws {
+    let desk = try Desk(
+      "mkdir units && { printf '%s\\n' '#!/bin/bash' A=x; yes '\(line)' | head -n 64;"
+        + " echo 'exec etcd --data-dir /d --name \"$A\"'; } > start"
+        + " && printf '%s\\n' [Service] ExecStart=$PWD/start > units/e.service"
+    )
+    let run = try desk.run("assay member flags units/e.service")
+    #expect(run.status == 4 && run.output.contains("--data-dir=/d\n"), "\(run)")
+    #expect(run.output.count < 1_000)
+  }
+
   /// The oracle is a real shell, with a program in the place of etcd that prints what it gets.
   @Test(arguments: [
     "exec etcd --name a --initial-cluster 'a=http://a:1' \\\n  --data-dir=/d",
@@ -157,6 +173,8 @@ struct StepsTests {
     "ETCD_LOCAL=1\nset -a\n. $HERE/vars\nset +a\nunset ETCD_GONE && exec etcd",
     "A='--name a --initial-cluster-state new'\nA+=' --data-dir /d'\nreadonly B=--x=1\n"
       + "declare -x ETCD_Y=2\ndeclare -i n=1+1\nA+=\" --initial-cluster a=http://b:1\"; exec etcd $A $B",
+    "ETCD_P=1 ETCD_F=1 ETCD_R=1; declare -px ETCD_P >/dev/null; declare -fx ETCD_F\n"
+      + "export ETCD_U=1; unset -f ETCD_U; set -a; readonly ETCD_R; exec etcd --name a --data-dir /d",
   ])
   func `the flags of a script are those that a shell gives, also after a change`(script: String)
     throws
@@ -171,7 +189,7 @@ struct StepsTests {
 
       """
     try desk.scratch.write(Array(server.utf8), to: "bin/etcd")
-    let shell = script.contains("+=") ? "bash" : "sh"
+    let shell = script.contains("declare") ? "bash" : "sh"
     try desk.scratch.write(Array("#!/bin/\(shell)\n\(script)\n".utf8), to: "start")
     _ = try desk.run(
       "chmod +x bin/etcd; printf '%s\\n' [Service] Environment=HERE=$PWD ExecStart=$PWD/start > units/e.service"

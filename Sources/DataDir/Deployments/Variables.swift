@@ -33,13 +33,37 @@ extension Unicode.Scalar {
   var isBlank: Bool { self == " " || self == "\t" }
 }
 
+/// The bytes that variables may still add to a file; without a limit, each line could double them.
+struct ExpansionBudget {
+  /// Twice what Linux usually allows for the arguments and variables of a program.
+  private var byteCount = 4 << 20
+
+  /// Returns a value, or the unknown text if there is no room for it.
+  mutating func take(_ value: String) -> String {
+    guard value.utf8.count <= byteCount else { return .unknown }
+    byteCount -= value.utf8.count
+    return value
+  }
+}
+
+extension String? {
+  /// Appends to a word in place, or begins it.
+  mutating func extend(_ text: String) { if self?.append(text) == nil { self = text } }
+}
+
 extension Scalars {
   /// Reads what follows a `$` in a shell or in Compose, and returns its value.
   ///
   /// The output of a command is unknown, and so is a variable that is not set and has no default.
+  /// So is a value that does not fit into `budget`.
   ///
   /// > Source: POSIX, "Parameter Expansion"; Compose file reference, "Interpolation".
-  mutating func expansion(_ variables: [String: String]) -> String {
+  mutating func expansion(_ variables: [String: String], _ budget: inout ExpansionBudget) -> String
+  {
+    budget.take(expansion(variables))
+  }
+
+  private mutating func expansion(_ variables: [String: String]) -> String {
     if first == "(" {
       _ = enclosed("(", ")")
       return .unknown
@@ -90,10 +114,10 @@ func quotedWords(_ text: String) -> [String] {
     } else if scalar == "\\", let next = rest.popFirst() {
       let escapes: [Unicode.Scalar: String] = ["n": "\n", "t": "\t", "s": " "]
       if next != "\n" {
-        word = (word ?? "") + (escapes[next] ?? (next.isOfName ? .unknown : String(next)))
+        word.extend(escapes[next] ?? (next.isOfName ? .unknown : String(next)))
       }
     } else {
-      word = (word ?? "") + String(scalar)
+      word.extend(String(scalar))
     }
   }
   return words + (word.map { [$0] } ?? [])

@@ -52,12 +52,13 @@ struct ComposeFile {
       path: folder + "/.env",
       by: .shell
     ).variables
+    var budget = ExpansionBudget()
     func text(_ raw: String) -> String {
       var (result, rest) = ("", raw[...].unicodeScalars)
       while let scalar = rest.popFirst() {
         let isExpanded = scalar == "$" && rest.first != "$" && rest.first != "("
         if scalar == "$", rest.first == "$" { rest = rest.dropFirst() }
-        result += isExpanded ? rest.expansion(defaults) : String(scalar)
+        result += isExpanded ? rest.expansion(defaults, &budget) : String(scalar)
       }
       return result
     }

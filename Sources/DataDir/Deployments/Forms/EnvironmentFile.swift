@@ -14,6 +14,7 @@ struct EnvironmentFile {
 
   /// The variables that the file sets.
   private(set) var variables: [String: String] = [:]
+  private var budget = ExpansionBudget()
 
   /// Whether the first line of a text that is no comment is an assignment; nil if there is none.
   static func begins(_ text: String) -> Bool? {
@@ -60,7 +61,7 @@ struct EnvironmentFile {
   }
 
   /// Reads up to the end of a value; nil if a quote is not closed.
-  private func value(_ rest: inout Scalars, _ reader: Reader) -> String? {
+  private mutating func value(_ rest: inout Scalars, _ reader: Reader) -> String? {
     var (value, blanks, followsBlank) = ("", "", false)
     // A quote is one only at the beginning, or after another quoted part.
     var (quote, isBare) = (Unicode.Scalar?.none, false)
@@ -74,9 +75,10 @@ struct EnvironmentFile {
       } else if quote == nil, !isBare, scalar == "'" || scalar == "\"" {
         quote = scalar
       } else {
-        (value, blanks, isBare) = (value + blanks, "", quote == nil)
+        value += blanks
+        (blanks, isBare) = ("", quote == nil)
         if reader == .shell, quote != "'", scalar == "$" || scalar == "`" {
-          value += scalar == "$" ? rest.expansion(variables) : .unknown
+          value += scalar == "$" ? rest.expansion(variables, &budget) : .unknown
         } else if scalar == "\\", quote != "'", let next = rest.popFirst() {
           if quote != nil, !"\"\\`$\n".unicodeScalars.contains(next) { value += "\\" }
           if next != "\n" { value.unicodeScalars.append(next) }

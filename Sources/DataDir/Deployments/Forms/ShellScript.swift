@@ -16,6 +16,7 @@ struct ShellScript {
   /// Whether the next command runs only if another program succeeds, or fails.
   private var isGuarded = false
   private var hasStarted = false
+  private var budget = ExpansionBudget()
   /// The words of other commands, which may write a file that they name.
   private var otherWords: [String] = []
 
@@ -88,8 +89,8 @@ struct ShellScript {
     }
     guard !hasStarted else { return true }
     switch program {
-    case "export": for word in rest { assign(word, exports: true, &server) }
-    case "declare", "typeset", "readonly": declare(rest, &server)
+    case "export", "declare", "typeset", "readonly": declare(rest, by: program, &server)
+    case "unset" where rest.first == "-f": break
     case "unset":
       for name in rest where variables[name] != nil {
         variables[name] = isCertain ? nil : .unknown
@@ -106,17 +107,26 @@ struct ShellScript {
     return false
   }
 
-  private mutating func declare(_ words: [String], _ server: inout ServerStart) {
+  private mutating func declare(_ words: [String], by program: String, _ server: inout ServerStart)
+  {
     let options = words.prefix { $0.hasPrefix("-") || $0.hasPrefix("+") }
     let letters = options.joined()
     guard !letters.contains(where: "+n".contains) else {
-      return server.doubts.append("its script uses `declare \(options.joined(separator: " "))`")
+      return server.doubts.append("its script uses `\(program) \(options.joined(separator: " "))`")
     }
+    // These options name functions, or only print. `export -p` and `readonly -p` still assign.
+    let isPrinting = letters.contains("p") && ["declare", "typeset"].contains(program)
+    guard !isPrinting, !letters.contains(where: "fF".contains) else { return }
     // Options such as -i, -a and -u change the value, so it is unknown.
-    let isPlain = letters.allSatisfy("-xrgpf".contains)
+    let isPlain = letters.allSatisfy("-xrgp".contains)
+    let exports = program == "export" || letters.contains("x")
     for word in words.dropFirst(options.count) {
       let unknown = (word.assignment?.name ?? word) + "=" + .unknown
-      assign(isPlain ? word : unknown, exports: exportsAll || letters.contains("x"), &server)
+      assign(
+        isPlain ? word : unknown,
+        exports: exports || exportsAll && word.assignment != nil,
+        &server
+      )
     }
   }
 
@@ -179,7 +189,7 @@ extension ShellScript {
         if !name.isEmpty, after.starts(with: "+=".unicodeScalars) {
           rest = after.dropFirst(2)
           let more = nextWords(&rest, splits: false).joined()
-          words.append("\(name)=\(variables[name] ?? .unknown)\(more)")
+          words.append("\(name)=\(budget.take(variables[name] ?? .unknown))\(more)")
         } else {
           words += nextWords(&rest, splits: name.isEmpty || after.first != "=")
         }
@@ -188,34 +198,33 @@ extension ShellScript {
   }
 
   /// Reads one word of the script, of which an expansion outside quotes can make any number.
-  private func nextWords(_ rest: inout Scalars, splits: Bool) -> [String] {
+  private mutating func nextWords(_ rest: inout Scalars, splits: Bool) -> [String] {
     var (words, word, quote) = ([String](), String?.none, Unicode.Scalar?.none)
-    func add(_ text: String) { word = (word ?? "") + text }
     while let scalar = rest.first, quote != nil || !" \t\n;&|<>()".unicodeScalars.contains(scalar) {
       rest = rest.dropFirst()
       if scalar == quote {
         quote = nil
       } else if quote == "'" {
-        add(String(scalar))
+        word.extend(String(scalar))
       } else if quote == nil, scalar == "'" || scalar == "\"" {
         quote = scalar
-        add("")
+        word.extend("")
       } else if scalar == "\\", let next = rest.popFirst() {
-        if quote != nil, !"\"\\`$\n".unicodeScalars.contains(next) { add("\\") }
-        if next != "\n" { add(String(next)) }
+        if quote != nil, !"\"\\`$\n".unicodeScalars.contains(next) { word.extend("\\") }
+        if next != "\n" { word.extend(String(next)) }
       } else if scalar == "`" {
         rest = rest.drop { $0 != "`" }.dropFirst()
-        add(.unknown)
+        word.extend(.unknown)
       } else if scalar == "$" {
-        for part in rest.expansion(variables).unicodeScalars {
+        for part in rest.expansion(variables, &budget).unicodeScalars {
           if splits, quote == nil, part.isBlank || part == "\n" {
             if let whole = word.take() { words.append(whole) }
           } else {
-            add(String(part))
+            word.extend(String(part))
           }
         }
       } else {
-        add(String(scalar))
+        word.extend(String(scalar))
       }
     }
     return words + (word.map { [$0] } ?? [])
