@@ -33,6 +33,14 @@ struct LeftOutTests {
     #expect(run.status == 0 && run.output.contains("leaves out 5 keys of the v2 API"), "\(run)")
   }
 
+  @Test func `a restore in place names the v2 keys of the member that it replaces`() throws {
+    let desk = try Desk("cp -R '\(Repository.path("Fixtures/etcd-3.4"))' old")
+    for (member, hasKeys) in [("old", true), ("d", false)] {
+      let run = try desk.run("assay snap restore backup.db --data-dir \(member) --in-place")
+      #expect(run.status == 0 && run.errors.contains("5 keys of the v2 API") == hasKeys, "\(run)")
+    }
+  }
+
   @Test func `a removed member whose id is damaged is not listed as another`() throws {
     let script = "put members_removed not-hex removed\\ncommit\\n"
     let run = try Desk("printf '\(script)' | assay bolt exec d/member/snap/db")

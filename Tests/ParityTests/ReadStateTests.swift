@@ -115,6 +115,10 @@ struct ReadStateTests {
     #expect(diff.status == 4 && diff.output.contains("1 object differs"), "\(diff)")
     try server.control("put", "torn", "start" + String(repeating: "x", count: 3_000))
     server.kill()
+    let bare = try folder.run(
+      "cp -a m bare && rm -r bare/member/wal && assay kube diff bare new.db --source new.db"
+    )
+    #expect(bare.status == 4 && bare.errors.contains("writes may be missing"), "\(bare)")
     try folder.run(
       "set -- m/member/wal/*.wal; at=$(head -c 99999 $1 | grep -abo startxxx | cut -d: -f1);"
         + " dd if=/dev/zero of=$1 bs=512 seek=$((at / 512 + 2)) count=1 conv=notrunc"

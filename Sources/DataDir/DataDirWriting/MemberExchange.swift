@@ -114,7 +114,7 @@ package struct MemberExchange {
       member: try .init(member, keptWith: suffix, on: fileSystem),
       linkedPaths: linked.filter { $0.name != "wal" || outerLog == nil }.map(\.output.target)
     )
-    try requireNoWaitingServer()
+    try requireNoWaitingServer(leaving: [staged.target] + linked.map(\.output.target))
     guard let outerLog, let newLog = linked.first(where: { $0.name == "wal" })?.output.target else {
       try exchange(member, for: staged.target, keptAs: result.member.oldPath)
       return result
@@ -136,13 +136,14 @@ package struct MemberExchange {
   /// etcd opens the database, waits for its lock without a limit, and only then opens the WAL.
   ///
   /// > Source: `openBackend` in etcd's `server/etcdserver/backend.go`.
-  private func requireNoWaitingServer() throws(FileError) {
+  private func requireNoWaitingServer(leaving unused: [String] = []) throws(FileError) {
     let path = member + "/snap/db"
     guard try fileSystem.exists(path), let server = try fileSystem.otherWriters(of: path).first
     else { return }
     let reason =
-      "\(server.text) has opened it meanwhile; nothing was changed. Stop etcd and whatever "
+      "\(server.text) has opened it meanwhile; the member is unchanged. Stop etcd and whatever "
       + "restarts it, then try again"
+      + (unused.isEmpty ? "" : "; you can delete \(listed(unused.map(shown)))")
     throw .failed(path: path, operation: "replace", reason: reason)
   }
 

@@ -1,6 +1,7 @@
 internal import ByteCoding
 internal import DataDirReading
 internal import DataDirWriting
+internal import Environment
 internal import EtcdMessages
 internal import KubernetesObjects
 internal import Replay
@@ -129,11 +130,11 @@ private func compareObjects(_ arguments: ParsedArguments, _ output: Output) thro
   let objects = try ObjectReader(arguments, output)
   var named = try arguments.comparedSides()
   // A later source would move the end of the old side forward.
-  if named[0].revision == 0, arguments.has(.source) {
-    let own = try arguments.history(of: named[0].path, with: [], output)
-    // If it cannot be read alone, only the sources can give it an end.
-    let end = Result { try ExportQuery(own, .key([0]), at: .end).run() }
-    if case .success(let keys) = end, !keys.lacksRows { named[0].revision = keys.revision }
+  let needsEnd = named[0].revision == 0 && arguments.has(.source)
+  let end = needsEnd ? try end(of: named[0].path, arguments, output) : nil
+  if let end {
+    named[0].revision = end.revision
+    output.describeDoubts(of: end, by: output.remark)
   }
   let sides = try named.map { path, revision in
     let moment: LogMoment = revision == 0 ? .end : .revision(revision)
@@ -158,7 +159,21 @@ private func compareObjects(_ arguments: ParsedArguments, _ output: Output) thro
       output.show(try comparison.diff(of: change, contextCount: contextCount))
     }
   }
-  return changes.isEmpty && sides.allSatisfy { $0.status == .clean } ? .clean : .errorsFound
+  let isWhole = sides.allSatisfy { $0.status == .clean } && end?.damage.isEmpty != false
+  return changes.isEmpty && isWhole ? .clean : .errorsFound
+}
+
+/// Reads the last state of a path without `--source`; nil if only the sources can give it one.
+private func end(of path: String, _ arguments: ParsedArguments, _ output: Output) throws
+  -> ExportedKeys?
+{
+  let own = try arguments.history(of: path, with: [], output)
+  do {
+    let keys = try ExportQuery(own, .key([0]), at: .end).run()
+    return keys.lacksRows ? nil : keys
+  } catch let error as FileError {
+    if case .notFound = error { return nil } else { throw error }
+  } catch { return nil }
 }
 
 private func writeSum(_ changes: [ObjectChange], _ comparison: ObjectComparison, _ output: Output) {

@@ -23,9 +23,12 @@ extension Output {
     return true
   }
 
-  /// Warns if the restore turns auth off, or drops users that the member has.
-  func describeAuth(of member: DataDirLayout, replacedBy source: CheckedDatabase) throws {
-    // A restore must also replace a database that cannot be read.
+  /// Warns if the restore turns auth off, or drops users or v2 keys that the member has.
+  func describeLosses(of member: DataDirLayout, replacedBy source: CheckedDatabase) throws {
+    if case .success(let keys?) = Result(catching: { try v2Keys(in: member, self) }) {
+      remark("the restore drops \(keys) that \(shown(member.path)) has")
+    }
+    // A restore must also replace files that cannot be read.
     let found = Result {
       let old = try Witnesses(member, on: userFiles, progress: SilentProgress())
       return (auth: try old.pairs(of: .auth).pairs, users: try old.pairs(of: .authUsers).pairs)

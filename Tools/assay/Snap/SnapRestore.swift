@@ -277,7 +277,7 @@ private func restore(
     for line in advice { output.remark(line) }
     if let member = plan.member, arguments.has(inPlace) {
       let old = try DataDirLayout(target, walDirectory: arguments.text(walDirectory), on: disk)
-      try output.describeAuth(of: old, replacedBy: source)
+      try output.describeLosses(of: old, replacedBy: source)
       let (summary, replaced) = try restore.write(member, replacing: old)
       output.describeEntries(summary)
       output.line(
