@@ -115,6 +115,10 @@ extension DamageRecipe {
     DamageRecipe(.leftover, .notice, "a server renamed a snapshot to .broken") { image in
       image.snapFiles.append((MemberImage.snapshotName(index: 3) + ".broken", [1, 2, 3]))
     },
+    DamageRecipe(.restoreUncovered, .error, "the .snap of a restore is missing") { image in
+      image.restore()
+      image.snapFiles = []
+    },
     DamageRecipe(.snapshotFileMissing, .warning, "the newest .snap is missing") { image in
       image.removeFile(MemberImage.snapshotName(index: 10))
     },

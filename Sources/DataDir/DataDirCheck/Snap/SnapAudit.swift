@@ -40,7 +40,7 @@ package struct SnapAudit {
   package consuming func run() -> SnapReport {
     report.loaded = chooseLoaded()
     for file in report.files where file.isSnapshot { checkFile(file) }
-    checkNewestRecord()
+    if let finding = restoreFinding { report.findings.append(finding) } else { checkNewestRecord() }
     checkCoverage()
     checkDatabase()
     for file in report.files { checkLeftover(file) }
@@ -66,7 +66,10 @@ package struct SnapAudit {
   private func chooseLoaded() -> LoadedSnapshot? {
     guard wal != nil else { return nil }
     let records = validRecords
-    let usesRecord = readsFiles == false || (readsFiles == nil && report.candidates.isEmpty)
+    // A record of 3.4 names no members, but the first entries do.
+    let needsEntries = wal?.firstIndex == 1 && records.last?.snapshot.confState == nil
+    let usesRecord =
+      readsFiles == false || readsFiles == nil && report.candidates.isEmpty && !needsEntries
     if usesRecord {
       guard let last = records.last?.snapshot, last.index > 0 else { return nil }
       return LoadedSnapshot(index: last.index, term: last.term, confState: last.confState)
@@ -93,6 +96,19 @@ package struct SnapAudit {
   var startIsCovered: Bool { logCovers(report.loaded?.index ?? 0) }
 
   // MARK: The log's records
+
+  /// A leader sends its database only if it has dropped entries, which it does at a snapshot.
+  private var restoreFinding: Finding? {
+    guard readsFiles != false, let wal, let index = wal.restorePoint, wal.firstIndex == 1,
+      report.loaded?.file == nil, validRecords.contains(where: { $0.snapshot.index == index })
+    else { return nil }
+    return Finding(
+      .restoreUncovered,
+      at: Place(file: report.path(SnapName.snapshotFile(term: 1, index: index)), index: index),
+      observed: "no snapshot file that etcd can load",
+      expected: "the one of the restore, or a later one"
+    )
+  }
 
   private mutating func checkNewestRecord() {
     guard readsFiles != false, let wal,

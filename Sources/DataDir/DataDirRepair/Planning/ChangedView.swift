@@ -63,7 +63,11 @@ struct ChangedView: FileSystem {
     if changes.hidden.contains(path) { throw .notFound(path: path) }
     let prefix = path.hasSuffix("/") ? path : path + "/"
     var entries: [DirectoryEntry] = []
-    for var entry in try base.list(path) where !changes.hidden.contains(prefix + entry.name) {
+    // A substitute brings its folder with it.
+    let hasSubstitute = changes.substitutes.keys.contains { $0.hasPrefix(prefix) }
+    let isNew = hasSubstitute ? try !base.exists(path) : false
+    for var entry in isNew ? [] : try base.list(path)
+    where !changes.hidden.contains(prefix + entry.name) {
       let file = prefix + entry.name
       if changes.substitutes[file] != nil || changes.cuts[file] != nil
         || changes.overlays[file] != nil

@@ -125,6 +125,7 @@ extension Problem {
     .snapshotUnlogged,
     .snapshotAhead,
     .logUncovered,
+    .restoreUncovered,
     .databaseBehindSnapshot,
     .receivedDatabaseUnused,
     .backupUnsealed,

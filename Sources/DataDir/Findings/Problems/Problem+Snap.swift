@@ -103,6 +103,20 @@ extension Problem {
     traits: [.decidesStart, .spoilsLog],
     redacts: .detailsOfKey
   )
+
+  /// S4: without a snapshot, etcd takes the WAL of a restore for the whole history.
+  package static let restoreUncovered = Problem(
+    "snap.restore-snapshot-missing",
+    "S4",
+    "WAL is from a restore, and etcd can load no snapshot file",
+    .error,
+    .snap,
+    consequence: "etcd sends a member that joins only the WAL, so that member lacks all keys, "
+      + "users and leases of the backup",
+    evidence: .stage(10, reliesOn: [.snapshots, .log]),
+    traits: [.spoilsLog],
+    redacts: .detailsOfKey
+  )
   /// S5: the database is older than the snapshot.
   package static let databaseBehindSnapshot = Problem(
     "snap.ahead-of-database",
