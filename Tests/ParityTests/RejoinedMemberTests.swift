@@ -91,7 +91,10 @@ struct RejoinedMemberTests {
     try cluster.run("rm -r m1 m2/member/snap/db && mv early m1 && \(flip("flipped", of: "m1"))")
     try cluster.run("assay repair m1 m2 --alone --in-place --accept-loss")
     // From 3.6 on, etcd knows the removed members only from the database.
-    #expect(try !assay("bolt keys m1 members_removed").output.isEmpty)
+    let owner = try #require(
+      try assay("verify m2 -w json").output.firstMatch(of: /"memberID": ?"(\w+)"/)
+    )
+    #expect(try assay("bolt keys m1 members_removed").output == "\(owner.1)\n")
     try cluster.start(0, options: Self.options)
     try cluster.waitForLeader(0)
     #expect(try cluster.keys(0) == ["first", "flipped", "later"])

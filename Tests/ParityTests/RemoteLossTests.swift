@@ -47,6 +47,32 @@ struct RemoteLossTests {
     }
   }
 
+  @Test func `the keys that only a damaged member has are lost, although their values repeat`()
+    throws
+  {
+    try cluster.run("for m in m?; do cp -a $m old-$m; done")
+    for key in ["lost", "precious"] { try cluster.control(2, "put", key, "same") }
+    try cluster.control(2, "snapshot", "save", scratch.path("commit.db"))
+    cluster.kill()
+    // The database of m3 stays, and gets a wrong `create_revision`.
+    try cluster.run(
+      "cp m3/member/snap/db kept.db; for m in m1 m2 m3; do rm -r $m && mv old-$m $m; done;"
+        + #" LC_ALL=C sed 's/\x06shared\x10\x02/\x06shared\x10\x07/g' kept.db > m3/member/snap/db"#
+    )
+    try cluster.start(0, 1, options: Self.options)
+    for key in ["other", "next", "third"] { try cluster.control(0, "put", key, "same") }
+    for place in [0, 1] {
+      try #require(try cluster.keys(place) == ["shared", "other", "next", "third"])
+      try cluster.control(place, "snapshot", "save", scratch.path("commit.db"))
+    }
+    cluster.kill()
+    for paths in ["m1 m2 m3", "m1 m2 $M3"] {
+      let report = try run("assay verify \(paths)")
+      #expect(report.output.contains(/\n +precious\n/), "\(paths): \(report)")
+      #expect(report.status == 4 && report.output.contains("LOSES"), "\(paths): \(report)")
+    }
+  }
+
   @Test func `a repair takes the v2 keys from members on other hosts`() throws {
     let old = "ETCDCTL_API=2 etcdctl --endpoints \(cluster.members[0].clientURL)"
     try cluster.run("\(old) set /precious value")

@@ -49,7 +49,13 @@ struct TornWriteTests {
     )
     let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
     #expect(!comparison.findings.map(\.id).contains("N1"))
-    #expect(!comparison.recovery.summary.contains("Decide"), "\(comparison.recovery.summary)")
+    #expect(
+      comparison.recovery.summary.hasPrefix("Repair m1, then"),
+      "\(comparison.recovery.summary)"
+    )
+    try cluster.carryOut(comparison.recovery.steps.map(\.command))
+    try cluster.start(0, 1, options: Self.options)
+    #expect(try cluster.keys(0) == ["shared", "hit", "later"])
   }
 
   @Test func `what etcd has cut off a single voter is no error once it has a second member`() throws

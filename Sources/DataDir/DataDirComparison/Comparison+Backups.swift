@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import Findings
@@ -88,11 +89,13 @@ extension Comparison {
     }
     // An index alone may be one from before a restore.
     let stored = members.filter { $0.parts.layout.kind == .dataDir && $0.database != nil }
+    // Without a database, etcd makes one from such a WAL.
+    let startsEmpty = logs.allSatisfy { $0.log?.beginsWithoutDatabase == true }
     let revision =
       try stored.map {
         try $0.hasSoundDatabase ? $0.database?.revision ?? 0 : $0.witnesses.revision()
       }
-      .max() ?? .max
+      .max() ?? (startsEmpty ? 1 : .max)
     // A stored digest is as old as it is; the member has gone on since.
     let soundCount = grouping.places.count {
       grouping.standings[$0] == .voter && members[$0].isSound

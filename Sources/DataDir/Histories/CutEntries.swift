@@ -107,9 +107,7 @@ extension Witnesses {
     guard report?.origin?.isConnected != false, let own = report?.parts?.wal,
       let folder = layout.wal?.path
     else { return [] }
-    // Download a remote `.broken` file only if its host's report found committed entries in it.
-    let isWanted = !isFar || report?.findings.contains { $0.problem == .entriesCutOff } == true
-    var found = (isWanted ? own.brokenNames : []).compactMap { name in
+    var found = own.brokenNames.compactMap { name in
       do throws(FileError) {
         return try CutEntries.read(folder + "/" + name, beside: wal, with: others, on: fileSystem)
       } catch { return nil }

@@ -76,7 +76,7 @@ extension Kinship {
         return true
       }
       return areProven
-        || !isLikeDamage && (areSound || areOnly && !isNear)
+        || !isLikeDamage && (areSound || areOnly && left.content.key != right.content.key)
         || count >= 3 && count > sameCount - before
     }
     if let fork { shared = pairs[fork].shared }

@@ -109,6 +109,9 @@ package struct Kinship: Equatable, Sendable {
     {
       (kind, witness, comparedRevision, sharesLog) = (.forked, .otherRow(revision), nil, false)
     }
+    if sharesLog, let index = Self.firstCommitOfLaterTerm(one, other) {
+      (kind, witness, comparedRevision, sharesLog) = (.forked, .otherEntry(index), nil, false)
+    }
     if kind == .untold, try Self.haveOtherCreations(one, other) {
       (kind, witness) = (.unrelated, .otherCreations)
     }
@@ -229,7 +232,19 @@ package struct Kinship: Equatable, Sendable {
   ///
   /// - Throws: `FileError` if a log cannot be read.
   package static func conflictingIndex(_ one: Witnesses, _ other: Witnesses) throws -> UInt64? {
-    if case .otherEntry(let index) = try compareLogs(one, other).conflict { index } else { nil }
+    if case .otherEntry(let index) = try compareLogs(one, other).conflict { return index }
+    return firstCommitOfLaterTerm(one, other)
+  }
+
+  /// Returns the first committed index of one WAL with a higher term than a later commit of the other.
+  ///
+  /// Terms never fall, so this shows a fork also if the two have no index in common.
+  private static func firstCommitOfLaterTerm(_ one: Witnesses, _ other: Witnesses) -> UInt64? {
+    let both = [one, other].map { $0.report?.parts?.wal?.commits ?? [] }
+    return zip(both, both.reversed()).flatMap { own, theirs in
+      guard let last = theirs.max(by: { $0.index < $1.index }) else { return [UInt64]() }
+      return own.filter { $0.index <= last.index && $0.term > last.term }.map(\.index)
+    }.min()
   }
 
   /// Compares two logs by the rules of raft: a term has one entry at an index, and so has a commit.

@@ -103,9 +103,9 @@ extension Lineage.Relative {
     guard kinship.isConflict || rivalPath != nil else { return [] }
     let log = try source.log()
     var (keys, first) = ([UInt64](), (source.consistentIndex ?? 0) &+ 1)
-    if case .otherEntry(let index) = kinship.witness, !log.entries.isEmpty {
-      first = index
-    } else {
+    if case .otherEntry(let index) = kinship.witness, !log.entries.isEmpty { first = index }
+    // After a purge or a snapshot from the leader, only rows show the first of these writes.
+    if kinship.witness != .otherEntry(first) || log.runs.last?.contains(first) != true {
       keys = try source.rows().rows.filter { $0.sum.main > lastRevision }.map(\.content.key)
     }
     let writes = log.writes.filter { $0.index >= first && !log.droppedByForce.holds($0.index) }

@@ -193,7 +193,7 @@ package struct LogWitnesses: Sendable {
       allWrites[firstWrites[$0.lowerBound]..<firstWrites[$0.upperBound]]
     }
     removeReplacedRequests()
-    beforeDamage = beforeDamage.filter { [lastTerm] in $0.term < lastTerm }
+    setBeforeDamage(beforeDamage.filter { [lastTerm] in $0.term < lastTerm })
     noteCommit(commit, after: valid.baseIndex)
   }
 

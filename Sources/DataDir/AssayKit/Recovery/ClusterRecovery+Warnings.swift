@@ -31,7 +31,11 @@ extension ClusterRecovery {
   /// The text to print instead of "every committed entry" if some may be lost; otherwise nil.
   var lesserEnd: String? {
     if comparison.hasLostCommits { return "all but the lost entries above" }
-    return comparison.isEndUnknown ? "all that the files show" : nil
+    guard comparison.isEndUnknown else { return nil }
+    guard let best = comparison.sources.first, best.lostEntryCount > 0 else {
+      return "all that the files show"
+    }
+    return "all that can be read, but even \(names([best.place])) \(best.lossClause)"
   }
 
   /// The warning against removed members that can serve by themselves; empty if there are none.

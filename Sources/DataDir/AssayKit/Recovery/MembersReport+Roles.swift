@@ -22,6 +22,19 @@ extension MembersReport {
     guard emptySeats > 0, unseated.count(where: repaired.contains) == emptySeats else { return [] }
     return unseated.filter { !repaired.contains($0) }
   }
+
+  /// Whether a directory is of the cluster, and cannot go on as it is.
+  ///
+  /// Nobody sends a single voter what its torn WAL has lost, so only its repair names that.
+  func isDamaged(_ place: Int, _ report: TargetReport) -> Bool {
+    let source = members[place].source
+    let lacksEntries = roster.count == 1 && source?.lostEntryCount ?? 0 > 0
+    return members[place].isOfCluster
+      && (source?.isUsable == false
+        || report.findings.contains {
+          $0.asksForRecovery && ($0.severity == .error || lacksEntries)
+        })
+  }
 }
 
 extension MembersReport.Member {
@@ -31,12 +44,5 @@ extension MembersReport.Member {
   /// Whether it is the data directory of a member, or may be one that has lost its log.
   func belongs(to report: TargetReport) -> Bool {
     report.kind == .dataDir && (seat != nil || standing == .database)
-  }
-
-  /// Whether it is of the cluster, and cannot go on as it is.
-  func isDamaged(_ report: TargetReport) -> Bool {
-    isOfCluster
-      && (source?.isUsable == false
-        || report.findings.contains { $0.asksForRecovery && $0.severity == .error })
   }
 }

@@ -255,7 +255,7 @@ extension Recovery {
     var (repairs, oldLogs) = ([Int: RecoveryStep](), ReplacedLogs())
     var leftovers = own.filter(found.isLeftover)
     var damaged = own.filter {
-      found.members[$0].isDamaged(reports[compared[$0]]) && !leftovers.contains($0)
+      found.isDamaged($0, reports[compared[$0]]) && !leftovers.contains($0)
     }
     for number in damaged where !found.isUndecided {
       let place = compared[number]

@@ -28,10 +28,13 @@ extension Comparison {
     }
     var ways: [[Int]] = []
     for place in newestFirst {
-      let way = try ways.firstIndex { way in
-        try way.allSatisfy { try conflict($0, place) == nil && fork($0, place) == nil }
+      let fitting = try ways.indices.filter { way in
+        try ways[way].allSatisfy { try conflict($0, place) == nil && fork($0, place) == nil }
       }
-      if let way { ways[way].append(place) } else { ways.append([place]) }
+      // A member from before a fork cannot follow a branch that has removed it.
+      let id = members[place].identity?.nodeID
+      let own = fitting.first { members[ways[$0][0]].parts.members.contains { $0.id == id } }
+      if let way = own ?? fitting.first { ways[way].append(place) } else { ways.append([place]) }
     }
     guard let main = ways.firstIndex(where: { $0.contains(grouping.places[0]) }) else { return }
     if ways.count > 1 {
@@ -170,13 +173,18 @@ extension Comparison {
       let index = try conflict(other, place)
     else { return try reportFork(of: place, from: main) }
     faults[place] = "its WAL differs from entry \(index) on"
-    let terms = try [place, other].map { try members[$0].witnesses.log().term(at: index) ?? 0 }
+    let terms = try [members[place], members[other]].map { member in
+      let term =
+        try member.witnesses.log().term(at: index)
+        ?? member.log?.snapshots.first { $0.snapshot.index == index }?.snapshot.term
+      return term.map { "term \($0)" } ?? "an earlier term"
+    }
     add(
       twin == nil ? .logsDiffer : .secondHistory,
       place,
       index: index,
-      observed: "an entry of term \(terms[0])",
-      expected: "the one of term \(terms[1]) that \(paths(main.sorted())) "
+      observed: "an entry of \(terms[0])",
+      expected: "the one of \(terms[1]) that \(paths(main.sorted())) "
         + (main.count == 1 ? "has" : "have"),
       consequence: reason([place, other], at: index)
     )

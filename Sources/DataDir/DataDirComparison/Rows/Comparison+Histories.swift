@@ -67,10 +67,11 @@ extension Comparison {
   private func keysAfterFork(of place: Int, besides trusted: [Int]) throws -> [[UInt8]]? {
     let own = members[place].witnesses
     let sound = trusted.filter { members[$0].hasSoundDatabase && members[$0].log != nil }
-    guard !own.isFar, let newest = newestDatabase(of: sound)?.witnesses,
-      case let relative = try Lineage(newest, [own]).relatives[0], relative.kinship.kind == .forked,
+    guard own.report?.origin?.isConnected != false,
+      let newest = newestDatabase(of: sound)?.witnesses,
       // Damage can look like a fork, so also require that its WAL ends in an older term.
-      members[place].lastEntry.term < newest.report?.parts?.wal?.termRuns.last?.term ?? 0
+      members[place].lastEntry.term < newest.report?.parts?.wal?.termRuns.last?.term ?? 0,
+      case let relative = try Lineage(newest, [own]).relatives[0], relative.kinship.kind == .forked
     else { return nil }
     let (served, shared) = (try newest.liveRows(at: .max), relative.kinship.sharedRevision ?? 0)
     let known = Set(try newest.log().writes.map(\.content))

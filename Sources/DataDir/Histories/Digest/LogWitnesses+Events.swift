@@ -68,5 +68,6 @@ extension LogWitnesses {
       guard first <= end else { throw bytes.fault("a range of entries is out of order") }
       beforeDamage.append((first..<end, term))
     }
+    setBeforeDamage(beforeDamage)
   }
 }
