@@ -34,6 +34,36 @@ struct LostLeaseTests {
     #expect(Set(try folder.start("new").keys()).isSuperset(of: ["key1", "key8", "new", "last"]))
   }
 
+  @Test(arguments: Lab.releases(turn: 1))
+  func `a key whose lease is lost is named, and a put can keep that lease`(release: Release) throws
+  {
+    let folder = try OutageFolder(release)
+    var server = try folder.start("first")
+    let leases = try (0..<40).map { _ in try grant(on: server) }
+    try server.control("put", "leased", "value", "--lease", leases[7])
+    try server.control("snapshot", "save", folder.path("0.db"))
+    server.kill()
+    try folder.run("assay snap restore 0.db --data-dir m")
+    server = try folder.start("m")
+    try server.control("put", "plain", "value")
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    let id = try #require(UInt64(leases[7], radix: 16))
+    try folder.damage("m") { bytes in
+      let key = (0..<8).reversed().map { UInt8(truncatingIfNeeded: id >> (8 * $0)) }
+      for page in bytes.ranges(of: key).map({ $0.lowerBound / 4096 * 4096 }) {
+        bytes.replaceSubrange(page..<page + 4096, with: repeatElement(0, count: 4096))
+      }
+    }
+    let run = try folder.repair("m", acceptsLoss: true)
+    try #require(run.status == 1 && run.output.contains(/never expire; 1 key:\n +leased/), "\(run)")
+    server = try folder.start("new")
+    try server.control("put", "leased", "again", "--ignore-lease")
+    #expect(try server.keys() == ["leased", "plain"])
+    try server.control("lease", "revoke", leases[7])
+    #expect(try server.keys() == ["plain"])
+  }
+
   @Test func `a key keeps its lease if only the branch page above the leases is lost`() throws {
     let folder = try OutageFolder()
     var server = try folder.start("first")

@@ -53,9 +53,11 @@ struct StartAfterCutTests {
   }
 
   /// Writes `kept`, and then a transaction of which the disk keeps only an overflow page.
-  private func loseAllButOverflowPage(in folder: OutageFolder) throws {
+  ///
+  /// With `isInUse`, that page takes the place of an overflow page of `kept`.
+  private func loseAllButOverflowPage(in folder: OutageFolder, isInUse: Bool = false) throws {
     let server = try folder.start("m")
-    try server.control("put", "kept", "value")
+    try server.control("put", "kept", isInUse ? String(repeating: "y", count: 9_000) : "value")
     try server.control("snapshot", "save", folder.path("before.db"))
     try folder.run("cp m/member/snap/db old")
     let puts = "put lost-first \(String(repeating: "x", count: 5_000))\\nput lost-second value\\n"
@@ -67,9 +69,47 @@ struct StartAfterCutTests {
     let old = Array(try Data(contentsOf: URL(filePath: folder.path("old"))))
     try folder.damage("m") { bytes in
       let page = (bytes.firstRange(of: Array("lost-second".utf8))?.lowerBound ?? 0) / 4096 * 4096
-      // Far behind the pages that a start writes.
-      bytes = old + repeatElement(0, count: (1 << 20) - old.count) + bytes[page..<page + 4096]
+      let later = bytes[page..<page + 4096]
+      if isInUse {
+        let leaf = (old.firstRange(of: Array("yyyy".utf8))?.lowerBound ?? 0) / 4096 * 4096
+        bytes = old
+        bytes.replaceSubrange(leaf + 4096..<leaf + 8192, with: later)
+      } else {
+        // Far behind the pages that a start writes.
+        bytes = old + repeatElement(0, count: (1 << 20) - old.count) + later
+      }
     }
+  }
+
+  @Test func `a later row on an overflow page that an old tree uses is a loss`() throws {
+    let folder = try OutageFolder()
+    try loseAllButOverflowPage(in: folder, isInUse: true)
+    let plan = try folder.repair("m")
+    #expect(plan.status == 4 && plan.output.contains(/LOSES.*revisions 3 and later/), "\(plan)")
+    try #require(try folder.repair("m", acceptsLoss: true).status == 1)
+    #expect(try folder.start("new").keys() == ["kept"])
+  }
+
+  @Test func `an early backup adds no key that is served right to those that are lost`() throws {
+    let folder = try OutageFolder()
+    let server = try folder.start("m", options: Self.options)
+    for key in ["first", "second", "third", "unlogged", "kept"] {
+      try server.control("put", key, String(repeating: "x", count: 5_000))
+      if key == "first" { try server.control("snapshot", "save", folder.path("early.db")) }
+    }
+    for number in 0..<10 {
+      try server.control("put", "late-\(number)", String(repeating: "x", count: 5_000))
+    }
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    try folder.cutLog(of: "m", before: "unlogged")
+    try folder.zeroPages(of: "m", with: "late-3")
+    let run = try folder.run(
+      "assay repair m early.db --consistent --output new --accept-loss -w json"
+    )
+    let (lost, served) = (try folder.keys(lostBy: run), try folder.start("new").keys())
+    #expect(served.contains("kept") && lost.contains("late-9"), "\(run)")
+    #expect(Set(lost).isDisjoint(with: served), "\(run)")
   }
 
   @Test(arguments: [Release.v3_4, .v3_5], [true, false])

@@ -25,14 +25,15 @@ struct BucketAudit {
     return found + [try keysWithoutLease()].compactMap { $0 }
   }
 
-  /// Reports keys whose lease is missing in the result, or was replaced by one with a short TTL.
+  /// Reports keys whose lease is missing in the result, or was replaced by one with another TTL.
   private func keysWithoutLease() throws -> DataLoss? {
     let leases = { (pairs: [[UInt8]: [UInt8]]) in pairs.values.compactMap(Lease.init(ifValid:)) }
     let isShort = { (lease: Lease) in
       result.claim != .latest && lease.ttl == DataLoss.shortLeaseSeconds
     }
     let old = try rows.sources.flatMap { leases(try $0.witnesses.pairs(of: .lease).pairs) }
-    let kept = leases(result.buckets[.lease] ?? [:]).filter { !isShort($0) } + old.filter(isShort)
+    let real = leases(result.buckets[.lease] ?? [:]).filter { rows.leases.contains($0.id) }
+    let kept = real.filter { !isShort($0) } + old.filter(isShort)
     let ids = Set(kept.map(\.id) + [0])
     let hashes = rows.newest.filter { !ids.contains(rows.rows[$1].lease) }.keys
     let keys = try rows.lineage.keys(Set(hashes)).values

@@ -206,7 +206,12 @@ extension LossAudit {
       losses.contains(where: { buckets.contains($0.subject) })
     else { return [] }
     let range = result.consistentIndex + 1...result.lastIndex
-    let writes = try lineage.own.log().writes.filter { range.contains($0.index) }
+    let log = try lineage.own.log()
+    let writes = log.writes.filter { range.contains($0.index) }
+    // Reads and logins change nothing.
+    if writes.isEmpty, log.runs.covers(range), log.buckets(changedBy: range.contains).isEmpty {
+      return []
+    }
     return [HashedLoss(.mayBeLost, .entries(range), keys: Set(writes.map(\.content.key)))]
   }
 

@@ -2,6 +2,7 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
+internal import Histories
 internal import SchemaFormat
 
 /// A member that has forgotten committed entries can help to elect a leader that overwrites them.
@@ -64,6 +65,30 @@ extension LossAudit {
       return [HashedLoss(.mayBeLost, .writesOfOthers(rest.map(\.shownName)))]
     }
     return []
+  }
+
+  /// Returns the last writes of an earlier state, if no file shows that a quorum has stored them.
+  ///
+  /// They are kept, because a member learns of a commit later than the client does.
+  func uncommittedWrites(in result: RepairResult) throws -> [HashedLoss] {
+    guard case .earlier(let revision, let index) = result.claim, own.parts?.needsOthers == true
+    else { return [] }
+    let commit = try lineage.logs.map { source in
+      max(try source.log().committed.last ?? 0, source.consistentIndex ?? 0)
+    }
+    .reduce(0, max)
+    let (voters, all) = (newest.voterIDs, [own] + others)
+    let keys = try lineage.logs.flatMap { source in
+      let log = try source.log()
+      return try log.writes.filter { write in
+        guard write.index > commit, write.index <= index ?? .max else { return false }
+        let holders = all.filter { $0.hasEntry(write.index, term: log.term(at: write.index)) }
+        return try Set(holders.map(\.parts?.wal?.metadata?.nodeID)).count <= voters.count / 2
+          && (index != nil
+            || lineage.history().moment(afterEntry: write.index).revisions.lowerBound <= revision)
+      }.map(\.content.key)
+    }
+    return keys.isEmpty ? [] : [HashedLoss(.doubtful, .keptRows(.uncommitted), keys: Set(keys))]
   }
 
   /// The directory whose WAL goes furthest; the member's own among equal ones.

@@ -138,7 +138,7 @@ extension ResultComparison {
       // If clients knew a later revision before, the database had gone back.
       return own.damage.contradictsLog && !compacted.contains(write.content) || revision < seen
     }
-    guard let first else { return [] }
+    guard let first else { return try writesWithOldAuthRevision(after: applied) }
     // Refused transactions leave no row, and may have come first after the last start.
     let start = min(
       first.index,
@@ -146,6 +146,22 @@ extension ResultComparison {
     )
     let keys = writes.filter { $0.index >= start && $0.succeeds(at: -1) != true }.map(\.content.key)
     return keys.isEmpty ? [] : [HashedLoss(.mayBeLost, .entries(start...applied), keys: Set(keys))]
+  }
+
+  /// Returns the writes that etcd has accepted on a copied backup, without the later auth changes.
+  ///
+  /// Their tokens have an older auth revision than the result, so etcd refuses them there.
+  private func writesWithOldAuthRevision(after applied: UInt64) throws -> [HashedLoss] {
+    let (own, log) = (lineage.own, try lineage.own.log())
+    guard result.isAuthEnabled, log.restoreIndex != nil, own.damage.skippedRestore == nil,
+      let last = log.entries.last, last.index > applied, log.term(at: applied) == last.term,
+      log.authChanges.contains(where: { $0.term < last.term }), own.damage.hasWholeTree,
+      case let puts = Set(log.writes.lazy.filter { $0.kind == .put }.map(\.content)),
+      try !own.rows().rows.contains(where: { $0.isReached && puts.contains($0.content) })
+    else { return [] }
+    let keys = Set(log.writes.filter { $0.index > applied }.map(\.content.key))
+    return keys.isEmpty
+      ? [] : [HashedLoss(.mayBeLost, .entries(applied + 1...last.index), keys: keys)]
   }
 
   /// Whether a compaction of the result explains that it lacks a row, which an old leaf still has.
@@ -159,11 +175,17 @@ extension ResultComparison {
     var keys = Set(differences.lazy.map(\.row).filter { $0.sum.main > revision }.map(\.content.key))
     let applied = sources.filter { !$0.witnesses.isDamaged }.compactMap(\.appliedIndex).max()
     let kept = Set(rows.lazy.map(\.content))
+    // The sound database may be a backup from long before the revision.
+    let needsHistory = index == nil && applied != nil && lineage.own.isDamaged
+    let history = try needsHistory && !lineage.history().isContradictory ? lineage.history() : nil
     for source in lineage.logs {
       let writes = try source.log().writes
       // Without a sound database, nothing tells the entry of the revision but the rows.
       let last = index ?? applied ?? writes.last { kept.contains($0.content) }?.index ?? 0
-      let later = writes.filter { $0.index > last && !$0.isWide }
+      let later = writes.filter { write in
+        guard write.index > last, !write.isWide else { return false }
+        return history?.moment(afterEntry: write.index).revisions.upperBound ?? .max > revision
+      }
       keys.formUnion(later.map(\.content.key))
     }
     return keys

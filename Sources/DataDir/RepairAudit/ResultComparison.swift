@@ -42,7 +42,7 @@ struct ResultComparison {
   private(set) var rows: [WitnessRow] = []
   /// Position of the newest row of each key.
   private(set) var newest: [UInt64: Int] = [:]
-  /// The leases that the result has.
+  /// The leases that the result has, without the long ones that stand for lost leases.
   private(set) var leases: Set<Int64> = []
   var support: [Support] = []
   /// The revisions of outdated rows that the result leaves out, because it compacts at its start.
@@ -213,9 +213,11 @@ struct ResultComparison {
     guard rows.isEmpty else { return }
     let rows = try result.rows()
     (self.rows, sums) = (rows, rows.map(\.sum))
-    leases = Set(
-      (result.buckets[.lease] ?? [:]).keys.map { Int64(bitPattern: $0.rawSpan.bigEndian(at: 0)) }
-    )
+    let old = try lineage.own.pairs(of: .lease).pairs
+    let real = (result.buckets[.lease] ?? [:]).filter { id, row in
+      old[id] == row || Lease(ifValid: row)?.ttl != DataLoss.longLeaseSeconds
+    }
+    leases = Set(real.keys.map { Int64(bitPattern: $0.rawSpan.bigEndian(at: 0)) })
     newest = Dictionary(rows.indices.lazy.map { (rows[$0].content.key, $0) }) { $1 }
   }
 

@@ -91,12 +91,13 @@ struct VanishedRows {
   private mutating func firstRevisionBeforeLooseRow(_ comparison: ResultComparison) throws -> Int64?
   {
     let (own, result) = (comparison.lineage.own, comparison.result)
-    guard result.claim == .latest, result.isAlone, own.isDamaged,
-      let loose = own.report?.parts?.backend?.looseRevision, loose > comparison.bounds.last
+    guard result.claim == .latest, result.isAlone, own.isDamaged || own.damage.hasWrongRows,
+      case let later = try own.looseRevisions().filter({ $0 > comparison.bounds.last }),
+      !later.isEmpty
     else { return nil }
     let reached = try pending(comparison).lastRevision
     // A row far beyond the result is likely from before a restore, or inside a client's value.
-    return loose > reached && loose - reached <= 1_000 ? reached + 1 : nil
+    return later.contains { $0 > reached && $0 - reached <= 1_000 } ? reached + 1 : nil
   }
 
   /// Whether the replay has another key at the revision of an intact row that no entry writes.

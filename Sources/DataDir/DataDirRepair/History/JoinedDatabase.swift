@@ -6,6 +6,7 @@ internal import DataDirReading
 internal import DataDirWriting
 package import Environment
 internal import EtcdMessages
+internal import Findings
 package import Histories
 internal import ProtoWire
 package import RepairAudit
@@ -76,17 +77,20 @@ package struct JoinedDatabase: Sendable {
     let peers = try lineage.logs.filter { $0 !== damaged }.compactMap { try trees(of: $0).first }
     let level = peers.filter { $0.consistentIndex == index }
     try readBuckets(from: [root] + level + Array(own.dropFirst()))
-    if try !damaged.pairs(of: .lease).isWhole {
-      let origins = lineage.relatives.filter { $0.use == .origin(isProven: true) }
-      try addLeasesOfKeys(from: [damaged] + lineage.logs + origins.map(\.source))
-    }
+    let origins = lineage.relatives.filter { $0.use == .origin(isProven: true) }.map(\.source)
+    try addLeasesOfKeys(
+      from: damaged.pairs(of: .lease).isWhole ? [] : [damaged] + lineage.logs + origins,
+      replacesRest: damaged.isDamaged && level.isEmpty
+    )
     mendMarks()
   }
 
-  /// Adds missing leases that keys are attached to; without them these keys never expire.
+  /// Adds missing leases that keys are attached to; etcd panics at a put that keeps such a lease.
   ///
-  /// A lease with attached keys is not revoked, so any old copy of its row can be used.
-  private mutating func addLeasesOfKeys(from sources: [Witnesses]) throws {
+  /// A lease with attached keys is not revoked, so any old copy of its row can be used. With
+  /// `replacesRest`, one that no source has gets the same id, and a TTL that never ends.
+  private mutating func addLeasesOfKeys(from sources: [Witnesses], replacesRest: Bool) throws {
+    guard replacesRest || !sources.isEmpty else { return }
     let newest = Dictionary(try rows.witnessRows().lazy.map { ($0.content.key, $0.lease) }) { $1 }
     var missing = Set(
       newest.values.filter { $0 != 0 }.map { UInt64(bitPattern: $0).bigEndianBytes }
@@ -96,6 +100,11 @@ package struct JoinedDatabase: Sendable {
       for (id, lease) in try source.knownLeases() where missing.remove(id) != nil {
         buckets[.lease, default: [:]][id] = lease
       }
+    }
+    for id in missing where replacesRest {
+      var lease = Lease()
+      (lease.id, lease.ttl) = (id.rawSpan.bigEndian(at: 0), DataLoss.longLeaseSeconds)
+      buckets[.lease, default: [:]][id] = lease.encoded(as: .gogo)
     }
   }
 

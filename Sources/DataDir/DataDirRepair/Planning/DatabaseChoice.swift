@@ -147,8 +147,11 @@ extension RepairPlan {
     result.termRuns =
       log.map { $0.entries?.survey.entries.termRuns ?? [] } ?? report.parts?.wal?.termRuns ?? []
     let members = report.parts?.members ?? []
+    // The member's own files may end before the other voters were added.
+    let end = max(report.parts?.wal?.lastValidIndex ?? 0, report.facts.consistentIndex ?? 0)
+    let isOutdated = members.isEmpty || end > 0 && end < log?.start.index ?? 0
     let counts = [
-      try log?.remainingVoterCount(), members.isEmpty ? nil : members.count { !$0.isLearner },
+      try log?.remainingVoterCount(), isOutdated ? nil : members.count { !$0.isLearner },
     ]
     let voterCount = counts.compactMap { $0 }.min() ?? 0
     let owner = (log?.membership.members ?? members).first { $0.id == report.parts?.owner?.id }

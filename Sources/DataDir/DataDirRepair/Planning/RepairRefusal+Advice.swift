@@ -75,8 +75,7 @@ extension RepairRefusal {
         + "--peer-urls NAME=URL"
     case .noSuchMember(_, let known): return "name these: " + shown(known.joined(separator: ", "))
     case .urlTaken: return "give each member a URL of its own"
-    case .membersChange:
-      return "start etcd once, so that it applies the entry; it needs no other member for that"
+    case .membersChange(let index): return plan.advice(onChangeOfMembersAt: index)
     }
   }
 }
@@ -90,6 +89,14 @@ extension RepairPlan {
   /// The same with the named backups, but no other member.
   fileprivate var commandWithoutMembers: String {
     command(with: otherReports.filter { $0.kind != .dataDir }.map(\.path)) { $0.goesOnAlone = true }
+  }
+
+  /// Says how to get past a change of the members that the database has not applied.
+  fileprivate func advice(onChangeOfMembersAt index: UInt64) -> String {
+    index <= report.parts?.wal?.hardState?.commit ?? 0
+      ? "start etcd once, so that it applies the entry; it needs no other member for that"
+      : "the entry is not known to be committed, so only a quorum can apply it; without one, "
+        + "add --alone, and then add the other members anew"
   }
 
   /// Returns the advice for a source or a digest that has later writes than a sound member.

@@ -118,7 +118,8 @@ extension Problem {
     "keys are attached to a lease that does not exist",
     .warning,
     .cross,
-    consequence: "etcd logs an error at start, and the keys never expire",
+    consequence: "etcd logs an error at start, the keys never expire, and a put with "
+      + "--ignore-lease makes it panic",
     references: ["etcd#6093", "etcd#12651", "etcd#14758"],
     evidence: .stage(70, reliesOn: [.database, .pages, .rows]),
     redacts: .details

@@ -83,10 +83,14 @@ package struct DataLoss: Equatable, Sendable {
     case disputed
     /// It goes on in an overflow page that nothing proves, and the disk has lost other late writes.
     case unwritten
+    /// No file shows that a quorum has stored the entry that wrote it.
+    case uncommitted
   }
 
   /// TTL of the replacement lease for a restored key whose lease has expired or is lost.
   package static let shortLeaseSeconds: Int64 = 60
+  /// TTL of the replacement for a lost lease in a salvaged database: 100 years.
+  package static let longLeaseSeconds: Int64 = 3_155_760_000
 
   /// How sure the loss is.
   package var kind: Kind
@@ -220,6 +224,10 @@ extension DataLoss {
     case .bucket(.auth) where kind == .lost && keys.isEmpty:
       "authentication: it is off, so every client can read and write all keys"
     case .bucket(.auth): "the setting whether auth is enabled"
+    case .bucket(.authUsers) where kind == .mayBeLost && !keys.isEmpty:
+      "some users or their last changes, so a deleted user or a revoked role may be back"
+    case .bucket(.authRoles) where kind == .mayBeLost && !keys.isEmpty:
+      "some roles or their last changes, so a deleted role or a revoked permission may be back"
     case .bucket(.authUsers): "some users"
     case .bucket(.authRoles): "some roles"
     case .bucket(.members): "changes of the member list"
@@ -280,6 +288,7 @@ extension DataLoss.Doubt {
     case .damagedPage: "that damage has touched"
     case .contradicted: "that the WAL or their other versions contradict"
     case .unwritten: "that a disk which has lost the end of the WAL may have written only in part"
+    case .uncommitted: "of entries that may never have been committed"
     case .disputed: "that another source has otherwise"
     }
   }

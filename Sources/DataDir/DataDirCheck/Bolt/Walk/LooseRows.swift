@@ -6,11 +6,11 @@ internal import ByteCoding
 /// revision, which stands in its key and again in its value:
 ///
 ///     main (8 bytes)  _  sub (8 bytes)  0a  length  key  10  create  18  main
-enum LooseRows {
+package enum LooseRows {
   /// Returns the highest main revision of a put on a page; 0 if there is none.
   ///
   /// - Complexity: O(*n*) in the bytes of the page
-  static func lastRevision(on page: RawSpan) -> Int64 {
+  package static func lastRevision(on page: RawSpan) -> Int64 {
     var (last, wasZero) = (Int64(0), true)
     // A sub revision below 256 has seven zeros, so one of the aligned words is zero.
     for offset in stride(from: 0, to: page.byteCount - 3, by: 4) {
