@@ -10,7 +10,7 @@ struct JoinAfterRestoreTests {
     "--heartbeat-interval", "50", "--election-timeout", "500", "--strict-reconfig-check=false",
   ]
 
-  /// Starts `m1`, adds `m2`, and returns the keys of that.
+  /// Starts `m1`, adds `m2` as a new member, and returns the keys that `m2` serves.
   private func keysOfNewMember(in cluster: PeerCluster) throws -> Set<String> {
     try cluster.run("rm -rf m2")
     try cluster.start(0, options: Self.options)

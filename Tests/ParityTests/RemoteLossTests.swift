@@ -54,7 +54,7 @@ struct RemoteLossTests {
     for key in ["lost", "precious"] { try cluster.control(2, "put", key, "same") }
     try cluster.control(2, "snapshot", "save", scratch.path("commit.db"))
     cluster.kill()
-    // The database of m3 stays, and gets a wrong `create_revision`.
+    // Roll back everything but the database of m3, and corrupt one `create_revision` in that file.
     try cluster.run(
       "cp m3/member/snap/db kept.db; for m in m1 m2 m3; do rm -r $m && mv old-$m $m; done;"
         + #" LC_ALL=C sed 's/\x06shared\x10\x02/\x06shared\x10\x07/g' kept.db > m3/member/snap/db"#

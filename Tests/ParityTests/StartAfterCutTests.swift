@@ -75,7 +75,7 @@ struct StartAfterCutTests {
         bytes = old
         bytes.replaceSubrange(leaf + 4096..<leaf + 8192, with: later)
       } else {
-        // Far behind the pages that a start writes.
+        // Put the page at offset 1 MiB, where etcd does not overwrite it at startup.
         bytes = old + repeatElement(0, count: (1 << 20) - old.count) + later
       }
     }

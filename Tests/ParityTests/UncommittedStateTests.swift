@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import ToolDriver
 
-/// A leader has logged a write after it had lost its followers, and now goes on alone.
+/// A leader without a quorum has an uncommitted entry in its WAL, and is repaired with `--alone`.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct UncommittedStateTests {
   private struct Plan: Decodable {

@@ -54,7 +54,8 @@ extension Assay {
     }
     let standing = digests.filter { digest in
       guard let report = digest.report else { return false }
-      // The digest is another member's if the directory still lists its id; a replaced id is gone.
+      // If the directory still lists the digest's member ID as a peer, the digest is of that peer.
+      // Otherwise it is of this member, from before a replacement gave it a new ID.
       let isOwn =
         directory(inPlaceOf: digest).map { own in
           own.memberID == report.facts.memberID

@@ -89,7 +89,7 @@ extension Comparison {
     }
     // An index alone may be one from before a restore.
     let stored = members.filter { $0.parts.layout.kind == .dataDir && $0.database != nil }
-    // Without a database, etcd makes one from such a WAL.
+    // If the database is missing, etcd starts at revision 1 and replays a WAL that has entry 1.
     let startsEmpty = logs.allSatisfy { $0.log?.beginsWithoutDatabase == true }
     let revision =
       try stored.map {

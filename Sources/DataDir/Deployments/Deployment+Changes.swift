@@ -19,7 +19,9 @@ extension Deployment {
     }
   }
 
-  /// Whether each start removes all other members; always false for k3s and RKE2.
+  /// Whether etcd starts with `--force-new-cluster`, which removes all other members.
+  ///
+  /// Always false for k3s and RKE2, which remove that flag themselves.
   package var forcesNewCluster: Bool {
     product == nil && flagsAgainstJoining.contains("force-new-cluster")
   }

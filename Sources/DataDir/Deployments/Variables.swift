@@ -47,7 +47,7 @@ struct ExpansionBudget {
 }
 
 extension String? {
-  /// Appends to a word in place, or begins it.
+  /// Appends text without copying the string; nil counts as the empty string.
   mutating func extend(_ text: String) { if self?.append(text) == nil { self = text } }
 }
 

@@ -104,7 +104,7 @@ extension Lineage.Relative {
     let log = try source.log()
     var (keys, first) = ([UInt64](), (source.consistentIndex ?? 0) &+ 1)
     if case .otherEntry(let index) = kinship.witness, !log.entries.isEmpty { first = index }
-    // After a purge or a snapshot from the leader, only rows show the first of these writes.
+    // The WAL may lack the first writes after the fork (purge, or snapshot), so use the rows too.
     if kinship.witness != .otherEntry(first) || log.runs.last?.contains(first) != true {
       keys = try source.rows().rows.filter { $0.sum.main > lastRevision }.map(\.content.key)
     }

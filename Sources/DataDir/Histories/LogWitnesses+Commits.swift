@@ -47,7 +47,7 @@ extension LogWitnesses {
 extension WALReport {
   /// The committed snapshots, the first committed entry of each term, and the last committed entry.
   ///
-  /// Damage may hide the entries that have replaced some, so a damaged WAL gives none.
+  /// Empty for a damaged WAL, because a lost record may have overwritten any of them.
   var commits: [(index: UInt64, term: UInt64)] {
     guard isWhole, let commit = hardState?.commit else { return [] }
     let entries = (termRuns.map(\.firstIndex) + [commit]).compactMap { index in

@@ -28,7 +28,7 @@ extension Witnesses {
     var found = [backend.looseRevision]
     var next: UInt64 = 0
     for leaf in Set(damaged).sorted() where leaf < pageCount {
-      // The overflow ends at the next page that has its own number, whatever the header claims.
+      // Do not trust the overflow count: stop at the next page that has a header.
       let end = min(leaf + Self.overflowCountMax, pageCount)
       for page in min(max(next, leaf + 1), end)..<end {
         let bytes = try database.file.bytes(at: Int(page) * size, byteCount: size)

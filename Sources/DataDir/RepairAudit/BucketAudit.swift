@@ -25,7 +25,7 @@ struct BucketAudit {
     return found + [try keysWithoutLease()].compactMap { $0 }
   }
 
-  /// Reports keys whose lease is missing in the result, or was replaced by one with another TTL.
+  /// Reports keys that have lost their lease: it is missing in the result, or is a placeholder.
   private func keysWithoutLease() throws -> DataLoss? {
     let leases = { (pairs: [[UInt8]: [UInt8]]) in pairs.values.compactMap(Lease.init(ifValid:)) }
     let isShort = { (lease: Lease) in

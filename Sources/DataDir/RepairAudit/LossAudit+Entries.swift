@@ -208,7 +208,7 @@ extension LossAudit {
     let range = result.consistentIndex + 1...result.lastIndex
     let log = try lineage.own.log()
     let writes = log.writes.filter { range.contains($0.index) }
-    // Reads and logins change nothing.
+    // No loss if these entries change no key, lease, user, role or alarm.
     if writes.isEmpty, log.runs.covers(range), log.buckets(changedBy: range.contains).isEmpty {
       return []
     }

@@ -148,7 +148,7 @@ extension ResultComparison {
     return keys.isEmpty ? [] : [HashedLoss(.mayBeLost, .entries(start...applied), keys: Set(keys))]
   }
 
-  /// Returns the writes that etcd has accepted on a copied backup, without the later auth changes.
+  /// Returns writes that etcd accepted while it ran on a copied backup with outdated auth data.
   ///
   /// Their tokens have an older auth revision than the result, so etcd refuses them there.
   private func writesWithOldAuthRevision(after applied: UInt64) throws -> [HashedLoss] {
@@ -175,7 +175,7 @@ extension ResultComparison {
     var keys = Set(differences.lazy.map(\.row).filter { $0.sum.main > revision }.map(\.content.key))
     let applied = sources.filter { !$0.witnesses.isDamaged }.compactMap(\.appliedIndex).max()
     let kept = Set(rows.lazy.map(\.content))
-    // The sound database may be a backup from long before the revision.
+    // `applied` may come from an old backup. Use the history to skip writes up to `revision`.
     let needsHistory = index == nil && applied != nil && lineage.own.isDamaged
     let history = try needsHistory && !lineage.history().isContradictory ? lineage.history() : nil
     for source in lineage.logs {

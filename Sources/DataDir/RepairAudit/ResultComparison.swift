@@ -42,7 +42,7 @@ struct ResultComparison {
   private(set) var rows: [WitnessRow] = []
   /// Position of the newest row of each key.
   private(set) var newest: [UInt64: Int] = [:]
-  /// The leases that the result has, without the long ones that stand for lost leases.
+  /// Lease IDs in the result, except the placeholders that a repair creates for lost leases.
   private(set) var leases: Set<Int64> = []
   var support: [Support] = []
   /// The revisions of outdated rows that the result leaves out, because it compacts at its start.

@@ -23,9 +23,9 @@ extension MembersReport {
     return unseated.filter { !repaired.contains($0) }
   }
 
-  /// Whether a directory is of the cluster, and cannot go on as it is.
+  /// Whether a directory belongs to the cluster and must be repaired or replaced.
   ///
-  /// Nobody sends a single voter what its torn WAL has lost, so only its repair names that.
+  /// A single member has no leader to resend lost entries, so a torn WAL counts as damage then.
   func isDamaged(_ place: Int, _ report: TargetReport) -> Bool {
     let source = members[place].source
     let lacksEntries = roster.count == 1 && source?.lostEntryCount ?? 0 > 0

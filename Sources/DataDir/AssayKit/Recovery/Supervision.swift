@@ -145,7 +145,7 @@ struct Supervision {
       guard canEndForce else { return steps[last].hints.append(.endForceByHand) }
       last += 1
       steps.insert(RecoveryStep(own.command(for: [Self.endOfForce]), .endForce), at: last)
-      // The edit gets its own step, because `set -e` would ignore its failure before `&&`.
+      // Edit the file in a separate step: `set -e` ignores a failure on the left side of `&&`.
       reload = own.supervisor?.reload
     }
     if let own, let start = own.supervisor?.start {

@@ -66,7 +66,7 @@ package struct SnapAudit {
   private func chooseLoaded() -> LoadedSnapshot? {
     guard wal != nil else { return nil }
     let records = validRecords
-    // A record of 3.4 names no members, but the first entries do.
+    // In etcd 3.4 a snapshot record has no ConfState, so read the members from the first entries.
     let needsEntries = wal?.firstIndex == 1 && records.last?.snapshot.confState == nil
     let usesRecord =
       readsFiles == false || readsFiles == nil && report.candidates.isEmpty && !needsEntries
@@ -97,7 +97,9 @@ package struct SnapAudit {
 
   // MARK: The log's records
 
-  /// A leader sends its database only if it has dropped entries, which it does at a snapshot.
+  /// The error for a restored WAL without a usable snapshot file; otherwise nil.
+  ///
+  /// Such a leader still has entry 1, so it sends a new member the entries and not its database.
   private var restoreFinding: Finding? {
     guard readsFiles != false, let wal, let index = wal.restorePoint, wal.firstIndex == 1,
       report.loaded?.file == nil, validRecords.contains(where: { $0.snapshot.index == index })

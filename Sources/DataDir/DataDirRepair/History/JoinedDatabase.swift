@@ -88,7 +88,7 @@ package struct JoinedDatabase: Sendable {
   /// Adds missing leases that keys are attached to; etcd panics at a put that keeps such a lease.
   ///
   /// A lease with attached keys is not revoked, so any old copy of its row can be used. With
-  /// `replacesRest`, one that no source has gets the same id, and a TTL that never ends.
+  /// `replacesRest`, a lease that no source has gets a placeholder: same ID, TTL of 100 years.
   private mutating func addLeasesOfKeys(from sources: [Witnesses], replacesRest: Bool) throws {
     guard replacesRest || !sources.isEmpty else { return }
     let newest = Dictionary(try rows.witnessRows().lazy.map { ($0.content.key, $0.lease) }) { $1 }

@@ -63,7 +63,7 @@ struct ChangedView: FileSystem {
     if changes.hidden.contains(path) { throw .notFound(path: path) }
     let prefix = path.hasSuffix("/") ? path : path + "/"
     var entries: [DirectoryEntry] = []
-    // A substitute brings its folder with it.
+    // If a replacement file goes into a missing directory, list that directory as if it existed.
     let hasSubstitute = changes.substitutes.keys.contains { $0.hasPrefix(prefix) }
     let isNew = hasSubstitute ? try !base.exists(path) : false
     for var entry in isNew ? [] : try base.list(path)

@@ -147,7 +147,7 @@ extension RepairPlan {
     result.termRuns =
       log.map { $0.entries?.survey.entries.termRuns ?? [] } ?? report.parts?.wal?.termRuns ?? []
     let members = report.parts?.members ?? []
-    // The member's own files may end before the other voters were added.
+    // If the member's WAL and database end before the new WAL starts, their member list is stale.
     let end = max(report.parts?.wal?.lastValidIndex ?? 0, report.facts.consistentIndex ?? 0)
     let isOutdated = members.isEmpty || end > 0 && end < log?.start.index ?? 0
     let counts = [

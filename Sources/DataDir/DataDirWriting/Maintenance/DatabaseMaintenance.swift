@@ -282,7 +282,7 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
 package struct MaintenanceSummary: Sendable {
   /// Size of the new database in bytes.
   package let byteCount: Int
-  /// Users who have no password in the result.
+  /// Users whose password is missing in the new database, and must be set again.
   ///
   /// etcd 3.4 logs a password as plain text, and it could not be hashed during the replay.
   package fileprivate(set) var usersWithoutPassword: [String] = []

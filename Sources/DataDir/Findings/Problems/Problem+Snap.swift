@@ -104,7 +104,7 @@ extension Problem {
     redacts: .detailsOfKey
   )
 
-  /// S4: without a snapshot, etcd takes the WAL of a restore for the whole history.
+  /// S4: a restored member has no snapshot file, so etcd treats its WAL as the full history.
   package static let restoreUncovered = Problem(
     "snap.restore-snapshot-missing",
     "S4",
