@@ -79,6 +79,16 @@ struct SourceTests {
     )
   }
 
+  @Test func `a restore in place names the v2 keys, or says that it cannot count them`() throws {
+    let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/etcd-3.3.tar.gz"))'")
+    _ = try desk.run("assay snap backup etcd-3.3 b.db; cp -R etcd-3.3 m; cp -R m n")
+    let whole = try desk.run("assay snap restore b.db --data-dir m --in-place")
+    #expect(whole.status == 0 && whole.errors.contains("drops 1 key of the v2 API"), "\(whole)")
+    _ = try desk.run("rm -r n/member/wal && touch n/member/wal")
+    let unread = try desk.run("assay snap restore b.db --data-dir n --in-place")
+    #expect(unread.status == 0 && unread.errors.contains("cannot be counted"), "\(unread)")
+  }
+
   @Test func `preflight warns a member of 3-3 with a v2 key that 3-4 turns the API off`() throws {
     let desk = try Desk("tar -xzf '\(Repository.path("Fixtures/etcd-3.3.tar.gz"))'")
     #expect(try desk.run("assay preflight etcd-3.3 --to 3.4").output.contains("--enable-v2"))

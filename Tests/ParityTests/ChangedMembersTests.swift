@@ -166,6 +166,75 @@ struct ChangedMembersTests {
     #expect(try cluster.keys(1) == ["first", "later"])
   }
 
+  /// Gives three voters the learner `m4`, and kills all; the learner loses its WAL.
+  private func loseLogOfLearner() throws {
+    try growToThree()
+    try grow(to: [0, 1, 2, 3], options: "--learner")
+    try put("last", on: [0, 1, 2])
+    try waitFor("last", on: 3)
+    try cluster.run("sleep 1")
+    cluster.kill()
+    try cluster.run("rm -r m4/member/wal")
+  }
+
+  /// Writes a key, and expects that `m4` gets it as the only learner.
+  private func expectLearnerToFollow() throws {
+    try cluster.control(0, "put", "after", "value")
+    try waitFor("after", on: 3)
+    let own = try cluster.control(0, "member", "list").split(separator: "\n").filter {
+      $0.contains(", m4,")
+    }
+    #expect(own.count == 1 && own[0].contains(cluster.members[3].peerURL), "\(own)")
+    #expect(own.first?.hasSuffix("true") == true, "\(own)")
+  }
+
+  @Test func `a learner without a WAL does not get the id of a voter that is lost`() throws {
+    try loseLogOfLearner()
+    try cluster.run("rm -r m3/member")
+    let plan = try plan("m1", "m2", "m4")
+    try #require(plan.steps.isEmpty && !plan.summary.contains("m4 --name m3"), "\(plan.summary)")
+    let commands = plan.summary.matches(of: /`(assay member replace [^`]*)`/).map { String($0.1) }
+    try #require(commands.count == 2, "\(plan.summary)")
+    try cluster.start(0, 1, options: Self.options)
+    try cluster.waitForLeader(0)
+    try cluster.carryOut([commands[0].replacing("DIR", with: "m3"), "rmdir m3/member/snap/db"])
+    try start(2, knowing: [0, 1, 2, 3])
+    try cluster.carryOut([commands[1].replacing("DIR", with: "m4"), "rmdir m4/member/snap/db"])
+    try launch(3, knowing: [0, 1, 2, 3])
+    try expectLearnerToFollow()
+  }
+
+  @Test(arguments: [false, true])
+  func `a learner without a WAL does not take the place of the only voter`(lags: Bool) throws {
+    try grow(to: [0, 1], options: "--learner")
+    try put("middle", on: [0])
+    try waitFor("middle", on: 1)
+    try cluster.run("sleep 1; cp m2/member/snap/db early.db")
+    if lags { try put("later", on: [0]) }
+    cluster.kill()
+    try cluster.run("rm -r m2/member/wal && mv early.db m2/member/snap/db")
+    let plan = try plan("m1", "m2")
+    try #require(plan.steps.isEmpty && plan.summary.hasPrefix("Start m1:"), "\(plan.summary)")
+    let command = try #require(plan.summary.firstMatch(of: /`(assay member replace [^`]*)`/)).1
+    try start(0, knowing: [0])
+    try cluster.carryOut([String(command).replacing("DIR", with: "m2"), "rmdir m2/member/snap/db"])
+    try launch(1, knowing: [0, 1])
+    try waitFor(lags ? "later" : "middle", on: 1)
+  }
+
+  @Test func `a learner without a WAL gets its own id, also beside a damaged voter`() throws {
+    try loseLogOfLearner()
+    try cluster.run(
+      "dd if=/dev/zero of=$(ls m3/member/wal/*.wal) bs=1 seek=600 count=9 conv=notrunc"
+    )
+    let plan = try plan("m1", "m2", "m3", "m4")
+    try #require(plan.summary.hasPrefix("Repair m3 and m4,"), "\(plan.summary)")
+    try cluster.carryOut(plan.steps.map(\.command))
+    try cluster.start(0, 1, 2, 3, options: Self.options)
+    try cluster.waitForLeader(0)
+    try expectLearnerToFollow()
+  }
+
   @Test func `a copy from when it was alone goes on with the databases of the later members`()
     throws
   {

@@ -64,6 +64,43 @@ struct LostLeaseTests {
     #expect(try server.keys() == ["plain"])
   }
 
+  @Test(arguments: Lab.releases(turn: 0))
+  func `a put that keeps a missing lease is an error, and the repair lets etcd start again`(
+    release: Release
+  ) throws {
+    let folder = try OutageFolder(release)
+    var server = try folder.start("first")
+    let lease = try grant(on: server)
+    try server.control("put", "leased", "value", "--lease", lease)
+    try server.control("snapshot", "save", folder.path("0.db"))
+    server.kill()
+    try folder.run(
+      """
+      assay snap restore 0.db --data-dir m &&
+      printf 'delete lease 0x\(lease)\ncommit\n' | assay bolt exec m/member/snap/db
+      """
+    )
+    server = try folder.start("m")
+    try server.control("put", "plain", "value")
+    #expect(try folder.verify("m").status == 0)
+    #expect(throws: PeerError.self) {
+      try server.control("put", "leased", "again", "--ignore-lease")
+    }
+    server.kill()
+    let panic = "unexpected error from lease Attach"
+    let report = try folder.verify("m")
+    #expect(report.status == 4 && report.output.contains(panic), "\(report)")
+    #expect(report.output.contains("assay repair"), "\(report)")
+    #expect(throws: PeerError.self) { try folder.start("m") }
+    #expect(try folder.run("cat m.log").output.contains("panic: \(panic)"))
+
+    try #require(try folder.repair("m").status == 1)
+    server = try folder.start("new")
+    #expect(try server.control("get", "leased", "--print-value-only") == "again\n")
+    try server.control("lease", "revoke", lease)
+    #expect(try server.keys() == ["plain"])
+  }
+
   @Test func `a key keeps its lease if only the branch page above the leases is lost`() throws {
     let folder = try OutageFolder()
     var server = try folder.start("first")

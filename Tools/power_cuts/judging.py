@@ -210,7 +210,18 @@ class Trial:
             self.faults.append(f"too old: {self.place(moments[-1])} is offered, "
                                f"and the log is whole up to {self.place(self.traces.whole_count)}")
         self.judge_losses(served, offer["losses"], "the consistent result")
-        return not unnumbered
+        return self.judge_exact(offer["exactRevision"], result.with_name("exact")) if "exactRevision" in offer \
+            else not unnumbered
+
+    def judge_exact(self, revision: int, result: Path) -> bool:
+        """Beside a state with doubtful versions, an earlier one may be offered in which nothing differs."""
+        self.repair(self.data, "--revision", str(revision), "--output", result, "--accept-loss")
+        served = self.serve(result, f"revision {revision}") if result.exists() else None
+        moments = moments_of(served, self.writes, with_leases=False) if served else []
+        is_exact = any(count and self.writes[count - 1].revision == revision for count in moments)
+        if not is_exact:
+            self.faults.append(f"other state: --revision {revision} is offered as exact, and not served")
+        return is_exact
 
 
 def print_table(columns: dict[str, Counter[str]]) -> None:

@@ -12,7 +12,8 @@ extension PlannedRepair {
   /// The text form, without line ends.
   package var lines: [String] {
     let stale = "before you repair, -w json lists these older keys as staleKeys"
-    return resultLines + (staleKeys.isEmpty ? [] : [stale]) + secondResult + otherWays
+    return resultLines + (staleKeys.isEmpty ? [] : [stale]) + secondResult + exactResult
+      + otherWays
   }
 
   /// The same without the second result, for a repair that is carried out.
@@ -86,6 +87,13 @@ extension PlannedRepair {
       + consistent.losses.condensed.flatMap(\.lines).map { "   " + $0 }
   }
 
+  /// The earlier state without a doubt about versions, if the consistent one has some; may be empty.
+  private var exactResult: [String] {
+    guard let revision = plan.consistent?.exactRevision else { return [] }
+    let option = "--revision \(revision)" + (plan.goal.isConsistent ? " instead" : "")
+    return ["or, with \(option): an earlier state, with every version and create_revision right"]
+  }
+
   /// Writes the fields of the JSON form into an open object.
   package func writeFields(to writer: inout JSONWriter) {
     writer.field("schema", ReportForm.schemaVersion)
@@ -123,6 +131,7 @@ extension PlannedRepair {
     writer.key("consistent")
     writer.beginObject()
     writer.field("revision", consistent.revision)
+    if let exact = consistent.exactRevision { writer.field("exactRevision", exact) }
     writer.objects("losses", consistent.losses) { writer, loss in loss.writeFields(to: &writer) }
     writer.endObject()
   }

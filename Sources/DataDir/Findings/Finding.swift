@@ -96,7 +96,9 @@ extension Finding {
 
   /// Whether the database cannot be used as it is, whatever the log holds.
   package var concernsDatabase: Bool {
-    guard severity != .notice, !has(.deletable), !has(.memberRows), problem != .startFails else {
+    guard severity != .notice, !has(.deletable), !has(.memberRows),
+      !isOne(of: [.startFails, .leaseMissing])
+    else {
       return false
     }
     return severity == .error && has(.spoilsDatabase) || has(.rowsBeyondLog)

@@ -25,8 +25,14 @@ extension Output {
 
   /// Warns if the restore turns auth off, or drops users or v2 keys that the member has.
   func describeLosses(of member: DataDirLayout, replacedBy source: CheckedDatabase) throws {
-    if case .success(let keys?) = Result(catching: { try v2Keys(in: member, self) }) {
-      remark("the restore drops \(keys) that \(shown(member.path)) has")
+    do {
+      if let keys = try v2Keys(in: member, self) {
+        remark("the restore drops \(keys) that \(shown(member.path)) has")
+      }
+    } catch {
+      remark(
+        "the restore drops any keys of the v2 API; they cannot be counted: \(message(of: error))"
+      )
     }
     // A restore must also replace files that cannot be read.
     let found = Result {

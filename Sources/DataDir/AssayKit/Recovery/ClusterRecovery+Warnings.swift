@@ -85,6 +85,24 @@ extension ClusterRecovery {
       ? "" : " First free space on the disk of \(names(places)): etcd stops when it cannot write."
   }
 
+  /// The learners that have run, and whose directories are not named.
+  private var absentLearners: [MemberRecord] {
+    comparison.roster.filter { $0.isLearner && !$0.name.isEmpty && place(of: $0) == nil }
+  }
+
+  /// What to do if a directory without a WAL is that of a learner; empty if none can be.
+  func learnerClause(_ fates: [RecoveryPlan.Fate]) -> String {
+    let unmended = damaged.filter { members[$0].seat == nil && fates[$0] == .kept }
+    guard let learner = absentLearners.first, !(unmended.isEmpty && emptyPaths.isEmpty),
+      voters.count - absent.count >= quorumCount
+    else { return "" }
+    let words = ["assay", "member", "replace", "DIR", "--name", learner.name]
+    let control = control(of: voters.filter { place(of: $0) != nil })
+    return " If the learner \(names([learner])) has lost its files, run this on its host once all "
+      + "voters serve, with its --data-dir as DIR, and follow what it prints: "
+      + "`\(ShellCommand(words + control.options + ["--no-start", "--yes"]).text)`."
+  }
+
   /// The advice to replace voters that have no directory; empty if the rest has no quorum.
   var absentClause: String {
     // If a directory without a WAL is repaired, it gets the id of one of these voters.
@@ -92,7 +110,8 @@ extension ClusterRecovery {
       voters.count - absent.count >= quorumCount, sites.contains(where: { $0.root != nil }),
       repairs.keys.allSatisfy({ members[$0].seat != nil })
     else { return "" }
-    let path = absent.count == 1 && unseatedPaths.count == 1 ? unseatedPaths.first : nil
+    let isOnlyOne = absent.count == 1 && absentLearners.isEmpty && unseatedPaths.count == 1
+    let path = isOnlyOne ? unseatedPaths.first : nil
     let directory = path.map { RemotePath($0)?.path ?? $0 }
     let control = control(of: voters.filter { place(of: $0) != nil })
     func replacement(of member: MemberRecord) -> String {

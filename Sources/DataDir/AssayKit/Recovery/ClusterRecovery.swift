@@ -61,6 +61,7 @@ struct ClusterRecovery {
       if own.contains(where: \.purpose.setsAside) { return .replaced }
       return own.contains(where: \.isRepair) ? .repaired : .kept
     }
+    if !comparison.isUndecided { plan.summary += learnerClause(plan.fates) }
     plan.summary += copyClause + misplacedClause(plan.fates) + fullDiskClause
     return plan
   }

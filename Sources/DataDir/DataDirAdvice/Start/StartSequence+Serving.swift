@@ -32,6 +32,9 @@ extension StartSequence {
         if isUnknown, isApplied(entry.index, log) { throw .panics("not implemented") }
       }
     }
+    if findings.contains(where: { $0.problem == .leaseMissing && $0.severity == .error }) {
+      throw .panics("unexpected error from lease Attach")
+    }
     for finding in findings where finding.has(.panicsWhenApplied) {
       guard let index = finding.place.index, isApplied(index, log) else { continue }
       throw .panics(

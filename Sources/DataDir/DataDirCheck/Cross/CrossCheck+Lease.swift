@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import ProtoWire
@@ -9,12 +10,11 @@ internal import SchemaFormat
 /// > Source: formats.md §6.1 (bucket `lease`), §7.5; upstream `server/lease/lessor.go`.
 extension CrossCheck {
   mutating func checkLeases(_ backend: BackendFacts) {
-    var known: Set<Int64> = []
     let used = Set(backend.leaseReferences.map(\.lease))
     for pair in backend.pairs(.lease) {
-      if let id = checkLease(pair, backend.place("lease", pair), used: used) { known.insert(id) }
+      checkLease(pair, backend.place("lease", pair), used: used)
     }
-    let missing = backend.leaseReferences.filter { !known.contains($0.lease) }
+    let missing = backend.missingLeases
     guard backend.isWhole, backend.isComplete(EtcdBucket.lease.rawValue) else {
       if !missing.isEmpty {
         let reason = backend.isWhole ? "bucket lease is too large" : "the database is damaged"
@@ -40,14 +40,13 @@ extension CrossCheck {
     }
   }
 
-  /// Checks one row; returns the id by which a server would know the lease.
-  private mutating func checkLease(_ pair: BucketPair, _ place: Place, used: Set<Int64>) -> Int64? {
+  private mutating func checkLease(_ pair: BucketPair, _ place: Place, used: Set<Int64>) {
     let lease: Lease
     do throws(ProtoError) {
       lease = try Lease(decoding: pair.value.rawSpan)
     } catch {
       add(.leaseMalformed, at: place, observed: "\(error)", expected: "a leasepb.Lease")
-      return nil
+      return
     }
     let id = hexadecimal(UInt64(bitPattern: lease.id))
     let key: Int64? = pair.key.count == 8 ? pair.key.rawSpan.bigEndian(at: 0) : nil
@@ -72,6 +71,13 @@ extension CrossCheck {
         consequence: "etcd raises the time to live to its minimum, and then deletes its keys"
       )
     }
-    return lease.id
+  }
+}
+
+extension BackendFacts {
+  /// The leases that keys are attached to, and that no row of bucket `lease` has.
+  package var missingLeases: [LeaseReference] {
+    let known = Set(pairs(.lease).compactMap { Lease(ifValid: $0.value)?.id })
+    return leaseReferences.filter { !known.contains($0.lease) }
   }
 }

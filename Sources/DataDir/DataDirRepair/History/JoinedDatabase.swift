@@ -88,7 +88,7 @@ package struct JoinedDatabase: Sendable {
   /// Adds missing leases that keys are attached to; etcd panics at a put that keeps such a lease.
   ///
   /// A lease with attached keys is not revoked, so any old copy of its row can be used. With
-  /// `replacesRest`, a lease that no source has gets a placeholder: same ID, TTL of 100 years.
+  /// `replacesRest`, a lease that no source has gets a placeholder.
   private mutating func addLeasesOfKeys(from sources: [Witnesses], replacesRest: Bool) throws {
     guard replacesRest || !sources.isEmpty else { return }
     let newest = Dictionary(try rows.witnessRows().lazy.map { ($0.content.key, $0.lease) }) { $1 }
@@ -102,9 +102,7 @@ package struct JoinedDatabase: Sendable {
       }
     }
     for id in missing where replacesRest {
-      var lease = Lease()
-      (lease.id, lease.ttl) = (id.rawSpan.bigEndian(at: 0), DataLoss.longLeaseSeconds)
-      buckets[.lease, default: [:]][id] = lease.encoded(as: .gogo)
+      buckets[.lease, default: [:]][id] = Lease.placeholder(id.rawSpan.bigEndian(at: 0))
     }
   }
 
@@ -204,5 +202,14 @@ extension JoinedDatabase {
     try batch.flush()
     // With an empty commit, both meta pages lead to the same rows.
     try database.update { _ in }
+  }
+}
+
+extension Lease {
+  /// Returns the row that stands for a lost lease: the same ID, with a TTL of 100 years.
+  static func placeholder(_ id: Int64) -> [UInt8] {
+    var lease = Lease()
+    (lease.id, lease.ttl) = (id, DataLoss.longLeaseSeconds)
+    return lease.encoded(as: .gogo)
   }
 }

@@ -154,7 +154,8 @@ extension RepairPlan {
       try log?.remainingVoterCount(), isOutdated ? nil : members.count { !$0.isLearner },
     ]
     let voterCount = counts.compactMap { $0 }.min() ?? 0
-    let owner = (log?.membership.members ?? members).first { $0.id == report.parts?.owner?.id }
+    let id = report.parts?.owner?.id ?? log?.metadata.nodeID
+    let owner = (log?.membership.members ?? members).first { $0.id == id }
     result.removedIDs = log?.membership.removed ?? []
     result.isAlone = report.kind != .dataDir || voterCount <= 1 && owner?.isLearner != true
     return result

@@ -151,7 +151,8 @@ extension PlanSearch {
       .filter { member in !old.members.contains { $0.id == member.id } }
     let others = (old.members + later).filter { $0.id != id }
     let isGuessed = parts.wal?.metadata?.nodeID != id && !others.isEmpty && goal.peerURLs.isEmpty
-    let owner = isGuessed ? old.members.filter { $0.id == id } : []
+    let known = (old.members + witnesses.flatMap(\.parts.learners)).filter { $0.id == id }
+    let owner = isGuessed ? known.ordered { !$0.name.isEmpty && $1.name.isEmpty }.prefix(1) : []
     return owner.map { .takeOwner($0.shownName) }
       + (leavesOthers ? [.dropMembers(others.map(\.shownName))] : [])
   }
@@ -243,7 +244,7 @@ extension PlanSearch {
       }
     guard leavesOthers || learnerRule != nil || isBehind || own.missing != nil else { return own }
     // A single voter needs no proof from a quorum, so it takes the most up-to-date WAL.
-    let takesNewest = leavesOthers || membership.servesAlone(metadata.nodeID) && !parts.needsOthers
+    let takesNewest = leavesOthers || membership.servesAlone(metadata.nodeID) && !needsOthers
     let newestFirst = try witnesses.sorted { $0.lastEntry > $1.lastEntry }.compactMap { witness in
       try witness.parts.entries(from: start, on: fileSystem).map { log, survey in
         (witness, log, survey.after(snapshot: start))

@@ -26,7 +26,7 @@ extension PlanSearch {
   ///
   /// etcd would let them be promoted, and they would then answer other than the voter.
   func leavesLearnersApart(_ plan: RepairPlan) -> Bool {
-    report.kind == .dataDir && !parts.needsOthers
+    report.kind == .dataDir && !needsOthers
       && plan.log?.dropsMemberChanges != true && !parts.learners.isEmpty
       && plan.losses.contains(where: \.splitsCluster)
   }

@@ -6,6 +6,20 @@ internal import SchemaFormat
 
 /// Decides which member a directory belongs to. Only its WAL says that; a database does not.
 extension PlanSearch {
+  /// Whether the member has no quorum by itself; without a WAL, it may be another member's learner.
+  var needsOthers: Bool {
+    parts.needsOthers || parts.wal?.metadata == nil && !absentLearners.isEmpty
+  }
+
+  /// The learners that have run, as the WALs of the other members show, and are not among these.
+  ///
+  /// Up to 3.5, a database may lack the name of a member that has joined.
+  private var absentLearners: [UInt64] {
+    witnesses.flatMap(\.parts.learners).filter { learner in
+      !learner.name.isEmpty && !witnesses.contains { $0.metadata.nodeID == learner.id }
+    }.map(\.id)
+  }
+
   /// Returns the ids of the member and its cluster.
   func metadata(_ membership: Membership) throws(RepairRefusal) -> MemberMetadata {
     let members = membership.members.map(\.id)
@@ -35,15 +49,19 @@ extension PlanSearch {
     let others = Set(witnesses.map(\.metadata.nodeID))
     let removed = witnesses.flatMap { $0.parts.membership(at: $0.lastEntry.index).removed }
     // A learner that has never started has no name, and no files.
+    let started = absentLearners
     let left = membership.members.filter { member in
       !others.contains(member.id) && !removed.contains(member.id)
-        && !(member.isLearner && member.name.isEmpty)
+        && !(member.isLearner && member.name.isEmpty && !started.contains(member.id))
     }
+    let damaged = peers.compactMap(\.parts.wal?.metadata?.nodeID)
+    let unnamed = left.map(\.id).filter { !damaged.contains($0) }
     let given = (goal.goesOnAlone ? goal.peerURLs : []) + [goal.member].compactMap { $0 }
     let named = membership.members.filter { member in given.contains { $0.name == member.name } }
     // The only voter may be among the others, since a copy of this member looks like another one.
-    let voters = others.isEmpty || left.isEmpty ? membership.confState.voters : []
-    let guesses = mayBeRemoved(removed) ? [] : [left.map(\.id), voters]
+    let voters =
+      others.isEmpty || left.isEmpty && started.isEmpty ? membership.confState.voters : []
+    let guesses = mayBeRemoved(removed) ? [] : [left.map(\.id), unnamed, voters]
     return ([named.map(\.id)] + guesses).first { $0.count == 1 }?.first
   }
 

@@ -25,19 +25,24 @@ extension PlanSearch {
     if parts.wal?.entries.droppedByForce.contains(where: { $0.indexes.contains(index) }) == true {
       return nil
     }
-    let edits = memberEdits(report) + deletions
+    let edits = memberEdits(report) + pairEdits
     let rest = report.rootFindings.filter {
       ($0.severity == .error || $0.isRepairable) && !$0.has(.memberRows)
     }
-    guard !edits.isEmpty, parts.backend != nil, rest.count == deletions.count else { return nil }
+    guard !edits.isEmpty, parts.backend != nil, rest.count == pairEdits.count else { return nil }
     var promise = RepairPromise(report)
     promise.hashKV = nil
     return plan(logChanges.steps, promise, logChanges.files, edits: edits)
   }
 
-  /// The changes that take out of the member's database what no server writes.
-  private var deletions: [(DatabaseChange, RepairStep)] {
+  /// The changes of single pairs in the member's database, one for each finding that they mend.
+  private var pairEdits: [(DatabaseChange, RepairStep)] {
     report.rootFindings.compactMap { finding in
+      if finding.problem == .leaseMissing, finding.severity == .error,
+        let ids = parts.backend?.missingLeases.map(\.lease)
+      {
+        return (.addLeases(ids), .addLeases(count: ids.count))
+      }
       guard finding.has(.deletable), finding.severity == .error || finding.isRepairable,
         let deletion = parts.backend?.deletion(at: finding.place)
       else { return nil }
@@ -250,7 +255,7 @@ extension PlanSearch {
       (plan.log, lastIndex) = (log, log.lastIndex)
       plan.wipedRanges = database.lostPages(entryCount: log.lastIndex - log.start.index)
       let isOwn = database.steps.isEmpty && scope == .everything
-      let edits = isOwn ? deletions + (changesMembers ? [] : memberEdits(report)) : []
+      let edits = isOwn ? pairEdits + (changesMembers ? [] : memberEdits(report)) : []
       plan.edits = edits.map(\.0)
       let wiping =
         plan.wipedRanges.isEmpty ? [] : [RepairStep.zeroFreePages(count: plan.wipedRanges.count)]
@@ -270,7 +275,7 @@ extension PlanSearch {
       consistentIndex: database.index,
       lastIndex: lastIndex,
       revision: database.revision,
-      hashKV: deletions.isEmpty ? database.hashKV : nil
+      hashKV: pairEdits.isEmpty ? database.hashKV : nil
     )
     plan.verdict = .repair(steps, promise)
     return plan

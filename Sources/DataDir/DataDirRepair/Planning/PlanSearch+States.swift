@@ -27,7 +27,7 @@ extension PlanSearch {
     // A database that is kept without its WAL may list the members of another cluster.
     report.kind == .dataDir
       && (goal.goesOnAlone || choice?.kept.part == .database
-        || !parts.needsOthers)
+        || !needsOthers)
   }
 
   /// Proposes to go on from the keys of an earlier moment.
@@ -63,6 +63,18 @@ extension PlanSearch {
     // A value of the database may be wrong without a finding.
     let others = try replayProposals(trustsDatabase: false)
     return try (newestProven(of: others.filter { $0.revision > best?.revision ?? 0 }) ?? best)?.plan
+  }
+
+  /// Returns the last revision that `--revision` proves with every `version`; nil for none.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  func exactRevision() throws -> Int64? {
+    try ifReached {
+      let end = try EarlierState(at: .end, of: lineage).read(in: fileSystem, progress: progress)
+      let state = EarlierState(at: .revision(end.revision), of: lineage)
+      var plan = try plan(keeping: state, on: fileSystem)
+      return try audit(&plan).isProven && !plan.doubtsVersions ? end.revision : nil
+    } ?? nil
   }
 
   private typealias Proposal = (revision: Int64, plan: () throws -> RepairPlan)

@@ -103,6 +103,7 @@ struct PlanSearch {
     if goal.isConsistent { plan = consistent ?? refused(isAlone ? .noStateProven : .notAlone) }
     if let consistent, case .earlier(let revision, _) = consistent.claim {
       plan.consistent = ConsistentResult(revision: revision, losses: consistent.losses)
+      if consistent.doubtsVersions { plan.consistent?.exactRevision = try exactRevision() }
     }
     return plan
   }
@@ -250,7 +251,10 @@ struct PlanSearch {
     var databases = isOwnDatabaseUsable ? [DatabaseChoice(report)].compactMap { $0 } : []
     if !isSettled, scope == .everything {
       older = try olderState()
-      databases += [older].compactMap { $0 } + (try databasesOfPeers(areFar: false))
+      // If its free pages show lost writes, every later check would find that loss again.
+      let isOutrun = older?.report?.findings.contains { $0.problem == .commitBeyondLog }
+      if let older, isOutrun != true || !isAlone { databases.append(older) }
+      databases += try databasesOfPeers(areFar: false)
     }
     try search(databases)
   }

@@ -16,10 +16,9 @@ extension RepairPlan {
     }
   }
 
-  /// Whether it takes another database that ends before the WAL begins, and drops all later writes.
+  /// Whether its database ends before the WAL begins, so that it drops all later writes.
   var dropsLogForOlderDatabase: Bool {
-    guard !changes.substitutes.isEmpty, let log, let first = report.parts?.wal?.firstIndex
-    else { return false }
+    guard let log, let first = report.parts?.wal?.firstIndex else { return false }
     return log.lastIndex + 1 < first && losses.contains { $0.isOfEntries && !$0.keys.isEmpty }
   }
 

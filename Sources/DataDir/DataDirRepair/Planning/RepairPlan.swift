@@ -26,6 +26,8 @@ package struct ConsistentResult: Equatable, Sendable {
   package var revision: Int64
   /// What it gives up.
   package var losses: [DataLoss]
+  /// An earlier revision at which every `version` is certain, if some are not here; otherwise nil.
+  package var exactRevision: Int64?
 }
 
 /// The choice between the history of the database and that of the WAL.
@@ -58,6 +60,8 @@ enum DatabaseChange: Equatable, Sendable {
   case compact(revision: Int64)
   /// Raises the revision, and marks all earlier ones as compacted.
   case bump(to: Int64)
+  /// Adds a placeholder for each of some leases.
+  case addLeases([Int64])
   /// Turns auth off.
   case disableAuth
   /// Sets the consistent index and its term; a nil term deletes that key, which 3.4 never updates.
@@ -163,6 +167,9 @@ package struct RepairPlan: Sendable {
 
   /// Whether something is lost that the directory may hold.
   package var losesData: Bool { !losses.isEmpty }
+
+  /// Whether `version` and `create_revision` of some keys are not proven.
+  var doubtsVersions: Bool { losses.contains { $0.subject == .keptRows(.version) } }
 
   /// The keys that are lost or in doubt, as far as any source names them, in order.
   package var affectedKeys: [[UInt8]] {

@@ -62,6 +62,8 @@ package enum RepairStep: Equatable, Sendable {
   case mendLog(from: [String])
   /// Lets a server compact a history that has gaps.
   case compact(revision: Int64)
+  /// Adds a placeholder for each lease that keys have, and the database lacks.
+  case addLeases(count: Int)
   /// Turns auth off, because the user `root` is lost.
   case disableAuth
 }
@@ -104,6 +106,7 @@ extension RepairStep {
     case .restoreAgain: "restore-again"
     case .mendLog: "mend-log"
     case .compact: "compact"
+    case .addLeases: "add-leases"
     case .disableAuth: "disable-auth"
     }
   }
@@ -164,6 +167,8 @@ extension RepairStep {
       return "takes the database of \(shown(path)) as the one that was restored at entry \(index)"
         + (bump > 0 ? ", with --bump-revision \(bump)" : "")
     case .mendLog(let paths): return "takes missing records of the WAL from \(listed(paths))"
+    case .addLeases(let count):
+      return "adds \(countedGrouped(count, "missing lease")), with a time to live of 100 years"
     case .disableAuth: return "turns auth off, so that every client can read and write all keys"
     case .compact(let revision):
       return "lets etcd compact at revision \(revision) when it starts, which drops old versions"
@@ -205,6 +210,8 @@ extension RepairStep {
       "one member is a quorum; never start the others on their old directories, but add them anew with `assay member replace`"
     case .restoreAgain: "the WAL has the entries since that restore"
     case .mendLog: "they are this member's, and continue the checksums of its WAL"
+    case .addLeases:
+      "without a lease the keys did not expire either; `etcdctl lease revoke` can then delete them"
     case .disableAuth:
       "the user root is lost, and nobody could add users or turn auth off. Keep clients out until "
         + "you have added the users again and run `etcdctl auth enable`"

@@ -1,9 +1,11 @@
 internal import BoltStore
+internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 package import Environment
+internal import EtcdMessages
 package import Findings
 internal import RepairAudit
 internal import Replay
@@ -306,6 +308,10 @@ extension DatabaseChange {
         RevisionKey(revision: Revision(main: revision)).encoded,
         for: .scheduledCompactRev
       )
+    case .addLeases(let ids):
+      for id in ids {
+        try edit.put(Lease.placeholder(id), for: UInt64(bitPattern: id).bigEndianBytes, in: .lease)
+      }
     case .disableAuth: try edit.put([0], for: Array(AuthKey.authEnabled.rawValue.utf8), in: .auth)
     case .bump(let revision): try edit.bump(to: revision)
     case .setPosition(let index, let term):

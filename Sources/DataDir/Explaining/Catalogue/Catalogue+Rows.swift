@@ -145,15 +145,18 @@ extension Catalogue {
       [
         KnownMessage("failed to attach a lease", since: "3.4"),
         KnownMessage("unexpected Attach error", through: "3.4"),
+        KnownMessage("unexpected error from lease Attach"),
         KnownMessage("failed to detach old lease from a key", since: "3.4"),
         KnownMessage("unexpected error from lease detach", through: "3.4"),
       ],
       "A key refers to a lease that does not exist any more. etcd runs, but the key never expires. "
-        + "The members may differ in this key.",
+        + "The members may differ in this key. At a put that keeps the lease (`--ignore-lease`), "
+        + "etcd panics, and then again at every start.",
       findings: ["C3"],
       advice: [
         Advice(
-          "Find the keys, and delete or write them again if they should be gone.",
+          "Find the keys, and delete or write them again if they should be gone. If etcd panics, "
+            + "this prints a repair.",
           ["assay verify DIR"]
         )
       ],

@@ -122,6 +122,7 @@ extension Problem {
       + "--ignore-lease makes it panic",
     references: ["etcd#6093", "etcd#12651", "etcd#14758"],
     evidence: .stage(70, reliesOn: [.database, .pages, .rows]),
+    traits: .spoilsDatabase,
     redacts: .details
   )
   /// C4: a row of the auth buckets does not decode.

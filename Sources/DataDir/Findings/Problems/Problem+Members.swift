@@ -7,8 +7,8 @@ extension Problem {
     "entry differs from the one in another member's WAL",
     .error,
     .members,
-    consequence: "each member applies its own entry, and they serve different data; etcd treats "
-      + "entries with the same index and term as equal and never repairs this",
+    consequence: "each member applies its own entry, and they serve different data; etcd never "
+      + "repairs an entry that it has committed, or that has the leader's index and term",
     references: ["etcd#13766"],
     redacts: .details
   )

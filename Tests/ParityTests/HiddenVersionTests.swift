@@ -1,0 +1,41 @@
+import TestRunning
+import Testing
+import ToolDriver
+
+/// A hole in the WAL and a compaction hide the first put of a key, and a lost page has its second.
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
+struct HiddenVersionTests {
+  /// Returns the fields of all keys, without those of the header.
+  private func fields(of server: Peer) throws -> Substring {
+    let text = try server.control("get", "", "--prefix", "-w", "fields")
+    return text[try #require(text.firstRange(of: "\"Key\"")).lowerBound...]
+  }
+
+  @Test func `if the consistent state has doubtful versions, an exact earlier one is offered`()
+    throws
+  {
+    let folder = try OutageFolder()
+    let server = try folder.start("m")
+    for key in ["a", "b", "a"] { try server.control("put", key, "early") }
+    let early = try fields(of: server)
+    try server.control("put", "key", "hidden1")
+    try server.control("put", "other", "hidden2")
+    for number in 10..<22 {
+      let value = "v\(number)" + String(repeating: "v", count: 1_500)
+      try server.control("put", number == 16 ? "key" : "later\(number)", value)
+    }
+    try server.control("compact", "18", "--physical")
+    try server.control("defrag")
+    server.kill()
+    try folder.zeroLog(of: "m", from: "hidden1", to: "hidden2")
+    try folder.zeroPages(of: "m", with: "v16v")
+
+    let plan = try folder.run("assay repair m").output
+    try #require(plan.contains("create_revision; "), "\(plan)")
+    let option = try #require(plan.firstMatch(of: /or, with (--revision \d+):/), "\(plan)").1
+    #expect(try folder.run("assay repair m -w json").output.contains(#""exactRevision":4"#))
+    let repair = try folder.run("assay repair m \(option) --accept-loss --output new")
+    try #require(repair.status == 1 && !repair.output.contains("certainty"), "\(repair)")
+    #expect(try fields(of: folder.start("new")) == early)
+  }
+}
