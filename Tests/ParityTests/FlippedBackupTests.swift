@@ -77,6 +77,14 @@ struct FlippedBackupTests {
     #expect(try folder.start("new").control("get", "victim").hasSuffix("right-value\n"))
   }
 
+  @Test func `a key that goes away because it is outvoted is named`() throws {
+    try folder.run("LC_ALL=C sed -i s/victim/victiX/ sound/member/snap/db")
+    let run = try folder.run("assay repair sound 1.db 2.db --output new -w json")
+    try #require(run.status == 1, "\(run)")
+    #expect(run.output.contains(/"outvotedKeys".*"victiX".*"victim"/.dotMatchesNewlines()))
+    #expect(try folder.start("new").keys().suffix(2) == ["night2", "victim"])
+  }
+
   @Test func `backups from before a repair do not undo it`() throws {
     let first = try folder.run("assay repair m 1.db 2.db --output new")
     try #require(first.status == 1 && first.output.contains("changes victim, because"), "\(first)")

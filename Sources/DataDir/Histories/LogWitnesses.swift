@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
@@ -84,7 +85,7 @@ package struct LogWitnesses: Sendable {
   var beforeDamage: [(indexes: Range<UInt64>, term: UInt64)] = []
   /// The highest term in any hard state record; 0 if this log was loaded from a digest.
   var lastTerm: UInt64 = 0
-  /// Whether an entry is about alarms or switches auth, so that any write may have been refused.
+  /// Whether an entry changes an alarm or switches auth, so that any write may have been refused.
   package internal(set) var mayRefuse = false
   /// Index of the first such entry; 0 if there is none.
   var firstRefusalIndex: UInt64 = 0
@@ -92,6 +93,8 @@ package struct LogWitnesses: Sendable {
   var beginsWithAlarm = false
   /// The entries that raise or clear an alarm, in order.
   package internal(set) var alarms: [(index: UInt64, term: UInt64, isRaised: Bool)] = []
+  /// The entries that change an alarm, or with nil switch auth; empty in a digest.
+  private var switches: [(index: UInt64, term: UInt64, alarm: AlarmRequest?)] = []
   /// The entries that change users, roles or auth, in order.
   ///
   /// The name is the changed key of the bucket; nil if it may be any, and in a digest.
@@ -247,6 +250,7 @@ package struct LogWitnesses: Sendable {
     ranges = ranges.filter { counts($0.index, $0.term) }
     grants = grants.filter { counts($0.index, $0.term) }
     alarms = alarms.filter { counts($0.index, $0.term) }
+    switches = switches.filter { counts($0.index, $0.term) }
     authChanges = authChanges.filter { counts($0.index, $0.term) }
   }
 
@@ -318,20 +322,38 @@ package struct LogWitnesses: Sendable {
 
   private mutating func noteAlarmOrAuth(_ entry: EntryView, _ data: RawSpan, field: Int) {
     let request = Self.request(in: data)
+    var change: AlarmRequest?
     if case .alarm(let alarm) = request {
+      guard alarm.isChange else { return }
+      change = alarm
       if !mayRefuse { beginsWithAlarm = alarm.action == .deactivate }
-      if alarm.action == .activate || alarm.action == .deactivate {
-        alarms.append((entry.index, entry.term, alarm.action == .activate))
-      }
+      alarms.append((entry.index, entry.term, alarm.action == .activate))
     }
     if [10, 1000, 1011].contains(field) {
       firstRefusalIndex = min(mayRefuse ? firstRefusalIndex : .max, entry.index)
       mayRefuse = true
+      switches.append((entry.index, entry.term, change))
     }
     if case .authenticate = request { firstLoginIndex = firstLoginIndex ?? entry.index }
     for (bucket, name) in request?.authKeys ?? [] {
       authChanges.append((entry.index, entry.term, bucket, name?.nameBytes))
     }
+  }
+
+  /// The entries after the last alarm was disarmed and before the next, until auth is switched.
+  ///
+  /// Only a WAL that begins with its cluster shows every alarm.
+  var disarmed: [Range<UInt64>] {
+    guard droppedByForce.isEmpty else { return [] }
+    var (found, raised) = ([Range<UInt64>](), Set<[UInt64]>())
+    for (place, (index, _, alarm)) in switches.enumerated() {
+      guard let alarm else { break }
+      let id = [alarm.memberID, UInt64(truncatingIfNeeded: alarm.alarm.rawValue)]
+      if alarm.action == .activate { raised.insert(id) } else { raised.remove(id) }
+      let next = place + 1 < switches.count ? switches[place + 1].index : .max
+      if raised.isEmpty, index < next { found.append(index..<next) }
+    }
+    return found
   }
 
   /// Whether the WAL shows that an alarm was active at an entry.

@@ -16,6 +16,10 @@ package struct OriginFit: Sendable {
   /// Number of those that expect a row which an earlier entry makes on top of it.
   private var madeCount = 0
   private var failedCount = 0
+  /// Number of the failed ones whose key no earlier entry has written.
+  private var failedFirstCount = 0
+  /// Whether auth may have refused a write, so that all later ones get other revisions.
+  private var mayBeDenied = false
   /// Number of the failed ones that expect a later revision, which no conflict of clients explains.
   private var aheadCount = 0
   /// Whether an entry writes the last put of the database, as in a backup from after the restore.
@@ -40,7 +44,9 @@ package struct OriginFit: Sendable {
   }
 
   /// Whether most transactions expect other rows than the database leads to.
-  package var isRefuted: Bool { failedCount >= max(8, 2 * (storedCount + madeCount)) }
+  package var isRefuted: Bool {
+    (mayBeDenied ? failedFirstCount : failedCount) >= max(8, 2 * (storedCount + madeCount))
+  }
 
   /// Compares a database with a WAL; nil unless the first is sound and a restore began the second.
   ///
@@ -51,9 +57,13 @@ package struct OriginFit: Sendable {
     guard let start = log.restoreIndex, let run = log.runs.first, run.lowerBound <= start + 1,
       try database.isSound(), case let revision = try database.revision(), revision < .max / 2
     else { return nil }
-    let (rows, writes) = (
+    let (rows, logged) = (
       try database.rows().rows, log.writes.prefix { $0.index <= run.upperBound }
     )
+    // During an alarm, etcd refuses every request with a put.
+    let puts = logged.lazy.filter { $0.kind == .put || $0.kind == .update }
+    let refused = Set(puts.map(\.index).filter(log.hasAlarm))
+    let writes = logged.filter { !refused.contains($0.index) }
     self.init(writes, on: rows, at: revision, bump: 0)
     if let neededBump, case let bumped = Self(writes, on: rows, at: revision, bump: neededBump),
       bumped.madeCount > max(madeCount, 1)
@@ -64,12 +74,13 @@ package struct OriginFit: Sendable {
     } else if let bump = Self.roundBump(of: writes, after: revision) {
       self = Self(writes, on: rows, at: revision, bump: bump)
     }
+    mayBeDenied = try log.firstAuthRevision != nil || database.mayRefuse()
   }
 
   /// Returns the round number that explains the first revision which the writes cannot have made.
   ///
   /// After a write whose outcome is open, the bump cannot be calculated. Operators choose round ones.
-  private static func roundBump(of writes: ArraySlice<WitnessWrite>, after revision: Int64)
+  private static func roundBump(of writes: [WitnessWrite], after revision: Int64)
     -> Int64?
   {
     let (count, unit) = (Int64(writes.count), Int64(1_000_000))
@@ -83,7 +94,7 @@ package struct OriginFit: Sendable {
   }
 
   private init(
-    _ writes: ArraySlice<WitnessWrite>,
+    _ writes: [WitnessWrite],
     on rows: [WitnessRow],
     at start: Int64,
     bump: Int64
@@ -92,13 +103,16 @@ package struct OriginFit: Sendable {
     let last = rows.last { $0.isReached && !$0.isTombstone }
     endsInLog = writes.contains { $0.content == last?.content }
     var keys = ModRevisions(rows, at: start + bump)
+    var written: Set<UInt64> = []
     for write in writes {
+      let isFirst = written.insert(write.content.key).inserted
       guard let expected = write.expectedRevision, let own = keys[write.content.key] else {
         keys.apply(write, isCertain: write.condition == .always)
         continue
       }
       guard own == expected else {
         failedCount += 1
+        if isFirst { failedFirstCount += 1 }
         if expected > own { aheadCount += 1 }
         if own > start, expected > start + Int64(writes.count), expected < .max / 2 {
           neededBump = neededBump ?? expected - own

@@ -27,14 +27,11 @@ struct BucketAudit {
 
   /// Reports keys that have lost their lease: it is missing in the result, or is a placeholder.
   private func keysWithoutLease() throws -> DataLoss? {
-    let leases = { (pairs: [[UInt8]: [UInt8]]) in pairs.values.compactMap(Lease.init(ifValid:)) }
-    let isShort = { (lease: Lease) in
-      result.claim != .latest && lease.ttl == DataLoss.shortLeaseSeconds
-    }
-    let old = try rows.sources.flatMap { leases(try $0.witnesses.pairs(of: .lease).pairs) }
-    let real = leases(result.buckets[.lease] ?? [:]).filter { rows.leases.contains($0.id) }
-    let kept = real.filter { !isShort($0) } + old.filter(isShort)
-    let ids = Set(kept.map(\.id) + [0])
+    let old = try rows.sources.flatMap { try $0.witnesses.pairs(of: .lease).pairs.values }
+    let real = (result.buckets[.lease] ?? [:]).values.filter { !result.isShortLease($0) }
+    let id = { (row: [UInt8]) in Lease(ifValid: row)?.id }
+    let ids = rows.leases.intersection(real.compactMap(id))
+      .union(old.filter(result.isShortLease).compactMap(id) + [0])
     let hashes = rows.newest.filter { !ids.contains(rows.rows[$1].lease) }.keys
     let keys = try rows.lineage.keys(Set(hashes)).values
     return keys.isEmpty
@@ -76,7 +73,7 @@ struct BucketAudit {
   /// An earlier state has no alarms.
   private func clearedAlarms() throws -> DataLoss? {
     guard result.claim != .latest, result.buckets[.alarm]?.isEmpty ?? true else { return nil }
-    let isLogged = own.report?.parts?.wal?.keptEntries.contains { $0.payload.kind == .alarm }
+    let isLogged = own.report?.parts?.wal?.keptEntries.contains { $0.alarmChange != nil }
     let wasRaised = try !own.pairs(of: .alarm).pairs.isEmpty || isLogged == true
     return wasRaised ? DataLoss(.mayBeLost, .bucket(.alarm)) : nil
   }

@@ -90,7 +90,8 @@ package struct LossAudit: Sendable {
       found += try pendingEntries(of: result, after: verdict.losses)
       // Such a database is explained if it is taken for what the restore began with.
       let restore = lineage.own.damage.skippedRestore
-      if rows.usesOwnPages || restore != nil && isOwn(result), result.consistentIndex != restore {
+      let isCopiedBackup = restore != nil && isOwn(result) && !rows.isOfOtherDirectory
+      if rows.usesOwnPages || isCopiedBackup, result.consistentIndex != restore {
         verdict.losses += try unexplainedFindings(isUnchanged: isOwn(result))
       }
       let isCompacted =

@@ -3,6 +3,7 @@ package import DataDirCheck
 package import DataDirReading
 package import Environment
 internal import EtcdMessages
+internal import Findings
 package import Histories
 package import SchemaFormat
 internal import SnapFormat
@@ -117,6 +118,11 @@ extension RepairResult {
   package var hasRootUser: Bool {
     let row = buckets[.authUsers]?[Array(AuthKey.rootName.utf8)]
     return row.flatMap { AuthUser(ifValid: $0) }?.roles.contains(AuthKey.rootName) == true
+  }
+
+  /// Whether a row of bucket `lease` is like the one that a new state gives to keys without theirs.
+  func isShortLease(_ row: [UInt8]) -> Bool {
+    claim != .latest && Lease(ifValid: row)?.ttl == DataLoss.shortLeaseSeconds
   }
 
   /// Returns the rows of bucket `key`, without their bytes.

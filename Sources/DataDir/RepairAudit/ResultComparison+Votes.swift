@@ -38,7 +38,7 @@ extension ResultComparison {
       && !mayBeInherited(from: holders[0], against: holders[1])
   }
 
-  /// Returns the keys that other sources replace or add, although the member's rows look intact.
+  /// Returns the keys that other sources replace, add or remove, although the member's rows look intact.
   ///
   /// - Throws: `FileError` if a source cannot be read.
   /// - Complexity: O(*n* log *n*) in the keys
@@ -50,12 +50,19 @@ extension ResultComparison {
     let showsAll =
       try own.report?.verdict != .errors && own.isSound()
       && own.consistentIndex ?? 0 <= result.consistentIndex
-    let changed = newest.values.lazy.map { rows[$0] }.filter { row in
-      guard !row.isTombstone, row.sum.main <= last else { return false }
+    var keys: Set<UInt64> = []
+    for (position, row) in rows.enumerated() where row.sum.main <= last {
       let copy = stored.copies(at: row.revision).first(where: \.isReached)
-      return copy.map { $0.isIntact && !$0.sum.isEqual(to: row.sum) } ?? showsAll
+      guard copy.map({ $0.isIntact && !$0.sum.isEqual(to: row.sum) }) ?? showsAll else { continue }
+      if !row.isTombstone, newest[row.content.key] == position { keys.insert(row.content.key) }
+      // The member may have another key at this revision, which then goes away.
+      if let key = copy?.content.key, key != row.content.key,
+        newest[key].map({ rows[$0].revision < row.revision }) ?? true
+      {
+        keys.insert(key)
+      }
     }
-    return Set(changed.map(\.content.key))
+    return keys
   }
 
   /// Returns the sources that have a vote on some versions of a row.

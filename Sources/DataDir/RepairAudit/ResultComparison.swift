@@ -77,6 +77,11 @@ struct ResultComparison {
   /// Whether it has rows of a source that may be of another history.
   var isUnproven: Bool { !unprovenPaths.isEmpty }
 
+  /// Whether another directory with this log has exactly these rows.
+  var isOfOtherDirectory: Bool {
+    original.map { $0 > 0 && sources[$0].witnesses.layout.kind == .dataDir } ?? false
+  }
+
   /// Whether the result rests on the member's own pages.
   var usesOwnPages: Bool { result.claim == .latest && !isReplay && original ?? 0 == 0 }
 

@@ -114,7 +114,9 @@ package struct SetAsideAudit: Sendable {
       let keys = old.pairs.filter { key, value in
         switch bucket {
         case .auth: key == setting && value != new[key] ?? [0]
-        case .lease: new[key] == nil && !granted.contains(key)
+        case .lease:
+          (new[key] == nil || new[key] != value && result.isShortLease(new[key] ?? []))
+            && !granted.contains(key)
         case .members: !members.contains { $0.idText.utf8.elementsEqual(key) }
         case _: new[key] != value
         }

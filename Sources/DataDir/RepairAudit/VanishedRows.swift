@@ -97,7 +97,10 @@ struct VanishedRows {
     else { return nil }
     let reached = try pending(comparison).lastRevision
     // A row far beyond the result is likely from before a restore, or inside a client's value.
-    return later.contains { $0 > reached && $0 - reached <= 1_000 } ? reached + 1 : nil
+    guard later.contains(where: { $0 > reached && $0 - reached <= 1_000 }) else { return nil }
+    // Some of the pending entries may fail, and make no revision.
+    let sure = try comparison.lineage.history().moment(afterEntry: result.lastIndex).revisions
+    return max(min(sure.lowerBound, reached), comparison.bounds.last) + 1
   }
 
   /// Whether the replay has another key at the revision of an intact row that no entry writes.

@@ -11,13 +11,28 @@ extension BackendFacts {
     var alarms = pairs(.alarm).compactMap { AlarmMember(ifValid: $0.key) }
     guard let wal, let applied = consistentIndex else { return alarms }
     for entry in wal.keptEntries where entry.index > applied && entry.index <= wal.lastValidIndex {
-      guard case .request(let logged) = entry.payload, case .alarm(let request) = logged.request,
-        request.action == .activate && request.alarm.rawValue != 0 || request.action == .deactivate
-      else { continue }
+      guard let request = entry.alarmChange else { continue }
       let alarm = AlarmMember.with { ($0.memberID, $0.alarm) = (request.memberID, request.alarm) }
       alarms.removeAll { $0 == alarm }
       if request.action == .activate { alarms.append(alarm) }
     }
     return alarms
+  }
+}
+
+extension AlarmRequest {
+  /// Whether it raises or clears an alarm.
+  ///
+  /// A list of alarms goes through the WAL, too, and `etcdctl endpoint health` asks for one.
+  package var isChange: Bool { action == .activate && alarm.rawValue != 0 || action == .deactivate }
+}
+
+extension LoggedEntry {
+  /// The request if it raises or clears an alarm; otherwise nil.
+  package var alarmChange: AlarmRequest? {
+    guard case .request(let logged) = payload, case .alarm(let request) = logged.request else {
+      return nil
+    }
+    return request.isChange ? request : nil
   }
 }

@@ -116,7 +116,7 @@ extension Comparison {
       !database.pairs(.alarm).isEmpty || database.auth(.authEnabled)?.value == [1]
     }
     return checksAuthAndQuota
-      || log.keptEntries.contains { $0.payload.kind == .alarm || $0.payload.kind == .authEnable }
+      || log.keptEntries.contains { $0.alarmChange != nil || $0.payload.kind == .authEnable }
   }
 
   /// A log that has every entry between the consistent indexes of two databases; nil if there is

@@ -73,16 +73,26 @@ extension KnownHistory {
         step.hasEffect == true && expected > match.lower[1] && match.step(making: expected) == nil
       guard all || mayTie || step.hasEffect == nil else { continue }
       let holds = conditionHolds(number)
-      let changesKeys = holds == false ? false : changesKeys(number)
-      likelyEffects[number] = changesKeys ?? (first.kind != .range && first.kind != .revocation)
+      var mayDelete = false
+      let changesKeys = holds == false ? false : changesKeys(number, &mayDelete)
+      likelyEffects[number] =
+        (holds == true || !deletesRangeOnCondition(step))
+        && changesKeys ?? (!first.isWide || mayDelete)
       if changesKeys == false {
         match.decide(number, hasEffect: false)
-      } else if holds == true, changesKeys == true, log.unrefused.contains(first.index) {
+      } else if holds == true, changesKeys == true, log.unrefused.holds(first.index) {
         match.decide(number, hasEffect: true)
-      } else if step.hasEffect == nil, step.writes.contains(where: { leftNoRow($0, of: number) }) {
+      } else if step.hasEffect == nil,
+        step.writes.contains(where: { leftNoRow($0, of: number) || leftKey($0, of: number) })
+      {
         match.decide(number, hasEffect: false)
       }
     }
+  }
+
+  /// Whether a transaction deletes a range if a comparison holds; a guess then keeps these keys.
+  func deletesRangeOnCondition(_ step: EntryMatch.Step) -> Bool {
+    log.writes[step.writes].contains { $0.kind == .range && $0.condition != .always }
   }
 
   /// Whether the comparison of an entry was true; nil if that is not known.
@@ -109,7 +119,9 @@ extension KnownHistory {
   }
 
   /// Whether the writes of an entry change some key if they are made; nil if that is not known.
-  private mutating func changesKeys(_ step: Int) -> Bool? {
+  ///
+  /// It sets `mayDelete` if they delete some version that a key may have had.
+  private mutating func changesKeys(_ step: Int, _ mayDelete: inout Bool) -> Bool? {
     let writes = log.writes[match.steps[step].writes]
     let leases = writes.filter { $0.kind == .put && $0.lease != 0 }.map { hasLease($0, at: step) }
     if leases.contains(false) { return false }
@@ -131,6 +143,7 @@ extension KnownHistory {
         let state = state(of: key, at: before)
         let count = state.versions.count { isDeleted($0, by: write) }
         if count == state.versions.count, !state.isOpen { return true }
+        if count > 0 { mayDelete = true }
         if count > 0 || state.isOpen || state.versions.contains(where: { $0.lease == nil }) {
           answer = nil
         }
@@ -150,17 +163,17 @@ extension KnownHistory {
     let grant = grants.last { $0 < put.index }
     let revocation = changes.revocations(of: put.lease).last { $0 < step }
     if let index = revocation.map({ match.steps[$0].lastIndex }), index > grant ?? 0 {
-      return log.unrefused.contains(index) && log.runs.covers(index...put.index) ? false : nil
+      return log.unrefused.holds(index) && log.runs.covers(index...put.index) ? false : nil
     }
     if let grant, log.runs.covers(grant...put.index) { return true }
     return leaseIndexes[put.lease] ?? 0 >= put.index && grants.last == grant ? true : nil
   }
 
-  /// Returns the revision by which a put must have been replaced if it took effect.
+  /// Returns the revision by which a change of a key must have been replaced if a step has made it.
   ///
   /// That is so if the pages around its place do not have its row. Otherwise it returns `.max`.
-  func replacedBy(_ position: Int, of step: Int) -> Int64 {
-    let (key, revisions) = (log.writes[position].content.key, match.revisions(of: step))
+  func replacedBy(_ key: UInt64, of step: Int) -> Int64 {
+    let revisions = match.revisions(of: step)
     guard revisions.upperBound - revisions.lowerBound < Self.searchCountMax,
       !rows.positions(in: revisions).contains(where: {
         rows[$0].content.key == key || rows[$0].isTouched
@@ -169,11 +182,30 @@ extension KnownHistory {
     return rows.compactions(in: revisions).map(\.1).max() ?? .max
   }
 
+  /// Whether a deletion has failed: a key that it would have deleted has no tombstone, or lives on.
+  private mutating func leftKey(_ position: Int, of step: Int) -> Bool {
+    let write = log.writes[position]
+    guard keyBudget > 0 else { return false }
+    let keys = changes.keys(deletedBy: write, of: step)
+    keyBudget -= keys.count
+    func version(of key: UInt64, before step: Int) -> KeyVersion? {
+      let state = state(of: key, at: moment(before: step))
+      return state.versions.count == 1 && !state.isOpen ? state.versions.first : nil
+    }
+    return keys.contains { key in
+      guard let before = version(of: key, before: step), isDeleted(before, by: write) else {
+        return false
+      }
+      return replacedBy(key, of: step) <= match.lower[step]
+        || version(of: key, before: step + 1)?.origin == before.origin
+    }
+  }
+
   /// Whether a put has failed: no page has its row, and nothing can have replaced it in time.
   private func leftNoRow(_ position: Int, of step: Int) -> Bool {
     let write = log.writes[position]
     guard write.kind == .put, let key = changes.keys[write.content.key],
-      case let last = replacedBy(position, of: step), last < .max
+      case let last = replacedBy(write.content.key, of: step), last < .max
     else { return false }
     let named = key.writes[key.writes.partitioningIndex { $0.step > step }...].lazy.map(\.step)
     let wide = [changes.rangeSteps(of: key), changes.revocations(of: write.lease)].flatMap {

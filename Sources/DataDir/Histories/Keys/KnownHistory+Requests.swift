@@ -28,7 +28,7 @@ extension KnownHistory {
       let paths = before < floor ? nil : paths(of: request.operations, at: before)
       let mayStay =
         paths?.contains { mayChangeNothing($0, step, at: before) } != false
-        || !log.unrefused.contains(match.steps[step].lastIndex)
+        || !log.unrefused.holds(match.steps[step].lastIndex)
       if mayStay { moves.append((before, before)) }
       if paths?.contains(where: { makes(before + 1, by: $0, step) }) != false {
         moves.append((before, before + 1))

@@ -110,7 +110,8 @@ extension KnownHistory {
         // A put that is replaced by now still matters if it has let a lease delete the key.
         let mayBeRevoked = lease != 0 && changes.revocations(of: lease).last ?? 0 > step
         guard match.steps[step].hasEffect != false, match.upper[step + 1] > alive,
-          isDeletion || mayBeRevoked || replacedBy(position, of: step) > moment.revisions.lowerBound
+          isDeletion || mayBeRevoked
+            || replacedBy(write.content.key, of: step) > moment.revisions.lowerBound
         else { continue }
       }
       let version = KeyVersion(
@@ -130,7 +131,7 @@ extension KnownHistory {
   private func isMade(_ write: WitnessWrite, by step: Int) -> Bool {
     if match.steps[step].hasEffect == true { return write.condition != .branching }
     // A put that fails takes the deletions of its transaction with it.
-    return write.kind != .put && write.condition == .always && log.unrefused.contains(write.index)
+    return write.kind != .put && write.condition == .always && log.unrefused.holds(write.index)
       && !log.writes[match.steps[step].writes].contains {
         $0.kind == .update || $0.kind == .put && $0.lease != 0
       }

@@ -53,7 +53,7 @@ package struct KnownHistory: Sendable {
     (self.log, rows) = (log, try KnownRows(sources, log))
     match = EntryMatch(log, marks: sources.compactMap(\.appliedIndex))
     changes = try KeyChanges(rows, log, match, in: lineage)
-    likelyEffects = match.steps.map { !$0.isGap }
+    likelyEffects = match.steps.map { !$0.isGap && !deletesRangeOnCondition($0) }
     match.tie((0..<rows.count).lazy.map { [rows] in rows[$0] }, to: log)
     try takeMarks()
     looseRows = Array(0..<rows.count)
@@ -268,13 +268,13 @@ extension KnownHistory {
   ///   - database: That database, if it may be another one than the member's own.
   /// - Returns: The history.
   package func guessed(through index: UInt64?, in database: Witnesses? = nil) -> KnownHistory {
-    guard log.unrefused != log.committed, !isContradictory else {
+    guard log.unrefused != log.allCommitted, !isContradictory else {
       return settled(through: index, in: database)
     }
     // Assume that no request was refused, unless the rows contradict that. Otherwise no deletion
     // would be certain, and deleted keys would come back.
     var hope = self
-    hope.log.unrefused = log.committed
+    hope.log.unrefused = log.allCommitted
     hope.conclude { $0.applyEntries(all: true) }
     hope.log.unrefused = log.unrefused
     return (hope.isContradictory ? self : hope).settled(through: index, in: database)

@@ -20,7 +20,7 @@ struct KnownLog: Sendable {
   /// Entries that were committed.
   private(set) var committed: Range<UInt64> = 0..<0
   /// Those of them that neither an alarm nor auth can have refused.
-  var unrefused: Range<UInt64> = 0..<0
+  var unrefused: [ClosedRange<UInt64>] = []
 
   /// Joins the logs.
   ///
@@ -51,8 +51,8 @@ struct KnownLog: Sendable {
       ranges = ranges.ordered { $0.index < $1.index }
     }
     committed = first..<max(first, end)
-    let bound = mayRefuse ? try logs.first.map(Self.firstRefusable) ?? 0 : .max
-    unrefused = committed.clamped(to: 0..<bound)
+    let admitted = mayRefuse ? try logs.first.map(Self.admitted) ?? [] : [committed]
+    unrefused = admitted.compactMap { (0 ... .max).clipped(to: $0.clamped(to: committed)) }
     puts.reserveCapacity(writes.count)
     for write in writes {
       if write.kind == .update { updatedKeys.insert(write.content.key) }
@@ -60,17 +60,21 @@ struct KnownLog: Sendable {
     }
   }
 
-  /// Returns the first entry that may have been refused, in a history that has an alarm or auth.
+  /// Returns the entries that cannot have been refused, in a history that has an alarm or auth.
   ///
   /// A new cluster has neither. If no entry can have begun them, the database is from elsewhere.
-  private static func firstRefusable(of source: Witnesses) throws -> UInt64 {
+  private static func admitted(by source: Witnesses) throws -> [Range<UInt64>] {
     let log = try source.log()
     guard let run = log.runs.first, log.isFounding,
       !log.beginsWithAlarm, !source.damage.contradictsLog
-    else { return 0 }
-    if log.mayRefuse { return min(log.firstRefusalIndex, run.upperBound) }
-    return source.consistentIndex ?? 0 > run.upperBound ? run.upperBound : 0
+    else { return [] }
+    let logged = 0..<run.upperBound
+    guard log.mayRefuse else { return source.consistentIndex ?? 0 > run.upperBound ? [logged] : [] }
+    return ([0..<log.firstRefusalIndex] + log.disarmed).map { $0.clamped(to: logged) }
   }
+
+  /// All committed entries, in the form of ``unrefused``.
+  var allCommitted: [ClosedRange<UInt64>] { committed.isEmpty ? [] : [ClosedRange(committed)] }
 
   /// Whether some entry writes a key with a value.
   func hasPut(of content: WrittenContent) -> Bool { puts.contains(content) }

@@ -34,7 +34,7 @@ package struct KnownRows: Sendable {
   /// Revisions that plainly lack a row: each has some, numbered from zero.
   private(set) var missing: [ClosedRange<Int64>] = []
 
-  /// The compact revisions of the undamaged backups and other members that have all keys.
+  /// The compact revisions of the sources that have all keys, and no damage among their rows.
   private var soundCompactions: [Int64] = []
 
   /// No server reaches this revision, so a row beyond it is damaged.
@@ -130,8 +130,14 @@ package struct KnownRows: Sendable {
         return RowSpan(span.range.lowerBound...high, compacted: span.compacted)
       }
       spans += rows.spans.compactMap(clipped)
+      // The member's own tree counts if only other buckets are damaged.
+      let damage = source.witnesses.damage
+      let isWhole =
+        try source.witnesses === sources[0].witnesses
+        ? rows.shown == [RowWitnesses.start...RowWitnesses.end] && damage.isOnlyOfOtherBuckets
+        : source.witnesses.isSound()
       if case let compacted = source.witnesses.compactRevision, compacted <= source.lastRevision,
-        source.witnesses !== sources[0].witnesses, try source.witnesses.isSound()
+        isWhole
       {
         soundCompactions.append(compacted)
       }
@@ -206,7 +212,9 @@ package struct KnownRows: Sendable {
   func compaction(thatRemoved key: UInt64, at revisions: ClosedRange<Int64>) -> Int64 {
     let others = positions(in: revisions)
     guard others.count <= KnownHistory.searchCountMax,
-      others.allSatisfy({ copies[$0].isSound && self[$0].content.key != key })
+      others.allSatisfy({
+        copies[$0].removedBy < .max || copies[$0].isSound && self[$0].content.key != key
+      })
     else { return .max }
     return soundCompactions.filter { $0 >= revisions.upperBound }.min() ?? .max
   }

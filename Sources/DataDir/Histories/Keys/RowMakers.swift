@@ -36,7 +36,7 @@ package struct RowMakers {
     let tied = match
     for entry in try source.log().entries where entry.isCertainPut {
       let step = match.stepCount(through: entry.index) - 1
-      if log.unrefused.contains(entry.index) { match.decide(step, hasEffect: true) }
+      if log.unrefused.holds(entry.index) { match.decide(step, hasEffect: true) }
     }
     match.propagate()
     if match.isContradictory { match = tied }

@@ -86,9 +86,10 @@ extension BoltWalk {
       let isTaken = facts.strayRootKeys.contains {
         EtcdBucket.names.map { Array($0.utf8) }.contains($0)
       }
+      // Its later keys may lie on an overflow page of yet another commit.
       facts.isRootALeafOfRows =
         found.subBuckets.isEmpty
-        && facts.strayRootKeys.allSatisfy { RevisionKey(ifValid: $0.rawSpan) != nil }
+        && facts.strayRootKeys.contains { RevisionKey(ifValid: $0.rawSpan) != nil }
       if isTaken { isWhole = false }
       let consequence =
         facts.isRootALeafOfRows

@@ -57,14 +57,14 @@ extension MVCCCheck {
       // An entry that was purged, or came before the backup, may have raised an alarm or changed
       // permissions, so that the put failed.
       let mayHaveAlarm =
-        !backend.pairs(.alarm).isEmpty || wal.keptEntries.contains { $0.payload.kind == .alarm }
+        !backend.pairs(.alarm).isEmpty || wal.keptEntries.contains { $0.alarmChange != nil }
       let mayBeStale = isRoot && first > 1 && put.index - first < Self.flightEntryCountMax
       if mayHaveAlarm || mayBeStale { return false }
     }
     return !wal.keptEntries.contains { entry in
       guard entry.index <= put.index else { return false }
       switch entry.payload.kind {
-      case .alarm: return true
+      case .alarm: return entry.alarmChange != nil
       case .authEnable, .authDisable, .authUserAdd, .authUserDelete, .authUserChangePassword,
         .authUserGrantRole, .authUserRevokeRole, .authRoleAdd, .authRoleDelete,
         .authRoleGrantPermission, .authRoleRevokePermission:
