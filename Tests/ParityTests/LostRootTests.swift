@@ -63,7 +63,11 @@ struct LostRootTests {
       page[32 + Int(page[36]) + Int(page[37]) << 8 + 8] = 0
       bytes.replaceSubrange(root * 4096..<(root + 1) * 4096, with: page)
     }
-    try #require(try folder.repair("m", acceptsLoss: true).status == 1)
-    #expect(try folder.start("new").keys() == keys)
+    let repair = try folder.run("assay repair m --output new --accept-loss -w json")
+    try #require(repair.status == 1, "\(repair)")
+    // The keys of the last commit may be lost, because its root is.
+    let missing = Set(keys).subtracting(try folder.start("new").keys())
+    #expect(missing.isDisjoint(with: keys.prefix(10)), "\(repair)")
+    #expect(missing.allSatisfy(repair.output.contains), "\(repair)")
   }
 }
