@@ -112,10 +112,12 @@ extension Witnesses {
     {
       return true
     }
-    guard let index = consistentIndex, let fit = try OriginFit(self, under: self),
-      case let log = try log(), try hasNoRowOfItsLog() || fit.isProven
-    else { return false }
-    if fit.isProven { return fit.firstIndex <= index }
+    guard let index = consistentIndex, let fit = try OriginFit(self, under: self) else {
+      return false
+    }
+    if fit.isProven, fit.firstIndex <= index { return true }
+    // The skipped entries may only have created keys.
+    guard case let log = try log(), try hasNoRowOfItsLog() else { return false }
     if try isBackupWithoutPuts(upTo: index, fit) { return true }
     // The members are those of another cluster, and so many puts are unlikely to be all rejected.
     if report?.findings.contains(where: { $0.problem == .databaseForeign }) == true, term != nil,
