@@ -177,8 +177,8 @@ struct ComparedMembersTests {
   ) throws {
     let scratch = try Scratch()
     let cluster = try killedCluster(release, scratch)
-    for name in ["m1", "m2"] { try damageDatabase(cluster, name) }
-    // Only one database is left.
+    // Only one database is left; a page of the others could have later writes.
+    for name in ["m1", "m2"] { try cluster.run("truncate -s 8192 \(name)/member/snap/db") }
     for name in ["m1", "m2", "m3"] { try damageLog(cluster, name) }
 
     let comparison = try Comparison.of("m1", "m2", "m3", "--no-replay", in: cluster.folder)
