@@ -2,10 +2,12 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// A hole in the WAL and a compaction hide the first put of a key, and a lost page has its second.
+/// A key is put twice.
+///
+/// The first put is lost (WAL gap, compaction), so its `version` is unknown.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct HiddenVersionTests {
-  /// Returns the fields of all keys, without those of the header.
+  /// Returns the output of `etcdctl get -w fields` for all keys, without the response header.
   private func fields(of server: Peer) throws -> Substring {
     let text = try server.control("get", "", "--prefix", "-w", "fields")
     return text[try #require(text.firstRange(of: "\"Key\"")).lowerBound...]

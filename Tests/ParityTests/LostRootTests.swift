@@ -36,7 +36,7 @@ struct LostRootTests {
     try folder.damage("m") { bytes in
       let root = Self.root(in: bytes) * 4096
       bytes.replaceSubrange(root..<root + 4096, with: repeatElement(0, count: 4096))
-      // An overflow page with a row of revision 20, whose leaf was never written.
+      // Append an overflow page with a row at revision 20. Its leaf page was lost.
       let row: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 20, 0x5f, 0, 0, 0, 0, 0, 0, 0, 0]
       let page = repeatElement(0x76, count: 100) + row + [0x0a, 1, 0x6b, 0x10, 2, 0x18, 20]
       bytes += page + repeatElement(0, count: 4096 - page.count)
@@ -59,7 +59,7 @@ struct LostRootTests {
       let start = (leaf?.lowerBound ?? 0) / 4096 * 4096
       var page = Array(bytes[start..<start + 4096])
       page[0] = UInt8(root)
-      // The second key of the leaf is no revision any more.
+      // Corrupt the second key of the leaf, so that it is not a valid revision.
       page[32 + Int(page[36]) + Int(page[37]) << 8 + 8] = 0
       bytes.replaceSubrange(root * 4096..<(root + 1) * 4096, with: page)
     }

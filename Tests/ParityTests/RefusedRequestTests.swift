@@ -23,7 +23,7 @@ struct RefusedRequestTests {
     server = try folder.start("m")
   }
 
-  /// Sends a transaction with one comparison and one write; returns whether it has succeeded.
+  /// Runs `etcdctl txn` with one compare and one write; returns whether the compare was true.
   private func transact(_ comparison: String, _ write: String, user: String? = nil) throws -> Bool {
     let login = user.map { " --user \($0)" } ?? ""
     let control = "\(server.program("etcdctl")) --endpoints \(server.endpoint)\(login)"
@@ -79,7 +79,7 @@ struct RefusedRequestTests {
     try folder.zeroPages(of: "m", with: "permitted")
     let repair = try folder.repair("m", acceptsLoss: true)
     try #require(repair.status == 1, "\(repair)")
-    // No page with keys is damaged.
+    // Only the roles were damaged, so the plan must not list any key as lost.
     #expect(repair.output.contains("some roles") && !repair.output.contains("/app/"), "\(repair)")
     #expect(!repair.output.contains("gone"), "\(repair)")
     #expect(try servedKeys(user: "root:x") == Self.keys + ["last"])
@@ -115,7 +115,7 @@ struct RefusedRequestTests {
     let added = (10..<22).map { "new\($0)" }
     for key in added {
       try server.control("put", key, key + String(repeating: "n", count: 1_500))
-      // If the puts beside it are certain, the revisions show that this one has failed.
+      // Counting revisions proves that this txn failed, but only if no put can have been rejected.
       if key == "new15" { try #require(try !transact(#"value("/lock") = "me""#, "put failed x")) }
       try server.control("snapshot", "save", folder.path("commit.db"))
     }
@@ -127,7 +127,9 @@ struct RefusedRequestTests {
     #expect(try servedKeys() == Self.keys + ["/app/leased"] + added)
   }
 
-  /// The backup lies under the WAL, and each transaction expects a revision of that WAL.
+  /// The backup is copied over `db`.
+  ///
+  /// Each txn compares with a revision from after the restore.
   @Test(arguments: [false, true])
   func `a refused put does not refute the backup that the member began with`(byAuth: Bool) throws {
     let user = byAuth ? "root:x" : nil

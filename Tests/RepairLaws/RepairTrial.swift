@@ -235,8 +235,7 @@ struct RepairTrial {
     // Beside an old database or after a rollback, a fork can look like a later backup. As advised, retry without it.
     case .refused(.unprovenSource(let path))
     where sources.contains { $0.path == path && $0.kinship == .fork }
-      && (files.hasRun || files.damages.last == .rollBackDatabase
-        || files.damages == [.losePages]):
+      && (files.hasRun || [[.rollBackDatabase], [.losePages]].contains(files.damages)):
       var chosen = self
       chosen.sources.removeAll { $0.path == path }
       return try chosen.repair(to: goal, &reason)

@@ -87,7 +87,7 @@ extension PlannedRepair {
       + consistent.losses.condensed.flatMap(\.lines).map { "   " + $0 }
   }
 
-  /// The earlier state without a doubt about versions, if the consistent one has some; may be empty.
+  /// The line that offers `exactRevision`; empty if the plan has none.
   private var exactResult: [String] {
     guard let revision = plan.consistent?.exactRevision else { return [] }
     let option = "--revision \(revision)" + (plan.goal.isConsistent ? " instead" : "")

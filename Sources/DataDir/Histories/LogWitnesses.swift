@@ -93,7 +93,7 @@ package struct LogWitnesses: Sendable {
   var beginsWithAlarm = false
   /// The entries that raise or clear an alarm, in order.
   package internal(set) var alarms: [(index: UInt64, term: UInt64, isRaised: Bool)] = []
-  /// The entries that change an alarm, or with nil switch auth; empty in a digest.
+  /// Alarm changes, and auth enable or disable entries (`alarm` is nil); empty in a digest.
   private var switches: [(index: UInt64, term: UInt64, alarm: AlarmRequest?)] = []
   /// The entries that change users, roles or auth, in order.
   ///
@@ -340,9 +340,9 @@ package struct LogWitnesses: Sendable {
     }
   }
 
-  /// The entries after the last alarm was disarmed and before the next, until auth is switched.
+  /// Index ranges in which all earlier alarms are disarmed, up to the first auth enable or disable.
   ///
-  /// Only a WAL that begins with its cluster shows every alarm.
+  /// Valid only for a WAL that starts at the creation of the cluster.
   var disarmed: [Range<UInt64>] {
     guard droppedByForce.isEmpty else { return [] }
     var (found, raised) = ([Range<UInt64>](), Set<[UInt64]>())

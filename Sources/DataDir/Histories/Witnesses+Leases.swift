@@ -6,11 +6,11 @@ internal import ProtoWire
 internal import SchemaFormat
 
 extension Witnesses {
-  /// Returns the first unapplied put that keeps the lease of its key, which does not exist.
+  /// Returns the first unapplied put with `ignore_lease` on a key whose lease is missing.
   ///
   /// etcd panics when it applies that entry, and so at every start.
   ///
-  /// - Parameter missing: The leases that keys have, and the database lacks.
+  /// - Parameter missing: The missing leases that keys refer to.
   /// - Returns: The index of the entry and its key; nil if there is no such put.
   /// - Throws: `FileError` if a file cannot be read.
   ///

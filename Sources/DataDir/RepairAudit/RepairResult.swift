@@ -120,7 +120,7 @@ extension RepairResult {
     return row.flatMap { AuthUser(ifValid: $0) }?.roles.contains(AuthKey.rootName) == true
   }
 
-  /// Whether a row of bucket `lease` is like the one that a new state gives to keys without theirs.
+  /// Whether a `lease` row has the short TTL that a repair gives to a lost lease.
   func isShortLease(_ row: [UInt8]) -> Bool {
     claim != .latest && Lease(ifValid: row)?.ttl == DataLoss.shortLeaseSeconds
   }

@@ -38,7 +38,7 @@ extension ResultComparison {
       && !mayBeInherited(from: holders[0], against: holders[1])
   }
 
-  /// Returns the keys that other sources replace, add or remove, although the member's rows look intact.
+  /// Returns the keys that change because other sources outvote this member's intact-looking rows.
   ///
   /// - Throws: `FileError` if a source cannot be read.
   /// - Complexity: O(*n* log *n*) in the keys

@@ -85,12 +85,12 @@ extension ClusterRecovery {
       ? "" : " First free space on the disk of \(names(places)): etcd stops when it cannot write."
   }
 
-  /// The learners that have run, and whose directories are not named.
+  /// Learners that have started at least once, and match none of the given directories.
   private var absentLearners: [MemberRecord] {
     comparison.roster.filter { $0.isLearner && !$0.name.isEmpty && place(of: $0) == nil }
   }
 
-  /// What to do if a directory without a WAL is that of a learner; empty if none can be.
+  /// The advice to replace a learner that may have lost its WAL; empty if there is no such learner.
   func learnerClause(_ fates: [RecoveryPlan.Fate]) -> String {
     let unmended = damaged.filter { members[$0].seat == nil && fates[$0] == .kept }
     guard let learner = absentLearners.first, !(unmended.isEmpty && emptyPaths.isEmpty),

@@ -100,7 +100,7 @@ package struct BackendFacts: Sendable {
   package var nestedBuckets: [NestedBucket] = []
   /// The first keys of the root bucket that are not buckets.
   package var strayRootKeys: [[UInt8]] = []
-  /// Whether the root bucket has keys of rows and no bucket, so that its page is that of another commit.
+  /// Whether the root page is really a leaf of the `key` bucket, left from another commit.
   package var isRootALeafOfRows = false
   /// The first pairs of bucket `key` that are not rows.
   package var strayRows: [StrayRow] = []

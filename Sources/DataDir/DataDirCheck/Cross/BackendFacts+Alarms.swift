@@ -23,7 +23,7 @@ extension BackendFacts {
 extension AlarmRequest {
   /// Whether it raises or clears an alarm.
   ///
-  /// A list of alarms goes through the WAL, too, and `etcdctl endpoint health` asks for one.
+  /// Listing alarms also writes a WAL entry, and `etcdctl endpoint health` lists them.
   package var isChange: Bool { action == .activate && alarm.rawValue != 0 || action == .deactivate }
 }
 

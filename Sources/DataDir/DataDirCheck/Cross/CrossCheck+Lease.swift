@@ -75,7 +75,7 @@ extension CrossCheck {
 }
 
 extension BackendFacts {
-  /// The leases that keys are attached to, and that no row of bucket `lease` has.
+  /// Leases that keys refer to, but that are missing from the `lease` bucket.
   package var missingLeases: [LeaseReference] {
     let known = Set(pairs(.lease).compactMap { Lease(ifValid: $0.value)?.id })
     return leaseReferences.filter { !known.contains($0.lease) }

@@ -6,12 +6,14 @@ internal import SchemaFormat
 
 /// Decides which member a directory belongs to. Only its WAL says that; a database does not.
 extension PlanSearch {
-  /// Whether the member has no quorum by itself; without a WAL, it may be another member's learner.
+  /// Whether the member needs others for a quorum.
+  ///
+  /// A directory without a WAL may be a learner's.
   var needsOthers: Bool {
     parts.needsOthers || parts.wal?.metadata == nil && !absentLearners.isEmpty
   }
 
-  /// The learners that have run, as the WALs of the other members show, and are not among these.
+  /// IDs of learners that have started at least once, and whose WALs are not among the sources.
   ///
   /// Up to 3.5, a database may lack the name of a member that has joined.
   private var absentLearners: [UInt64] {

@@ -35,7 +35,7 @@ extension PlanSearch {
     return plan(logChanges.steps, promise, logChanges.files, edits: edits)
   }
 
-  /// The changes of single pairs in the member's database, one for each finding that they mend.
+  /// Edits of single key-value pairs in the member's database, one for each finding they fix.
   private var pairEdits: [(DatabaseChange, RepairStep)] {
     report.rootFindings.compactMap { finding in
       if finding.problem == .leaseMissing, finding.severity == .error,

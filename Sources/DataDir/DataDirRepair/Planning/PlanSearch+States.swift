@@ -65,7 +65,7 @@ extension PlanSearch {
     return try (newestProven(of: others.filter { $0.revision > best?.revision ?? 0 }) ?? best)?.plan
   }
 
-  /// Returns the last revision that `--revision` proves with every `version`; nil for none.
+  /// Returns the last revision of the WAL replay if all key versions are proven there; else nil.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   func exactRevision() throws -> Int64? {

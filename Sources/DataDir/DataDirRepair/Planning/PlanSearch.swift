@@ -251,7 +251,7 @@ struct PlanSearch {
     var databases = isOwnDatabaseUsable ? [DatabaseChoice(report)].compactMap { $0 } : []
     if !isSettled, scope == .everything {
       older = try olderState()
-      // If its free pages show lost writes, every later check would find that loss again.
+      // Do not reuse a file whose free pages show lost writes: `verify` would report them again.
       let isOutrun = older?.report?.findings.contains { $0.problem == .commitBeyondLog }
       if let older, isOutrun != true || !isAlone { databases.append(older) }
       databases += try databasesOfPeers(areFar: false)

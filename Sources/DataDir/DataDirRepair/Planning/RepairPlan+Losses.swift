@@ -16,7 +16,7 @@ extension RepairPlan {
     }
   }
 
-  /// Whether its database ends before the WAL begins, so that it drops all later writes.
+  /// Whether the plan drops the WAL because the chosen database is older than its first entry.
   var dropsLogForOlderDatabase: Bool {
     guard let log, let first = report.parts?.wal?.firstIndex else { return false }
     return log.lastIndex + 1 < first && losses.contains { $0.isOfEntries && !$0.keys.isEmpty }

@@ -26,7 +26,7 @@ package struct ConsistentResult: Equatable, Sendable {
   package var revision: Int64
   /// What it gives up.
   package var losses: [DataLoss]
-  /// An earlier revision at which every `version` is certain, if some are not here; otherwise nil.
+  /// If this state has unproven key versions: an earlier revision where all are proven, or nil.
   package var exactRevision: Int64?
 }
 
@@ -60,7 +60,7 @@ enum DatabaseChange: Equatable, Sendable {
   case compact(revision: Int64)
   /// Raises the revision, and marks all earlier ones as compacted.
   case bump(to: Int64)
-  /// Adds a placeholder for each of some leases.
+  /// Adds a placeholder lease for each of these IDs.
   case addLeases([Int64])
   /// Turns auth off.
   case disableAuth

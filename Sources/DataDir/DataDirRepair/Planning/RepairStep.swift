@@ -62,7 +62,7 @@ package enum RepairStep: Equatable, Sendable {
   case mendLog(from: [String])
   /// Lets a server compact a history that has gaps.
   case compact(revision: Int64)
-  /// Adds a placeholder for each lease that keys have, and the database lacks.
+  /// Adds a placeholder for each missing lease that keys refer to.
   case addLeases(count: Int)
   /// Turns auth off, because the user `root` is lost.
   case disableAuth

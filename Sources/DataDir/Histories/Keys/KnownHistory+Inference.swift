@@ -90,7 +90,9 @@ extension KnownHistory {
     }
   }
 
-  /// Whether a transaction deletes a range if a comparison holds; a guess then keeps these keys.
+  /// Whether an entry has a conditional range delete.
+  ///
+  /// If its outcome is unknown, assume it failed.
   func deletesRangeOnCondition(_ step: EntryMatch.Step) -> Bool {
     log.writes[step.writes].contains { $0.kind == .range && $0.condition != .always }
   }
@@ -120,7 +122,7 @@ extension KnownHistory {
 
   /// Whether the writes of an entry change some key if they are made; nil if that is not known.
   ///
-  /// It sets `mayDelete` if they delete some version that a key may have had.
+  /// Sets `mayDelete` if they may delete an existing key.
   private mutating func changesKeys(_ step: Int, _ mayDelete: inout Bool) -> Bool? {
     let writes = log.writes[match.steps[step].writes]
     let leases = writes.filter { $0.kind == .put && $0.lease != 0 }.map { hasLease($0, at: step) }
@@ -169,7 +171,7 @@ extension KnownHistory {
     return leaseIndexes[put.lease] ?? 0 >= put.index && grants.last == grant ? true : nil
   }
 
-  /// Returns the revision by which a change of a key must have been replaced if a step has made it.
+  /// Returns the revision by which a step's write to a key must have been overwritten, if it ran.
   ///
   /// That is so if the pages around its place do not have its row. Otherwise it returns `.max`.
   func replacedBy(_ key: UInt64, of step: Int) -> Int64 {
@@ -182,7 +184,7 @@ extension KnownHistory {
     return rows.compactions(in: revisions).map(\.1).max() ?? .max
   }
 
-  /// Whether a deletion has failed: a key that it would have deleted has no tombstone, or lives on.
+  /// Whether a delete provably failed: a key that it covers has no tombstone, or still exists.
   private mutating func leftKey(_ position: Int, of step: Int) -> Bool {
     let write = log.writes[position]
     guard keyBudget > 0 else { return false }

@@ -86,7 +86,7 @@ extension BoltWalk {
       let isTaken = facts.strayRootKeys.contains {
         EtcdBucket.names.map { Array($0.utf8) }.contains($0)
       }
-      // Its later keys may lie on an overflow page of yet another commit.
+      // One revision key is enough: the others may be on a stale overflow page.
       facts.isRootALeafOfRows =
         found.subBuckets.isEmpty
         && facts.strayRootKeys.contains { RevisionKey(ifValid: $0.rawSpan) != nil }
