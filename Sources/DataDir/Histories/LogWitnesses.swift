@@ -91,10 +91,8 @@ package struct LogWitnesses: Sendable {
   var firstRefusalIndex: UInt64 = 0
   /// Whether the first entry about alarms or auth deactivates an alarm.
   var beginsWithAlarm = false
-  /// The entries that raise or clear an alarm, in order.
-  package internal(set) var alarms: [(index: UInt64, term: UInt64, isRaised: Bool)] = []
-  /// Alarm changes, and auth enable or disable entries (`alarm` is nil); empty in a digest.
-  private var switches: [(index: UInt64, term: UInt64, alarm: AlarmRequest?)] = []
+  /// The entries that raise or clear an alarm, in order; the id is its member and type, nil in a digest.
+  var alarms: [(index: UInt64, term: UInt64, isRaised: Bool, id: [UInt64]?)] = []
   /// The entries that change users, roles or auth, in order.
   ///
   /// The name is the changed key of the bucket; nil if it may be any, and in a digest.
@@ -250,7 +248,6 @@ package struct LogWitnesses: Sendable {
     ranges = ranges.filter { counts($0.index, $0.term) }
     grants = grants.filter { counts($0.index, $0.term) }
     alarms = alarms.filter { counts($0.index, $0.term) }
-    switches = switches.filter { counts($0.index, $0.term) }
     authChanges = authChanges.filter { counts($0.index, $0.term) }
   }
 
@@ -306,33 +303,23 @@ package struct LogWitnesses: Sendable {
     }
     found.isCertainPut = field == 4 && UnconditionalPut(decoding: data) != nil
     guard hasRange else { return found }
-    let operations: [RequestOp.Request] =
-      switch Self.request(in: data) {
-      case .deleteRange(let range): [.deleteRange(range)]
-      case .txn(let txn): txn.operations
-      case _: []
-      }
-    for case .deleteRange(let range) in operations where !range.rangeEnd.isEmpty {
-      ranges.append(
-        (entry.index, entry.term, KeyInterval(key: range.key, rangeEnd: range.rangeEnd))
-      )
+    for delete in InternalRaftRequest(ifValid: data)?.deletes ?? [] where !delete.rangeEnd.isEmpty {
+      ranges.append((entry.index, entry.term, delete.keys))
     }
     return found
   }
 
   private mutating func noteAlarmOrAuth(_ entry: EntryView, _ data: RawSpan, field: Int) {
     let request = Self.request(in: data)
-    var change: AlarmRequest?
     if case .alarm(let alarm) = request {
       guard alarm.isChange else { return }
-      change = alarm
       if !mayRefuse { beginsWithAlarm = alarm.action == .deactivate }
-      alarms.append((entry.index, entry.term, alarm.action == .activate))
+      let id = [alarm.memberID, UInt64(truncatingIfNeeded: alarm.alarm.rawValue)]
+      alarms.append((entry.index, entry.term, alarm.action == .activate, id))
     }
     if [10, 1000, 1011].contains(field) {
       firstRefusalIndex = min(mayRefuse ? firstRefusalIndex : .max, entry.index)
       mayRefuse = true
-      switches.append((entry.index, entry.term, change))
     }
     if case .authenticate = request { firstLoginIndex = firstLoginIndex ?? entry.index }
     for (bucket, name) in request?.authKeys ?? [] {
@@ -346,12 +333,12 @@ package struct LogWitnesses: Sendable {
   var disarmed: [Range<UInt64>] {
     guard droppedByForce.isEmpty else { return [] }
     var (found, raised) = ([Range<UInt64>](), Set<[UInt64]>())
-    for (place, (index, _, alarm)) in switches.enumerated() {
-      guard let alarm else { break }
-      let id = [alarm.memberID, UInt64(truncatingIfNeeded: alarm.alarm.rawValue)]
-      if alarm.action == .activate { raised.insert(id) } else { raised.remove(id) }
-      let next = place + 1 < switches.count ? switches[place + 1].index : .max
-      if raised.isEmpty, index < next { found.append(index..<next) }
+    let end = authChanges.first { $0.bucket == .auth }?.index ?? .max
+    for (place, alarm) in alarms.enumerated() {
+      guard let id = alarm.id else { break }
+      if alarm.isRaised { raised.insert(id) } else { raised.remove(id) }
+      let next = min(place + 1 < alarms.count ? alarms[place + 1].index : .max, end)
+      if raised.isEmpty, alarm.index < next { found.append(alarm.index..<next) }
     }
     return found
   }

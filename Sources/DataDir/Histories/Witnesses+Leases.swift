@@ -39,13 +39,7 @@ extension Witnesses {
     try forEachEntry(from: first) { entry, data in
       guard found == nil, let key = keys[entry.index], log.term(at: entry.index) == entry.term
       else { return }
-      let operations: [RequestOp.Request] =
-        switch InternalRaftRequest(ifValid: data)?.request {
-        case .put(let put): [.put(put)]
-        case .txn(let txn): txn.operations
-        case _: []
-        }
-      for case .put(let put) in operations
+      for put in InternalRaftRequest(ifValid: data)?.puts ?? []
       where put.ignoreLease && WrittenContent(key: put.key.rawSpan).key == key {
         found = (entry.index, put.key)
       }

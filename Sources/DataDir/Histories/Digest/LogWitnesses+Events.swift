@@ -48,7 +48,7 @@ extension LogWitnesses {
     for _ in 0..<(try bytes.itemCount(eachAtLeast: 3)) {
       let (index, term) = (try bytes.number(), try bytes.number())
       guard alarms.last?.index ?? 0 <= index else { throw bytes.fault("alarms are out of order") }
-      alarms.append((index, term, try bytes.flags()[0]))
+      alarms.append((index, term, try bytes.flags()[0], nil))
     }
     for _ in 0..<(try bytes.itemCount(eachAtLeast: 3)) {
       let (index, term) = (try bytes.number(), try bytes.number())

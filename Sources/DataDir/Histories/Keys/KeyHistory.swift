@@ -186,20 +186,9 @@ private struct TouchRule {
   let leases: Set<Int64>
 
   func touches(_ request: InternalRaftRequest) -> Bool {
-    if case .put(let put) = request.request { return touches(.put(put)) }
-    if case .deleteRange(let delete) = request.request { return touches(.deleteRange(delete)) }
-    if case .txn(let txn) = request.request { return txn.operations.contains { touches($0) } }
-    guard case .leaseRevoke(let revoke) = request.request else { return false }
-    return leases.contains(revoke.id)
-  }
-
-  private func touches(_ operation: RequestOp.Request) -> Bool {
-    switch operation {
-    case .put(let put): interval.contains(put.key.rawSpan)
-    case .deleteRange(let delete):
-      KeyInterval(key: delete.key, rangeEnd: delete.rangeEnd).overlaps(interval)
-    case .range, .txn: false
-    }
+    if case .leaseRevoke(let revoke) = request.request { return leases.contains(revoke.id) }
+    return request.puts.contains { interval.contains($0.key.rawSpan) }
+      || request.deletes.contains { $0.keys.overlaps(interval) }
   }
 }
 

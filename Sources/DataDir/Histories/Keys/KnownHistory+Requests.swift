@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import EtcdMessages
 
 /// Decides by the whole request what its hashes leave open: any comparison, and nested branches.
@@ -25,7 +26,7 @@ extension KnownHistory {
     var moves: [EntryMatch.Move] = []
     for before in window.lowerBound - 1...window.upperBound
     where match.window(before: step).contains(before) {
-      let paths = before < floor ? nil : paths(of: request.operations, at: before)
+      let paths = before < floor ? nil : paths(of: request.operation.map { [$0] } ?? [], at: before)
       let mayStay =
         paths?.contains { mayChangeNothing($0, step, at: before) } != false
         || !log.unrefused.holds(match.steps[step].lastIndex)
@@ -154,17 +155,5 @@ extension KnownHistory {
 extension WitnessRow {
   fileprivate func has(_ key: [UInt8], _ value: [UInt8]) -> Bool {
     content == WrittenContent(key: key.rawSpan, value: value.rawSpan, lease: lease)
-  }
-}
-
-extension InternalRaftRequest {
-  /// The request as the operation of a transaction; empty for other requests.
-  fileprivate var operations: [RequestOp.Request] {
-    switch request {
-    case .put(let put): [.put(put)]
-    case .deleteRange(let range): [.deleteRange(range)]
-    case .txn(let txn): [.txn(txn)]
-    case _: []
-    }
   }
 }

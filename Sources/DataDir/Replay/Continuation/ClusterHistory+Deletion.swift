@@ -141,14 +141,6 @@ extension ClusterHistory {
     guard hasRange, !namesKey, let request = InternalRaftRequest(ifValid: data.array()) else {
       return namesKey
     }
-    var ranges: [DeleteRangeRequest] = []
-    if case .deleteRange(let range) = request.request { ranges = [range] }
-    if case .txn(let txn) = request.request {
-      for case .deleteRange(let range) in txn.operations { ranges.append(range) }
-    }
-    return ranges.contains { range in
-      !key.lexicographicallyPrecedes(range.key)
-        && (range.rangeEnd == [0] || key.lexicographicallyPrecedes(range.rangeEnd))
-    }
+    return request.deletes.contains { $0.keys.contains(key.rawSpan) }
   }
 }

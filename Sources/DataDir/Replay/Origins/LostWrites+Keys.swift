@@ -115,9 +115,8 @@ extension LostWrites {
     for write in origins.rangeDeletions.suffix(Self.suspectCountMax).reversed() {
       let place = writes[Int(write) - 1].place
       guard case .request(let request)? = try context.log.payload(at: place) else { continue }
-      for case .deleteRange(let range) in request.operations
-      where seen.insert([range.key, range.rangeEnd]).inserted {
-        let interval = KeyInterval(key: range.key, rangeEnd: range.rangeEnd)
+      for range in request.deletes where seen.insert([range.key, range.rangeEnd]).inserted {
+        let interval = range.keys
         let first = keys.partitioningIndex { !$0.key.lexicographicallyPrecedes(range.key) }
         for (_, position) in keys[first...].prefix(while: { interval.contains($0.key.rawSpan) }) {
           let row = origins.rows[position]
@@ -137,32 +136,21 @@ extension LostWrites {
 }
 
 extension InternalRaftRequest {
-  /// The request as operations of a transaction, with both branches of one.
-  fileprivate var operations: [RequestOp.Request] {
-    switch request {
-    case .put(let put): [.put(put)]
-    case .deleteRange(let range): [.deleteRange(range)]
-    case .txn(let txn): (txn.success + txn.failure).compactMap(\.request)
-    case _: []
-    }
-  }
-
   /// Whether the request must change a key that has a state, once it is admitted.
   fileprivate func changes(_ key: [UInt8], holding pair: KeyValue?) -> Bool {
-    var branches = [operations]
-    if case .txn(let txn) = request {
-      let own = txn.compare.filter { $0.key == key && $0.rangeEnd.isEmpty }
-      let isMet = own.allSatisfy { $0.holds(for: pair.map { [$0] } ?? []) }
-      let possible =
-        !isMet
-        ? [txn.failure]
-        : own.count == txn.compare.count ? [txn.success] : [txn.success, txn.failure]
-      branches = possible.map { $0.compactMap(\.request) }
+    guard case .txn(let txn) = request else {
+      return operation.map { !$0.mayFail && $0.changes(key, exists: pair != nil) } ?? false
     }
+    // Releases check either the chosen branch or both.
+    if (txn.success + txn.failure).contains(where: { $0.request?.mayFail == true }) { return false }
+    let own = txn.compare.filter { $0.key == key && $0.rangeEnd.isEmpty }
+    let isMet = own.allSatisfy { $0.holds(for: pair.map { [$0] } ?? []) }
+    let branches =
+      !isMet
+      ? [txn.failure]
+      : own.count == txn.compare.count ? [txn.success] : [txn.success, txn.failure]
     return branches.allSatisfy { branch in
-      // Releases check either the chosen branch or both.
-      !operations.contains(where: \.mayFail)
-        && branch.contains { $0.changes(key, exists: pair != nil) }
+      branch.contains { $0.request?.changes(key, exists: pair != nil) == true }
     }
   }
 }
@@ -181,8 +169,7 @@ extension RequestOp.Request {
   fileprivate func changes(_ key: [UInt8], exists: Bool) -> Bool {
     switch self {
     case .put(let put): put.key == key
-    case .deleteRange(let range):
-      exists && KeyInterval(key: range.key, rangeEnd: range.rangeEnd).contains(key.rawSpan)
+    case .deleteRange(let range): exists && range.keys.contains(key.rawSpan)
     case .range, .txn: false
     }
   }

@@ -292,11 +292,7 @@ extension ReplayedRows {
     do throws(FileError) {
       if lastEntry?.place != place { lastEntry = (place, try log.payload(at: place)) }
       guard case .request(let request) = lastEntry?.payload else { return [] }
-      switch request.request {
-      case .put(let put): return [put.value]
-      case .txn(let txn): return txn.puts.filter { $0.key.rawSpan.isEqual(to: key) }.map(\.value)
-      default: return []
-      }
+      return request.puts.filter { $0.key.rawSpan.isEqual(to: key) }.map(\.value)
     } catch {
       return []
     }
