@@ -26,24 +26,51 @@ extension Witnesses {
     let reached = try rows().rows.lazy.filter(\.isReached)
     var stranded = Dictionary(reached.map { ($0.content.key, $0) }) { $1 }
       .filter { ids.contains($1.lease) }
-    var keys: [UInt64: UInt64] = [:]
-    for write in pending {
+    // An alarm of the database lasts until an entry changes one.
+    let alarmEnd =
+      try pairs(of: .alarm).pairs.isEmpty
+      ? 0 : log.alarms.first { $0.index > applied }?.index ?? .max
+    var keys: [UInt64: [UInt64]] = [:]
+    for write in pending where write.index > alarmEnd && !log.hasAlarm(at: write.index) {
+      guard let row = stranded[write.content.key], write.succeeds(at: row.sum.main) != false else {
+        continue
+      }
       // Any other write takes the key off its lease.
-      guard let row = stranded.removeValue(forKey: write.content.key), write.kind == .update,
-        write.condition == .always || write.expectedRevision == row.sum.main
-      else { continue }
-      keys[write.index] = write.content.key
+      stranded[write.content.key] = nil
+      if write.kind == .update, write.condition == .always || write.expectedRevision != nil {
+        keys[write.index, default: []].append(write.content.key)
+      }
     }
     guard let first = keys.keys.min() else { return nil }
     var found: (index: UInt64, key: [UInt8])?
     try forEachEntry(from: first) { entry, data in
-      guard found == nil, let key = keys[entry.index], log.term(at: entry.index) == entry.term
+      guard found == nil, let hashes = keys[entry.index], log.term(at: entry.index) == entry.term
       else { return }
-      for put in InternalRaftRequest(ifValid: data)?.puts ?? []
-      where put.ignoreLease && WrittenContent(key: put.key.rawSpan).key == key {
-        found = (entry.index, put.key)
+      let deleted = log.ranges.filter { $0.index > applied && $0.index < entry.index }
+      let put = InternalRaftRequest(ifValid: data)?.puts.first { put in
+        put.ignoreLease && hashes.contains(WrittenContent(key: put.key.rawSpan).key)
+          && !deleted.contains { $0.keys.contains(put.key.rawSpan) }
       }
+      found = put.map { (entry.index, $0.key) }
     }
     return found
+  }
+
+  /// Returns the keys that unapplied entries change once some missing leases exist.
+  ///
+  /// etcd has refused these puts and revocations, because it did not find their lease.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func keysOfRequests(refusedFor missing: Set<Int64>) throws -> Set<UInt64> {
+    let (log, applied) = (try log(), consistentIndex ?? 0)
+    let grants = log.grants.filter { $0.index > applied }.map { ($0.lease, $0.index) }
+    let granted = Dictionary(grants) { first, _ in first }
+    let refused = log.writes.drop { $0.index <= applied }.filter {
+      missing.contains($0.lease) && $0.index < granted[$0.lease] ?? .max
+    }
+    let indexes = Set(refused.map(\.index))
+    // A transaction fails as a whole.
+    let named = log.writes.filter { indexes.contains($0.index) && !$0.isWide }.map(\.content.key)
+    return try keys(inWideDeletionsAt: indexes).union(named)
   }
 }

@@ -139,9 +139,12 @@ extension LossAudit {
     guard let end = own.parts?.wal?.lastValidIndex, result.consistentIndex > end,
       result.consistentIndex == lineage.own.consistentIndex,
       let last = try lineage.own.lastPut(), case let writes = try lineage.own.log().writes,
-      let made = writes.last(where: { $0.content == last.content })?.index,
-      let first = writes.first(where: { $0.content == last.content })?.index, first < end
+      case let candidates = writes.filter({ $0.content == last.content }).map(\.index),
+      let first = candidates.first, first < end
     else { return [] }
+    // If clients repeat a value, the last row may come from any such put after the last tie.
+    let tied = try lineage.own.lastTiedIndex()
+    let made = candidates.first { $0 >= tied } ?? first
     let lacksRows = made < end && end - made > result.revision - last.sum.main
     // If the rows of these entries had to be added, their other changes may be missing.
     let changes =
@@ -213,6 +216,18 @@ extension LossAudit {
       return []
     }
     return [HashedLoss(.mayBeLost, .entries(range), keys: Set(writes.map(\.content.key)))]
+  }
+
+  /// The unapplied requests that take effect only because the result has a lease that was missing.
+  func refusedWrites(in result: RepairResult) throws -> [HashedLoss] {
+    guard result.claim == .latest, result.consistentIndex < result.lastIndex,
+      result.consistentIndex == lineage.own.consistentIndex,
+      own.findings.contains(where: { $0.problem == .leaseMissing }),
+      let missing = own.parts?.backend?.missingLeases.map(\.lease)
+    else { return [] }
+    let added = missing.filter { result.buckets[.lease]?[$0.bigEndianBytes] != nil }
+    let keys = try lineage.own.keysOfRequests(refusedFor: Set(added))
+    return keys.isEmpty ? [] : [HashedLoss(.changed, .keptRows(.refused), keys: keys)]
   }
 
   /// The snapshot of a new log must have the v2 requests of all entries before it.

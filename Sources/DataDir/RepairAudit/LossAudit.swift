@@ -115,7 +115,7 @@ package struct LossAudit: Sendable {
       verdict.losses.append(DataLoss(.changed, .database(.databaseRestored)))
     }
     verdict.losses += droppedLearners(of: result)
-    found += try uncommittedWrites(in: result)
+    found += try uncommittedWrites(in: result) + refusedWrites(in: result)
     if verdict.losses.contains(where: \.isOfAllRows) { verdict.isProven = false }
     for loss in try named(found, in: result) + cutEntries(in: result)
     where !verdict.losses.contains(loss) {

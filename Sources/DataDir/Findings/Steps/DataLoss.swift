@@ -85,6 +85,8 @@ package struct DataLoss: Equatable, Sendable {
     case unwritten
     /// No file shows that a quorum has stored the entry that wrote it.
     case uncommitted
+    /// etcd has refused an unapplied request for its missing lease, and accepts it with that lease.
+    case refused
   }
 
   /// TTL of the replacement lease for a restored key whose lease has expired or is lost.
@@ -289,6 +291,8 @@ extension DataLoss.Doubt {
     case .contradicted: "that the WAL or their other versions contradict"
     case .unwritten: "that a disk which has lost the end of the WAL may have written only in part"
     case .uncommitted: "of entries that may never have been committed"
+    case .refused:
+      "that a put or a revocation now changes, which etcd had refused for its missing lease"
     case .disputed: "that another source has otherwise"
     }
   }

@@ -2,6 +2,16 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import SchemaFormat
 
+extension Witnesses {
+  /// Returns the last entry that is proven to have made a row of the tree; 0 for none.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func lastTiedIndex() throws -> UInt64 {
+    let ties = try Ties(rows().rows.lazy.filter(\.isReached), log().writes) { Int64(clamping: $0) }
+    return UInt64(ties.all.last?.entry ?? 0)
+  }
+}
+
 /// Finds the ties in a damaged database, where no tie is known to be right.
 ///
 /// If a client writes a value again, a row from before or after the WAL can be the only one left
