@@ -273,7 +273,10 @@ struct ForeignRowSearch {
     {
       return (0, 0)
     }
-    guard !last.isLogged else { return nil }
+    // The last row of another history can have a value that this WAL writes, too.
+    guard !last.isLogged || !log.isFounding && ties.isEmpty && undoneCount >= countMin else {
+      return nil
+    }
     let isLinked = [applied, max(applied, end)].contains { index in
       LoggedRows(rows, log, applied: index, compacted: member.compactRevision).isWitness
     }
@@ -291,7 +294,9 @@ struct ForeignRowSearch {
     let tie = chain.last ?? (0, 0)
     // The consistent index is missing, or is one of another WAL.
     let isOutside = tie.entry > applied && written.last?.index ?? 0 > tie.entry
-    return isOutside || undoneCount > 0 || member.hasError(.indexTerm) ? tie : nil
+    guard isOutside || undoneCount > 0 || member.hasError(.indexTerm) else { return nil }
+    // A few ties may be values that both histories have written.
+    return log.isFounding || !ties.isEmpty ? tie : (0, 0)
   }
 
   /// The number of keys that lack a put after the last tie, in a whole tree that is ahead of the WAL.

@@ -25,9 +25,7 @@ package struct SetAsideAudit: Sendable {
   func replaces(_ loss: DataLoss) -> Bool {
     guard kept == .database else { return false }
     switch loss.subject {
-    case .writesOfOthers, .v2Keys, .bucket(.members): return true
-    // Damage to the database may hide its last commits.
-    case .entriesAfter: return own.report?.findings.contains { $0.problem.layer == .bolt } == false
+    case .writesOfOthers, .v2Keys, .bucket(.members), .entriesAfter: return true
     case _: return false
     }
   }
@@ -47,6 +45,12 @@ package struct SetAsideAudit: Sendable {
     if case .absent = own.report?.parts?.database { dropsDatabase = false }
     var found = dropsDatabase ? try ofDatabase(served, isPending: pending) : []
     if kept == .database { found = try ofLog(served, isPending: pending) }
+    // Damage to the database may hide its last commits, and no entry of this WAL stands for them.
+    if kept == .database, result.claim == .latest, result.revision < .max,
+      own.report?.findings.contains(where: { $0.problem.layer == .bolt }) == true
+    {
+      found.append(HashedLoss(.mayBeLost, .unreadableRows([result.revision + 1 ... .max])))
+    }
     guard let wal = own.report?.parts?.wal else { return try named(found) }
     if result.isAlone, wal.end != .clean {
       found.append(HashedLoss(.mayBeLost, .entriesAfter(wal.lastValidIndex)))
