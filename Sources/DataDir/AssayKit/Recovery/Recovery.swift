@@ -82,7 +82,9 @@ package struct Recovery {
       if !decided.contains(place) { try decideAlone(place) }
       self.reports[place].passStepsToConsequences()
     }
-    if self.comparison?.plan == nil, let plan = planWithoutLogs { self.comparison?.plan = plan }
+    if self.comparison?.plan == nil, let plan = planWithoutLogs ?? chooseOneVoter() {
+      self.comparison?.plan = plan
+    }
   }
 
   /// What a repair would do.
@@ -233,6 +235,34 @@ extension Recovery {
         + "add the other members anew, with `assay member replace`."
     )
     plan.fates = comparison?.members.map { _ in .undecided } ?? []
+    return plan
+  }
+
+  /// Keeps one repair if several directories without a member id would all become the only voter.
+  private mutating func chooseOneVoter() -> RecoveryPlan? {
+    let bare = reports.indices.filter { place in
+      reports[place].parts?.wal?.metadata == nil && MemberSite(reports[place])?.needsOthers == false
+        && reports[place].findings.contains { $0.steps.contains(where: \.isRepair) }
+    }
+    let cost = { [reports] (place: Int) in
+      let sizes = DataLoss.sizes(of: reports[place].prospect?.losses ?? [])
+      return (-(reports[place].parts?.backend?.revision ?? 0), sizes.certain, sizes.possible)
+    }
+    guard let comparison, let best = bare.min(by: { cost($0) < cost($1) }),
+      let voter = reports[best].parts?.members.first(where: { !$0.isLearner }),
+      case let others = bare.filter({
+        $0 != best && reports[$0].parts?.members.contains { $0.id == voter.id } == true
+      }), !others.isEmpty
+    else { return nil }
+    let names = listed(others.map { shown(reports[$0].path) })
+    var plan = RecoveryPlan(
+      summary: "Repair only \(shown(reports[best].path)), as its report says, and start it as the "
+        + "voter \(voter.shownName), on that member's host. A repair would give \(names) the same "
+        + "member id: do not repair or start \(others.count > 1 ? "them" : "it"). Add a learner "
+        + "anew, with `assay member replace`."
+    )
+    plan.fates = comparison.members.map { _ in .undecided }
+    for place in others { reports[place].follow(plan, fate: .replaced, mustChoose: false) }
     return plan
   }
 
