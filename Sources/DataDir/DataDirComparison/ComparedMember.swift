@@ -79,9 +79,6 @@ struct ComparedMember: Sendable {
 
   /// The highest index that its WAL, also behind damage, or its database shows.
   var reachedIndex: UInt64 { max(log?.lastKnownIndex ?? 0, appliedIndex) }
-
-  /// Term of the last hard state.
-  var term: UInt64 { log?.hardState?.term ?? 0 }
 }
 
 extension ComparedMember {

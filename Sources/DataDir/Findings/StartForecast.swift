@@ -28,11 +28,6 @@ package struct StartForecast: Equatable, Sendable {
     self.assumptions = assumptions
   }
 
-  /// Creates a forecast for every patch release of a minor version, such as `3.5`.
-  package init(release: String, _ outcome: StartOutcome, assumptions: [StartAssumption] = []) {
-    self.init(minor: release, outcome, assumptions: assumptions)
-  }
-
   private static func release(_ minor: String, _ patches: ClosedRange<Int>) -> String {
     let (first, last) = (patches.lowerBound, patches.upperBound)
     if first == 0, last == .max { return minor }

@@ -12,8 +12,6 @@ internal import SchemaFormat
 package struct LiveKeys: Sendable {
   /// The newest row of a key.
   package struct State: Equatable, Sendable {
-    /// Main revision that wrote the row.
-    package var modRevision: Int64
     /// Hash of the encoded `KeyValue`: key, revisions, version, lease and value.
     package var digest: UInt64
     /// Page and item of the row in one integer.
@@ -23,7 +21,6 @@ package struct LiveKeys: Sendable {
     private static let itemBitCount: UInt64 = 16
 
     init(_ row: StreamedRow, _ value: RawSpan) {
-      modRevision = row.main
       digest = value.tableHash
       packedPlace =
         row.place.page.rawValue << Self.itemBitCount
@@ -41,9 +38,6 @@ package struct LiveKeys: Sendable {
 
   /// State of each key, by the hash of its name.
   package private(set) var states: [UInt64: State] = [:]
-
-  /// Creates the state of a store without rows.
-  package init() {}
 
   /// Adds the next row; a tombstone removes its key.
   ///

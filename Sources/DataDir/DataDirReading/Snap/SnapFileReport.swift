@@ -4,12 +4,6 @@ package import SnapFormat
 
 /// Summary of the v2 store in a `.snap` file.
 package struct V2StoreSummary: Equatable, Sendable {
-  /// Nodes, the root included.
-  package var nodeCount: Int
-  /// Index of the store: the number of v2 writes so far.
-  package var currentIndex: UInt64
-  /// Number of events in the store's history.
-  package var eventCount: Int
   /// Members, removed members and cluster version.
   package var membership: V2Membership
   /// Number of keys that v2 clients stored.
@@ -19,9 +13,6 @@ package struct V2StoreSummary: Equatable, Sendable {
 
   /// Summarizes a store.
   package init(_ store: V2Store) {
-    nodeCount = store.nodes.count
-    currentIndex = store.currentIndex
-    eventCount = store.eventCount
     membership = store.membership
     customLeafCount = store.customLeafCount
     customPaths = store.directoriesWithClientData.map(\.path)

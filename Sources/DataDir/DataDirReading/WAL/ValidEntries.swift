@@ -133,14 +133,6 @@ package struct ValidEntries: Equatable, Sendable {
     }
   }
 
-  /// Returns the entries without those after an index.
-  package func prefix(through index: UInt64) -> ValidEntries {
-    guard let part = valid, index < part.lastIndex else { return self }
-    var entries = self
-    entries.parts[partPosition].removeEntries(from: max(index, part.baseIndex) + 1)
-    return entries
-  }
-
   /// Reinserts the first `count` dropped entries before the entries that overwrote them.
   package mutating func restore(_ count: Int, of piece: Piece) {
     guard

@@ -29,13 +29,6 @@ package struct YAMLWriter: Sendable {
     return writer.bytes
   }
 
-  /// Writes a line that is not part of a value, such as `---` or a comment.
-  package mutating func line(_ text: String) {
-    endLine()
-    write(text)
-    endLine()
-  }
-
   /// Writes a list or an object.
   ///
   /// - Parameters:

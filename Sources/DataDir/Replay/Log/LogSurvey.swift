@@ -87,13 +87,6 @@ package struct LogSurvey: Sendable {
     commit < indexes.upperBound ? max(indexes.lowerBound, commit + 1)...indexes.upperBound : nil
   }
 
-  /// The survey without the entries that are not known to be committed.
-  package var committed: LogSurvey {
-    var survey = self
-    survey.entries = entries.prefix(through: commit)
-    return survey
-  }
-
   /// Whether 3.4 or an earlier release wrote the log; their snapshots have no membership.
   var isOfOldRelease: Bool {
     clusterMinor.map { $0 < 5 } ?? snapshots.contains { $0.index > 0 && $0.confState == nil }

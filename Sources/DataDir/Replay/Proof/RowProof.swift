@@ -17,13 +17,6 @@ package struct RowCounts: Equatable, Sendable {
 
   /// Creates counts of 0.
   package init() {}
-
-  static func += (left: inout RowCounts, right: RowCounts) {
-    left.proven += right.proven
-    left.unproven += right.unproven
-    left.different += right.different
-    left.missing += right.missing
-  }
 }
 
 /// A row of bucket `key` that differs from the log.

@@ -161,17 +161,8 @@ extension StoredDatabase {
   package var schema: SchemaVersion? {
     SchemaVersion.detect(
       meta: { value($0.rawValue, in: .meta) },
-      clusterVersion: clusterVersionText
+      clusterVersion: value(ClusterKey.clusterVersion.rawValue, in: .cluster)
     )
-  }
-
-  /// The cluster version.
-  package var clusterVersion: SemanticVersion? {
-    clusterVersionText.flatMap { SemanticVersion(parsing: $0.rawSpan) }
-  }
-
-  private var clusterVersionText: [UInt8]? {
-    value(ClusterKey.clusterVersion.rawValue, in: .cluster)
   }
 
   private func integer(_ key: MetaKey) -> UInt64? {
