@@ -42,19 +42,13 @@ package struct MemberFiles: Sendable {
   /// - Parameters:
   ///   - memberID: Id of the member that the files are for.
   ///   - members: All founding members; at least the one with that id.
-  ///   - clusterID: Id of the cluster; nil for the one that follows from the members.
   ///   - release: The release that will start with the files.
   /// - Precondition: The members have different ids, and one is `memberID`.
-  package init(
-    of memberID: UInt64,
-    in members: [MemberRecord],
-    clusterID: UInt64? = nil,
-    release: WALRelease
-  ) {
+  package init(of memberID: UInt64, in members: [MemberRecord], release: WALRelease) {
     precondition(members.contains { $0.id == memberID }, "member \(memberID) is not in the cluster")
     self.members = members.sorted { $0.id < $1.id }
     self.memberID = memberID
-    self.clusterID = clusterID ?? ClusterIDs.cluster(members: members.map(\.id))
+    clusterID = ClusterIDs.cluster(members: members.map(\.id))
     self.release = release
   }
 

@@ -36,11 +36,11 @@ package struct ObjectDecoder {
   /// No object that etcd accepts by default, with up to 1.5 MiB, has as many.
   package static let valueCountMax = 2_000_000
 
-  let schema: ObjectSchema
+  let schema = ObjectSchema.builtIn
   private var valueCount = 0
 
   /// Creates a decoder.
-  package init(_ schema: ObjectSchema = .builtIn) { self.schema = schema }
+  package init() {}
 
   /// The values of one field.
   private struct Slot {

@@ -13,20 +13,15 @@ package enum StoredObject: Equatable, Sendable {
 
   /// Reads a value.
   ///
-  /// - Parameters:
-  ///   - value: The bytes of the value.
-  ///   - schema: The built-in kinds.
+  /// - Parameter value: The bytes of the value.
   /// - Throws: ``ObjectError`` if the value begins like an object, but is damaged.
   /// - Complexity: O(*n*)
-  package init(
-    decoding value: RawSpan,
-    schema: ObjectSchema = .builtIn
-  ) throws(ObjectError) {
+  package init(decoding value: RawSpan) throws(ObjectError) {
     let identity = KubernetesObject(recognizing: value)
     if case .encrypted(let provider) = identity?.encoding {
       self = .encrypted(provider: provider)
     } else if value.isKubernetesProtobuf {
-      self = .object(try Self.protobuf(value, schema))
+      self = .object(try Self.protobuf(value))
     } else if value.byteCount > 0, value.byte(at: 0) == UInt8(ascii: "{") {
       do throws(JSONError) {
         self = .object(try JSONValue(parsing: value))
@@ -43,10 +38,7 @@ package enum StoredObject: Equatable, Sendable {
   /// Reads the envelope and the object in it.
   ///
   /// > Source: kubernetes/apimachinery, `pkg/runtime/generated.proto`, `Unknown`.
-  private static func protobuf(
-    _ value: RawSpan,
-    _ schema: ObjectSchema
-  ) throws(ObjectError) -> JSONValue {
+  private static func protobuf(_ value: RawSpan) throws(ObjectError) -> JSONValue {
     var reader = ProtoReader(range: KubernetesObject.magic.count..<value.byteCount, depth: 0)
     var (apiVersion, kind) = ("", "")
     var object: ProtoReader?
@@ -75,7 +67,8 @@ package enum StoredObject: Equatable, Sendable {
       JSONMember(name: "kind", value: .string(kind)),
     ]
     if var object {
-      var decoder = ObjectDecoder(schema)
+      var decoder = ObjectDecoder()
+      let schema = decoder.schema
       let message = schema.message(of: kind, in: apiVersion) ?? schema.anyObject
       members += try decoder.members(of: message, &object, value)
     }

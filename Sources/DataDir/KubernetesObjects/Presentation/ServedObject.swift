@@ -6,13 +6,14 @@ extension JSONValue {
   /// Some kinds are stored in a beta version, which clients never see and newer servers refuse.
   /// Most of these differ from the final version by name alone; a CustomResourceDefinition is
   /// converted.
-  func asServed(_ schema: ObjectSchema = .builtIn) -> JSONValue {
+  func asServed() -> JSONValue {
     guard let kind = self["kind"]?.stringValue, let version = self["apiVersion"]?.stringValue else {
       return self
     }
     if kind == "CustomResourceDefinition", version == "apiextensions.k8s.io/v1beta1" {
       return currentDefinition.replacing("apiVersion", by: .string("apiextensions.k8s.io/v1"))
     }
+    let schema = ObjectSchema.builtIn
     guard let current = schema.currentVersion(of: kind, in: version) else { return self }
     let object = replacing("apiVersion", by: .string(current))
     return kind == "StatefulSet" ? object.withTypedClaims : object
