@@ -74,8 +74,9 @@ package struct EncryptionKeys: Sendable {
       if let missing = cipher.missing {
         throw EncryptionError(message: "\(cipher) needs \(missing)")
       }
+      // CBC authenticates nothing, so only the form of the result tells a wrong key.
       guard let plain = cipher.open(Array(value[prefix.count...]), key: secret, context: key),
-        Self.isObject(plain)
+        StoredObject.json(in: plain) != nil
       else { continue }
       return plain
     }
@@ -84,15 +85,5 @@ package struct EncryptionKeys: Sendable {
         ? "encrypted by \(name), which the configuration lacks"
         : "\(name) does not decrypt it: the key is wrong, or the value is damaged"
     )
-  }
-
-  /// CBC authenticates nothing, so only the form of the result tells a wrong key.
-  private static func isObject(_ plain: [UInt8]) -> Bool {
-    do throws(ObjectError) {
-      if case .object = try StoredObject(decoding: plain.rawSpan) { return true }
-      return false
-    } catch {
-      return false
-    }
   }
 }

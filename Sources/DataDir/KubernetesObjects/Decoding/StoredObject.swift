@@ -35,6 +35,16 @@ package enum StoredObject: Equatable, Sendable {
     }
   }
 
+  /// Returns the object in a value; nil if it is damaged, encrypted or something else.
+  static func json(in value: [UInt8]) -> JSONValue? {
+    do throws(ObjectError) {
+      guard case .object(let object) = try StoredObject(decoding: value.rawSpan) else { return nil }
+      return object
+    } catch {
+      return nil
+    }
+  }
+
   /// Reads the envelope and the object in it.
   ///
   /// > Source: kubernetes/apimachinery, `pkg/runtime/generated.proto`, `Unknown`.

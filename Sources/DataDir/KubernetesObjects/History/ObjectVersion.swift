@@ -42,12 +42,7 @@ package struct ObjectVersion: Equatable, Sendable {
   /// The `metadata.uid` of the object; nil if it cannot be read.
   fileprivate var uid: String? {
     guard let value else { return nil }
-    do throws(ObjectError) {
-      guard case .object(let object) = try StoredObject(decoding: value.rawSpan) else { return nil }
-      return object["metadata"]?["uid"]?.stringValue
-    } catch {
-      return nil
-    }
+    return StoredObject.json(in: value)?["metadata"]?["uid"]?.stringValue
   }
 }
 

@@ -34,14 +34,8 @@ package struct ObjectAge: Sendable {
   }
 
   private static func renewal(in value: [UInt8]) -> V2Time? {
-    do throws(ObjectError) {
-      guard case .object(let lease) = try StoredObject(decoding: value.rawSpan),
-        let text = lease["spec"]?["renewTime"]?.stringValue
-      else { return nil }
-      return V2Time(parsing: text)
-    } catch {
-      return nil
-    }
+    let text = StoredObject.json(in: value)?["spec"]?["renewTime"]?.stringValue
+    return text.flatMap(V2Time.init(parsing:))
   }
 
   /// The time to which ages refer, in UTC; nil if it is unknown.

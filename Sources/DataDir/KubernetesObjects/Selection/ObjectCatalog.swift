@@ -150,19 +150,14 @@ extension ResourceKind {
 
   /// Reads the names in a CustomResourceDefinition; nil if the value is something else.
   fileprivate init?(definition value: [UInt8]) {
-    do throws(ObjectError) {
-      guard case .object(let definition) = try StoredObject(decoding: value.rawSpan),
-        let spec = definition["spec"], let names = spec["names"],
-        let plural = names["plural"]?.stringValue, let group = spec["group"]?.stringValue
-      else { return nil }
-      self.init(
-        plural: plural,
-        group: group,
-        kind: names["kind"]?.stringValue ?? "",
-        shortNames: names["shortNames"]?.arrayValue?.compactMap(\.stringValue) ?? []
-      )
-    } catch {
-      return nil
-    }
+    guard let spec = StoredObject.json(in: value)?["spec"], let names = spec["names"],
+      let plural = names["plural"]?.stringValue, let group = spec["group"]?.stringValue
+    else { return nil }
+    self.init(
+      plural: plural,
+      group: group,
+      kind: names["kind"]?.stringValue ?? "",
+      shortNames: names["shortNames"]?.arrayValue?.compactMap(\.stringValue) ?? []
+    )
   }
 }
