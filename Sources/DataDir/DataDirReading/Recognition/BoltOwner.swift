@@ -29,9 +29,7 @@ package enum BoltOwner: Equatable, Sendable {
     for page in [browser.active ?? 0, 1 - (browser.active ?? 0)]
     where names.isEmpty && browser.metas[page].isValid {
       try browser.follow(meta: page)
-      guard let tree = try browser.rootBucket().tree else { continue }
-      var seen = browser.freshPageSet()
-      try browser.walk(tree, bucket: "", seen: &seen) { event in
+      try browser.walk(browser.rootBucket()) { event in
         switch event {
         case .page: return true
         case .damage:
@@ -76,12 +74,12 @@ package enum BoltOwner: Equatable, Sendable {
     _ browser: BoltBrowser
   ) throws -> Bool? {
     var damage: [BoltDamage] = []
-    guard let bucket = EtcdBucket(rawValue: String(decoding: name, as: UTF8.self)),
-      let tree = try browser.findBucket([name], damage: &damage).tree
-    else { return nil }
+    guard let bucket = EtcdBucket(rawValue: String(decoding: name, as: UTF8.self)) else {
+      return nil
+    }
+    let found = try browser.findBucket([name], damage: &damage)
     var result: Bool?
-    var seen = browser.freshPageSet()
-    try browser.walk(tree, bucket: bucket.rawValue, seen: &seen) { event in
+    try browser.walk(found) { event in
       guard case .item(let page, _, let element) = event else { return true }
       let key = page.bytes.rawSpan.extracting(element.key)
       result = !element.isBucket && isKey(key, of: bucket)

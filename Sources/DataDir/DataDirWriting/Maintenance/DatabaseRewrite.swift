@@ -67,23 +67,20 @@ struct DatabaseRewrite {
     var damage: [BoltDamage] = []
     let bucket = try browser.findBucket(path, damage: &damage)
     var failure: (any Error)?
-    if let tree = bucket.tree {
-      var seen = browser.freshPageSet()
-      try browser.walk(tree, bucket: bucket.pathText, seen: &seen) { event in
-        switch event {
-        case .page: return true
-        case .damage(let found):
-          damage.append(found)
+    try browser.walk(bucket) { event in
+      switch event {
+      case .page: return true
+      case .damage(let found):
+        damage.append(found)
+        return false
+      case .item(let page, _, let element):
+        let bytes = page.bytes.rawSpan
+        do {
+          try body(bytes.array(element.key), bytes.array(element.value))
+          return true
+        } catch {
+          failure = error
           return false
-        case .item(let page, _, let element):
-          let bytes = page.bytes.rawSpan
-          do {
-            try body(bytes.array(element.key), bytes.array(element.value))
-            return true
-          } catch {
-            failure = error
-            return false
-          }
         }
       }
     }

@@ -63,9 +63,7 @@ package struct StoredDatabase: Sendable {
       return nil
     }
     var rows: [StoredRow] = []
-    guard let tree = found.tree else { return rows }
-    var seen = browser.freshPageSet()
-    try browser.walk(tree, bucket: bucket.rawValue, seen: &seen) { event in
+    try browser.walk(found) { event in
       switch event {
       case .page: break
       case .damage(let damage): met.append(damage)

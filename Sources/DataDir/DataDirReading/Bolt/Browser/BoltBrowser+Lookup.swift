@@ -89,16 +89,10 @@ extension BoltBrowser {
   package func findBucket(_ path: [[UInt8]], damage: inout [BoltDamage]) throws -> BoltBucket {
     var bucket = try rootBucket()
     for name in path {
-      var next: BoltBucket?
-      let parent = bucket.path
-      if let tree = bucket.tree {
-        try find(name, in: tree, bucket: bucket.pathText, damage: &damage) {
-          (page, position, element, damage) in
-          guard element.isBucket else { return }
-          next = self.bucket(element, on: page, position: position, in: parent, damage: &damage)
-        }
-      }
-      guard let next else {
+      guard let (page, item, element) = try findItem(name, in: bucket, damage: &damage),
+        element.isBucket,
+        let next = self.bucket(element, on: page, position: item, in: bucket.path, damage: &damage)
+      else {
         let known = try bucketNames(in: bucket)
         let text = path.map { printable($0) }.joined(separator: "/")
         throw BoltBrowserError.noSuchBucket(text, path: self.path, known: known)
@@ -121,10 +115,14 @@ extension BoltBrowser {
     in bucket: BoltBucket,
     damage: inout [BoltDamage]
   ) throws(FileError) -> (page: BoltPage, position: Int, element: LeafElement)? {
-    guard let tree = bucket.tree else { return nil }
     var found: (page: BoltPage, position: Int, element: LeafElement)?
-    try find(key, in: tree, bucket: bucket.pathText, damage: &damage) {
-      (page, position, element, _) in found = (page, position, element)
+    try walk(bucket, from: key) { event in
+      if case .damage(let met) = event { damage.append(met) }
+      guard case .item(let page, let position, let element) = event else { return true }
+      if page.bytes.rawSpan.extracting(element.key).isEqual(to: key.rawSpan) {
+        found = (page, position, element)
+      }
+      return false
     }
     return found
   }
@@ -133,37 +131,12 @@ extension BoltBrowser {
   private func bucketNames(in bucket: BoltBucket) throws(FileError) -> [String] {
     let namesMax = 20
     var names: [String] = []
-    guard let tree = bucket.tree else { return names }
-    var seen = freshPageSet()
-    try walk(tree, bucket: bucket.pathText, seen: &seen) { event in
+    try walk(bucket) { event in
       if case .item(let page, _, let element) = event, element.isBucket {
         names.append(printable(page.bytes.rawSpan.extracting(element.key)))
       }
       return names.count < namesMax
     }
     return names
-  }
-
-  private func find(
-    _ key: [UInt8],
-    in tree: BoltTree,
-    bucket: String,
-    damage: inout [BoltDamage],
-    _ take: (BoltPage, Int, LeafElement, inout [BoltDamage]) -> Void
-  ) throws(FileError) {
-    var seen = freshPageSet()
-    try walk(tree, from: key, bucket: bucket, seen: &seen) { event in
-      switch event {
-      case .page: return true
-      case .damage(let met):
-        damage.append(met)
-        return true
-      case .item(let page, let position, let element):
-        if page.bytes.rawSpan.extracting(element.key).isEqual(to: key.rawSpan) {
-          take(page, position, element, &damage)
-        }
-        return false
-      }
-    }
   }
 }

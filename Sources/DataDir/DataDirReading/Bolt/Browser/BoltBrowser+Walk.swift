@@ -56,6 +56,15 @@ extension BoltBrowser {
     }
   }
 
+  /// Walks one bucket by itself, from a key on; a bucket with a damaged value has no events.
+  package func walk(_ bucket: BoltBucket, from key: [UInt8] = [], _ body: (BoltEvent) -> Bool)
+    throws(FileError)
+  {
+    guard let tree = bucket.tree else { return }
+    var seen = freshPageSet()
+    try walk(tree, from: key, bucket: bucket.pathText, seen: &seen, body)
+  }
+
   private func walkPages(
     _ root: PageID,
     from lowerBound: [UInt8],
