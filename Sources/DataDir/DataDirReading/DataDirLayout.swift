@@ -13,6 +13,9 @@ package struct DataDirLayout: Equatable, Sendable {
     package var path: String
     /// Name in findings, relative to the checked path.
     package var name: String
+
+    /// Creates a part.
+    package init(path: String, name: String) { (self.path, self.name) = (path, name) }
   }
 
   /// Path that is checked: the given one, or the only data directory or backup in it.

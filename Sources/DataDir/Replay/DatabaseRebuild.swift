@@ -3,6 +3,7 @@ internal import BackendStore
 internal import BoltStore
 internal import ByteCoding
 package import DataDirCheck
+internal import DataDirReading
 package import Environment
 package import SchemaFormat
 
@@ -138,7 +139,7 @@ package struct DatabaseRebuild: Sendable {
     on fileSystem: any FileSystem,
     except ignored: [EtcdBucket] = []
   ) throws -> Bool {
-    let written = try StoredDatabase(try fileSystem.open(path), path: path, name: path)
+    let written = try StoredDatabase(opening: path, in: fileSystem)
     return written.damage.isEmpty
       && BucketProof.buckets.allSatisfy {
         ignored.contains($0)

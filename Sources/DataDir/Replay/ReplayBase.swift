@@ -10,15 +10,7 @@ enum ReplayBase: Equatable, Sendable {
   /// An empty state: the log has all entries from the first on.
   case nothing
   /// A database that has applied all entries up to its consistent index.
-  case database(StoredFile, index: UInt64)
-
-  /// A database file of the directory.
-  struct StoredFile: Equatable, Sendable {
-    /// Path to open.
-    var path: String
-    /// Name in the directory.
-    var name: String
-  }
+  case database(DataDirLayout.Part, index: UInt64)
 
   /// The state as text for the report.
   var text: String {
@@ -46,17 +38,9 @@ struct BaseSearch {
     var reasons: [String] = []
     var best: ReplayBase?
     for file in try candidates() {
-      let database: StoredDatabase
-      do {
-        database = try StoredDatabase(try files.open(file.path), path: file.path, name: file.name)
-      } catch let error as BoltBrowserError {
-        reasons.append(error.message)
-        continue
-      } catch FileError.notFound {
-        reasons.append("\(file.name) is missing")
-        continue
-      }
-      let index = database.consistentIndex
+      let opened = try file.database(in: files)
+      if let fault = opened.fault { reasons.append(fault) }
+      guard let index = opened.database?.consistentIndex else { continue }
       guard index >= survey.baseIndex else {
         reasons.append("\(file.name) ends at entry \(index)")
         continue
@@ -85,14 +69,7 @@ struct BaseSearch {
   /// - Returns: nil if no such file can be read; from 3.8 on there is none.
   func snapshot(upTo index: UInt64) throws(FileError) -> (store: V2LiveStore, index: UInt64)? {
     guard let snap = layout.snap else { return nil }
-    let entries: [DirectoryEntry]
-    do throws(FileError) {
-      entries = try files.list(snap.path)
-    } catch {
-      guard case .notFound = error else { throw error }
-      return nil
-    }
-    for entry in entries.sorted(by: { $0.name > $1.name }) {
+    for entry in try entries(of: snap).sorted(by: { $0.name > $1.name }) {
       guard entry.status.kind == .file, entry.name.hasSuffix(".snap"),
         entry.status.byteCount <= SnapFile.byteCountMax
       else { continue }
@@ -114,35 +91,42 @@ struct BaseSearch {
 
   /// Opens the database and all databases that were received as snapshots, if they can be read.
   func databases() throws -> [StoredDatabase] {
-    try candidates().compactMap { file in
-      do {
-        return try StoredDatabase(try files.open(file.path), path: file.path, name: file.name)
-      } catch is BoltBrowserError {
-        return nil
-      } catch FileError.notFound {
-        return nil
-      }
-    }
+    try candidates().compactMap { try $0.database(in: files).database }
   }
 
   /// Returns the database and all databases that were received as snapshots.
-  private func candidates() throws(FileError) -> [ReplayBase.StoredFile] {
-    var found: [ReplayBase.StoredFile] = []
-    if usesOwnDatabase, let database = layout.database {
-      found.append(ReplayBase.StoredFile(path: database.path, name: database.name))
-    }
+  private func candidates() throws(FileError) -> [DataDirLayout.Part] {
+    var found: [DataDirLayout.Part] = []
+    if usesOwnDatabase, let database = layout.database { found.append(database) }
     guard let snap = layout.snap else { return found }
-    let entries: [DirectoryEntry]
-    do throws(FileError) {
-      entries = try files.list(snap.path)
-    } catch {
-      guard case .notFound = error else { throw error }
-      return found
-    }
-    for entry in entries where entry.name.hasSuffix(".snap.db") && entry.status.kind == .file {
+    for entry in try entries(of: snap)
+    where entry.name.hasSuffix(".snap.db") && entry.status.kind == .file {
       let name = snap.name.isEmpty ? entry.name : "\(snap.name)/\(entry.name)"
-      found.append(ReplayBase.StoredFile(path: "\(snap.path)/\(entry.name)", name: name))
+      found.append(DataDirLayout.Part(path: "\(snap.path)/\(entry.name)", name: name))
     }
     return found
+  }
+
+  /// Lists a folder; a missing one is empty.
+  private func entries(of folder: DataDirLayout.Part) throws(FileError) -> [DirectoryEntry] {
+    do throws(FileError) {
+      return try files.list(folder.path)
+    } catch {
+      guard case .notFound = error else { throw error }
+      return []
+    }
+  }
+}
+
+extension DataDirLayout.Part {
+  /// Opens the file as a database; nil if it is missing or invalid, with the reason.
+  func database(in files: any FileSystem) throws -> (database: StoredDatabase?, fault: String?) {
+    do {
+      return (try StoredDatabase(opening: path, name: name, in: files), nil)
+    } catch let error as BoltBrowserError {
+      return (nil, error.message)
+    } catch FileError.notFound {
+      return (nil, "\(name) is missing")
+    }
   }
 }

@@ -40,11 +40,7 @@ final class ReplayRun {
     var base: StoredDatabase?
     if case .database(let file, let index) = context.base {
       firstIndex = index &+ 1
-      let stored = try StoredDatabase(
-        try context.files.open(file.path),
-        path: file.path,
-        name: file.name
-      )
+      let stored = try StoredDatabase(opening: file.path, name: file.name, in: context.files)
       do throws(BackendError) {
         try stored.copySmallBuckets(to: "db", in: files)
       } catch {
@@ -131,7 +127,7 @@ final class ReplayRun {
   /// a member of 3.4 has hashed itself is kept.
   func smallBuckets() throws -> [EtcdBucket: [StoredRow]] {
     try machine.commit()
-    var buckets = try StoredDatabase(try files.open("db"), path: "db", name: "db").buckets
+    var buckets = try StoredDatabase(opening: "db", in: files).buckets
     guard let stored = context.stored else { return buckets }
     let meaning = RowMeaning(of: stored, machine)
     for bucket in BucketProof.buckets {

@@ -84,26 +84,27 @@ package struct Replayer {
     let log = EntryLog(directory, in: files)
     let known = try verified?.wal.flatMap { try log.survey(of: $0) }
     let survey = try known ?? log.survey(progress: progress)
-    let stored = try storedDatabase(layout)
+    let opened = try layout.database?.database(in: files)
+    let stored = opened?.database
     let search = BaseSearch(files: files, layout: layout, survey: survey)
     var context = try ReplayContext(
       path: path,
       log,
       search,
-      stored: stored.database,
+      stored: stored,
       runner: runner,
       progress: progress
     )
     context.verified = verified
     context.showsContents = showsContents
     let dropped = try context.followDroppedEntries()
-    if case .database = context.base, let database = stored.database {
+    if case .database = context.base, let database = stored {
       var report = try context.replayLater(than: database, early)
       report.droppedIndex = dropped
       return (report, nil)
     }
     var replay = try context.replayFollowingDatabase(early)
-    if let untraced = replay.report.untraced, let database = stored.database {
+    if let untraced = replay.report.untraced, let database = stored {
       // No difference from this replay is a proof, but a row that no entry writes still is.
       try replay.giveUpRun()
       var report = try context.replayLater(than: database)
@@ -113,7 +114,7 @@ package struct Replayer {
     var report = replay.report
     report.droppedIndex = dropped
     report.differences = try context.differences(of: &replay)
-    if let fault = stored.fault { report.faults.append(fault) }
+    if let fault = opened?.fault { report.faults.append(fault) }
     return (report, replay)
   }
 
@@ -125,7 +126,7 @@ package struct Replayer {
     let directory = try logDirectory(layout, path: layout.path)
     let log = EntryLog(directory, in: files)
     guard EntryPlace.canHold(directory), let survey = try log.opening(),
-      let stored = try storedDatabase(layout).database
+      let stored = try layout.database?.database(in: files).database
     else { return nil }
     return ReplayContext(
       path: layout.path,
@@ -172,7 +173,7 @@ package struct Replayer {
     guard EntryPlace.canHold(directory) else { throw ReplayError.logTooLarge(path: directory.path) }
     let log = EntryLog(directory, in: files)
     let survey = try log.survey(progress: progress)
-    let stored = try storedDatabase(layout).database
+    let stored = try layout.database?.database(in: files).database
     let search = BaseSearch(files: files, layout: layout, survey: survey, usesOwnDatabase: false)
     var context = try ReplayContext(
       path: path,
@@ -204,20 +205,5 @@ package struct Replayer {
       guard case .notFound = error else { throw error }
     }
     throw ReplayError.noLog(path: part.path)
-  }
-
-  /// Opens the database to compare with; nil if it is missing or invalid, with the reason.
-  private func storedDatabase(
-    _ layout: DataDirLayout
-  ) throws -> (database: StoredDatabase?, fault: String?) {
-    guard let part = layout.database else { return (nil, nil) }
-    do {
-      let file = try files.open(part.path)
-      return (try StoredDatabase(file, path: part.path, name: part.name), nil)
-    } catch let error as BoltBrowserError {
-      return (nil, error.message)
-    } catch FileError.notFound {
-      return (nil, "\(part.name) is missing")
-    }
   }
 }

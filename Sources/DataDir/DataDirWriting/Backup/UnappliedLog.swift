@@ -55,7 +55,7 @@ package struct UnappliedLog {
     guard let entries = continuation.entries else {
       return BackupSummary(revision: source.facts.revision)
     }
-    let before = try StoredDatabase(try fileSystem.open(copy), path: copy, name: copy)
+    let before = try StoredDatabase(opening: copy, in: fileSystem)
     let outcome = try continuation.apply(to: before, .file(copy, on: fileSystem))
     try DatabaseEdit.run(on: copy, of: fileSystem) { edit throws(BoltStoreError) in
       for (bucket, rows) in outcome.buckets.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
@@ -100,7 +100,7 @@ extension DatabaseContinuation.Sink {
           try edit.append(rows)
         }
       },
-      reopen: { try StoredDatabase(try fileSystem.open(path), path: path, name: path) }
+      reopen: { try StoredDatabase(opening: path, in: fileSystem) }
     )
   }
 }

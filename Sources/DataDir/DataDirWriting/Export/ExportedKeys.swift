@@ -75,10 +75,7 @@ package struct ExportedKeys {
       guard let place = key.place else { return nil }
       return try rows.keyValue(at: place)
     }
-    readBuckets = {
-      try StoredDatabase(try files.open(browser.path), path: browser.path, name: browser.path)
-        .buckets
-    }
+    readBuckets = { try StoredDatabase(opening: browser.path, in: files).buckets }
   }
 
   /// Takes the keys of a replayed state.

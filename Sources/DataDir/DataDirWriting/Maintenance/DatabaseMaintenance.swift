@@ -161,7 +161,7 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
       progress: progress
     )
     let outcome = try continuation.apply(
-      to: try StoredDatabase(try fileSystem.open(base), path: base, name: base),
+      to: try StoredDatabase(opening: base, in: fileSystem),
       carriesOutCompactions: true,
       .file(base, on: fileSystem)
     )
@@ -232,11 +232,7 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
         in: fileSystem
       )
       let outcome = try continuation.apply(
-        to: try StoredDatabase(
-          try fileSystem.open(source.path),
-          path: source.path,
-          name: source.path
-        ),
+        to: try StoredDatabase(opening: source.path, in: fileSystem),
         compactingAt: revision,
         carriesOutCompactions: true,
         .file(target, on: fileSystem)

@@ -144,7 +144,7 @@ package struct DatabaseContinuation {
     if let revision { try compact(machine, at: revision) }
     if carriesOutCompactions { try machine.finishCompactions() }
     try machine.commit()
-    var buckets = try StoredDatabase(try memory.open("db"), path: "db", name: "db").buckets
+    var buckets = try StoredDatabase(opening: "db", in: memory).buckets
     let users = PasswordHashes(passwords: machine.plainPasswords).fill(in: &buckets)
     return Outcome(
       buckets: buckets,

@@ -295,7 +295,7 @@ extension ReplayedState {
   package func buckets() throws -> [EtcdBucket: [StoredRow]] {
     try machine.finishCompactions()
     try machine.commit()
-    var buckets = try StoredDatabase(try memory.open("db"), path: "db", name: "db").buckets
+    var buckets = try StoredDatabase(opening: "db", in: memory).buckets
     PasswordHashes(passwords: machine.plainPasswords).fill(in: &buckets)
     return buckets
   }

@@ -53,6 +53,11 @@ package struct StoredDatabase: Sendable {
     }
   }
 
+  /// The same for the file at a path, which is also its name unless another one is given.
+  package init(opening path: String, name: String? = nil, in files: any FileSystem) throws {
+    try self.init(try files.open(path), path: path, name: name ?? path)
+  }
+
   private mutating func rows(of bucket: EtcdBucket) throws -> [StoredRow]? {
     var met: [BoltDamage] = []
     defer { damage += met.map(\.line) }
