@@ -33,7 +33,7 @@ struct ReplayContext {
   /// entry.
   var verified: DirectoryParts?
   /// Index of the last entry to apply.
-  var lastIndex: UInt64
+  var lastIndex = UInt64.max
   let files: any FileSystem
   let runner: any WorkRunner
   let progress: any ProgressSink
@@ -139,7 +139,6 @@ extension ReplayContext {
       stored: stored,
       base: base,
       snapshot: try search.snapshot(for: base),
-      lastIndex: .max,
       files: search.files,
       runner: runner,
       progress: progress

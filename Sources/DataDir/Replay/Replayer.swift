@@ -79,9 +79,7 @@ package struct Replayer {
     showsContents: Bool = true,
     _ early: EarlyReplay? = nil
   ) throws -> (report: ReplayReport, replay: FinishedReplay?) {
-    let directory = try logDirectory(layout, path: path)
-    guard EntryPlace.canHold(directory) else { throw ReplayError.logTooLarge(path: directory.path) }
-    let log = EntryLog(directory, in: files)
+    let log = try openLog(layout, path: path)
     let known = try verified?.wal.flatMap { try log.survey(of: $0) }
     let survey = try known ?? log.survey(progress: progress)
     let opened = try layout.database?.database(in: files)
@@ -123,9 +121,8 @@ package struct Replayer {
   /// - Returns: The context; nil without a log or a database.
   /// - Throws: ``ReplayError`` or `FileError`.
   func earlyContext(_ layout: DataDirLayout) throws -> ReplayContext? {
-    let directory = try logDirectory(layout, path: layout.path)
-    let log = EntryLog(directory, in: files)
-    guard EntryPlace.canHold(directory), let survey = try log.opening(),
+    let log = try openLog(layout, path: layout.path)
+    guard let survey = try log.opening(),
       let stored = try layout.database?.database(in: files).database
     else { return nil }
     return ReplayContext(
@@ -135,8 +132,6 @@ package struct Replayer {
       stored: stored,
       base: .nothing,
       snapshot: nil,
-      verified: nil,
-      lastIndex: .max,
       files: files,
       runner: runner,
       progress: progress
@@ -169,9 +164,7 @@ package struct Replayer {
     {
       return rebuild
     }
-    let directory = try logDirectory(layout, path: path)
-    guard EntryPlace.canHold(directory) else { throw ReplayError.logTooLarge(path: directory.path) }
-    let log = EntryLog(directory, in: files)
+    let log = try openLog(layout, path: path)
     let survey = try log.survey(progress: progress)
     let stored = try layout.database?.database(in: files).database
     let search = BaseSearch(files: files, layout: layout, survey: survey, usesOwnDatabase: false)
@@ -196,14 +189,16 @@ package struct Replayer {
     return try DatabaseRebuild(found)
   }
 
-  private func logDirectory(_ layout: DataDirLayout, path: String) throws -> WALDirectory {
+  /// Opens the log; throws if it has no segment, or is too large to replay.
+  private func openLog(_ layout: DataDirLayout, path: String) throws -> EntryLog {
     guard let part = layout.wal else { throw ReplayError.noLog(path: path) }
-    do throws(FileError) {
+    do {
       let directory = try WALDirectory(fileSystem: files, path: part.path)
-      if !directory.segments.isEmpty { return directory }
-    } catch {
-      guard case .notFound = error else { throw error }
+      guard !directory.segments.isEmpty else { throw ReplayError.noLog(path: part.path) }
+      guard EntryPlace.canHold(directory) else { throw ReplayError.logTooLarge(path: part.path) }
+      return EntryLog(directory, in: files)
+    } catch FileError.notFound {
+      throw ReplayError.noLog(path: part.path)
     }
-    throw ReplayError.noLog(path: part.path)
   }
 }
