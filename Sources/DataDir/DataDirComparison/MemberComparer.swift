@@ -194,27 +194,6 @@ struct Comparison {
     }?.id
   }
 
-  /// Ranks the directories by what a recovery from them would keep.
-  mutating func rankSources() throws {
-    // Without a log, entries cannot be counted.
-    guard !grouping.places.isEmpty else { return }
-    let ranked = members.indices.filter { place in
-      grouping.places.contains(place)
-        || grouping.standings[place] == .database && hasComparableRows(place)
-    }
-    let backup = report.laterBackup.flatMap { $0.isProven ? $0 : nil }
-    report.sources = try RecoverySource.ranked(
-      ranked,
-      of: members,
-      standings: grouping.standings,
-      faults: faults,
-      restored: restored,
-      tails: tails,
-      committedIndex: max(committedIndex, backup.map { members[$0.place].appliedIndex } ?? 0),
-      voterCount: grouping.roster.voters.count
-    )
-  }
-
   /// Completes the report.
   mutating func finish() {
     report.roster = grouping.roster.members

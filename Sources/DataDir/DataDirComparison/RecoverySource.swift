@@ -77,35 +77,23 @@ package struct RecoverySource: Equatable, Sendable {
   }
 }
 
-extension RecoverySource {
+extension Comparison {
   /// Ranks directories by what a recovery from them would keep, the best first.
   ///
   /// A member that continues with its directory keeps its whole log, because entries that were not
   /// committed are committed once others follow it. `etcdutl snapshot restore` uses only the
   /// database, which ends at the consistent index.
   ///
-  /// - Parameters:
-  ///   - places: Directories of one cluster.
-  ///   - members: All directories.
-  ///   - standings: The standing of each directory.
-  ///   - faults: Why a directory must not be used although its own report may be clean, by
-  ///     position.
-  ///   - restored: Positions of the members that were restored while others kept their WAL.
-  ///   - tails: Index of the first entry that was never committed, by position.
-  ///   - committedIndex: The highest index that any of them knows to be committed.
-  ///   - voterCount: Number of voters in the cluster.
-  /// - Returns: One source for each directory in `places`.
   /// - Throws: `FileError` if a file can no longer be read.
-  static func ranked(
-    _ places: [Int],
-    of members: [ComparedMember],
-    standings: [MemberStanding],
-    faults: [Int: String],
-    restored: Set<Int>,
-    tails: [Int: UInt64],
-    committedIndex: UInt64,
-    voterCount: Int
-  ) throws -> [RecoverySource] {
+  mutating func rankSources() throws {
+    // Without a log, entries cannot be counted.
+    guard !grouping.places.isEmpty else { return }
+    let (standings, voterCount) = (grouping.standings, grouping.roster.voters.count)
+    let places = members.indices.filter { place in
+      grouping.places.contains(place) || standings[place] == .database && hasComparableRows(place)
+    }
+    let backup = report.laterBackup.flatMap { $0.isProven ? $0 : nil }
+    let committed = max(committedIndex, backup.map { members[$0.place].appliedIndex } ?? 0)
     let trusted = places.filter { faults[$0] == nil }.map { members[$0] }
     let newest = trusted.map(\.lastEntry).max()
     // Entries behind damage cannot be kept, but a client may have been told of them.
@@ -115,7 +103,7 @@ extension RecoverySource {
     let saved =
       trusted.compactMap(\.parts.snap?.lastUsedIndex)
       + received.filter { $0 < WALReport.indexBound }
-    let last = max(newest?.index ?? 0, committedIndex, (hidden + saved).max() ?? 0)
+    let last = max(newest?.index ?? 0, committed, (hidden + saved).max() ?? 0)
     let logs = places.map { members[$0] }.filter { $0.log != nil }
     let voters = places.filter { standings[$0] == .voter }
     let wholeCount = voters.count {
@@ -143,9 +131,11 @@ extension RecoverySource {
       if isEndUnknown { source.lastKnownIndex = last }
       return source
     }
-    return sources.ordered { $0.rank.lexicographicallyPrecedes($1.rank) }
+    report.sources = sources.ordered { $0.rank.lexicographicallyPrecedes($1.rank) }
   }
+}
 
+extension RecoverySource {
   /// Sort key: usable directories first, then those that keep more, then those that a server can
   /// start on.
   fileprivate var rank: [UInt64] {
@@ -163,12 +153,7 @@ extension RecoverySource {
     }
   }
 
-  private init(
-    _ member: ComparedMember,
-    at place: Int,
-    isVoter: Bool,
-    fault: String?
-  ) {
+  fileprivate init(_ member: ComparedMember, at place: Int, isVoter: Bool, fault: String?) {
     self.place = place
     lastIndex = max(member.lastEntry.index, member.appliedIndex)
     lostEntryCount = 0
