@@ -63,14 +63,9 @@ extension EntryPayload {
   /// Whether the request deletes keys, by itself or in a transaction.
   var deletesKeys: Bool {
     switch self {
-    case .v2(let request): return request.method == "DELETE"
-    case .request(let request):
-      switch request.request {
-      case .deleteRange: return true
-      case .txn(let txn): return txn.deletesKeys
-      case _: return false
-      }
-    case .empty, .confChange, .confChangeV2: return false
+    case .v2(let request): request.method == "DELETE"
+    case .request(let request): !request.deletes.isEmpty
+    case .empty, .confChange, .confChangeV2: false
     }
   }
 }
@@ -88,21 +83,6 @@ extension V2Request {
 }
 
 extension TxnRequest {
-  /// Whether an operation deletes keys, in nested transactions too.
-  fileprivate var deletesKeys: Bool {
-    var pending = [self]
-    while let txn = pending.popLast() {
-      for operation in txn.success + txn.failure {
-        switch operation.request {
-        case .deleteRange: return true
-        case .txn(let inner): pending.append(inner)
-        case .put, .range, nil: break
-        }
-      }
-    }
-    return false
-  }
-
   /// The keys of all conditions and operations, nested ones included.
   ///
   /// The decoder limits the nesting, so the loop ends.
