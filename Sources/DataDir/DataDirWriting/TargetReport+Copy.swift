@@ -15,6 +15,13 @@ extension TargetReport {
     groups.map(\.first).filter { $0.severity == .error }.map(\.problem)
   }
 
+  /// Throws if the output at a path has an error that is none of some known problems.
+  func requireNoError(in path: String, besides known: [Problem]) throws {
+    for error in findings where error.severity == .error && !error.isOne(of: known) {
+      throw RestoreError.unverified(path: path, reason: error.problem.title)
+    }
+  }
+
   /// Returns a warning if any file shows an entry after `index`; otherwise nil.
   func laterEntries(than index: UInt64) -> String? {
     guard kind == .dataDir else { return nil }

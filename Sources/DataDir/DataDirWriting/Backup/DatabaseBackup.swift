@@ -63,13 +63,8 @@ package struct DatabaseBackup<Runner: WorkRunner> {
     try DatabaseSeal(fileSystem: fileSystem, progress: progress).seal(file.path)
     try file.complete { path in
       let report = try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
-      let known = Set(source.report.findings.map(\.problem))
-      for error in report.findings where error.severity == .error {
-        guard known.contains(error.problem) else {
-          throw RestoreError.unverified(path: path, reason: error.problem.title)
-        }
-        summary.keptErrors.append(error.problem.title)
-      }
+      try report.requireNoError(in: path, besides: source.report.findings.map(\.problem))
+      summary.keptErrors += report.findings.filter { $0.severity == .error }.map(\.problem.title)
       summary.revision = report.facts.revision ?? summary.revision
     }
     return summary

@@ -42,9 +42,7 @@ package struct ExportedDatabase<Runner: WorkRunner> {
     try DatabaseSeal(fileSystem: fileSystem, progress: progress).seal(file.path)
     try file.complete { path in
       let report = try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
-      if let error = report.findings.first(where: { $0.severity == .error }) {
-        throw RestoreError.unverified(path: path, reason: error.problem.title)
-      }
+      try report.requireNoError(in: path, besides: [])
     }
   }
 

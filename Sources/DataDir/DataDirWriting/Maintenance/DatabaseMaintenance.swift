@@ -248,11 +248,7 @@ package struct DatabaseMaintenance<Runner: WorkRunner> {
   /// Checks the result; returns the errors that it has from the source.
   private func verify(_ path: String, _ change: MaintenanceChange) throws -> [Problem] {
     let result = try Verifier(fileSystem, runner: runner, progress: progress).verify(path)
-    let known = Set(source.report.findings.map(\.problem))
-    let error = result.findings.first { finding in
-      finding.severity == .error && !known.contains(finding.problem)
-    }
-    if let error { throw RestoreError.unverified(path: path, reason: error.problem.title) }
+    try result.requireNoError(in: path, besides: source.report.findings.map(\.problem))
     switch change {
     case .defragment:
       guard result.facts.hashKV == source.report.facts.hashKV else {

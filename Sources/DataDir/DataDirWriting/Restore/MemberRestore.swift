@@ -192,10 +192,7 @@ package struct MemberRestore<Runner: WorkRunner> {
     let revision = summary.revision
     let result = try Verifier(fileSystem, runner: runner, progress: progress)
       .verify(path, walDirectory: walDirectory)
-    let errors = result.findings.lazy.filter { $0.severity == .error }
-    if let error = errors.first(where: { !$0.isOne(of: source.acceptedProblems) }) {
-      throw RestoreError.unverified(path: path, reason: error.problem.title)
-    }
+    try result.requireNoError(in: path, besides: source.acceptedProblems)
     guard result.facts.revision == revision else {
       throw RestoreError.unverified(path: path, reason: "its revision is not \(revision)")
     }
