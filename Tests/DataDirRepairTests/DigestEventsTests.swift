@@ -14,7 +14,8 @@ struct DigestEventsTests {
   /// The entries that decide whether etcd has refused a write.
   private static func events(of source: Witnesses?) throws -> [String] {
     let log = try #require(try source?.log())
-    return log.alarms.map { "\($0)" } + log.authChanges.map { "\($0.index) \($0.bucket)" }
+    return log.alarms.map { "\($0.index) \($0.term) isRaised \($0.isRaised)" }
+      + log.authChanges.map { "\($0.index) \($0.bucket)" }
   }
 
   @Test func `a digest has the alarms and the auth changes of its WAL`() throws {

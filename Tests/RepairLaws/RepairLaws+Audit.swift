@@ -83,7 +83,6 @@ extension RepairLaws {
     audit.replay = ReplayedLog(
       rowSums: rebuild.rowSums,
       index: rebuild.lastIndex,
-      revision: rebuild.report.revision,
       buckets: rebuild.smallBuckets.mapValues { Dictionary($0.map { ($0.key, $0.value) }) { $1 } }
     )
     let report = try Verifier(disk, runner: runner).verify("new")

@@ -92,7 +92,8 @@ package struct LogWitnesses: Sendable {
   /// Whether the first entry about alarms or auth deactivates an alarm.
   var beginsWithAlarm = false
   /// The entries that raise or clear an alarm, in order; the id is its member and type, nil in a digest.
-  var alarms: [(index: UInt64, term: UInt64, isRaised: Bool, id: [UInt64]?)] = []
+  package internal(set) var alarms: [(index: UInt64, term: UInt64, isRaised: Bool, id: [UInt64]?)] =
+    []
   /// The entries that change users, roles or auth, in order.
   ///
   /// The name is the changed key of the bucket; nil if it may be any, and in a digest.

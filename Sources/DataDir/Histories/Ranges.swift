@@ -1,16 +1,11 @@
 internal import ByteCoding
 
 extension Array {
-  /// Returns the same numbers in ascending ranges that do not overlap.
-  ///
-  /// - Parameter joinsNeighbors: Whether two ranges become one if no number lies between them.
-  /// - Returns: The ranges.
-  package func merged<Bound: FixedWidthInteger>(joinsNeighbors: Bool = true) -> Self
-  where Element == ClosedRange<Bound> {
+  /// Returns the same numbers in ascending ranges that neither overlap nor touch.
+  package func merged<Bound: FixedWidthInteger>() -> Self where Element == ClosedRange<Bound> {
     sorted { $0.lowerBound < $1.lowerBound }.reduce(into: []) { all, next in
       guard let last = all.last,
-        next.lowerBound <= last.upperBound
-          || joinsNeighbors && next.lowerBound - 1 == last.upperBound
+        next.lowerBound <= last.upperBound || next.lowerBound - 1 == last.upperBound
       else { return all.append(next) }
       all[all.count - 1] = last.lowerBound...Swift.max(last.upperBound, next.upperBound)
     }

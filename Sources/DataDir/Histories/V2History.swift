@@ -1,7 +1,7 @@
 internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
-internal import Environment
+package import Environment
 package import EtcdMessages
 internal import ProtoWire
 internal import SnapFormat
@@ -144,20 +144,32 @@ extension Witnesses {
     store: V2LiveStore, index: UInt64
   )? {
     guard let snap = report?.parts?.snap, let folder = layout.snap?.path else { return nil }
-    for file in snap.candidates where file.fault == nil {
+    let paths = snap.candidates.compactMap { file -> String? in
       // Of the files on another host only the names are known.
-      guard case .snapshot(_, let named) = file.kind,
+      guard file.fault == nil, case .snapshot(_, let named) = file.kind,
         (isFar ? named : file.metadata?.index ?? .max) <= index
-      else { continue }
-      let bytes = try fileSystem.contents(
-        of: "\(folder)/\(file.name)",
-        byteCountMax: SnapFile.byteCountMax
-      )
+      else { return nil }
+      return "\(folder)/\(file.name)"
+    }
+    return try fileSystem.v2Snapshot(among: paths, upTo: index)
+  }
+}
+
+extension FileSystem {
+  /// Returns the v2 store of the first snapshot file that decodes and is not newer than an index.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func v2Snapshot(among paths: [String], upTo index: UInt64) throws(FileError) -> (
+    store: V2LiveStore, index: UInt64
+  )? {
+    for path in paths {
+      let bytes = try contents(of: path, byteCountMax: SnapFile.byteCountMax)
       do {
         let snapshot = try SnapFile(decoding: bytes.rawSpan).snapshot
         let (data, last) = (snapshot.data ?? [], snapshot.metadata.index)
         if last <= index { return (try V2LiveStore(recovering: data.rawSpan), last) }
       } catch {
+        // Like a server, try the next older snapshot.
         continue
       }
     }

@@ -154,18 +154,11 @@ package struct ReplayedLog: Sendable {
   let rowSums: [RowSum]
   /// Index of the last entry that was applied.
   let index: UInt64
-  /// The revision after it.
-  let revision: Int64
   /// The pairs of all buckets but `key`.
   let buckets: [EtcdBucket: [[UInt8]: [UInt8]]]
 
   /// Describes a replay.
-  package init(
-    rowSums: [RowSum],
-    index: UInt64,
-    revision: Int64,
-    buckets: [EtcdBucket: [[UInt8]: [UInt8]]]
-  ) {
-    (self.rowSums, self.index, self.revision, self.buckets) = (rowSums, index, revision, buckets)
+  package init(rowSums: [RowSum], index: UInt64, buckets: [EtcdBucket: [[UInt8]: [UInt8]]]) {
+    (self.rowSums, self.index, self.buckets) = (rowSums, index, buckets)
   }
 }

@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
+internal import Histories
 internal import SnapFormat
 internal import StoreV2
 
@@ -69,24 +70,14 @@ struct BaseSearch {
   /// - Returns: nil if no such file can be read; from 3.8 on there is none.
   func snapshot(upTo index: UInt64) throws(FileError) -> (store: V2LiveStore, index: UInt64)? {
     guard let snap = layout.snap else { return nil }
-    for entry in try entries(of: snap).sorted(by: { $0.name > $1.name }) {
-      guard entry.status.kind == .file, entry.name.hasSuffix(".snap"),
-        entry.status.byteCount <= SnapFile.byteCountMax
-      else { continue }
-      let path = "\(snap.path)/\(entry.name)"
-      let bytes = try files.contents(of: path, byteCountMax: SnapFile.byteCountMax)
-      do {
-        let file = try SnapFile(decoding: bytes.rawSpan)
-        let last = file.snapshot.metadata.index
-        guard last <= index else { continue }
-        let json = file.snapshot.data ?? []
-        return (try V2LiveStore(recovering: json.rawSpan), last)
-      } catch {
-        // Like a server, try the next older snapshot.
-        continue
-      }
-    }
-    return nil
+    let names = try entries(of: snap).filter {
+      $0.status.kind == .file && $0.name.hasSuffix(".snap")
+        && $0.status.byteCount <= SnapFile.byteCountMax
+    }.map(\.name)
+    return try files.v2Snapshot(
+      among: names.sorted(by: >).map { "\(snap.path)/\($0)" },
+      upTo: index
+    )
   }
 
   /// Opens the database and all databases that were received as snapshots, if they can be read.

@@ -23,8 +23,6 @@ struct LogAtStart: Equatable, Sendable {
   var state = HardState()
   /// Number of entries after the start, without overwritten ones.
   var entryCount: UInt64 = 0
-  /// Whether the log ends in a torn write, which the server cuts off.
-  var isRepaired = false
 
   /// Index of the last entry, or of the snapshot.
   var lastIndex: UInt64 { start.index + entryCount }
@@ -85,7 +83,8 @@ struct LogAtStart: Equatable, Sendable {
       guard let fault = trace.fault else { continue }
       let isLast = place == traces.count - 1
       switch fault.reading(release, isLast: isLast) {
-      case .unexpectedEnd where isLast: isRepaired = true
+      // The server cuts off a torn write.
+      case .unexpectedEnd where isLast: break
       case .unexpectedEnd: throw .refuses("unexpected EOF")
       case .error(let message): throw .refuses(message)
       case .panic(let message): throw .panics(message)

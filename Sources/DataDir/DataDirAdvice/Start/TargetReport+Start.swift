@@ -113,21 +113,6 @@ extension TargetReport {
   }
 }
 
-extension TargetReport {
-  /// Predicts how the release that wrote the directory starts, apart from some problems.
-  ///
-  /// - Parameter problems: Problems whose findings are left out.
-  /// - Returns: The forecasts for its patch releases; those for all possible releases if it is not known.
-  package func start(despite problems: [Problem]) -> [StartForecast] {
-    var forecasts = start
-    if !problems.isEmpty, let parts {
-      let others = findings.filter { !$0.isOne(of: problems) }
-      forecasts = Self.forecasts(parts, others, writer: facts.forecastVersion)
-    }
-    return relevant(forecasts)
-  }
-}
-
 extension Finding {
   /// Sets severity and consequence to match the forecast for the release that wrote the directory.
   ///

@@ -4,17 +4,14 @@ package import Findings
 
 extension TargetReport {
   /// Forecasts for the release that wrote the directory, or for all that may have.
-  package var relevantStart: [StartForecast] { relevant(start) }
-
-  /// Keeps only the forecasts for etcd releases that may have written the directory.
   ///
   /// The release is unknown if the member was killed right after its first start.
-  package func relevant(_ forecasts: [StartForecast]) -> [StartForecast] {
-    if let version = facts.forecastVersion { return forecasts.filter { $0.minor == version } }
+  package var relevantStart: [StartForecast] {
+    if let version = facts.forecastVersion { return start.filter { $0.minor == version } }
     // 3.7 neither writes nor reads v2 requests.
     let hasV2 = parts?.wal?.keptEntries.contains {
       if case .v2 = $0.payload { true } else { false }
     }
-    return forecasts.filter { hasV2 != true || $0.minor != "3.7" }
+    return start.filter { hasV2 != true || $0.minor != "3.7" }
   }
 }

@@ -69,8 +69,8 @@ package struct SnapReport: Sendable {
   }
 
   /// Place of findings about a file.
-  func place(_ file: SnapFileReport, index: UInt64? = nil) -> Place {
-    Place(file: path(file.name), index: index ?? file.metadata?.index)
+  func place(_ file: SnapFileReport) -> Place {
+    Place(file: path(file.name), index: file.metadata?.index)
   }
 
   /// Path of a file relative to the directory that was checked.

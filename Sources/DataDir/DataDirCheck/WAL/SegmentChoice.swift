@@ -11,8 +11,6 @@ package import Findings
 /// > Source: formats.md §2.1, §2.11; `selectWALFiles`, `searchIndex` and `ReadAll` in
 /// > `server/storage/wal`, etcd@c34dc7e.
 package struct SegmentChoice: Sendable {
-  /// Index of the snapshot; 0 without one.
-  package let snapshotIndex: UInt64
   /// Position of the first segment that is read; nil if every name has a higher index.
   package let first: Int?
   /// First entry after the snapshot in the segments read; nil if none is missing before it.
@@ -22,7 +20,6 @@ package struct SegmentChoice: Sendable {
   ///
   /// - Complexity: O(*n*) in the number of segments
   package init(_ segments: [SegmentSummary], snapshotIndex: UInt64) {
-    self.snapshotIndex = snapshotIndex
     first = segments.lastIndex { $0.firstIndexInName <= snapshotIndex }
     let lowest = first.flatMap { first in
       segments[first...].lazy.compactMap(\.entryIndexes).first { $0.upperBound > snapshotIndex }

@@ -108,15 +108,7 @@ extension SegmentScanner {
       checkContext(context, entry, record)
     }
     run?.keptCount += 1
-    scan.kept.append(
-      LoggedEntry(
-        index: entry.index,
-        term: entry.term,
-        payload: decoded,
-        file: scan.summary.name,
-        offset: record.offset
-      )
-    )
+    scan.kept.append(LoggedEntry(index: entry.index, term: entry.term, payload: decoded))
   }
 
   /// Reports a member in a configuration change that is not valid JSON.

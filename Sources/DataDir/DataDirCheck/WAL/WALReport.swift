@@ -75,19 +75,6 @@ package struct LoggedEntry: Sendable {
   package var term: UInt64
   /// The request.
   package var payload: EntryPayload
-  /// Segment file name.
-  package var file: String
-  /// Offset of its frame.
-  package var offset: Int
-
-  /// Creates a logged entry.
-  package init(index: UInt64, term: UInt64, payload: EntryPayload, file: String, offset: Int) {
-    self.index = index
-    self.term = term
-    self.payload = payload
-    self.file = file
-    self.offset = offset
-  }
 }
 
 /// Place of a client's v2 request, one that is not about members or the cluster version.
@@ -218,17 +205,6 @@ extension WALReport {
   package var isHardStateCertain: Bool {
     guard let hardState, !end.isCorrupt else { return false }
     return soundPart.map { hardState.commit > $0.commit } ?? true
-  }
-
-  /// Finds the last entry that a member has if it continues from a database, with a new log.
-  ///
-  /// - Parameter start: Index of the last entry that the database has applied.
-  /// - Returns: Its index.
-  package func lastIndex(continuing start: UInt64) -> UInt64 {
-    var entries = entries
-    entries.take(commit: start)
-    entries.take(snapshot: start)
-    return max(entries.lastIndex, start)
   }
 
   /// Highest index for which the log shows that an entry exists, even if the entry is damaged.

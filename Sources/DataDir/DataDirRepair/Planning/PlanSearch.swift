@@ -215,7 +215,7 @@ struct PlanSearch {
 
   /// Id of the member if its cluster has removed it; no change of its files makes it start.
   private var removedMember: UInt64? {
-    let forecasts = report.start(despite: [])
+    let forecasts = report.relevantStart
     guard isOwnDatabaseUsable, !forecasts.isEmpty, forecasts.allSatisfy({ $0.outcome == .removed })
     else { return nil }
     return parts.wal?.metadata?.nodeID
@@ -285,7 +285,6 @@ struct PlanSearch {
       auditor.replay = ReplayedLog(
         rowSums: rebuild.rowSums,
         index: rebuild.lastIndex,
-        revision: rebuild.report.revision,
         buckets: rebuild.smallBuckets.mapValues(RepairPlan.pairs)
       )
       try consider { try $0.plan(with: DatabaseChoice(rebuild)) }

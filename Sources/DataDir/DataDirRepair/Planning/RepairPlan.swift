@@ -258,6 +258,6 @@ extension TargetReport {
   /// The directory does not say which patch release it belongs to, so all of them count.
   var isServable: Bool {
     firstError == nil
-      && (kind != .dataDir || start(despite: []).allSatisfy { $0.severity != .error })
+      && (kind != .dataDir || relevantStart.allSatisfy { $0.severity != .error })
   }
 }

@@ -23,11 +23,6 @@ struct Source {
     (self.report, self.parts, self.relative) = (report, parts, relative)
   }
 
-  /// Path of its database; nil if it has none.
-  var databasePath: String? {
-    if case .absent = parts.database { nil } else { parts.layout.database?.path }
-  }
-
   /// Whether its database can take the place of another one as it is.
   var hasSoundDatabase: Bool {
     parts.backend?.isWhole == true && !report.concernsDatabase

@@ -282,7 +282,7 @@ package struct Repair<Runner: WorkRunner>: Sendable {
         follower: RowSumKeeper()
       )
     guard result.isServable else {
-      let start = result.start(despite: []).first { $0.severity == .error }?.text
+      let start = result.relevantStart.first { $0.severity == .error }?.text
       let reason = result.firstError?.problem.title ?? start ?? "no server starts on it"
       throw RepairError.unverified(path: path, reason: reason)
     }

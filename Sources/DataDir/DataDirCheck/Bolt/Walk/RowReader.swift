@@ -139,11 +139,6 @@ package struct RowReader {
   }
 }
 
-extension ScannedRow {
-  /// Place of the row, to read it again.
-  package var place: RowPlace { RowPlace(page: PageID(page), item: item) }
-}
-
 extension BoltWalk.PendingBucket {
   /// Bucket `key` with a given root page.
   fileprivate static func rows(at root: PageID) -> Self {

@@ -91,7 +91,7 @@ extension LoggedEntry {
     let data = entry.data ?? []
     do throws(ProtoError) {
       let payload = try EntryPayload(decoding: data.rawSpan, type: entry.type)
-      self.init(index: entry.index, term: entry.term, payload: payload, file: "", offset: 0)
+      self.init(index: entry.index, term: entry.term, payload: payload)
     } catch {
       return nil
     }
