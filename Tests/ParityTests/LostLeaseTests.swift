@@ -10,6 +10,78 @@ struct LostLeaseTests {
     String(try server.control("lease", "grant", "9000").split(separator: " ")[1])
   }
 
+  /// Writes the stopped member `m`, in which each of some keys has a lease that does not exist.
+  private func loseLeases(of keys: [String], in folder: OutageFolder) throws -> [String] {
+    let server = try folder.start("first")
+    let leases = try keys.map { key in
+      let lease = try grant(on: server)
+      try server.control("put", key, "value", "--lease", lease)
+      return lease
+    }
+    try server.control("snapshot", "save", folder.path("0.db"))
+    server.kill()
+    try folder.run(
+      """
+      assay snap restore 0.db --data-dir m &&
+      printf '\(leases.map { "delete lease 0x\($0)\\n" }.joined())commit\\n' |
+      assay bolt exec m/member/snap/db
+      """
+    )
+    return leases
+  }
+
+  /// Starts `m` so that etcd commits its database only when a backup is saved.
+  private func startWithoutCommits(in folder: OutageFolder) throws -> Peer {
+    let server = try folder.start("m", options: ["--backend-batch-interval", "1h"])
+    try server.control("put", "plain", "value")
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    return server
+  }
+
+  @Test
+  func `the keys of requests that were refused for a missing lease are named before it is added`()
+    throws
+  {
+    let folder = try OutageFolder()
+    let leases = try loseLeases(of: ["kept", "revoked"], in: folder)
+    var server = try startWithoutCommits(in: folder)
+    #expect(throws: PeerError.self) { try server.control("lease", "revoke", leases[1]) }
+    #expect(throws: PeerError.self) {
+      try server.control("put", "refused", "value", "--lease", leases[0])
+    }
+    #expect(throws: PeerError.self) { try server.control("put", "kept", "again", "--ignore-lease") }
+    server.kill()
+    let plan = try folder.repair("m")
+    #expect(plan.status == 4 && plan.output.contains(/2 keys:\n +refused\n +revoked\n/), "\(plan)")
+    try #require(try folder.repair("m", acceptsLoss: true).status == 1)
+    server = try folder.start("new")
+    #expect(try server.keys() == ["kept", "plain", "refused"])
+  }
+
+  @Test(arguments: [false, true])
+  func `a put that keeps a missing lease is no error if etcd refuses it`(isDeleted: Bool) throws {
+    let folder = try OutageFolder()
+    _ = try loseLeases(of: ["leased"], in: folder)
+    var server = try startWithoutCommits(in: folder)
+    if isDeleted {
+      try server.control("del", "lea", "--prefix")
+    } else {
+      server.kill()
+      server = try folder.start("m", options: ["--quota-backend-bytes", "1"])
+      #expect(throws: PeerError.self) { try server.control("put", "large", "value") }
+      server.kill()
+      server = try folder.start("m", options: ["--backend-batch-interval", "1h"])
+    }
+    #expect(throws: PeerError.self) {
+      try server.control("put", "leased", "again", "--ignore-lease")
+    }
+    server.kill()
+    if isDeleted { try folder.run("head -c -32 commit.db > m/member/snap/db") }
+    let report = try folder.verify("m")
+    #expect(!report.output.contains("panics"), "\(report)")
+    #expect(try folder.start("m").keys() == (isDeleted ? ["plain"] : ["leased", "plain"]))
+  }
+
   @Test func `the revocation of lease 0 deletes no key that has no lease`() throws {
     let folder = try OutageFolder()
     var server = try folder.start("first")
@@ -69,18 +141,8 @@ struct LostLeaseTests {
     release: Release
   ) throws {
     let folder = try OutageFolder(release)
-    var server = try folder.start("first")
-    let lease = try grant(on: server)
-    try server.control("put", "leased", "value", "--lease", lease)
-    try server.control("snapshot", "save", folder.path("0.db"))
-    server.kill()
-    try folder.run(
-      """
-      assay snap restore 0.db --data-dir m &&
-      printf 'delete lease 0x\(lease)\ncommit\n' | assay bolt exec m/member/snap/db
-      """
-    )
-    server = try folder.start("m")
+    let lease = try loseLeases(of: ["leased"], in: folder)[0]
+    var server = try folder.start("m")
     try server.control("put", "plain", "value")
     #expect(try folder.verify("m").status == 0)
     #expect(throws: PeerError.self) {

@@ -220,14 +220,11 @@ extension LossAudit {
 
   /// The unapplied requests that take effect only because the result has a lease that was missing.
   func refusedWrites(in result: RepairResult) throws -> [HashedLoss] {
-    guard result.claim == .latest, result.consistentIndex < result.lastIndex,
-      result.consistentIndex == lineage.own.consistentIndex,
-      own.findings.contains(where: { $0.problem == .leaseMissing }),
-      let missing = own.parts?.backend?.missingLeases.map(\.lease)
+    guard result.claim == .latest, let missing = own.parts?.backend?.missingLeases.map(\.lease),
+      own.findings.contains(where: { $0.problem == .leaseMissing && $0.severity == .error })
     else { return [] }
-    let added = missing.filter { result.buckets[.lease]?[$0.bigEndianBytes] != nil }
-    let keys = try lineage.own.keysOfRequests(refusedFor: Set(added))
-    return keys.isEmpty ? [] : [HashedLoss(.changed, .keptRows(.refused), keys: keys)]
+    let keys = try lineage.own.keysOfRequests(refusedFor: Set(missing))
+    return keys.isEmpty ? [] : [HashedLoss(.doubtful, .keptRows(.refused), keys: keys)]
   }
 
   /// The snapshot of a new log must have the v2 requests of all entries before it.

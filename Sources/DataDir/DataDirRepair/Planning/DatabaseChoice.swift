@@ -139,11 +139,6 @@ extension RepairPlan {
       )
     }
     for case .compact(let revision) in edits { result.compaction.scheduled = revision }
-    for case .addLeases(let ids) in edits {
-      for id in ids {
-        result.buckets[.lease, default: [:]][id.bigEndianBytes] = Lease.placeholder(id)
-      }
-    }
     if edits.contains(.disableAuth) { result.isAuthEnabled = false }
     for case .bump(let revision) in edits { result.bump(to: revision) }
     if log == nil, let first = firstIndex ?? report.parts?.wal?.firstIndex {

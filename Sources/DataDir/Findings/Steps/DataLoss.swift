@@ -85,7 +85,7 @@ package struct DataLoss: Equatable, Sendable {
     case unwritten
     /// No file shows that a quorum has stored the entry that wrote it.
     case uncommitted
-    /// etcd has refused an unapplied request for its missing lease, and accepts it with that lease.
+    /// etcd may have refused an unapplied request for its missing lease, and accepts it with that lease.
     case refused
   }
 
@@ -292,7 +292,7 @@ extension DataLoss.Doubt {
     case .unwritten: "that a disk which has lost the end of the WAL may have written only in part"
     case .uncommitted: "of entries that may never have been committed"
     case .refused:
-      "that a put or a revocation now changes, which etcd had refused for its missing lease"
+      "that a put or a revocation changes, which etcd may have refused for its missing lease"
     case .disputed: "that another source has otherwise"
     }
   }

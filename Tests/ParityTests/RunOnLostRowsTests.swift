@@ -1,0 +1,59 @@
+import TestRunning
+import Testing
+import ToolDriver
+
+/// etcd has lost a row, and has then served transactions that compare with the row before it.
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
+struct RunOnLostRowsTests {
+  private let folder: OutageFolder
+
+  /// Writes a member whose WAL needs `backup.db`, and that has lost revision 8, of the key `lost`.
+  init() throws {
+    folder = try OutageFolder()
+    var server = try folder.start("first")
+    try server.control("put", "lost", "first value")
+    try server.control("snapshot", "save", folder.path("0.db"))
+    server.kill()
+    try folder.restore("0.db", as: "m")
+    server = try folder.start("m")
+    for number in 3...7 { try server.control("put", "key\(number)", "value \(number)") }
+    try server.control("snapshot", "save", folder.path("backup.db"))
+    try server.control("put", "lost", "second value")
+    for number in 9...12 { try server.control("put", "key\(number)", "value \(number)") }
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    try folder.run(
+      #"printf 'delete key 0x00000000000000085f0000000000000000\ncommit\n' |"#
+        + " assay bolt exec m/member/snap/db"
+    )
+  }
+
+  /// Starts the member, and puts a key if it has a `mod_revision`.
+  private func put(_ key: String, ifAt revision: Int) throws {
+    let server = try folder.start("m")
+    let control = "\(server.program("etcdctl")) --endpoints \(server.endpoint)"
+    let run = try folder.run(
+      #"printf 'mod("\#(key)") = "\#(revision)"\n\nput \#(key) last\n\n\n' | \#(control) txn"#
+    )
+    try #require(run.output.hasPrefix("SUCCESS"), "\(run)")
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+  }
+
+  @Test func `a write that has succeeded only on the damaged database is kept or named`() throws {
+    try put("lost", ifAt: 2)
+    let run = try folder.repair("m", "backup.db", acceptsLoss: true)
+    try #require(run.status == 1, "\(run)")
+    let value = try folder.start("new").control("get", "lost", "--print-value-only")
+    #expect(value == "last\n" || run.output.contains(/LOSES .*:\n +lost\n/), "\(value) \(run)")
+  }
+
+  @Test func `a write to another key is no loss, and the lost row comes back`() throws {
+    try put("key9", ifAt: 9)
+    let run = try folder.repair("m", "backup.db")
+    try #require(run.status == 1, "\(run)")
+    let server = try folder.start("new")
+    #expect(try server.control("get", "lost", "--print-value-only") == "second value\n")
+    #expect(try server.control("get", "key9", "--print-value-only") == "last\n")
+  }
+}
