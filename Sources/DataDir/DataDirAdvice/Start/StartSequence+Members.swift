@@ -30,6 +30,7 @@ extension StartSequence {
   mutating func recoverMembers(
     _ snapshot: Snapshot?,
     _ log: LogAtStart,
+    owner: UInt64,
     consistentIndex: UInt64
   ) throws(StartEnd) -> StartMembers {
     var members = StartMembers()
@@ -39,6 +40,11 @@ extension StartSequence {
       if release.line >= .v3_7 { members.voters = members.known.subtracting(storedLearners) }
     } else {
       try take(snapshot?.membership, &members)
+      if snapshot?.membership?.members.contains(where: { $0.id != owner && $0.lacksPeerURL })
+        == true
+      {
+        throw .panics("failed NewURLs")
+      }
       if release.readsStoredMembers {
         var stored = StartMembers()
         try readStoredMembers(&stored)

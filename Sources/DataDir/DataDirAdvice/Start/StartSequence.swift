@@ -50,7 +50,7 @@ struct StartSequence {
       // 3.7 needs a snapshot record; the empty one at the beginning of every log is enough.
       if release.line >= .v3_7, snapshot == nil { throw .panics("invalid memory address") }
       let owner = try restartRaft(log)
-      let members = try recoverMembers(snapshot, log, consistentIndex: index)
+      let members = try recoverMembers(snapshot, log, owner: owner, consistentIndex: index)
       try restoreContent(hasSnapshot: snapshot != nil)
       try applyEntries(log)
       let outcome = serve(log, members, owner: owner, consistentIndex: index)

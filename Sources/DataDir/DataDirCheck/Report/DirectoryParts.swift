@@ -327,8 +327,11 @@ extension MemberRecord {
   fileprivate mutating func fill(from other: MemberRecord) {
     if name.isEmpty { name = other.name }
     if clientURLs.isEmpty { clientURLs = other.clientURLs }
-    if peerURLs == nil { peerURLs = other.peerURLs }
+    if lacksPeerURL { peerURLs = other.peerURLs ?? peerURLs }
   }
+
+  /// Whether it has no peer URL, so that another member panics when it starts with this record.
+  package var lacksPeerURL: Bool { peerURLs?.isEmpty ?? true }
 }
 
 extension LoadedSnapshot {

@@ -86,6 +86,11 @@ extension PlanSearch {
       throw RepairRefusal.termUnknown(start)
     }
     let move = try moved(membership, before: leavesOthers ? [] : changes)
+    if (move?.0 ?? membership).members.contains(where: {
+      $0.id != metadata.nodeID && $0.lacksPeerURL
+    }) {
+      throw RepairRefusal.membersUnknown
+    }
     let log = ContinuedLog(
       start: (start, startTerm),
       metadata: metadata,
@@ -139,10 +144,21 @@ extension PlanSearch {
     let others = witnesses.ordered { $0.lastEntry > $1.lastEntry }.map(\.parts) + peers.map(\.parts)
     // The rows of a database may have members from before a restore, or old peer URLs.
     let isLogged = { (parts: DirectoryParts) in parts.logsMembers(at: database.index) }
-    let found = ((usingOwnLog ? [joined] : []) + others).ordered { isLogged($0) && !isLogged($1) }
-      .lazy
-      .map { $0.membership(at: database.index) }.first { !$0.confState.voters.isEmpty }
-    return try membershipBesideForeignDatabase ?? found ?? lastKnownMembership()
+    let all = ((usingOwnLog ? [joined] : []) + others).ordered { isLogged($0) && !isLogged($1) }
+      .map { $0.membership(at: database.index) }
+    var found =
+      try membershipBesideForeignDatabase ?? all.first { !$0.confState.voters.isEmpty }
+      ?? lastKnownMembership()
+    // Without its snapshot file, a WAL has only the ids of the members.
+    let records = all.flatMap(\.members) + (database.facts?.memberRows ?? [])
+    for (place, member) in found.members.enumerated() where member.lacksPeerURL {
+      guard var record = records.first(where: { $0.id == member.id && !$0.lacksPeerURL }) else {
+        continue
+      }
+      record.isLearner = member.isLearner
+      found.members[place] = record
+    }
+    return found
   }
 
   /// Returns the steps that give the directory a member's id, and that remove the other members.

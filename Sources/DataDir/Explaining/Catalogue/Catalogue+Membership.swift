@@ -229,6 +229,7 @@ extension Catalogue {
         ),
         KnownMessage("failed to get members from store", since: "3.4"),
         KnownMessage("failed to nodeToMember", since: "3.4"),
+        KnownMessage("failed NewURLs", since: "3.4"),
         KnownMessage("failed to update; member unknown", since: "3.4"),
         KnownMessage("error updating attributes of unknown member", through: "3.4"),
         KnownMessage("member should always have some peer url", through: "3.5"),
