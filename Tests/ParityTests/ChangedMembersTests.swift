@@ -222,6 +222,24 @@ struct ChangedMembersTests {
     try waitFor(lags ? "later" : "middle", on: 1)
   }
 
+  @Test func `of a voter and its learner that have lost their ids, only one becomes the voter`()
+    throws
+  {
+    try grow(to: [0, 1], options: "--learner")
+    try put("later", on: [0])
+    try waitFor("later", on: 1)
+    cluster.kill()
+    try cluster.run(
+      "rm -r m2/member/wal && dd if=/dev/zero of=$(ls m1/member/wal/*.wal) bs=64 count=1 conv=notrunc"
+    )
+    let report = try Tool.assay("verify", scratch.path("m1"), scratch.path("m2"))
+    let repairs = report.output.matches(of: /\n  (assay repair .*)/).map { String($0.1) }
+    try #require(repairs.count == 1 && repairs[0].contains(scratch.path("m1")), "\(report)")
+    try cluster.carryOut(repairs)
+    try start(0, knowing: [0])
+    #expect(try cluster.keys(0) == ["first", "later"])
+  }
+
   @Test func `a learner without a WAL gets its own id, also beside a damaged voter`() throws {
     try loseLogOfLearner()
     try cluster.run(

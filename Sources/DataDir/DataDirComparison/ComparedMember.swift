@@ -18,6 +18,8 @@ struct ComparedMember: Sendable {
   var hasUnloggedRows: Bool
   /// Whether its database may belong to another WAL, so that its consistent index says nothing.
   var hasForeignDatabase: Bool
+  /// Whether its WAL is from a restore, and its database may be from before that.
+  var isFromBeforeRestore: Bool
   /// Parts in which its own report found an error.
   var damagedLayers: Set<Layer>
   /// Whether its own report found rows that differ from a replay of the log.
@@ -41,6 +43,7 @@ struct ComparedMember: Sendable {
     facts = report.facts
     let errors = report.findings.filter { $0.severity == .error }
     hasForeignDatabase = try source.hasForeignDatabase()
+    isFromBeforeRestore = hasForeignDatabase && parts.wal?.isRestored == true && !hasUnloggedRows
     damagedLayers = Set(errors.map(\.problem.layer))
     hasWrongRows = errors.contains {
       $0.has(.foundByReplay) && $0.problem != .rowsUnlogged || $0.problem == .rowChangedSinceDigest
@@ -88,9 +91,15 @@ extension ComparedMember {
       && damagedLayers.isDisjoint(with: [.bolt, .mvcc])
   }
 
-  /// Whether its WAL is from a restore, and its database may be from before that.
-  var isFromBeforeRestore: Bool {
-    hasForeignDatabase && log?.isRestored == true && !hasUnloggedRows
+  /// Whether its database is ahead of its WAL, and is that of another member with the same log.
+  ///
+  /// A leader sends its database as a snapshot, also one that was copied into its directory.
+  func hasReceived(databaseOf other: ComparedMember) throws -> Bool {
+    guard log != nil, appliedIndex > lastEntry.index, facts.hashKV == other.facts.hashKV,
+      appliedIndex == other.database?.consistentIndex,
+      case .sameEntry = try Kinship(witnesses, other.witnesses).witness
+    else { return false }
+    return true
   }
 
   /// Why the rows are not reliable, if they are not.

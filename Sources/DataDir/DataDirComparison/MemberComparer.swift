@@ -29,8 +29,12 @@ package struct MemberComparer {
   /// - Throws: `FileError` if a file can no longer be read.
   /// - Complexity: O(*n*) in the bytes of all logs and databases
   package func compare(_ sources: [Witnesses]) throws -> MembersReport? {
-    let members = try sources.compactMap(ComparedMember.init)
+    var members = try sources.compactMap(ComparedMember.init)
     guard members.count > 1 else { return nil }
+    let unrestored = members.filter(\.isFromBeforeRestore)
+    for place in members.indices where try unrestored.contains(where: members[place].hasReceived) {
+      (members[place].hasForeignDatabase, members[place].isFromBeforeRestore) = (true, true)
+    }
     var state = Comparison(members)
     try state.readLogs()
     try state.compareLogs()
@@ -44,7 +48,7 @@ package struct MemberComparer {
         "whether a quorum has every committed entry and vote: running members are read at different times"
       )
     } else {
-      state.checkQuorum()
+      try state.checkQuorum()
       state.checkElections()
     }
     try compareRows(&state)
@@ -209,6 +213,7 @@ struct Comparison {
         lastTerm: member.lastEntry.term,
         lastIndex: max(member.lastEntry.index, member.appliedIndex),
         salvagedIndex: salvagedIndexes[place],
+        isFromBeforeRestore: member.isFromBeforeRestore,
         revision: member.database?.revision,
         source: report.sources.first { $0.place == place },
         seat: seat(of: place),

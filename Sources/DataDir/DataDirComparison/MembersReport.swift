@@ -19,6 +19,8 @@ package struct MembersReport: Sendable {
     package var lastIndex: UInt64
     /// Lower bound of its applied index, if its damaged database has the newest rows.
     package var salvagedIndex: UInt64?
+    /// Whether its database may be from before the restore that began its WAL.
+    package var isFromBeforeRestore: Bool
     /// The highest index that its WAL or its database shows.
     package var reachedIndex: UInt64 { max(lastIndex, salvagedIndex ?? 0) }
     /// Current revision of the database; nil if it could not be read.

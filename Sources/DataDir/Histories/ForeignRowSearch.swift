@@ -273,9 +273,11 @@ struct ForeignRowSearch {
     {
       return (0, 0)
     }
-    // The last row of another history can have a value that this WAL writes, too.
-    guard !last.isLogged || !log.isFounding && ties.isEmpty && undoneCount >= countMin else {
-      return nil
+    guard !last.isLogged else {
+      // The last row of a database from before a restore can have a value that this WAL writes, too.
+      guard isWhole, applied > end, log.restoreIndex != nil else { return nil }
+      let made = LoggedRows(rows, log, applied: applied, compacted: member.compactRevision)
+      return !made.isConvincing && made.missingCount >= countMin ? (0, 0) : nil
     }
     let isLinked = [applied, max(applied, end)].contains { index in
       LoggedRows(rows, log, applied: index, compacted: member.compactRevision).isWitness
@@ -294,9 +296,7 @@ struct ForeignRowSearch {
     let tie = chain.last ?? (0, 0)
     // The consistent index is missing, or is one of another WAL.
     let isOutside = tie.entry > applied && written.last?.index ?? 0 > tie.entry
-    guard isOutside || undoneCount > 0 || member.hasError(.indexTerm) else { return nil }
-    // A few ties may be values that both histories have written.
-    return log.isFounding || !ties.isEmpty ? tie : (0, 0)
+    return isOutside || undoneCount > 0 || member.hasError(.indexTerm) ? tie : nil
   }
 
   /// The number of keys that lack a put after the last tie, in a whole tree that is ahead of the WAL.

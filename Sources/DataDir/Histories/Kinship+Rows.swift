@@ -22,6 +22,19 @@ extension Kinship {
     return wrong.count > 1
   }
 
+  /// Whether two members without errors are further apart in their revisions than in their entries.
+  ///
+  /// They have then applied one log to different databases, as after restores of different backups.
+  static func haveOtherBeginnings(_ one: Witnesses, _ other: Witnesses) throws -> Bool {
+    guard one.report?.verdict != .errors, other.report?.verdict != .errors,
+      try one.isSound() && other.isSound(),
+      let first = one.consistentIndex, let second = other.consistentIndex
+    else { return false }
+    let distance = try one.revision().distance(to: other.revision()).magnitude
+    // Older releases can store a consistent index that is a few entries off.
+    return distance > 8 && distance - 8 > max(first, second) - min(first, second)
+  }
+
   /// Whether a member without a WAL and another source have values that no flipped bit explains.
   private static func isOtherWrite(_ rows: (source: Witnesses, row: WitnessRow)...) throws -> Bool {
     guard rows.allSatisfy({ !$0.row.overflows && !$0.source.isFar }),

@@ -117,7 +117,7 @@ package struct LogWitnesses: Sendable {
   /// Index of the snapshot with which `assay repair` began the log; nil if it did not.
   ///
   /// A server saves a hard state before its first snapshot, and a restore writes entries first.
-  var repairIndex: UInt64?
+  package internal(set) var repairIndex: UInt64?
   /// The last entry that this repair has copied from the old log of a lone voter; otherwise nil.
   var lastCopiedIndex: UInt64?
 

@@ -175,8 +175,9 @@ extension ClusterRecovery {
 
   /// The `repair --alone` command for the newest member; nil if no member id is known.
   private var aloneCommand: ShellCommand? {
+    // The first path chooses the history, and the others still give their later entries.
     let later = damagedMember(beyond: bestVoter).flatMap {
-      members[$0].seat != nil || repairs[$0] != nil ? $0 : nil
+      (members[$0].seat != nil || repairs[$0] != nil) && !members[$0].isFromBeforeRestore ? $0 : nil
     }
     let first =
       later ?? bestVoter?.place ?? damaged.first { members[$0].seat != nil } ?? learners.first

@@ -126,8 +126,8 @@ struct ClusterRecovery {
     if let plan = salvage ?? planForLearner(beyond: best) { return plan }
     guard let best else {
       return RecoveryPlan(
-        summary: "No directory can be used as it is. Name a backup, too; or see what one member "
-          + "keeps alone: `assay repair DIR OTHER... --alone`."
+        summary: "No directory can be used as it is. Name a backup, too; or "
+          + (goingOnAlone ?? "see what one member keeps alone: `assay repair DIR OTHER... --alone`.")
       )
     }
     var plan =

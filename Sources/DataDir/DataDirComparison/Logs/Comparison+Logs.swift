@@ -293,7 +293,9 @@ extension Comparison {
   }
 
   /// Reports committed entries and votes that are missing on a quorum.
-  mutating func checkQuorum() {
+  ///
+  /// - Throws: `FileError` if a WAL can no longer be read.
+  mutating func checkQuorum() throws {
     let voters = grouping.places.filter { grouping.standings[$0] == .voter && faults[$0] == nil }
     let check = QuorumCheck(
       voters: voters.map { ($0, members[$0], lastIndex(of: $0)) },
@@ -314,7 +316,7 @@ extension Comparison {
           : "a member has lost entries that it had confirmed; the next leader sends them again"
       )
     }
-    if let missing = check.missingVote() {
+    if let missing = try check.missingVote() {
       let silent =
         missing.suspects.isEmpty
         ? "" : "; \(paths(missing.suspects)) cannot have voted in that term"

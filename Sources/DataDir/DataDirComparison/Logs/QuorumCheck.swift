@@ -1,6 +1,7 @@
 internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
+internal import Histories
 
 /// Checks that committed entries and votes are still on the disks of a quorum.
 ///
@@ -49,7 +50,9 @@ struct QuorumCheck: Sendable {
   }
 
   /// Finds the last election, if no candidate can have won it with the votes on the disks.
-  func missingVote() -> MissingVote? {
+  ///
+  /// - Throws: `FileError` if a WAL can no longer be read.
+  func missingVote() throws -> MissingVote? {
     guard let newest = voters.max(by: { $0.member.lastEntry < $1.member.lastEntry }),
       let log = newest.member.log, voters.allSatisfy({ $0.member.log?.isWhole == true })
     else { return nil }
@@ -63,7 +66,9 @@ struct QuorumCheck: Sendable {
     var unknownCount = absentCount
     for voter in voters {
       let state = voter.member.log?.hardState ?? HardState()
-      if state.term > term {
+      // A repair that does not know the vote of a member writes one for the member itself.
+      let isOwn = state.term == term && state.vote == voter.member.identity?.nodeID
+      if try state.term > term || isOwn && voter.member.witnesses.log().repairIndex != nil {
         unknownCount += 1
       } else if state.term == term, state.vote != 0 {
         votes[state.vote, default: 0] += 1

@@ -1,0 +1,73 @@
+internal import ByteCoding
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirComparison
+internal import DataDirReading
+internal import DataDirRepair
+internal import Findings
+internal import SchemaFormat
+
+/// Plans for directories of which no WAL tells the member, so that no cluster can be compared.
+extension Recovery {
+  /// The recovery plan if every named member has lost its WAL; otherwise nil.
+  var planWithoutLogs: RecoveryPlan? {
+    let bare = reports.compactMap(MemberSite.init).filter { $0.root != nil }
+      .ordered { $0.parts.backend?.revision ?? 0 > $1.parts.backend?.revision ?? 0 }
+    if let comparison, let backup = comparison.laterBackup, comparison.sources.isEmpty {
+      let restore = ShellCommand.restore(comparison.members[backup.place].path, to: "NEW")
+      var plan = RecoveryPlan(
+        summary: "Start no member: none has any data. If its disk is mounted and the backup is of "
+          + "this cluster, restore it, with your --name and peer URLs: `\(restore.text)`."
+      )
+      plan.fates = comparison.members.map { _ in .undecided }
+      return plan
+    }
+    if comparison?.findings.isEmpty == true, bare.count == 1, bare[0].report.verdict == .errors {
+      var plan = RecoveryPlan(
+        summary: "\(shown(bare[0].directory)) has errors: its report above says what to do."
+      )
+      plan.fates = comparison?.members.map { _ in .undecided } ?? []
+      return plan
+    }
+    guard bare.count > 1, bare[0].needsOthers else { return nil }
+    let goal = RepairGoal { ($0.goesOnAlone, $0.carriedOptions) = (true, setting.hostOptions) }
+    let others = reports.map(\.path).filter { $0 != bare[0].report.path }
+    let command = goal.command(for: [bare[0].directory] + others, in: nil)
+    var plan = RecoveryPlan(
+      summary: "Start no member: none has a WAL. If etcd runs with --wal-dir, verify each with it. "
+        + "Otherwise let \(shown(bare[0].directory)) go on alone, with its --name and its peer URL: "
+        + "`\(command.text) --peer-urls NAME=URL` shows what it loses, and writes nothing yet. Then "
+        + "add the other members anew, with `assay member replace`."
+    )
+    plan.fates = comparison?.members.map { _ in .undecided } ?? []
+    return plan
+  }
+
+  /// Keeps one repair if several directories without a member id would all become the only voter.
+  mutating func chooseOneVoter() -> RecoveryPlan? {
+    let bare = reports.indices.filter { place in
+      reports[place].parts?.wal?.metadata == nil && MemberSite(reports[place])?.needsOthers == false
+        && reports[place].findings.contains { $0.steps.contains(where: \.isRepair) }
+    }
+    let cost = { [reports] (place: Int) in
+      let sizes = DataLoss.sizes(of: reports[place].prospect?.losses ?? [])
+      return (-(reports[place].parts?.backend?.revision ?? 0), sizes.certain, sizes.possible)
+    }
+    guard let comparison, let best = bare.min(by: { cost($0) < cost($1) }),
+      let voter = reports[best].parts?.members.first(where: { !$0.isLearner }),
+      case let others = bare.filter({
+        $0 != best && reports[$0].parts?.members.contains { $0.id == voter.id } == true
+      }), !others.isEmpty
+    else { return nil }
+    let names = listed(others.map { shown(reports[$0].path) })
+    var plan = RecoveryPlan(
+      summary: "Repair only \(shown(reports[best].path)), as its report says, and start it as the "
+        + "voter \(voter.shownName), on that member's host. A repair would give \(names) the same "
+        + "member id: do not repair or start \(others.count > 1 ? "them" : "it"). Add a learner "
+        + "anew, with `assay member replace`."
+    )
+    plan.fates = comparison.members.map { _ in .undecided }
+    for place in others { reports[place].follow(plan, fate: .replaced, mustChoose: false) }
+    return plan
+  }
+}
