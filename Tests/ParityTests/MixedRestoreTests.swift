@@ -9,15 +9,17 @@ struct MixedRestoreTests {
   private let folder: OutageFolder
   private let cluster: PeerCluster
 
-  /// Saves `old.db`, and `new.db` after 40 further writes and a compaction.
+  /// Saves `old.db`, `next.db` one write later, and `new.db` after 40 further writes and a compaction.
   init() throws {
     folder = try OutageFolder()
     cluster = PeerCluster(.v3_5, in: folder.path(""))
     let server = try folder.start("first")
     try server.control("put", "shared", "value")
     try server.control("snapshot", "save", folder.path("old.db"))
+    try server.control("put", "next", "value")
+    try server.control("snapshot", "save", folder.path("next.db"))
     for number in 1...40 { try server.control("put", "abandoned", "value \(number)") }
-    try server.control("compact", "42", "--physical")
+    try server.control("compact", "43", "--physical")
     try server.control("snapshot", "save", folder.path("new.db"))
     server.kill()
   }
@@ -46,6 +48,19 @@ struct MixedRestoreTests {
     try cluster.start(1, options: Self.options)
     try cluster.waitForLeader(1)
     #expect(try cluster.keys(1) == ["shared", "later"])
+  }
+
+  @Test(arguments: [false, true])
+  func `backups that are one revision apart are two histories`(hasWrite: Bool) throws {
+    try restore("old.db", "next.db", "next.db")
+    if hasWrite { try cluster.putAndBackUp("later") }
+    for place in 0...2 { try cluster.control(place, "get", "shared") }
+    #expect(try cluster.keys(0) != cluster.keys(1))
+    cluster.kill()
+    let report = try folder.verify("m1", "m2", "m3")
+    #expect(report.status == 4 && report.output.contains(/\n +next\n/), "\(report)")
+    let plan = try Comparison.of("m1", "m2", "m3", in: cluster.folder).recovery
+    #expect(plan.steps.isEmpty && plan.summary.hasPrefix("Decide which"), "\(plan.summary)")
   }
 
   @Test func `a database from before the restore does not count as complete on a member that lags`()

@@ -28,28 +28,32 @@ struct RunOnLostRowsTests {
     )
   }
 
-  /// Starts the member, and puts a key if it has a `mod_revision`.
-  private func put(_ key: String, ifAt revision: Int) throws {
+  /// Starts the member, and makes a write if a key has a `mod_revision`.
+  private func write(_ request: String, if key: String, isAt revision: Int) throws {
     let server = try folder.start("m")
     let control = "\(server.program("etcdctl")) --endpoints \(server.endpoint)"
     let run = try folder.run(
-      #"printf 'mod("\#(key)") = "\#(revision)"\n\nput \#(key) last\n\n\n' | \#(control) txn"#
+      #"printf 'mod("\#(key)") = "\#(revision)"\n\n\#(request)\n\n\n' | \#(control) txn"#
     )
     try #require(run.output.hasPrefix("SUCCESS"), "\(run)")
     try server.control("snapshot", "save", folder.path("commit.db"))
     server.kill()
   }
 
-  @Test func `a write that has succeeded only on the damaged database is kept or named`() throws {
-    try put("lost", ifAt: 2)
+  @Test(arguments: [("put lost last", "last\n"), ("del lost", "")])
+  func `a write that has succeeded only on the damaged database is kept or named`(
+    request: String,
+    acknowledged: String
+  ) throws {
+    try write(request, if: "lost", isAt: 2)
     let run = try folder.repair("m", "backup.db", acceptsLoss: true)
     try #require(run.status == 1, "\(run)")
     let value = try folder.start("new").control("get", "lost", "--print-value-only")
-    #expect(value == "last\n" || run.output.contains(/LOSES .*:\n +lost\n/), "\(value) \(run)")
+    #expect(value == acknowledged || run.output.contains(/LOSES .*:\n +lost\n/), "\(value) \(run)")
   }
 
   @Test func `a write to another key is no loss, and the lost row comes back`() throws {
-    try put("key9", ifAt: 9)
+    try write("put key9 last", if: "key9", isAt: 9)
     let run = try folder.repair("m", "backup.db")
     try #require(run.status == 1, "\(run)")
     let server = try folder.start("new")

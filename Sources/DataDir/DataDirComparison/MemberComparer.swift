@@ -51,6 +51,7 @@ package struct MemberComparer {
       try state.checkQuorum()
       state.checkElections()
     }
+    try state.checkRestoredDatabases()
     try compareRows(&state)
     state.checkRevisions()
     try state.checkDroppedWrites()

@@ -163,7 +163,9 @@ extension RecoverySource {
     } else if isVoter, member.isSound {
       method = .directory
       keptIndex = member.lastEntry.index
-    } else if member.database?.rowCount == 0, member.database?.consistentIndex == nil {
+    } else if !member.isSound, member.database?.rowCount == 0,
+      member.database?.consistentIndex == nil
+    {
       method = .unusable("the database is empty")
     } else if !member.hasSoundDatabase {
       method = .unusable(member.databaseFault)

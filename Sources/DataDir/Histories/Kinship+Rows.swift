@@ -22,14 +22,16 @@ extension Kinship {
     return wrong.count > 1
   }
 
-  /// Whether two members without errors are further apart in their revisions than in their entries.
+  /// Whether two members without errors have applied one log to different databases.
   ///
-  /// They have then applied one log to different databases, as after restores of different backups.
+  /// Without the beginning of that log, the sign is that their revisions are further apart than
+  /// their entries.
   static func haveOtherBeginnings(_ one: Witnesses, _ other: Witnesses) throws -> Bool {
     guard one.report?.verdict != .errors, other.report?.verdict != .errors,
       try one.isSound() && other.isSound(),
       let first = one.consistentIndex, let second = other.consistentIndex
     else { return false }
+    if try one.wasRestoredApart(from: other) { return true }
     let distance = try one.revision().distance(to: other.revision()).magnitude
     // Older releases can store a consistent index that is a few entries off.
     return distance > 8 && distance - 8 > max(first, second) - min(first, second)

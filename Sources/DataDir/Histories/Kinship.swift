@@ -254,7 +254,7 @@ package struct Kinship: Equatable, Sendable {
   /// Compares two logs by the rules of raft: a term has one entry at an index, and so has a commit.
   ///
   /// > Source: Raft, section 5.3, Log Matching.
-  private static func compareLogs(_ one: Witnesses, _ other: Witnesses) throws -> Outcome {
+  static func compareLogs(_ one: Witnesses, _ other: Witnesses) throws -> Outcome {
     let (left, right) = (try one.log(), try other.log())
     var (outcome, rest) = (Outcome(), right.entries[...])
     for entry in left.entries {

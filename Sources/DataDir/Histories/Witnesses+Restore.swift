@@ -98,6 +98,34 @@ extension Witnesses {
     return first.sum.main - 1 - counts[0]...first.sum.main - 1 - counts[1]
   }
 
+  /// Returns whether two members without errors were restored from backups of different revisions.
+  ///
+  /// Their WALs are then the same, and one entry has made another revision in each.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func wasRestoredApart(from other: Witnesses) throws -> Bool {
+    let both = [self, other]
+    guard let start = try log().restoreIndex, try other.log().restoreIndex == start,
+      try both.allSatisfy({ try $0.report?.verdict != .errors && $0.isSound() }),
+      try both.allSatisfy({ try $0.log().runs.count == 1 && $0.log().runs[0].contains(start) }),
+      case let logs = try Kinship.compareLogs(self, other), logs.shared != nil, logs.conflict == nil
+    else { return false }
+    if try both.allSatisfy({ try $0.log().writes.isEmpty }) {
+      return try revision() != other.revision()
+    }
+    let applied = min(consistentIndex ?? 0, other.consistentIndex ?? 0)
+    let ties = try both.map { source in
+      let rows = try source.rows().rows.lazy.filter(\.isReached)
+      return Ties(rows, try source.log().writes) { Int64(clamping: $0) }.all
+    }
+    let theirs = Dictionary(ties[1].map { ($0.entry, $0.revision) }) { $1 }
+    guard let first = ties[0].first(where: { $0.entry <= applied && theirs[$0.entry] != nil })
+    else {
+      return false
+    }
+    return theirs[first.entry] != first.revision
+  }
+
   /// Returns whether the database is from before the restore that began the WAL beside it.
   ///
   /// Its consistent index is then one of the old cluster, and a server skips the entries up to it.

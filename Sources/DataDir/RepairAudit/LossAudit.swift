@@ -35,6 +35,8 @@ package struct LossAudit: Sendable {
   let own: TargetReport
   /// What the member's log leads to; nil if it does not reach back, or was not applied.
   package var replay: ReplayedLog?
+  /// What other databases and that log lead to at the member's consistent index; nil if unknown.
+  package var continued: RightKeys?
   /// The last entry of its log before records of other sources were put in; nil if none were.
   package var lastIndexBeforeMending: UInt64?
   /// Whether the operator has asked for a member without the others.
@@ -68,7 +70,7 @@ package struct LossAudit: Sendable {
     found += try forksOfRemovedMembers(beside: result)
     if !hasNothingToCompare(result) {
       var rows = try ResultComparison(result, lineage, replay)
-      found += try rows.losses()
+      found += try rows.losses() + rows.writesOverLostRows(continued)
       (verdict.isProven, verdict.droppedKeyCount) = (rows.isProven, rows.droppedKeyCount)
       verdict.outvotedKeys = try outvotedKeys(of: rows, besides: found)
       usesOwnRows = rows.usesOwnPages || result.claim == .mixed

@@ -148,22 +148,6 @@ extension ResultComparison {
     return keys.isEmpty ? [] : [HashedLoss(.mayBeLost, .entries(start...applied), keys: Set(keys))]
   }
 
-  /// Returns the writes that etcd has acknowledged on damaged rows, and that fail on the right ones.
-  func writesOverLostRows() throws -> [HashedLoss] {
-    let own = lineage.own
-    guard result.claim == .latest, own.isDamaged, isCopy, !usesOwnPages,
-      let applied = own.consistentIndex, let (keys, first) = try own.writesOverLostRows()
-    else { return [] }
-    let later = try own.log().writes.filter {
-      (first...applied).contains($0.index) && !$0.isWide && $0.succeeds(at: -1) != true
-    }
-    let keysOfLater = Set(later.map(\.content.key))
-    // Among several members, the others have never had these rows.
-    return [HashedLoss(.changed, .rows(of: own.path), keys: result.isAlone ? keys : keysOfLater)]
-      + (result.isAlone
-        ? [HashedLoss(.mayBeLost, .entries(first...applied), keys: keysOfLater)] : [])
-  }
-
   /// Returns writes that etcd accepted while it ran on a copied backup with outdated auth data.
   ///
   /// Their tokens have an older auth revision than the result, so etcd refuses them there.

@@ -323,7 +323,7 @@ struct ResultComparison {
       }
     }
     if isReplay { vanished.addOwn(try changesBeyondDatabase()) }
-    losses += vanished.losses(of: self) + (try entriesWithOtherOutcomes() + writesOverLostRows())
+    losses += vanished.losses(of: self) + (try entriesWithOtherOutcomes())
     guard !isReplay || support.contains(where: { $0.doubt == .disputed }) else { return losses }
     try readResult()
     let unproven = try UnprovenRows(self).losses()

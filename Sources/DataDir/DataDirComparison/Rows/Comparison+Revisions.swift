@@ -32,6 +32,36 @@ extension Comparison {
     }
   }
 
+  /// Reports members that were restored from another backup than most, and have the same WAL.
+  ///
+  /// No entry and no majority shows which backup is the right one.
+  mutating func checkRestoredDatabases() throws {
+    let restored = grouping.places.filter {
+      faults[$0] == nil && members[$0].log?.isRestored == true
+    }
+    let rivals = try restored.map { place in
+      let own = members[place].witnesses
+      let apart = try restored.filter {
+        try $0 != place && own.wasRestoredApart(from: members[$0].witnesses)
+      }
+      return (place: place, apart: apart)
+    }
+    guard
+      let most = rivals.filter({ !$0.apart.isEmpty }).min(by: { $0.apart.count < $1.apart.count })
+    else { return }
+    for place in most.apart {
+      faults[place] = "it was restored from another backup"
+      addRival(place)
+      add(
+        .revisionsDiffer,
+        place,
+        index: members[place].appliedIndex,
+        observed: "another revision at the restore",
+        expected: "a restore of the same backup as \(members[most.place].path)"
+      )
+    }
+  }
+
   /// Reports members that have joined from a WAL from which `--force-new-cluster` has dropped a write.
   ///
   /// The other checks miss this until the next write: they allow revisions to differ by one.

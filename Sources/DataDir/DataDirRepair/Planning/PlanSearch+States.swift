@@ -4,6 +4,7 @@ internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 internal import Environment
+internal import EtcdMessages
 internal import Findings
 internal import Histories
 internal import RepairAudit
@@ -122,6 +123,30 @@ extension PlanSearch {
       if try audit(&plan).isProven { return (proposal.revision, plan) }
     }
     return nil
+  }
+
+  /// Applies the WAL to the other sources, if a damaged database is ahead of the one to replace it.
+  ///
+  /// - Returns: The keys at its consistent index; nil if there is no need, or no way there.
+  /// - Throws: `FileError` if a file cannot be read.
+  func keys(continuing database: DatabaseChoice) throws -> RightKeys? {
+    guard lineage.own.isDamaged, let applied = lineage.own.consistentIndex,
+      database.index < applied,
+      !sources.isEmpty, !sources.contains(where: \.relative.source.isFar)
+    else { return nil }
+    let state = EarlierState(at: .index(applied), of: lineage, trustsDatabase: false)
+    return try ifReached {
+      let found = try state.read(in: fileSystem, progress: progress)
+      return try found.keys.reduce(into: RightKeys()) { keys, key in
+        let pair = try found.pair(of: key)
+        let content = WrittenContent(
+          key: pair.key.rawSpan,
+          value: pair.value.rawSpan,
+          lease: pair.lease
+        )
+        keys.add(content, at: key.modified)
+      }
+    }
   }
 
   /// Returns what some work gives; nil if the files do not lead there.

@@ -262,6 +262,7 @@ struct PlanSearch {
   private mutating func search(_ databases: [DatabaseChoice]) throws {
     for database in databases where !database.steps.isEmpty {
       if !isSettled { try checkAgainstLog(database) }
+      if !isSettled, auditor.continued == nil { auditor.continued = try keys(continuing: database) }
       try consider { try $0.keepingLog(database.changes, database.steps) }
     }
     for database in databases { try consider { try $0.plan(with: database) } }
@@ -297,6 +298,7 @@ struct PlanSearch {
   private mutating func searchNewDatabases() throws {
     let failure = try searchReplay()
     for origin in isSettled ? [] : try origins() {
+      if auditor.continued == nil { auditor.continued = try keys(continuing: origin) }
       try consider { try $0.plan(refounding: origin) }
     }
     guard !isOwnDatabaseUsable || least != nil else { return }
