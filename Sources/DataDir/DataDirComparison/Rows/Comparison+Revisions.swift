@@ -57,7 +57,8 @@ extension Comparison {
         place,
         index: members[place].appliedIndex,
         observed: "another revision at the restore",
-        expected: "a restore of the same backup as \(members[most.place].path)"
+        expected: "a restore of the same backup as \(members[most.place].path)",
+        consequence: "the members were restored from different backups, and serve different keys"
       )
     }
   }

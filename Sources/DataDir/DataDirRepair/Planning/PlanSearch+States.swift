@@ -125,16 +125,13 @@ extension PlanSearch {
     return nil
   }
 
-  /// Applies the WAL to the other sources, if a damaged database is ahead of the one to replace it.
+  /// Returns the keys that the other sources and the WAL lead to at an entry; nil if they do not.
   ///
-  /// - Returns: The keys at its consistent index; nil if there is no need, or no way there.
   /// - Throws: `FileError` if a file cannot be read.
-  func keys(continuing database: DatabaseChoice) throws -> RightKeys? {
-    guard lineage.own.isDamaged, let applied = lineage.own.consistentIndex,
-      database.index < applied,
-      !sources.isEmpty, !sources.contains(where: \.relative.source.isFar)
-    else { return nil }
-    let state = EarlierState(at: .index(applied), of: lineage, trustsDatabase: false)
+  func keysOfOtherSources(at index: UInt64) throws -> RightKeys? {
+    // This would fetch a whole database from another host.
+    guard !sources.isEmpty, !sources.contains(where: \.relative.source.isFar) else { return nil }
+    let state = EarlierState(at: .index(index), of: lineage, trustsDatabase: false)
     return try ifReached {
       let found = try state.read(in: fileSystem, progress: progress)
       return try found.keys.reduce(into: RightKeys()) { keys, key in

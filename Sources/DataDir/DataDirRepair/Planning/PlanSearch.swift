@@ -63,6 +63,8 @@ struct PlanSearch {
   /// The first reason why a proposal was not safe.
   private var refusal: RepairRefusal?
   private(set) var auditor: LossAudit
+  /// Whether the WAL was applied to the other sources; all right ones lead to the same keys.
+  private var hasContinued = false
   /// The database before its last commit, if that is sound and the later one is not.
   private(set) var older: DatabaseChoice?
   /// What the log leads to from its first entry on.
@@ -262,7 +264,7 @@ struct PlanSearch {
   private mutating func search(_ databases: [DatabaseChoice]) throws {
     for database in databases where !database.steps.isEmpty {
       if !isSettled { try checkAgainstLog(database) }
-      if !isSettled, auditor.continued == nil { auditor.continued = try keys(continuing: database) }
+      if !isSettled { try continueOthers(from: database) }
       try consider { try $0.keepingLog(database.changes, database.steps) }
     }
     for database in databases { try consider { try $0.plan(with: database) } }
@@ -276,6 +278,14 @@ struct PlanSearch {
     var changes = logChanges.files
     changes.add(database.changes)
     auditor.refuted += [RefutedDatabase(at: path, try checks.verify(changes))].compactMap { $0 }
+  }
+
+  /// Tells the audit what the WAL makes of a database, if the damaged one has applied later entries.
+  private mutating func continueOthers(from database: DatabaseChoice) throws {
+    guard !hasContinued, lineage.own.isDamaged, let applied = lineage.own.consistentIndex,
+      database.index < applied
+    else { return }
+    (hasContinued, auditor.continued) = (true, try keysOfOtherSources(at: applied))
   }
 
   /// Tries to rebuild the database by replaying the WAL; returns the error if that fails.
@@ -298,7 +308,7 @@ struct PlanSearch {
   private mutating func searchNewDatabases() throws {
     let failure = try searchReplay()
     for origin in isSettled ? [] : try origins() {
-      if auditor.continued == nil { auditor.continued = try keys(continuing: origin) }
+      try continueOthers(from: origin)
       try consider { try $0.plan(refounding: origin) }
     }
     guard !isOwnDatabaseUsable || least != nil else { return }
