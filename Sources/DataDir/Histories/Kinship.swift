@@ -240,14 +240,21 @@ package struct Kinship: Equatable, Sendable {
     return firstCommitOfLaterTerm(one, other)
   }
 
-  /// Returns the first committed index of one WAL with a higher term than a later commit of the other.
+  /// Returns the first index of one WAL with a higher term than a later commit of the other.
   ///
-  /// Terms never fall, so this shows a fork also if the two have no index in common.
+  /// Terms never fall, so this shows a fork also if the two have no index in common. After a kill, a
+  /// WAL may lack its last commits. An entry that is not known to be committed counts if the other
+  /// member has never seen its term, because its leader must have had all earlier commits.
+  ///
+  /// > Source: Raft, section 5.4.3, Leader Completeness.
   private static func firstCommitOfLaterTerm(_ one: Witnesses, _ other: Witnesses) -> UInt64? {
-    let both = [one, other].map { $0.report?.parts?.wal?.commits ?? [] }
+    let both = [one, other].compactMap { $0.report?.parts?.wal }.filter(\.isWhole)
+    guard both.count == 2 else { return nil }
     return zip(both, both.reversed()).flatMap { own, theirs in
-      guard let last = theirs.max(by: { $0.index < $1.index }) else { return [UInt64]() }
-      return own.filter { $0.index <= last.index && $0.term > last.term }.map(\.index)
+      guard let last = theirs.commits.max(by: { $0.index < $1.index }) else { return [UInt64]() }
+      let term = max(theirs.hardState?.term ?? .max, last.term)
+      return own.commits.filter { $0.index <= last.index && $0.term > last.term }.map(\.index)
+        + own.termRuns.filter { $0.firstIndex <= last.index && $0.term > term }.map(\.firstIndex)
     }.min()
   }
 
