@@ -18,8 +18,10 @@ struct MixedRestoreTests {
     try server.control("snapshot", "save", folder.path("old.db"))
     try server.control("put", "next", "value")
     try server.control("snapshot", "save", folder.path("next.db"))
+    // The compaction then leaves no row at a revision that a restore of `old.db` writes again.
+    try server.control("del", "next")
     for number in 1...40 { try server.control("put", "abandoned", "value \(number)") }
-    try server.control("compact", "43", "--physical")
+    try server.control("compact", "44", "--physical")
     try server.control("snapshot", "save", folder.path("new.db"))
     server.kill()
   }
