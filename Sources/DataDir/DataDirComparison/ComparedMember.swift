@@ -91,9 +91,9 @@ extension ComparedMember {
       && damagedLayers.isDisjoint(with: [.bolt, .mvcc])
   }
 
-  /// Whether its database is ahead of its WAL, and is that of another member with the same log.
+  /// Whether this member seems to have received its database from `other`, as a raft snapshot.
   ///
-  /// A leader sends its database as a snapshot, also one that was copied into its directory.
+  /// The two databases are then equal, and this one is ahead of its own WAL.
   func hasReceived(databaseOf other: ComparedMember) throws -> Bool {
     guard log != nil, appliedIndex > lastEntry.index, facts.hashKV == other.facts.hashKV,
       appliedIndex == other.database?.consistentIndex,

@@ -86,7 +86,7 @@ extension Comparison {
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func rankSources() throws {
-    // Without a log, entries cannot be counted.
+    // The ranking compares raft indexes, so it needs at least one WAL.
     guard !grouping.places.isEmpty else { return }
     let (standings, voterCount) = (grouping.standings, grouping.roster.voters.count)
     let places = members.indices.filter { place in

@@ -24,8 +24,8 @@ extension Kinship {
 
   /// Whether two members without errors have applied one log to different databases.
   ///
-  /// Without the beginning of that log, the sign is that their revisions are further apart than
-  /// their entries.
+  /// An entry adds at most one revision, so their revisions must not differ by more than their
+  /// consistent indexes do.
   static func haveOtherBeginnings(_ one: Witnesses, _ other: Witnesses) throws -> Bool {
     guard one.report?.verdict != .errors, other.report?.verdict != .errors,
       try one.isSound() && other.isSound(),

@@ -110,7 +110,7 @@ package struct Kinship: Equatable, Sendable {
       (kind, witness, comparedRevision, sharesLog) = (.forked, .otherRow(revision), nil, false)
     }
     if kind == .same, hasSameEntry, try Self.haveOtherBeginnings(one, other) {
-      let first = (rows.revision ?? 1) + 1
+      let first = min(rows.revision ?? 1, .max - 1) + 1
       (kind, witness, comparedRevision, sharesLog) = (.forked, .otherRow(first), nil, false)
     }
     if sharesLog, let index = Self.firstCommitOfLaterTerm(one, other) {

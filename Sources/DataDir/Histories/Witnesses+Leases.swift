@@ -26,7 +26,7 @@ extension Witnesses {
     let reached = try rows().rows.lazy.filter(\.isReached)
     var stranded = Dictionary(reached.map { ($0.content.key, $0) }) { $1 }
       .filter { ids.contains($1.lease) }
-    // An alarm of the database lasts until an entry changes one.
+    // If the database has an alarm, assume that puts are rejected until the next alarm entry.
     let alarmEnd =
       try pairs(of: .alarm).pairs.isEmpty
       ? 0 : log.alarms.first { $0.index > applied }?.index ?? .max
@@ -56,9 +56,9 @@ extension Witnesses {
     return found
   }
 
-  /// Returns the keys that unapplied entries change once some missing leases exist.
+  /// Returns the keys that unapplied puts and revocations will change if the missing leases are added.
   ///
-  /// etcd has refused these puts and revocations, because it did not find their lease.
+  /// If etcd has already run without these leases, it has rejected these requests.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func keysOfRequests(refusedFor missing: Set<Int64>) throws -> Set<UInt64> {

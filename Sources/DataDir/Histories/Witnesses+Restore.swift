@@ -100,7 +100,7 @@ extension Witnesses {
 
   /// Returns whether two members without errors were restored from backups of different revisions.
   ///
-  /// Their WALs are then the same, and one entry has made another revision in each.
+  /// They then have the same entries, but the same put has a different revision on each.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func wasRestoredApart(from other: Witnesses) throws -> Bool {

@@ -218,7 +218,7 @@ extension LossAudit {
     return [HashedLoss(.mayBeLost, .entries(range), keys: Set(writes.map(\.content.key)))]
   }
 
-  /// The unapplied requests that take effect only because the result has a lease that was missing.
+  /// Reports unapplied requests that etcd may have rejected, and that succeed once their lease is added.
   func refusedWrites(in result: RepairResult) throws -> [HashedLoss] {
     guard result.claim == .latest, let missing = own.parts?.backend?.missingLeases.map(\.lease),
       own.findings.contains(where: { $0.problem == .leaseMissing && $0.severity == .error })

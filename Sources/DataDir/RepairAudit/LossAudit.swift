@@ -35,7 +35,7 @@ package struct LossAudit: Sendable {
   let own: TargetReport
   /// What the member's log leads to; nil if it does not reach back, or was not applied.
   package var replay: ReplayedLog?
-  /// What other databases and that log lead to at the member's consistent index; nil if unknown.
+  /// The keys after a replay of the WAL on a backup, up to the member's consistent index; or nil.
   package var continued: RightKeys?
   /// The last entry of its log before records of other sources were put in; nil if none were.
   package var lastIndexBeforeMending: UInt64?

@@ -5,15 +5,15 @@ internal import Findings
 package import Histories
 package import SchemaFormat
 
-/// The keys that a right database has after the entries that the damaged one has applied.
+/// The keys that an undamaged database has at the damaged database's consistent index.
 ///
-/// If etcd has served from the damaged one, its clients have compared with what that had:
+/// If etcd kept serving after it lost a row, transactions were checked against stale data:
 ///
 ///     WAL        put a=2 if mod(a)=7     put a=3 if mod(a)=7
 ///     damaged    (row lost)              a=3
 ///     right      a=2                     the comparison fails
 ///
-/// So the same entries lose an acknowledged write on a backup, and shift all later revisions.
+/// A replay on a backup then drops an acknowledged write, and all later revisions shift.
 package struct RightKeys: Sendable {
   /// The revision and the content of the newest row of each key that exists.
   fileprivate var rows: [UInt64: (revision: Int64, content: WrittenContent)] = [:]
@@ -28,9 +28,9 @@ package struct RightKeys: Sendable {
 }
 
 extension ResultComparison {
-  /// Returns the keys that etcd has served from damaged rows, and that the result has otherwise.
+  /// Reports keys that etcd wrote on the damaged database, and that differ in the result.
   ///
-  /// - Parameter continued: What another database and the WAL lead to; nil if that is not known.
+  /// - Parameter continued: The keys after a replay of the WAL on a backup; nil if there was none.
   /// - Returns: The loss, if there is one.
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n*) in the rows and writes
@@ -99,7 +99,7 @@ private struct LastWrites {
     }
   }
 
-  /// Returns the last entry that names a row; nil for none.
+  /// Returns the index of the last put or delete that matches a row; nil for none.
   func index(making row: WitnessRow) -> UInt64? {
     row.isTombstone ? deletions[row.content.key] : puts[row.content]?.index
   }

@@ -45,7 +45,7 @@ package struct SetAsideAudit: Sendable {
     if case .absent = own.report?.parts?.database { dropsDatabase = false }
     var found = dropsDatabase ? try ofDatabase(served, isPending: pending) : []
     if kept == .database { found = try ofLog(served, isPending: pending) }
-    // Damage to the database may hide its last commits, and no entry of this WAL stands for them.
+    // Damage may hide the last commits of the database, and the discarded WAL cannot show them.
     if kept == .database, result.claim == .latest, result.revision < .max,
       own.report?.findings.contains(where: { $0.problem.layer == .bolt }) == true
     {

@@ -7,7 +7,7 @@ internal import DataDirRepair
 internal import Findings
 internal import SchemaFormat
 
-/// Plans for directories of which no WAL tells the member, so that no cluster can be compared.
+/// Recovery plans for directories whose member ids are unknown, because their WALs are lost.
 extension Recovery {
   /// The recovery plan if every named member has lost its WAL; otherwise nil.
   var planWithoutLogs: RecoveryPlan? {

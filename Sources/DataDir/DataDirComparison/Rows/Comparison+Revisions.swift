@@ -32,7 +32,7 @@ extension Comparison {
     }
   }
 
-  /// Reports members that were restored from another backup than most, and have the same WAL.
+  /// Reports members that share a WAL with the others, but were restored from a different backup.
   ///
   /// No entry and no majority shows which backup is the right one.
   mutating func checkRestoredDatabases() throws {

@@ -8,7 +8,7 @@ internal import SchemaFormat
 extension PlanSearch {
   /// Whether the member needs others for a quorum.
   ///
-  /// A directory without a WAL may be a learner's.
+  /// Without a WAL the member id is unknown, so the directory may belong to a learner.
   var needsOthers: Bool {
     parts.needsOthers || parts.wal?.metadata == nil && !absentLearners.isEmpty
   }

@@ -125,11 +125,11 @@ extension PlanSearch {
     return nil
   }
 
-  /// Returns the keys that the other sources and the WAL lead to at an entry; nil if they do not.
+  /// Replays the WAL on the other sources up to `index`, and returns the keys; nil if that fails.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   func keysOfOtherSources(at index: UInt64) throws -> RightKeys? {
-    // This would fetch a whole database from another host.
+    // Skip the replay if a source is remote, because it would download the whole database.
     guard !sources.isEmpty, !sources.contains(where: \.relative.source.isFar) else { return nil }
     let state = EarlierState(at: .index(index), of: lineage, trustsDatabase: false)
     return try ifReached {

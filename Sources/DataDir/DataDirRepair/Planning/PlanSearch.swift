@@ -63,7 +63,7 @@ struct PlanSearch {
   /// The first reason why a proposal was not safe.
   private var refusal: RepairRefusal?
   private(set) var auditor: LossAudit
-  /// Whether the WAL was applied to the other sources; all right ones lead to the same keys.
+  /// Whether ``continueOthers(from:)`` has run; its result is the same for every backup.
   private var hasContinued = false
   /// The database before its last commit, if that is sound and the later one is not.
   private(set) var older: DatabaseChoice?
@@ -280,7 +280,7 @@ struct PlanSearch {
     auditor.refuted += [RefutedDatabase(at: path, try checks.verify(changes))].compactMap { $0 }
   }
 
-  /// Tells the audit what the WAL makes of a database, if the damaged one has applied later entries.
+  /// Replays the WAL on the other sources for the audit, if `database` is behind the damaged one.
   private mutating func continueOthers(from database: DatabaseChoice) throws {
     guard !hasContinued, lineage.own.isDamaged, let applied = lineage.own.consistentIndex,
       database.index < applied

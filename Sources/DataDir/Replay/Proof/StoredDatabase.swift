@@ -53,7 +53,7 @@ package struct StoredDatabase: Sendable {
     }
   }
 
-  /// The same for the file at a path, which is also its name unless another one is given.
+  /// Opens and reads the database at `path`; its name in findings defaults to that path.
   package init(opening path: String, name: String? = nil, in files: any FileSystem) throws {
     try self.init(try files.open(path), path: path, name: name ?? path)
   }
