@@ -171,7 +171,8 @@ package final class ClusterHistory {
       found += try directory(layout).databases().filter { $0.consistentIndex <= log.lastKnownIndex }
     }
     return found.filter {
-      $0.consistentIndex >= log.survey.baseIndex && $0.damage.isEmpty
+      $0.consistentIndex >= log.continuing(after: $0.consistentIndex).survey.baseIndex
+        && $0.damage.isEmpty
         && !excludedPaths.contains($0.browser.path)
     }.ordered { $0.consistentIndex > $1.consistentIndex }
   }
