@@ -53,6 +53,10 @@ struct `repair under damage` {
     try RepairLaws.restarted().sample()
   }
 
+  @Test func `a backup shows every key that etcd has lost and compacted`() throws {
+    try RepairLaws.lostRows().sample()
+  }
+
   @Test func `files from before a repair change no key of the next one unnamed`() throws {
     try RepairLaws.repairedTwice().sample()
   }

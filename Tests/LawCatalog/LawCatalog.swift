@@ -69,6 +69,7 @@ package enum LawCatalog {
       "terms": RepairLaws.auditOfEntries(traffic),
       "past": RepairLaws.hiddenPast(traffic),
       "restarted": RepairLaws.restarted(traffic),
+      "compacted": RepairLaws.lostRows(traffic),
       "rollback": RepairLaws.rolledBack(traffic),
       "twice": RepairLaws.repairedTwice(traffic),
       "copies": RepairLaws.copies(traffic),

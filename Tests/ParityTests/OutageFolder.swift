@@ -21,7 +21,14 @@ struct OutageFolder {
 
   func restore(_ backup: String, as name: String) throws {
     let words = ["snapshot", "restore", path(backup), "--data-dir", path(name)]
-    try #require(try Tool.run(release.program("etcdutl"), words).status == 0)
+    let program = release.program(release == .v3_4 ? "etcdctl" : "etcdutl")
+    try #require(try Tool.run(program, words, environment: ["ETCDCTL_API": "3"]).status == 0)
+  }
+
+  /// Takes the put at a revision out of a member's database, as an old leaf does.
+  func dropRow(at revision: Int, of name: String) throws {
+    let row = String(format: "0x%016lx5f0000000000000000", revision)
+    try run("printf 'delete key \(row)\\ncommit\\n' | assay bolt exec \(name)/member/snap/db")
   }
 
   /// Changes the bytes of a member's database.

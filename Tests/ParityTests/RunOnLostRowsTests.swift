@@ -22,30 +22,38 @@ struct RunOnLostRowsTests {
     for number in 9...12 { try server.control("put", "key\(number)", "value \(number)") }
     try server.control("snapshot", "save", folder.path("commit.db"))
     server.kill()
-    try folder.run(
-      #"printf 'delete key 0x00000000000000085f0000000000000000\ncommit\n' |"#
-        + " assay bolt exec m/member/snap/db"
-    )
+    try folder.dropRow(at: 8, of: "m")
   }
 
   /// Starts the member, and makes a write if a key has a `mod_revision`.
-  private func write(_ request: String, if key: String, isAt revision: Int) throws {
+  private func write(_ request: String, if key: String, isAt revision: Int, compacts: Bool = false)
+    throws
+  {
     let server = try folder.start("m")
     let control = "\(server.program("etcdctl")) --endpoints \(server.endpoint)"
     let run = try folder.run(
       #"printf 'mod("\#(key)") = "\#(revision)"\n\n\#(request)\n\n\n' | \#(control) txn"#
     )
     try #require(run.output.hasPrefix("SUCCESS"), "\(run)")
+    if compacts {
+      try server.control("put", "later", "value")
+      try server.control("compaction", "--physical", "14")
+    }
     try server.control("snapshot", "save", folder.path("commit.db"))
     server.kill()
   }
 
-  @Test(arguments: [("put lost last", "last\n"), ("del lost", "")])
+  @Test(arguments: [
+    ("put lost last", "last\n", false), ("del lost", "", false), ("del lost", "", true),
+  ])
   func `a write that has succeeded only on the damaged database is kept or named`(
     request: String,
-    acknowledged: String
+    acknowledged: String,
+    compacts: Bool
   ) throws {
-    try write(request, if: "lost", isAt: 2)
+    // Otherwise the member would have every key as it was acknowledged.
+    if compacts { try folder.dropRow(at: 10, of: "m") }
+    try write(request, if: "lost", isAt: 2, compacts: compacts)
     let run = try folder.repair("m", "backup.db", acceptsLoss: true)
     try #require(run.status == 1, "\(run)")
     let value = try folder.start("new").control("get", "lost", "--print-value-only")

@@ -1,3 +1,5 @@
+internal import BoltStore
+internal import DataDirWriting
 internal import Environment
 internal import PropertyTesting
 internal import SchemaFormat
@@ -94,6 +96,24 @@ struct DamagedFiles {
       .losePages, .misdirectPage, .rollBackDatabase:
       apply(damage, toFile: member + "/member/snap/db")
     }
+  }
+
+  /// Takes the rows of some revisions out of the database of `m1`, as an old leaf does.
+  mutating func dropRows(_ revisions: ClosedRange<Int64>) throws {
+    let path = "m1/member/snap/db"
+    let disk = InMemoryFileSystem(["db": files[path] ?? []])
+    try DatabaseEdit.run(on: "db", of: disk) { edit throws(BoltStoreError) in
+      for main in revisions {
+        for place in 0..<8 {
+          let row = Revision(main: main, sub: Int64(place / 2))
+          let key = RevisionKey(revision: row, isTombstone: place % 2 == 1)
+          try edit.delete(key.encoded, isBucket: false, in: EtcdBucket.key.rawValue)
+        }
+      }
+    }
+    files[path] = try disk.contents(of: "db", byteCountMax: .max)
+    damages.append(.losePages)
+    choices.note("the rows of revisions \(revisions) are lost")
   }
 
   /// Copies a backup over the database of a member.

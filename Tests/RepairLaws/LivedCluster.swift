@@ -93,6 +93,7 @@ struct LivedCluster {
   ///   - hasTwin: Whether a cluster with the same ids has lived before, and was wiped.
   ///   - isKubernetes: Whether most writes are transactions that compare a revision.
   ///   - endsWithBackup: Whether `last.db` has all writes.
+  ///   - keepsBackups: Whether a backup is always made after the first and the second third.
   /// - Throws: `Falsified` if the sound member does not serve the ledger's state.
   init(
     _ choices: Choices,
@@ -102,7 +103,8 @@ struct LivedCluster {
     isOld: Bool = false,
     hasTwin: Bool = false,
     isKubernetes: Bool = false,
-    endsWithBackup: Bool = false
+    endsWithBackup: Bool = false,
+    keepsBackups: Bool = false
   ) throws {
     (self.choices, self.memberCount, self.past) = (choices, memberCount, past)
     let isPurged = isOld || choices.bool()
@@ -131,7 +133,9 @@ struct LivedCluster {
       if phase == 0, isForced { try force() }
       guard phase < 2 else { break }
       earlierFiles.append(try filesOfMembers())
-      if choices.chance(1, in: 3) { try keepBackup("backup\(phase).db", .own, ledger.count) }
+      if keepsBackups || choices.chance(1, in: 3) {
+        try keepBackup("backup\(phase).db", .own, ledger.count)
+      }
       if choices.chance(1, in: 4) { try keepDirectory(0, "copy\(phase)", .own, ledger.count) }
     }
     files.merge(try filesOfMembers()) { $1 }

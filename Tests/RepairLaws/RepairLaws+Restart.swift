@@ -44,6 +44,32 @@ extension RepairLaws {
     }
   }
 
+  /// Returns the law for a member that has served and compacted after it lost rows, beside a backup.
+  package static func lostRows(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
+    traffic.law("a backup shows every key that etcd has lost and compacted", cases: cases) {
+      choices in
+      let cluster = try LivedCluster(
+        choices,
+        traffic,
+        memberCount: 1,
+        past: choices.element(of: [.nothing, .restored]),
+        isKubernetes: choices.bool(),
+        keepsBackups: true
+      )
+      var files = DamagedFiles(cluster, choices)
+      let sources = cluster.sources.filter { $0.kinship == .own && $0.path.hasSuffix(".db") }
+      let first = Int64(choices.int(in: 2...max(Int(cluster.ledger.revision), 2)))
+      try files.dropRows(first...first + Int64(choices.int(in: 0...5)))
+      guard let run = try SecondLife(on: &files, isAPIServer: choices.bool(), choices) else {
+        try choices.discard()
+      }
+      let trial = try RepairTrial(cluster, files, sources: sources, choices)
+      guard trial.firstLoggedCount != nil else { try choices.discard() }
+      guard let outcome = try trial.repair() else { throw Falsified("refused") }
+      try run.checkEveryKey(outcome, of: trial)
+    }
+  }
+
   /// Returns the law for a member that was repaired, has served clients, and is damaged again.
   package static func repairedTwice(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
     traffic.law("files from before a repair change no key of the next one unnamed", cases: cases) {
@@ -94,7 +120,7 @@ extension RepairLaws {
     _ choices: Choices
   ) throws {
     let healthy = try RepairPlanner(InMemoryFileSystem(files.files), runner: SerialRunner())
-      .plan("m1").report
+      .plan("m1", others: cluster.sources.map(\.path) + paths).report
     try choices.hold(
       healthy.verdict != .errors,
       "a healthy member has \(healthy.findings.map(\.problem))"

@@ -188,7 +188,7 @@ struct RepairTrial {
     guard case .sound = second else { throw Falsified("a second repair is needed: \(second)") }
   }
 
-  /// Logs the plan, and fails if it reports the member's own database as foreign.
+  /// Logs the plan, and fails if it accuses a healthy member, or takes its database for a foreign one.
   private func examine(_ plan: RepairPlan) throws {
     choices.note(
       "findings: \(plan.report.groups.map(\.first.problem)); unused: \(plan.unusedPaths)"
@@ -196,6 +196,11 @@ struct RepairTrial {
     for loss in plan.losses {
       choices.note("loses \(loss.clause): \(loss.keys.map { printable($0) })")
     }
+    let errors = plan.report.findings.filter { $0.severity == .error && $0.has(.foundByReplay) }
+    try choices.hold(
+      errors.isEmpty || files.files != cluster.files || !files.damages.isEmpty,
+      "a healthy member has \(errors.map(\.problem))"
+    )
     let isCalledForeign = plan.report.findings.contains { $0.problem == .rowsUnlogged }
     try choices.hold(
       files.hasCopiedDatabase || files.hasRun || !isCalledForeign && plan.keptHistory == nil,

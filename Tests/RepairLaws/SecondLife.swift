@@ -14,6 +14,7 @@ internal import SchemaFormat
 /// The reads and acknowledged writes of a server that was started on damaged or repaired files.
 struct SecondLife {
   private let choices: Choices
+  private let isAPIServer: Bool
   /// The last acknowledged write of each key.
   private var writes: [Ledger.Item: Ledger.Write] = [:]
   /// The values of failed or timed-out writes, by key; nil for a deletion.
@@ -30,8 +31,10 @@ struct SecondLife {
   var hasPut: Bool { writes.keys.contains { served[$0] != nil } }
 
   /// Starts the server, lets clients write, and kills it; nil if it does not start.
-  init?(on files: inout DamagedFiles, _ choices: Choices) throws {
-    self.choices = choices
+  ///
+  /// An API server makes each write depend on the revision that it has read, and often compacts.
+  init?(on files: inout DamagedFiles, isAPIServer: Bool = false, _ choices: Choices) throws {
+    (self.choices, self.isAPIServer) = (choices, isAPIServer)
     let disk = InMemoryFileSystem(LedgerServer.padded(files.files, "m1/"))
     let cluster = try InitialCluster(parsing: "m1=http://m1:2380")
     let start = Result {
@@ -47,7 +50,7 @@ struct SecondLife {
     firstRevision = first
     try choices.steps(choices.bool() ? 0...4 : 5...60) { number in try write(number, to: server) }
     let revision = try read(server)
-    hasCompacted = choices.chance(1, in: 4)
+    hasCompacted = choices.chance(isAPIServer ? 3 : 1, in: 4)
     if hasCompacted {
       choices.note("compact \(revision)")
       _ = Result { try ask(.compaction(.with { $0.revision = revision }), server) }
@@ -79,9 +82,17 @@ struct SecondLife {
     let key = Array("/k/\(choices.bool() ? "\(choices.int(in: 0...9))" : "late\(number)")".utf8)
     let item = Ledger.Item(.key, key)
     let value = choices.chance(1, in: 8) ? nil : Array("late value \(number)".utf8)
-    let request: InternalRaftRequest.Request =
-      value.map { value in .put(.with { ($0.key, $0.value) = (key, value) }) }
-      ?? .deleteRange(.with { $0.key = key })
+    let put = value.map { value in PutRequest.with { ($0.key, $0.value) = (key, value) } }
+    let deletion = DeleteRangeRequest.with { $0.key = key }
+    var request: InternalRaftRequest.Request = put.map { .put($0) } ?? .deleteRange(deletion)
+    if isAPIServer {
+      let known = served[item]?.revision ?? 0
+      let compare = Compare.with {
+        ($0.key, $0.target, $0.targetUnion) = (key, .mod, .modRevision(known))
+      }
+      let write = put.map { RequestOp(.put($0)) } ?? RequestOp(.deleteRange(deletion))
+      request = .txn(.with { ($0.compare, $0.success) = ([compare], [write]) })
+    }
     guard case .success = Result(catching: { try ask(request, server) }),
       case .status(let status) = try server.ask(.status, Credentials(commonName: "root"))
     else { return unanswered[item, default: []].append(value) }
@@ -137,6 +148,23 @@ struct SecondLife {
       try choices.hold(
         kept == seen || !isForeign || writes[item] != nil || isRight && kept != nil && doubtsAll,
         "\(item.text) was served from the other history, and its loss is not named"
+      )
+    }
+  }
+
+  /// Checks that each key has its last acknowledged value of both lives, or is reported as a loss.
+  func checkEveryKey(_ outcome: RepairTrial.Outcome, of trial: RepairTrial) throws {
+    let ledger = trial.ledger
+    let items = Set(served.keys).union(outcome.served.keys).union(ledger.state.keys)
+    for item in items.filter({ $0.bucket == .key }).sorted(by: { $0.text < $1.text }) {
+      let kept = outcome.served[item]?.bytes
+      let write = writes[item] ?? ledger.writes[ledger.lastChange(of: item, within: ledger.count)]
+      try choices.hold(
+        kept == (writes[item] == nil ? ledger.state : served)[item]?.bytes
+          || unanswered[item]?.contains(kept) == true
+          || outcome.losses.contains { $0.names(item) || trial.declares($0, write) },
+        "\(item.text) is \(kept == nil ? "missing" : "wrong") and not named; its last write is "
+          + "entry \(write.index), at revision \(write.revision)"
       )
     }
   }

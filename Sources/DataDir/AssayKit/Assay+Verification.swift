@@ -19,13 +19,17 @@ extension Assay {
     result.remarks = member.remarks
     var replay = try checkEach(member, in: view, replays: replays, into: &result)
     let alone = result.reports
-    for place in alone.indices { result.reports[place].acceptAsNewMember(among: alone) }
+    for place in alone.indices {
+      result.reports[place].acceptAsNewMember(among: alone)
+      result.reports[place].refuseAsNewMember(among: alone)
+    }
     let (files, runner) = (SectorSkippingFileSystem(view), ThreadRunner())
     var comparison: MembersReport?
     if result.reports.count(where: { $0.parts != nil }) > 1 {
-      let sources = try result.reports.compactMap {
+      var sources = try result.reports.compactMap {
         try Witnesses($0, on: files, runner: runner, progress: progress)
       }
+      if replays { try compareWithBackup(&sources, &result.reports, on: files) }
       comparison = try MemberComparer(files, progress: progress).compare(sources)
       comparison?.unproven += result.failures.map { "what is missing here: \($0)" }
       result.histories = try HistoryTree(sources)
@@ -46,6 +50,26 @@ extension Assay {
       unpacking: unpacking
     )
     return result
+  }
+
+  /// Replays the WAL of the only member on a backup, if one is among the sources.
+  private func compareWithBackup(
+    _ sources: inout [Witnesses],
+    _ reports: inout [TargetReport],
+    on files: any FileSystem
+  ) throws {
+    let members = reports.indices.filter { reports[$0].kind == .dataDir }
+    guard Set(members.map { reports[$0].facts.memberID }).count == 1, members.count < sources.count,
+      let place = sources.firstIndex(where: { $0.path == reports[members[0]].path })
+    else { return }
+    let own = sources[place]
+    let backup = try BaseBackup(Lineage(own, sources.filter { $0 !== own }))
+    (sources[place], reports[members[0]]) = try ReplayAudit(
+      files,
+      runner: ThreadRunner(),
+      progress: progress
+    )
+    .compare(own, with: backup)
   }
 
   /// Adds the report on each path, and returns the replay of the only one if a repair can use it.

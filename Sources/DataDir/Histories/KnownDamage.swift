@@ -46,6 +46,9 @@ package struct KnownDamage: Sendable {
   private(set) var revisions: Set<Revision> = []
   /// Whether `verify` has found any row to be wrong.
   package var hasWrongRows: Bool { !revisions.isEmpty }
+  /// Whether etcd would have answered clients from wrong data, if it has run on this database.
+  package var mayHaveMisled: Bool { isDamaged || hasDatabaseError }
+  private var hasDatabaseError = false
   /// The compact revision of a database without damage that no replay has checked; otherwise nil.
   private(set) var uncheckedCompactRevision: Int64?
   /// After a lost write, a missing revision above this one is not blamed on a pending compaction.
@@ -120,6 +123,7 @@ package struct KnownDamage: Sendable {
     } else {
       noteLostWrites(in: report, hasErrors: !errors.isEmpty)
     }
+    hasDatabaseError = errors.contains(where: \.concernsDatabase)
     hasWholeTree = report.hasWholeTree
     hasOtherHistory = report.hasOtherHistory
     firstSkippedIndex = hasWholeTree ? report.firstSkippedIndex : nil

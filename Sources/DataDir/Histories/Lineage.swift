@@ -309,7 +309,7 @@ package struct Lineage: Sendable {
   /// Trusts the other members if only a few rows of this one are left, and they have these too.
   private mutating func adoptOtherMembers() throws {
     guard own.layout.kind == .dataDir, own.isDamaged, own.consistentIndex == nil,
-      try own.log().entries.isEmpty, case let last = try own.lastRowRevision()
+      try own.log().entries.allSatisfy({ $0.hash == 0 }), case let last = try own.lastRowRevision()
     else { return }
     let places = relatives.indices.filter { place in
       guard case .rows = relatives[place].use, let parts = relatives[place].source.report?.parts

@@ -345,7 +345,7 @@ package struct LogWitnesses: Sendable {
   }
 
   /// Whether the WAL shows that an alarm was active at an entry.
-  func hasAlarm(at index: UInt64) -> Bool {
+  package func hasAlarm(at index: UInt64) -> Bool {
     let next = alarms.partitioningIndex { $0.index > index }
     return next > 0 && alarms[next - 1].isRaised || next < alarms.count && !alarms[next].isRaised
   }
@@ -372,7 +372,7 @@ package struct LogWitnesses: Sendable {
   }
 
   /// Returns the entry at an index; nil if the log lacks it.
-  func entry(at index: UInt64) -> Entry? {
+  package func entry(at index: UInt64) -> Entry? {
     let place = entries.partitioningIndex { $0.index >= index }
     return place < entries.count && entries[place].index == index ? entries[place] : nil
   }

@@ -141,39 +141,3 @@ extension Witnesses {
     return compactRevision
   }
 }
-
-/// The `mod_revision` of each key while writes are applied, as far as their outcomes are certain.
-private struct ModRevisions {
-  private var keys: [UInt64: (revision: Int64?, lease: Int64)] = [:]
-  /// The keys that each lease has had.
-  private var leased: [Int64: [UInt64]] = [:]
-  /// The current revision; nil after an entry that may or may not have made one.
-  private var revision: Int64?
-  private var lastIndex: UInt64 = 0
-
-  init(_ rows: [WitnessRow], at revision: Int64) {
-    self.revision = revision
-    for row in rows where row.isReached {
-      keys[row.content.key] = row.isTombstone ? nil : (row.sum.main, row.lease)
-      if row.lease != 0 { leased[row.lease, default: []].append(row.content.key) }
-    }
-  }
-
-  /// 0 for a key that does not exist; nil if it is not known.
-  subscript(key: UInt64) -> Int64? { keys[key, default: (0, 0)].revision }
-
-  mutating func apply(_ write: WitnessWrite, isCertain: Bool) {
-    let key = write.content.key
-    guard isCertain, write.kind != .range else { return (revision, keys[key]) = (nil, (nil, 0)) }
-    let isPut = write.kind == .put || write.kind == .update
-    let changed =
-      write.kind == .revocation
-      ? (leased.removeValue(forKey: write.lease) ?? []).filter { keys[$0]?.lease == write.lease }
-      : isPut || keys[key] != nil ? [key] : []
-    if !changed.isEmpty, write.index != lastIndex {
-      (revision, lastIndex) = (revision.map { $0 + 1 }, write.index)
-    }
-    for key in changed { keys[key] = isPut ? (revision, write.lease) : nil }
-    if isPut, write.lease != 0 { leased[write.lease, default: []].append(key) }
-  }
-}

@@ -149,3 +149,16 @@ extension Witnesses {
     meta[Array(key.rawValue.utf8)].map { $0.rawSpan.bigEndian(at: 0) }
   }
 }
+
+extension Witnesses {
+  /// Returns the row of each key that exists at a revision, by the hash of the key.
+  ///
+  /// - Throws: `FileError` if the database cannot be read.
+  package func liveRows(at revision: Int64) throws -> [UInt64: WitnessRow] {
+    var live: [UInt64: WitnessRow] = [:]
+    for row in try rows().rows.prefix(while: { $0.sum.main <= revision }) where row.isReached {
+      live[row.content.key] = row.isTombstone ? nil : row
+    }
+    return live
+  }
+}

@@ -60,7 +60,8 @@ struct BucketAudit {
         + [DataLoss(.mayBeLost, .entries(index + 1...result.consistentIndex))]
     }
     return try (buckets + (result.claim == .latest ? [.alarm] : [])).compactMap(loss)
-      + [try lostPasswords(), try lostMembers(), try clearedAlarms()].compactMap { $0 }
+      + [try lostPasswords(), try undonePasswords(), try lostMembers(), try clearedAlarms()]
+      .compactMap { $0 }
   }
 
   /// Whether another database replaces a sound one, and only its index says that it is the later.
@@ -134,15 +135,7 @@ struct BucketAudit {
 
   /// Whether the WAL has a login or turns auth on, and has no later entry that turns it off.
   private func isAuthEnabledInLog() throws -> Bool {
-    for entry in (own.report?.parts?.wal?.keptEntries ?? []).reversed() {
-      guard case .request(let request) = entry.payload else { continue }
-      switch request.request {
-      case .authDisable: return false
-      case .authEnable: return true
-      case _: continue
-      }
-    }
-    return try own.log().firstLoginIndex != nil
+    try own.report?.parts?.wal?.lastAuthSwitch ?? (own.log().firstLoginIndex != nil)
   }
 
   /// The members, if neither the database nor the log has them whole.
@@ -215,6 +208,44 @@ struct BucketAudit {
     case _:
       return index <= result.consistentIndex && parts.wal?.keptEntries.last?.index ?? 0 <= index
     }
+  }
+
+  /// Users who were added again after the database had lost them, with another password.
+  ///
+  /// On a right database that request fails, so the earlier password is back.
+  private func undonePasswords() throws -> DataLoss? {
+    guard result.claim == .latest, let applied = own.consistentIndex,
+      result.consistentIndex < applied, own.report?.verdict == .errors
+    else { return nil }
+    var passwords = (result.buckets[.authUsers] ?? [:]).compactMapValues {
+      AuthUser(ifValid: $0)?.password
+    }
+    let served = try own.pairs(of: .authUsers).pairs
+    var undone: Set<[UInt8]> = []
+    for entry in own.report?.parts?.wal?.keptEntries ?? []
+    where entry.index > result.consistentIndex && entry.index <= applied {
+      guard case .request(let logged) = entry.payload else { continue }
+      switch logged.request {
+      case .authUserAdd(let add):
+        // 3.4 logs the password, and later releases its hash.
+        let (name, given) = (add.name.nameBytes, Array((add.password + add.hashedPassword).utf8))
+        guard let earlier = passwords[name] else {
+          passwords[name] = given
+          continue
+        }
+        guard let hash = served[name].flatMap({ AuthUser(ifValid: $0) })?.password else { continue }
+        let isServed =
+          add.hashedPassword.isEmpty
+          ? given != earlier && hash != earlier : Base64.encode(hash) == add.hashedPassword
+        if isServed { undone.insert(name) }
+      case .authUserDelete(let user):
+        passwords[user.name.nameBytes] = nil
+        undone.remove(user.name.nameBytes)
+      case .authUserChangePassword(let user): undone.remove(user.name.nameBytes)
+      case _: continue
+      }
+    }
+    return undone.isEmpty ? nil : DataLoss(.changed, .bucket(.authUsers), keys: undone)
   }
 
   /// Users who cannot log in: a WAL of 3.4 has no hashes, and making them can fail.

@@ -35,8 +35,8 @@ package struct LossAudit: Sendable {
   let own: TargetReport
   /// What the member's log leads to; nil if it does not reach back, or was not applied.
   package var replay: ReplayedLog?
-  /// The keys after a replay of the WAL on a backup, up to the member's consistent index; or nil.
-  package var continued: RightKeys?
+  /// What the WAL changes in other databases up to the member's consistent index, by their indexes.
+  package var continued: [UInt64: ReplayedChanges] = [:]
   /// The last entry of its log before records of other sources were put in; nil if none were.
   package var lastIndexBeforeMending: UInt64?
   /// Whether the operator has asked for a member without the others.
@@ -70,7 +70,7 @@ package struct LossAudit: Sendable {
     found += try forksOfRemovedMembers(beside: result)
     if !hasNothingToCompare(result) {
       var rows = try ResultComparison(result, lineage, replay)
-      found += try rows.losses() + rows.writesOverLostRows(continued)
+      found += try rows.losses() + UndoneWrites.losses(of: &rows, continued)
       (verdict.isProven, verdict.droppedKeyCount) = (rows.isProven, rows.droppedKeyCount)
       verdict.outvotedKeys = try outvotedKeys(of: rows, besides: found)
       usesOwnRows = rows.usesOwnPages || result.claim == .mixed

@@ -61,11 +61,10 @@ package struct DatabaseRebuild: Sendable {
 
   /// Why the log is enough, as a clause.
   package var proof: String {
-    switch context.base {
-    case .nothing: "the WAL has every entry since the first"
-    case .database(let file, let index):
-      "the WAL has every entry since \(file.name), which ends at \(index)"
+    context.base.start.map {
+      "the WAL has every entry since \($0.file.name), which ends at \($0.index)"
     }
+      ?? "the WAL has every entry since the first"
   }
 
   /// Checksums of the rows that it will have.

@@ -12,12 +12,29 @@ enum ReplayBase: Equatable, Sendable {
   case nothing
   /// A database that has applied all entries up to its consistent index.
   case database(DataDirLayout.Part, index: UInt64)
+  /// Like ``database(_:index:)``, but perhaps of another member, and older than the member's own.
+  case backup(DataDirLayout.Part, index: UInt64)
+
+  /// The database, and the last entry that it has applied; nil for an empty state.
+  var start: (file: DataDirLayout.Part, index: UInt64)? {
+    switch self {
+    case .nothing: nil
+    case .database(let file, let index), .backup(let file, let index): (file, index)
+    }
+  }
+
+  /// Whether a replay from it passes the state of the member's database, so that it is a proof.
+  var leadsToDatabase: Bool { if case .database = self { false } else { true } }
 
   /// The state as text for the report.
   var text: String {
-    switch self {
-    case .nothing: "from an empty state"
-    case .database(let file, let index): "from \(file.name) at index \(index)"
+    start.map { "from \($0.file.name) at index \($0.index)" } ?? "from an empty state"
+  }
+
+  /// Opens the database, with ``start`` as its consistent index; nil for an empty state.
+  func open(in files: any FileSystem) throws -> StoredDatabase? {
+    try start.map {
+      try StoredDatabase(opening: $0.file.path, name: $0.file.name, in: files).moved(to: $0.index)
     }
   }
 }
@@ -29,12 +46,15 @@ struct BaseSearch {
   let survey: LogSurvey
   /// Whether the member's own database may be the base.
   var usesOwnDatabase = true
+  /// The base that the caller has chosen; nil to search for one.
+  var backup: ReplayBase?
 
   /// Returns an empty state if the log has all entries, or else the database with the highest
   /// consistent index.
   ///
   /// - Throws: ``ReplayError/noBase(path:firstIndex:reason:)``.
   func choose(path: String) throws -> ReplayBase {
+    if let backup { return backup }
     if survey.reachesBack || (survey.indexes == nil && survey.baseIndex == 0) { return .nothing }
     var reasons: [String] = []
     var best: ReplayBase?
@@ -61,7 +81,7 @@ struct BaseSearch {
 
   /// Returns the v2 store with which a replay begins; nil for an empty one.
   func snapshot(for base: ReplayBase) throws(FileError) -> (store: V2LiveStore, index: UInt64)? {
-    guard case .database(_, let index) = base else { return nil }
+    guard let index = base.start?.index else { return nil }
     return try snapshot(upTo: index)
   }
 

@@ -67,7 +67,9 @@ struct ReplayContext {
       }
     guard knownAssumptions == nil else { return best }
     var search = OutcomeSearch(
-      entryCount: best.run?.entryCount ?? 0,
+      // Each replay from a backup reads its rows, of which there are about as many as here.
+      entryCount: (best.run?.entryCount ?? 0)
+        + (base == .nothing ? 0 : verified?.backend?.rowCount ?? 0),
       byteCount: best.run?.byteCount ?? 0
     )
     search.add(best.assumptions, best.report)

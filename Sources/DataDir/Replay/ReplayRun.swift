@@ -31,22 +31,18 @@ final class ReplayRun {
   /// Whether to stop when the database's last entry was applied, and the rows were compared.
   private var endsWithDatabase: Bool
 
-  /// Prepares a replay, which `compares` the database if it begins with the first entry.
+  /// Prepares a replay, which `compares` the database if it begins with an earlier state.
   init(_ context: ReplayContext, _ assumptions: Assumptions, compares: Bool = true) throws {
     self.context = context
     endsWithDatabase = context.endsWithDatabase
     arbiter = DatabaseArbiter(assumptions, following: context.stored)
-    var firstIndex: UInt64 = 1
-    var base: StoredDatabase?
-    if case .database(let file, let index) = context.base {
-      firstIndex = index &+ 1
-      let stored = try StoredDatabase(opening: file.path, name: file.name, in: context.files)
-      do throws(BackendError) {
-        try stored.copySmallBuckets(to: "db", in: files)
-      } catch {
-        throw ReplayError.failed(path: file.path, index: index, .backend(error))
-      }
-      base = stored
+    let base = try context.base.open(in: context.files)
+    let firstIndex = (base?.consistentIndex ?? 0) + 1
+    do throws(BackendError) {
+      try base?.copySmallBuckets(to: "db", in: files)
+    } catch {
+      let path = base?.browser.path ?? context.path
+      throw ReplayError.failed(path: path, index: firstIndex - 1, .backend(error))
     }
     rows = ReplayedRows(context.log, base: base)
     report = ReplayReport(path: context.path, firstIndex: firstIndex)
@@ -68,8 +64,10 @@ final class ReplayRun {
       rows.reserveCapacity(backend.rowCount + backend.rowCount / 4)
       machine.store.reserveCapacity(keyCount: backend.keyCount)
     }
-    if compares, let stored = context.stored, context.base == .nothing {
-      proof = DatabaseProof(stored, machine.rules) { try context.rowSums(of: stored) }
+    if compares, let stored = context.stored, context.base.leadsToDatabase {
+      proof = DatabaseProof(stored, machine.rules, isAfterBackup: base != nil) {
+        try context.rowSums(of: stored)
+      }
       rows.suspects = context.verified.map {
         SuspectRows(stored: $0.rowSums, compacted: stored.scheduledCompactRevision)
       }

@@ -116,6 +116,49 @@ package struct Replayer {
     return (report, replay)
   }
 
+  /// Replays the WAL of a verified directory on a backup, and compares the result with its database.
+  ///
+  /// - Parameters:
+  ///   - verified: The parts of the directory.
+  ///   - backup: The database to begin with.
+  ///   - index: The last entry that the backup has applied.
+  ///   - assumptions: The outcomes of the entries in doubt; nil to search for those that fit.
+  /// - Returns: The comparison; nil if the WAL does not lead from the one to the other, or if too
+  ///   many outcomes are in doubt.
+  /// - Throws: `FileError` if a file cannot be read.
+  func replay(
+    _ verified: DirectoryParts,
+    on backup: DataDirLayout.Part,
+    after index: UInt64,
+    _ assumptions: Assumptions? = nil
+  ) throws -> ReplayReport? {
+    let layout = verified.layout
+    do {
+      let log = try openLog(layout, path: layout.path)
+      let survey = try verified.wal.flatMap(log.survey(of:)) ?? log.survey(progress: progress)
+      guard let stored = try layout.database?.database(in: files).database,
+        survey.baseIndex <= index, index < stored.consistentIndex,
+        stored.consistentIndex <= survey.lastIndex
+      else { return nil }
+      var search = BaseSearch(files: files, layout: layout, survey: survey)
+      search.backup = .backup(backup, index: index)
+      var context = try ReplayContext(
+        path: layout.path,
+        log,
+        search,
+        stored: stored,
+        runner: runner,
+        progress: progress
+      )
+      (context.verified, context.knownAssumptions) = (verified, assumptions)
+      try context.followDroppedEntries()
+      let report = try context.replayFollowingDatabase().report
+      return report.untraced == nil && !report.isStopped ? report : nil
+    } catch let error where error is ReplayError || error is UnexpectedEntries {
+      return nil
+    }
+  }
+
   /// Returns a provisional context, based on the first records of the WAL.
   ///
   /// - Returns: The context; nil without a log or a database.

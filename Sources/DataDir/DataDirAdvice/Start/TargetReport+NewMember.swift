@@ -28,6 +28,25 @@ extension TargetReport {
     }
   }
 
+  /// Turns W1 into an error if a member of the other directories' cluster has lost its files here.
+  ///
+  /// A start that etcd refuses with "has already been bootstrapped" leaves such a directory.
+  package mutating func refuseAsNewMember(among reports: [TargetReport]) {
+    let all = reports.compactMap(\.parts)
+    let named = Set(all.compactMap(\.wal?.metadata?.nodeID))
+    let missing = all.flatMap(\.members).filter { !named.contains($0.id) }
+    // A member has no name before its first start.
+    guard !missing.isEmpty, missing.allSatisfy({ !$0.name.isEmpty && !$0.clientURLs.isEmpty })
+    else { return }
+    revise { finding in
+      guard finding.problem == .noSegments, finding.severity == .notice else { return }
+      finding.severity = .error
+      finding.consequence =
+        "every member of the cluster has started before, so this one has lost its files; while "
+        + "another member runs, etcd exits with \"has already been bootstrapped\""
+    }
+  }
+
   /// Whether the files are as a new member leaves them before it has applied its first entry.
   private var waitsForMemberList: Bool {
     guard let parts, parts.wal?.end == .clean, parts.layout.database != nil else { return false }

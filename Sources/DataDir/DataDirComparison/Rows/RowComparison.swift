@@ -117,14 +117,3 @@ extension WitnessRow {
     sum.isEqual(to: other.sum) && content == other.content
   }
 }
-
-extension Witnesses {
-  /// Returns the row of each key that exists at a revision, by the hash of the key.
-  func liveRows(at revision: Int64) throws -> [UInt64: WitnessRow] {
-    var live: [UInt64: WitnessRow] = [:]
-    for row in try rows().rows.prefix(while: { $0.sum.main <= revision }) where row.isReached {
-      live[row.content.key] = row.isTombstone ? nil : row
-    }
-    return live
-  }
-}

@@ -95,6 +95,18 @@ extension PlanSearch {
     return (ofDatabase, kept)
   }
 
+  /// Adds the choice of a history to a plan, with the losses of the other one.
+  func withChoice(_ plan: RepairPlan) throws -> RepairPlan {
+    guard let choice, case .repair(let steps, let promise) = plan.verdict else { return plan }
+    var plan = plan
+    (plan.verdict, plan.keptHistory) = (
+      .repair([.keep(choice.kept.part)] + steps, promise), choice.kept
+    )
+    plan.audit?.setAside = choice.audit
+    plan.losses = try plan.audit?.verdict(on: plan.result(promise)).losses ?? plan.losses
+    return plan
+  }
+
   /// Whether a sound member has applied the same entries, and no named member has foreign rows.
   ///
   /// A member that was down since before the fork is sound, too, and shows nothing.

@@ -125,27 +125,6 @@ extension PlanSearch {
     return nil
   }
 
-  /// Replays the WAL on the other sources up to `index`, and returns the keys; nil if that fails.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  func keysOfOtherSources(at index: UInt64) throws -> RightKeys? {
-    // Skip the replay if a source is remote, because it would download the whole database.
-    guard !sources.isEmpty, !sources.contains(where: \.relative.source.isFar) else { return nil }
-    let state = EarlierState(at: .index(index), of: lineage, trustsDatabase: false)
-    return try ifReached {
-      let found = try state.read(in: fileSystem, progress: progress)
-      return try found.keys.reduce(into: RightKeys()) { keys, key in
-        let pair = try found.pair(of: key)
-        let content = WrittenContent(
-          key: pair.key.rawSpan,
-          value: pair.value.rawSpan,
-          lease: pair.lease
-        )
-        keys.add(content, at: key.modified)
-      }
-    }
-  }
-
   /// Returns what some work gives; nil if the files do not lead there.
   func ifReached<Value>(_ work: () throws -> Value) throws(FileError) -> Value? {
     do { return try work() } catch let error as FileError {
@@ -215,6 +194,18 @@ extension PlanSearch {
       let best = found.first { $0.isWhole && !$0.pairs.isEmpty }?.pairs
       buckets[bucket] = best ?? buckets[bucket] ?? found[0].pairs
     }
+    let lost = try [EtcdBucket.lease, .auth, .authUsers, .authRoles].filter {
+      try !lineage.own.pairs(of: $0).isWhole
+    }
+    guard !lost.isEmpty, databases.count > 1 else { return buckets }
+    // The WAL may have changed these since the other databases.
+    let state = EarlierState(at: .end, of: try lineage.withoutUnproven(), trustsDatabase: false)
+    let later = try ifReached { try state.read(in: fileSystem, progress: progress) }
+    guard let later,
+      later.index ?? 0 > databases.dropFirst().compactMap(\.consistentIndex).max() ?? 0
+    else { return buckets }
+    let replayed = try later.buckets()
+    for bucket in lost { buckets[bucket] = RepairPlan.pairs(replayed[bucket] ?? []) }
     return buckets
   }
 

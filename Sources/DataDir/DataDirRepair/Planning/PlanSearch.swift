@@ -63,8 +63,6 @@ struct PlanSearch {
   /// The first reason why a proposal was not safe.
   private var refusal: RepairRefusal?
   private(set) var auditor: LossAudit
-  /// Whether ``continueOthers(from:)`` has run; its result is the same for every backup.
-  private var hasContinued = false
   /// The database before its last commit, if that is sound and the later one is not.
   private(set) var older: DatabaseChoice?
   /// What the log leads to from its first entry on.
@@ -107,18 +105,6 @@ struct PlanSearch {
       plan.consistent = ConsistentResult(revision: revision, losses: consistent.losses)
       if consistent.doubtsVersions { plan.consistent?.exactRevision = try exactRevision() }
     }
-    return plan
-  }
-
-  /// Adds the choice of a history to a plan, with the losses of the other one.
-  private func withChoice(_ plan: RepairPlan) throws -> RepairPlan {
-    guard let choice, case .repair(let steps, let promise) = plan.verdict else { return plan }
-    var plan = plan
-    (plan.verdict, plan.keptHistory) = (
-      .repair([.keep(choice.kept.part)] + steps, promise), choice.kept
-    )
-    plan.audit?.setAside = choice.audit
-    plan.losses = try plan.audit?.verdict(on: plan.result(promise)).losses ?? plan.losses
     return plan
   }
 
@@ -262,12 +248,15 @@ struct PlanSearch {
   }
 
   private mutating func search(_ databases: [DatabaseChoice]) throws {
-    for database in databases where !database.steps.isEmpty {
-      if !isSettled { try checkAgainstLog(database) }
-      if !isSettled { try continueOthers(from: database) }
+    var usable: [DatabaseChoice] = []
+    for database in databases where !isSettled {
+      guard try continueLog(on: database) else { continue }
+      usable.append(database)
+      guard !database.steps.isEmpty else { continue }
+      try checkAgainstLog(database)
       try consider { try $0.keepingLog(database.changes, database.steps) }
     }
-    for database in databases { try consider { try $0.plan(with: database) } }
+    for database in usable { try consider { try $0.plan(with: database) } }
   }
 
   /// Checks another source's database against the member's WAL, and passes errors to the audit.
@@ -280,12 +269,28 @@ struct PlanSearch {
     auditor.refuted += [RefutedDatabase(at: path, try checks.verify(changes))].compactMap { $0 }
   }
 
-  /// Replays the WAL on the other sources for the audit, if `database` is behind the damaged one.
-  private mutating func continueOthers(from database: DatabaseChoice) throws {
-    guard !hasContinued, lineage.own.isDamaged, let applied = lineage.own.consistentIndex,
-      database.index < applied
-    else { return }
-    (hasContinued, auditor.continued) = (true, try keysOfOtherSources(at: applied))
+  /// Replays the WAL on another source's database for the audit, if it is behind the damaged one.
+  ///
+  /// - Returns: False if an entry cannot be applied to it, so that it must not be proposed.
+  private mutating func continueLog(on database: DatabaseChoice) throws -> Bool {
+    guard lineage.own.damage.mayHaveMisled, let applied = lineage.own.consistentIndex,
+      database.index < applied, auditor.continued[database.index] == nil,
+      let path = database.changes.substitutes.values.first
+    else { return true }
+    do {
+      auditor.continued[database.index] = try ReplayedState.changes(
+        of: parts.layout,
+        to: path,
+        after: database.index,
+        through: applied,
+        in: fileSystem,
+        progress: progress
+      )
+    } catch let error as ReplayError {
+      refusal = refusal ?? .noDatabase(error)
+      return false
+    }
+    return true
   }
 
   /// Tries to rebuild the database by replaying the WAL; returns the error if that fails.
@@ -307,8 +312,9 @@ struct PlanSearch {
   /// from, then from the readable rows of each damaged database.
   private mutating func searchNewDatabases() throws {
     let failure = try searchReplay()
-    for origin in isSettled ? [] : try origins() {
-      try continueOthers(from: origin)
+    // Without a proof, the result of an origin is in doubt as a whole.
+    let hasProven = sources.contains { $0.relative.use == .origin(isProven: true) }
+    for origin in isSettled ? [] : try origins() where try !hasProven || continueLog(on: origin) {
       try consider { try $0.plan(refounding: origin) }
     }
     guard !isOwnDatabaseUsable || least != nil else { return }

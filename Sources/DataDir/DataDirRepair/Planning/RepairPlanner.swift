@@ -93,7 +93,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     let kinds: [TargetKind] =
       goal.scope == .log ? [.dataDir] : [.dataDir, .database, .backup, .snapDir]
     guard kinds.contains(report.kind),
-      let own = try Witnesses(report, on: fileSystem, runner: runner, progress: progress)
+      var own = try Witnesses(report, on: fileSystem, runner: runner, progress: progress)
     else { return RepairPlan(report, on: fileSystem, .refused(.notWhole)) }
     let audit = ReplayAudit(fileSystem, runner: runner, showsContents: false, progress: progress)
     let sources = try others.map { other in
@@ -102,12 +102,15 @@ package struct RepairPlanner<Runner: WorkRunner> {
     }
     let relatives = Array(sources.joined())
     var lineage = try Lineage(own, relatives)
+    let backup = try BaseBackup(lineage)
+    own = try audit.compare(own, with: backup).member
+    if own !== lineage.own { lineage = try Lineage(own, relatives) }
     let loose = others.filter { $0.kind == .segment }.map(\.path)
     let mending = try LogMending(lineage, loose: loose, on: fileSystem)
     func view(_ changes: FileChanges) throws -> HistoryChoice.View {
       var all = mending.changes
       all.add(changes)
-      return try self.view(of: own, with: all, beside: relatives)
+      return try self.view(of: own, with: all, beside: relatives, backup)
     }
     var files: any FileSystem = fileSystem
     if !mending.changes.isEmpty {
@@ -115,12 +118,19 @@ package struct RepairPlanner<Runner: WorkRunner> {
       (files, lineage, finished) = (mended.files, mended.lineage, mended.replay)
     }
     let unmended = mending.changes.isEmpty ? nil : report.parts?.wal?.lastIndexAtItsEnd
-    var search = try search(lineage, unmended: unmended, on: files, &finished, goal)
+    var search = try search(lineage, backup, unmended: unmended, on: files, &finished, goal)
     var plan: RepairPlan
     do {
       if case (let choice, var kept)? = try search.historyChoice(view) {
         lineage = kept.lineage
-        search = try self.search(lineage, unmended: unmended, on: kept.files, &kept.replay, goal)
+        search = try self.search(
+          lineage,
+          backup,
+          unmended: unmended,
+          on: kept.files,
+          &kept.replay,
+          goal
+        )
         search.choice = choice
       }
       plan = try search.result()
@@ -129,19 +139,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     }
     plan.add(mending)
     (plan.goal, plan.otherReports) = (goal, others)
-    plan.sources = try zip(others, sources).map { other, parts in
-      let paths = [other.path] + parts.map(\.path)
-      if paths.contains(where: mending.paths.contains) {
-        return SourceUse(path: other.path, isUsed: true)
-      }
-      if parts.count > 1 { return try plan.use(ofParts: parts, at: other.path, in: lineage) }
-      let relative = lineage.relatives.first { $0.source.path == other.path }
-      let reason =
-        other.parts == nil
-        ? "it has no whole record that fills a gap in the member's WAL" : "it is what is repaired"
-      return try relative.map { try plan.use(of: $0, in: lineage) }
-        ?? SourceUse(path: other.path, isUsed: false, reason: reason)
-    }
+    plan.sources = try zip(others, sources).map { try plan.use(of: $0, $1, in: lineage, mending) }
     plan.sources += report.digests.map { digest in
       SourceUse(path: digest.path, isUsed: digest.rowCount > 0, reason: digest.doubt)
     }
@@ -149,13 +147,19 @@ package struct RepairPlanner<Runner: WorkRunner> {
   }
 
   /// Verifies a directory again, as it would be after some changes.
-  private func view(of own: Witnesses, with changes: FileChanges, beside others: [Witnesses]) throws
+  private func view(
+    of own: Witnesses,
+    with changes: FileChanges,
+    beside others: [Witnesses],
+    _ backup: BaseBackup?
+  ) throws
     -> HistoryChoice.View
   {
     let files = ChangedView(base: fileSystem, changes: changes)
     var (report, replay) = try files.verify(
       own.path,
       walDirectory: own.layout.outerLogPath,
+      from: backup,
       runner,
       progress
     )
@@ -173,6 +177,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
 
   private func search(
     _ lineage: Lineage,
+    _ backup: BaseBackup?,
     unmended: UInt64?,
     on fileSystem: any FileSystem,
     _ finished: inout FinishedReplay?,
@@ -187,7 +192,8 @@ package struct RepairPlanner<Runner: WorkRunner> {
       // Two replays at the same time would need too much memory.
       try replay?.giveUpRun()
       let view = ChangedView(base: fileSystem, changes: changes)
-      let result = try view.verify(path, walDirectory: walDirectory, runner, progress).report
+      let result = try view.verify(path, walDirectory: walDirectory, from: backup, runner, progress)
+        .report
       last = (changes, result)
       return result
     } isDatabaseSound: { changes in
@@ -256,8 +262,28 @@ extension RepairPlan {
       + Int64(clamping: promise.lastIndex - min(promise.lastIndex, promise.consistentIndex))
   }
 
+  /// Says what the plan makes of a named path, which has given some parts.
+  fileprivate func use(
+    of other: TargetReport,
+    _ parts: [Witnesses],
+    in lineage: Lineage,
+    _ mending: LogMending
+  ) throws -> SourceUse {
+    let paths = [other.path] + parts.map(\.path)
+    if paths.contains(where: mending.paths.contains) {
+      return SourceUse(path: other.path, isUsed: true)
+    }
+    if parts.count > 1 { return try use(ofParts: parts, at: other.path, in: lineage) }
+    let relative = lineage.relatives.first { $0.source.path == other.path }
+    let reason =
+      other.parts == nil
+      ? "it has no whole record that fills a gap in the member's WAL" : "it is what is repaired"
+    return try relative.map { try use(of: $0, in: lineage) }
+      ?? SourceUse(path: other.path, isUsed: false, reason: reason)
+  }
+
   /// Says what the plan makes of a member whose WAL and database are two sources.
-  fileprivate func use(ofParts parts: [Witnesses], at path: String, in lineage: Lineage) throws
+  private func use(ofParts parts: [Witnesses], at path: String, in lineage: Lineage) throws
     -> SourceUse
   {
     let uses = try lineage.relatives.filter { relative in parts.contains { $0 === relative.source }
@@ -272,7 +298,7 @@ extension RepairPlan {
   }
 
   /// Says what the plan makes of a source.
-  fileprivate func use(of relative: Lineage.Relative, in lineage: Lineage) throws -> SourceUse {
+  private func use(of relative: Lineage.Relative, in lineage: Lineage) throws -> SourceUse {
     let path = relative.source.path
     var isUsed = relative.use == .everything || relative.use == .origin(isProven: true)
     if case .joined(let joined) = database, joined.counts.others > 0 {
@@ -303,16 +329,19 @@ extension RepairPlan {
 }
 
 extension FileSystem {
-  /// Verifies a directory, and compares its rows with its log.
+  /// Verifies a directory, and compares its rows with its log, applied to a backup if there is one.
   ///
   /// - Returns: The report, and the replay if the log can give the whole database.
   func verify(
     _ path: String,
     walDirectory: String? = nil,
+    from backup: BaseBackup? = nil,
     _ runner: some WorkRunner,
     _ progress: any ProgressSink
   ) throws -> (report: TargetReport, replay: FinishedReplay?) {
-    try ReplayAudit(self, runner: runner, showsContents: false, progress: progress)
-      .verify(path, walDirectory: walDirectory)
+    let audit = ReplayAudit(self, runner: runner, showsContents: false, progress: progress)
+    var (report, replay) = try audit.verify(path, walDirectory: walDirectory)
+    try audit.compare(&report, with: backup)
+    return (report, replay)
   }
 }

@@ -3,9 +3,10 @@ internal import BackendStore
 internal import ByteCoding
 internal import ClusterState
 internal import DataDirCheck
-internal import DataDirReading
-internal import Environment
+package import DataDirReading
+package import Environment
 package import EtcdMessages
+package import Histories
 internal import KeyIndexing
 internal import MVCCStore
 internal import ProtoWire
@@ -237,28 +238,77 @@ extension ReplayedState {
 
   /// Replays the WAL up to a revision, and returns the changes to the keys in `interval`.
   private func changes(of interval: KeyInterval, through last: Int64) throws -> [LoggedChange] {
-    var (made, changes) = ([(revision: Int64, events: [Event])](), [LoggedChange]())
+    var changes: [LoggedChange] = []
+    try forEachChange(while: { revision < last }) { change in
+      guard change.at.revision.main <= last, interval.contains(change.pair.key.rawSpan) else {
+        return
+      }
+      changes.append(change)
+    }
+    return changes
+  }
+
+  /// Applies a member's WAL to another database, and returns what that changes.
+  ///
+  /// - Parameters:
+  ///   - layout: The member.
+  ///   - path: The database to begin with.
+  ///   - index: The last entry that it has applied.
+  ///   - last: Index of the last entry to apply.
+  ///   - files: File system of both.
+  ///   - progress: Receives the number of bytes read.
+  /// - Returns: The changes; nil if the WAL lacks one of these entries.
+  /// - Throws: ``ReplayError`` or `FileError`.
+  /// - Complexity: O(*n* log *n*) in the entries and in the rows of the database
+  package static func changes(
+    of layout: DataDirLayout,
+    to path: String,
+    after index: UInt64,
+    through last: UInt64,
+    in files: any FileSystem,
+    progress: any ProgressSink
+  ) throws -> ReplayedChanges? {
+    let directory = try LoggedDirectory(layout, in: files, progress: progress).continuing(
+      after: index
+    )
+    guard let log = directory.log, directory.survey.baseIndex <= index,
+      last <= directory.survey.lastIndex
+    else { return nil }
+    let base = try StoredDatabase(opening: path, in: files).moved(to: index)
+    let state = try ReplayedState(directory, log, after: base)
+    var changes = ReplayedChanges()
+    try state.forEachChange(while: { state.index < last }) { change in
+      let pair = change.pair
+      let content = WrittenContent(
+        key: pair.key.rawSpan,
+        value: pair.value.rawSpan,
+        lease: pair.lease
+      )
+      changes.add(
+        LastWrite(content, lease: pair.lease, at: change.at, index: change.index),
+        of: content.key
+      )
+    }
+    return changes
+  }
+
+  /// Applies entries while a condition holds after each, and calls a body with their changes.
+  private func forEachChange(while goesOn: () -> Bool, _ body: (LoggedChange) -> Void) throws {
+    var made: [(revision: Int64, events: [Event])] = []
     machine.store.onChange = { made.append(($0, $1)) }
     defer { machine.store.onChange = nil }
     try forEachEntry { entry in
-      for (main, events) in made where main <= last {
+      for (main, events) in made {
         for (sub, event) in events.enumerated() {
-          guard let pair = event.kv, interval.contains(pair.key.rawSpan) else { continue }
+          guard let pair = event.kv else { continue }
           let row = Revision(main: main, sub: Int64(sub))
-          changes.append(
-            LoggedChange(
-              at: RevisionKey(revision: row, isTombstone: event.type == .delete),
-              index: entry.index,
-              term: entry.term,
-              pair: pair
-            )
-          )
+          let at = RevisionKey(revision: row, isTombstone: event.type == .delete)
+          body(LoggedChange(at: at, index: entry.index, term: entry.term, pair: pair))
         }
       }
       made = []
-      return revision < last
+      return goesOn()
     }
-    return changes
   }
 }
 

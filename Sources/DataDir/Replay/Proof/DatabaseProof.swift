@@ -1,5 +1,6 @@
 internal import Applying
 internal import DataDirCheck
+internal import EtcdMessages
 internal import KeyIndexing
 internal import MVCCStore
 internal import SchemaFormat
@@ -13,12 +14,16 @@ internal import SchemaFormat
 struct DatabaseProof {
   private let stored: StoredDatabase
   private let rules: ApplyRules
+  /// Whether the replay begins with a backup, which may be that of another member.
+  private let isAfterBackup: Bool
   /// Reads the rows of the database.
   private let readSums: () throws -> StoredRowSums
   private(set) var rowProof: RowProof?
   /// Revision when the rows were compared.
   private(set) var revision: Int64 = 0
   private var isSettled = false
+  /// Whether the database has more keys than the replay, although a compaction may excuse its rows.
+  private var hasSurplusKeys = false
   /// Number of rows that later comparisons of the small buckets may still read.
   private var rowBudget = 50_000_000
 
@@ -46,10 +51,12 @@ struct DatabaseProof {
   init(
     _ stored: StoredDatabase,
     _ rules: ApplyRules,
+    isAfterBackup: Bool,
     readSums: @escaping () throws -> StoredRowSums
   ) {
     self.stored = stored
     self.rules = rules
+    self.isAfterBackup = isAfterBackup
     self.readSums = readSums
     faults = stored.damage
   }
@@ -158,6 +165,9 @@ struct DatabaseProof {
     )
     rowProof = proof
     guard last == nil else { return }
+    if let count = found.keyCount, proof.pending.contains(where: \.isTombstone) {
+      hasSurplusKeys = count > machine.keyCount
+    }
     let revision = max(
       proof.lastMain,
       stored.scheduledCompactRevision,
@@ -210,8 +220,11 @@ struct DatabaseProof {
 
   private func compareBuckets(_ machine: StateMachine) throws -> [BucketProof] {
     try machine.writeDeferredRows()
-    let meaning = RowMeaning(of: stored, machine)
-    return try BucketProof.buckets.map { bucket in
+    var meaning = RowMeaning(of: stored, machine)
+    meaning.mayBeOfOtherMember = isAfterBackup
+    // The members come from snapshot files, which may be purged as far back as a backup.
+    let ignored: [EtcdBucket] = isAfterBackup ? [.members, .membersRemoved, .cluster] : []
+    return try BucketProof.buckets.filter { !ignored.contains($0) }.map { bucket in
       let proof = try BucketProof(bucket, of: stored, against: machine.backend, meaning)
       return isNew && stored.buckets[bucket, default: []].isEmpty ? BucketProof(bucket) : proof
     }
@@ -221,7 +234,9 @@ struct DatabaseProof {
     isSettled = true
     guard rowProof?.pending.isEmpty == false else { return }
     try machine.finishCompactions()
-    rowProof?.settle { rows.record(of: $0) != nil }
+    // A compaction removes the rows of a key in order, so it never brings a deleted key back.
+    let lacksTombstone = hasSurplusKeys && drift == 0
+    rowProof?.settle { rows.record(of: $0) != nil || $0.isTombstone && lacksTombstone }
   }
 
   /// Decides about rows that only the replay has, if the log ends before the consistent index.
@@ -240,5 +255,17 @@ struct DatabaseProof {
     var index = machine.store.index
     let kept = index.compact(at: scheduled)
     rowProof?.settle { kept.contains($0.revision) }
+  }
+}
+
+extension StateMachine {
+  /// Number of keys that exist.
+  fileprivate var keyCount: Int {
+    var count = 0
+    store.index.visit(.all, at: revision) { _, _ in
+      count += 1
+      return true
+    }
+    return count
   }
 }

@@ -25,6 +25,8 @@ struct RowMeaning {
   private let isOld: Bool
   /// Whether a start may have applied changes of users again, as 3.4.7 still does.
   private let mayRepeatAuth: Bool
+  /// Whether the replay may have begun with the rows of another member.
+  var mayBeOfOtherMember = false
 
   init(of stored: StoredDatabase, _ machine: StateMachine) {
     shortestTTL = stored.leases.map(\.ttl).min()
@@ -36,8 +38,25 @@ struct RowMeaning {
   /// Compares two values of one key.
   func match(_ stored: [UInt8], _ replayed: [UInt8], in bucket: EtcdBucket) -> Match {
     let match = matchStrictly(stored, replayed, in: bucket)
-    return match == .different && isOld && hasOldExtras(stored, replayed, in: bucket)
-      ? .unproven : match
+    guard match == .different else { return match }
+    let isAllowed =
+      isOld && hasOldExtras(stored, replayed, in: bucket)
+      || mayBeOfOtherMember && Self.membersMayDiffer(stored, replayed, in: bucket)
+    return isAllowed ? .unproven : .different
+  }
+
+  /// Returns whether two sound members can have these values for one key.
+  ///
+  /// Flags decide the TTL of a lease, starts the auth revision, and in 3.4 a salt the hash of a password.
+  private static func membersMayDiffer(_ one: [UInt8], _ other: [UInt8], in bucket: EtcdBucket)
+    -> Bool
+  {
+    switch bucket {
+    case .lease: true
+    case .auth: one.count == 8 && other.count == 8
+    case .authUsers: AuthUser(ifValid: one)?.roles == AuthUser(ifValid: other)?.roles
+    case _: false
+    }
   }
 
   private func matchStrictly(_ stored: [UInt8], _ replayed: [UInt8], in bucket: EtcdBucket) -> Match

@@ -1,5 +1,6 @@
 internal import BackendStore
 internal import BoltFormat
+internal import BoltStore
 internal import ByteCoding
 internal import DataDirCheck
 package import DataDirReading
@@ -135,7 +136,10 @@ extension StoredDatabase {
     to path: String,
     in files: InMemoryFileSystem
   ) throws(BackendError) {
-    let backend = try Backend(opening: path, in: files)
+    // With a server's map, the file would start at 16 MiB.
+    var options = BackendOptions()
+    options.storage.initialMapByteCount = 0
+    let backend = try Backend(opening: path, in: files, options)
     try backend.write { batch throws(BackendError) in
       for (bucket, rows) in buckets.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
         try batch.createBucket(bucket)
@@ -159,6 +163,15 @@ extension StoredDatabase {
   package var scheduledCompactRevision: Int64 { revision(.scheduledCompactRev) }
   /// Revision of the last compaction that was finished; 0 for none.
   package var finishedCompactRevision: Int64 { revision(.finishedCompactRev) }
+
+  /// Returns the database with another consistent index, as a restore gives it one.
+  func moved(to index: UInt64) -> Self {
+    var (moved, key) = (self, Array(MetaKey.consistentIndex.rawValue.utf8))
+    moved.buckets[.meta] = buckets[.meta]?.map {
+      $0.key == key ? StoredRow(key, index.bigEndianBytes) : $0
+    }
+    return moved
+  }
 
   /// The storage version of the database.
   package var schema: SchemaVersion? {
@@ -184,19 +197,22 @@ struct StoredRowSums {
   var sums: [RowSum]
   /// Whether every row could be read.
   var isWhole: Bool
+  /// Number of keys that exist; nil if `verify` has not counted all of them.
+  var keyCount: Int?
 }
 
 extension ReplayContext {
   /// Returns the checksums that `verify` has kept, or else reads the rows.
   func rowSums(of stored: StoredDatabase) throws(FileError) -> StoredRowSums {
+    let keyCount = verified?.backend.flatMap { $0.isWhole ? $0.keyCount : nil }
     if let verified, let backend = verified.backend, verified.rowSums.count == backend.rowCount {
-      return StoredRowSums(sums: verified.rowSums, isWhole: backend.isWhole)
+      return StoredRowSums(sums: verified.rowSums, isWhole: backend.isWhole, keyCount: keyCount)
     }
     var reader = RowReader(stored.file)
     progress.begin("rows", totalByteCount: stored.file.byteCount)
     let sums = try reader.reduce(into: [], runner, progress: progress) { sums, row, _ in
       sums.append(RowSum(row.at, crc: row.crc, byteCount: row.byteCount))
     }
-    return StoredRowSums(sums: sums, isWhole: reader.isWhole)
+    return StoredRowSums(sums: sums, isWhole: reader.isWhole, keyCount: keyCount)
   }
 }

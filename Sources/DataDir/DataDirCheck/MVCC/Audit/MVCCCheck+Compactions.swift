@@ -49,6 +49,12 @@ extension MVCCCheck {
 }
 
 extension WALReport {
+  /// Whether the last entry that switches auth asks to turn it on; nil if there is no such entry.
+  package var lastAuthSwitch: Bool? {
+    keptEntries.last { [.authEnable, .authDisable].contains($0.payload.kind) }
+      .map { $0.payload.kind == .authEnable }
+  }
+
   /// The compactions in the log.
   package var compactions: [(index: UInt64, revision: Int64)] {
     keptEntries.compactMap { entry in

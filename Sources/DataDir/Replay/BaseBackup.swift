@@ -1,0 +1,131 @@
+internal import DataDirAdvice
+internal import DataDirCheck
+internal import DataDirReading
+internal import Environment
+internal import EtcdMessages
+package import Histories
+internal import SchemaFormat
+
+/// A backup from which a member's WAL leads to the member's database.
+///
+/// A purged WAL alone cannot be replayed, and a compaction removes the signs of a lost write. With
+/// such a backup, the database is checked almost as under a WAL that begins with entry 1.
+package struct BaseBackup: Sendable {
+  let source: Witnesses
+  /// Its database, with the path of the backup as its name.
+  let file: DataDirLayout.Part
+  /// Its consistent index.
+  let index: UInt64
+
+  /// Chooses the oldest backup that is proven to be of the member's history; nil if there is none.
+  ///
+  /// A newer one may have inherited the damage. Beside another member no backup is needed, because
+  /// the two databases are compared.
+  ///
+  /// - Throws: `FileError` if a source cannot be read.
+  package init?(_ lineage: Lineage) throws {
+    let own = lineage.own
+    guard !own.isFar, let report = own.report, let wal = report.parts?.wal,
+      !wal.beginsWithoutDatabase, let first = wal.firstIndex, let applied = own.consistentIndex
+    else { return nil }
+    let sound = try lineage.withoutUnproven().relatives.filter {
+      $0.use == .everything && !$0.isAdopted && $0.source.report?.verdict != .errors
+    }.map(\.source)
+    let hasPeer = sound.contains {
+      $0.layout.kind == .dataDir && $0.report?.facts.memberID != report.facts.memberID
+    }
+    let backups = try sound.filter { source in
+      guard let index = source.consistentIndex, index < applied, index + 1 >= first else {
+        return false
+      }
+      return try source.layout.kind != .dataDir && !source.isFar && source.damage.hasWholeTree
+        && !source.mayBeAhead(in: own.log())
+    }
+    guard !hasPeer,
+      let oldest = backups.min(by: { $0.consistentIndex ?? 0 < $1.consistentIndex ?? 0 }),
+      let part = oldest.layout.database, let index = oldest.consistentIndex
+    else { return nil }
+    (source, self.index, file) = (
+      oldest, index, DataDirLayout.Part(path: part.path, name: oldest.path)
+    )
+  }
+
+  /// Whether the member has other rows up to the backup's revision, so that either may be wrong.
+  ///
+  /// The comparison of the two reports that. Releases differ in which tombstones they compact.
+  func isContradicted(by replay: ReplayReport, on files: any FileSystem) throws -> Bool {
+    let (rows, revision) = (
+      try StoredDatabase(opening: file.path, in: files), try source.revision()
+    )
+    return try replay.mismatches.contains { row in
+      guard row.at.revision.main <= revision else { return false }
+      return try row.kind == .changed || row.at.isTombstone || rows.value(of: row.at).isEmpty
+    }
+  }
+
+  /// Whether its leases and users may be those of a branch that was abandoned before it wrote a key.
+  ///
+  /// Only rows prove a history. A rollback begins a new term, and a forced start changes the members.
+  func mayBeOfOtherBranch(than member: Witnesses) throws -> Bool {
+    let (log, last) = (
+      try member.log(), try source.rows().rows.last { $0.isReached && !$0.isTombstone }
+    )
+    guard let put = log.writes.first(where: { $0.content == last?.content }) else { return true }
+    let isForced = member.report?.parts?.wal?.keptEntries.contains {
+      $0.index > put.index && $0.index <= index && $0.payload.kind == .confChange
+    }
+    return isForced == true || log.term(at: put.index) != log.term(at: index)
+  }
+
+  /// Returns the writes that the WAL makes of the backup, and that a member's keys are older than.
+  ///
+  /// - Returns: The write of each such key, by its hash.
+  /// - Throws: ``ReplayError`` or `FileError`.
+  /// - Complexity: O(*n* log *n*) in the entries and in the rows of both databases
+  func writes(lostBy member: Witnesses, on files: any FileSystem, progress: any ProgressSink) throws
+    -> [UInt64: LastWrite]
+  {
+    let applied = member.consistentIndex ?? 0
+    guard
+      let changes = try ReplayedState.changes(
+        of: member.layout,
+        to: file.path,
+        after: index,
+        through: applied,
+        in: files,
+        progress: progress
+      )
+    else { return [:] }
+    var saved = try source.liveRows(at: .max)
+    saved[WrittenContent.emptyKey] = nil
+    let right = saved.mapValues { LastWrite($0.content, lease: $0.lease, at: $0.sum.at, index: 0) }
+    let (served, revision) = (try member.liveRows(at: .max), try source.revision())
+    // A later write may have succeeded only on the member; an unconditional deletion has on both.
+    let later = try member.log().writes.filter {
+      $0.index > index && $0.index <= applied && ($0.kind == .put || $0.expectedRevision != nil)
+    }
+    let entries = Dictionary(later.map { ($0.content, $0.index) }) { $1 }
+    return right.merging(changes.keys) { $1 }.filter { key, write in
+      let row = served[key]
+      guard row?.content != write.content else { return false }
+      // A row from before the backup can have a value that a later entry puts again.
+      let isNew = row?.sum.main ?? .max > revision
+      if isNew, entries[row?.content ?? WrittenContent(keyHash: key)] ?? 0 > write.index {
+        return false
+      }
+      return row?.sum.main ?? 0 <= write.revision
+    }
+  }
+}
+
+extension Witnesses {
+  /// Whether a backup may have the effects of later entries that decide which writes are refused.
+  ///
+  /// Up to 3.4, an alarm or a change of auth may leave the consistent index as it is.
+  fileprivate func mayBeAhead(in log: LogWitnesses) -> Bool {
+    guard report?.parts?.backend?.term == nil, let index = consistentIndex else { return false }
+    let nextWrite = log.writes.first { $0.index > index }?.index ?? .max
+    return log.alarms.contains { $0.index > index }
+      || log.authChanges.contains { $0.index > index && $0.index < nextWrite }
+  }
+}

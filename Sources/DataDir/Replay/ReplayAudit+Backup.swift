@@ -1,0 +1,121 @@
+internal import ByteCoding
+package import DataDirCheck
+internal import DataDirReading
+internal import Findings
+package import Histories
+internal import SchemaFormat
+
+extension ReplayAudit {
+  /// Compares a member with a backup, and opens it again if that has found damage.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func compare(_ member: Witnesses, with backup: BaseBackup?) throws -> (
+    member: Witnesses, report: TargetReport
+  ) {
+    guard var report = member.report else { preconditionFailure("\(member.path) is not verified") }
+    let count = report.findings.count
+    try compare(&report, with: backup)
+    guard report.findings.count > count else { return (member, report) }
+    let damaged = try Witnesses(report, on: files, runner: member.runner, progress: progress)
+    return (damaged ?? member, report)
+  }
+
+  /// C2: a database that shows no error by itself is what its WAL makes of a backup.
+  ///
+  /// Nothing is added if the backup, and not the member, may be the cause of a difference.
+  ///
+  /// - Parameters:
+  ///   - report: The report on the member, which gets the findings.
+  ///   - backup: The backup; nil to do nothing.
+  /// - Throws: `FileError` if a file cannot be read.
+  /// - Complexity: O(*n* log *n*) in the entries and in the rows of both databases
+  package func compare(_ report: inout TargetReport, with backup: BaseBackup?) throws {
+    guard let backup, let parts = report.parts, parts.backend?.isWhole == true,
+      !report.findings.contains(where: \.concernsDatabase)
+    else { return }
+    guard let replay = try replayer.replay(parts, on: backup.file, after: backup.index) else {
+      return
+    }
+    if replay.fitsDatabase {
+      return report.summaries.append((.cross, "all rows match \(backup.text)"))
+    }
+    let isRunning = report.findings.contains { $0.problem == .inUse }
+    guard try !backup.isContradicted(by: replay, on: files), !(isRunning && replay.differsOnlyAtEnd)
+    else { return }
+    // Up to 3.5.5, the consistent index of a backup under load can be off by one (etcd#13766).
+    for index in [backup.index &- 1, backup.index + 1] {
+      let other = try replayer.replay(parts, on: backup.file, after: index, Assumptions())
+      if other?.fitsDatabase == true { return }
+    }
+    guard let member = try Witnesses(report, on: files, progress: progress) else { return }
+    do {
+      report.addReplayed(try findings(of: member, replay, from: backup))
+    } catch let error as ReplayError {
+      report.addUnproven("whether the keys match \(backup.text): \(error.reason) (C2)")
+    }
+  }
+
+  /// Returns what a member has lost, or else the warning that it has got its keys in another way.
+  ///
+  /// After the first other outcome all later rows differ, so only the keys tell what is lost.
+  private func findings(of member: Witnesses, _ replay: ReplayReport, from backup: BaseBackup)
+    throws -> [Finding]
+  {
+    let (file, bucket) = (member.layout.database?.name, EtcdBucket.key.rawValue)
+    if replay.staleIndex != nil { return replay.findings(in: file) }
+    let lost = try backup.writes(lostBy: member, on: files, progress: progress)
+    let names = try Lineage(member, []).keys(Set(lost.keys))
+      .merging(Lineage(backup.source, []).keys(Set(lost.keys))) { $1 }
+    var collector = FindingCollector()
+    for (key, write) in lost.sorted(by: {
+      ($0.value.revision, $0.key) < ($1.value.revision, $1.key)
+    }) {
+      collector.add(
+        Finding(
+          .writeLost,
+          at: Place(
+            file: file,
+            bucket: bucket,
+            index: write.index > 0 ? write.index : nil,
+            key: names[key].map { .text($0, limit: 256) }
+          ),
+          observed: "the key as it was before",
+          expected:
+            "its \(write.content == nil ? "deletion" : "put") at revision \(write.revision)",
+          consequence: "etcd serves this key without its last write, which \(backup.text) have"
+        )
+      )
+    }
+    guard try !backup.mayBeOfOtherBranch(than: member) else { return collector.findings }
+    let ofBuckets = replay.buckets.compactMap(\.first).map { difference in
+      var finding = difference.finding(in: file)
+      finding.consequence = "etcd serves this otherwise than \(backup.text) have it"
+      return finding
+    }
+    guard lost.isEmpty, ofBuckets.isEmpty else { return collector.findings + ofBuckets }
+    return [
+      Finding(
+        .outcomesUnknown,
+        at: Place(file: file, bucket: bucket, revision: replay.mismatches.first.map { .at($0.at) }),
+        observed: "revision \(replay.provenRevision + replay.drift), and "
+          + countedGrouped(replay.rows.different, "other row"),
+        expected: "revision \(replay.provenRevision)",
+        consequence: "no key is missing or out of date, but \(backup.text) do not lead to this "
+          + "database, as after a start on a WAL that has lost its end; take a new backup"
+      )
+    ]
+  }
+}
+
+extension BaseBackup {
+  fileprivate var text: String { "\(shown(file.name)) and the WAL after it" }
+}
+
+extension ReplayReport {
+  fileprivate var fitsDatabase: Bool { differentCount == 0 && drift == 0 && staleIndex == nil }
+
+  /// Whether one entry explains all, as the consistent index of a running member up to 3.5.5 can.
+  fileprivate var differsOnlyAtEnd: Bool {
+    mismatches.allSatisfy { $0.at.revision.main >= provenRevision }
+  }
+}
