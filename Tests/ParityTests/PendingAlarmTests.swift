@@ -40,6 +40,8 @@ struct PendingAlarmTests {
     cluster.kill()
     let verify = #"cd '\#(scratch.path)' && "$ASSAY" verify m1"#
     #expect(try Tool.shell(verify).output.contains("alarm disarm"))
+    let repair = try Tool.assay(["repair", scratch.path("m1")])
+    #expect(repair.output.contains("an alarm makes etcd refuse writes"), "\(repair)")
     try cluster.run("rm -r m[23]/member")
     let report = try Tool.shell(verify + " m2 m3").output
     #expect(report.contains("repair m1 --alone") && !report.contains("etcdctl"), "\(report)")

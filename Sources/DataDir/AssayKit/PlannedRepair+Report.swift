@@ -22,7 +22,8 @@ extension PlannedRepair {
     case .sound:
       let path = shown(plan.path)
       guard plan.report.kind == .dataDir else { return ["nothing to repair: \(path) has no error"] }
-      return ["nothing to repair: etcd starts on \(path) and serves everything"] + quorumLines
+      let outlook = obstacle ?? "etcd starts on \(path) and serves everything"
+      return ["nothing to repair: \(outlook)"] + quorumLines
     case .refused(let refusal):
       return ["not repaired: \(refusal.reason)", "instead: \(advice(refusal))"]
     case .repair(let steps, let promise):
@@ -32,6 +33,19 @@ extension PlannedRepair {
       return told + plan.losses.condensed.flatMap(\.lines) + outvotedLines
         + ["result: \(promise.text)"]
     }
+  }
+
+  /// What keeps etcd from serving although the files need no repair; nil if nothing does.
+  private var obstacle: String? {
+    let start = "the files of \(shown(plan.path)) are sound, but"
+    if plan.report.isDiskFull {
+      return "\(start) their disk is full, so etcd may stop; free some space, or enlarge the volume"
+    }
+    guard plan.report.findings.contains(where: { $0.problem == .noSpaceAlarm }) else { return nil }
+    let verify = ShellCommand(
+      ["assay", "verify", plan.path] + (plan.report.parts?.layout.logOption ?? [])
+    )
+    return "\(start) an alarm makes etcd refuse writes; \(verify.text) has the steps"
   }
 
   /// A warning about keys that change only because other sources outvote the member; may be empty.

@@ -34,7 +34,7 @@ extension TargetReport {
     let groups = groups
     guard
       let worst = groups.first(where: { $0.first.severity == .error || !$0.steps.isEmpty })?.first
-    else { return nil }
+    else { return isDiskFull ? .other(.diskFull) : nil }
     if hasOtherHistory { return .otherHistory }
     if worst.problem == .noSpaceAlarm { return .noSpace }
     if worst.problem == .noSegments { return .noLog }

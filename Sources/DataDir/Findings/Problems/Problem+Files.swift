@@ -115,7 +115,8 @@ extension Problem {
     .warning,
     .cross,
     consequence: "etcd stops with \"no space left on device\" as soon as its database grows or it "
-      + "needs the next segment; free some space, but delete nothing in this directory",
+      + "needs the next segment; free some space or enlarge the volume, but delete nothing in this "
+      + "directory",
     references: ["etcd#3591", "etcd#8935"],
     traits: .leavesDataIntact,
     redacts: .key

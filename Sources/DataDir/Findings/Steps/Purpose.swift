@@ -174,7 +174,7 @@ extension Purpose {
         + "--force-new-cluster at later starts"
     case .compact: "while etcd runs: removes overwritten and deleted values"
     case .defragmentCluster: "returns free space to the disk; leave out any member that is down"
-    case .disarm: "allows writes again"
+    case .disarm: "allows writes; if the alarm returns, delete keys or raise --quota-backend-bytes"
     }
   }
 
