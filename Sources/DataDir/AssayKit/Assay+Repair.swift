@@ -101,7 +101,7 @@ extension Assay {
           // A damaged remote source is read in full here, to find its usable parts.
           try remoteReport(other).flatMap { $0.verdict == .errors ? nil : $0 }
         }
-      if case .sound = plan.verdict, !goal.goesOnAlone, goal.scope == .everything,
+      if plan.keepsHealthyMember, !goal.goesOnAlone, goal.scope == .everything,
         let refusal = try objection(to: plan)
       {
         plan.verdict = .refused(refusal)
@@ -128,6 +128,8 @@ extension Assay {
       $0.kind == .dataDir && $0.facts.memberID != plan.report.facts.memberID
     }
     if try !members.isEmpty && compare(members)?.isUndecided == true { return .historiesDiffer }
+    // A repair takes what a later backup has.
+    guard case .sound = plan.verdict else { return nil }
     let last = plan.report.parts?.wal?.lastValidIndex ?? .max
     let backups = plan.otherReports.filter {
       $0.kind != .dataDir && $0.parts?.backend?.consistentIndex ?? 0 > last
@@ -168,5 +170,16 @@ extension Assay {
     let lineage = try Lineage(sources[0], further)
     let keys = try EarlierState(at: moment, of: lineage).read(in: files, progress: progress)
     return (keys, ClusterHistory(lineage, in: files, progress: progress).remarks)
+  }
+}
+
+extension RepairPlan {
+  /// Whether the member has no error, and the plan does not choose one of its histories.
+  fileprivate var keepsHealthyMember: Bool {
+    switch verdict {
+    case .sound: true
+    case .repair: report.verdict != .errors && goal.keptHistory == nil
+    case .refused: false
+    }
   }
 }

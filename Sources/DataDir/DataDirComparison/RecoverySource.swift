@@ -163,7 +163,7 @@ extension RecoverySource {
     } else if isVoter, member.isSound {
       method = .directory
       keptIndex = member.lastEntry.index
-    } else if !member.isSound, member.database?.rowCount == 0,
+    } else if !member.isSound, member.database?.rowCount == 0, member.database?.isWhole == true,
       member.database?.consistentIndex == nil
     {
       method = .unusable("the database is empty")

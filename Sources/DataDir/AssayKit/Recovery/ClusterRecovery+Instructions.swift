@@ -47,7 +47,11 @@ extension ClusterRecovery {
           + ofBackups.map { "`\(restoreCommand(of: $0).text)`" }.joined(separator: " or ") + "."
       )
     }
-    let choices = zip(comparison.histories, groups).map(command)
+    // Members that were wiped and started again are a cluster too, but rarely the one to keep.
+    let choices = Array(zip(comparison.histories, groups)).ordered { !$0.0.isEmpty && $1.0.isEmpty }
+      .map(
+        command
+      )
     let commands = choices.ordered { !$0.goesBack && $1.goesBack }.map(\.command)
     return RecoveryPlan(
       summary: "\(decide) The directory that is named first in `assay repair ... --alone` chooses: "
@@ -83,8 +87,10 @@ extension ClusterRecovery {
           && Set(site.parts.members.filter { !$0.isLearner }.map(\.id)) == ids
       }
     }.filter { Set($0.map(\.parts.owner?.id)).count >= quorumCount }
-    guard voters.count > 1, sound.count == 1 else { return "" }
-    let paths = sound[0].map(\.report.path)
+    guard voters.count > 1, sound.count == 1, case let paths = sound[0].map(\.report.path),
+      let history = comparison.histories.first(where: { $0.paths.contains(paths[0]) }),
+      !history.isEmpty
+    else { return "" }
     return " \(listed(paths.map(shown))) are a quorum, so their history needs no repair: "
       + "`\(ShellCommand(["assay", "verify"] + paths + hostOptions).text)` says how to replace the rest."
   }
@@ -314,4 +320,9 @@ extension ClusterRecovery {
     let command = ShellCommand(["assay", "verify", bare.directory, "--wal-dir", log.report.path])
     return RecoveryPlan(summary: "These may be the two parts of one member: `\(command.text)`.")
   }
+}
+
+extension MembersReport.History {
+  /// Whether no client has written a key in it.
+  fileprivate var isEmpty: Bool { revision == 1 && ownKeys?.isEmpty == true }
 }

@@ -166,7 +166,10 @@ extension MemberSite {
     var hints: [RecoveryStep.Hint] = isSecure ? [.addCertificates] : []
     if urls.isEmpty, hasPlaceholder { (urls, hints) = (["ENDPOINT"], [.replaceEndpoint] + hints) }
     let endpoints = urls.isEmpty ? [] : ["--endpoints=" + urls.joined(separator: ",")]
-    let user = parts.backend?.auth(.authEnabled)?.value == [1] ? ["--user=root"] : []
+    // The WAL is only the second choice, because it also has requests that have failed.
+    let stored = parts.backend?.auth(.authEnabled).map { $0.value == [1] }
+    let hasAuth = stored ?? parts.wal?.lastAuthSwitch ?? false
+    let user = hasAuth ? ["--user=root"] : []
     return Control(options: endpoints + user, hints: hints)
   }
 

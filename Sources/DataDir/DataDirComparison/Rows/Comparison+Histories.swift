@@ -167,11 +167,10 @@ extension Comparison {
     guard let own = own?.witnesses, !others.isEmpty else { return nil }
     var rows = try own.liveRows(at: .max)
     rows[WrittenContent.emptyKey] = nil
-    for other in others {
-      guard let theirs = try newestDatabase(of: other)?.witnesses.liveRows(at: .max) else {
-        return nil
-      }
-      rows = rows.filter { theirs[$0]?.isSame(as: $1) != true }
+    for group in others {
+      guard let other = newestDatabase(of: group)?.witnesses else { return nil }
+      let (theirs, pending) = (try other.liveRows(at: .max), try own.keysAppliedByOne(of: other))
+      rows = rows.filter { theirs[$0]?.isSame(as: $1) != true && !pending.contains($0) }
     }
     return try rows.values.ordered { $0.revision < $1.revision }.map(own.name)
       .sorted { $0.lexicographicallyPrecedes($1) }
@@ -256,6 +255,24 @@ extension Comparison {
 }
 
 extension Witnesses {
+  /// Returns the keys that differ only until the database that lags has applied entries of both WALs.
+  fileprivate func keysAppliedByOne(of other: Witnesses) throws -> Set<UInt64> {
+    let both = [self, other].ordered { $0.consistentIndex ?? 0 < $1.consistentIndex ?? 0 }
+    guard let first = both[0].consistentIndex else { return [] }
+    let (behind, ahead) = (try both[0].log(), try both[1].log())
+    let shared = behind.entries.drop { $0.index <= first }.prefix { entry in
+      ahead.entry(at: entry.index).map { $0.term == entry.term && $0.hash == entry.hash } == true
+    }
+    guard let last = shared.last?.index, shared.first?.index == first + 1,
+      ahead.committed.contains(first + 1)
+    else { return [] }
+    let pending = behind.writes.filter { $0.index > first && $0.index <= last }
+    // After the fork, a key can still come out otherwise.
+    let later = (behind.writes + ahead.writes).filter { $0.index > last }
+    return try both[0].keys(inWideDeletionsAt: Set(pending.map(\.index)))
+      .union(pending.map(\.content.key)).subtracting(later.map(\.content.key))
+  }
+
   /// Returns the rows that differ in `other`, or are missing there although not compacted.
   fileprivate func rows(differingFrom other: Witnesses) throws -> [WitnessRow] {
     let (theirs, last) = (try other.rows(), try other.revision())

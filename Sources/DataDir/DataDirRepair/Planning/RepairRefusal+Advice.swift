@@ -24,6 +24,7 @@ extension RepairRefusal {
       let verify = ShellCommand(["assay", "verify"] + named).text
       return "compare their histories: \(verify); then name only those of the history to keep"
     case .noDatabase, .indexUnreadable:
+      if plan.hasSoundMember { return "follow the plan for all members: \(verify); or \(further)" }
       guard plan.report.showsNoData else { return further }
       let aside = ShellCommand(["assay", "member", "set-aside", path] + log).text
       return "\(further); only if this was its first start, begin again: \(aside)"
@@ -68,7 +69,7 @@ extension RepairRefusal {
     case .membersUnknown, .ownerUnknown:
       let command = plan.command(with: named) { ($0.goesOnAlone, $0.peerURLs) = (true, []) }
       let first =
-        plan.otherReports.contains { $0.kind == .dataDir && $0.verdict != .errors }
+        plan.hasSoundMember
         ? "follow the plan for all members: \(verify); only if the others are lost"
         : "name the directories of all other members, too; only if there is none"
       return "\(first), let it go on alone, with its --name and its peer URL: \(command) "
@@ -107,6 +108,11 @@ extension RepairPlan {
     }
     let diff = ShellCommand(["assay", "diff", path, other]).text
     return "compare the keys: \(diff); then repair the one to keep, without the other"
+  }
+
+  /// Whether a further source is the directory of a member, and has no error.
+  fileprivate var hasSoundMember: Bool {
+    otherReports.contains { $0.kind == .dataDir && $0.verdict != .errors }
   }
 
   private var namedMembers: [String] { otherReports.filter { $0.kind == .dataDir }.map(\.path) }
