@@ -44,6 +44,8 @@ struct FullDiskTests {
     var disk = Disk()
     disk.room = room
     #expect(try disk.findings().map(\.problem) == (isFull ? [.diskFull] : []))
+    let report = try Verifier(disk, runner: SerialRunner()).verify("d")
+    #expect(try Verification(ofPart: report).headline == (isFull ? "the disk is full" : nil))
   }
 
   @Test(arguments: [0, 1 << 30])

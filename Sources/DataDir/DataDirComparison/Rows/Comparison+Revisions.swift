@@ -50,7 +50,7 @@ extension Comparison {
       let most = rivals.filter({ !$0.apart.isEmpty }).min(by: { $0.apart.count < $1.apart.count })
     else { return }
     for place in most.apart {
-      faults[place] = "it was restored from another backup"
+      faults[place] = "its revisions differ since the restore"
       addRival(place)
       add(
         .revisionsDiffer,
@@ -58,7 +58,8 @@ extension Comparison {
         index: members[place].appliedIndex,
         observed: "another revision at the restore",
         expected: "a restore of the same backup as \(members[most.place].path)",
-        consequence: "the members were restored from different backups, and serve different keys"
+        consequence: "the members serve different keys or revisions, most likely because they were "
+          + "restored from different backups"
       )
     }
   }
