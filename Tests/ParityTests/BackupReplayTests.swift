@@ -86,6 +86,9 @@ struct BackupReplayTests {
     try server.control("snapshot", "save", folder.path("sealed.db"))
     let status = try server.control("endpoint", "status", "-w", "json")
     let index = try #require(status.firstMatch(of: /"raftIndex":(\d+)/).flatMap { Int($0.1) })
+    // Without a replay, nothing tells whether this has succeeded.
+    let control = "\(server.program("etcdctl")) --endpoints \(server.endpoint)"
+    try folder.run(#"printf 'value("old") = "value"\n\nput old new\n\n\n' | \#(control) txn"#)
     try finish(server, in: folder)
     let edit = try folder.run(
       "head -c -32 sealed.db >backup.db && printf 'put meta consistent_index 0x%016x\\ncommit\\n'"
@@ -93,6 +96,8 @@ struct BackupReplayTests {
     )
     try #require(edit.status == 0, "\(edit)")
     #expect(try folder.run("assay repair m backup.db").status == 0)
+    let report = try folder.run("assay verify -v m backup.db")
+    #expect(report.output.contains(/off\s+by\s+one/), "\(report)")
   }
 
   @Test func `the users of a branch that a rollback has abandoned accuse no healthy member`() throws

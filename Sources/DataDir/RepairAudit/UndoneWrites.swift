@@ -66,9 +66,8 @@ struct UndoneWrites {
     let log = try own.log()
     (self.result, self.own, self.log, self.applied) = (result, own, log, applied)
     writes = LastEntries(log.writes.prefix { $0.index <= applied })
-    served = Dictionary(try own.rows().rows.lazy.filter(\.isReached).map { ($0.content.key, $0) }) {
-      $1
-    }
+    let reached = try own.rows().rows.lazy.filter(\.isReached)
+    served = Dictionary(reached.map { ($0.content.key, $0) }) { $1 }
     let made = LastEntries(log.writes.prefix { $0.index <= result.consistentIndex })
     kept = comparison.newest.mapValues { position in
       let row = comparison.rows[position]
@@ -191,8 +190,9 @@ extension TargetReport {
 extension LogWitnesses {
   /// Whether a transaction compares a revision in a later term than the first.
   fileprivate var comparesAfterRestart: Bool {
-    writes.last { $0.expectedRevision != nil }.flatMap { term(at: $0.index) } ?? 0 > entries.first?
-      .term ?? 0
+    guard let first = entries.first, let last = writes.last(where: { $0.expectedRevision != nil })
+    else { return false }
+    return term(at: last.index) ?? 0 > first.term
   }
 }
 

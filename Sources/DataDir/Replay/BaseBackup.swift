@@ -11,6 +11,7 @@ internal import SchemaFormat
 /// A purged WAL alone cannot be replayed, and a compaction removes the signs of a lost write. With
 /// such a backup, the database is checked almost as under a WAL that begins with entry 1.
 package struct BaseBackup: Sendable {
+  /// Its rows.
   let source: Witnesses
   /// Its database, with the path of the backup as its name.
   let file: DataDirLayout.Part
@@ -45,18 +46,16 @@ package struct BaseBackup: Sendable {
       let oldest = backups.min(by: { $0.consistentIndex ?? 0 < $1.consistentIndex ?? 0 }),
       let part = oldest.layout.database, let index = oldest.consistentIndex
     else { return nil }
-    (source, self.index, file) = (
-      oldest, index, DataDirLayout.Part(path: part.path, name: oldest.path)
-    )
+    (source, self.index) = (oldest, index)
+    file = DataDirLayout.Part(path: part.path, name: oldest.path)
   }
 
   /// Whether the member has other rows up to the backup's revision, so that either may be wrong.
   ///
   /// The comparison of the two reports that. Releases differ in which tombstones they compact.
   func isContradicted(by replay: ReplayReport, on files: any FileSystem) throws -> Bool {
-    let (rows, revision) = (
-      try StoredDatabase(opening: file.path, in: files), try source.revision()
-    )
+    let rows = try StoredDatabase(opening: file.path, in: files)
+    let revision = try source.revision()
     return try replay.mismatches.contains { row in
       guard row.at.revision.main <= revision else { return false }
       return try row.kind == .changed || row.at.isTombstone || rows.value(of: row.at).isEmpty
@@ -67,9 +66,8 @@ package struct BaseBackup: Sendable {
   ///
   /// Only rows prove a history. A rollback begins a new term, and a forced start changes the members.
   func mayBeOfOtherBranch(than member: Witnesses) throws -> Bool {
-    let (log, last) = (
-      try member.log(), try source.rows().rows.last { $0.isReached && !$0.isTombstone }
-    )
+    let log = try member.log()
+    let last = try source.rows().rows.last { $0.isReached && !$0.isTombstone }
     guard let put = log.writes.first(where: { $0.content == last?.content }) else { return true }
     let isForced = member.report?.parts?.wal?.keptEntries.contains {
       $0.index > put.index && $0.index <= index && $0.payload.kind == .confChange

@@ -22,7 +22,7 @@ extension ReplayAudit {
 
   /// C2: a database that shows no error by itself is what its WAL makes of a backup.
   ///
-  /// Nothing is added if the backup, and not the member, may be the cause of a difference.
+  /// A difference stays unproven if the backup, and not the member, may be its cause.
   ///
   /// - Parameters:
   ///   - report: The report on the member, which gets the findings.
@@ -33,25 +33,33 @@ extension ReplayAudit {
     guard let backup, let parts = report.parts, parts.backend?.isWhole == true,
       !report.findings.contains(where: \.concernsDatabase)
     else { return }
+    func giveUp(_ reason: String) {
+      report.addUnproven("whether the rows match \(backup.text): \(reason) (C2)")
+    }
     guard let replay = try replayer.replay(parts, on: backup.file, after: backup.index) else {
-      return
+      return giveUp("these entries are damaged, or their outcomes are in doubt")
     }
     if replay.fitsDatabase {
       return report.summaries.append((.cross, "all rows match \(backup.text)"))
     }
-    let isRunning = report.findings.contains { $0.problem == .inUse }
-    guard try !backup.isContradicted(by: replay, on: files), !(isRunning && replay.differsOnlyAtEnd)
-    else { return }
-    // Up to 3.5.5, the consistent index of a backup under load can be off by one (etcd#13766).
+    if try backup.isContradicted(by: replay, on: files) {
+      return giveUp("the member has other rows than the backup")
+    }
+    if replay.differsOnlyAtEnd, report.findings.contains(where: { $0.problem == .inUse }) {
+      return giveUp("the member is running")
+    }
+    // Up to 3.5.5, that can happen under load (etcd#13766).
     for index in [backup.index &- 1, backup.index + 1] {
       let other = try replayer.replay(parts, on: backup.file, after: index, Assumptions())
-      if other?.fitsDatabase == true { return }
+      if other?.fitsDatabase == true {
+        return giveUp("the backup's consistent index is off by one")
+      }
     }
     guard let member = try Witnesses(report, on: files, progress: progress) else { return }
     do {
       report.addReplayed(try findings(of: member, replay, from: backup))
     } catch let error as ReplayError {
-      report.addUnproven("whether the keys match \(backup.text): \(error.reason) (C2)")
+      giveUp(error.reason)
     }
   }
 
@@ -67,9 +75,8 @@ extension ReplayAudit {
     let names = try Lineage(member, []).keys(Set(lost.keys))
       .merging(Lineage(backup.source, []).keys(Set(lost.keys))) { $1 }
     var collector = FindingCollector()
-    for (key, write) in lost.sorted(by: {
-      ($0.value.revision, $0.key) < ($1.value.revision, $1.key)
-    }) {
+    let ordered = lost.sorted { ($0.value.revision, $0.key) < ($1.value.revision, $1.key) }
+    for (key, write) in ordered {
       collector.add(
         Finding(
           .writeLost,
