@@ -32,7 +32,8 @@ struct SecondLife {
 
   /// Starts the server, lets clients write, and kills it; nil if it does not start.
   ///
-  /// An API server makes each write depend on the revision that it has read, and often compacts.
+  /// With `isAPIServer`, clients act like Kubernetes: each write is a transaction that compares
+  /// `mod_revision`, and a compaction is likely.
   init?(on files: inout DamagedFiles, isAPIServer: Bool = false, _ choices: Choices) throws {
     (self.choices, self.isAPIServer) = (choices, isAPIServer)
     let disk = InMemoryFileSystem(LedgerServer.padded(files.files, "m1/"))

@@ -128,7 +128,7 @@ extension Assay {
       $0.kind == .dataDir && $0.facts.memberID != plan.report.facts.memberID
     }
     if try !members.isEmpty && compare(members)?.isUndecided == true { return .historiesDiffer }
-    // A repair takes what a later backup has.
+    // A repair already uses a newer backup, so only an unchanged member can be behind one.
     guard case .sound = plan.verdict else { return nil }
     let last = plan.report.parts?.wal?.lastValidIndex ?? .max
     let backups = plan.otherReports.filter {

@@ -52,7 +52,7 @@ extension Assay {
     return result
   }
 
-  /// Replays the WAL of the only member on a backup, if one is among the sources.
+  /// Checks a member against a backup; does nothing if the paths belong to several members.
   private func compareWithBackup(
     _ sources: inout [Witnesses],
     _ reports: inout [TargetReport],

@@ -242,9 +242,10 @@ package struct Kinship: Equatable, Sendable {
 
   /// Returns the first index of one WAL with a higher term than a later commit of the other.
   ///
-  /// Terms never fall, so this shows a fork also if the two have no index in common. After a kill, a
-  /// WAL may lack its last commits. An entry that is not known to be committed counts if the other
-  /// member has never seen its term, because its leader must have had all earlier commits.
+  /// Terms never decrease along a log, so this proves a fork even if the WALs do not overlap.
+  ///
+  /// A kill can lose the last commit index. So an uncommitted entry also counts, if the other member
+  /// has never seen its term: the leader of that term must have had all committed entries.
   ///
   /// > Source: Raft, section 5.4.3, Leader Completeness.
   private static func firstCommitOfLaterTerm(_ one: Witnesses, _ other: Witnesses) -> UInt64? {

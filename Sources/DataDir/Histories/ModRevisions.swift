@@ -26,7 +26,9 @@ package struct ModRevisions {
   /// 0 for a key that does not exist; nil if it is not known.
   package subscript(key: UInt64) -> Int64? { keys[key, default: (0, 0)].revision }
 
-  /// Applies a write unless its comparison fails, and returns whether it has; nil if that is unknown.
+  /// Evaluates the comparison of a write, and applies the write if that succeeds.
+  ///
+  /// - Returns: Whether it succeeded; nil if that is unknown.
   package mutating func take(_ write: WitnessWrite) -> Bool? {
     guard let expected = write.expectedRevision else {
       let isCertain = write.condition == .always
@@ -48,7 +50,7 @@ package struct ModRevisions {
       ? (leased.removeValue(forKey: write.lease) ?? []).filter { keys[$0]?.lease == write.lease }
       : isPut || keys[key] != nil ? [key] : []
     if !changed.isEmpty, write.index != lastIndex {
-      (revision, lastIndex) = (revision.map { $0 + 1 }, write.index)
+      (revision, lastIndex) = (revision.flatMap { $0 < .max ? $0 + 1 : nil }, write.index)
     }
     for key in changed { keys[key] = isPut ? (revision, write.lease) : nil }
     if isPut, write.lease != 0 { leased[write.lease, default: []].append(key) }

@@ -212,7 +212,7 @@ struct BucketAudit {
 
   /// Users who were added again after the database had lost them, with another password.
   ///
-  /// On a right database that request fails, so the earlier password is back.
+  /// On an undamaged database that request fails, so the earlier password is back.
   private func undonePasswords() throws -> DataLoss? {
     guard result.claim == .latest, let applied = own.consistentIndex,
       result.consistentIndex < applied, own.report?.verdict == .errors
@@ -227,7 +227,7 @@ struct BucketAudit {
       guard case .request(let logged) = entry.payload else { continue }
       switch logged.request {
       case .authUserAdd(let add):
-        // 3.4 logs the password, and later releases its hash.
+        // 3.4 logs the plain password; 3.5 and later log its hash.
         let (name, given) = (add.name.nameBytes, Array((add.password + add.hashedPassword).utf8))
         guard let earlier = passwords[name] else {
           passwords[name] = given

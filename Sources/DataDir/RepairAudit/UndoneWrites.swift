@@ -13,7 +13,7 @@ internal import SchemaFormat
 ///     damaged    (row lost)              a=3
 ///     right      a=2                     the comparison fails
 ///
-/// Clients were told of both writes. A key is named if either outcome has a later write than the result.
+/// Both puts were acknowledged. A key is reported if either outcome is newer than the result.
 struct UndoneWrites {
   private let result: RepairResult
   private let own: Witnesses
@@ -81,9 +81,9 @@ struct UndoneWrites {
     revision = changes.revision ?? result.revision
   }
 
-  /// Returns the keys whose newest row in the damaged database is from a later entry than the result's.
+  /// Returns the keys that are newer in the damaged database than in the result.
   ///
-  /// If one write has got another revision, these are all keys that differ.
+  /// If the revisions have shifted, it returns every key that differs.
   private func undoneRows() -> Set<UInt64> {
     var (keys, isShifted) = (Set<UInt64>(), false)
     let isLevel = result.consistentIndex <= applied
@@ -113,7 +113,7 @@ struct UndoneWrites {
     )
   }
 
-  /// Returns the keys that a right database has from a later entry than the result has.
+  /// Returns the keys that are newer after a replay on a backup than in the result.
   private func missingWrites(of right: ReplayedChanges) -> [UInt64] {
     right.keys.filter { key, write in
       guard write.content != kept[key]?.content else { return false }
@@ -121,7 +121,9 @@ struct UndoneWrites {
     }.map(\.key)
   }
 
-  /// Returns the keys whose deletion fails in the result, and whose tombstone a compaction may hide.
+  /// Returns the keys that a transaction may have deleted, but that still exist in the result.
+  ///
+  /// After a compaction, the damaged database has no tombstone that proves the deletion.
   private func undoneDeletions() -> [UInt64] {
     log.writes.prefix { $0.index <= applied }.filter { write in
       let key = write.content.key
@@ -133,9 +135,10 @@ struct UndoneWrites {
     }.map(\.content.key)
   }
 
-  /// Returns the keys of unapplied transactions that succeed only on the damaged database.
+  /// Returns the keys of pending transactions that need the damaged database to succeed.
   ///
-  /// etcd has acknowledged them if it has restarted since the lost write.
+  /// These entries come after the consistent index, and fail on the result. If etcd has restarted
+  /// since the lost write, it may have acknowledged them.
   private func undonePendingWrites() throws -> [UInt64] {
     let lost = kept.filter { key, last in
       let row = served[key].flatMap { $0.isTombstone ? nil : $0 }
@@ -160,7 +163,7 @@ struct UndoneWrites {
       if isMade == true {
         undone.remove(key)
       } else if write.expectedRevision != nil, term(of: write.index) > lostTerm,
-        // After one other outcome, all later revisions are others too.
+        // One different outcome shifts all later revisions.
         undone.isEmpty ? wasMade == true && isMade == false : wasMade != false
       {
         undone.insert(key)
@@ -169,7 +172,7 @@ struct UndoneWrites {
     return Array(undone)
   }
 
-  /// The term of an entry; that of the first one stands for all before it.
+  /// Returns the term of an entry; the WAL's first term if the entry is purged.
   private func term(of index: UInt64) -> UInt64 {
     log.term(at: index) ?? log.entries.first?.term ?? 0
   }

@@ -6,10 +6,10 @@ internal import EtcdMessages
 package import Histories
 internal import SchemaFormat
 
-/// A backup from which a member's WAL leads to the member's database.
+/// A backup on which a member's WAL can be replayed, to check the member's database.
 ///
 /// A purged WAL alone cannot be replayed, and a compaction removes the signs of a lost write. With
-/// such a backup, the database is checked almost as under a WAL that begins with entry 1.
+/// such a backup, the check is almost as strict as with a WAL that starts at index 1.
 package struct BaseBackup: Sendable {
   /// Its rows.
   let source: Witnesses
@@ -50,9 +50,9 @@ package struct BaseBackup: Sendable {
     file = DataDirLayout.Part(path: part.path, name: oldest.path)
   }
 
-  /// Whether the member has other rows up to the backup's revision, so that either may be wrong.
+  /// Whether the member and the backup disagree about a row at or below the backup's revision.
   ///
-  /// The comparison of the two reports that. Releases differ in which tombstones they compact.
+  /// Either may then be wrong. Tombstones count too, because releases compact them differently.
   func isContradicted(by replay: ReplayReport, on files: any FileSystem) throws -> Bool {
     let rows = try StoredDatabase(opening: file.path, in: files)
     let revision = try source.revision()
@@ -62,9 +62,10 @@ package struct BaseBackup: Sendable {
     }
   }
 
-  /// Whether its leases and users may be those of a branch that was abandoned before it wrote a key.
+  /// Whether the history may have forked between the backup's last put and its consistent index.
   ///
-  /// Only rows prove a history. A rollback begins a new term, and a forced start changes the members.
+  /// Its leases and users may then belong to the other branch. The signs are a new term (rollback)
+  /// or a membership change (`--force-new-cluster`).
   func mayBeOfOtherBranch(than member: Witnesses) throws -> Bool {
     let log = try member.log()
     let last = try source.rows().rows.last { $0.isReached && !$0.isTombstone }
@@ -75,7 +76,7 @@ package struct BaseBackup: Sendable {
     return isForced == true || log.term(at: put.index) != log.term(at: index)
   }
 
-  /// Returns the writes that the WAL makes of the backup, and that a member's keys are older than.
+  /// Replays the WAL on the backup, and returns the writes that the member has lost.
   ///
   /// - Returns: The write of each such key, by its hash.
   /// - Throws: ``ReplayError`` or `FileError`.
@@ -98,7 +99,7 @@ package struct BaseBackup: Sendable {
     saved[WrittenContent.emptyKey] = nil
     let right = saved.mapValues { LastWrite($0.content, lease: $0.lease, at: $0.sum.at, index: 0) }
     let (served, revision) = (try member.liveRows(at: .max), try source.revision())
-    // A later write may have succeeded only on the member; an unconditional deletion has on both.
+    // These writes may have succeeded on the member, but failed in the replay.
     let later = try member.log().writes.filter {
       $0.index > index && $0.index <= applied && ($0.kind == .put || $0.expectedRevision != nil)
     }
@@ -117,7 +118,7 @@ package struct BaseBackup: Sendable {
 }
 
 extension Witnesses {
-  /// Whether a backup may have the effects of later entries that decide which writes are refused.
+  /// Whether a backup may contain alarm or auth changes from after its consistent index.
   ///
   /// Up to 3.4, an alarm or a change of auth may leave the consistent index as it is.
   fileprivate func mayBeAhead(in log: LogWitnesses) -> Bool {

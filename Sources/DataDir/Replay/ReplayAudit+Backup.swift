@@ -20,9 +20,10 @@ extension ReplayAudit {
     return (damaged ?? member, report)
   }
 
-  /// C2: a database that shows no error by itself is what its WAL makes of a backup.
+  /// C2: replays the WAL on a backup, and compares the result with the member's database.
   ///
-  /// A difference stays unproven if the backup, and not the member, may be its cause.
+  /// It skips a database that already has an error. If the backup may be the cause of a difference,
+  /// that is listed as unproven.
   ///
   /// - Parameters:
   ///   - report: The report on the member, which gets the findings.
@@ -48,7 +49,7 @@ extension ReplayAudit {
     if replay.differsOnlyAtEnd, report.findings.contains(where: { $0.problem == .inUse }) {
       return giveUp("the member is running")
     }
-    // Up to 3.5.5, that can happen under load (etcd#13766).
+    // Up to 3.5.5, a backup under load can have a consistent index that is off by one (etcd#13766).
     for index in [backup.index &- 1, backup.index + 1] {
       let other = try replayer.replay(parts, on: backup.file, after: index, Assumptions())
       if other?.fitsDatabase == true {
@@ -63,9 +64,9 @@ extension ReplayAudit {
     }
   }
 
-  /// Returns what a member has lost, or else the warning that it has got its keys in another way.
+  /// Returns an error for each lost write, or a warning if only the history differs.
   ///
-  /// After the first other outcome all later rows differ, so only the keys tell what is lost.
+  /// One different outcome shifts all later revisions, so this compares keys instead of rows.
   private func findings(of member: Witnesses, _ replay: ReplayReport, from backup: BaseBackup)
     throws -> [Finding]
   {
@@ -89,14 +90,14 @@ extension ReplayAudit {
           observed: "the key as it was before",
           expected:
             "its \(write.content == nil ? "deletion" : "put") at revision \(write.revision)",
-          consequence: "etcd serves this key without its last write, which \(backup.text) have"
+          consequence: "the last write of this key is lost, according to \(backup.text)"
         )
       )
     }
     guard try !backup.mayBeOfOtherBranch(than: member) else { return collector.findings }
     let ofBuckets = replay.buckets.compactMap(\.first).map { difference in
       var finding = difference.finding(in: file)
-      finding.consequence = "etcd serves this otherwise than \(backup.text) have it"
+      finding.consequence = "this differs from the result of \(backup.text)"
       return finding
     }
     guard lost.isEmpty, ofBuckets.isEmpty else { return collector.findings + ofBuckets }
@@ -121,7 +122,7 @@ extension BaseBackup {
 extension ReplayReport {
   fileprivate var fitsDatabase: Bool { differentCount == 0 && drift == 0 && staleIndex == nil }
 
-  /// Whether one entry explains all, as the consistent index of a running member up to 3.5.5 can.
+  /// Whether only the last revision differs, which can happen on a running member up to 3.5.5.
   fileprivate var differsOnlyAtEnd: Bool {
     mismatches.allSatisfy { $0.at.revision.main >= provenRevision }
   }

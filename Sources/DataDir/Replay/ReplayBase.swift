@@ -15,7 +15,7 @@ enum ReplayBase: Equatable, Sendable {
   /// Like ``database(_:index:)``, but perhaps of another member, and older than the member's own.
   case backup(DataDirLayout.Part, index: UInt64)
 
-  /// The database, and the last entry that it has applied; nil for an empty state.
+  /// The database file and its consistent index; nil if the replay starts from an empty store.
   var start: (file: DataDirLayout.Part, index: UInt64)? {
     switch self {
     case .nothing: nil
@@ -23,7 +23,7 @@ enum ReplayBase: Equatable, Sendable {
     }
   }
 
-  /// Whether a replay from it passes the state of the member's database, so that it is a proof.
+  /// Whether the replay starts before the member's database, so that the two can be compared.
   var leadsToDatabase: Bool { if case .database = self { false } else { true } }
 
   /// The state as text for the report.

@@ -66,7 +66,7 @@ struct QuorumCheck: Sendable {
     var unknownCount = absentCount
     for voter in voters {
       let state = voter.member.log?.hardState ?? HardState()
-      // If the real vote is lost, a repair writes a self-vote. So count that vote as unknown.
+      // A repair that cannot read the vote records a vote for the member itself; treat it as unknown.
       let isOwn = state.term == term && state.vote == voter.member.identity?.nodeID
       if try state.term > term || isOwn && voter.member.witnesses.log().repairIndex != nil {
         unknownCount += 1

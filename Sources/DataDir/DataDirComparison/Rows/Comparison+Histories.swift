@@ -255,7 +255,7 @@ extension Comparison {
 }
 
 extension Witnesses {
-  /// Returns the keys that differ only until the database that lags has applied entries of both WALs.
+  /// Returns the keys that differ only because one database has not yet applied shared entries.
   fileprivate func keysAppliedByOne(of other: Witnesses) throws -> Set<UInt64> {
     let both = [self, other].ordered { $0.consistentIndex ?? 0 < $1.consistentIndex ?? 0 }
     guard let first = both[0].consistentIndex else { return [] }

@@ -32,7 +32,7 @@ extension Comparison {
     }
   }
 
-  /// Reports members that share a WAL with the others, but were restored from a different backup.
+  /// Reports members that have the same raft log, but seem to be restored from different backups.
   ///
   /// No entry and no majority shows which backup is the right one.
   mutating func checkRestoredDatabases() throws {

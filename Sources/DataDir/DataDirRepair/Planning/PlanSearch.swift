@@ -312,7 +312,7 @@ struct PlanSearch {
   /// from, then from the readable rows of each damaged database.
   private mutating func searchNewDatabases() throws {
     let failure = try searchReplay()
-    // Without a proof, the result of an origin is in doubt as a whole.
+    // An unproven backup is reported as doubtful anyway, so it needs no replay.
     let hasProven = sources.contains { $0.relative.use == .origin(isProven: true) }
     for origin in isSettled ? [] : try origins() where try !hasProven || continueLog(on: origin) {
       try consider { try $0.plan(refounding: origin) }

@@ -262,7 +262,7 @@ extension RepairPlan {
       + Int64(clamping: promise.lastIndex - min(promise.lastIndex, promise.consistentIndex))
   }
 
-  /// Says what the plan makes of a named path, which has given some parts.
+  /// Says whether the plan uses a path; `parts` are the sources that were read from it.
   fileprivate func use(
     of other: TargetReport,
     _ parts: [Witnesses],

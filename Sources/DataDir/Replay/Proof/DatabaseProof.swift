@@ -22,7 +22,7 @@ struct DatabaseProof {
   /// Revision when the rows were compared.
   private(set) var revision: Int64 = 0
   private var isSettled = false
-  /// Whether the database has more keys than the replay, although a compaction may excuse its rows.
+  /// Whether the database has more live keys than the replay, which means a lost tombstone.
   private var hasSurplusKeys = false
   /// Number of rows that later comparisons of the small buckets may still read.
   private var rowBudget = 50_000_000
@@ -222,7 +222,7 @@ struct DatabaseProof {
     try machine.writeDeferredRows()
     var meaning = RowMeaning(of: stored, machine)
     meaning.mayBeOfOtherMember = isAfterBackup
-    // The members come from snapshot files, which may be purged as far back as a backup.
+    // Membership comes from snapshot files, and those as old as the backup may be purged.
     let ignored: [EtcdBucket] = isAfterBackup ? [.members, .membersRemoved, .cluster] : []
     return try BucketProof.buckets.filter { !ignored.contains($0) }.map { bucket in
       let proof = try BucketProof(bucket, of: stored, against: machine.backend, meaning)

@@ -47,7 +47,8 @@ struct RowMeaning {
 
   /// Returns whether two sound members can have these values for one key.
   ///
-  /// Flags decide the TTL of a lease, starts the auth revision, and in 3.4 a salt the hash of a password.
+  /// Lease TTLs depend on flags, and the auth revision on restarts. In 3.4, each member salts its
+  /// own password hashes.
   private static func membersMayDiffer(_ one: [UInt8], _ other: [UInt8], in bucket: EtcdBucket)
     -> Bool
   {

@@ -54,7 +54,7 @@ package struct StoredDatabase: Sendable {
     }
   }
 
-  /// Opens and reads the database at `path`; its name in findings defaults to that path.
+  /// Opens the database at `path`; findings show `name`, or the path if that is nil.
   package init(opening path: String, name: String? = nil, in files: any FileSystem) throws {
     try self.init(try files.open(path), path: path, name: name ?? path)
   }
@@ -136,7 +136,7 @@ extension StoredDatabase {
     to path: String,
     in files: InMemoryFileSystem
   ) throws(BackendError) {
-    // With a server's map, the file would start at 16 MiB.
+    // With the server's default mmap size, this small file would start at 16 MiB.
     var options = BackendOptions()
     options.storage.initialMapByteCount = 0
     let backend = try Backend(opening: path, in: files, options)
@@ -164,7 +164,7 @@ extension StoredDatabase {
   /// Revision of the last compaction that was finished; 0 for none.
   package var finishedCompactRevision: Int64 { revision(.finishedCompactRev) }
 
-  /// Returns the database with another consistent index, as a restore gives it one.
+  /// Returns a copy with a different consistent index; the file does not change.
   func moved(to index: UInt64) -> Self {
     var (moved, key) = (self, Array(MetaKey.consistentIndex.rawValue.utf8))
     moved.buckets[.meta] = buckets[.meta]?.map {

@@ -145,7 +145,7 @@ extension ReplayReport {
 }
 
 extension ReplayDifference {
-  /// Returns the place of the row, with the index of the entry that wrote it.
+  /// Returns the location for a finding: bucket, revision, key and raft index.
   fileprivate func place(in file: String?) -> Place {
     Place(file: file, bucket: bucket, index: index, revision: revision.map(Place.Row.at), key: key)
   }
