@@ -49,6 +49,20 @@ struct BackupFolderTests {
     #expect(keys == ["new0", "new1", "new2", "old0", "old1", "old2"])
   }
 
+  @Test(arguments: ["2027/jan", "top"])
+  func `a later backup in a subfolder shows that the member was rolled back`(first: String) throws {
+    let server = try folder.start("live")
+    try folder.run("mkdir -p backups/2027/jan backups/2027/feb")
+    try put("old", 3, on: server)
+    for name in ["a", "b"] { try save(first == "top" ? name : "\(first)/\(name)", of: server) }
+    try folder.run("cp -a live m")
+    try put("new", 3, on: server)
+    try save("2027/feb/c", of: server)
+    #expect(try folder.verify("m", "backups").status == 4)
+    try #require(try folder.repair("m", "backups", acceptsLoss: true).status == 1)
+    #expect(try folder.start("new").keys() == server.keys())
+  }
+
   @Test func `a database that lacks only free pages is extended, and can be saved again`() throws {
     // This freelist reuses the lowest pages, so the end of the file is free; the default takes any.
     var server = try folder.start("m", options: ["--backend-bbolt-freelist-type", "array"])

@@ -29,6 +29,9 @@ struct TargetSearch {
   private var entryCount = 0
   private var openedCount = 0
 
+  /// Whether the search has found a data directory.
+  var hasDataDirectory: Bool { !directories.isEmpty }
+
   /// Searches a folder.
   ///
   /// - Throws: `FileError` if the folder itself cannot be listed.
