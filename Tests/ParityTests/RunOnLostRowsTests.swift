@@ -30,11 +30,7 @@ struct RunOnLostRowsTests {
     throws
   {
     let server = try folder.start("m")
-    let control = "\(server.program("etcdctl")) --endpoints \(server.endpoint)"
-    let run = try folder.run(
-      #"printf 'mod("\#(key)") = "\#(revision)"\n\n\#(request)\n\n\n' | \#(control) txn"#
-    )
-    try #require(run.output.hasPrefix("SUCCESS"), "\(run)")
+    try server.update(key, request, expecting: revision)
     if compacts {
       try server.control("put", "later", "value")
       try server.control("compaction", "--physical", "14")

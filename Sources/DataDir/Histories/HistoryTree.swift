@@ -34,6 +34,8 @@ package struct HistoryTree: Sendable {
   private var stops: [Stop] = []
   /// For each source, its kinship with each earlier one.
   private var kinships: [[Kinship]] = []
+  /// The backups from which the first source is proven to be restored.
+  private var origins: Set<Int> = []
 
   /// Compares each pair of sources; nil if there are fewer than two.
   ///
@@ -46,6 +48,7 @@ package struct HistoryTree: Sendable {
       let relative = place == 0 ? nil : lineage.relatives[place - 1]
       let later = try sources[..<place].dropFirst().map { try Kinship($0, source) }
       let first = relative?.rivalPath == nil ? relative?.kinship : try Kinship(sources[0], source)
+      if relative?.use == .origin(isProven: true) { origins.insert(place) }
       kinships.append([first].compactMap { $0 } + later)
       stops.append(
         Stop(
@@ -86,7 +89,11 @@ package struct HistoryTree: Sendable {
     var ways = ways(of: places.filter { !conflicts($0).isEmpty }, after: branch.forkRevision ?? 0)
     for place in places where conflicts(place).isEmpty {
       let own = ways.indices.filter { ways[$0].contains { kinship($0, place).sharesLog } }
-      if own.count == 1, stops[place].revision ?? .max > branch.forkRevision ?? 0 {
+      if ways.count == 2, own.count == 1, origins.contains(place), ways[1 - own[0]].contains(0) {
+        // One branch has gone on from this backup, and the other was restored from it.
+        branch.stops.append(stops[place])
+        branch.forkRevision = [branch.forkRevision, stops[place].revision].compactMap { $0 }.max()
+      } else if own.count == 1, stops[place].revision ?? .max > branch.forkRevision ?? 0 {
         ways[own[0]].append(place)
       } else {
         branch.stops.append(stops[place])

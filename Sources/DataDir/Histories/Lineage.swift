@@ -216,7 +216,10 @@ package struct Lineage: Sendable {
       if case .otherRow = kinship.witness { return false }
       if kinship.witness == .otherCreations { return false }
     }
-    if let fit = try OriginFit(other, under: own), fit.bump > 0 || fit.isProven { return true }
+    if let fit = try OriginFit(other, under: own) {
+      if fit.bump > 0 || fit.isProven { return true }
+      if fit.isTooLate { return false }
+    }
     // Unless a bump explains them, no replay from the backup reaches such revisions.
     let highest = try other.revision() &+ Int64(log.writes.count) &+ 1
     return !log.writes.contains { $0.expectedRevision ?? 0 > highest }

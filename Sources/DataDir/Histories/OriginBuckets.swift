@@ -1,7 +1,7 @@
 internal import ByteCoding
 internal import DataDirCheck
 internal import Findings
-internal import SchemaFormat
+package import SchemaFormat
 
 /// Whether a restored member can have begun with the leases, users and roles of a backup.
 ///
@@ -12,7 +12,7 @@ package struct OriginBuckets {
   package enum Fit {
     /// The member's database or WAL shows other leases, users or roles.
     case contradicted
-    /// Auth is on, and the member's users and roles cannot be read.
+    /// Auth is on, and neither the member's database nor its WAL shows its users and roles.
     case unknown
     /// Everything that can be compared agrees.
     case consistent
@@ -31,17 +31,12 @@ package struct OriginBuckets {
   ///
   /// - Throws: `FileError` if it cannot be read.
   package init(_ backup: Witnesses) throws {
-    authRevision = try Self.authRevision(of: backup) ?? 1
+    authRevision = AuthKey.revision(in: try backup.pairs(of: .auth).pairs) ?? 1
     stored = Dictionary(
       uniqueKeysWithValues: try Self.buckets.map {
         ($0, Self.meaning(try backup.pairs(of: $0).pairs, in: $0))
       }
     )
-  }
-
-  private static func authRevision(of source: Witnesses) throws -> UInt64? {
-    let value = try source.pairs(of: .auth).pairs[Array(AuthKey.authRevision.rawValue.utf8)] ?? []
-    return value.count == 8 ? max(value.rawSpan.bigEndian(at: 0, as: UInt64.self), 1) : nil
   }
 
   /// Leaves out the remaining TTL of each lease, and the auth revision.
@@ -77,14 +72,26 @@ package struct OriginBuckets {
       if isWhole { compared.insert(bucket) }
     }
     var seen = [log.firstAuthRevision].compactMap { $0 }
-    if compared.contains(.auth), let revision = try Self.authRevision(of: member) {
+    if compared.contains(.auth),
+      let revision = AuthKey.revision(in: try member.pairs(of: .auth).pairs)
+    {
       seen.append((log.runs.first?.upperBound ?? 0, revision))
     }
     guard fitsLeases(of: log, areCompared: compared.contains(.lease)), allowsLogins(of: log),
       seen.allSatisfy({ canReach($0.revision, at: $0.index, of: log) })
     else { return .contradicted }
-    return isAuthEnabled && compared.isDisjoint(with: [.authUsers, .authRoles])
-      ? .unknown : .consistent
+    let isKnown = !compared.isDisjoint(with: [.authUsers, .authRoles]) || hasAuthRevision(of: log)
+    return isAuthEnabled && !isKnown ? .unknown : .consistent
+  }
+
+  /// Whether the first token after the restore has the backup's auth revision.
+  ///
+  /// Every change of a user or a role raises that revision. A login must come first, because a JWT
+  /// from before the restore may have an older one.
+  private func hasAuthRevision(of log: LogWitnesses) -> Bool {
+    guard let (index, revision) = log.firstAuthRevision else { return false }
+    return revision == authRevision && index <= log.runs.first?.upperBound ?? 0
+      && log.firstLoginIndex ?? .max < index && log.authChanges.first?.index ?? .max >= index
   }
 
   private var isAuthEnabled: Bool { stored[.auth]?.isEmpty == false }
@@ -130,5 +137,13 @@ package struct OriginBuckets {
   private func allowsLogins(of log: LogWitnesses) -> Bool {
     guard !isAuthEnabled, let login = log.firstLoginIndex else { return true }
     return log.authChanges.contains { $0.bucket == .auth && $0.index < login }
+  }
+}
+
+extension AuthKey {
+  /// Returns the auth revision among the pairs of bucket `auth`, at least 1; nil if they have none.
+  package static func revision(in pairs: [[UInt8]: [UInt8]]) -> UInt64? {
+    let value = pairs[Array(authRevision.rawValue.utf8)] ?? []
+    return value.count == 8 ? max(value.rawSpan.bigEndian(at: 0, as: UInt64.self), 1) : nil
   }
 }

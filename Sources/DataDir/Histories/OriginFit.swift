@@ -22,6 +22,8 @@ package struct OriginFit: Sendable {
   private var mayBeDenied = false
   /// Number of the failed ones that expect a later revision, which no conflict of clients explains.
   private var aheadCount = 0
+  /// Number of the failed ones that expect an earlier write of the WAL at a revision of the database.
+  private var behindCount = 0
   /// Whether an entry writes the last put of the database, as in a backup from after the restore.
   private var endsInLog = false
   /// Index of the first entry that changes a row of the database.
@@ -47,6 +49,11 @@ package struct OriginFit: Sendable {
   package var isRefuted: Bool {
     (mayBeDenied ? failedFirstCount : failedCount) >= max(8, 2 * (storedCount + madeCount))
   }
+
+  /// Whether the WAL has used revisions that the database already has.
+  ///
+  /// Such a database is a later backup of the history that the restore has abandoned.
+  var isTooLate: Bool { behindCount >= 4 && madeCount == 0 }
 
   /// Compares a database with a WAL; nil unless the first is sound and a restore began the second.
   ///
@@ -103,16 +110,21 @@ package struct OriginFit: Sendable {
     let last = rows.last { $0.isReached && !$0.isTombstone }
     endsInLog = writes.contains { $0.content == last?.content }
     var keys = ModRevisions(rows, at: start + bump)
-    var written: Set<UInt64> = []
+    var lastExpected: [UInt64: Int64] = [:]
     for write in writes {
-      let isFirst = written.insert(write.content.key).inserted
+      let before = lastExpected.updateValue(
+        write.expectedRevision ?? .max,
+        forKey: write.content.key
+      )
       guard let expected = write.expectedRevision, let own = keys[write.content.key] else {
         keys.apply(write, isCertain: write.condition == .always)
         continue
       }
       guard own == expected else {
         failedCount += 1
-        if isFirst { failedFirstCount += 1 }
+        if before == nil { failedFirstCount += 1 }
+        // A client that has lost a conflict tries again with the key's current revision.
+        if expected > before ?? .max, expected <= start { behindCount += 1 }
         if expected > own { aheadCount += 1 }
         if own > start, expected > start + Int64(writes.count), expected < .max / 2 {
           neededBump = neededBump ?? expected - own

@@ -240,7 +240,13 @@ extension TargetReport {
   /// Whether a server serves everything as it is, and no finding asks for a repair.
   var needsNoRepair: Bool {
     isServable
-      && (kind != .dataDir || !rootFindings.contains { $0.isRepairable || $0.has(.memberRows) })
+      && (kind != .dataDir
+        || !rootFindings.contains { $0.isRepairable || $0.problem == .memberMalformed })
+  }
+
+  /// Whether etcd finds no data in the directory, and starts a new cluster.
+  var startsEmpty: Bool {
+    firstError == nil && relevantStart.contains { $0.outcome == .startsNewCluster }
   }
 
   /// The release whose files fit the directory.

@@ -86,6 +86,8 @@ extension Problem {
     if layer == .members, severity > .notice {
       return [.rowsDiffer, .revisionsDiffer].contains(self) ? .repair : .choose
     }
+    // Every restore leaves the ConfState of its backup in the database, and etcd does not use it.
+    if self == .confStateDiffers, severity == .notice { return .nothing }
     if severity == .error || traits.contains(.mendedAsWarning) { return .repair }
     if [.leaseRow, .termLeftover].contains(self) { return .deletePair }
     if [.unreachable, .copiedMember, .schemaFields].contains(self) { return .commands }
