@@ -32,7 +32,8 @@ extension TargetReport {
   ///
   /// A start that etcd refuses with "has already been bootstrapped" leaves such a directory.
   package mutating func refuseAsNewMember(among reports: [TargetReport]) {
-    let all = reports.compactMap(\.parts)
+    // A backup lists the members of an earlier time.
+    let all = reports.filter { $0.kind == .dataDir }.compactMap(\.parts)
     let named = Set(all.compactMap(\.wal?.metadata?.nodeID))
     let missing = all.flatMap(\.members).filter { !named.contains($0.id) }
     // A member has no name before its first start.

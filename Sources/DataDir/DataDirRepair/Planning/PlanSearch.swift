@@ -110,7 +110,8 @@ struct PlanSearch {
 
   /// Returns a plan that does nothing, for a reason.
   func refused(_ reason: RepairRefusal) -> RepairPlan {
-    RepairPlan(report, on: fileSystem, .refused(reason))
+    let isEmpty = lineage.relatives.isEmpty && report.startsEmpty
+    return RepairPlan(report, on: fileSystem, .refused(isEmpty ? .noData : reason))
   }
 
   /// Returns the plan that keeps the most data.
@@ -225,7 +226,8 @@ struct PlanSearch {
     if isBare, older != nil { return false }
     // No other database brings back the leases and users that lost entries have changed.
     return !isSettled
-      && (!isOwnDatabaseUsable || least.losses.contains { !$0.isOfEntries && !$0.isOfUnnamedPairs })
+      && (!isOwnDatabaseUsable
+        || least.losses.contains { !$0.isOfEntries && !$0.mayBeOfOtherBucket })
   }
 
   private var lastRefusal: RepairRefusal {

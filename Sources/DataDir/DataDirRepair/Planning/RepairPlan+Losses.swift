@@ -37,7 +37,7 @@ extension RepairPlan {
 
 extension DataLoss {
   /// Whether it only says that a bucket besides `key` may lack something.
-  var isOfUnnamedPairs: Bool { kind == .mayBeLost && !isOfKeys && keys.isEmpty }
+  var mayBeOfOtherBucket: Bool { kind == .mayBeLost && !isOfKeys }
 
   /// Whether the history of some key may lack a change, or have a wrong one.
   var leavesGaps: Bool {

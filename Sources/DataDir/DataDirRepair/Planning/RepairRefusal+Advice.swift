@@ -23,11 +23,8 @@ extension RepairRefusal {
     case .historyUnknown:
       let verify = ShellCommand(["assay", "verify"] + named).text
       return "compare their histories: \(verify); then name only those of the history to keep"
-    case .noDatabase, .indexUnreadable:
-      if plan.hasSoundMember { return "follow the plan for all members: \(verify); or \(further)" }
-      guard plan.report.showsNoData else { return further }
-      let aside = ShellCommand(["assay", "member", "set-aside", path] + log).text
-      return "\(further); only if this was its first start, begin again: \(aside)"
+    case .noDatabase, .indexUnreadable: return plan.adviceWithoutDatabase(further: further)
+    case .noData: return "if this was its first start, start it again; otherwise \(further)"
     case .noRightValue:
       return "\(further); or put the key again with etcdctl, and delete the digest"
     case .noStateProven:
@@ -49,7 +46,7 @@ extension RepairRefusal {
     case .undecided:
       return "name a third member or a backup, too; `assay diff` lists the keys that differ"
     case .wouldDiffer, .wouldForget, .voteUnknown, .indexUnproven, .termUnknown, .othersJoined:
-      return "\(others). If the others are lost, let it go on alone: \(alone)"
+      return plan.adviceWithOrWithoutOthers
     case .noLogToKeep: return "if etcd runs with --wal-dir, give that option; or leave out --keep"
     case .needsOwnLog:
       return "\(others). To make the database that of the whole cluster, let this member go on "
@@ -90,6 +87,25 @@ extension RepairPlan {
   /// The same with the named backups, but no other member.
   fileprivate var commandWithoutMembers: String {
     command(with: otherReports.filter { $0.kind != .dataDir }.map(\.path)) { $0.goesOnAlone = true }
+  }
+
+  /// Returns the advice if no database can be used; `further` is that to name more sources.
+  fileprivate func adviceWithoutDatabase(further: String) -> String {
+    if hasSoundMember {
+      return "follow the plan for all members: \(verificationOfAll); or \(further)"
+    }
+    guard report.showsNoData else {
+      let isOneOfSeveral = report.parts?.needsOthers == true && !goal.goesOnAlone
+      return isOneOfSeveral ? adviceWithOrWithoutOthers : further
+    }
+    let log = report.parts?.layout.logOption ?? []
+    let aside = ShellCommand(["assay", "member", "set-aside", path] + log).text
+    return "\(further); only if this was its first start, begin again: \(aside)"
+  }
+
+  /// The advice for a member of several, whose peers may have their data or not.
+  fileprivate var adviceWithOrWithoutOthers: String {
+    "\(adviceWithOthers). If the others are lost, let it go on alone: \(commandAlone)"
   }
 
   /// Says how to get past a change of the members that the database has not applied.

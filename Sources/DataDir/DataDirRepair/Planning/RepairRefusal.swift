@@ -61,6 +61,8 @@ package enum RepairRefusal: Error, Sendable {
   case membersChange(index: UInt64)
   /// The member stopped during bootstrap, before it stored any data.
   case unstarted
+  /// The directory has neither a WAL nor a row, and no other path is named.
+  case noData
   /// Only one of several members would go back to an earlier moment.
   case notAlone
 
@@ -70,6 +72,8 @@ package enum RepairRefusal: Error, Sendable {
     case .notWhole: "only a whole data directory can be repaired, and this is not one"
     case .databaseFirst(let problem):
       "the WAL is not all that is wrong" + (problem.map { ": \($0.title) (\($0.id))" } ?? "")
+    case .noDatabase(.noBase(_, let index, _)):
+      "no database can be used, and the WAL lacks entries before \(index)"
     case .noDatabase(let error):
       "no database can be used" + (error.map { ", and \($0.reason)" } ?? "")
     case .historyUnknown:
@@ -112,6 +116,7 @@ package enum RepairRefusal: Error, Sendable {
     case .membersChange(let index):
       "entry \(index) changes the members, and the database has not applied it yet"
     case .unstarted: "its first start ended before it had any data, so there is nothing to keep"
+    case .noData: "the directory has no data, so etcd would start as a new, empty cluster"
     case .notAlone: "only a data directory that is alone in its cluster can go back in time"
     }
   }
