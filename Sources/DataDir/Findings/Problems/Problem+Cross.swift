@@ -23,7 +23,7 @@ extension Problem {
     .error,
     .cross,
     consequence: "etcd serves it as it is now; another member or a backup has the right value",
-    traits: .spoilsDatabase,
+    traits: [.spoilsDatabase, .harmlessAsWarning],
     redacts: .details
   )
   /// C10: a digest of this member has applied entries that its files no longer reach.

@@ -29,6 +29,8 @@ package struct Digest: Sendable {
   package private(set) var revision: Int64 = 1
   /// The rows that it proves, in order; none if the source had an error.
   private(set) var rows: [RowSum] = []
+  /// The key and value of each of these rows; empty in format version 1.
+  private(set) var contents: [WrittenContent] = []
   /// The name of the host of the source.
   package private(set) var host = ""
   /// The report, with the paths of that host; nil in format version 1.
@@ -131,7 +133,8 @@ package struct Digest: Sendable {
     (index, revision) = (backend?.consistentIndex ?? 0, backend?.revision ?? 1)
     found.path = path
     let all = try DigestWitnesses(of: found)?.rows.rows ?? []
-    if found.verdict != .errors, !isConnected { rows = all.filter(\.isReached).map(\.sum) }
+    let proven = found.verdict != .errors && !isConnected ? all.filter(\.isReached) : []
+    (rows, contents) = (proven.map(\.sum), proven.map(\.content))
   }
 
   /// Reads format version 1, which has only the checksums of the rows.

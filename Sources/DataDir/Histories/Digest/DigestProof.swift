@@ -18,6 +18,8 @@ private struct DigestProof {
     let earlier: RowSum
     /// Number of rows before it that agree.
     let sameCount: Int
+    /// Whether a repair may have guessed its `version` and `create_revision`; the rest is the same.
+    let isRenumbered: Bool
   }
 
   private let digest: Digest
@@ -31,7 +33,8 @@ private struct DigestProof {
   /// Reads the database again.
   init(_ digest: Digest, _ source: Witnesses, _ report: TargetReport) throws {
     (self.digest, self.report) = (digest, report)
-    var found: [(row: WitnessRow, earlier: RowSum, sameCount: Int)] = []
+    var found: [(row: WitnessRow, place: Int, sameCount: Int)] = []
+    var numberCount = 0
     try source.forEachWitness { row in
       let place = digest.rows.partitioningIndex { $0.at.revision >= row.revision }
       guard row.isReached, row.isIntact, place < digest.rows.count,
@@ -39,27 +42,55 @@ private struct DigestProof {
       else { return }
       if earlier.isEqual(to: row.sum) {
         sameCount += 1
-      } else if found.count <= Self.differenceCountMax {
-        found.append((row, earlier, sameCount))
+      } else if digest.hasContent(of: row, at: place) {
+        // However many numbers a repair has guessed, they must not hide a changed value.
+        if numberCount < Self.differenceCountMax { found.append((row, place, sameCount)) }
+        numberCount += 1
+      } else if found.count - min(numberCount, Self.differenceCountMax) <= Self.differenceCountMax {
+        found.append((row, place, sameCount))
       }
     }
-    differences = try found.map { row, earlier, sameCount in
-      let key = Place.Key.text(try source.name(of: row))
-      return Difference(row: row, key: key, earlier: earlier, sameCount: sameCount)
+    differences = try found.map { row, place, sameCount in
+      let (key, earlier) = (try source.name(of: row), digest.rows[place])
+      let isRenumbered =
+        digest.hasContent(of: row, at: place)
+        && !Self.differInOneByte(row.sum, earlier, keyByteCount: key.count)
+      return Difference(
+        row: row,
+        key: .text(key),
+        earlier: earlier,
+        sameCount: sameCount,
+        isRenumbered: isRenumbered
+      )
+    }
+  }
+
+  /// Returns whether one damaged byte between key and value explains the checksums of a row.
+  ///
+  /// A guess changes both numbers. A CRC is linear, so the difference of two checksums depends only
+  /// on the changed bits and on the number of bytes after them.
+  private static func differInOneByte(_ one: RowSum, _ other: RowSum, keyByteCount: Int) -> Bool {
+    guard one.byteCount == other.byteCount else { return false }
+    let changes = (0...UInt8.max).map {
+      CRC32C.checksum([$0].rawSpan) ^ CRC32C.checksum([0 as UInt8].rawSpan)
+    }
+    // The revision before the key and the three numbers after it take at most 64 bytes.
+    let rest = Int(one.byteCount) - keyByteCount
+    return (max(rest - 64, 0)..<max(rest, 0)).contains { after in
+      changes.contains { CRC32C.combine($0, 0, secondByteCount: after) == one.crc ^ other.crc }
     }
   }
 
   /// Position of the first difference that is no damage; nil if all are.
   private var fork: Int? {
-    guard sameCount > 0, differences.count <= Self.differenceCountMax else {
-      return differences.indices.first
-    }
-    return differences.indices.first { place in
-      let (found, count) = (differences[place], differences.count - place)
+    let places = differences.indices.filter { !differences[$0].isRenumbered }
+    guard sameCount > 0, places.count <= Self.differenceCountMax else { return places.first }
+    return places.enumerated().first { number, place in
+      let (found, count) = (differences[place], places.count - number)
       let laterCount = sameCount - found.sameCount
       let isResized = found.earlier.byteCount != found.row.sum.byteCount
       return count > laterCount && (count > 1 || isResized)
-    }
+    }?.element
   }
 
   /// Whether both are known to have the same ids.
@@ -99,7 +130,7 @@ private struct DigestProof {
   var findings: [Finding] {
     let (file, name) = (report.parts?.layout.database?.name, shown(digest.path))
     let changed = differences.prefix(fork ?? .max).map { found in
-      Finding(
+      var finding = Finding(
         .rowChangedSinceDigest,
         at: Place(
           file: file,
@@ -110,6 +141,12 @@ private struct DigestProof {
         observed: "checksum \(hexadecimal(UInt64(found.row.sum.crc), digits: 8))",
         expected: "\(hexadecimal(UInt64(found.earlier.crc), digits: 8)), as in \(name)"
       )
+      guard found.isRenumbered else { return finding }
+      finding.severity = .warning
+      finding.consequence =
+        "only its version or create_revision differs, as after a repair that had to guess them; "
+        + "write a new digest"
+      return finding
     }
     guard isRolledBack else { return changed }
     return changed + [
@@ -127,11 +164,18 @@ private struct DigestProof {
     var use = DigestUse(
       path: digest.path,
       rowCount: count,
-      isError: !findings.isEmpty,
+      isError: findings.contains { $0.severity == .error },
       doubt: doubt
     )
     use.mayShowLoss = hasLaterWrites && !isRolledBack && fork == nil
     return use
+  }
+}
+
+extension Digest {
+  /// Returns whether its row at a position has the key, value and lease of a put.
+  fileprivate func hasContent(of row: WitnessRow, at place: Int) -> Bool {
+    place < contents.count && contents[place] == row.content && !row.isTombstone
   }
 }
 
