@@ -121,8 +121,12 @@ package struct ReplayAudit<Runner: WorkRunner> {
     throws -> [Finding]
   {
     let hasError = (report.findings + found).contains { $0.severity == .error }
+    // The last writes also seem to be missing if rows that the WAL lacks have followed them.
+    let mayHaveSurplus = report.findings.contains { $0.problem == .lastWritesMissing }
     let isSuspect =
-      hasError ? replay.mayShowOtherHistory : replay.rows.proven == 0 && replay.hasUntracedEnd
+      hasError
+      ? replay.mayShowOtherHistory || mayHaveSurplus
+      : replay.rows.proven == 0 && replay.hasUntracedEnd
     let other = isSuspect ? try otherHistory(of: report, replay) : (proof: nil, findings: [])
     // Only comparisons tell a foreign database from a copied backup, or from refused puts.
     if other.proof == .comparedRevisions { return other.findings + found }
