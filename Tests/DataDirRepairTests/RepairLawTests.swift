@@ -61,6 +61,10 @@ struct `repair under damage` {
     try RepairLaws.repairedTwice().sample()
   }
 
+  @Test func `a database from before a repair undoes no later write unnamed`() throws {
+    try RepairLaws.undoneRepair().sample()
+  }
+
   @Test func `an export or a backup without a warning has every acknowledged write`() throws {
     try RepairLaws.copies().sample()
   }

@@ -72,6 +72,7 @@ package enum LawCatalog {
       "compacted": RepairLaws.lostRows(traffic),
       "rollback": RepairLaws.rolledBack(traffic),
       "twice": RepairLaws.repairedTwice(traffic),
+      "undone": RepairLaws.undoneRepair(traffic),
       "copies": RepairLaws.copies(traffic),
     ]
   }

@@ -3,6 +3,7 @@ internal import DataDirRepair
 internal import Environment
 internal import Findings
 package import PropertyTesting
+internal import Replay
 
 /// The laws for a repair after the server has run on damaged or repaired files.
 extension RepairLaws {
@@ -89,6 +90,44 @@ extension RepairLaws {
         throw Falsified("the repaired member does not start")
       }
       try checkNextOutage(of: cluster, &files, after: run, besides: ["old"], choices)
+    }
+  }
+
+  /// Returns the law for a repaired member that loses its database, or gets an older one back.
+  package static func undoneRepair(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
+    traffic.law("a database from before a repair undoes no later write unnamed", cases: cases) {
+      choices in
+      let isRollback = choices.bool()
+      let cluster = try LivedCluster(
+        choices,
+        traffic,
+        memberCount: 1,
+        isKubernetes: choices.bool(),
+        endsWithBackup: isRollback
+      )
+      var files = DamagedFiles(cluster, choices)
+      var goal = RepairGoal()
+      if isRollback {
+        let first = max(cluster.compactRevision, 1)
+        goal.moment = .revision(Int64(choices.int(in: Int(first)...Int(cluster.ledger.revision))))
+      } else {
+        choices.steps(1...3) { _ in files.apply(.zeroPage) }
+      }
+      try repair(&files, goal, choices)
+      guard let run = try SecondLife(on: &files, isAPIServer: true, choices), run.hasPut else {
+        try choices.discard()
+      }
+      let older = cluster.sources.filter { $0.path.hasSuffix(".db") }.map(\.path)
+      if choices.chance(1, in: 4) {
+        files.apply(.removeDatabase)
+      } else {
+        files.replaceDatabase(by: choices.element(of: older + ["old/member/snap/db"]))
+      }
+      let sources = (older + ["old"]).filter { _ in choices.chance(2, in: 3) }
+        .map { LivedCluster.Source(path: $0, kinship: .fork, count: 0) }
+      let trial = try RepairTrial(cluster, files, sources: sources, choices)
+      guard let outcome = try trial.repair() else { throw Falsified("refused") }
+      try run.checkNothingUnnamed(outcome, of: trial)
     }
   }
 

@@ -78,17 +78,12 @@ extension Witnesses {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func keys(inWideDeletionsAt indexes: Set<UInt64>) throws -> Set<UInt64> {
-    let log = try log()
-    let ranges = KeyRanges(log.ranges.filter { indexes.contains($0.index) }.map(\.keys))
-    let revocations = log.writes.filter { $0.kind == .revocation && indexes.contains($0.index) }
-    let leases = Set(revocations.map(\.lease)).subtracting([0])
-    guard !ranges.isEmpty || !leases.isEmpty else { return [] }
+    guard let deletions = WideDeletions(of: try log(), at: indexes.contains) else { return [] }
     var deleted: Set<UInt64> = []
     try forEachRow { row, view, value in
       guard row.isReached else { return }
       deleted.remove(row.content.key)
-      if !row.isTombstone, leases.contains(row.lease) || ranges.contains(value.extracting(view.key))
-      {
+      if !row.isTombstone, deletions.delete(value.extracting(view.key), lease: row.lease) {
         deleted.insert(row.content.key)
       }
     }

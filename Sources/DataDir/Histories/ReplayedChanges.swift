@@ -24,6 +24,8 @@ package struct ReplayedChanges: Sendable {
   package private(set) var keys: [UInt64: LastWrite] = [:]
   /// The revision of the last change; nil if there is none.
   package private(set) var revision: Int64?
+  /// The pairs of the other buckets after the last entry; a WAL of 3.4 gives no password hashes.
+  package var buckets: [EtcdBucket: [[UInt8]: [UInt8]]] = [:]
 
   /// Has no changes.
   package init() {}

@@ -155,10 +155,18 @@ extension Witnesses {
   ///
   /// - Throws: `FileError` if the database cannot be read.
   package func liveRows(at revision: Int64) throws -> [UInt64: WitnessRow] {
-    var live: [UInt64: WitnessRow] = [:]
-    for row in try rows().rows.prefix(while: { $0.sum.main <= revision }) where row.isReached {
-      live[row.content.key] = row.isTombstone ? nil : row
+    try rows().rows.prefix { $0.sum.main <= revision }.lazy.filter(\.isReached).live
+  }
+}
+
+extension Sequence<WitnessRow> {
+  /// The last row of each key that exists after these rows, by the hash of the key.
+  package var live: [UInt64: WitnessRow] {
+    reduce(into: [:]) { live, row in
+      // A revision bump writes a row without a key.
+      if row.content.key != WrittenContent.emptyKey {
+        live[row.content.key] = row.isTombstone ? nil : row
+      }
     }
-    return live
   }
 }

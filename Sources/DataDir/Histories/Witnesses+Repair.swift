@@ -11,7 +11,7 @@ extension Witnesses {
   /// Returns whether a source may have rows that the repair which began this WAL has lost.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  func mayHaveGivenUp(rowsOf source: Witnesses) throws -> Bool {
+  package func mayHaveGivenUp(rowsOf source: Witnesses) throws -> Bool {
     guard let start = try log().repairIndex else { return false }
     let theirs = try source.log()
     let isOldWAL =
@@ -22,23 +22,28 @@ extension Witnesses {
       return try source.lastIndex() <= log().lastCopiedIndex ?? 0
         && (meta.isEmpty || compactRevision > 0)
     }
-    // A repair keeps the sound database of a damaged member as it is.
-    if source.consistentIndex == start, source.layout.kind == .dataDir,
-      source.report?.verdict == .errors, try source.isSound()
-    {
-      return false
-    }
+    if try wasRepaired(keeping: source) { return false }
     // A repair that leaves gaps compacts at its last revision.
     return try meta.isEmpty || compactRevision > source.compactRevision
       || compactRevision >= source.revision()
   }
 
-  /// Returns whether a repair has begun this WAL after a backup was saved.
+  /// Returns whether the repair that began this WAL has kept the database of a source as it is.
+  ///
+  /// A repair does so with the sound database of a damaged member.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  package func isRepaired(since backup: Witnesses) throws -> Bool {
-    guard backup.isSealed, let start = try log().repairIndex else { return false }
-    return try backup.lastIndex() <= max(start, log().lastCopiedIndex ?? 0)
+  package func wasRepaired(keeping source: Witnesses) throws -> Bool {
+    try source.consistentIndex == log().repairIndex && source.layout.kind == .dataDir
+      && source.report?.verdict == .errors && source.isSound()
+  }
+
+  /// Returns whether a repair has begun this WAL after the last entry that a source has.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func isRepaired(since source: Witnesses) throws -> Bool {
+    guard let start = try log().repairIndex else { return false }
+    return try source.lastIndex() <= max(start, log().lastCopiedIndex ?? 0)
   }
 
   /// Returns the source's revisions that are missing from undamaged, compacted parts of this tree.
@@ -60,8 +65,10 @@ extension Witnesses {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   func isBumped(since source: Witnesses) throws -> Bool {
-    // The revision of a copied backup says nothing of the WAL beside it.
-    guard source.damage.skippedRestore == nil else { return false }
+    // The revision of a database from before a restore or a repair says nothing of the WAL beside it.
+    guard source.damage.skippedRestore == nil,
+      try source.consistentIndex ?? .max >= source.log().repairIndex ?? 0
+    else { return false }
     let last = try rows().rows.reversed().lazy.filter(\.isIntact).prefix(2).map(\.sum.main)
     // One high revision may be a flipped bit.
     guard let revision = (last + [compactRevision]).sorted().dropLast().last, revision > 0,

@@ -60,7 +60,7 @@ struct BucketAudit {
         + [DataLoss(.mayBeLost, .entries(index + 1...result.consistentIndex))]
     }
     return try (buckets + (result.claim == .latest ? [.alarm] : [])).compactMap(loss)
-      + [try lostPasswords(), try undonePasswords(), try lostMembers(), try clearedAlarms()]
+      + [try lostPasswords(), try lostMembers(), try clearedAlarms()]
       .compactMap { $0 }
   }
 
@@ -208,44 +208,6 @@ struct BucketAudit {
     case _:
       return index <= result.consistentIndex && parts.wal?.keptEntries.last?.index ?? 0 <= index
     }
-  }
-
-  /// Users who were added again after the database had lost them, with another password.
-  ///
-  /// On an undamaged database that request fails, so the earlier password is back.
-  private func undonePasswords() throws -> DataLoss? {
-    guard result.claim == .latest, let applied = own.consistentIndex,
-      result.consistentIndex < applied, own.report?.verdict == .errors
-    else { return nil }
-    var passwords = (result.buckets[.authUsers] ?? [:]).compactMapValues {
-      AuthUser(ifValid: $0)?.password
-    }
-    let served = try own.pairs(of: .authUsers).pairs
-    var undone: Set<[UInt8]> = []
-    for entry in own.report?.parts?.wal?.keptEntries ?? []
-    where entry.index > result.consistentIndex && entry.index <= applied {
-      guard case .request(let logged) = entry.payload else { continue }
-      switch logged.request {
-      case .authUserAdd(let add):
-        // 3.4 logs the plain password; 3.5 and later log its hash.
-        let (name, given) = (add.name.nameBytes, Array((add.password + add.hashedPassword).utf8))
-        guard let earlier = passwords[name] else {
-          passwords[name] = given
-          continue
-        }
-        guard let hash = served[name].flatMap({ AuthUser(ifValid: $0) })?.password else { continue }
-        let isServed =
-          add.hashedPassword.isEmpty
-          ? given != earlier && hash != earlier : Base64.encode(hash) == add.hashedPassword
-        if isServed { undone.insert(name) }
-      case .authUserDelete(let user):
-        passwords[user.name.nameBytes] = nil
-        undone.remove(user.name.nameBytes)
-      case .authUserChangePassword(let user): undone.remove(user.name.nameBytes)
-      case _: continue
-      }
-    }
-    return undone.isEmpty ? nil : DataLoss(.changed, .bucket(.authUsers), keys: undone)
   }
 
   /// Users who cannot log in: a WAL of 3.4 has no hashes, and making them can fail.

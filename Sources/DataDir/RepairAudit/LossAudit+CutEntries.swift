@@ -17,7 +17,7 @@ extension LossAudit {
     }
     let cuts = try ([lineage.own] + members).flatMap { try $0.cutEntries(beside: wal) }
     guard !cuts.isEmpty else { return [] }
-    let served = SetAsideAudit.liveRows(try result.rows())
+    let served = try result.rows().live
     return try cuts.flatMap { cut in
       let keys = cut.keys(lackedBy: served, after: try lineage.own.log())
       return [DataLoss(.mayBeLost, .cutEntries(cut.indexes, path: cut.path), keys: keys)]

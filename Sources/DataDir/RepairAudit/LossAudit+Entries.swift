@@ -28,8 +28,8 @@ extension LossAudit {
       try result.isAlone && !lineage.own.isRootSuspect() ? lineage.own.consistentIndex ?? 0 : 0
     let overwritten = try own.parts?.wal?.isWhole == true ? lineage.firstOverwrittenIndex() : nil
     let marks =
-      own.marks(isAlone: result.isAlone && overwritten == nil) + [root]
-      + (result.isAlone ? others.flatMap { $0.marks(isAlone: false) } : [commitWithoutQuorum])
+      try own.marks(isAlone: result.isAlone && overwritten == nil) + [root]
+      + (result.isAlone ? marksOfOthers() : [commitWithoutQuorum])
     let known = max(marks.filter { $0 < WALReport.indexBound }.max() ?? 0, reached)
     if known > reached {
       let range = reached + 1...known
@@ -57,6 +57,16 @@ extension LossAudit {
       losses += try entriesAfterLastRow(of: result) + rowsAfterStaleTree(of: result)
     }
     return losses
+  }
+
+  /// Returns the marks of the other sources with this log.
+  ///
+  /// The member's files from before an earlier repair show entries that this repair has given up.
+  private func marksOfOthers() throws -> [UInt64] {
+    try lineage.relatives.filter { $0.use == .everything }.map(\.source).filter { source in
+      try source.report?.facts.memberID != own.facts.memberID
+        || !lineage.own.isRepaired(since: source)
+    }.flatMap { $0.report?.marks(isAlone: false) ?? [] }
   }
 
   /// The applied entries that only a free page still shows, because etcd has gone on without them.
@@ -107,6 +117,30 @@ extension LossAudit {
       if entry.payload.kind == .confChange { buckets.append(.members) }
     }
     return EtcdBucket.allCases.filter(buckets.contains).map { HashedLoss(.mayBeLost, .bucket($0)) }
+  }
+
+  /// Adds to a possible loss of users or roles those that readable entries change after the result.
+  func withChangedNames(_ loss: DataLoss, in result: RepairResult) throws -> DataLoss {
+    guard loss.kind == .mayBeLost, case .bucket(let bucket) = loss.subject,
+      bucket == .authUsers || bucket == .authRoles, let last = try lastEntry(in: bucket, of: result)
+    else { return loss }
+    let changes = try lineage.logs.flatMap { try $0.log().authChanges }.filter { change in
+      let isPending = change.index > result.consistentIndex && change.index <= result.lastIndex
+      return change.bucket == bucket && change.index > last
+        && !(result.claim == .latest && isPending)
+    }
+    return DataLoss(loss.kind, loss.subject, keys: loss.keys + changes.compactMap(\.name))
+  }
+
+  /// Returns the last entry whose changes are in a bucket of the result; nil if that is unknown.
+  private func lastEntry(in bucket: EtcdBucket, of result: RepairResult) throws -> UInt64? {
+    if case .earlier(_, let index?) = result.claim { return index }
+    let kept = result.buckets[bucket] ?? [:]
+    let sources = [lineage.own] + lineage.relatives.filter { $0.use == .everything }.map(\.source)
+    var indexes = try sources.filter { try $0.pairs(of: bucket).pairs == kept }
+      .map { $0.consistentIndex ?? 0 }
+    if let replay, replay.buckets[bucket] ?? [:] == kept { indexes.append(replay.index) }
+    return indexes.max()
   }
 
   /// The changes of leases, users and roles that an earlier state gives up; they have no revision.

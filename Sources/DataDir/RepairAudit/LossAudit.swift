@@ -59,12 +59,13 @@ package struct LossAudit: Sendable {
 
   /// Audits a result.
   ///
-  /// - Parameter result: The result.
+  /// - Parameter written: The result.
   /// - Returns: The verdict.
   /// - Throws: `FileError` if a source cannot be read.
   /// - Complexity: O(*n* log *n*) in the rows and writes of all sources; O(1) for the member's own
   ///   sound database with its own log
-  package func verdict(on result: RepairResult) throws -> Verdict {
+  package func verdict(on written: RepairResult) throws -> Verdict {
+    let result = written.withoutSkippedIndex
     var (verdict, usesOwnRows) = (Verdict(), true)
     var found = try entryLosses(of: result) + unusedSources(beside: result)
     found += try forksOfRemovedMembers(beside: result)
@@ -88,6 +89,7 @@ package struct LossAudit: Sendable {
       if try lacksKeys || mayBeOfOtherHistory(rows) { verdict.isProven = false }
       found += dropped
       verdict.losses = try BucketAudit(result, rows).losses()
+      verdict.losses += try UndoneBuckets(result, lineage.own, continued)?.losses() ?? []
       verdict.losses += refutedParts(of: result, rows)
       found += try pendingEntries(of: result, after: verdict.losses)
       // Such a database is explained if it is taken for what the restore began with.
@@ -119,19 +121,16 @@ package struct LossAudit: Sendable {
     verdict.losses += droppedLearners(of: result)
     found += try uncommittedWrites(in: result) + refusedWrites(in: result)
     if verdict.losses.contains(where: \.isOfAllRows) { verdict.isProven = false }
-    for loss in try named(found, in: result) + cutEntries(in: result)
-    where !verdict.losses.contains(loss) {
-      verdict.losses.append(loss)
-    }
+    let all = try verdict.losses + named(found, in: result) + cutEntries(in: result)
+    verdict.losses = try all.map { try withChangedNames($0, in: result) }
+      .reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
     if let setAside = setAside ?? (usesOwnRows ? nil : auditOfEarlierTerm(beside: result)) {
       verdict.losses.removeAll(where: setAside.replaces)
       verdict.losses += try setAside.losses(of: result, members: own.facts.members).filter {
         !verdict.losses.contains($0)
       }
     }
-    verdict.losses = DataLoss.Kind.allCases.flatMap { kind in
-      verdict.losses.filter { $0.kind == kind }
-    }
+    verdict.losses = verdict.losses.worstFirst
     return verdict
   }
 
@@ -361,6 +360,12 @@ struct HashedLoss {
     }
     keys.formUnion(other.keys)
     return true
+  }
+}
+
+extension [DataLoss] {
+  fileprivate var worstFirst: Self {
+    DataLoss.Kind.allCases.flatMap { kind in filter { $0.kind == kind } }
   }
 }
 

@@ -108,6 +108,15 @@ package struct RepairResult {
 }
 
 extension RepairResult {
+  /// The result at the last index of the old files; a new state begins one index after them.
+  var withoutSkippedIndex: RepairResult {
+    guard claim != .latest, consistentIndex > 0 else { return self }
+    var copy = self
+    copy.consistentIndex -= 1
+    (copy.firstIndex, copy.lastIndex) = (consistentIndex, copy.consistentIndex)
+    return copy
+  }
+
   /// Whether auth is on.
   package var isAuthEnabled: Bool {
     get { buckets[.auth]?[Array(AuthKey.authEnabled.rawValue.utf8)] == [1] }

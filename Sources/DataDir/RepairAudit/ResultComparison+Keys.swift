@@ -182,13 +182,37 @@ extension ResultComparison {
       let writes = try source.log().writes
       // Without a sound database, nothing tells the entry of the revision but the rows.
       let last = index ?? applied ?? writes.last { kept.contains($0.content) }?.index ?? 0
-      let later = writes.filter { write in
-        guard write.index > last, !write.isWide else { return false }
-        return history?.moment(afterEntry: write.index).revisions.upperBound ?? .max > revision
+      let isLater = { (index: UInt64) in
+        index > last && history?.moment(afterEntry: index).revisions.upperBound ?? .max > revision
       }
-      keys.formUnion(later.map(\.content.key))
+      keys.formUnion(writes.filter { !$0.isWide && isLater($0.index) }.map(\.content.key))
+      keys.formUnion(try keysOfWideDeletions(in: source, at: isLater))
     }
     return keys
+  }
+
+  /// Returns the keys of the result that some range deletions or lease revocations delete.
+  ///
+  /// A key that is still in a whole database after such an entry shows that the entry has failed.
+  private func keysOfWideDeletions(in source: Witnesses, at isSelected: (UInt64) -> Bool) throws
+    -> Set<UInt64>
+  {
+    let log = try source.log()
+    guard let all = WideDeletions(of: log, at: isSelected) else { return [] }
+    let applied = source.damage.hasWholeTree ? source.consistentIndex ?? 0 : 0
+    let unapplied = WideDeletions(of: log) { $0 > applied && isSelected($0) }
+    let stored = applied > 0 ? try source.liveRows(at: .max) : [:]
+    var deleted: Set<UInt64> = []
+    try result.forEachRow { at, value in
+      let view = Self.view(value)
+      let key = value.extracting(view.key)
+      let hash = WrittenContent(key: key).key
+      let deletions = stored[hash] == nil ? all : unapplied
+      if key.byteCount > 0, !at.isTombstone, deletions?.delete(key, lease: view.lease) == true {
+        deleted.insert(hash)
+      }
+    }
+    return deleted
   }
 
   /// Returns the keys of the entries that a server is still to apply, whose outcome may be another.

@@ -70,7 +70,9 @@ extension ResultComparison {
   /// An earlier repair may have mended the member's row, which older backups still have wrong.
   private func voters(on versions: [RowSum]) throws -> [HistorySource] {
     guard try versions.contains(where: { try has(sources[0], $0) }) else { return sources }
-    return try sources.filter { try !lineage.own.isRepaired(since: $0.witnesses) }
+    return try sources.filter {
+      try !$0.witnesses.isSealed || !lineage.own.isRepaired(since: $0.witnesses)
+    }
   }
 
   /// Whether only backups have this row, and they may have been taken from a corrupt member.

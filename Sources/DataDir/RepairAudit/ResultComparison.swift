@@ -123,6 +123,7 @@ struct ResultComparison {
     if try restsOnCopiedDatabase() {
       unprovenPaths.append(lineage.own.layout.database?.path ?? lineage.own.path)
     }
+    if unprovenPaths.isEmpty, let path = try baseOfEarlierRepair() { unprovenPaths.append(path) }
     let isTouched = support.contains { $0.doubt == .damagedPage || $0.doubt == .contradicted }
     if original == nil, !isReplay, !isTouched, let older = try lineage.own.olderState(),
       older.consistentIndex == result.consistentIndex, try older.rows().rows.count == sums.count
@@ -153,6 +154,20 @@ struct ResultComparison {
       && bounds.last == own.revision() && own.hasNoRowOfItsLog()
     return try (isOrigin || isJoinedWithLog || isUntracedBackup)
       && OriginFit(own, under: own)?.isProven != true
+  }
+
+  /// Returns the source that takes the place of the database of an earlier repair; nil if none does.
+  ///
+  /// That repair may have lost or guessed rows, and later transactions have compared with its result.
+  /// Files from before it have the same consistent index, but not always the same rows.
+  private func baseOfEarlierRepair() throws -> String? {
+    let own = lineage.own
+    let index = result.consistentIndex
+    guard result.claim == .latest, result.isAlone, own.consistentIndex ?? 0 < index,
+      let base = sources.dropFirst().map(\.witnesses).first(where: { $0.consistentIndex == index }),
+      try own.log().repairIndex == index
+    else { return nil }
+    return try own.wasRepaired(keeping: base) ? nil : base.path
   }
 
   /// Compares the further sources, and notes the unproven ones that the result rests on.

@@ -39,7 +39,7 @@ package struct SetAsideAudit: Sendable {
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(*n* log *n*) in the writes and rows
   func losses(of result: RepairResult, members: [MemberRecord]) throws -> [DataLoss] {
-    let served = Self.liveRows(try result.rows())
+    let served = try result.rows().live
     let pending = { (index: UInt64) in index > result.consistentIndex && index <= result.lastIndex }
     var dropsDatabase = kept == .wal
     if case .absent = own.report?.parts?.database { dropsDatabase = false }
@@ -65,21 +65,12 @@ package struct SetAsideAudit: Sendable {
     return losses.map { DataLoss($0.kind, $0.subject, keys: $0.keys.compactMap { names[$0] }) }
   }
 
-  /// Returns the newest row of each key that exists.
-  static func liveRows(_ rows: some Sequence<WitnessRow>) -> [UInt64: WitnessRow] {
-    rows.reduce(into: [:]) { live, row in
-      if row.content.key != WrittenContent.emptyKey {
-        live[row.content.key] = row.isTombstone ? nil : row
-      }
-    }
-  }
-
   /// Returns the keys that the database has otherwise.
   private func ofDatabase(_ served: [UInt64: WitnessRow], isPending: (UInt64) -> Bool) throws
     -> [HashedLoss]
   {
     let isWhole = own.report?.parts?.backend?.isWhole == true
-    let stored = Self.liveRows(try own.rows().rows.lazy.filter { $0.isReached || !isWhole })
+    let stored = try own.rows().rows.lazy.filter { $0.isReached || !isWhole }.live
     var keys = Set(stored.keys.filter { served[$0]?.content != stored[$0]?.content })
     if isWhole { keys.formUnion(served.keys.filter { stored[$0] == nil }) }
     let pending = try own.log().writes.filter { isPending($0.index) }

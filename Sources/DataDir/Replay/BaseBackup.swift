@@ -78,11 +78,11 @@ package struct BaseBackup: Sendable {
 
   /// Replays the WAL on the backup, and returns the writes that the member has lost.
   ///
-  /// - Returns: The write of each such key, by its hash.
+  /// - Returns: The write of each such key, by its hash; nil if the WAL lacks an entry.
   /// - Throws: ``ReplayError`` or `FileError`.
   /// - Complexity: O(*n* log *n*) in the entries and in the rows of both databases
   func writes(lostBy member: Witnesses, on files: any FileSystem, progress: any ProgressSink) throws
-    -> [UInt64: LastWrite]
+    -> [UInt64: LastWrite]?
   {
     let applied = member.consistentIndex ?? 0
     guard
@@ -94,10 +94,10 @@ package struct BaseBackup: Sendable {
         in: files,
         progress: progress
       )
-    else { return [:] }
-    var saved = try source.liveRows(at: .max)
-    saved[WrittenContent.emptyKey] = nil
-    let right = saved.mapValues { LastWrite($0.content, lease: $0.lease, at: $0.sum.at, index: 0) }
+    else { return nil }
+    let right = try source.liveRows(at: .max).mapValues {
+      LastWrite($0.content, lease: $0.lease, at: $0.sum.at, index: 0)
+    }
     let (served, revision) = (try member.liveRows(at: .max), try source.revision())
     // These writes may have succeeded on the member, but failed in the replay.
     let later = try member.log().writes.filter {

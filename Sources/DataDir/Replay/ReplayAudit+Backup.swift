@@ -58,7 +58,10 @@ extension ReplayAudit {
     }
     guard let member = try Witnesses(report, on: files, progress: progress) else { return }
     do {
-      report.addReplayed(try findings(of: member, replay, from: backup))
+      guard let found = try findings(of: member, replay, from: backup) else {
+        return giveUp("the WAL lacks some of these entries")
+      }
+      report.addReplayed(found)
     } catch let error as ReplayError {
       giveUp(error.reason)
     }
@@ -66,13 +69,16 @@ extension ReplayAudit {
 
   /// Returns an error for each lost write, or a warning if only the history differs.
   ///
-  /// One different outcome shifts all later revisions, so this compares keys instead of rows.
+  /// One different outcome shifts all later revisions, so this compares keys instead of rows. The
+  /// result is nil if the WAL lacks an entry.
   private func findings(of member: Witnesses, _ replay: ReplayReport, from backup: BaseBackup)
-    throws -> [Finding]
+    throws -> [Finding]?
   {
     let (file, bucket) = (member.layout.database?.name, EtcdBucket.key.rawValue)
     if replay.staleIndex != nil { return replay.findings(in: file) }
-    let lost = try backup.writes(lostBy: member, on: files, progress: progress)
+    guard let lost = try backup.writes(lostBy: member, on: files, progress: progress) else {
+      return nil
+    }
     let names = try Lineage(member, []).keys(Set(lost.keys))
       .merging(Lineage(backup.source, []).keys(Set(lost.keys))) { $1 }
     var collector = FindingCollector()

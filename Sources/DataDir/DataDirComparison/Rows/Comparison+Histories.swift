@@ -166,7 +166,6 @@ extension Comparison {
   private func keys(onlyIn own: ComparedMember?, besides others: [[Int]]) throws -> [[UInt8]]? {
     guard let own = own?.witnesses, !others.isEmpty else { return nil }
     var rows = try own.liveRows(at: .max)
-    rows[WrittenContent.emptyKey] = nil
     for group in others {
       guard let other = newestDatabase(of: group)?.witnesses else { return nil }
       let (theirs, pending) = (try other.liveRows(at: .max), try own.keysAppliedByOne(of: other))

@@ -22,6 +22,9 @@ extension MemberComparer {
     }
     guard sides.count > 1 else { return }
     let differences = try sides.differences()
+    let faultCount = state.faults.count
+    for difference in differences { try state.setAsideSources(beforeRepairOf: difference, sides) }
+    if state.faults.count > faultCount { return try compareRows(&state) }
     state.noteRevision(sides, isSame: differences.isEmpty)
     for difference in differences { try judge(difference, sides, &state) }
   }

@@ -91,7 +91,7 @@ extension PlanSearch {
     }) {
       throw RepairRefusal.membersUnknown
     }
-    let log = ContinuedLog(
+    var log = ContinuedLog(
       start: (start, startTerm),
       metadata: metadata,
       state: state,
@@ -106,8 +106,10 @@ extension PlanSearch {
       ),
       dropsMemberChanges: leavesOthers
     )
+    if database.isNewState { log.skipIndex() }
+    let entryCount = log.lastIndex - log.start.index
     let steps: [RepairStep?] = [
-      move?.1, .newLog(after: start, entryCount: source.lastIndex - start, from: source.owner),
+      move?.1, .newLog(after: log.start.index, entryCount: entryCount, from: source.owner),
       log.v2.isUnknown ? .emptyV2Store : log.v2.isUsed && database.isNewState ? .keepV2Keys : nil,
     ]
     let first = memberSteps(of: metadata.nodeID, in: old, leavesOthers: leavesOthers)

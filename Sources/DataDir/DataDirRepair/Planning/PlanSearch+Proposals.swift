@@ -272,7 +272,7 @@ extension PlanSearch {
       }
     }
     let promise = RepairPromise(
-      consistentIndex: database.index,
+      consistentIndex: plan.log?.start.index ?? database.index,
       lastIndex: lastIndex,
       revision: database.revision,
       hashKV: pairEdits.isEmpty ? database.hashKV : nil

@@ -25,17 +25,17 @@ internal import WALStore
 /// So damage in the old log before that index does not matter.
 struct ContinuedLog {
   /// Index and term of the last entry that the database has applied.
-  let start: (index: UInt64, term: UInt64)
+  private(set) var start: (index: UInt64, term: UInt64)
   /// Ids of member and cluster.
   let metadata: MemberMetadata
   /// Term, vote and commit index.
-  let state: HardState
+  private(set) var state: HardState
   /// The members after entry `start`.
   let membership: Membership
   /// The old log, and which of its entries count if there is a snapshot at `start`; nil for none.
-  let entries: (log: EntryLog, survey: LogSurvey)?
+  private(set) var entries: (log: EntryLog, survey: LogSurvey)?
   /// Index of the last entry.
-  let lastIndex: UInt64
+  private(set) var lastIndex: UInt64
   /// The release that will start with the files.
   let release: WALRelease
   /// The input for rebuilding the v2 store at entry `start`.
@@ -44,6 +44,15 @@ struct ContinuedLog {
   let dropsMemberChanges: Bool
 
   private var confState: ConfState { membership.confState }
+
+  /// Lets the log begin one index later, without entries, for a database with a new state.
+  ///
+  /// The replaced database and its last backup are then older than the snapshot. If one is put back
+  /// by mistake, etcd does not start, instead of applying later writes to the old keys.
+  mutating func skipIndex() {
+    start.index = lastIndex + 1
+    (lastIndex, state.commit, entries) = (start.index, start.index, nil)
+  }
 
   /// Returns the number of voters after the committed entries.
   func remainingVoterCount() throws(FileError) -> Int {

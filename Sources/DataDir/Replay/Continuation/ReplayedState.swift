@@ -289,6 +289,9 @@ extension ReplayedState {
         of: content.key
       )
     }
+    changes.buckets = try state.bucketsWithoutHashes().mapValues { rows in
+      Dictionary(rows.map { ($0.key, $0.value) }) { $1 }
+    }
     return changes
   }
 
@@ -344,9 +347,13 @@ extension ReplayedState {
   /// Returns the rows of all buckets but `key`.
   package func buckets() throws -> [EtcdBucket: [StoredRow]] {
     try machine.finishCompactions()
-    try machine.commit()
-    var buckets = try StoredDatabase(opening: "db", in: memory).buckets
+    var buckets = try bucketsWithoutHashes()
     PasswordHashes(passwords: machine.plainPasswords).fill(in: &buckets)
     return buckets
+  }
+
+  private func bucketsWithoutHashes() throws -> [EtcdBucket: [StoredRow]] {
+    try machine.commit()
+    return try StoredDatabase(opening: "db", in: memory).buckets
   }
 }

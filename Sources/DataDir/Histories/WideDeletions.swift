@@ -1,0 +1,18 @@
+/// The range deletions and lease revocations of some entries, which do not name their keys.
+package struct WideDeletions {
+  private let ranges: KeyRanges
+  private let leases: Set<Int64>
+
+  /// Collects those of the selected entries; nil if there are none.
+  package init?(of log: LogWitnesses, at isSelected: (_ index: UInt64) -> Bool) {
+    ranges = KeyRanges(log.ranges.filter { isSelected($0.index) }.map(\.keys))
+    let revocations = log.writes.filter { $0.kind == .revocation && isSelected($0.index) }
+    leases = Set(revocations.map(\.lease)).subtracting([0])
+    if ranges.isEmpty, leases.isEmpty { return nil }
+  }
+
+  /// Returns whether they delete a key that has a lease, or 0 for none.
+  package func delete(_ key: RawSpan, lease: Int64) -> Bool {
+    leases.contains(lease) || ranges.contains(key)
+  }
+}
