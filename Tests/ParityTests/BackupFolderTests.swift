@@ -63,6 +63,17 @@ struct BackupFolderTests {
     #expect(try folder.start("new").keys() == server.keys())
   }
 
+  @Test func `a copy of a member in a subfolder is no source, and a remark names it`() throws {
+    let server = try folder.start("m")
+    for name in ["a", "b"] { try save(name, of: server) }
+    try folder.run("mkdir backups/monday && cp -a m backups/monday && ln -s . backups/again")
+    try put("new", 3, on: server)
+    server.kill()
+    let report = try folder.run("assay verify m backups")
+    #expect(report.status == 0 && !report.output.contains(/monday|again/), "\(report)")
+    #expect(report.errors.contains(/not searched.*monday\/m/), "\(report)")
+  }
+
   @Test func `a database that lacks only free pages is extended, and can be saved again`() throws {
     // This freelist reuses the lowest pages, so the end of the file is free; the default takes any.
     var server = try folder.start("m", options: ["--backend-bbolt-freelist-type", "array"])

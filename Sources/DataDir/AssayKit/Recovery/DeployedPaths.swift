@@ -47,7 +47,7 @@ struct DeployedPaths {
     takesCopy: Bool = true
   ) throws {
     assay.unpack(named)
-    var given = Array(named.prefix(1))
+    (paths, self.walDirectory) = (Array(named.prefix(1)), walDirectory)
     for path in named.dropFirst() {
       var folder: SourceFolder?
       do throws(FileError) {
@@ -56,15 +56,15 @@ struct DeployedPaths {
         // A host that is down does not keep the others from being verified.
         if RemotePath(path) == nil { throw error }
       }
-      given += folder?.paths ?? [path]
-      guard let names = folder?.otherNames, !names.isEmpty else { continue }
-      let more = names.count > 8 ? ["\(names.count - 8) more"] : []
-      remarks.append(
-        "\(shown(path)): left out, as no file of etcd: \(listed(names.prefix(8) + more))"
+      paths += folder?.paths ?? [path]
+      remark(on: path, "left out, as no file of etcd", folder?.otherNames ?? [])
+      remark(
+        on: path,
+        "not searched, so not used",
+        folder?.unreadNames ?? []
       )
     }
-    (paths, self.walDirectory) = (given, walDirectory)
-    assay.unpack(given)
+    assay.unpack(paths)
     guard let deployment else { return }
     self.deployment = deployment
     if deployment.forcesNewCluster {
@@ -77,6 +77,13 @@ struct DeployedPaths {
     flags.electionMilliseconds = deployment["election-timeout"].flatMap { Int64($0) }
     try putOwnFirst(deployment, assay, takesCopy: takesCopy)
     try findLog(deployment, on: assay.fileSystem)
+  }
+
+  /// Adds a remark that lists some names in a folder, unless there are none.
+  private mutating func remark(on folder: String, _ text: String, _ names: [String]) {
+    guard !names.isEmpty else { return }
+    let more = names.count > 8 ? ["\(names.count - 8) more"] : []
+    remarks.append("\(shown(folder)): \(text): \(listed(names.prefix(8) + more))")
   }
 
   private mutating func putOwnFirst(_ deployment: Deployment, _ assay: Assay, takesCopy: Bool)

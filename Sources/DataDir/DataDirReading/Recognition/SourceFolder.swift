@@ -1,6 +1,9 @@
 package import Environment
 
-/// A folder that stands for the sources in it and in its subfolders: backups, members or segments.
+/// A folder that stands for the sources in it: backups, data directories or segments.
+///
+/// Its subfolders add backups and segments. Data directories in them are left out, because an old
+/// copy of a member would count as that member.
 package struct SourceFolder {
   /// Number of levels of subfolders that are searched.
   private static let depthMax = 3
@@ -9,30 +12,38 @@ package struct SourceFolder {
 
   /// Paths of the sources, in the order of their names.
   package private(set) var paths: [String] = []
-  /// Relative paths of the other files, and of the folders that were not searched.
+  /// Relative paths of the files that are no source.
   package private(set) var otherNames: [String] = []
-  private var hasSegment = false
-  private var entryCount = 0
+  /// Relative paths of what was left out unread, although it may be or hold a source.
+  package private(set) var unreadNames: [String] = []
+  private let root: String
+  private let fileSystem: any FileSystem
+  private var (hasSegment, hasDataDirectory, entryCount) = (false, false, 0)
+  /// The folders that were listed; a link may lead to one again.
+  private var listed: [FileDetails] = []
 
   /// Lists a folder; nil if the path is no folder, is a part of a data directory, or has only one
   /// source that `verify` finds by itself.
   ///
   /// - Throws: `FileError` if the folder cannot be listed.
   package init?(_ path: String, on fileSystem: any FileSystem) throws(FileError) {
+    (root, self.fileSystem) = (path, fileSystem)
     guard try fileSystem.exists(path), try fileSystem.status(path).kind == .directory else {
       return nil
     }
     let entries = try fileSystem.list(path)
     guard DataDirLayout.directory(path, entries, on: fileSystem) == nil else { return nil }
-    var folders = try add(entries, of: "", in: path, on: fileSystem)
-    // The mount point of a member's volume may have many unrelated files.
-    if !isList, try TargetSearch(path, on: fileSystem).hasDataDirectory { return nil }
-    for _ in 0..<Self.depthMax {
-      var deeper: [String] = []
-      for name in folders { deeper += try search(name, in: path, on: fileSystem) }
-      folders = deeper
+    var folders: [String] = []
+    for entry in entries { folders += try add(entry.name, entry.status.kind, isNested: false) }
+    if !isList, !hasDataDirectory {
+      // The folder may be the mount point of a member's volume.
+      let members = try TargetSearch(path, on: fileSystem).directories
+      guard members.count <= 1 else { return nil }
+      paths += members
     }
-    otherNames += folders
+    if !folders.isEmpty, let details = try fileSystem.details(path) { listed = [details] }
+    for _ in 0..<Self.depthMax { folders = folders.flatMap { search($0) } }
+    unreadNames = (unreadNames + folders).filter { !paths.contains(WALDirectory.join(root, $0)) }
     paths.sort()
     guard isList else { return nil }
   }
@@ -40,44 +51,54 @@ package struct SourceFolder {
   private var isList: Bool { paths.count > 1 || hasSegment }
 
   /// Adds the sources in a subfolder, and returns the relative paths of its own subfolders.
-  private mutating func search(_ name: String, in root: String, on fileSystem: any FileSystem)
-    throws(FileError) -> [String]
-  {
-    let path = WALDirectory.join(root, name)
-    let entries = try fileSystem.list(path)
-    if DataDirLayout.directory(path, entries, on: fileSystem) != nil {
-      paths.append(path)
-    } else if entryCount + entries.count > Self.entryCountMax {
-      otherNames.append(name)
-    } else {
-      return try add(entries, of: name + "/", in: root, on: fileSystem)
+  private mutating func search(_ name: String) -> [String] {
+    do throws(FileError) {
+      let path = WALDirectory.join(root, name)
+      if let details = try fileSystem.details(path), details.inode != 0 {
+        if listed.contains(details) { return [] }
+        listed.append(details)
+      }
+      let entries = try fileSystem.list(path)
+      if DataDirLayout.directory(path, entries, on: fileSystem) == nil,
+        entryCount + entries.count <= Self.entryCountMax
+      {
+        entryCount += entries.count
+        return entries.flatMap { addNested("\(name)/\($0.name)", $0.status.kind) }
+      }
+    } catch {
+      // An unreadable subfolder must not keep the other sources from being verified.
     }
+    unreadNames.append(name)
     return []
   }
 
-  /// Adds the entries of one folder, and returns the relative paths of the subfolders to search.
-  private mutating func add(
-    _ entries: [DirectoryEntry],
-    of prefix: String,
-    in root: String,
-    on fileSystem: any FileSystem
-  ) throws(FileError) -> [String] {
-    entryCount += entries.count
-    var folders: [String] = []
-    for entry in entries {
-      let name = prefix + entry.name
-      let inner = WALDirectory.join(root, name)
-      let kind = try Self.kind(of: inner, entry.status.kind, on: fileSystem)
-      hasSegment = hasSegment || kind == .segment
-      if kind != nil, kind != .snapshot {
-        paths.append(inner)
-      } else if entry.status.kind == .directory, !entry.name.hasPrefix(".") {
-        folders.append(name)
-      } else {
-        otherNames.append(name)
-      }
+  private mutating func addNested(_ name: String, _ kind: FileKind) -> [String] {
+    do throws(FileError) {
+      return try add(name, kind, isNested: true)
+    } catch {
+      unreadNames.append(name)
+      return []
     }
-    return folders
+  }
+
+  /// Adds a file or a data directory; returns the relative path if it is a subfolder to search.
+  private mutating func add(_ name: String, _ fileKind: FileKind, isNested: Bool) throws(FileError)
+    -> [String]
+  {
+    let path = WALDirectory.join(root, name)
+    let isHidden = name.split(separator: "/").last?.hasPrefix(".") == true
+    let kind = try Self.kind(of: path, fileKind, on: fileSystem)
+    // `etcdctl` is still writing a `.part` file, or has failed to.
+    if kind == nil || kind == .snapshot || isNested && (kind == .dataDir || name.hasSuffix(".part"))
+    {
+      if fileKind == .directory, !isHidden { return [name] }
+      otherNames.append(name)
+    } else {
+      paths.append(path)
+      hasSegment = hasSegment || kind == .segment
+      hasDataDirectory = hasDataDirectory || kind == .dataDir
+    }
+    return []
   }
 
   /// Returns what is at a path; nil if it is nothing of etcd's.

@@ -23,14 +23,12 @@ struct TargetSearch {
   private let root: String
   private let fileSystem: any FileSystem
   private var names: Set<String> = []
-  private var directories: [String] = []
+  /// Paths of the data directories that were found.
+  private(set) var directories: [String] = []
   private var backups: [String] = []
   private var packed: (path: String, actual: ActualFormat)?
   private var entryCount = 0
   private var openedCount = 0
-
-  /// Whether the search has found a data directory.
-  var hasDataDirectory: Bool { !directories.isEmpty }
 
   /// Searches a folder.
   ///
