@@ -88,6 +88,25 @@ struct FilesBeforeRepairTests {
     #expect(try folder.verify("m", "old.digest").output.contains(/C10 error.* key18:/))
   }
 
+  @Test func `without a repair, another version than in a backup is an error`() throws {
+    let folder = try OutageFolder()
+    var server = try folder.start("first")
+    for key in ["key", "next", "last"] { try server.control("put", key, "value") }
+    try server.control("compact", "4", "--physical")
+    try server.control("snapshot", "save", folder.path("origin.db"))
+    for name in ["m", "twin"] {
+      try folder.restore("origin.db", as: name)
+      if name == "m" { try folder.dropRow(at: 2, of: name) }
+      server = try folder.start(name)
+      for key in ["key", "next", "last"] { try server.control("put", key, "again") }
+      try server.control("compact", "7", "--physical")
+      try server.control("snapshot", "save", folder.path("\(name).db"))
+      server.kill()
+    }
+    let report = try folder.verify("m", "twin.db")
+    #expect(report.status == 4 && report.output.contains("N2  error"), "\(report)")
+  }
+
   @Test func `one changed byte of a version is an error beside a digest`() throws {
     let folder = try OutageFolder()
     let server = try folder.start("first")

@@ -11,27 +11,25 @@ struct OriginOfRestoreTests {
 
   init() throws { folder = try OutageFolder() }
 
-  /// Leaves `origin.db`, the later `abandoned.db` and the member `m`; returns what that serves.
-  private func restoreAndServe(user: String? = nil) throws -> String {
+  /// Leaves `origin.db`, the later `abandoned.db` and the member `m`.
+  private func restoreAndServe() throws {
     var server = try folder.start("first")
-    if user != nil { try server.enableAuth() }
-    for key in keys { try server.control("put", key, "old", user: user) }
-    try server.control("put", "gone", "old", user: user)
-    try server.control("snapshot", "save", folder.path("origin.db"), user: user)
-    for number in 1...30 { try server.control("put", "gone", "abandoned \(number)", user: user) }
-    try server.control("compact", "40", "--physical", user: user)
-    try server.control("snapshot", "save", folder.path("abandoned.db"), user: user)
+    for key in keys { try server.control("put", key, "old") }
+    try server.control("put", "gone", "old")
+    try server.control("snapshot", "save", folder.path("origin.db"))
+    for number in 1...30 { try server.control("put", "gone", "abandoned \(number)") }
+    try server.control("compact", "40", "--physical")
+    try server.control("snapshot", "save", folder.path("abandoned.db"))
     try folder.restore("origin.db", as: "m")
     server = try folder.start("m")
     for round in 1...3 {
-      for key in keys { try server.update(key, "put \(key) round-\(round)", user: user) }
+      for key in keys { try server.update(key, "put \(key) round-\(round)") }
     }
-    try server.control("snapshot", "save", folder.path("commit.db"), user: user)
-    return try server.values(user: user)
+    try server.control("snapshot", "save", folder.path("commit.db"))
   }
 
   @Test func `a later backup of the abandoned history costs no write of the WAL`() throws {
-    _ = try restoreAndServe()
+    try restoreAndServe()
     try folder.run("rm m/member/snap/db")
     try #require(try folder.repair("m", "abandoned.db", acceptsLoss: true).status == 1)
     let values = try folder.start("new").values()
@@ -39,17 +37,29 @@ struct OriginOfRestoreTests {
     #expect(!values.contains("abandoned"))
   }
 
-  @Test func `with auth on, the backup that a member began with repairs it without a loss`() throws
-  {
-    let served = try restoreAndServe(user: "root:x")
+  @Test func `clients with a lagging cache do not make the origin look abandoned`() throws {
+    var server = try folder.start("first")
+    for number in 1...8 { try server.control("put", "hot", "old \(number)") }
+    try server.control("put", "cold", "old")
+    try server.control("snapshot", "save", folder.path("origin.db"))
+    try folder.restore("origin.db", as: "m")
+    server = try folder.start("m")
+    let etcdctl = "ETCDCTL_API=3 '\(server.program("etcdctl"))' --endpoints \(server.endpoint)"
+    for revision in 2...8 {
+      try folder.run(
+        #"printf 'mod("hot") = "\#(revision)"\n\nput hot stale\n\n\n' | \#(etcdctl) txn"#
+      )
+    }
+    try server.control("put", "later", "value")
+    let served = try server.values()
+    server.kill()
     try folder.run("rm m/member/snap/db")
-    let repair = try folder.repair("m", "origin.db")
-    try #require(repair.status == 1, "\(repair)")
-    #expect(try folder.start("new").values(user: "root:x") == served)
+    try #require(try folder.repair("m", "origin.db", acceptsLoss: true).status == 1)
+    #expect(try folder.start("new").values() == served)
   }
 
   @Test func `the backup that both histories go on from is drawn before their fork`() throws {
-    _ = try restoreAndServe()
+    try restoreAndServe()
     let report = try folder.run("assay verify m origin.db abandoned.db")
     #expect(report.output.contains(/\n\* origin.db: .*\nfork after revision 10\n/), "\(report)")
   }

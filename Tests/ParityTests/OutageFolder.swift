@@ -122,19 +122,18 @@ extension Peer {
   }
 
   /// Returns all keys with their values.
-  func values(user: String? = nil) throws -> String {
-    try control("get", "", "--prefix", user: user)
+  func values() throws -> String {
+    try control("get", "", "--prefix")
   }
 
   /// Runs a request as Kubernetes does: only if a key has a `mod_revision`, by default its own.
-  func update(_ key: String, _ request: String, expecting expected: Int? = nil, user: String? = nil)
+  func update(_ key: String, _ request: String, expecting expected: Int? = nil)
     throws
   {
-    let fields = try control("get", key, "-w", "fields", user: user)
+    let fields = try control("get", key, "-w", "fields")
     let revision =
       expected ?? fields.firstMatch(of: /"ModRevision" : (\d+)/).flatMap { Int($0.1) } ?? 0
-    let login = user.map { "--user \($0)" } ?? ""
-    let etcdctl = "ETCDCTL_API=3 '\(program("etcdctl"))' --endpoints \(endpoint) \(login)"
+    let etcdctl = "ETCDCTL_API=3 '\(program("etcdctl"))' --endpoints \(endpoint)"
     let run = try Tool.shell(
       #"printf 'mod("\#(key)") = "\#(revision)"\n\n\#(request)\n\n\n' | \#(etcdctl) txn"#
     )

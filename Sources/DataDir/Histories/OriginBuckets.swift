@@ -12,7 +12,9 @@ package struct OriginBuckets {
   package enum Fit {
     /// The member's database or WAL shows other leases, users or roles.
     case contradicted
-    /// Auth is on, and neither the member's database nor its WAL shows its users and roles.
+    /// Auth is on, and the member's users and roles cannot be read.
+    ///
+    /// An equal auth revision proves nothing: another branch may have as many other changes.
     case unknown
     /// Everything that can be compared agrees.
     case consistent
@@ -80,18 +82,8 @@ package struct OriginBuckets {
     guard fitsLeases(of: log, areCompared: compared.contains(.lease)), allowsLogins(of: log),
       seen.allSatisfy({ canReach($0.revision, at: $0.index, of: log) })
     else { return .contradicted }
-    let isKnown = !compared.isDisjoint(with: [.authUsers, .authRoles]) || hasAuthRevision(of: log)
-    return isAuthEnabled && !isKnown ? .unknown : .consistent
-  }
-
-  /// Whether the first token after the restore has the backup's auth revision.
-  ///
-  /// Every change of a user or a role raises that revision. A login must come first, because a JWT
-  /// from before the restore may have an older one.
-  private func hasAuthRevision(of log: LogWitnesses) -> Bool {
-    guard let (index, revision) = log.firstAuthRevision else { return false }
-    return revision == authRevision && index <= log.runs.first?.upperBound ?? 0
-      && log.firstLoginIndex ?? .max < index && log.authChanges.first?.index ?? .max >= index
+    return isAuthEnabled && compared.isDisjoint(with: [.authUsers, .authRoles])
+      ? .unknown : .consistent
   }
 
   private var isAuthEnabled: Bool { stored[.auth]?.isEmpty == false }

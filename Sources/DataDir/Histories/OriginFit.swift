@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import DataDirCheck
 internal import SchemaFormat
 
@@ -123,8 +124,13 @@ package struct OriginFit: Sendable {
       guard own == expected else {
         failedCount += 1
         if before == nil { failedFirstCount += 1 }
-        // A client that has lost a conflict tries again with the key's current revision.
-        if expected > before ?? .max, expected <= start { behindCount += 1 }
+        if expected > before ?? .max, expected <= start {
+          // A client with a lagging cache expects revisions that the key really had.
+          let there = rows[rows.partitioningIndex { $0.sum.main >= expected }...].prefix {
+            $0.sum.main == expected
+          }
+          if !there.contains(where: { $0.content.key == write.content.key }) { behindCount += 1 }
+        }
         if expected > own { aheadCount += 1 }
         if own > start, expected > start + Int64(writes.count), expected < .max / 2 {
           neededBump = neededBump ?? expected - own

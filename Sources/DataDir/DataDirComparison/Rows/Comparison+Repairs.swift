@@ -43,11 +43,12 @@ extension Comparison {
 
   /// Whether a row that only one side has, or the two rows at one revision, fit a repair.
   private func isExplainedByRepair(_ rows: [WitnessRow], in old: Witnesses) throws -> Bool {
-    guard rows.count < 2 else {
+    if rows.count == 2 {
       // Damage changes only one of the two numbers.
       let (one, other) = (rows[0].numbers, rows[1].numbers)
-      return rows[0].content == rows[1].content && min(one.version, other.version) > 0
-        && one.version != other.version && one.createRevision != other.createRevision
+      guard rows[0].content == rows[1].content, min(one.version, other.version) > 0,
+        one.version != other.version, one.createRevision != other.createRevision
+      else { return false }
     }
     return try grouping.places.contains {
       try members[$0].isSound && members[$0].witnesses.mayHaveGivenUp(rowsOf: old)
