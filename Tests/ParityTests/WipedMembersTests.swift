@@ -7,28 +7,30 @@ import ToolDriver
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct WipedMembersTests {
   private static let options = ["--heartbeat-interval", "50", "--election-timeout", "500"]
-  private let scratch: Scratch
+  private let folder: OutageFolder
   private let cluster: PeerCluster
 
   init() throws {
-    scratch = try Scratch()
-    cluster = PeerCluster(.v3_5, in: scratch.path)
+    folder = try OutageFolder()
+    cluster = PeerCluster(.v3_5, in: folder.path(""))
     try cluster.start(0, 1, 2, options: Self.options + ["--backend-batch-interval", "1h"])
     try cluster.putAndBackUp("shared")
   }
 
   private func assay(_ words: String) throws -> Run {
-    try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" \(words)")
+    try folder.run("assay \(words)")
   }
 
   @Test func `a key that the other history has yet to apply is not listed as only here`() throws {
     for key in ["pending", "next", "last"] { try cluster.control(0, "put", key, "value") }
     for place in 1...2 { try cluster.control(place, "get", "last") }
     cluster.kill()
+    // The histories fork only if the forced member lacks a write; a kill does not always lose one.
+    try folder.cutLog(of: "m1", before: "last")
     try cluster.start(0, options: Self.options + ["--force-new-cluster"])
     try cluster.waitForLeader(0)
     try cluster.control(0, "put", "forced", "value")
-    try cluster.control(0, "snapshot", "save", scratch.path("commit.db"))
+    try cluster.control(0, "snapshot", "save", folder.path("commit.db"))
     cluster.kill()
     let report = try assay("verify m1 m2 m3")
     #expect(
@@ -86,7 +88,7 @@ struct WipedMembersTests {
     try cluster.start(0, options: Self.options)
     try cluster.waitForLeader(0)
     #expect(try cluster.control(0, "get", "key0", "--print-value-only") == "old 0\n")
-    try cluster.control(0, "snapshot", "save", scratch.path("commit.db"))
+    try cluster.control(0, "snapshot", "save", folder.path("commit.db"))
     cluster.kill()
     let run = try assay("repair m1 m2 m3 --in-place")
     #expect(run.status == 4 && run.output.contains("not repaired"), "\(run)")
