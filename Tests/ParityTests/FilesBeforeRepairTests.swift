@@ -3,12 +3,12 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// A member has served clients after a repair, and files from before that repair are still around.
+/// Tests old databases, backups and digests against a member that has run since its repair.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct FilesBeforeRepairTests {
   private static let filler = String(repeating: "x", count: 900)
 
-  /// Goes back before a bad write, and writes again; returns what the member serves in the end.
+  /// Rolls back bad writes with `--revision`, writes new values, and returns all keys and values.
   private func rollBack(in folder: OutageFolder) throws -> String {
     var server = try folder.start("m")
     for value in ["good", "bad"] {

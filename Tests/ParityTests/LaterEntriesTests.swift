@@ -3,7 +3,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// Entries behind a hole in the WAL show what an earlier state gives up.
+/// Tests that `--consistent` reports the changes in entries after a hole in the WAL.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct LaterEntriesTests {
   @Test func `the consistent state names each key and user that readable entries change later`()

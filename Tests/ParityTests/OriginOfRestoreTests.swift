@@ -3,7 +3,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// A restored member has served transactions, and the backups of both histories are at hand.
+/// Tests which backup a repair takes for the one that a member was restored from.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct OriginOfRestoreTests {
   private let folder: OutageFolder

@@ -126,7 +126,7 @@ extension Peer {
     try control("get", "", "--prefix")
   }
 
-  /// Runs a request as Kubernetes does: only if a key has a `mod_revision`, by default its own.
+  /// Runs a request in a transaction that compares `mod_revision`, by default with the current one.
   func update(_ key: String, _ request: String, expecting expected: Int? = nil)
     throws
   {

@@ -93,7 +93,7 @@ extension RepairLaws {
     }
   }
 
-  /// Returns the law for a repaired member that loses its database, or gets an older one back.
+  /// Returns the law for a repaired member whose database is deleted, or replaced by an older one.
   package static func undoneRepair(_ traffic: Traffic = .plain, cases: Int = 10) -> Law {
     traffic.law("a database from before a repair undoes no later write unnamed", cases: cases) {
       choices in

@@ -48,7 +48,7 @@ struct ComparedMember: Sendable {
     hasWrongRows = errors.contains {
       $0.has(.foundByReplay) && $0.problem != .rowsUnlogged || $0.problem == .rowChangedSinceDigest
     }
-    // A database from before the repair that began the WAL may have rows that it has given up.
+    // The database is older than the repair that wrote the WAL, so it may have rolled-back rows.
     if try source.consistentIndex ?? .max < source.log().repairIndex ?? 0 { hasWrongRows = true }
     // The patch release is not known, so one that cannot continue is enough.
     startFault = report.relevantStart.lazy.compactMap(\.outcome.fault).first

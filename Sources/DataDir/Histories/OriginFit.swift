@@ -23,7 +23,7 @@ package struct OriginFit: Sendable {
   private var mayBeDenied = false
   /// Number of the failed ones that expect a later revision, which no conflict of clients explains.
   private var aheadCount = 0
-  /// Number of the failed ones that expect an earlier write of the WAL at a revision of the database.
+  /// Number of failed transactions that expect a revision that the database has used otherwise.
   private var behindCount = 0
   /// Whether an entry writes the last put of the database, as in a backup from after the restore.
   private var endsInLog = false

@@ -11,7 +11,7 @@ package struct WideDeletions {
     if ranges.isEmpty, leases.isEmpty { return nil }
   }
 
-  /// Returns whether they delete a key that has a lease, or 0 for none.
+  /// Returns whether one of them deletes a key; `lease` is its lease ID, or 0.
   package func delete(_ key: RawSpan, lease: Int64) -> Bool {
     leases.contains(lease) || ranges.contains(key)
   }

@@ -119,7 +119,7 @@ extension LossAudit {
     return EtcdBucket.allCases.filter(buckets.contains).map { HashedLoss(.mayBeLost, .bucket($0)) }
   }
 
-  /// Adds to a possible loss of users or roles those that readable entries change after the result.
+  /// Adds the names of the users or roles whose changes are in the WAL, but not in the result.
   func withChangedNames(_ loss: DataLoss, in result: RepairResult) throws -> DataLoss {
     guard loss.kind == .mayBeLost, case .bucket(let bucket) = loss.subject,
       bucket == .authUsers || bucket == .authRoles, let last = try lastEntry(in: bucket, of: result)

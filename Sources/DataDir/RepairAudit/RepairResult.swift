@@ -108,7 +108,7 @@ package struct RepairResult {
 }
 
 extension RepairResult {
-  /// The result at the last index of the old files; a new state begins one index after them.
+  /// The result without the extra index of a rollback or salvage, to compare it with the old files.
   var withoutSkippedIndex: RepairResult {
     guard claim != .latest, consistentIndex > 0 else { return self }
     var copy = self

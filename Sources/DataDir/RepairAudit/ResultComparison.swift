@@ -156,7 +156,7 @@ struct ResultComparison {
       && OriginFit(own, under: own)?.isProven != true
   }
 
-  /// Returns the source that takes the place of the database of an earlier repair; nil if none does.
+  /// Returns the path of the source that replaces the database of an earlier repair, or nil.
   ///
   /// That repair may have lost or guessed rows, and later transactions have compared with its result.
   /// Files from before it have the same consistent index, but not always the same rows.

@@ -10,7 +10,7 @@ internal import SchemaFormat
 /// Finds the changes of users, roles and leases that a replay of the WAL on an older database undoes.
 ///
 /// If etcd was started on a truncated WAL, only its database has the changes of the lost entries.
-/// A user that they have deleted then looks like a lost write, and the replay brings the user back.
+/// For example, if a lost entry deleted a user, the replay brings that user back.
 struct UndoneBuckets {
   private let result: RepairResult
   private let own: Witnesses

@@ -121,7 +121,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
     throws -> [Finding]
   {
     let hasError = (report.findings + found).contains { $0.severity == .error }
-    // The last writes also seem to be missing if rows that the WAL lacks have followed them.
+    // M10 also fails if the database has extra rows whose WAL entries were lost.
     let mayHaveSurplus = report.findings.contains { $0.problem == .lastWritesMissing }
     let isSuspect =
       hasError

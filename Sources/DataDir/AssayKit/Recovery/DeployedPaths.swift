@@ -79,7 +79,7 @@ struct DeployedPaths {
     try findLog(deployment, on: assay.fileSystem)
   }
 
-  /// Adds a remark that lists some names in a folder, unless there are none.
+  /// Tells the user which files of a folder were skipped; does nothing if `names` is empty.
   private mutating func remark(on folder: String, _ text: String, _ names: [String]) {
     guard !names.isEmpty else { return }
     let more = names.count > 8 ? ["\(names.count - 8) more"] : []

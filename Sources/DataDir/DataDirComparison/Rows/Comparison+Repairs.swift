@@ -4,11 +4,11 @@ internal import Histories
 internal import SchemaFormat
 
 extension Comparison {
-  /// Leaves out the sources in which an earlier repair explains a difference, each with a warning.
+  /// Excludes sources that differ only because they are older than a repair, and warns about each.
   ///
   /// A repair with a loss leaves out rows, and may guess `version` and `create_revision`. Older
   /// backups and removed members still have the originals, but they must not outvote the repaired
-  /// member: its clients have gone on from its rows.
+  /// member, because clients have used its data since.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   mutating func setAsideSources(beforeRepairOf difference: RowDifference, _ sides: [RowSide]) throws
@@ -41,7 +41,7 @@ extension Comparison {
     }
   }
 
-  /// Whether a row that only one side has, or the two rows at one revision, fit a repair.
+  /// Whether an earlier repair can explain a missing row, or two different rows at one revision.
   private func isExplainedByRepair(_ rows: [WitnessRow], in old: Witnesses) throws -> Bool {
     if rows.count == 2 {
       // Damage changes only one of the two numbers.

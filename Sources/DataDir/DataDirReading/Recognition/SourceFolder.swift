@@ -5,21 +5,21 @@ package import Environment
 /// Its subfolders add backups and segments. Data directories in them are left out, because an old
 /// copy of a member would count as that member.
 package struct SourceFolder {
-  /// Number of levels of subfolders that are searched.
+  /// Maximum depth of the search in subfolders.
   private static let depthMax = 3
-  /// Number of names after which no further subfolder is searched.
+  /// Maximum number of directory entries to read in all subfolders together.
   private static let entryCountMax = 4_000
 
   /// Paths of the sources, in the order of their names.
   package private(set) var paths: [String] = []
-  /// Relative paths of the files that are no source.
+  /// Relative paths of the ignored files: hidden folders, partial downloads and non-etcd files.
   package private(set) var otherNames: [String] = []
-  /// Relative paths of what was left out unread, although it may be or hold a source.
+  /// Relative paths of skipped or unreadable files and folders that may contain etcd data.
   package private(set) var unreadNames: [String] = []
   private let root: String
   private let fileSystem: any FileSystem
   private var (hasSegment, hasDataDirectory, entryCount) = (false, false, 0)
-  /// The folders that were listed; a link may lead to one again.
+  /// The folders already visited, so that a symlink does not add one twice.
   private var listed: [FileDetails] = []
 
   /// Lists a folder; nil if the path is no folder, is a part of a data directory, or has only one
@@ -36,7 +36,7 @@ package struct SourceFolder {
     var folders: [String] = []
     for entry in entries { folders += try add(entry.name, entry.status.kind, isNested: false) }
     if !isList, !hasDataDirectory {
-      // The folder may be the mount point of a member's volume.
+      // If the folder is the mount point of a member's volume, use its only data directory.
       let members = try TargetSearch(path, on: fileSystem).directories
       guard members.count <= 1 else { return nil }
       paths += members
@@ -88,7 +88,7 @@ package struct SourceFolder {
     let path = WALDirectory.join(root, name)
     let isHidden = name.split(separator: "/").last?.hasPrefix(".") == true
     let kind = try Self.kind(of: path, fileKind, on: fileSystem)
-    // `etcdctl` is still writing a `.part` file, or has failed to.
+    // A `.part` file is an unfinished download of `etcdctl snapshot save`.
     if kind == nil || kind == .snapshot || isNested && (kind == .dataDir || name.hasSuffix(".part"))
     {
       if fileKind == .directory, !isHidden { return [name] }

@@ -89,7 +89,7 @@ extension RepairPlan {
     command(with: otherReports.filter { $0.kind != .dataDir }.map(\.path)) { $0.goesOnAlone = true }
   }
 
-  /// Returns the advice if no database can be used; `further` is that to name more sources.
+  /// Returns the advice if no database can be used; `further` asks for more sources.
   fileprivate func adviceWithoutDatabase(further: String) -> String {
     if hasSoundMember {
       return "follow the plan for all members: \(verificationOfAll); or \(further)"
@@ -103,7 +103,7 @@ extension RepairPlan {
     return "\(further); only if this was its first start, begin again: \(aside)"
   }
 
-  /// The advice for a member of several, whose peers may have their data or not.
+  /// The advice for a cluster member if it is unknown whether the other members have survived.
   fileprivate var adviceWithOrWithoutOthers: String {
     "\(adviceWithOthers). If the others are lost, let it go on alone: \(commandAlone)"
   }

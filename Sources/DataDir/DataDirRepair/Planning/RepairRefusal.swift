@@ -61,7 +61,7 @@ package enum RepairRefusal: Error, Sendable {
   case membersChange(index: UInt64)
   /// The member stopped during bootstrap, before it stored any data.
   case unstarted
-  /// The directory has neither a WAL nor a row, and no other path is named.
+  /// The directory has no WAL and no keys, and the user gave no other source.
   case noData
   /// Only one of several members would go back to an earlier moment.
   case notAlone

@@ -45,7 +45,7 @@ struct ContinuedLog {
 
   private var confState: ConfState { membership.confState }
 
-  /// Lets the log begin one index later, without entries, for a database with a new state.
+  /// Moves the snapshot one index past the old log, for a rolled-back or salvaged database.
   ///
   /// The replaced database and its last backup are then older than the snapshot. If one is put back
   /// by mistake, etcd does not start, instead of applying later writes to the old keys.

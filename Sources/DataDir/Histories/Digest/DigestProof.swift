@@ -43,7 +43,7 @@ private struct DigestProof {
       if earlier.isEqual(to: row.sum) {
         sameCount += 1
       } else if digest.hasContent(of: row, at: place) {
-        // However many numbers a repair has guessed, they must not hide a changed value.
+        // These rows have a limit of their own, so that they cannot hide a changed value.
         if numberCount < Self.differenceCountMax { found.append((row, place, sameCount)) }
         numberCount += 1
       } else if found.count - min(numberCount, Self.differenceCountMax) <= Self.differenceCountMax {
@@ -65,16 +65,17 @@ private struct DigestProof {
     }
   }
 
-  /// Returns whether one damaged byte between key and value explains the checksums of a row.
+  /// Returns whether one corrupt byte between key and value explains the different checksums.
   ///
-  /// A guess changes both numbers. A CRC is linear, so the difference of two checksums depends only
+  /// A wrong guess changes two fields. A CRC is linear, so the difference of two checksums depends only
   /// on the changed bits and on the number of bytes after them.
   private static func differInOneByte(_ one: RowSum, _ other: RowSum, keyByteCount: Int) -> Bool {
     guard one.byteCount == other.byteCount else { return false }
     let changes = (0...UInt8.max).map {
       CRC32C.checksum([$0].rawSpan) ^ CRC32C.checksum([0 as UInt8].rawSpan)
     }
-    // The revision before the key and the three numbers after it take at most 64 bytes.
+    // Try each offset at which `create_revision`, `mod_revision` or `version` can be. They end
+    // within the first 64 bytes of the row, not counting the key.
     let rest = Int(one.byteCount) - keyByteCount
     return (max(rest - 64, 0)..<max(rest, 0)).contains { after in
       changes.contains { CRC32C.combine($0, 0, secondByteCount: after) == one.crc ^ other.crc }
