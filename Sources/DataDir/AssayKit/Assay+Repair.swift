@@ -48,6 +48,7 @@ extension Assay {
         throw AssayError(description: "no path is named")
       }
       let member = try DeployedPaths(paths, options.walDirectory, deployment: deployment, self)
+      try member.requireAllSources()
       (goal.flags, goal.member) = (member.flags, member.record)
       goal.carriedOptions = options.deploymentOptions + hostOptions(for: member.paths)
       var repair = try planRepair(
@@ -146,6 +147,7 @@ extension Assay {
     -> (paths: [String], remarks: [String])
   {
     let all = try DeployedPaths([path] + named, nil, deployment: nil, self)
+    try all.requireAllSources()
     return (Array(all.paths.dropFirst()), all.remarks)
   }
 

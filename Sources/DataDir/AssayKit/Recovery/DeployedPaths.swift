@@ -9,6 +9,9 @@ internal import Unpacking
 
 /// The paths of a command line, completed by the file that starts the first one's member.
 struct DeployedPaths {
+  /// Maximum number of skipped files that are listed for one folder.
+  private static let listedCountMax = 8
+
   /// The member, and further paths.
   private(set) var paths: [String]
   /// The member's WAL directory; nil if the WAL is inside the data directory.
@@ -17,6 +20,8 @@ struct DeployedPaths {
   private(set) var flags = ApplyFlags()
   /// What was left out of a folder of sources, or is not known of the deployment; a line for each.
   private(set) var remarks: [String] = []
+  /// Why parts of a folder of sources could not be searched; a line for each of the first ones.
+  private(set) var failures: [String] = []
   /// The file; nil if none was named.
   private(set) var deployment: Deployment?
   /// Whether the deployment has named the directory of the log, so that no typing error has.
@@ -51,18 +56,16 @@ struct DeployedPaths {
     for path in named.dropFirst() {
       var folder: SourceFolder?
       do throws(FileError) {
-        folder = try SourceFolder(path, on: assay.fileSystem)
+        folder = try SourceFolder(path, beside: named, on: assay.fileSystem)
       } catch {
         // A host that is down does not keep the others from being verified.
         if RemotePath(path) == nil { throw error }
       }
       paths += folder?.paths ?? [path]
-      remark(on: path, "left out, as no file of etcd", folder?.otherNames ?? [])
-      remark(
-        on: path,
-        "not searched, so not used",
-        folder?.unreadNames ?? []
-      )
+      guard let folder else { continue }
+      remark(on: path, "not used as a source", folder.otherNames)
+      remark(on: path, "only the database is used, unless you name the directory", folder.copyNames)
+      failures += folder.failures.prefix(Self.listedCountMax)
     }
     assay.unpack(paths)
     guard let deployment else { return }
@@ -82,8 +85,15 @@ struct DeployedPaths {
   /// Tells the user which files of a folder were skipped; does nothing if `names` is empty.
   private mutating func remark(on folder: String, _ text: String, _ names: [String]) {
     guard !names.isEmpty else { return }
-    let more = names.count > 8 ? ["\(names.count - 8) more"] : []
-    remarks.append("\(shown(folder)): \(text): \(listed(names.prefix(8) + more))")
+    let first = names.prefix(Self.listedCountMax)
+    let more = names.count > first.count ? ["\(names.count - first.count) more"] : []
+    remarks.append("\(shown(folder)): \(text): \(listed(first + more))")
+  }
+
+  /// Throws unless all folders of sources were searched; a result would hide what is in the rest.
+  func requireAllSources() throws(AssayError) {
+    guard let failure = failures.first else { return }
+    throw AssayError(description: "\(failure); or name the backups instead of their folder")
   }
 
   private mutating func putOwnFirst(_ deployment: Deployment, _ assay: Assay, takesCopy: Bool)

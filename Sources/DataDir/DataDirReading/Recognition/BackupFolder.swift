@@ -22,11 +22,7 @@ package struct BackupFolder {
     }
     var (known, endings) = (Set<String>(), Set<Substring>(["db", "snap", "gz", "tgz", "zip"]))
     for entry in entries {
-      let kind = try SourceFolder.kind(
-        of: WALDirectory.join(path, entry.name),
-        .file,
-        on: fileSystem
-      )
+      let kind = try SourceFolder.kind(ofFile: WALDirectory.join(path, entry.name), on: fileSystem)
       guard kind == .backup || kind == .database else { continue }
       known.insert(entry.name)
       endings.insert(ending(entry.name))

@@ -1,116 +1,131 @@
+internal import ByteCoding
 package import Environment
 
 /// A folder that stands for the sources in it: backups, data directories or segments.
 ///
-/// Its subfolders add backups and segments. Data directories in them are left out, because an old
-/// copy of a member would count as that member.
+/// Its subfolders add backups and segments. Of a data directory in a subfolder only the database is
+/// used, because an old copy of a member would otherwise count as that member.
 package struct SourceFolder {
-  /// Maximum depth of the search in subfolders.
-  private static let depthMax = 3
-  /// Maximum number of directory entries to read in all subfolders together.
-  private static let entryCountMax = 4_000
-
   /// Paths of the sources, in the order of their names.
   package private(set) var paths: [String] = []
-  /// Relative paths of the ignored files: hidden folders, partial downloads and non-etcd files.
+  /// Relative paths of what is no source, such as hidden folders and partial downloads.
   package private(set) var otherNames: [String] = []
-  /// Relative paths of skipped or unreadable files and folders that may contain etcd data.
-  package private(set) var unreadNames: [String] = []
+  /// Relative paths of the data directories of which only the database is used.
+  package private(set) var copyNames: [String] = []
+  /// Why files or folders that may have etcd's data are not used, a line for each.
+  package private(set) var failures: [String] = []
   private let root: String
-  private let fileSystem: any FileSystem
-  private var (hasSegment, hasDataDirectory, entryCount) = (false, false, 0)
-  /// The folders already visited, so that a symlink does not add one twice.
-  private var listed: [FileDetails] = []
+  private let fileSystem: any WritableFileSystem
+  private var named: [String]
+  private var hasSegment = false
+  /// Whether it holds one member; its other subfolders, such as those of k3s, are then no backups.
+  private var isVolume = false
 
-  /// Lists a folder; nil if the path is no folder, is a part of a data directory, or has only one
-  /// source that `verify` finds by itself.
+  /// Lists a folder; nil if the path is no folder, is a part of a data directory, or has no source
+  /// but one data directory, which `verify` finds by itself.
   ///
+  /// - Parameters:
+  ///   - path: The folder.
+  ///   - named: The other paths of the command; a data directory among them is not added again.
+  ///   - fileSystem: Resolves symbolic links; it is only read.
   /// - Throws: `FileError` if the folder cannot be listed.
-  package init?(_ path: String, on fileSystem: any FileSystem) throws(FileError) {
-    (root, self.fileSystem) = (path, fileSystem)
-    guard try fileSystem.exists(path), try fileSystem.status(path).kind == .directory else {
-      return nil
+  package init?(_ path: String, beside named: [String], on fileSystem: any WritableFileSystem)
+    throws(FileError)
+  {
+    (root, self.named, self.fileSystem) = (path, named, fileSystem)
+    guard try fileSystem.exists(path), try fileSystem.status(path).kind == .directory,
+      DataDirLayout.directory(path, try fileSystem.list(path), on: fileSystem) == nil
+    else { return nil }
+    let walk = try FolderWalk(path, entersHidden: false, on: fileSystem)
+    let top = walk.entries.filter { $0.depth == 0 }
+    for entry in top { add(entry) }
+    var members = top.filter { $0.status.kind == .directory }.map {
+      WALDirectory.join(path, $0.name)
     }
-    let entries = try fileSystem.list(path)
-    guard DataDirLayout.directory(path, entries, on: fileSystem) == nil else { return nil }
-    var folders: [String] = []
-    for entry in entries { folders += try add(entry.name, entry.status.kind, isNested: false) }
-    if !isList, !hasDataDirectory {
+    if paths.count <= 1, !hasSegment, members.isEmpty {
       // If the folder is the mount point of a member's volume, use its only data directory.
-      let members = try TargetSearch(path, on: fileSystem).directories
+      members = try TargetSearch(path, on: fileSystem).directories
       guard members.count <= 1 else { return nil }
       paths += members
     }
-    if !folders.isEmpty, let details = try fileSystem.details(path) { listed = [details] }
-    for _ in 0..<Self.depthMax { folders = folders.flatMap { search($0) } }
-    unreadNames = (unreadNames + folders).filter { !paths.contains(WALDirectory.join(root, $0)) }
+    (isVolume, self.named) = (members.count == 1, named + members)
+    for entry in walk.entries where entry.depth > 0 { add(entry) }
+    if paths.isEmpty || isVolume && paths == members { return nil }
+    for (name, obstacle) in walk.skipped where !isNamed(name) { add(name, skippedFor: obstacle) }
     paths.sort()
-    guard isList else { return nil }
   }
 
-  private var isList: Bool { paths.count > 1 || hasSegment }
-
-  /// Adds the sources in a subfolder, and returns the relative paths of its own subfolders.
-  private mutating func search(_ name: String) -> [String] {
+  /// Adds a file or a data directory.
+  private mutating func add(_ entry: FolderWalk.Entry) {
+    let path = WALDirectory.join(root, entry.name)
     do throws(FileError) {
-      let path = WALDirectory.join(root, name)
-      if let details = try fileSystem.details(path), details.inode != 0 {
-        if listed.contains(details) { return [] }
-        listed.append(details)
+      guard entry.status.kind != .directory else {
+        if entry.depth == 0 { paths.append(path) } else { try addCopy(entry.name) }
+        return
       }
-      let entries = try fileSystem.list(path)
-      if DataDirLayout.directory(path, entries, on: fileSystem) == nil,
-        entryCount + entries.count <= Self.entryCountMax
-      {
-        entryCount += entries.count
-        return entries.flatMap { addNested("\(name)/\($0.name)", $0.status.kind) }
+      let kind = entry.status.kind == .file ? try Self.kind(ofFile: path, on: fileSystem) : nil
+      // A `.part` file is an unfinished download of `etcdctl snapshot save`.
+      if kind == nil || kind == .snapshot || entry.depth > 0 && entry.name.hasSuffix(".part") {
+        otherNames.append(entry.name)
+      } else {
+        paths.append(path)
+        hasSegment = hasSegment || kind == .segment
       }
     } catch {
-      // An unreadable subfolder must not keep the other sources from being verified.
-    }
-    unreadNames.append(name)
-    return []
-  }
-
-  private mutating func addNested(_ name: String, _ kind: FileKind) -> [String] {
-    do throws(FileError) {
-      return try add(name, kind, isNested: true)
-    } catch {
-      unreadNames.append(name)
-      return []
+      failures.append(error.message)
     }
   }
 
-  /// Adds a file or a data directory; returns the relative path if it is a subfolder to search.
-  private mutating func add(_ name: String, _ fileKind: FileKind, isNested: Bool) throws(FileError)
-    -> [String]
-  {
+  /// Whether another path of the command leads to a subfolder, and so takes care of it.
+  private func isNamed(_ name: String) -> Bool {
+    // A path that cannot be read gets its own error.
+    func real(_ path: String) -> String? {
+      do throws(FileError) { return try fileSystem.realPath(path) + "/" } catch { return nil }
+    }
+    guard let path = real(WALDirectory.join(root, name)), let top = real(root) else { return false }
+    return named.compactMap(real).contains { other in
+      other.hasPrefix(path) || path.hasPrefix(other) && !top.hasPrefix(other)
+    }
+  }
+
+  /// Adds the database of a data directory in a subfolder, unless the directory is named itself.
+  private mutating func addCopy(_ name: String) throws(FileError) {
+    guard !isNamed(name) else { return }
+    guard !isVolume else { return otherNames.append(name) }
     let path = WALDirectory.join(root, name)
-    let isHidden = name.split(separator: "/").last?.hasPrefix(".") == true
-    let kind = try Self.kind(of: path, fileKind, on: fileSystem)
-    // A `.part` file is an unfinished download of `etcdctl snapshot save`.
-    if kind == nil || kind == .snapshot || isNested && (kind == .dataDir || name.hasSuffix(".part"))
-    {
-      if fileKind == .directory, !isHidden { return [name] }
-      otherNames.append(name)
-    } else {
-      paths.append(path)
-      hasSegment = hasSegment || kind == .segment
-      hasDataDirectory = hasDataDirectory || kind == .dataDir
+    let layout = DataDirLayout.directory(path, try fileSystem.list(path), on: fileSystem)
+    guard let database = layout?.database?.path, try fileSystem.exists(database) else {
+      return failures.append(
+        "\(shown(path)): a data directory without a database; name it to use it"
+      )
     }
-    return []
+    paths.append(database)
+    copyNames.append(name)
   }
 
-  /// Returns what is at a path; nil if it is nothing of etcd's.
+  /// Records a subfolder that was not searched.
+  private mutating func add(_ name: String, skippedFor obstacle: FolderWalk.Obstacle) {
+    let start = "\(shown(WALDirectory.join(root, name))): not searched, because"
+    guard !isVolume else { return otherNames.append(name) }
+    switch obstacle {
+    case .hidden: otherNames.append(name)
+    // Only root can read this folder, and every ext4 volume has one.
+    case .unreadable where name.split(separator: "/").last == "lost+found": otherNames.append(name)
+    case .unreadable(let error): failures.append(error.message)
+    case .tooDeep:
+      failures.append("\(start) it is more than \(FolderWalk.depthMax) levels deep; name it, too")
+    case .tooLarge:
+      let limit = grouped(FolderWalk.entryCountMax)
+      failures.append("\(start) the subfolders have more than \(limit) names; name smaller ones")
+    }
+  }
+
+  /// Returns what a file is; nil if it is nothing of etcd's.
   ///
   /// A packed file may be a backup.
-  static func kind(of path: String, _ kind: FileKind, on fileSystem: any FileSystem)
-    throws(FileError) -> TargetKind?
+  static func kind(ofFile path: String, on fileSystem: any FileSystem) throws(FileError)
+    -> TargetKind?
   {
-    guard kind == .file else {
-      let entries = kind == .directory ? try fileSystem.list(path) : []
-      return DataDirLayout.isDataDirectory(path, entries, on: fileSystem) ? .dataDir : nil
-    }
     do {
       return try LoneFile(path, on: fileSystem).kind(acceptsOtherPrograms: false)
     } catch let error as FileError {

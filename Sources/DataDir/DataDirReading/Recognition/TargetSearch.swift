@@ -6,10 +6,6 @@ internal import Environment
 /// Users often give the folder around a data directory, the mount point of its volume, or a folder
 /// of backups. If exactly one is found, it is used; if there are several, they are listed.
 struct TargetSearch {
-  /// Number of folder levels that are searched.
-  private static let depthMax = 3
-  /// Number of names after which the search ends.
-  private static let entryCountMax = 4000
   /// Maximum number of files that are opened.
   private static let openedCountMax = 200
   /// Maximum number of names in a message.
@@ -27,7 +23,6 @@ struct TargetSearch {
   private(set) var directories: [String] = []
   private var backups: [String] = []
   private var packed: (path: String, actual: ActualFormat)?
-  private var entryCount = 0
   private var openedCount = 0
 
   /// Searches a folder.
@@ -36,43 +31,23 @@ struct TargetSearch {
   init(_ root: String, on fileSystem: any FileSystem) throws(FileError) {
     self.root = root
     self.fileSystem = fileSystem
-    let entries = try fileSystem.list(root)
-    names = Set(entries.map(\.name))
+    names = Set(try fileSystem.list(root).map(\.name))
     // These keep old copies beside the data directory, and thousands of other files around it.
     let places = Self.placesOfRancher + (root.split(separator: "/").last == "db" ? ["etcd"] : [])
     for place in places where try fileSystem.exists("\(root)/\(place)/member") {
       directories = ["\(root)/\(place)"]
       return
     }
-    var pending = [(path: root, entries: entries, depth: 0)]
-    while let folder = pending.popLast(), entryCount < Self.entryCountMax {
-      for entry in folder.entries.reversed() where entryCount < Self.entryCountMax {
-        entryCount += 1
-        let path = folder.path == "/" ? "/\(entry.name)" : "\(folder.path)/\(entry.name)"
-        switch entry.status.kind {
-        case .directory:
-          guard folder.depth < Self.depthMax, let entries = listed(path) else { break }
-          if DataDirLayout.isDataDirectory(path, entries, on: fileSystem) {
-            directories.append(path)
-          } else {
-            pending.append((path, entries, folder.depth + 1))
-          }
-        case .file where folder.depth <= 1: try inspect(at: path, entry.status.byteCount)
-        case .file, .other: break
-        }
+    for entry in try FolderWalk(root, entersHidden: true, on: fileSystem).entries {
+      let path = WALDirectory.join(root, entry.name)
+      switch entry.status.kind {
+      case .directory: directories.append(path)
+      case .file where entry.depth <= 1: try inspect(at: path, entry.status.byteCount)
+      case .file, .other: break
       }
     }
     directories.sort()
     backups.sort()
-  }
-
-  /// Returns the entries of a folder; nil if it cannot be listed.
-  private func listed(_ path: String) -> [DirectoryEntry]? {
-    do throws(FileError) {
-      return try fileSystem.list(path)
-    } catch {
-      return nil
-    }
   }
 
   /// Adds a file to the backups if it is a database of etcd.

@@ -1,0 +1,86 @@
+internal import Environment
+
+/// Lists a folder and its subfolders, level by level; it does not enter data directories.
+struct FolderWalk {
+  /// A file or a data directory that was found.
+  struct Entry {
+    /// Its path, relative to the folder.
+    let name: String
+    /// Number of subfolders above it.
+    let depth: Int
+    /// Its kind and size.
+    let status: FileStatus
+  }
+
+  /// Why a subfolder was not searched.
+  enum Obstacle {
+    case hidden, tooDeep, tooLarge
+    case unreadable(FileError)
+  }
+
+  /// Number of levels of subfolders that are searched.
+  static let depthMax = 3
+  /// Maximum number of names in all subfolders together.
+  static let entryCountMax = 4_000
+
+  /// The files and data directories, those of the upper levels first.
+  private(set) var entries: [Entry] = []
+  /// The subfolders that were not searched, by their relative paths.
+  private(set) var skipped: [(name: String, obstacle: Obstacle)] = []
+  private let root: String
+  private let fileSystem: any FileSystem
+  private var entryCount = 0
+  /// The folders that were listed, so that a symlink does not add one twice.
+  private var listed: [FileDetails] = []
+
+  /// Walks a folder.
+  ///
+  /// - Throws: `FileError` if the folder itself cannot be listed.
+  init(_ root: String, entersHidden: Bool, on fileSystem: any FileSystem) throws(FileError) {
+    (self.root, self.fileSystem) = (root, fileSystem)
+    var level = try fileSystem.list(root).map { Entry(name: $0.name, depth: 0, status: $0.status) }
+    listed = [try fileSystem.details(root)].compactMap { $0 }
+    while !level.isEmpty {
+      level = level.flatMap { entry in
+        guard entry.status.kind == .directory else {
+          entries.append(entry)
+          return [Entry]()
+        }
+        do throws(FileError) {
+          return try enter(entry, entersHidden: entersHidden)
+        } catch {
+          skipped.append((entry.name, .unreadable(error)))
+          return []
+        }
+      }
+    }
+  }
+
+  /// Returns the content of a subfolder; nothing if it is a data directory, or is skipped.
+  private mutating func enter(_ folder: Entry, entersHidden: Bool) throws(FileError) -> [Entry] {
+    func skip(_ obstacle: Obstacle) -> [Entry] {
+      skipped.append((folder.name, obstacle))
+      return []
+    }
+    if folder.isHidden, !entersHidden { return skip(.hidden) }
+    let path = WALDirectory.join(root, folder.name)
+    let details = try fileSystem.details(path)
+    if let details, details.inode != 0, listed.contains(details) { return [] }
+    listed += [details].compactMap { $0 }
+    let content = try fileSystem.list(path)
+    if DataDirLayout.isDataDirectory(path, content, on: fileSystem) {
+      entries.append(folder)
+      return []
+    }
+    guard folder.depth < Self.depthMax || content.isEmpty else { return skip(.tooDeep) }
+    guard entryCount + content.count <= Self.entryCountMax else { return skip(.tooLarge) }
+    entryCount += content.count
+    return content.map {
+      Entry(name: "\(folder.name)/\($0.name)", depth: folder.depth + 1, status: $0.status)
+    }
+  }
+}
+
+extension FolderWalk.Entry {
+  fileprivate var isHidden: Bool { name.split(separator: "/").last?.hasPrefix(".") == true }
+}
