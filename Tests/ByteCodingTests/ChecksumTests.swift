@@ -60,6 +60,15 @@ struct CRC32CTests {
     }
   }
 
+  @Test(arguments: [0, 1, 63, 70_000])
+  func `the difference of two checksums can be traced back over equal bytes`(count: Int) {
+    var random = SeededGenerator(seed: 4)
+    let (one, other, rest) = (random.bytes(9), random.bytes(9), random.bytes(count))
+    let before = CRC32C.checksum(one.rawSpan) ^ CRC32C.checksum(other.rawSpan)
+    let after = CRC32C.checksum((one + rest).rawSpan) ^ CRC32C.checksum((other + rest).rawSpan)
+    #expect(CRC32C.difference(after, beforeLast: count) == before)
+  }
+
   /// For long inputs, `combine` uses that the order of x modulo the polynomial is 2^31 - 1.
   @Test func `combining goes on to be associative far beyond what memory holds`() {
     let piece = CRC32C.checksum([UInt8](repeating: 7, count: 1 << 16).rawSpan)

@@ -127,6 +127,30 @@ struct FilesBeforeRepairTests {
     #expect(report.status == 4 && report.output.contains("C10 error"), "\(report)")
   }
 
+  @Test func `a corrupt version is found behind any number of guessed ones`() throws {
+    let folder = try OutageFolder()
+    let server = try folder.start("first", options: ["--max-txn-ops", "300"])
+    let puts = (100..<350).map { "put key\($0) value\\n" }.joined() + "put last value\\n"
+    let etcdctl = "'\(server.program("etcdctl"))' --endpoints \(server.endpoint)"
+    for _ in 0..<3 { try folder.run("printf '\\n\(puts)\\n\\n' | \(etcdctl) txn") }
+    try server.control("put", "unchanged", "value")
+    try server.control("compact", "5", "--physical")
+    try server.control("snapshot", "save", folder.path("origin.db"))
+    try folder.restore("origin.db", as: "m")
+    try #require(try folder.run("assay digest m old.digest").status == 0)
+    try folder.damage("m") { bytes in
+      // create_revision 2, mod_revision 4 and version 3.
+      for range in bytes.ranges(of: [0x10, 2, 0x18, 4, 0x20, 3]) {
+        bytes[range.upperBound - 1] = 2
+        if !bytes[..<range.lowerBound].suffix(4).elementsEqual("last".utf8) {
+          bytes[range.lowerBound + 1] = 3
+        }
+      }
+    }
+    let report = try folder.verify("m", "old.digest")
+    #expect(report.status == 4 && report.output.contains(/C10 error.* last:/), "\(report)")
+  }
+
   @Test func `a write after a lossy repair is kept or named when older files replace its database`()
     throws
   {

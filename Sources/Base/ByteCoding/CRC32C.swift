@@ -42,4 +42,16 @@ package enum CRC32C {
   ) -> UInt32 {
     checksum_crc32c_combine(first, second, UInt64(secondByteCount))
   }
+
+  /// Returns how two checksums differed before the same bytes were appended to both inputs.
+  ///
+  /// - Parameters:
+  ///   - difference: The XOR of the two final checksums.
+  ///   - byteCount: Number of appended bytes.
+  /// - Returns: The XOR of the checksums without these bytes.
+  package static func difference(_ difference: UInt32, beforeLast byteCount: Int) -> UInt32 {
+    // The register repeats after this many zero bytes, so to go forward is also to go back.
+    let period = 1 << 31 - 1
+    return combine(difference, 0, secondByteCount: period - byteCount % period)
+  }
 }

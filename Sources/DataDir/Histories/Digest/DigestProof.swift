@@ -29,12 +29,14 @@ private struct DigestProof {
 
   /// More rows that differ are taken for another history.
   private static let differenceCountMax = 200
+  /// The revisions and the version end within this many bytes of a row, not counting its key.
+  private static let numberByteCount = 64
 
   /// Reads the database again.
   init(_ digest: Digest, _ source: Witnesses, _ report: TargetReport) throws {
     (self.digest, self.report) = (digest, report)
     var found: [(row: WitnessRow, place: Int, sameCount: Int)] = []
-    var numberCount = 0
+    var changedCount = 0
     try source.forEachWitness { row in
       let place = digest.rows.partitioningIndex { $0.at.revision >= row.revision }
       guard row.isReached, row.isIntact, place < digest.rows.count,
@@ -42,44 +44,51 @@ private struct DigestProof {
       else { return }
       if earlier.isEqual(to: row.sum) {
         sameCount += 1
-      } else if digest.hasContent(of: row, at: place) {
-        // These rows have a limit of their own, so that they cannot hide a changed value.
-        if numberCount < Self.differenceCountMax { found.append((row, place, sameCount)) }
-        numberCount += 1
-      } else if found.count - min(numberCount, Self.differenceCountMax) <= Self.differenceCountMax {
+      } else if changedCount <= Self.differenceCountMax {
         found.append((row, place, sameCount))
+        if !digest.hasContent(of: row, at: place) { changedCount += 1 }
       }
     }
-    differences = try found.map { row, place, sameCount in
+    // Only the first renumbered rows are reported, but each is examined: it may be corrupt instead.
+    var renumberedCount = 0
+    for (row, place, sameCount) in found
+    where differences.count - min(renumberedCount, Self.differenceCountMax)
+      <= Self.differenceCountMax
+    {
       let (key, earlier) = (try source.name(of: row), digest.rows[place])
       let isRenumbered =
         digest.hasContent(of: row, at: place)
         && !Self.differInOneByte(row.sum, earlier, keyByteCount: key.count)
-      return Difference(
-        row: row,
-        key: .text(key),
-        earlier: earlier,
-        sameCount: sameCount,
-        isRenumbered: isRenumbered
+      if isRenumbered { renumberedCount += 1 }
+      guard !isRenumbered || renumberedCount <= Self.differenceCountMax else { continue }
+      differences.append(
+        Difference(
+          row: row,
+          key: .text(key),
+          earlier: earlier,
+          sameCount: sameCount,
+          isRenumbered: isRenumbered
+        )
       )
     }
   }
+
+  /// How a checksum changes with each change of one byte among the last ``numberByteCount``.
+  private static let oneByteChanges = Set(
+    (1...UInt8.max).flatMap { byte in
+      let change = CRC32C.checksum([byte].rawSpan) ^ CRC32C.checksum([0 as UInt8].rawSpan)
+      return (0..<numberByteCount).map { CRC32C.combine(change, 0, secondByteCount: $0) }
+    }
+  )
 
   /// Returns whether one corrupt byte between key and value explains the different checksums.
   ///
   /// A wrong guess changes two fields. A CRC is linear, so the difference of two checksums depends only
   /// on the changed bits and on the number of bytes after them.
   private static func differInOneByte(_ one: RowSum, _ other: RowSum, keyByteCount: Int) -> Bool {
-    guard one.byteCount == other.byteCount else { return false }
-    let changes = (0...UInt8.max).map {
-      CRC32C.checksum([$0].rawSpan) ^ CRC32C.checksum([0 as UInt8].rawSpan)
-    }
-    // Try each offset at which `create_revision`, `mod_revision` or `version` can be. They end
-    // within the first 64 bytes of the row, not counting the key.
-    let rest = Int(one.byteCount) - keyByteCount
-    return (max(rest - 64, 0)..<max(rest, 0)).contains { after in
-      changes.contains { CRC32C.combine($0, 0, secondByteCount: after) == one.crc ^ other.crc }
-    }
+    let after = max(Int(one.byteCount) - keyByteCount - numberByteCount, 0)
+    return one.byteCount == other.byteCount
+      && oneByteChanges.contains(CRC32C.difference(one.crc ^ other.crc, beforeLast: after))
   }
 
   /// Position of the first difference that is no damage; nil if all are.
