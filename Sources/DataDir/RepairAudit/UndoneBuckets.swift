@@ -67,12 +67,8 @@ struct UndoneBuckets {
     return one.roles == other.roles && (one.password == other.password || other.password.isEmpty)
   }
 
-  /// etcd does not keep the order of permissions.
   private static func isSameRole(_ stored: [UInt8], _ made: [UInt8]) -> Bool {
-    let sets = [stored, made].map { row in
-      AuthRole(ifValid: row).map { Set($0.keyPermission.map { $0.encoded(as: .gogo) }) }
-    }
-    return sets[0] == sets[1]
+    AuthRole(ifValid: stored)?.permissionSet == AuthRole(ifValid: made)?.permissionSet
   }
 
   /// Returns the leases that only the database has, if etcd has restarted since the result's index.

@@ -81,4 +81,7 @@ package struct AuthRole: ProtoMessage {
     "authpb.Role",
     [.scalar(1, "name", \.name), .messages(2, "keyPermission", \.keyPermission)]
   )
+
+  /// The encoded permissions; their order and repetitions depend on the release, and have no effect.
+  package var permissionSet: Set<[UInt8]> { Set(keyPermission.map { $0.encoded(as: .gogo) }) }
 }

@@ -63,7 +63,7 @@ package struct DatabaseEdit {
     in bucket: EtcdBucket
   ) throws(BoltStoreError) {
     let stored = try transaction.createBucketIfNeeded(Array(bucket.rawValue.utf8))
-    let known = Dictionary(old.map { ($0.key, $0.value) }) { $1 }
+    let known = old.byKey
     let kept = Set(new.map(\.key))
     for row in old where !kept.contains(row.key) { try stored.delete(row.key) }
     for row in new where known[row.key] != row.value { try stored.put(row.value, for: row.key) }

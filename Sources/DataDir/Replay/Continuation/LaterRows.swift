@@ -37,23 +37,7 @@ final class LaterRows: RowStorage {
   }
 
   func restore(_ body: (RevisionKey, RawSpan) throws(KVError) -> Void) throws(KVError) {
-    var failure: KVError?
-    do {
-      var stream = try RowStream(base.browser)
-      try stream.forEach(progress: SilentProgress()) { row, value in
-        do throws(KVError) {
-          try body(row.at, value)
-          return true
-        } catch {
-          failure = error
-          return false
-        }
-      }
-      isIncomplete = !stream.damage.isEmpty
-    } catch {
-      isIncomplete = true
-    }
-    if let failure { throw failure }
+    isIncomplete = try !base.restoreRows { row, value throws(KVError) in try body(row.at, value) }
   }
 
   func append(

@@ -289,9 +289,7 @@ extension ReplayedState {
         of: content.key
       )
     }
-    changes.buckets = try state.bucketsWithoutHashes().mapValues { rows in
-      Dictionary(rows.map { ($0.key, $0.value) }) { $1 }
-    }
+    changes.buckets = try state.bucketsWithoutHashes().mapValues(\.byKey)
     return changes
   }
 

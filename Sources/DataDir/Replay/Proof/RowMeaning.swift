@@ -134,9 +134,9 @@ struct RowMeaning {
       zip(one.keyPermission, one.keyPermission.dropFirst())
         .allSatisfy({ !$1.key.lexicographicallyPrecedes($0.key) })
     else { return false }
-    let sets = [one, other].map { Set($0.keyPermission.map { $0.encoded(as: .gogo) }) }
+    guard one.permissionSet == other.permissionSet else { return false }
     (one.keyPermission, other.keyPermission) = ([], [])
-    return one == other && sets[0] == sets[1]
+    return one == other
   }
 
   /// Returns whether a lease has a longer TTL only because the server's least TTL was longer.

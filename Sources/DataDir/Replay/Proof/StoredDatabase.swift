@@ -6,6 +6,7 @@ internal import DataDirCheck
 package import DataDirReading
 package import Environment
 internal import EtcdMessages
+internal import MVCCStore
 package import SchemaFormat
 
 /// A key and its value in a bucket of the database, copied out.
@@ -20,6 +21,11 @@ package struct StoredRow: Equatable, Sendable {
     self.key = key
     self.value = value
   }
+}
+
+extension [StoredRow] {
+  /// The values of the rows by their keys.
+  package var byKey: [[UInt8]: [UInt8]] { Dictionary(map { ($0.key, $0.value) }) { $1 } }
 }
 
 /// The database on disk, with which the replay is compared.
@@ -57,6 +63,25 @@ package struct StoredDatabase: Sendable {
   /// Opens the database at `path`; findings show `name`, or the path if that is nil.
   package init(opening path: String, name: String? = nil, in files: any FileSystem) throws {
     try self.init(try files.open(path), path: path, name: name ?? path)
+  }
+
+  /// Passes the rows of bucket `key` to a store, in order, and returns whether all could be read.
+  ///
+  /// Unreadable rows are left out; the report has an error about them.
+  func restoreRows(_ body: (StreamedRow, RawSpan) throws(KVError) -> Void) throws(KVError) -> Bool {
+    var (failure, isComplete) = (KVError?.none, false)
+    do {
+      var stream = try RowStream(browser)
+      try stream.forEach(progress: SilentProgress()) { row, value in
+        do throws(KVError) { try body(row, value) } catch { failure = error }
+        return failure == nil
+      }
+      isComplete = stream.damage.isEmpty
+    } catch {
+      isComplete = false
+    }
+    if let failure { throw failure }
+    return isComplete
   }
 
   private mutating func rows(of bucket: EtcdBucket) throws -> [StoredRow]? {

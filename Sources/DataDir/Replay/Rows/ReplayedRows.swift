@@ -84,27 +84,12 @@ final class ReplayedRows: RowStorage {
 
   func restore(_ body: (RevisionKey, RawSpan) throws(KVError) -> Void) throws(KVError) {
     guard let base else { return }
-    var failure: KVError?
-    do {
-      var stream = try RowStream(base.browser)
-      try stream.forEach(progress: SilentProgress()) { row, value in
-        do throws(KVError) {
-          try body(row.at, value)
-        } catch {
-          failure = error
-          return false
-        }
-        let crc = CRC32C.update(CRC32C.checksum(row.at.encoded.rawSpan), value)
-        let sum = RowSum(row.at, crc: crc, byteCount: row.byteCount)
-        records.append(Record(sum: sum, place: .none, lease: row.view.lease))
-        return true
-      }
-      lacksRows = !stream.damage.isEmpty
-    } catch {
-      // Unreadable rows are left out; the report has an error about them.
-      lacksRows = true
+    lacksRows = try !base.restoreRows { row, value throws(KVError) in
+      try body(row.at, value)
+      let crc = CRC32C.update(CRC32C.checksum(row.at.encoded.rawSpan), value)
+      let sum = RowSum(row.at, crc: crc, byteCount: row.byteCount)
+      records.append(Record(sum: sum, place: .none, lease: row.view.lease))
     }
-    if let failure { throw failure }
   }
 
   func append(
