@@ -51,8 +51,33 @@ extension LossAudit {
 
   /// What a member that goes on alone may lack: the others can have been a quorum without it.
   var writesOfOthers: [HashedLoss] {
+    // A commit needs a quorum. If the named WALs show none, some of them are old copies.
+    let voters = newest.voterIDs
+    let holders = voters.filter { id in
+      let copies = ([own] + others).filter { $0.parts?.wal?.metadata?.nodeID == id }
+      return copies.isEmpty
+        || copies.contains { $0.mayLackEnd || $0.parts?.wal?.isWhole != true || !isLagging($0) }
+    }
+    return writesOfOthers(trustingLagging: holders.count > voters.count / 2)
+  }
+
+  /// The paths of the lagging members, if only their WALs show that the others had no later writes.
+  ///
+  /// No file tells such a directory from an old copy of it.
+  package var laggingWitnessPaths: [String] {
+    guard writesOfOthers.isEmpty, !writesOfOthers(trustingLagging: false).isEmpty else { return [] }
+    return others.filter { $0.kind == .dataDir && isLagging($0) }.map(\.path)
+  }
+
+  /// Whether a WAL ends before the commit index of the newest one.
+  private func isLagging(_ report: TargetReport) -> Bool {
+    report.parts?.wal?.lastValidIndex ?? 0 < newest.parts?.wal?.hardState?.commit ?? 0
+  }
+
+  private func writesOfOthers(trustingLagging: Bool) -> [HashedLoss] {
     guard own.kind == .dataDir, let parts = own.parts else { return [] }
-    let logs = ([own] + others).filter { !$0.mayLackEnd }.compactMap(\.parts?.wal).filter(\.isWhole)
+    let logs = ([own] + others.filter { trustingLagging || !isLagging($0) })
+      .filter { !$0.mayLackEnd }.compactMap(\.parts?.wal).filter(\.isWhole)
     let isOwner =
       own.voterIDs.count == 1 && parts.removedOwner == nil && parts.owner?.isLearner != true
     // The members may have changed after the end of this one's WAL.

@@ -69,13 +69,18 @@ struct UndoneWrites {
     let reached = try own.rows().rows.lazy.filter(\.isReached)
     served = Dictionary(reached.map { ($0.content.key, $0) }) { $1 }
     let made = LastEntries(log.writes.prefix { $0.index <= result.consistentIndex })
+    // The member's WAL may lack later entries, as after it has received a snapshot.
+    let hasGap =
+      result.consistentIndex > applied && !log.runs.covers(applied + 1...result.consistentIndex)
+    let ownRevision = try own.revision()
     kept = comparison.newest.mapValues { position in
       let row = comparison.rows[position]
+      let isLater = hasGap && row.sum.main > ownRevision
       return LastWrite(
         row.content,
         lease: row.lease,
         at: row.sum.at,
-        index: made.index(making: row) ?? 0
+        index: made.index(making: row) ?? (isLater ? result.consistentIndex : 0)
       )
     }.merging(changes.keys) { $1 }
     revision = changes.revision ?? result.revision

@@ -44,6 +44,12 @@ struct VanishedRows {
       deletions[row.content.key] = max(deletions[row.content.key] ?? row.revision, row.revision)
     }
     for difference in comparison.differences {
+      // An earlier state needs no marker row of a `--bump-revision`; it gets a later one.
+      if difference.row.content.key == WrittenContent.emptyKey, difference.position == nil,
+        comparison.result.claim != .latest
+      {
+        continue
+      }
       let (row, source) = (difference.row, comparison.sources[difference.source].witnesses)
       if try isCompactedAtStart(difference, comparison) {
         comparison.compactedAtStart.append(row.revision)

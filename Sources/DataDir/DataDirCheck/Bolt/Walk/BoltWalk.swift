@@ -133,7 +133,7 @@ package struct BoltWalk {
     facts.lastRowRevision = rows.lastRevision?.main
     let compacted = rows.isBoundaryKnown ? rows.boundary : 0
     facts.revision = max(rows.lastRevision?.main ?? 0, compacted, 1)
-    facts.keyCount = rows.table.states.count { !$0.isDeleted }
+    facts.keyCount = rows.keyCount
     facts.leaseReferences = rows.leaseReferences
   }
 

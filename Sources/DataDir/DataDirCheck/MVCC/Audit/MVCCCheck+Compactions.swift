@@ -18,7 +18,7 @@ extension MVCCCheck {
     else { return false }
     let asked = wal.compactions.map(\.revision)
     return !asked.contains(scheduled)
-      && (asked.contains(finished) || rows.rowCount > backend.keyCount + 1)
+      && (asked.contains(finished) || rows.rowCount > rows.table.states.count { !$0.isDeleted } + 1)
   }
 
   /// M10: the database has reached the revisions at which Kubernetes compacts.

@@ -118,6 +118,13 @@ package struct RowAudit {
     return table.count - 1
   }
 
+  /// Number of keys that clients see; the row of a `--bump-revision` has an empty key, and is none.
+  var keyCount: Int {
+    table.states.enumerated().count { number, state in
+      !state.isDeleted && (state.version != 0 || !table.key(number).isEmpty)
+    }
+  }
+
   /// The leases that existing keys name, in lease order.
   package var leaseReferences: [LeaseReference] {
     var places: [Int64: Int] = [:]
