@@ -17,7 +17,7 @@ struct PrintedStepsTests {
 
   /// Parts of the purposes that can be printed for the directory of a single member.
   private static let purposes = [
-    "bytes off the end of",
+    "cuts the torn write at offset",
     "of the WAL, up to the damaged",
     "writes the database anew from the WAL",
     "writes a new WAL that begins where the database ends",

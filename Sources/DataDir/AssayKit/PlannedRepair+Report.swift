@@ -74,7 +74,7 @@ extension PlannedRepair {
     guard case .repair = plan.verdict, plan.losesData else { return [] }
     if let kept = plan.keptHistory, kept.isAsked {
       let doubt = "nothing proves that the histories differ; without --keep, a repair may lose less"
-      return kept.isProven ? [] : [doubt]
+      return kept.isProven || plan.report.parts?.backend == nil ? [] : [doubt]
     }
     let lacksLog = plan.report.kind == .dataDir && plan.report.parts?.wal == nil
     return lacksLog

@@ -337,13 +337,13 @@ package struct Kinship: Equatable, Sendable {
     _ writes: ArraySlice<WitnessWrite>,
     follow: Bool
   ) -> Int64? {
-    let last = follow ? .max : max(rows.last?.sum.main ?? 1, 1)
+    let last = follow ? .max : rows.last?.sum.main ?? 1
     var newest = Dictionary(rows.lazy.map { ($0.content.key, $0.sum.main) }) { $1 }
     var (matches, otherCount) = ([Int64](), 0)
     for write in writes {
-      guard let own = newest.removeValue(forKey: write.content.key),
-        let expected = write.expectedRevision,
-        (1...last).contains(expected)
+      // No key has revision 1, so such a transaction fails on any database.
+      guard write.expectedRevision != 1, let own = newest.removeValue(forKey: write.content.key),
+        let expected = write.expectedRevision, expected > 0, expected <= last
       else { continue }
       if own == expected { matches.append(own) } else { otherCount += 1 }
     }

@@ -24,6 +24,30 @@ extension Lineage.Relative {
     if case .rows = use { kinship.sharesLog } else { false }
   }
 
+  /// Whether it is a backup that is used to its end, although the WAL proves only its earlier rows.
+  package var isTiedBackup: Bool {
+    isAdopted && kinship.witness == .loggedRows && source.layout.kind != .dataDir
+  }
+
+  /// Returns whether it is a sound backup from the gap between a member's last row and its WAL.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  func endsBeforeLog(of own: Witnesses) throws -> Bool {
+    try mayBeWhole && kinship.witness == .loggedRows && source.layout.kind != .dataDir
+      && source.consistentIndex ?? .max < own.log().runs.first?.lowerBound ?? 0
+      && own.lastRowRevision() <= lastRevision && source.isSound()
+  }
+
+  /// Returns whether it has a row of this history that a member's own pages lack.
+  ///
+  /// - Throws: `FileError` if a database cannot be read.
+  package func addsRows(to own: Witnesses) throws -> Bool {
+    let known = try own.rows()
+    return try source.rows().rows.prefix { $0.sum.main <= lastRevision }.contains { row in
+      row.isIntact && !known.copies(at: row.revision).contains(where: \.isIntact)
+    }
+  }
+
   /// Whether its rows after ``lastRevision`` may be of this history.
   package var mayHaveLaterRows: Bool {
     if case .otherRow = kinship.witness { return false }

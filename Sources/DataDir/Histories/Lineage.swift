@@ -129,6 +129,32 @@ package struct Lineage: Sendable {
     for place in open { (relatives[place].use, relatives[place].isAdopted) = (.everything, true) }
   }
 
+  /// Uses all of the newest backup that only transactions after a gap tie to the WAL.
+  ///
+  /// They prove its rows up to the highest revision that they compare, which is seldom its last one.
+  /// Without the rest, a member that has lost its database would also lose all users and leases.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package mutating func adoptTiedBackup() throws {
+    let tied = try relatives.indices.filter { try relatives[$0].endsBeforeLog(of: own) }
+    let ranks = try tied.map {
+      (relatives[$0].lastRevision, try relatives[$0].source.revision(), $0)
+    }
+    guard let (proven, revision, place) = ranks.max(by: <),
+      try relatives.allSatisfy({ try $0.use != .everything || $0.source.revision() < revision })
+    else { return }
+    // If a source that is proven as far has other rows, only the operator knows which is right.
+    let source = relatives[place].source
+    guard
+      try !relatives.contains(where: {
+        try $0.source !== source && $0.lastRevision >= proven
+          && Kinship($0.source, source).isConflict
+      })
+    else { return }
+    cache = HistoryCache()
+    (relatives[place].use, relatives[place].isAdopted) = (.everything, true)
+  }
+
   /// Returns the lineage with sources marked as unproven if only an empty member made them usable.
   package func withoutAdopted() -> Lineage {
     var copy = self
@@ -188,12 +214,19 @@ package struct Lineage: Sendable {
   ///
   /// After `--force-new-cluster` on one member, the other members may keep accepting writes.
   private func mayHaveGoneOn(_ other: Witnesses, _ kinship: Kinship) throws -> Bool {
-    if case .sameEntry = kinship.witness { return false }
-    guard let parts = own.report?.parts, let id = try other.log().metadata?.nodeID else {
-      return false
+    guard let parts = own.report?.parts, let id = try other.log().metadata?.nodeID,
+      id != parts.wal?.metadata?.nodeID
+    else { return false }
+    // If the WAL is cut before the removal, the database shows it, and the other WAL goes past it.
+    let end = parts.wal?.lastValidIndex ?? 0
+    if let index = own.consistentIndex, index > end, parts.removedIDs.contains(id),
+      let theirs = other.report?.parts, let last = theirs.wal?.lastValidIndex, last > index,
+      !theirs.membership(at: last).removed.contains(id)
+    {
+      return true
     }
-    return id != parts.wal?.metadata?.nodeID
-      && parts.membership(at: parts.wal?.lastValidIndex ?? 0).removed.contains(id)
+    if case .sameEntry = kinship.witness { return false }
+    return parts.membership(at: end).removed.contains(id)
   }
 
   /// Whether the own log has the last entry that a database has applied, or ends before it.

@@ -77,6 +77,15 @@ struct ResultComparison {
   /// Whether it has rows of a source that may be of another history.
   var isUnproven: Bool { !unprovenPaths.isEmpty }
 
+  /// Whether it is the complete state of one backup; only the history of its last rows is in doubt.
+  private var isStateOfTiedBackup: Bool {
+    guard case .earlier(let revision, _) = result.claim else { return false }
+    return lineage.relatives.contains { relative in
+      relative.isTiedBackup && unprovenPaths == [relative.source.path]
+        && relative.source.report?.facts.revision == revision
+    }
+  }
+
   /// Whether another directory with this log has exactly these rows.
   var isOfOtherDirectory: Bool {
     original.map { $0 > 0 && sources[$0].witnesses.layout.kind == .dataDir } ?? false
@@ -313,7 +322,7 @@ struct ResultComparison {
     var losses = unprovenPaths.map {
       HashedLoss(.doubtful, .unprovenSource($0), keys: Set(newest.keys).union(keys))
     }
-    if try isUnproven || usesOwnPages && lineage.own.isRootSuspect() {
+    if try isUnproven && !isStateOfTiedBackup || usesOwnPages && lineage.own.isRootSuspect() {
       isProven = false
       losses.append(HashedLoss(.mayBeLost, .unreadableRows([2 ... .max])))
     }

@@ -147,7 +147,7 @@ extension MemberSite {
   private func newMember(_ owner: MemberRecord) -> NewMember {
     var own = owner
     if own.name.isEmpty { own.name = "default" }
-    if (own.peerURLs ?? []).isEmpty { own.peerURLs = ["http://localhost:2380"] }
+    if own.lacksPeerURL { own.peerURLs = [MemberRecord.defaultPeerURL] }
     let cluster = (members.filter { $0.id != own.id } + [own]).ordered { $0.id < $1.id }
     return NewMember(member: own, cluster: cluster, old: parts.layout, losses: lossOfUnloggedRows)
   }

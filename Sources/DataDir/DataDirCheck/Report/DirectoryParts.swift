@@ -101,7 +101,7 @@ extension DirectoryParts {
   }
 
   /// The ids in bucket `members_removed`.
-  private var removedIDs: [UInt64] {
+  package var removedIDs: [UInt64] {
     (backend?.pairs(.membersRemoved) ?? []).compactMap {
       parseHexID(String(decoding: $0.key, as: UTF8.self))
     }
@@ -332,6 +332,9 @@ extension MemberRecord {
 
   /// Whether it has no peer URL, so that another member panics when it starts with this record.
   package var lacksPeerURL: Bool { peerURLs?.isEmpty ?? true }
+
+  /// The peer URL of an etcd that was given none.
+  package static let defaultPeerURL = "http://localhost:2380"
 }
 
 extension LoadedSnapshot {

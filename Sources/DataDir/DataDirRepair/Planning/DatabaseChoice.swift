@@ -67,7 +67,7 @@ struct DatabaseChoice {
     (index, term, revision, hashKV) = (
       report.lastIndex, report.term, report.revision, report.hashKV
     )
-    facts = BackendFacts(rebuild.smallBuckets.mapValues(RepairPlan.pairs))
+    facts = BackendFacts(rebuild.smallBuckets.mapValues(\.byKey))
   }
 
   /// Uses the database with which a restore began the log, at the index that it gave it.
@@ -123,7 +123,7 @@ extension RepairPlan {
     case .joined(let joined): result = joined.result(lastIndex: promise.lastIndex)
     case .keys(let state):
       let keys = try state.read()
-      (result.claim, result.buckets) = (state.claim, try keys.buckets().mapValues(Self.pairs))
+      (result.claim, result.buckets) = (state.claim, try keys.buckets().mapValues(\.byKey))
       result.buckets[.alarm] = nil
       result.forEachRow = { body in
         for key in keys.keys.sorted(by: { $0.modified < $1.modified }) {
@@ -135,7 +135,7 @@ extension RepairPlan {
       let compacted = max(rebuild.report.compactRevision, 0)
       (result.compaction, result.rowSums) = ((compacted, compacted), rebuild.rowSums)
       (result.buckets, result.forEachRow) = (
-        rebuild.smallBuckets.mapValues(Self.pairs), rebuild.forEachRow
+        rebuild.smallBuckets.mapValues(\.byKey), rebuild.forEachRow
       )
     }
     for case .compact(let revision) in edits { result.compaction.scheduled = revision }
@@ -147,23 +147,12 @@ extension RepairPlan {
     result.termRuns =
       log.map { $0.entries?.survey.entries.termRuns ?? [] } ?? report.parts?.wal?.termRuns ?? []
     let members = report.parts?.members ?? []
-    // If the member's WAL and database end before the new WAL starts, their member list is stale.
-    let end = max(report.parts?.wal?.lastValidIndex ?? 0, report.facts.consistentIndex ?? 0)
-    let isOutdated = members.isEmpty || end > 0 && end < log?.start.index ?? 0
-    let counts = [
-      try log?.remainingVoterCount(), isOutdated ? nil : members.count { !$0.isLearner },
-    ]
-    let voterCount = counts.compactMap { $0 }.min() ?? 0
+    let voterCount = try log?.remainingVoterCount() ?? members.count { !$0.isLearner }
     let id = report.parts?.owner?.id ?? log?.metadata.nodeID
     let owner = (log?.membership.members ?? members).first { $0.id == id }
     result.removedIDs = log?.membership.removed ?? []
     result.isAlone = report.kind != .dataDir || voterCount <= 1 && owner?.isLearner != true
     return result
-  }
-
-  /// Returns the rows of a bucket by their keys.
-  static func pairs(_ rows: [StoredRow]) -> [[UInt8]: [UInt8]] {
-    Dictionary(rows.map { ($0.key, $0.value) }) { $1 }
   }
 }
 

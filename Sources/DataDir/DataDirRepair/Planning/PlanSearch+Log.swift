@@ -85,17 +85,16 @@ extension PlanSearch {
     guard let startTerm = term ?? (isAlone ? state.term : nil) else {
       throw RepairRefusal.termUnknown(start)
     }
-    let move = try moved(membership, before: leavesOthers ? [] : changes)
-    if (move?.0 ?? membership).members.contains(where: {
-      $0.id != metadata.nodeID && $0.lacksPeerURL
-    }) {
-      throw RepairRefusal.membersUnknown
-    }
+    let (moved, moveStep) = try withPeerURLs(
+      membership,
+      before: leavesOthers ? [] : changes,
+      owner: metadata.nodeID
+    )
     var log = ContinuedLog(
       start: (start, startTerm),
       metadata: metadata,
       state: state,
-      membership: move?.0 ?? membership,
+      membership: moved,
       entries: source.entries,
       lastIndex: source.lastIndex,
       release: report.release,
@@ -109,7 +108,7 @@ extension PlanSearch {
     if database.isNewState { log.skipIndex() }
     let entryCount = log.lastIndex - log.start.index
     let steps: [RepairStep?] = [
-      move?.1, .newLog(after: log.start.index, entryCount: entryCount, from: source.owner),
+      moveStep, .newLog(after: log.start.index, entryCount: entryCount, from: source.owner),
       log.v2.isUnknown ? .emptyV2Store : log.v2.isUsed && database.isNewState ? .keepV2Keys : nil,
     ]
     let first = memberSteps(of: metadata.nodeID, in: old, leavesOthers: leavesOthers)
@@ -224,9 +223,8 @@ extension PlanSearch {
     let isFounder = metadata.map { $0 == MemberMetadata(founder: $0.nodeID) } ?? false
     guard membership.members.isEmpty, goal.goesOnAlone || isFounder else { throw .membersUnknown }
     var member =
-      goal.peerURLs.first ?? goal.member
-      ?? MemberRecord(id: 0, peerURLs: ["http://localhost:2380"], name: "default")
-    let urls = member.peerURLs ?? []
+      goal.peerURLs.first ?? goal.member ?? MemberRecord(id: 0, peerURLs: nil, name: "default")
+    let urls = member.peerURLs ?? [MemberRecord.defaultPeerURL]
     member.id =
       metadata?.nodeID ?? ClusterIDs.member(peerURLs: urls, token: InitialCluster.defaultToken)
     membership.members = [member]

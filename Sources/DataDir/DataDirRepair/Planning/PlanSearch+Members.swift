@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import ClusterState
 internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
@@ -62,18 +63,34 @@ extension PlanSearch {
     return result
   }
 
-  /// Returns a membership with the new peer URLs.
+  /// Returns a membership with the peer URLs of the result.
   ///
   /// - Parameters:
   ///   - membership: The membership after the last entry that the database has applied.
   ///   - changes: The later changes of the members that the new log is going to have.
-  /// - Returns: The new membership, and the step that makes it; nil if no URL is to change.
-  /// - Throws: ``RepairRefusal`` if that is not possible.
-  func moved(
-    _ membership: Membership,
-    before changes: [LoggedEntry]
-  ) throws(RepairRefusal) -> (Membership, RepairStep)? {
-    guard !goal.peerURLs.isEmpty else { return nil }
+  ///   - owner: The id of the member that is repaired.
+  /// - Returns: The membership, and the step that changes its URLs, if there is one.
+  /// - Throws: ``RepairRefusal`` if that is not possible, or the URL of another member is unknown.
+  func withPeerURLs(_ membership: Membership, before changes: [LoggedEntry], owner: UInt64)
+    throws(RepairRefusal) -> (Membership, RepairStep?)
+  {
+    var result = goal.peerURLs.isEmpty ? membership : try moved(membership, before: changes)
+    if result.members.contains(where: { $0.id != owner && $0.lacksPeerURL }) {
+      throw .membersUnknown
+    }
+    guard goal.peerURLs.isEmpty else { return (result, .movePeers(goal.peerURLs.map(\.name))) }
+    guard result.members.count == 1, result.members[0].lacksPeerURL else { return (result, nil) }
+    let urls = [MemberRecord.defaultPeerURL]
+    result.members[0].peerURLs = urls
+    // The id of a founder is a hash of its peer URLs, so it can confirm the default.
+    let id = ClusterIDs.member(peerURLs: urls, token: InitialCluster.defaultToken)
+    return (result, parts.wal?.metadata?.nodeID == id ? nil : .defaultPeerURL)
+  }
+
+  /// Returns a membership with the peer URLs that the operator has given.
+  private func moved(_ membership: Membership, before changes: [LoggedEntry]) throws(RepairRefusal)
+    -> Membership
+  {
     var result = membership
     for member in goal.peerURLs {
       let place = result.members.firstIndex { $0.name == member.name || $0.idText == member.name }
@@ -97,7 +114,7 @@ extension PlanSearch {
     }
     // The server would apply it again, and take the URLs from it.
     if let later = changes.first { throw .membersChange(index: later.index) }
-    return (result, .movePeers(goal.peerURLs.map(\.name)))
+    return result
   }
 }
 

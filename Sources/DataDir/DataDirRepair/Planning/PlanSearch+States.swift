@@ -188,7 +188,7 @@ extension PlanSearch {
   private func smallBuckets() throws -> [EtcdBucket: [[UInt8]: [UInt8]]] {
     let databases =
       [lineage.own] + lineage.relatives.filter { $0.lastRevision == .max }.map(\.source)
-    var buckets = rebuild?.smallBuckets.mapValues(RepairPlan.pairs) ?? [:]
+    var buckets = rebuild?.smallBuckets.mapValues(\.byKey) ?? [:]
     for bucket in EtcdBucket.allCases where bucket != .key {
       let found = try databases.map { try $0.pairs(of: bucket) }
       let best = found.first { $0.isWhole && !$0.pairs.isEmpty }?.pairs
@@ -205,7 +205,7 @@ extension PlanSearch {
       later.index ?? 0 > databases.dropFirst().compactMap(\.consistentIndex).max() ?? 0
     else { return buckets }
     let replayed = try later.buckets()
-    for bucket in lost { buckets[bucket] = RepairPlan.pairs(replayed[bucket] ?? []) }
+    for bucket in lost { buckets[bucket] = replayed[bucket]?.byKey ?? [:] }
     return buckets
   }
 

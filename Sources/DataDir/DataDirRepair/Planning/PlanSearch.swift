@@ -177,25 +177,6 @@ struct PlanSearch {
     return mended ?? refused(reason ?? refusal ?? lastRefusal)
   }
 
-  /// Gives a plan the losses that the audit finds in what it is going to write.
-  func audit(_ plan: inout RepairPlan) throws -> LossAudit.Verdict {
-    guard case .repair(let steps, let promise) = plan.verdict else {
-      preconditionFailure("the proposal for \(plan.path) is no repair")
-    }
-    var result = try plan.result(promise)
-    if result.isAuthEnabled, !result.hasRootUser, lineage.own.isDamaged {
-      plan.verdict = .repair(steps + [.disableAuth], promise)
-      plan.edits.append(.disableAuth)
-      result.isAuthEnabled = false
-    }
-    let verdict = try auditor.verdict(on: result)
-    (plan.audit, plan.losses, plan.outvotedKeys) = (auditor, verdict.losses, verdict.outvotedKeys)
-    if !result.isAlone, let loss = plan.losses.first(where: \.splitsCluster) {
-      throw RepairRefusal.wouldDiffer(loss)
-    }
-    return verdict
-  }
-
   private var needsNoRepair: Bool {
     scope == .log
       ? report.isServable && logChanges.isEmpty
@@ -216,7 +197,7 @@ struct PlanSearch {
     return !errors.isEmpty && errors.allSatisfy { $0.problem == .rowChangedSinceDigest }
   }
 
-  private var isSettled: Bool { least?.losses.isEmpty == true }
+  private var isSettled: Bool { least?.losses.isEmpty == true && least?.repeatsDowngrade == false }
 
   /// Whether the database is why there is no plan without a loss.
   private var needsNewDatabase: Bool {
@@ -303,7 +284,7 @@ struct PlanSearch {
       auditor.replay = ReplayedLog(
         rowSums: rebuild.rowSums,
         index: rebuild.lastIndex,
-        buckets: rebuild.smallBuckets.mapValues(RepairPlan.pairs)
+        buckets: rebuild.smallBuckets.mapValues(\.byKey)
       )
       try consider { try $0.plan(with: DatabaseChoice(rebuild)) }
     }
@@ -386,7 +367,9 @@ struct PlanSearch {
       // A key that is missing weighs more than one that is in doubt.
       var sizes = DataLoss.sizes(of: plan.losses)
       sizes.certain += Double(verdict.omittedKeyCount)
-      if leavesMarks == true || least == nil || sizes < leastSizes {
+      let savesDowngrade =
+        least?.repeatsDowngrade == true && !plan.repeatsDowngrade && sizes == leastSizes
+      if leavesMarks == true || savesDowngrade || least == nil || sizes < leastSizes {
         (least, leastSizes, leastVerdict) = (plan, sizes, verdict)
       }
     } catch let reason as RepairRefusal {

@@ -16,6 +16,20 @@ extension RepairPlan {
     }
   }
 
+  /// Whether the keys of the result are put together from the rows and entries of all sources.
+  var joinsKeys: Bool {
+    guard case .repair(let steps, _) = verdict else { return false }
+    return steps.contains { step in
+      if case .provenKeys = step { true } else if case .salvageKeys = step { true } else { false }
+    }
+  }
+
+  /// Whether the result needs one start of a later release than the member runs.
+  var repeatsDowngrade: Bool {
+    guard case .repair(let steps, _) = verdict else { return false }
+    return steps.contains { if case .repeatDowngrade = $0 { true } else { false } }
+  }
+
   /// Whether the plan drops the WAL because the chosen database is older than its first entry.
   var dropsLogForOlderDatabase: Bool {
     guard let log, let first = report.parts?.wal?.firstIndex else { return false }

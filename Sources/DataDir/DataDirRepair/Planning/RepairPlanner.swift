@@ -122,9 +122,8 @@ package struct RepairPlanner<Runner: WorkRunner> {
     var plan: RepairPlan
     do {
       if case (let choice, var kept)? = try search.historyChoice(view) {
-        lineage = kept.lineage
         search = try self.search(
-          lineage,
+          kept.lineage,
           backup,
           unmended: unmended,
           on: kept.files,
@@ -139,7 +138,9 @@ package struct RepairPlanner<Runner: WorkRunner> {
     }
     plan.add(mending)
     (plan.goal, plan.otherReports) = (goal, others)
-    plan.sources = try zip(others, sources).map { try plan.use(of: $0, $1, in: lineage, mending) }
+    plan.sources = try zip(others, sources).map {
+      try plan.use(of: $0, $1, in: search.lineage, mending)
+    }
     plan.sources += report.digests.map { digest in
       SourceUse(path: digest.path, isUsed: digest.rowCount > 0, reason: digest.doubt)
     }
@@ -183,7 +184,10 @@ package struct RepairPlanner<Runner: WorkRunner> {
     _ finished: inout FinishedReplay?,
     _ goal: RepairGoal
   ) throws -> PlanSearch {
-    var replay = finished.take()
+    var (replay, lineage) = (finished.take(), lineage)
+    if goal.goesOnAlone || lineage.own.report?.parts?.needsOthers == false {
+      try lineage.adoptTiedBackup()
+    }
     let (path, layout) = (lineage.own.path, lineage.own.layout)
     let walDirectory = layout.outerLogPath
     var last: (changes: FileChanges, report: TargetReport)?
@@ -306,6 +310,7 @@ extension RepairPlan {
     }
     isUsed = isUsed || losses.contains { $0.subject == .unprovenSource(path) }
     let count = isUsed ? 0 : try relative.keysAfterFork().count
+    if !isUsed, joinsKeys { isUsed = try relative.addsRows(to: lineage.own) }
     var reason = relative.remark
     if case .rows = relative.use, count > 0 {
       reason? += "; the result lacks its writes to \(countedGrouped(count, "key")) since then"
@@ -318,6 +323,10 @@ extension RepairPlan {
       try end > lastKeptRevision(of: lineage)
     {
       reason? += "; it goes on to revision \(end), so if it is, a restore of it keeps more"
+    } else if goal.goesOnAlone, audit?.laggingWitnessPaths.contains(path) == true {
+      reason =
+        "it is behind, and the plan assumes that its member never got further; if it is an old "
+        + "copy, leave it out, because that member may have later writes"
     }
     return SourceUse(
       path: path,

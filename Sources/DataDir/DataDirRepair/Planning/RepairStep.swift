@@ -1,6 +1,8 @@
 internal import ByteCoding
+internal import DataDirCheck
 internal import DataDirReading
 package import Findings
+internal import SchemaFormat
 
 /// One step of a repair.
 ///
@@ -22,8 +24,8 @@ package enum RepairStep: Equatable, Sendable {
   case copyReadable
   /// Leaves out the first segments, up to a damaged one.
   case dropSegments(count: Int, last: String)
-  /// Cuts a torn write off a segment.
-  case cutTail(segment: String, byteCount: Int, lastIndex: UInt64)
+  /// Cuts a segment at the offset of a torn write.
+  case cutTail(segment: String, offset: Int, lastIndex: UInt64)
   /// Gives a directory without a WAL the id of a member.
   case takeOwner(String)
   /// Begins a new log after the last entry of the database.
@@ -48,6 +50,8 @@ package enum RepairStep: Equatable, Sendable {
   case replaceMembers(count: Int)
   /// Replaces the peer URLs of members.
   case movePeers([String])
+  /// Gives the member etcd's default peer URL, because no file has its own.
+  case defaultPeerURL
   /// Makes the member the only one of its cluster.
   case dropMembers([String])
   /// Writes a database with the keys of an earlier revision, from a database or the log alone.
@@ -66,6 +70,8 @@ package enum RepairStep: Equatable, Sendable {
   case addLeases(count: Int)
   /// Turns auth off, because the user `root` is lost.
   case disableAuth
+  /// Takes a database from before a downgrade, which the operator must repeat; the values are like `3.6`.
+  case repeatDowngrade(from: String, to: String)
 }
 
 /// How many rows of a joined database come from where.
@@ -100,6 +106,8 @@ extension RepairStep {
     case .delete: "delete-key"
     case .replaceMembers: "replace-members"
     case .movePeers: "move-peers"
+    case .defaultPeerURL: "default-peer-url"
+    case .repeatDowngrade: "repeat-downgrade"
     case .dropMembers: "drop-members"
     case .earlierKeys, .provenKeys: "earlier-keys"
     case .salvageKeys: "salvage-keys"
@@ -120,8 +128,8 @@ extension RepairStep {
     case .dropSegments(let count, let last):
       let segments = count == 1 ? "the first segment" : "the first \(count) segments"
       return "leaves out \(segments) of the WAL, up to the damaged \(last)"
-    case .cutTail(let segment, let byteCount, _):
-      return "cuts \(grouped(byteCount)) bytes off the end of \(segment)"
+    case .cutTail(let segment, let offset, _):
+      return "cuts the torn write at offset \(offset) off the end of \(segment)"
     case .takeOwner(let name): return "gives this directory the id of member \(shown(name))"
     case .newLog(let start, let count, let source):
       let owner = source == .own ? "the old one" : "another member's WAL"
@@ -151,6 +159,13 @@ extension RepairStep {
     case .movePeers(let names):
       return "replaces the peer URLs of \(names.map(shown).joined(separator: ", ")), in the "
         + "database and for the new WAL"
+    case .defaultPeerURL:
+      return
+        "gives the member the default peer URL \(MemberRecord.defaultPeerURL); to set the right "
+        + "one, add --peer-urls NAME=URL"
+    case .repeatDowngrade(let later, let earlier):
+      return "goes back to before the downgrade to \(earlier), so first start the result with etcd "
+        + "\(later), and downgrade it again unless its cluster version stays at \(earlier)"
     case .dropMembers(let names):
       let others = names.isEmpty ? "" : ", and removes \(listed(names.map(shown)))"
       return "makes this member the only voter of its cluster" + others
@@ -184,7 +199,7 @@ extension RepairStep {
     case .dropSegments(let count, _):
       "a snapshot covers all that \(count == 1 ? "it" : "they") held"
     case .cutTail(_, _, let last):
-      "they are a torn write, which etcd cuts off, too; entries up to \(last) stay. If there was no "
+      "etcd cuts it off, too; entries up to \(last) stay. If there was no "
         + "power cut, first compare with another member"
     case .takeOwner(let name):
       "no WAL says whose it is, and no other member is left; do not go on if \(shown(name)) has "
@@ -206,6 +221,9 @@ extension RepairStep {
     case .replaceMembers:
       "servers up to 3.5 take them from the WAL, too; later ones take them from the database"
     case .movePeers: "a server takes them from there when it starts; keys and ids stay as they are"
+    case .defaultPeerURL: "no file has its own; with a wrong one, no other member can join"
+    case .repeatDowngrade(let later, let earlier):
+      "etcd \(earlier) refuses a database of \(later); a backup from after the downgrade avoids that"
     case .dropMembers:
       "one member is a quorum; never start the others on their old directories, but add them anew with `assay member replace`"
     case .restoreAgain: "the WAL has the entries since that restore"

@@ -39,11 +39,7 @@ struct WALChanges: Sendable {
       RepairStep.dropSegments(count: superseded.count, last: $0.fileName)
     }
     let cut = cut.map { segment, kept in
-      RepairStep.cutTail(
-        segment: segment.fileName,
-        byteCount: segment.byteCount - kept,
-        lastIndex: lastIndex
-      )
+      RepairStep.cutTail(segment: segment.fileName, offset: kept, lastIndex: lastIndex)
     }
     return [drop, cut].compactMap { $0 }
   }

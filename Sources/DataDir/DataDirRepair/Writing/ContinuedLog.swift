@@ -54,21 +54,25 @@ struct ContinuedLog {
     (lastIndex, state.commit, entries) = (start.index, start.index, nil)
   }
 
-  /// Returns the number of voters after the committed entries.
+  /// Returns the number of voters after the committed entries, or after all if those leave fewer.
+  ///
+  /// The only voter commits the addition of a second one itself, and a forced member its removals.
   func remainingVoterCount() throws(FileError) -> Int {
     var voters = Set(confState.voters)
+    var committedCount = voters.count
     guard !dropsMemberChanges, let entries else { return voters.count }
     try entries.log.forEach(of: entries.survey) { entry, data, _ in
-      guard entry.index <= state.commit else { return false }
+      guard entry.index <= lastIndex else { return false }
       if entry.index > start.index, entry.type == .confChange,
         let change = ConfChange(ifValid: data.array())
       {
         if change.type == .removeNode { voters.remove(change.nodeID) }
         if change.type == .addNode { voters.insert(change.nodeID) }
+        if entry.index <= state.commit { committedCount = voters.count }
       }
       return true
     }
-    return voters.count
+    return min(committedCount, voters.count)
   }
 
   /// Writes the snapshot and the log; both are durable afterwards.
