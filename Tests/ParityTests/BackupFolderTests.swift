@@ -63,15 +63,68 @@ struct BackupFolderTests {
     #expect(try folder.start("new").keys() == server.keys())
   }
 
-  @Test func `a copy of a member in a subfolder is no source, and a remark names it`() throws {
+  @Test func `an old copy of a member in a subfolder gives only its database`() throws {
     let server = try folder.start("m")
     for name in ["a", "b"] { try save(name, of: server) }
     try folder.run("mkdir backups/monday && cp -a m backups/monday && ln -s . backups/again")
     try put("new", 3, on: server)
     server.kill()
     let report = try folder.run("assay verify m backups")
-    #expect(report.status == 0 && !report.output.contains(/monday|again/), "\(report)")
-    #expect(report.errors.contains(/not searched.*monday\/m/), "\(report)")
+    #expect(report.status == 0 && !report.output.contains(/monday\/m:|again/), "\(report)")
+    #expect(report.errors.contains(/only the database is used.*monday\/m/), "\(report)")
+  }
+
+  @Test func `a later copy of a member in a subfolder shows that it was rolled back`() throws {
+    let server = try folder.start("live")
+    try put("old", 3, on: server)
+    for name in ["a", "b"] { try save(name, of: server) }
+    try folder.run("cp -a live m")
+    try put("new", 3, on: server)
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    try folder.run("mkdir backups/friday && cp -a live backups/friday")
+    #expect(try folder.verify("m", "backups").status == 4)
+    try #require(try folder.repair("m", "backups", acceptsLoss: true).status == 1)
+    #expect(try folder.start("new").keys() == server.keys())
+  }
+
+  @Test func `a member below the folder of its backups is not its own source`() throws {
+    try folder.run("mkdir backups/live")
+    let server = try folder.start("backups/live/m")
+    for name in ["a", "b"] { try save(name, of: server) }
+    server.kill()
+    let report = try folder.run("assay verify backups/live/m backups")
+    #expect(report.status == 0 && !report.output.contains("snap/db"), "\(report)")
+  }
+
+  @Test func `the other folders on the volume of a member are no failure`() throws {
+    try folder.run("mkdir -p k3s/agent/a/b/c/d k3s/server/db/snapshots")
+    let server = try folder.start("m")
+    try server.control("snapshot", "save", folder.path("k3s/server/db/snapshots/a.db"))
+    server.kill()
+    let report = try folder.run("cp -a m k3s/server/db/etcd && assay verify m k3s")
+    #expect(report.status == 0 && report.output.contains("snapshots/a.db"), "\(report)")
+  }
+
+  @Test(arguments: [
+    (
+      "mkdir -p backups/1/2/3/4 && cp backups/a.db backups/1/2/3/4", "backups/1/2/3/4: not searched"
+    ),
+    (
+      "mkdir backups/big && (cd backups/big && seq 4001 | xargs touch)", "backups/big: not searched"
+    ),
+  ])
+  func `a subfolder that is not searched never goes with status 0`(line: String, message: String)
+    throws
+  {
+    let server = try folder.start("m")
+    try save("a", of: server)
+    server.kill()
+    try #require(try folder.run("assay verify m backups").status == 0)
+    try folder.run(line)
+    for command in ["verify", "repair"] {
+      let run = try folder.run("assay \(command) m backups")
+      #expect(run.status == 8 && run.errors.contains(message), "\(run)")
+    }
   }
 
   @Test func `a database that lacks only free pages is extended, and can be saved again`() throws {
@@ -115,6 +168,43 @@ struct BackupFolderTests {
     server.kill()
     let report = try folder.run("assay verify m backups")
     #expect(report.status == 0, "\(report)")
+  }
+
+  @Test func `backups that fork after an earlier one are not said to have no conflict`() throws {
+    var server = try folder.start("first")
+    try put("shared", 3, on: server)
+    try save("1", of: server)
+    try put("abandoned", 3, on: server)
+    try save("2", of: server)
+    server.kill()
+    try folder.restore("backups/1.db", as: "m")
+    server = try folder.start("m")
+    try put("current", 4, on: server)
+    try save("3", of: server)
+    let report = try folder.run("assay verify backups/?.db").output
+    let paths = report.matches(of: /`assay snap restore (\S+)/).map(\.1)
+    #expect(
+      paths == ["backups/3.db", "backups/2.db"] && !report.contains("no conflict"),
+      "\(report)"
+    )
+  }
+
+  @Test func `the row that bumps the revision is neither a key nor a loss`() throws {
+    var server = try folder.start("first")
+    try put("key", 3, on: server)
+    try save("origin", of: server)
+    server.kill()
+    try folder.run(
+      "assay snap restore backups/origin.db --data-dir m --bump-revision 1000 --mark-compacted"
+    )
+    server = try folder.start("m")
+    try put("new", 2, on: server)
+    try save("commit", of: server)
+    let count = try server.keys().count
+    server.kill()
+    #expect(try folder.verify("m").output.contains(", \(count) keys\n"))
+    let plan = try folder.run("assay repair m --revision 1005").output
+    #expect(plan.contains("LOSES the changes") && !plan.contains("rows that m has"), "\(plan)")
   }
 
   @Test func `an old backup with a high index is not called newer than a damaged member`() throws {

@@ -36,17 +36,6 @@ struct LostSnapshotsTests {
     cluster.kill()
   }
 
-  /// Lets etcd fail on each of some members, which leaves an empty database.
-  private func failToStart(_ places: Int...) throws {
-    for place in places {
-      let member = cluster.members[place]
-      try cluster.run(
-        "! timeout 60 etcd --data-dir \(member.name) --listen-peer-urls \(member.peerURL)"
-          + " --listen-client-urls \(member.clientURL) --advertise-client-urls \(member.clientURL)"
-      )
-    }
-  }
-
   private func carryOutPlan() throws {
     let plan = try Comparison.of("m1", "m2", "m3", in: cluster.folder).recovery
     try #require(plan.summary.hasPrefix("Repair "), "\(plan.summary)")
@@ -55,7 +44,7 @@ struct LostSnapshotsTests {
 
   @Test func `a repaired member has the peer URLs, also if a WAL beside it has only ids`() throws {
     try cluster.run("rm -r m1/member/snap m2/member/snap")
-    try failToStart(0, 1)
+    try cluster.failToStart(0, 1)
     try carryOutPlan()
     try cluster.start(0, 1, options: Self.options)
     try cluster.waitForLeader(0)
@@ -64,7 +53,7 @@ struct LostSnapshotsTests {
 
   @Test func `no cluster is restored from an empty database`() throws {
     try cluster.run("rm m?/member/snap/db")
-    try failToStart(0, 1, 2)
+    try cluster.failToStart(0, 1, 2)
     let plan = try Comparison.of("m1", "m2", "m3", in: cluster.folder).recovery
     try #require(plan.steps.isEmpty, "\(plan.summary)")
     let command = try #require(plan.summary.firstMatch(of: /`(assay repair m([123]) [^`]*)`/))

@@ -79,6 +79,17 @@ final class PeerCluster {
     for place in places where places.count > 1 { try waitForLeader(place) }
   }
 
+  /// Lets etcd fail on each of some members, which leaves an empty database.
+  func failToStart(_ places: Int...) throws {
+    for place in places {
+      let member = members[place]
+      try run(
+        "! timeout 60 etcd --data-dir \(member.name) --listen-peer-urls \(member.peerURL)"
+          + " --listen-client-urls \(member.clientURL) --advertise-client-urls \(member.clientURL)"
+      )
+    }
+  }
+
   /// Runs a command line of a recovery that ends with a server which stays.
   func run(server line: String, for place: Int) throws {
     members[place].process = try launch("/bin/sh", ["-c", "cd '\(folder)' && exec \(line)"])

@@ -37,6 +37,23 @@ struct RegrownClusterTests {
     for place in 0..<2 { #expect(try cluster.keys(place) == ["early", "late"]) }
   }
 
+  @Test func `a backup from the time of the founders is not called one of another cluster`() throws
+  {
+    try cluster.start(0, 1)
+    try cluster.run(
+      """
+      E='etcdctl --endpoints \(cluster.members[1].clientURL)'
+      until $E member remove $($E member list | grep ', m1,' | cut -d, -f1); do
+        $E member list | grep -q ', m1,' || break; sleep 0.5
+      done
+      until $E put early again; do :; done; $E compact --physical 4 && $E snapshot save commit.db
+      """
+    )
+    cluster.kill()
+    let report = try Tool.assay("verify", scratch.path("m2"), scratch.path("early0.db"))
+    #expect(report.status == 0 && !report.output.contains("different clusters"), "\(report)")
+  }
+
   @Test func `a removed member in the place of a needed voter is an error`() throws {
     try cluster.run("rm -r m2 && mv old/m2 .")
     #expect(try Tool.assay("verify", scratch.path("m1"), scratch.path("m2")).status == 4)

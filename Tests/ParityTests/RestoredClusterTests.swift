@@ -63,6 +63,17 @@ struct RestoredClusterTests {
     try expectRepair(of: "m1 m2 m3")
   }
 
+  @Test func `the empty database of a failed start proves no lost entries`() throws {
+    try cluster.run(
+      """
+      rm m2/member/snap/db && export LC_ALL=C &&
+      sed -i 's/value of late/vaXue of late/' m1/member/snap/db m3/member/snap/db
+      """
+    )
+    try cluster.failToStart(1)
+    try expectRepair(of: "m1 m2 m3")
+  }
+
   @Test func `a member with one wrong row and a backup outvote another wrong row`() throws {
     try cluster.run(
       """

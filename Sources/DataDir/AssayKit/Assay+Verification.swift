@@ -16,7 +16,7 @@ extension Assay {
   func verification(_ member: DeployedPaths, replays: Bool) throws -> Verification {
     let view = frozenFiles ?? FrozenFileSystem(fileSystem)
     var result = Verification([])
-    result.remarks = member.remarks
+    (result.remarks, result.failures) = (member.remarks, member.failures)
     var replay = try checkEach(member, in: view, replays: replays, into: &result)
     let alone = result.reports
     for place in alone.indices {
@@ -37,7 +37,7 @@ extension Assay {
     let planner = RepairPlanner(view, runner: runner, progress: progress)
     var setting = replays ? Recovery.Setting(planner, replay: replay.take()) : Recovery.Setting()
     setting.goal.flags = member.flags
-    setting.unreadPaths = result.unreadPaths
+    (setting.unreadPaths, setting.histories) = (result.unreadPaths, result.histories)
     (setting.emptyPaths, setting.hostOptions) = (result.emptyPaths, hostOptions(for: member.paths))
     setting.isDeployed = member.deployment != nil
     (setting.isPacked, setting.progress) = (fileSystem.isUnpacked, progress)

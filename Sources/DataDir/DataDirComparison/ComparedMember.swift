@@ -87,6 +87,12 @@ struct ComparedMember: Sendable {
 }
 
 extension ComparedMember {
+  /// Whether the database is the empty one that a failed start leaves in the place of a lost one.
+  var hasLostDatabase: Bool {
+    !isSound && database?.rowCount == 0 && database?.isWhole == true
+      && database?.consistentIndex == nil
+  }
+
   /// Whether the rows are reliable: the database is complete and has no error.
   var hasSoundDatabase: Bool {
     database?.isWhole == true && !hasWrongRows && !isFromBeforeRestore

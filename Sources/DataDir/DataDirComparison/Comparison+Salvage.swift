@@ -14,7 +14,9 @@ extension Comparison {
     let current = members.indices.filter {
       members[$0].witnesses.report?.origin?.isConnected != false
     }
-    let sound = current.filter { faults[$0] == nil && members[$0].hasSoundDatabase }
+    let sound = current.filter {
+      faults[$0] == nil && members[$0].hasSoundDatabase && !members[$0].hasLostDatabase
+    }
     let newest = sound.filter(grouping.places.contains).map { members[$0] }
       .max { $0.appliedIndex < $1.appliedIndex }
     // The index of a backup may be from before a restore, so its revision decides.

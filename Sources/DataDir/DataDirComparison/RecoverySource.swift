@@ -163,9 +163,7 @@ extension RecoverySource {
     } else if isVoter, member.isSound {
       method = .directory
       keptIndex = member.lastEntry.index
-    } else if !member.isSound, member.database?.rowCount == 0, member.database?.isWhole == true,
-      member.database?.consistentIndex == nil
-    {
+    } else if member.hasLostDatabase {
       method = .unusable("the database is empty")
     } else if !member.hasSoundDatabase {
       method = .unusable(member.databaseFault)
@@ -199,6 +197,11 @@ extension ComparedMember {
 extension MembersReport {
   /// Whether a quorum may have lost the ends of its WALs, and with them acknowledged writes.
   package var isEndUnknown: Bool { sources.contains { $0.lastKnownIndex != nil } }
+
+  /// Whether the WALs of several members show where the history ended, whatever a torn tail hides.
+  package var provesEnd: Bool {
+    voterCount > 1 && Set(members.compactMap(\.seat)).count >= voterCount && !isEndUnknown
+  }
 
   /// Ranks a directory by what it has once it is repaired without a loss.
   ///

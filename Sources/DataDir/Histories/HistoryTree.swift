@@ -165,6 +165,11 @@ extension HistoryTree {
   /// The roots without those of which nothing can be read.
   package var histories: [Branch] { roots.filter { !$0.isEmpty } }
 
+  /// The last source of each branch, the highest revision first.
+  package var ends: [Stop] {
+    histories.flatMap(\.ends).ordered { $0.revision ?? 0 > $1.revision ?? 0 }
+  }
+
   /// Names the sources of which nothing can be read; nil if there are none.
   package var emptyText: String? {
     let paths = roots.filter(\.isEmpty).flatMap(\.stops).map { shown($0.path) }
@@ -216,6 +221,10 @@ extension HistoryTree.Stop {
 extension HistoryTree.Branch {
   fileprivate var isEmpty: Bool {
     branches.isEmpty && stops.allSatisfy { $0.revision ?? 1 <= 1 && $0.lastIndex == nil }
+  }
+
+  fileprivate var ends: [HistoryTree.Stop] {
+    branches.isEmpty ? Array(stops.suffix(1)) : branches.flatMap(\.ends)
   }
 
   /// Where the later branches part.

@@ -138,11 +138,14 @@ extension Witnesses {
       || pairs(of: .auth).pairs[Array(AuthKey.authEnabled.rawValue.utf8)] == [1]
   }
 
-  /// Returns the ids of the members that database and log name, as text.
+  /// Returns the ids of the present and the removed members that database and log name, as text.
   func memberIDs() throws -> Set<[UInt8]> {
-    let owner = try log().metadata.map { hexadecimal($0.nodeID) }
-    let logged = (report?.parts?.members ?? []).map(\.idText) + [owner].compactMap { $0 }
-    return Set(try pairs(of: .members).pairs.keys).union(logged.map { Array($0.utf8) })
+    let parts = report?.parts
+    let removed = parts?.membership(at: parts?.wal?.lastValidIndex ?? 0).removed ?? []
+    let logged =
+      (parts?.members ?? []).map(\.id) + removed + [try log().metadata?.nodeID].compactMap { $0 }
+    return Set(try pairs(of: .members).pairs.keys).union(try pairs(of: .membersRemoved).pairs.keys)
+      .union(logged.map { Array(hexadecimal($0).utf8) })
   }
 
   private func integer(_ key: MetaKey) -> UInt64? {

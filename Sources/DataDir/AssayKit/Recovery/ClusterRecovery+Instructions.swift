@@ -224,12 +224,15 @@ extension ClusterRecovery {
 
   /// Whether a damaged member has writes after `index`.
   ///
-  /// They are in its database, or in an undamaged local WAL that has `index` and the next entry.
+  /// They are in its database, or in a local WAL: a sound one that has `index` and the next entry, or
+  /// a damaged one whose damage comes later.
   private func hasWrites(_ place: Int, after index: UInt64) -> Bool {
-    let report = sites[place].report
-    let goesOn = [index, index &+ 1].allSatisfy { report.parts?.wal?.term(at: $0) != nil }
-    return members[place].salvagedIndex ?? 0 > index
-      || report.origin == nil && report.isLogSound && goesOn
+    let (report, wal) = (sites[place].report, sites[place].parts.wal)
+    let goesOn =
+      report.isLogSound
+      ? [index, index &+ 1].allSatisfy { wal?.term(at: $0) != nil }
+      : wal?.soundPart?.lastIndex ?? 0 > index
+    return members[place].salvagedIndex ?? 0 > index || report.origin == nil && goesOn
   }
 
   /// The warning that the named members are too few to serve.

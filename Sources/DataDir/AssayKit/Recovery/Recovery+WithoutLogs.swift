@@ -5,6 +5,7 @@ internal import DataDirComparison
 internal import DataDirReading
 internal import DataDirRepair
 internal import Findings
+internal import Histories
 internal import SchemaFormat
 
 /// Recovery plans for directories whose member ids are unknown, because their WALs are lost.
@@ -40,6 +41,30 @@ extension Recovery {
         + "add the other members anew, with `assay member replace`."
     )
     plan.fates = comparison?.members.map { _ in .undecided } ?? []
+    return plan
+  }
+
+  /// The advice if only backups have data, and the disks are empty or the backups fork; else nil.
+  var planForBackups: RecoveryPlan? {
+    guard let comparison, let tree = setting.histories, setting.unreadPaths.isEmpty,
+      reports.allSatisfy({ $0.parts?.layout.isSealable == true && $0.verdict != .errors }),
+      case let ends = tree.ends, let newest = ends.first?.revision,
+      !setting.emptyPaths.isEmpty
+        || comparison.findings.isEmpty && tree.histories.contains(where: { !$0.branches.isEmpty })
+    else { return nil }
+    let commands = ends.map { "`\(ShellCommand.restore($0.path, to: "NEW", above: newest).text)`" }
+    let start =
+      setting.emptyPaths.isEmpty
+      ? "" : "Start no member on an empty directory, and check that its disk is mounted. "
+    let choice =
+      ends.count > 1
+      ? "The backups are not all of one history. To restore the newest of one"
+      : "To restore the newest backup"
+    var plan = RecoveryPlan(
+      summary: "\(start)\(choice), run this for each member, with its --name and the "
+        + "--initial-cluster: \(commands.joined(separator: " or "))."
+    )
+    plan.fates = comparison.members.map { _ in .undecided }
     return plan
   }
 

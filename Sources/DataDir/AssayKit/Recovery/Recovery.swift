@@ -6,6 +6,7 @@ internal import DataDirReading
 package import DataDirRepair
 package import Environment
 internal import Findings
+internal import Histories
 package import Replay
 internal import SchemaFormat
 
@@ -30,6 +31,8 @@ package struct Recovery {
     var emptyPaths: [String] = []
     /// The named paths that may exist, but could not be read.
     var unreadPaths: [String] = []
+    /// Which path lies on which branch; nil with fewer than two.
+    var histories: HistoryTree?
     /// Whether a path was unpacked, and cannot be changed.
     var isPacked: (String) -> Bool = { _ in false }
     /// Returns the earlier `member.*` directories in a data directory.
@@ -82,7 +85,9 @@ package struct Recovery {
       if !decided.contains(place) { try decideAlone(place) }
       self.reports[place].passStepsToConsequences()
     }
-    if self.comparison?.plan == nil, let plan = planWithoutLogs ?? chooseOneVoter() {
+    if self.comparison?.plan == nil,
+      let plan = planWithoutLogs ?? planForBackups ?? chooseOneVoter()
+    {
       self.comparison?.plan = plan
     }
   }
@@ -176,7 +181,7 @@ extension RepairPlan {
       return [.chooseHistory(kept: kept)]
     }
     if losesData, report.parts?.backend?.rowCount ?? 0 == 0, sources.contains(where: \.isUntold),
-      MemberSite(report)?.needsOthers == false
+      goal.goesOnAlone || MemberSite(report)?.needsOthers == false
     {
       return [.vouchForBackup]
     }
@@ -246,8 +251,7 @@ extension Recovery {
       // Of the copies of a single member, only one is repaired.
       if found.roster.count > 1 { try oldLogs.note(offer.plan, setting) }
       // On a damaged member, a torn tail may hide acknowledged entries that no other WAL has.
-      if Set(found.members.compactMap(\.seat)).count < found.voterCount
-        || found.voterCount > 1 && found.isEndUnknown,
+      if !found.provesEnd, found.voterCount > 1 || found.members.allSatisfy({ $0.seat == nil }),
         let torn = MemberSite(reports[place])?.lossOfTornTail(refilledTo: last)
       {
         repairs[number]?.losses.append(torn)
@@ -334,7 +338,11 @@ extension Recovery {
     }
     if offer.losesData, reports.count == 1 { step.hints.append(.nameBackups) }
     if reports.count == 1, isDamaged, site.needsOthers { step.hints.append(.needsQuorum) }
-    if !offer.losesData, let torn { step.losses = [torn] }
+    // The plan for all members says what the cluster loses; the leader sends this one the rest.
+    let isRefilled =
+      comparison?.provesEnd == true && comparison?.plan?.allowsStart == true
+      && comparison?.members.first { $0.path == report.path }?.seat != nil
+    if !offer.losesData, !isRefilled, let torn { step.losses = [torn] }
     reports[place].offer([step])
     try describe(place, by: offer)
     if !offer.losesData, torn != nil {

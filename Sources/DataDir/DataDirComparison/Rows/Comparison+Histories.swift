@@ -166,7 +166,7 @@ extension Comparison {
   private func keys(onlyIn own: ComparedMember?, besides others: [[Int]]) throws -> [[UInt8]]? {
     guard let own = own?.witnesses, !others.isEmpty else { return nil }
     var rows = try own.liveRows(at: .max)
-    for group in others {
+    for group in others where !rows.isEmpty {
       guard let other = newestDatabase(of: group)?.witnesses else { return nil }
       let (theirs, pending) = (try other.liveRows(at: .max), try own.keysAppliedByOne(of: other))
       rows = rows.filter { theirs[$0]?.isSame(as: $1) != true && !pending.contains($0) }
@@ -248,7 +248,7 @@ extension Comparison {
   /// A database of another WAL is skipped, unless its rows are why the member is a separate history.
   func newestDatabase(of places: [Int]) -> ComparedMember? {
     places.filter { !members[$0].hasForeignDatabase || differingRows.contains($0) }
-      .map { members[$0] }.filter { $0.database?.isWhole == true }
+      .map { members[$0] }.filter { $0.database?.isWhole == true && !$0.hasLostDatabase }
       .max { ($0.database?.revision ?? 0) < ($1.database?.revision ?? 0) }
   }
 }
