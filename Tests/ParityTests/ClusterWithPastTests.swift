@@ -51,7 +51,7 @@ struct ClusterWithPastTests {
     try folder.cutLog(of: "m3", before: "value of key8")
     try folder.run("cp old.db m3/member/snap/db")
     let repair = try folder.run("assay repair m3 m1 m2 --in-place")
-    try #require(repair.status == 1, "\(repair)")
+    try #require(repair.status == 1 && repair.output.contains("copies the database"), "\(repair)")
     try cluster.start(0, 1, 2, options: Self.options)
     #expect(
       try cluster.control(2, "get", "", "--prefix") == cluster.control(0, "get", "", "--prefix")

@@ -106,7 +106,7 @@ struct UndoneWrites {
         isShifted = true
         keys.insert(key)
       } else if last.index < index,
-        last.revision < row.sum.main || row.isIntact && writes.isOnly(row.content)
+        last.revision < row.sum.main || writes.isOnly(row.content)
       {
         keys.insert(key)
       }

@@ -290,8 +290,8 @@ struct VanishedRows {
     let damage = source.witnesses.damage
     if !damage.isDamaged, source.appliedIndex ?? 0 > result.lastIndex { return false }
     // The entry of such a row counts as applied, so no start writes it again.
-    if !damage.isDamaged, row.isRefuted, row.isReached, !comparison.isCopy,
-      source.appliedIndex == result.consistentIndex
+    if !damage.isDamaged || !damage.isMixed && !row.isTombstone, row.isRefuted, row.isReached,
+      !comparison.isCopy, source.appliedIndex == result.consistentIndex
     {
       return false
     }
