@@ -50,7 +50,7 @@ package enum CRC32C {
   ///   - byteCount: Number of appended bytes.
   /// - Returns: The XOR of the checksums without these bytes.
   package static func difference(_ difference: UInt32, beforeLast byteCount: Int) -> UInt32 {
-    // The register repeats after this many zero bytes, so to go forward is also to go back.
+    // The CRC register repeats after `period` zero bytes, so advancing by the rest undoes the bytes.
     let period = 1 << 31 - 1
     return combine(difference, 0, secondByteCount: period - byteCount % period)
   }

@@ -198,7 +198,7 @@ extension MembersReport {
   /// Whether a quorum may have lost the ends of its WALs, and with them acknowledged writes.
   package var isEndUnknown: Bool { sources.contains { $0.lastKnownIndex != nil } }
 
-  /// Whether the WALs of several members show where the history ended, whatever a torn tail hides.
+  /// Whether all voters are named, and enough of their WALs are whole to show the last commit.
   package var provesEnd: Bool {
     voterCount > 1 && Set(members.compactMap(\.seat)).count >= voterCount && !isEndUnknown
   }

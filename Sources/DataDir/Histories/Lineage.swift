@@ -129,9 +129,9 @@ package struct Lineage: Sendable {
     for place in open { (relatives[place].use, relatives[place].isAdopted) = (.everything, true) }
   }
 
-  /// Uses all of the newest backup that only transactions after a gap tie to the WAL.
+  /// Uses the whole of the newest backup that ends before the WAL and fits its transactions.
   ///
-  /// They prove its rows up to the highest revision that they compare, which is seldom its last one.
+  /// These prove its rows up to the highest revision that they compare, which is seldom its last one.
   /// Without the rest, a member that has lost its database would also lose all users and leases.
   ///
   /// - Throws: `FileError` if a file cannot be read.
@@ -143,7 +143,7 @@ package struct Lineage: Sendable {
     guard let (proven, revision, place) = ranks.max(by: <),
       try relatives.allSatisfy({ try $0.use != .everything || $0.source.revision() < revision })
     else { return }
-    // If a source that is proven as far has other rows, only the operator knows which is right.
+    // If another source fits the WAL as well and has other rows, the operator must choose.
     let source = relatives[place].source
     guard
       try !relatives.contains(where: {
@@ -217,7 +217,7 @@ package struct Lineage: Sendable {
     guard let parts = own.report?.parts, let id = try other.log().metadata?.nodeID,
       id != parts.wal?.metadata?.nodeID
     else { return false }
-    // If the WAL is cut before the removal, the database shows it, and the other WAL goes past it.
+    // The own WAL may end before the removal. Then only the database shows it.
     let end = parts.wal?.lastValidIndex ?? 0
     if let index = own.consistentIndex, index > end, parts.removedIDs.contains(id),
       let theirs = other.report?.parts, let last = theirs.wal?.lastValidIndex, last > index,

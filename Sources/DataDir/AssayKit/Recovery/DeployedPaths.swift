@@ -90,7 +90,7 @@ struct DeployedPaths {
     remarks.append("\(shown(folder)): \(text): \(listed(first + more))")
   }
 
-  /// Throws unless all folders of sources were searched; a result would hide what is in the rest.
+  /// Throws if part of a folder of sources was not searched, because it may have later writes.
   func requireAllSources() throws(AssayError) {
     guard let failure = failures.first else { return }
     throw AssayError(description: "\(failure); or name the backups instead of their folder")

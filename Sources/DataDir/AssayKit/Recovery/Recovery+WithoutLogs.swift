@@ -44,7 +44,9 @@ extension Recovery {
     return plan
   }
 
-  /// The advice if only backups have data, and the disks are empty or the backups fork; else nil.
+  /// The advice to restore a backup, if all readable paths are backups; otherwise nil.
+  ///
+  /// It is given only if the named directories are empty, or if the backups fork.
   var planForBackups: RecoveryPlan? {
     guard let comparison, let tree = setting.histories, setting.unreadPaths.isEmpty,
       reports.allSatisfy({ $0.parts?.layout.isSealable == true && $0.verdict != .errors }),

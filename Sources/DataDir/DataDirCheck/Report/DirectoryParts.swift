@@ -333,7 +333,7 @@ extension MemberRecord {
   /// Whether it has no peer URL, so that another member panics when it starts with this record.
   package var lacksPeerURL: Bool { peerURLs?.isEmpty ?? true }
 
-  /// The peer URL of an etcd that was given none.
+  /// The default of etcd's `--initial-advertise-peer-urls`.
   package static let defaultPeerURL = "http://localhost:2380"
 }
 

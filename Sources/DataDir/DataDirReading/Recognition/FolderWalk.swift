@@ -30,8 +30,8 @@ struct FolderWalk {
   private let root: String
   private let fileSystem: any FileSystem
   private var entryCount = 0
-  /// The folders that were listed, so that a symlink does not add one twice.
-  private var listed: [FileDetails] = []
+  /// The folders that were listed, by their inodes, so that a symlink does not add one twice.
+  private var listed: [UInt64: [FileDetails]] = [:]
 
   /// Walks a folder.
   ///
@@ -39,7 +39,7 @@ struct FolderWalk {
   init(_ root: String, entersHidden: Bool, on fileSystem: any FileSystem) throws(FileError) {
     (self.root, self.fileSystem) = (root, fileSystem)
     var level = try fileSystem.list(root).map { Entry(name: $0.name, depth: 0, status: $0.status) }
-    listed = [try fileSystem.details(root)].compactMap { $0 }
+    _ = try markAsListed(root)
     while !level.isEmpty {
       level = level.flatMap { entry in
         guard entry.status.kind == .directory else {
@@ -56,6 +56,14 @@ struct FolderWalk {
     }
   }
 
+  /// Remembers a folder; returns false if it was listed before, under another path.
+  private mutating func markAsListed(_ path: String) throws(FileError) -> Bool {
+    guard let details = try fileSystem.details(path), details.inode != 0 else { return true }
+    guard listed[details.inode]?.contains(details) != true else { return false }
+    listed[details.inode, default: []].append(details)
+    return true
+  }
+
   /// Returns the content of a subfolder; nothing if it is a data directory, or is skipped.
   private mutating func enter(_ folder: Entry, entersHidden: Bool) throws(FileError) -> [Entry] {
     func skip(_ obstacle: Obstacle) -> [Entry] {
@@ -64,9 +72,7 @@ struct FolderWalk {
     }
     if folder.isHidden, !entersHidden { return skip(.hidden) }
     let path = WALDirectory.join(root, folder.name)
-    let details = try fileSystem.details(path)
-    if let details, details.inode != 0, listed.contains(details) { return [] }
-    listed += [details].compactMap { $0 }
+    guard try markAsListed(path) else { return [] }
     let content = try fileSystem.list(path)
     if DataDirLayout.isDataDirectory(path, content, on: fileSystem) {
       entries.append(folder)

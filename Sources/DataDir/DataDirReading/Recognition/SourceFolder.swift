@@ -8,7 +8,7 @@ package import Environment
 package struct SourceFolder {
   /// Paths of the sources, in the order of their names.
   package private(set) var paths: [String] = []
-  /// Relative paths of what is no source, such as hidden folders and partial downloads.
+  /// Relative paths of the ignored files, such as hidden folders and partial downloads.
   package private(set) var otherNames: [String] = []
   /// Relative paths of the data directories of which only the database is used.
   package private(set) var copyNames: [String] = []
@@ -18,7 +18,7 @@ package struct SourceFolder {
   private let fileSystem: any WritableFileSystem
   private var named: [String]
   private var hasSegment = false
-  /// Whether it holds one member; its other subfolders, such as those of k3s, are then no backups.
+  /// Whether the folder is one member's volume; skipped subfolders then get only a remark.
   private var isVolume = false
 
   /// Lists a folder; nil if the path is no folder, is a part of a data directory, or has no source
@@ -76,7 +76,7 @@ package struct SourceFolder {
     }
   }
 
-  /// Whether another path of the command leads to a subfolder, and so takes care of it.
+  /// Whether another path on the command line already covers a subfolder.
   private func isNamed(_ name: String) -> Bool {
     // A path that cannot be read gets its own error.
     func real(_ path: String) -> String? {

@@ -7,7 +7,7 @@ internal import Histories
 internal import RepairAudit
 internal import SchemaFormat
 
-/// Completes a proposal with its losses, and with the steps that its result needs to serve.
+/// Adds the losses to a proposal, and the steps without which etcd would not serve its result.
 extension PlanSearch {
   /// Gives a plan the losses that the audit finds in what it is going to write.
   func audit(_ plan: inout RepairPlan) throws -> LossAudit.Verdict {

@@ -54,9 +54,9 @@ struct ContinuedLog {
     (lastIndex, state.commit, entries) = (start.index, start.index, nil)
   }
 
-  /// Returns the number of voters after the committed entries, or after all if those leave fewer.
+  /// Returns the lower of the voter counts at the commit index and at the last entry.
   ///
-  /// The only voter commits the addition of a second one itself, and a forced member its removals.
+  /// A single voter needs no other member to commit an addition, nor a forced member its removals.
   func remainingVoterCount() throws(FileError) -> Int {
     var voters = Set(confState.voters)
     var committedCount = voters.count

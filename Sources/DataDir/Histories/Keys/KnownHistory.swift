@@ -112,7 +112,7 @@ package struct KnownHistory: Sendable {
       let isCredible =
         try log.runs.last?.upperBound ?? .max >= index
         || database.lastPut().map { log.hasPut(of: $0.content) } != true
-      // The last row has a revision even if its value is damaged.
+      // The revision of the last put counts even if its value is damaged.
       let last = max(first, try database.lastPut()?.sum.main ?? first)
       narrow(after: index, from: first, to: showsEnd && isCredible ? last : EntryMatch.unbounded)
       for lease in try database.pairs(of: .lease).pairs.keys {

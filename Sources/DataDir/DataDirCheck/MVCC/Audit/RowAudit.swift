@@ -118,7 +118,7 @@ package struct RowAudit {
     return table.count - 1
   }
 
-  /// Number of keys that clients see; the row of a `--bump-revision` has an empty key, and is none.
+  /// Number of keys that clients see, without the empty key that `--bump-revision` writes.
   var keyCount: Int {
     table.states.enumerated().count { number, state in
       !state.isDeleted && (state.version != 0 || !table.key(number).isEmpty)
