@@ -10,6 +10,10 @@ struct ComparedMembersTests {
   private func killedCluster(_ release: Release, _ scratch: Scratch) throws -> PeerCluster {
     let cluster = PeerCluster(release, in: scratch.path)
     try cluster.start(0, 1, 2)
+    // On a busy machine the clients below may write nothing, so fill each WAL and database first.
+    let put = "etcdctl --endpoints \(cluster.members[0].clientURL) put"
+    try cluster.run("for n in $(seq 20); do until \(put) first/$n value; do :; done; done")
+    try cluster.putAndBackUp("first")
     let clients = try cluster.putUntilKilled()
     Thread.sleep(forTimeInterval: 2)
     for place in [2, 0, 1] {
