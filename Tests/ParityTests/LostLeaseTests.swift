@@ -42,7 +42,8 @@ struct LostLeaseTests {
   func `the keys of requests that were refused for a missing lease are named before it is added`()
     throws
   {
-    let folder = try OutageFolder()
+    // Older releases can panic at the last put before they have written it to the WAL.
+    let folder = try OutageFolder(.newest)
     let leases = try loseLeases(of: ["kept", "revoked"], in: folder)
     var server = try startWithoutCommits(in: folder)
     #expect(throws: PeerError.self) { try server.control("lease", "revoke", leases[1]) }
@@ -145,10 +146,15 @@ struct LostLeaseTests {
     var server = try folder.start("m")
     try server.control("put", "plain", "value")
     #expect(try folder.verify("m").status == 0)
-    #expect(throws: PeerError.self) {
-      try server.control("put", "leased", "again", "--ignore-lease")
+    // A single member can panic at the put before it has written it to the WAL; it then starts again.
+    for attempt in 0..<5 {
+      if attempt > 0 { server = try folder.start("m") }
+      #expect(throws: PeerError.self) {
+        try server.control("put", "leased", "again", "--ignore-lease")
+      }
+      server.kill()
+      if try folder.run("grep -qa again m/member/wal/*.wal").status == 0 { break }
     }
-    server.kill()
     let panic = "unexpected error from lease Attach"
     let report = try folder.verify("m")
     #expect(report.status == 4 && report.output.contains(panic), "\(report)")
