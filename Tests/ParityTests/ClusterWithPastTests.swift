@@ -3,7 +3,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// Several of three members are damaged in different ways, after one of them was down for a while.
+/// Tests the recovery of a three-member cluster whose members are damaged, lagging or wiped.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct ClusterWithPastTests {
   private static let options = [
@@ -84,7 +84,7 @@ struct ClusterWithPastTests {
 
   @Test func `a quorum without any key is not recommended beside a damaged member`() throws {
     cluster.kill()
-    // The empty cluster shares no entry with the old one if that has only its later ones.
+    // The repair drops the first entries of m3, so it shares no entry with the empty cluster.
     try folder.flipByteOfLog(of: "m3", in: "value of early")
     try cluster.run("assay repair m3 m1 m2 --in-place")
     try cluster.start(0, 1, 2, options: Self.options)

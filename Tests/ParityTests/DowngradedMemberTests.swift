@@ -50,7 +50,7 @@ struct DowngradedMemberTests {
     try cluster.waitForLeader(0)
   }
 
-  /// Lowers the cluster version, writes enough for a snapshot with it, and stops the server.
+  /// Downgrades the cluster to 3.5, triggers a raft snapshot, and stops the server.
   private func downgrade(_ cluster: PeerCluster) throws {
     let request = DowngradeRequest.with { ($0.action, $0.version) = (.enable, "3.5") }
     _ = try GRPCClient(cluster.members[0].clientURL)

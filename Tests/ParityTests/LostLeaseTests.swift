@@ -42,7 +42,7 @@ struct LostLeaseTests {
   func `the keys of requests that were refused for a missing lease are named before it is added`()
     throws
   {
-    // Older releases can panic at the last put before they have written it to the WAL.
+    // etcd 3.5.1 can panic before the last put is in the WAL; 3.5.30 writes the WAL first.
     let folder = try OutageFolder(.newest)
     let leases = try loseLeases(of: ["kept", "revoked"], in: folder)
     var server = try startWithoutCommits(in: folder)
@@ -146,7 +146,7 @@ struct LostLeaseTests {
     var server = try folder.start("m")
     try server.control("put", "plain", "value")
     #expect(try folder.verify("m").status == 0)
-    // A single member can panic at the put before it has written it to the WAL; it then starts again.
+    // etcd can panic before the put is in the WAL. In that case, restart it and try again.
     for attempt in 0..<5 {
       if attempt > 0 { server = try folder.start("m") }
       #expect(throws: PeerError.self) {

@@ -20,7 +20,7 @@ struct OldCopiesTests {
     )
     try cluster.putAndBackUp("early")
     try folder.run("cp -a m2 old2 && cp -a m3 old3")
-    // The second entry makes every WAL record the commit of the first.
+    // The put of `next` ensures that every WAL has the commit index of `middle`.
     for key in ["middle", "next"] { try cluster.putAndBackUp(key) }
     cluster.kill(0)
     try cluster.run(
@@ -38,7 +38,7 @@ struct OldCopiesTests {
     // One lagging member may be real, so the plan can only say what it assumes.
     let one = try folder.run("assay repair m1 old2 --alone")
     #expect(one.errors.contains(/old2: .*if it is an old copy, leave it out/), "\(one)")
-    // The damage, not an old copy, is why the WAL of this member ends early.
+    // A WAL that ends early because of damage must not count as an old copy.
     try folder.run("cp -a m1 hurt")
     try folder.flipByteOfLog(of: "hurt", in: "value of middle")
     #expect(try !folder.run("assay repair hurt old2 m3 --alone").output.contains("LOSES"))

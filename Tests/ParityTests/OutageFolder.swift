@@ -126,7 +126,7 @@ extension Peer {
     try control("get", "", "--prefix")
   }
 
-  /// Runs a request in a transaction that compares `mod_revision`, by default with the current one.
+  /// Runs a compare-and-swap on `mod_revision`; `expected` defaults to the key's current revision.
   func update(_ key: String, _ request: String, expecting expected: Int? = nil)
     throws
   {

@@ -79,7 +79,7 @@ final class PeerCluster {
     for place in places where places.count > 1 { try waitForLeader(place) }
   }
 
-  /// Lets etcd fail on each of some members, which leaves an empty database.
+  /// Starts etcd on the given members and expects it to fail, which leaves an empty database.
   func failToStart(_ places: Int...) throws {
     for place in places {
       let member = members[place]

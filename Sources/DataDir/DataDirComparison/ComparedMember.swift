@@ -87,7 +87,7 @@ struct ComparedMember: Sendable {
 }
 
 extension ComparedMember {
-  /// Whether the database is the empty one that a failed start leaves in the place of a lost one.
+  /// Whether the database was lost, and etcd created an empty one when it failed to start.
   var hasLostDatabase: Bool {
     !isSound && database?.rowCount == 0 && database?.isWhole == true
       && database?.consistentIndex == nil

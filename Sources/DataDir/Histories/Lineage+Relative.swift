@@ -24,12 +24,14 @@ extension Lineage.Relative {
     if case .rows = use { kinship.sharesLog } else { false }
   }
 
-  /// Whether it is a backup that is used to its end, although the WAL proves only its earlier rows.
+  /// Whether this backup is used in full, although the WAL proves only part of it.
   package var isTiedBackup: Bool {
     isAdopted && kinship.witness == .loggedRows && source.layout.kind != .dataDir
   }
 
-  /// Returns whether it is a sound backup from the gap between a member's last row and its WAL.
+  /// Returns whether this is an undamaged backup that ends before the member's WAL starts.
+  ///
+  /// The WAL must prove part of it, and the member must have no rows after that part.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   func endsBeforeLog(of own: Witnesses) throws -> Bool {
@@ -38,7 +40,7 @@ extension Lineage.Relative {
       && own.lastRowRevision() <= lastRevision && source.isSound()
   }
 
-  /// Returns whether it has a row of this history that a member's own pages lack.
+  /// Returns whether this source has a usable row that is missing or damaged in `own`.
   ///
   /// - Throws: `FileError` if a database cannot be read.
   package func addsRows(to own: Witnesses) throws -> Bool {

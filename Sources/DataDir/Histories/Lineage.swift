@@ -131,7 +131,7 @@ package struct Lineage: Sendable {
 
   /// Uses the whole of the newest backup that ends before the WAL and fits its transactions.
   ///
-  /// These prove its rows up to the highest revision that they compare, which is seldom its last one.
+  /// The transactions prove the backup only up to the highest `mod_revision` that they compare.
   /// Without the rest, a member that has lost its database would also lose all users and leases.
   ///
   /// - Throws: `FileError` if a file cannot be read.
@@ -217,7 +217,7 @@ package struct Lineage: Sendable {
     guard let parts = own.report?.parts, let id = try other.log().metadata?.nodeID,
       id != parts.wal?.metadata?.nodeID
     else { return false }
-    // The own WAL may end before the removal. Then only the database shows it.
+    // If this member's WAL ends before the removal, only its database shows the removal.
     let end = parts.wal?.lastValidIndex ?? 0
     if let index = own.consistentIndex, index > end, parts.removedIDs.contains(id),
       let theirs = other.report?.parts, let last = theirs.wal?.lastValidIndex, last > index,

@@ -69,7 +69,7 @@ extension LossAudit {
     return others.filter { $0.kind == .dataDir && isLagging($0) }.map(\.path)
   }
 
-  /// Whether a WAL ends before the commit index of the newest one.
+  /// Whether a member's last entry is below the commit index of the member with the longest WAL.
   private func isLagging(_ report: TargetReport) -> Bool {
     report.parts?.wal?.lastValidIndex ?? 0 < newest.parts?.wal?.hardState?.commit ?? 0
   }

@@ -108,7 +108,7 @@ package struct RepairResult {
 }
 
 extension RepairResult {
-  /// The result without the extra index of a rollback or salvage, to compare it with the old files.
+  /// The result with the raft index of the old files; a rollback or salvage raises that index by one.
   var withoutSkippedIndex: RepairResult {
     guard claim != .latest, consistentIndex > 0 else { return self }
     var copy = self

@@ -77,7 +77,7 @@ struct ResultComparison {
   /// Whether it has rows of a source that may be of another history.
   var isUnproven: Bool { !unprovenPaths.isEmpty }
 
-  /// Whether it is the complete state of one backup; only the history of its last rows is in doubt.
+  /// Whether the result is a complete backup, whose last rows may be from another history.
   private var isStateOfTiedBackup: Bool {
     guard case .earlier(let revision, _) = result.claim else { return false }
     return lineage.relatives.contains { relative in

@@ -44,7 +44,7 @@ struct VanishedRows {
       deletions[row.content.key] = max(deletions[row.content.key] ?? row.revision, row.revision)
     }
     for difference in comparison.differences {
-      // An earlier state needs no marker row of a `--bump-revision`; it gets a later one.
+      // The marker row of `--bump-revision` is not data. A rollback writes a new one.
       if difference.row.content.key == WrittenContent.emptyKey, difference.position == nil,
         comparison.result.claim != .latest
       {

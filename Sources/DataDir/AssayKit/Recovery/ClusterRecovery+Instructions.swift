@@ -224,8 +224,8 @@ extension ClusterRecovery {
 
   /// Whether a damaged member has writes after `index`.
   ///
-  /// They are in its database, or in a local WAL: a sound one that has `index` and the next entry, or
-  /// a damaged one whose damage comes later.
+  /// The writes can be in its database or in a local WAL. An undamaged WAL must have the entries
+  /// `index` and `index + 1`. In a damaged WAL, the first damage must come after a later entry.
   private func hasWrites(_ place: Int, after index: UInt64) -> Bool {
     let (report, wal) = (sites[place].report, sites[place].parts.wal)
     let goesOn =

@@ -338,7 +338,7 @@ extension Recovery {
     }
     if offer.losesData, reports.count == 1 { step.hints.append(.nameBackups) }
     if reports.count == 1, isDamaged, site.needsOthers { step.hints.append(.needsQuorum) }
-    // The plan for all members says what the cluster loses; the leader sends this one the rest.
+    // The leader sends the torn entries again, and the cluster plan lists any real loss.
     let isRefilled =
       comparison?.provesEnd == true && comparison?.plan?.allowsStart == true
       && comparison?.members.first { $0.path == report.path }?.seat != nil

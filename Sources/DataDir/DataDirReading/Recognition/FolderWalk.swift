@@ -1,6 +1,6 @@
 internal import Environment
 
-/// Lists a folder and its subfolders, level by level; it does not enter data directories.
+/// A breadth-first search of a folder that does not descend into data directories.
 struct FolderWalk {
   /// A file or a data directory that was found.
   struct Entry {
@@ -56,7 +56,7 @@ struct FolderWalk {
     }
   }
 
-  /// Remembers a folder; returns false if it was listed before, under another path.
+  /// Marks a folder as visited; returns false if it was already visited, such as through a symlink.
   private mutating func markAsListed(_ path: String) throws(FileError) -> Bool {
     guard let details = try fileSystem.details(path), details.inode != 0 else { return true }
     guard listed[details.inode]?.contains(details) != true else { return false }
@@ -64,7 +64,7 @@ struct FolderWalk {
     return true
   }
 
-  /// Returns the content of a subfolder; nothing if it is a data directory, or is skipped.
+  /// Returns the entries of a subfolder; empty for a data directory or a skipped folder.
   private mutating func enter(_ folder: Entry, entersHidden: Bool) throws(FileError) -> [Entry] {
     func skip(_ obstacle: Obstacle) -> [Entry] {
       skipped.append((folder.name, obstacle))

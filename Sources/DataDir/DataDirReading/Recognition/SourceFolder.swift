@@ -55,7 +55,7 @@ package struct SourceFolder {
     paths.sort()
   }
 
-  /// Adds a file or a data directory.
+  /// Records an entry as a source, as ignored, or as a failure if it cannot be read.
   private mutating func add(_ entry: FolderWalk.Entry) {
     let path = WALDirectory.join(root, entry.name)
     do throws(FileError) {
@@ -76,7 +76,7 @@ package struct SourceFolder {
     }
   }
 
-  /// Whether another path on the command line already covers a subfolder.
+  /// Whether another path on the command line is this subfolder, is inside it, or contains it.
   private func isNamed(_ name: String) -> Bool {
     // A path that cannot be read gets its own error.
     func real(_ path: String) -> String? {

@@ -70,7 +70,7 @@ package enum RepairStep: Equatable, Sendable {
   case addLeases(count: Int)
   /// Turns auth off, because the user `root` is lost.
   case disableAuth
-  /// Takes a database from before a downgrade between two minor versions; the operator must repeat it.
+  /// Tells the operator to repeat a downgrade, because the database is older than that downgrade.
   case repeatDowngrade(from: String, to: String)
 }
 

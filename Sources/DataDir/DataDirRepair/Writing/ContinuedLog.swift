@@ -56,7 +56,7 @@ struct ContinuedLog {
 
   /// Returns the lower of the voter counts at the commit index and at the last entry.
   ///
-  /// A single voter needs no other member to commit an addition, nor a forced member its removals.
+  /// A single voter commits a member addition alone. So does `--force-new-cluster` for removals.
   func remainingVoterCount() throws(FileError) -> Int {
     var voters = Set(confState.voters)
     var committedCount = voters.count
