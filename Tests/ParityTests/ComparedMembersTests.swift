@@ -166,9 +166,14 @@ struct ComparedMembersTests {
     #expect(comparison.bestMember == best)
     #expect(comparison.members.first { $0.path == best }?.source?.lostEntries == 0)
     let place = try #require(cluster.members.firstIndex { $0.name == best })
+    let commands = comparison.recovery.steps.map(\.command)
+    // If the block is pasted before that member runs, it must stop before it changes another one.
+    let block = commands.prefix { !$0.hasPrefix("etcd ") }
+      .map { $0.hasPrefix("assay member wait") ? $0 + " --timeout 1" : $0 }
+    #expect(throws: PeerError.self) { try cluster.run(block.joined(separator: " && ")) }
+    try cluster.run("! ls -d m?/member.old")
     try cluster.start(place)
-    Thread.sleep(forTimeInterval: 1)
-    try cluster.carryOut(comparison.recovery.steps.map(\.command))
+    try cluster.carryOut(commands)
     for place in 0...2 {
       #expect(try cluster.keys(place).isSuperset(of: cluster.confirmedKeys()))
     }

@@ -22,9 +22,12 @@ extension Command {
     discussion: """
       It does not stop etcd, and cannot tell whether something will start it again. Exits with 4
       if a server still has the database open when the time is up.
+
+      With --running, it waits for the opposite: a server that keeps the database open for two
+      seconds. That server need not have a quorum.
       """,
     arguments: [directory],
-    options: [timeout],
+    options: [timeout, running],
     examples: [Example("member wait demo.etcd", "before the files are changed")],
     run: wait
   )
@@ -72,6 +75,7 @@ extension Command {
 
 private let directory = Argument("DIR", "data directory of a member")
 private let timeout = Option.number("timeout", "SECONDS", "how long to wait (default: 120)")
+private let running = Option.flag("running", "wait until a server has it open")
 private let lastEntry = Option.number(
   "last-entry",
   "N",
@@ -84,7 +88,18 @@ private let inPlace = Option.flag("in-place", "write the change")
 private func wait(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   let layout = try DataDirLayout(arguments.one(directory), on: userFiles)
   let seconds = try arguments.integer(timeout) ?? 120
-  guard try layout.waitUntilStopped(seconds: seconds, on: ThisHost(arguments, output)) else {
+  let host = ThisHost(arguments, output)
+  if arguments.has(running) {
+    guard try layout.waitUntilRunning(seconds: seconds, on: host) else {
+      output.remark(
+        "no server has \(shown(layout.path)) open; start etcd, or read why it has ended"
+      )
+      return .errorsFound
+    }
+    output.line("a server has \(shown(layout.path)) open")
+    return .clean
+  }
+  guard try layout.waitUntilStopped(seconds: seconds, on: host) else {
     output.remark("it still runs; stop etcd, and whatever restarts it")
     return .errorsFound
   }
@@ -106,6 +121,34 @@ extension DataDirLayout {
       }
     }
     return false
+  }
+
+  /// Waits until a server keeps the database open; false if none has opened it when the time is up.
+  fileprivate func waitUntilRunning(seconds: Int, on host: any MemberHost) throws -> Bool {
+    var (second, lockedCount) = (0, 0)
+    while true {
+      // A server that fails at its start holds the lock for a moment, too.
+      lockedCount = try isDatabaseLocked(on: host.files) ? lockedCount + 1 : 0
+      if lockedCount > 2 { return true }
+      if lockedCount == 0, second >= seconds { return false }
+      if lockedCount == 0, second == 0 { host.remark("waiting for etcd on \(shown(path))") }
+      try host.sleep(milliseconds: 1_000)
+      second += 1
+    }
+  }
+
+  /// Tries only the lock of the database: etcd waits for that one, but fails if its WAL is locked.
+  private func isDatabaseLocked(on files: any WritableFileSystem) throws(FileError) -> Bool {
+    guard let path = lockedDatabase?.path, try files.exists(path),
+      try files.status(path).kind == .file
+    else { return false }
+    do throws(FileError) {
+      try files.lock(path, .shared).unlock()
+      return false
+    } catch {
+      guard case .locked = error else { throw error }
+      return true
+    }
   }
 }
 

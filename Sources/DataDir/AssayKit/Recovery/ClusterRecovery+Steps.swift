@@ -55,7 +55,11 @@ extension ClusterRecovery {
     let later = others.isEmpty ? "" : " Start \(names(others)) when that is done."
     let (first, steps) = repair(kept, thenStart: [best.place])
     var filling = lost.flatMap { newMember($0, from: kept, lacking: best.losses).filling }
-    if steps.isEmpty, !filling.isEmpty {
+    // No member may be set aside before the one that fills it runs.
+    if !filling.isEmpty, let root = sites[best.place].root {
+      let wait = RecoveryStep(["assay", "member", "wait", root, "--running"], .waitUntilRunning)
+      filling.insert(wait.on(root), at: 0)
+    } else if steps.isEmpty, !filling.isEmpty {
       filling[0].hints.append(.firstStart(members[best.place].path))
     }
     let fill = lost.isEmpty ? "" : "; then fill \(names(lost)) from it"

@@ -129,7 +129,8 @@ struct Supervision {
 
   /// Adds the start of a member after its last change, or makes its supervisor do the start.
   private func addStart(of directory: String, to steps: inout [RecoveryStep]) {
-    guard var last = steps.lastIndex(where: { $0.directory == directory }) else { return }
+    let found = steps.lastIndex { $0.directory == directory && $0.purpose != .waitUntilRunning }
+    guard var last = found else { return }
     let own = deployment(of: directory)
     var reload: ShellCommand?
     if let cluster = steps[last].flags["initial-cluster"] {

@@ -42,6 +42,8 @@ package enum Purpose: Equatable, Sendable {
   case removeMember(name: String), replaceMember(name: String), addRemovedMember(name: String)
   /// Starts a server.
   case startNewMember(name: String), startEmptyMember(name: String), startCopy
+  /// Waits until the operator has started a server.
+  case waitUntilRunning
   /// Frees space in a running cluster.
   case compact, defragmentCluster, disarm
 }
@@ -134,6 +136,9 @@ extension Purpose {
     case .stopService: "stops etcd"
     case .waitUntilStopped(_, isStopped: true): "waits until etcd has ended"
     case .waitUntilStopped(let product, _): Self.stopText(product)
+    case .waitUntilRunning:
+      "etcd must now run on this member alone, with its usual flags; this waits until it does, so "
+        + "start it in another terminal"
     case .setFlags:
       "changes the flags, keeps the old file, and only then lets etcd start on the empty directory"
     case .endForce: "takes --force-new-cluster away: a start with it removes all other members"
@@ -168,7 +173,8 @@ extension Purpose {
         + "such as those for certificates"
     case .startEmptyMember(let name):
       "starts \(shown(name)) with an empty directory, which the running member fills; add its usual "
-        + "flags, and wait half a minute before the next member"
+        + "flags. It stays in the foreground, so run any later step in another terminal, after half "
+        + "a minute"
     case .startCopy:
       "starts the copy as a cluster with one member; add your other flags, and leave out "
         + "--force-new-cluster at later starts"
