@@ -127,6 +127,28 @@ struct BackupFolderTests {
     }
   }
 
+  @Test func `a named file covers its unsearched subfolder only if that has nothing else`() throws {
+    let server = try folder.start("m")
+    try save("a", of: server)
+    server.kill()
+    try folder.run("mkdir -p backups/1/2/3/4/5 && cp backups/a.db backups/1/2/3/4/5")
+    let verify = "assay verify m backups backups/1/2/3/4/5/a.db"
+    #expect(try folder.run(verify).status == 0)
+    let run = try folder.run("cp backups/a.db backups/1/2/3/4/b.db && \(verify)")
+    #expect(run.status == 8 && run.errors.contains("backups/1/2/3/4: not searched"), "\(run)")
+  }
+
+  @Test func `subfolders that are not searched are counted`() throws {
+    let server = try folder.start("m")
+    try save("a", of: server)
+    server.kill()
+    try folder.run("for n in $(seq 11); do mkdir -p deep/1/2/3/$n/x; done")
+    let alone = try folder.run("assay verify deep")
+    #expect(alone.errors.contains("11 subfolders could not be searched"), "\(alone)")
+    let run = try folder.run("mv deep/1 backups && assay verify m backups")
+    #expect(run.status == 8 && run.errors.contains("backups: 3 more of its parts"), "\(run)")
+  }
+
   @Test func `a database that lacks only free pages is extended, and can be saved again`() throws {
     // This freelist reuses the lowest pages, so the end of the file is free; the default takes any.
     var server = try folder.start("m", options: ["--backend-bbolt-freelist-type", "array"])

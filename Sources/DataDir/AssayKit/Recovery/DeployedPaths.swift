@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import Deployments
@@ -66,6 +67,9 @@ struct DeployedPaths {
       remark(on: path, "not used as a source", folder.otherNames)
       remark(on: path, "only the database is used, unless you name the directory", folder.copyNames)
       failures += folder.failures.prefix(Self.listedCountMax)
+      if case let count = folder.failures.count - Self.listedCountMax, count > 0 {
+        failures.append("\(shown(path)): \(grouped(count)) more of its parts cannot be used")
+      }
     }
     assay.unpack(paths)
     guard let deployment else { return }

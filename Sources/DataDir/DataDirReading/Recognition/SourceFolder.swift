@@ -76,16 +76,25 @@ package struct SourceFolder {
     }
   }
 
-  /// Whether another path on the command line is this subfolder, is inside it, or contains it.
+  /// Whether the other paths on the command line cover all of a subfolder.
   private func isNamed(_ name: String) -> Bool {
     // A path that cannot be read gets its own error.
     func real(_ path: String) -> String? {
       do throws(FileError) { return try fileSystem.realPath(path) + "/" } catch { return nil }
     }
-    guard let path = real(WALDirectory.join(root, name)), let top = real(root) else { return false }
-    return named.compactMap(real).contains { other in
-      other.hasPrefix(path) || path.hasPrefix(other) && !top.hasPrefix(other)
-    }
+    let folder = WALDirectory.join(root, name)
+    guard let path = real(folder), let top = real(root) else { return false }
+    let others = named.compactMap(real)
+    if others.contains(where: { path.hasPrefix($0) && !top.hasPrefix($0) }) { return true }
+    guard others.contains(where: { $0.hasPrefix(path) }),
+      case .success(let content) = Result(catching: { try fileSystem.list(folder) })
+    else { return false }
+    // A part of a data directory, such as its `member`, stands for all of it.
+    return DataDirLayout.isDataDirectory(folder, content, on: fileSystem)
+      || content.allSatisfy { entry in
+        real("\(folder)/\(entry.name)") == path + entry.name + "/"
+          && isNamed("\(name)/\(entry.name)")
+      }
   }
 
   /// Adds the database of a data directory in a subfolder, unless the directory is named itself.

@@ -22,6 +22,8 @@ struct TargetSearch {
   /// Paths of the data directories that were found.
   private(set) var directories: [String] = []
   private var backups: [String] = []
+  /// Relative paths of the subfolders that were too deep, too large or unreadable.
+  private var skippedNames: [String] = []
   private var packed: (path: String, actual: ActualFormat)?
   private var openedCount = 0
 
@@ -38,7 +40,9 @@ struct TargetSearch {
       directories = ["\(root)/\(place)"]
       return
     }
-    for entry in try FolderWalk(root, entersHidden: true, on: fileSystem).entries {
+    let walk = try FolderWalk(root, entersHidden: true, on: fileSystem)
+    skippedNames = walk.skipped.map(\.name).filter { !$0.hasSuffix("lost+found") }
+    for entry in walk.entries {
       let path = WALDirectory.join(root, entry.name)
       switch entry.status.kind {
       case .directory: directories.append(path)
@@ -140,7 +144,10 @@ struct TargetSearch {
       return "the configuration of a Kubernetes node; the data of etcd is elsewhere"
         + (place ?? ", usually in /var/lib/etcd")
     }
-    return "no etcd data directory: it holds neither member, wal nor snap"
+    let skipped = skippedNames.first.map {
+      "; \(counted(skippedNames.count, "subfolder")) could not be searched, such as \(shown($0))"
+    }
+    return "no etcd data directory: it holds neither member, wal nor snap" + (skipped ?? "")
   }
 
   /// Returns the `--data-dir` of the static pod that runs etcd on a node.
