@@ -356,7 +356,7 @@ struct PlanSearch {
       if case .joined(let rows) = plan.database,
         rows.lacksHistory || plan.losses.contains(where: \.leavesGaps)
       {
-        plan.compact()
+        try plan.compact()
         _ = try audit(&plan)
       }
       // Old snapshots and segments would go on showing the entries that are lost.

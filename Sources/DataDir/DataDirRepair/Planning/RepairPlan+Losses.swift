@@ -37,10 +37,14 @@ extension RepairPlan {
   }
 
   /// Lets a server compact the rows when it starts, so that no watcher reads a history with gaps.
-  mutating func compact() {
-    guard case .repair(let steps, let promise) = verdict,
-      log?.membership.confState.voters.count ?? 1 == 1
-    else { return }
+  ///
+  /// - Throws: ``RepairRefusal`` if a member of several has such a gap; it must not compact alone.
+  mutating func compact() throws(RepairRefusal) {
+    guard case .repair(let steps, let promise) = verdict else { return }
+    guard log?.membership.confState.voters.count ?? 1 == 1 else {
+      guard case .joined(let joined) = database, joined.lacksHistory else { return }
+      throw .wouldDiffer(DataLoss(.lost, .history(before: promise.revision)))
+    }
     verdict = .repair(steps + [.compact(revision: promise.revision)], promise)
     edits.append(.compact(revision: promise.revision))
     guard case .joined(var joined) = database else { return }
