@@ -19,6 +19,9 @@ extension Lineage.Relative {
   /// Whether it may be of this history, although no witness shows that.
   package var isUnproven: Bool { use == .unproven || use == .origin(isProven: false) }
 
+  /// Whether it is older than a repair of the member, which may have lost any of its rows.
+  package var isFromBeforeRepair: Bool { if case .rowsBeforeRepair = use { true } else { false } }
+
   /// Whether its whole database may be of this WAL, although only its earlier rows are proven.
   package var mayBeWhole: Bool {
     if case .rows = use { kinship.sharesLog } else { false }
@@ -95,6 +98,33 @@ extension Lineage.Relative {
       && source.revision() == own.revision()
       && source.consistentIndex ?? 0 > own.log().runs.last?.upperBound ?? .max
       && OriginBuckets(source).fit(own) != .consistent
+  }
+
+  /// Returns whether it may go on from the member's rows, after a restore with `--bump-revision`.
+  ///
+  /// Such a restore begins the indexes again, so they do not show that it is the later one.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func isBumped(since own: Witnesses, beyond revision: Int64) throws -> Bool {
+    guard case .rows = use, kinship.kind == .same else { return false }
+    return try source.lastRowRevision() > revision && source.isBumped(since: own)
+  }
+
+  /// Returns whether a backup seems to have forked, although the member's WAL writes its later rows.
+  ///
+  /// The member's database has then lost these rows, and etcd has used their revisions again.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func hasLostRows(of own: Witnesses) throws -> Bool {
+    guard kinship.kind == .forked, case .otherRow = kinship.witness, rivalPath == nil,
+      source.layout.isSealable, let applied = source.consistentIndex, try source.isSound()
+    else { return false }
+    let writes = try own.log().writes.filter { $0.index <= applied }
+    let later = try source.rows().rows.filter { $0.sum.main > lastRevision && !$0.isTombstone }
+    let kept = Set(try own.rows().rows.lazy.map(\.content))
+    // One row may be a value that both histories have written.
+    return later.count { !kept.contains($0.content) } > 1
+      && Set(writes.lazy.map(\.content)).isSuperset(of: later.lazy.map(\.content))
   }
 
   /// Whether its WAL has an entry of the first source.

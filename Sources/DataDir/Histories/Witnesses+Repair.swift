@@ -64,7 +64,7 @@ extension Witnesses {
   /// Returns whether the revision has jumped since a source, as with `--bump-revision`.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  func isBumped(since source: Witnesses) throws -> Bool {
+  package func isBumped(since source: Witnesses) throws -> Bool {
     // The revision of a database from before a restore or a repair says nothing of the WAL beside it.
     guard source.damage.skippedRestore == nil,
       try source.consistentIndex ?? .max >= source.log().repairIndex ?? 0

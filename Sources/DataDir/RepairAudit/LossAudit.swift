@@ -259,12 +259,12 @@ package struct LossAudit: Sendable {
   /// Returns the sources that may be of this history, and have writes that a result cannot reach.
   private func unusedSources(beside result: RepairResult) throws -> [HashedLoss] {
     try lineage.relatives.filter { relative in
-      if result.claim == .latest, try relative.mayHaveLaterBuckets(than: lineage.own) {
-        return true
-      }
-      guard try relative.mayGoOn(after: result.revision, of: lineage.own), result.claim == .latest
-      else { return false }
-      return try relative.source.isLater(thanEntry: result.lastIndex, revision: result.revision)
+      try result.claim == .latest
+        && (relative.mayHaveLaterBuckets(than: lineage.own)
+          || isOwn(result) && relative.hasLostRows(of: lineage.own)
+          || relative.isBumped(since: lineage.own, beyond: result.revision)
+          || relative.mayGoOn(after: result.revision, of: lineage.own)
+            && relative.source.isLater(thanEntry: result.lastIndex, revision: result.revision))
     }.map { HashedLoss(.mayBeLost, .unusedSource($0.source.path)) }
       + own.digests.filter { $0.mayShowLoss && result.claim == .latest }
       .map { HashedLoss(.mayBeLost, .unusedSource($0.path)) }

@@ -71,6 +71,25 @@ extension ResultComparison {
     return keys
   }
 
+  /// Returns the keys whose newest row is only in files from before an earlier repair.
+  ///
+  /// If that repair has lost the row, clients have read another value since.
+  func keysFromBeforeRepair() throws -> Set<UInt64> {
+    let earlier = lineage.relatives.filter(\.isFromBeforeRepair).map(\.source)
+    guard !earlier.isEmpty else { return [] }
+    let all = try sources.map { source in
+      (rows: try source.witnesses.rows(), isOld: earlier.contains { $0 === source.witnesses })
+    }
+    let keys = newest.filter { _, position in
+      let row = rows[position]
+      let holders = all.filter {
+        $0.rows.copies(at: row.revision).contains { $0.sum.isEqual(to: row.sum) }
+      }
+      return !holders.isEmpty && holders.allSatisfy(\.isOld)
+    }.keys
+    return Set(keys).subtracting([WrittenContent.emptyKey])
+  }
+
   /// Reports keys that are missing in the result but exist in an unused, unproven source.
   ///
   /// The member may have had these keys before it lost its rows.

@@ -191,8 +191,9 @@ struct ResultComparison {
       try compare(try lineage.source(relative))
     }
     // Several backups can have the rows of the result; its other buckets tell which one it is.
+    // A mixture has the buckets of no single source, so the order of the paths decides.
     let unproven = try lineage.relatives.filter(isUnproven).map {
-      ($0, try differenceCount(of: $0.source))
+      ($0, result.claim == .mixed ? 0 : try differenceCount(of: $0.source))
     }
     for (relative, _) in unproven.ordered(by: { $0.1 < $1.1 }) {
       var source = try lineage.source(relative)

@@ -98,6 +98,7 @@ struct UnprovenRows {
     unknown.keys.formUnion(
       try comparison.keysOfUnprovenRows(in: (rest + holes).merged(), of: \.mayHaveLaterRows)
     )
+    if !rest.isEmpty { unknown.keys.formUnion(try comparison.keysFromBeforeRepair()) }
     if rest.isEmpty { lost.keys.formUnion(unknown.keys) }
     let losses = [
       HashedLoss(.lost, .revisions(lost.spans.merged(), olderKeyCount: older), keys: lost.keys),
