@@ -95,7 +95,10 @@ struct OutageFolder {
   func verify(_ names: String...) throws -> Run { try Tool.assay(["verify"] + names.map(path)) }
 
   /// Returns the keys that a plan in JSON names as certainly lost, in order.
-  func keys(lostBy plan: Run) throws -> [String] {
+  func keys(lostBy plan: Run) throws -> [String] { try keys(namedBy: plan, kind: "lost") }
+
+  /// Returns the keys of the losses in a plan in JSON, in order; with `kind`, only of those losses.
+  func keys(namedBy plan: Run, kind: String? = nil) throws -> [String] {
     struct Plan: Decodable {
       struct Loss: Decodable {
         struct Key: Decodable { let text: String }
@@ -105,7 +108,7 @@ struct OutageFolder {
       let losses: [Loss]
     }
     let losses = try JSONDecoder().decode(Plan.self, from: Data(plan.output.utf8)).losses
-    return losses.filter { $0.kind == "lost" }.flatMap(\.keys).map(\.text).sorted()
+    return losses.filter { $0.kind == kind ?? $0.kind }.flatMap(\.keys).map(\.text).sorted()
   }
 
   /// Repairs the first of some sources into the directory `new`.
@@ -127,17 +130,23 @@ extension Peer {
   }
 
   /// Runs a compare-and-swap on `mod_revision`; `expected` defaults to the key's current revision.
-  func update(_ key: String, _ request: String, expecting expected: Int? = nil)
+  func update(_ key: String, _ request: String, expecting expected: Int? = nil, user: String? = nil)
     throws
   {
-    let fields = try control("get", key, "-w", "fields")
+    let fields = try control("get", key, "-w", "fields", user: user)
     let revision =
       expected ?? fields.firstMatch(of: /"ModRevision" : (\d+)/).flatMap { Int($0.1) } ?? 0
-    let etcdctl = "ETCDCTL_API=3 '\(program("etcdctl"))' --endpoints \(endpoint)"
+    let etcdctl = controlCommand(user: user)
     let run = try Tool.shell(
       #"printf 'mod("\#(key)") = "\#(revision)"\n\n\#(request)\n\n\n' | \#(etcdctl) txn"#
     )
     try #require(run.output.hasPrefix("SUCCESS"), "\(run)")
+  }
+
+  /// Returns `etcdctl` with the options that reach this server, for a line of shell.
+  func controlCommand(user: String?) -> String {
+    "ETCDCTL_API=3 '\(program("etcdctl"))' --endpoints \(endpoint)"
+      + (user.map { " --user \($0)" } ?? "")
   }
 
   /// Turns auth on; the login is `root:x`.

@@ -8,27 +8,60 @@ struct PurgedLogTests {
   private static let keys = (10..<30).map { "key\($0)" }
   private let folder: OutageFolder
 
-  /// Leaves `m` without its first segment; its last transactions compare the rows of `backup.db`.
-  init() throws {
-    folder = try OutageFolder()
-    let server = try Peer(.v3_5, data: folder.path("m"), options: ["--snapshot-count", "10"])
+  init() throws { folder = try OutageFolder() }
+
+  /// Leaves `m` without its database and its first segment, beside the older `backup.db`.
+  ///
+  /// With `user`, auth is on. With `compares`, the last writes are transactions on the backup's rows.
+  private func purge(user: String? = nil, compares: Bool = true) throws {
+    let options = ["--snapshot-count", "10", "--bcrypt-cost", "4"]
+    let server = try Peer(.v3_5, data: folder.path("m"), options: options)
     try server.control("user", "add", "alice:x")
     for key in Self.keys + ["tail"] { try server.control("put", key, "first") }
-    try server.control("snapshot", "save", folder.path("backup.db"))
-    let control = "\(server.program("etcdctl")) --endpoints \(server.endpoint)"
+    if user != nil { try server.enableAuth() }
+    try server.control("snapshot", "save", folder.path("backup.db"), user: user)
     try folder.run(
       """
       head -c 1400000 /dev/zero | tr '\\0' x >large &&
-      for n in $(seq 47); do \(control) put large <large; done
+      for n in $(seq 47); do \(server.controlCommand(user: user)) put large <large; done
       """
     )
-    try server.control("del", "large")
-    for key in Self.keys { try server.update(key, "put \(key) second") }
+    try server.control("del", "large", user: user)
+    for key in Self.keys {
+      if compares {
+        try server.update(key, "put \(key) second", user: user)
+      } else {
+        try server.control("put", key, "second", user: user)
+      }
+    }
     server.kill()
     try folder.run("rm m/member/snap/db m/member/wal/0000000000000000-*.wal")
   }
 
+  @Test func `auth stays on if the backup has it on`() throws {
+    try purge(user: "root:x")
+    let repair = try folder.repair("m", "backup.db", acceptsLoss: true)
+    try #require(repair.status == 1, "\(repair)")
+    let server = try folder.start("new")
+    #expect(throws: PeerError.self) { try server.control("get", "tail") }
+    #expect(try server.control("get", "tail", user: "root:x") == "tail\nfirst\n")
+  }
+
+  @Test func `a backup without a witness is used only if the operator adds the printed option`()
+    throws
+  {
+    try purge(compares: false)
+    let plan = try folder.run("assay repair m backup.db --output without --accept-loss")
+    #expect(try folder.start("without").keys() == Self.keys, "\(plan)")
+    let hint = try folder.run("assay repair m backup.db").output
+    try #require(hint.contains(/add\s+--keep\s+wal/), "\(hint)")
+    let repair = try folder.run("assay repair m backup.db --keep wal --output new --accept-loss")
+    try #require(repair.status == 1, "\(repair)")
+    #expect(try folder.start("new").keys() == Self.keys + ["tail"])
+  }
+
   @Test func `both results have the users and the last keys of the backup`() throws {
+    try purge()
     for (option, value) in [("", "second"), ("--consistent", "first")] {
       let repair = try folder.run(
         "rm -rf new && assay repair m backup.db \(option) --output new --accept-loss"
@@ -45,6 +78,7 @@ struct PurgedLogTests {
   }
 
   @Test func `of two backups that fork and both fit the WAL, the later one is not chosen`() throws {
+    try purge()
     try folder.restore("backup.db", as: "left")
     try folder.restore("backup.db", as: "right")
     // A restore begins the indexes again, so these end before the WAL, too.
@@ -60,6 +94,7 @@ struct PurgedLogTests {
   }
 
   @Test func `a plan says so if no file has the peer URL, and how to set it`() throws {
+    try purge()
     try folder.run("rm -r m/member/snap")
     let url = "http://127.0.0.1:\(Ports.takeTwo())"
     for (option, expected) in [("", "http://localhost:2380"), ("--peer-urls default=\(url)", url)] {
