@@ -82,8 +82,13 @@ struct ComparedMember: Sendable {
     max(log?.hardState?.commit ?? 0, log == nil ? 0 : appliedIndex)
   }
 
-  /// The highest index that its WAL, also behind damage, or its database shows.
-  var reachedIndex: UInt64 { max(log?.lastKnownIndex ?? 0, appliedIndex) }
+  /// The index of its newest snapshot file; 0 for a sound member, whose WAL shows that index.
+  ///
+  /// A later snapshot beside a sound WAL is a leftover of another cluster, which etcd ignores.
+  var snapshotIndex: UInt64 { isSound ? 0 : parts.snap?.lastUsedIndex ?? 0 }
+
+  /// The highest index that its WAL (also behind damage), its snapshots or its database show.
+  var reachedIndex: UInt64 { max(log?.lastKnownIndex ?? 0, snapshotIndex, appliedIndex) }
 }
 
 extension ComparedMember {

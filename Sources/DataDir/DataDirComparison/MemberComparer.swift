@@ -52,6 +52,7 @@ package struct MemberComparer {
       state.checkElections()
     }
     try state.checkRestoredDatabases()
+    try state.setAsideAbandonedBackups()
     try compareRows(&state)
     state.checkRevisions()
     try state.checkDroppedWrites()

@@ -89,6 +89,8 @@ package struct MembersReport: Sendable {
   package internal(set) var electorate = Electorate([], roster: ClusterRoster([]))
   /// The highest index that any member knows to be committed.
   package var committedIndex: UInt64 = 0
+  /// The highest index of a damaged member's snapshot; it was committed, even if no WAL says so.
+  package internal(set) var snapshotIndex: UInt64 = 0
   /// Result of comparing the logs, in one line; nil with fewer than two.
   package var logMatching: String?
   /// Newest revision that all compared databases have reached; nil with fewer than two.

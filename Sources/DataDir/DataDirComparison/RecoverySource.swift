@@ -100,9 +100,8 @@ extension Comparison {
     let hidden = trusted.compactMap { $0.log?.entries.laterIndexes?.upperBound }
       .filter { $0 < WALReport.indexBound }
     let received = trusted.flatMap(\.parts.unusedDatabases).map(\.index)
-    let saved =
-      trusted.compactMap(\.parts.snap?.lastUsedIndex)
-      + received.filter { $0 < WALReport.indexBound }
+    report.snapshotIndex = trusted.map(\.snapshotIndex).max() ?? 0
+    let saved = received.filter { $0 < WALReport.indexBound } + [report.snapshotIndex]
     let last = max(newest?.index ?? 0, committed, (hidden + saved).max() ?? 0)
     let logs = places.map { members[$0] }.filter { $0.log != nil }
     let voters = places.filter { standings[$0] == .voter }

@@ -58,7 +58,7 @@ package struct Kinship: Equatable, Sendable {
   private(set) var hasWeakMatch = false
 
   /// Whether the two sources have diverged or are unrelated.
-  var isConflict: Bool { kind == .forked || kind == .unrelated }
+  package var isConflict: Bool { kind == .forked || kind == .unrelated }
 
   /// Describes a source with the last row of a database that is set aside.
   init(copyOfRejectedAt revision: Int64) { (kind, witness) = (.unrelated, .rejectedRow(revision)) }

@@ -65,7 +65,10 @@ extension ClusterRecovery {
   private func command(keeping history: MembersReport.History, of own: [MemberSite])
     -> (command: ShellCommand, goesBack: Bool)
   {
-    let roots = own.filter { $0.root != nil }
+    var roots = own.filter { $0.root != nil }
+    if roots.allSatisfy({ $0.parts.wal?.metadata == nil }) {
+      roots = roots.ordered { $0.parts.backend?.revision ?? 0 > $1.parts.backend?.revision ?? 0 }
+    }
     guard let first = roots.first(where: { $0.report.verdict != .errors }) ?? roots.first else {
       return (restoreCommand(of: own), false)
     }
@@ -75,7 +78,18 @@ extension ClusterRecovery {
       && comparison.findings.contains { $0.problem == .commitOnMinority }
       && !comparison.findings.contains { $0.isOne(of: [.logsDiffer, .secondHistory, .rowsDiffer]) }
     let moment: LogMoment = goesBack ? .index(history.lastIndex) : .end
-    return (repairCommand(of: first, alone: true, at: moment), goesBack)
+    return (repairCommand(of: first, alone: true, at: moment).adding(ownerOption(first)), goesBack)
+  }
+
+  /// Returns the `--peer-urls` that tell a repair whose directory has lost its WAL; otherwise empty.
+  ///
+  /// The members of another history cannot tell that.
+  private func ownerOption(_ site: MemberSite) -> [String] {
+    guard site.parts.wal?.metadata == nil,
+      site.needsOthers || site.parts.members.isEmpty && voters.count > 1
+    else { return [] }
+    let known = RepairGoal { $0.peerURLs = absent.filter { !$0.name.isEmpty } }.options
+    return absent.count == 1 && !known.isEmpty ? known : ["--peer-urls", "NAME=URL"]
   }
 
   /// How to keep the history of members that are a quorum without a repair; empty if none are.

@@ -31,8 +31,11 @@ extension ClusterRecovery {
   /// The text to print instead of "every committed entry" if some may be lost; otherwise nil.
   var lesserEnd: String? {
     if comparison.hasLostCommits { return "all but the lost entries above" }
-    guard comparison.isEndUnknown else { return nil }
-    guard let best = comparison.sources.first, best.lostEntryCount > 0 else {
+    let best = comparison.sources.first
+    guard comparison.isEndUnknown || best?.keptIndex ?? .max < comparison.snapshotIndex else {
+      return nil
+    }
+    guard let best, best.lostEntryCount > 0 else {
       return "all that the files show"
     }
     return "all that can be read, but even \(names([best.place])) \(best.lossClause)"

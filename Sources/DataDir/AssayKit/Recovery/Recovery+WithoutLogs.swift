@@ -30,7 +30,7 @@ extension Recovery {
       plan.fates = comparison?.members.map { _ in .undecided } ?? []
       return plan
     }
-    guard bare.count > 1, bare[0].needsOthers else { return nil }
+    guard bare.count > 1, bare[0].needsOthers || bare[0].parts.members.isEmpty else { return nil }
     let goal = RepairGoal { ($0.goesOnAlone, $0.carriedOptions) = (true, setting.hostOptions) }
     let others = reports.map(\.path).filter { $0 != bare[0].report.path }
     let command = goal.command(for: [bare[0].directory] + others, in: nil)
@@ -60,7 +60,7 @@ extension Recovery {
       ? "" : "Start no member on an empty directory, and check that its disk is mounted. "
     let choice =
       ends.count > 1
-      ? "The backups are not all of one history. To restore the newest of one"
+      ? "Nothing proves that all backups are of one history. To restore the newest of one"
       : "To restore the newest backup"
     var plan = RecoveryPlan(
       summary: "\(start)\(choice), run this for each member, with its --name and the "

@@ -35,6 +35,7 @@ extension Comparison {
     for place in grouping.places where try mayBeRestoredSinceCopy(place) {
       rivals = (rivals.isEmpty ? [grouping.places] : rivals) + [[place]]
     }
+    try separateForkedDirectories(from: trusted)
     if disputedCopyCount > 0, rivals.count == disputedCopyCount + 1 { return try compareCopies() }
     try placeDatabases()
     let groups = rivalGroups
@@ -44,11 +45,17 @@ extension Comparison {
       let (source, entries) = (
         members[group[0]].witnesses, try unappliedEntries(of: group, besides: others)
       )
-      let found =
+      var found =
         try keys(onlyIn: newestDatabase(of: group), besides: others).map {
           try $0 + keys(of: entries, in: source)
         }
         ?? entriesAfterFork(of: group, from: others).map { try keys(of: $0, in: source) }
+      // A backup in the group may be older than its damaged directory.
+      if found == nil || newestDatabase(of: group)?.parts.layout.isSealable == true,
+        let written = try keysWritten(by: group, afterForkFrom: others)
+      {
+        found = (found ?? []) + written
+      }
       let ownKeys = found.map { Set($0).sorted { $0.lexicographicallyPrecedes($1) } }
       let ownBuckets =
         try buckets(onlyIn: group, besides: others)
@@ -146,14 +153,16 @@ extension Comparison {
     for place in members.indices where grouping.standings[place] == .database {
       let groups = rivalGroups
       let isApart = groups.contains([place])
-      let isLeftOut =
-        members[place].parts.layout.kind == .dataDir && !groups.joined().contains(place)
+      let isLeftOut = !groups.joined().contains(place)
       guard groups.count > 1, isApart || isLeftOut else { continue }
+      // A backup that a WAL has refuted may be corrupt, so it only joins a directory without a WAL.
+      let takesAny = isApart || members[place].parts.layout.kind == .dataDir
       let own = try groups.filter { group in
         // A database with conflicting rows must not join the group that it conflicts with.
         try !(faults[place] != nil && group.contains(where: hasComparableRows))
           && group.contains {
-            try $0 != place && Kinship(members[$0].witnesses, members[place].witnesses).sharesLog
+            try $0 != place && (takesAny || isDirectoryWithoutID($0))
+              && Kinship(members[$0].witnesses, members[place].witnesses).sharesLog
           }
       }
       if own.count == 1 { rivals.append(own[0] + [place]) }
@@ -222,9 +231,7 @@ extension Comparison {
       own.contains($0.index) && $0.kind != .range && $0.kind != .revocation
     }
     let hashes = Set(writes.map(\.content.key)).union(try source.keys(inWideDeletionsAt: own))
-    let names =
-      source.report?.origin?.isConnected == false ? [:] : try Lineage(source, []).keys(hashes)
-    return hashes.map { names[$0] ?? Witnesses.name(ofHash: $0) }
+    return try source.names(ofKeys: hashes)
   }
 
   /// Notes that a directory holds another history than the rest of the cluster.
@@ -254,6 +261,14 @@ extension Comparison {
 }
 
 extension Witnesses {
+  /// Returns the keys that have some hashes; a digest has only the hashes.
+  ///
+  /// - Throws: `FileError` if a file can no longer be read.
+  func names(ofKeys hashes: Set<UInt64>) throws -> [[UInt8]] {
+    let names = report?.origin?.isConnected == false ? [:] : try Lineage(self, []).keys(hashes)
+    return hashes.map { names[$0] ?? Self.name(ofHash: $0) }
+  }
+
   /// Returns the keys that differ only because one database has not yet applied shared entries.
   fileprivate func keysAppliedByOne(of other: Witnesses) throws -> Set<UInt64> {
     let both = [self, other].ordered { $0.consistentIndex ?? 0 < $1.consistentIndex ?? 0 }

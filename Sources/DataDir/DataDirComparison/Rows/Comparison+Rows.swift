@@ -236,15 +236,16 @@ extension Comparison {
     switch grouping.standings[place] {
     case .voter, .learner, .olderCopy, .sameCopy, .removed, .unknown: return true
     case .secondHistory, .otherHistory, .foreign: return false
-    case .database:
-      // A backup has the members of the cluster that it was taken from.
-      guard !grouping.places.isEmpty else { return true }
-      let known = Set(grouping.roster.members.map(\.idText))
-      let own = (members[place].database?.pairs(.members) ?? []).map {
-        String(decoding: $0.key, as: UTF8.self)
-      }
-      return !known.isDisjoint(with: own)
+    case .database: return grouping.places.isEmpty || listsKnownMember(place)
     }
+  }
+
+  /// Whether a database lists a member of the cluster, as a backup that was taken from it does.
+  func listsKnownMember(_ place: Int) -> Bool {
+    let own = (members[place].database?.pairs(.members) ?? []).map {
+      String(decoding: $0.key, as: UTF8.self)
+    }
+    return !Set(grouping.roster.members.map(\.idText)).isDisjoint(with: own)
   }
 
   /// Whether a row has a vote; in a database with wrong rows, a sound source must have it too.

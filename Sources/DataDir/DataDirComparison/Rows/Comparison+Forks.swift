@@ -1,0 +1,149 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import Findings
+internal import Histories
+internal import SchemaFormat
+
+/// What the damaged data directories show of one backup.
+private struct JudgedBackup {
+  /// Its position on the command line.
+  let place: Int
+  /// Its relation to each directory.
+  let relatives: [Lineage.Relative]
+
+  /// Whether a directory can continue from it.
+  var fits: Bool { relatives.contains { $0.use == .everything && !$0.isAdopted } }
+
+  /// The last revision that a directory without a conflict shares with it; 0 for none.
+  var sharedRevision: Int64 {
+    relatives.filter { !$0.kinship.isConflict && !$0.isFromBeforeRepair }
+      .compactMap(\.kinship.sharedRevision).max() ?? 0
+  }
+
+  /// Whether the directories have gone its way, and not that of a backup from which it has forked.
+  func isFollowed(insteadOf other: JudgedBackup, _ kinship: Kinship) -> Bool {
+    guard kinship.isConflict else { return false }
+    if fits, !other.fits { return true }
+    guard case .otherRow(let fork) = kinship.witness else { return false }
+    return other.sharedRevision < fork && fork <= sharedRevision
+  }
+}
+
+/// Finds the forks of damaged members, which the comparison of WALs and of whole databases misses.
+extension Comparison {
+  /// Leaves out the backups of an abandoned history if all data directories have damaged databases.
+  ///
+  /// Otherwise only the backups would be compared, and the older ones could outvote the right one.
+  ///
+  /// - Throws: `FileError` if a file can no longer be read.
+  mutating func setAsideAbandonedBackups() throws {
+    let directories = members.filter { $0.parts.layout.kind == .dataDir }
+    guard members.count > 2,
+      directories.allSatisfy({ $0.database?.isWhole != true || $0.hasLostDatabase })
+    else { return }
+    let backups = try members.enumerated().compactMap { place, backup -> JudgedBackup? in
+      guard backup.parts.layout.isSealable, backup.hasSoundDatabase else { return nil }
+      let lineages = try directories.map { try Lineage($0.witnesses, [backup.witnesses]) }
+      return JudgedBackup(place: place, relatives: lineages.flatMap(\.relatives))
+    }
+    // A member whose files end before a fork fits both sides, so the other members decide.
+    for backup in backups where backup.fits {
+      guard
+        let (other, relative) = zip(directories, backup.relatives).first(
+          where: \.1.kinship.isConflict
+        ),
+        try members[backup.place].firstOwnRow(relative.kinship, with: other) != nil,
+        try directories.allSatisfy({ try !Kinship($0.witnesses, other.witnesses).isConflict })
+      else { continue }
+      faults[backup.place] = "it has another history than \(other.path)"
+    }
+    let usable = backups.filter { faults[$0.place] == nil }
+    guard let best = usable.max(by: { $0.sharedRevision < $1.sharedRevision }),
+      best.sharedRevision > 0
+    else { return }
+    for backup in usable where backup.place != best.place {
+      let kinship = try Kinship(members[best.place].witnesses, members[backup.place].witnesses)
+      if !backup.fits, backup.relatives.contains(where: \.isFromBeforeRepair) {
+        faults[backup.place] = "it is from before a repair of the cluster"
+      } else if best.isFollowed(insteadOf: backup, kinship) {
+        faults[backup.place] = "it has another history than \(members[best.place].path)"
+      }
+    }
+  }
+
+  /// Makes a separate history of each damaged directory whose rows have forked from the sound ones.
+  ///
+  /// It may be the only one with the current data, and the sound members may be old copies. Beside
+  /// a sound quorum, a member that has its id is replaced instead, and the step names its keys.
+  ///
+  /// - Throws: `FileError` if a file can no longer be read.
+  mutating func separateForkedDirectories(from trusted: [Int]) throws {
+    guard let newest = newestDatabase(of: trusted), newest.hasSoundDatabase else { return }
+    let soundCount = trusted.count { grouping.standings[$0] == .voter && members[$0].isSound }
+    let damaged = trusted.filter { place in
+      soundCount < grouping.roster.quorumCount && members[place].database?.isWhole != true
+        && !members[place].hasForeignDatabase && !members[place].witnesses.damage.contradictsLog
+    }
+    for place in members.indices where isDirectoryWithoutID(place) || damaged.contains(place) {
+      let source = members[place].witnesses
+      let kinship = try Kinship(newest.witnesses, source)
+      // A restore with --bump-revision compacts the rows in which the two would differ.
+      let isBumped = try kinship.kind == .same && source.isBumped(since: newest.witnesses)
+      guard !rivals.contains([place]),
+        isBumped || kinship.kind == .forked || kinship.isConflict && listsKnownMember(place),
+        let first = try members[place].firstOwnRow(kinship, with: newest)
+      else { continue }
+      addRival(place)
+      guard faults[place] == nil else { continue }
+      faults[place] = "its rows differ from revision \(first.main) on"
+      add(
+        .rowsDiffer,
+        place,
+        revision: Place.Row(first),
+        observed: "other writes than \(newest.path)",
+        expected: "one history"
+      )
+    }
+  }
+
+  /// Whether a path is a data directory whose WAL, and so whose member id, is lost.
+  func isDirectoryWithoutID(_ place: Int) -> Bool {
+    grouping.standings[place] == .database && members[place].parts.layout.kind == .dataDir
+  }
+
+  /// Returns the keys that a group's first data directory has written since it left all other groups.
+  ///
+  /// - Returns: The keys; nil if no such write can be read.
+  /// - Throws: `FileError` if a file can no longer be read.
+  func keysWritten(by group: [Int], afterForkFrom others: [[Int]]) throws -> [[UInt8]]? {
+    let sources = group.map { members[$0].witnesses }
+    guard let own = sources.first(where: { $0.layout.kind == .dataDir }) else { return nil }
+    let found = try others.map {
+      try Lineage(members[$0[0]].witnesses, [own]).relatives[0].keysAfterFork()
+    }
+    let keys = found.dropFirst().reduce(found.first ?? []) { $0.intersection($1) }
+      .subtracting([WrittenContent.emptyKey])
+    return keys.isEmpty ? nil : try own.names(ofKeys: keys)
+  }
+}
+
+extension ComparedMember {
+  /// Returns the first row after a fork; nil if the difference may be damage instead.
+  ///
+  /// Damage changes a single row, or is followed by rows that the other source has too.
+  fileprivate func firstOwnRow(_ kinship: Kinship, with other: ComparedMember) throws -> Revision? {
+    let (theirs, shared) = (try other.witnesses.rows(), kinship.sharedRevision ?? 0)
+    let later = try witnesses.rows().rows.filter { $0.isIntact && $0.sum.main > shared }
+    let unshared = later.filter { row in
+      !theirs.copies(at: row.revision).contains { $0.isSame(as: row) }
+    }
+    // Two histories can write the same value at one revision, such as when a lease expires.
+    guard (later.count - unshared.count) * 8 < later.count else { return nil }
+    if case .otherRow = kinship.witness, hasSoundDatabase { return unshared.first?.revision }
+    // The other database may have compacted rows that its WAL still has.
+    let logged = Set(try other.witnesses.log().writes.lazy.map(\.content))
+    let own = unshared.filter { !$0.isTombstone && !logged.contains($0.content) }
+    return own.count > 1 ? own[0].revision : nil
+  }
+}

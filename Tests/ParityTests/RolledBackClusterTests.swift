@@ -1,0 +1,94 @@
+import Foundation
+import TestRunning
+import Testing
+import ToolDriver
+
+/// Three members were rolled back and ran on; then they are damaged, and old files are named too.
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
+struct RolledBackClusterTests {
+  private static let options = ["--heartbeat-interval", "50", "--election-timeout", "500"]
+  private static let currentKeys = ["new", "shared"].flatMap { name in
+    (0..<8).map { "\(name)\($0)" }
+  }
+  private let folder: OutageFolder
+  private let cluster: PeerCluster
+
+  /// Leaves the members with the keys `new*`, and `old/m?` and `old.db` with `old*` in their place.
+  init() throws {
+    folder = try OutageFolder()
+    cluster = PeerCluster(.v3_5, in: folder.path(""))
+    try run("shared", count: 8)
+    try folder.run("mkdir old saved && cp -a m? saved")
+    try run("old", count: 16)
+    try folder.run("mv m? old && mv saved/m? .")
+    try run("new", count: 8)
+  }
+
+  /// Starts the cluster, puts keys that each take most of a page, takes a backup, and kills it.
+  private func run(_ name: String, count: Int) throws {
+    try cluster.start(0, 1, 2, options: Self.options)
+    for key in (0..<count).map({ "\(name)\($0)" }) {
+      try cluster.control(0, "put", key, "\(key)-" + String(repeating: "v", count: 3000))
+    }
+    for place in 0...2 {
+      try cluster.control(place, "get", "any")
+      try cluster.control(place, "snapshot", "save", folder.path("\(name).db"))
+    }
+    cluster.kill()
+  }
+
+  /// Runs the first repair of a member that a report offers, and returns the keys of its result.
+  private func keysAfterRepair(of name: String, in report: String) throws -> [String] {
+    let offered = report.matches(of: /`(assay repair (m\d) .*?)`/).first { $0.2 == name }
+    let command = try #require(offered, "\(report)").1
+      .replacing("NAME=URL", with: "m1=\(cluster.members[0].peerURL)")
+    let repair = try folder.run("\(command) --output result --accept-loss")
+    try #require(repair.status == 1, "\(repair)")
+    return try folder.start("result").keys()
+  }
+
+  @Test func `the current members are not filled from an abandoned copy`() throws {
+    try folder.run("rm -r m2 && mv old/m2 .")
+    for name in ["m1", "m3"] {
+      try folder.zeroPages(of: name, with: name == "m1" ? "new2-" : "new5-")
+      try folder.cutLog(of: name, before: "shared4-")
+    }
+    let report = try folder.run("assay verify m1 m2 m3").output
+    try #require(report.contains("Decide which") && !report.contains("set-aside"), "\(report)")
+    #expect(try keysAfterRepair(of: "m1", in: report) == Self.currentKeys)
+  }
+
+  @Test func `the offered repair of a member without a WAL runs beside abandoned copies`() throws {
+    try folder.run("rm -r m1/member/wal m2 m3 && mv old/m2 old/m3 .")
+    try folder.zeroPages(of: "m1", with: "new2-")
+    let report = try folder.run("assay verify m2 m3 m1 new.db").output
+    #expect(try keysAfterRepair(of: "m1", in: report) == Self.currentKeys)
+  }
+
+  @Test func `an abandoned backup is not restored because a cut WAL fits it`() throws {
+    try folder.run("truncate -s 8192 m?/member/snap/db && rm -r m1/member/wal")
+    try folder.cutLog(of: "m2", before: "shared6-")
+    try folder.flipByteOfLog(of: "m3", in: "shared1-")
+    let report = try folder.run("assay verify m3 old.db new.db m1 m2").output
+    #expect(
+      report.contains(/sources +(new.db|m3)\s/) && !report.contains("restore old.db"),
+      "\(report)"
+    )
+  }
+
+  @Test func `without any WAL or member list, the last line still leads to a repair`() throws {
+    try folder.run("rm -r m?/member/wal")
+    for name in ["m1", "m2", "m3"] { try folder.zeroPages(of: name, with: "peerURLs") }
+    let report = try folder.run("assay verify m1 m2 m3 new.db").output
+    #expect(try keysAfterRepair(of: "m1", in: report) == Self.currentKeys)
+  }
+
+  @Test func `a flipped bit in the last row of a member without a WAL is no fork`() throws {
+    try folder.run("rm -r m1/member/wal")
+    try folder.damage("m1") { bytes in
+      for range in bytes.ranges(of: Array("new7-v".utf8)) { bytes[range.upperBound] ^= 1 }
+    }
+    let report = try folder.run("assay verify m1 m2 m3").output
+    #expect(report.contains("N2") && !report.contains("Decide"), "\(report)")
+  }
+}
