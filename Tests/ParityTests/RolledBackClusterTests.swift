@@ -83,6 +83,29 @@ struct RolledBackClusterTests {
     #expect(try keysAfterRepair(of: "m1", in: report) == Self.currentKeys)
   }
 
+  @Test func `without any WAL, the operator chooses between the histories of the directories`()
+    throws
+  {
+    try folder.run("rm -r m2 && mv old/m2 . && rm -r m?/member/wal")
+    try folder.zeroPages(of: "m1", with: "new2-")
+    let report = try folder.run("assay verify m2 m1 m3").output
+    try #require(report.contains("decide which history"), "\(report)")
+    #expect(report.contains("`assay repair m2 "), "\(report)")
+    let name = report.contains("`assay repair m1 ") ? "m1" : "m3"
+    #expect(try keysAfterRepair(of: name, in: report) == Self.currentKeys)
+  }
+
+  @Test func `a member that has lost its index is not taken for bumped because another lags`()
+    throws
+  {
+    try folder.run("cp -a m3 lagging")
+    try run("next", count: 4)
+    try folder.run("rm -r m3 m1/member/wal && mv lagging m3")
+    try folder.zeroPages(of: "m1", with: "consistent_index")
+    #expect(try !folder.run("assay verify m1 m3").output.contains("Decide"))
+    #expect(try !folder.run("assay repair m3 m1").output.contains("not repaired"))
+  }
+
   @Test func `a flipped bit in the last row of a member without a WAL is no fork`() throws {
     try folder.run("rm -r m1/member/wal")
     try folder.damage("m1") { bytes in

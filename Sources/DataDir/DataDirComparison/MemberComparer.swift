@@ -66,7 +66,7 @@ package struct MemberComparer {
     try state.rankSources()
     try addTimes(&state)
     state.report.usesV2 = try state.grouping.places.contains { try members[$0].witnesses.usesV2() }
-    state.finish()
+    try state.finish()
     return state.report
   }
 }
@@ -201,10 +201,12 @@ struct Comparison {
   }
 
   /// Completes the report.
-  mutating func finish() {
+  ///
+  /// - Throws: `FileError` if a database can no longer be read.
+  mutating func finish() throws {
     report.roster = grouping.roster.members
     report.committedIndex = committedIndex
-    report.members = members.indices.map { place in
+    report.members = try members.indices.map { place in
       let member = members[place]
       let record = member.identity.flatMap { grouping.roster.member($0.nodeID) }
       return MembersReport.Member(
@@ -217,6 +219,7 @@ struct Comparison {
         salvagedIndex: salvagedIndexes[place],
         isFromBeforeRestore: member.isFromBeforeRestore,
         revision: member.database?.revision,
+        lastRowRevision: isDirectoryWithoutID(place) ? try member.witnesses.lastRowRevision() : 0,
         source: report.sources.first { $0.place == place },
         seat: seat(of: place),
         isSound: member.isSound && faults[place] == nil,

@@ -25,6 +25,8 @@ package struct MembersReport: Sendable {
     package var reachedIndex: UInt64 { max(lastIndex, salvagedIndex ?? 0) }
     /// Current revision of the database; nil if it could not be read.
     package var revision: Int64?
+    /// Revision of the last readable row of a data directory without a member id; otherwise 0.
+    package var lastRowRevision: Int64
     /// What a recovery from the directory would keep; nil outside the cluster.
     package var source: RecoverySource?
     /// Id of the member of the cluster whose place the directory has; nil if it has none.

@@ -63,6 +63,12 @@ package struct HistoryTree: Sendable {
     roots = groups(of: Array(sources.indices)) { [.same, .forked].contains($0.kind) }.map(branch)
   }
 
+  /// Returns whether the sources at two paths have forked, or are unrelated.
+  package func conflict(_ one: String, _ other: String) -> Bool {
+    let places = stops.indices.filter { [one, other].contains(stops[$0].path) }
+    return places.count == 2 && kinship(places[0], places[1]).isConflict
+  }
+
   private func kinship(_ one: Int, _ other: Int) -> Kinship {
     kinships[max(one, other)][min(one, other)]
   }

@@ -107,7 +107,7 @@ extension Lineage.Relative {
   /// - Throws: `FileError` if a file cannot be read.
   package func isBumped(since own: Witnesses, beyond revision: Int64) throws -> Bool {
     guard case .rows = use, kinship.kind == .same else { return false }
-    return try source.lastRowRevision() > revision && source.isBumped(since: own)
+    return try source.lastRowRevision() > revision && source.isBumped(since: own, needsProof: true)
   }
 
   /// Returns whether a backup seems to have forked, although the member's WAL writes its later rows.

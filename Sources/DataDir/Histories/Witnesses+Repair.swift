@@ -63,8 +63,11 @@ extension Witnesses {
 
   /// Returns whether the revision has jumped since a source, as with `--bump-revision`.
   ///
+  /// With `needsProof`, a damaged database must have jumped further than any member lags, because it
+  /// may have lost its index.
+  ///
   /// - Throws: `FileError` if a file cannot be read.
-  package func isBumped(since source: Witnesses) throws -> Bool {
+  package func isBumped(since source: Witnesses, needsProof: Bool = false) throws -> Bool {
     // The revision of a database from before a restore or a repair says nothing of the WAL beside it.
     guard source.damage.skippedRestore == nil,
       try source.consistentIndex ?? .max >= source.log().repairIndex ?? 0
@@ -75,7 +78,8 @@ extension Witnesses {
       try source.rows().rows.contains(where: \.isIntact)
     else { return false }
     // An entry makes at most one revision; a damaged source may have lost many of its own.
-    let margin = try source.isSound() ? 0 : Int64(100_000_000)
+    let margin =
+      try source.isSound() && (!needsProof || isSound() && lastIndex() > 0) ? 0 : Int64(100_000_000)
     return try revision - source.revision() > max(Int64(clamping: lastIndex()), margin)
   }
 

@@ -66,9 +66,7 @@ extension ClusterRecovery {
     -> (command: ShellCommand, goesBack: Bool)
   {
     var roots = own.filter { $0.root != nil }
-    if roots.allSatisfy({ $0.parts.wal?.metadata == nil }) {
-      roots = roots.ordered { $0.parts.backend?.revision ?? 0 > $1.parts.backend?.revision ?? 0 }
-    }
+    if roots.allSatisfy({ $0.parts.wal?.metadata == nil }) { roots = comparison.newestFirst(roots) }
     guard let first = roots.first(where: { $0.report.verdict != .errors }) ?? roots.first else {
       return (restoreCommand(of: own), false)
     }

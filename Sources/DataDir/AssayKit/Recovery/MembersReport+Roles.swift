@@ -1,3 +1,4 @@
+internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirComparison
 internal import DataDirReading
@@ -13,6 +14,15 @@ extension MembersReport {
     let (own, seated) = (members[place], members[..<place].filter { $0.seat != nil })
     return own.seat == nil && roster.allSatisfy { seated.map(\.seat).contains($0.id) }
       && seated.contains { $0.lastIndex > own.reachedIndex }
+  }
+
+  /// Sorts directories without a member id by the rows that can be read in them, the newest first.
+  func newestFirst(_ sites: [MemberSite]) -> [MemberSite] {
+    func revision(_ site: MemberSite) -> Int64 {
+      let rows = members.first { $0.path == site.report.path }?.lastRowRevision
+      return max(rows ?? 0, site.parts.backend?.revision ?? 0)
+    }
+    return sites.ordered { revision($0) > revision($1) }
   }
 
   /// Returns the directories without a WAL that no member needs after the planned repairs.

@@ -12,8 +12,8 @@ internal import SchemaFormat
 extension Recovery {
   /// The recovery plan if every named member has lost its WAL; otherwise nil.
   var planWithoutLogs: RecoveryPlan? {
-    let bare = reports.compactMap(MemberSite.init).filter { $0.root != nil }
-      .ordered { $0.parts.backend?.revision ?? 0 > $1.parts.backend?.revision ?? 0 }
+    let sites = reports.compactMap(MemberSite.init).filter { $0.root != nil }
+    let bare = comparison?.newestFirst(sites) ?? sites
     if let comparison, let backup = comparison.laterBackup, comparison.sources.isEmpty {
       let restore = ShellCommand.restore(comparison.members[backup.place].path, to: "NEW")
       var plan = RecoveryPlan(
@@ -32,12 +32,24 @@ extension Recovery {
     }
     guard bare.count > 1, bare[0].needsOthers || bare[0].parts.members.isEmpty else { return nil }
     let goal = RepairGoal { ($0.goesOnAlone, $0.carriedOptions) = (true, setting.hostOptions) }
-    let others = reports.map(\.path).filter { $0 != bare[0].report.path }
-    let command = goal.command(for: [bare[0].directory] + others, in: nil)
+    // The newest directory of each history.
+    let heads = bare.reduce(into: [MemberSite]()) { heads, site in
+      let paths = heads.map(\.report.path)
+      if paths.allSatisfy({ setting.histories?.conflict($0, site.report.path) == true }) {
+        heads.append(site)
+      }
+    }
+    let commands = heads.map { head in
+      let others = reports.map(\.path).filter { $0 != head.report.path }
+      return "`\(goal.command(for: [head.directory] + others, in: nil).text) --peer-urls NAME=URL`"
+    }
+    let choice =
+      heads.count > 1
+      ? "decide which history to keep, and let its member" : "let \(shown(bare[0].directory))"
     var plan = RecoveryPlan(
       summary: "Start no member: none has a WAL. If etcd runs with --wal-dir, verify each with it. "
-        + "Otherwise let \(shown(bare[0].directory)) go on alone, with its --name and its peer URL: "
-        + "`\(command.text) --peer-urls NAME=URL` shows what it loses, and writes nothing yet. Then "
+        + "Otherwise \(choice) go on alone, with its --name and its peer URL: "
+        + "\(commands.joined(separator: " or ")) shows what it loses, and writes nothing yet. Then "
         + "add the other members anew, with `assay member replace`."
     )
     plan.fates = comparison?.members.map { _ in .undecided } ?? []

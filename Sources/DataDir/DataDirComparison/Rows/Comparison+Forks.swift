@@ -89,7 +89,8 @@ extension Comparison {
       let source = members[place].witnesses
       let kinship = try Kinship(newest.witnesses, source)
       // A restore with --bump-revision compacts the rows in which the two would differ.
-      let isBumped = try kinship.kind == .same && source.isBumped(since: newest.witnesses)
+      let isBumped =
+        try kinship.kind == .same && source.isBumped(since: newest.witnesses, needsProof: true)
       guard !rivals.contains([place]),
         isBumped || kinship.kind == .forked || kinship.isConflict && listsKnownMember(place),
         let first = try members[place].firstOwnRow(kinship, with: newest)

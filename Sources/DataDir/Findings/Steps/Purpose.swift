@@ -136,9 +136,7 @@ extension Purpose {
     case .stopService: "stops etcd"
     case .waitUntilStopped(_, isStopped: true): "waits until etcd has ended"
     case .waitUntilStopped(let product, _): Self.stopText(product)
-    case .waitUntilRunning:
-      "etcd must now run on this member alone, with its usual flags; this waits until it does, so "
-        + "start it in another terminal"
+    case .waitUntilRunning: Self.waitText
     case .setFlags:
       "changes the flags, keeps the old file, and only then lets etcd start on the empty directory"
     case .endForce: "takes --force-new-cluster away: a start with it removes all other members"
@@ -171,10 +169,7 @@ extension Purpose {
     case .startNewMember(let name):
       "starts \(shown(name)) with an empty directory, which the leader fills; add its usual flags, "
         + "such as those for certificates"
-    case .startEmptyMember(let name):
-      "starts \(shown(name)) with an empty directory, which the running member fills; add its usual "
-        + "flags. It stays in the foreground, so run any later step in another terminal, after half "
-        + "a minute"
+    case .startEmptyMember(let name): Self.fillText(name)
     case .startCopy:
       "starts the copy as a cluster with one member; add your other flags, and leave out "
         + "--force-new-cluster at later starts"
@@ -182,6 +177,16 @@ extension Purpose {
     case .defragmentCluster: "returns free space to the disk; leave out any member that is down"
     case .disarm: "allows writes; if the alarm returns, delete keys or raise --quota-backend-bytes"
     }
+  }
+
+  private static let waitText =
+    "etcd must now run on this member alone, with its usual flags; this waits until it does, so "
+    + "start it in another terminal"
+
+  private static func fillText(_ name: String) -> String {
+    "starts \(shown(name)) with an empty directory, which the running member fills; add its usual "
+      + "flags. It stays in the foreground, so run any later step in another terminal, after half "
+      + "a minute"
   }
 
   private static func stopText(_ product: String?) -> String {
