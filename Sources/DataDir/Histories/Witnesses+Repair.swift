@@ -63,8 +63,8 @@ extension Witnesses {
 
   /// Returns whether the revision has jumped since a source, as with `--bump-revision`.
   ///
-  /// With `needsProof`, a damaged database must have jumped further than any member lags, because it
-  /// may have lost its index.
+  /// A damaged database may have lost its consistent index, so that ordinary writes look like a
+  /// jump. With `needsProof`, it counts only if it is more than 100 million revisions ahead.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func isBumped(since source: Witnesses, needsProof: Bool = false) throws -> Bool {

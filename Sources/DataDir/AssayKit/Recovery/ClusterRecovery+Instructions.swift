@@ -79,9 +79,9 @@ extension ClusterRecovery {
     return (repairCommand(of: first, alone: true, at: moment).adding(ownerOption(first)), goesBack)
   }
 
-  /// Returns the `--peer-urls` that tell a repair whose directory has lost its WAL; otherwise empty.
+  /// Returns `--peer-urls` for a directory without a WAL, so that a repair knows its member.
   ///
-  /// The members of another history cannot tell that.
+  /// The repair cannot infer the member from the directories of another history.
   private func ownerOption(_ site: MemberSite) -> [String] {
     guard site.parts.wal?.metadata == nil,
       site.needsOthers || site.parts.members.isEmpty && voters.count > 1

@@ -5,7 +5,7 @@ internal import Findings
 internal import Histories
 internal import SchemaFormat
 
-/// What the damaged data directories show of one backup.
+/// A backup, and how it is related to the damaged data directories.
 private struct JudgedBackup {
   /// Its position on the command line.
   let place: Int
@@ -21,7 +21,7 @@ private struct JudgedBackup {
       .compactMap(\.kinship.sharedRevision).max() ?? 0
   }
 
-  /// Whether the directories have gone its way, and not that of a backup from which it has forked.
+  /// Whether the directories continue this backup, and not one that has forked from it.
   func isFollowed(insteadOf other: JudgedBackup, _ kinship: Kinship) -> Bool {
     guard kinship.isConflict else { return false }
     if fits, !other.fits { return true }
