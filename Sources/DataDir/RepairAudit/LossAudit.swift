@@ -261,7 +261,7 @@ package struct LossAudit: Sendable {
     try lineage.relatives.filter { relative in
       try result.claim == .latest
         && (relative.mayHaveLaterBuckets(than: lineage.own)
-          || isOwn(result) && relative.hasLostRows(of: lineage.own)
+          || own.verdict != .errors && isOwn(result) && relative.hasLostRows(of: lineage.own)
           || relative.isBumped(since: lineage.own, beyond: result.revision)
           || relative.mayGoOn(after: result.revision, of: lineage.own)
             && relative.source.isLater(thanEntry: result.lastIndex, revision: result.revision))
