@@ -22,7 +22,7 @@ struct DamagedForkTests {
     (0..<count).map { "\(prefix)\($0)" }
   }
 
-  /// Lets `m1` go on alone and write `new0` to `new7`, after `m2` and `m3` have written other keys.
+  /// Creates a split brain: `m2` and `m3` write the keys `old*`, and `m1` alone writes `new*`.
   private func splitCluster(
     before: (PeerCluster) throws -> Void = { _ in },
     without: (PeerCluster) throws -> Void = { _ in }
@@ -79,7 +79,7 @@ struct DamagedForkTests {
     try cluster.control(0, "member", "add", "m2", "--peer-urls", cluster.members[1].peerURL)
     Thread.sleep(forTimeInterval: 0.5)
     cluster.kill()
-    // No file has the first values any more, because the others have compacted them.
+    // This destroys the last copy of the old values: m2 and m3 have compacted them.
     try folder.zeroPages(of: "m1", with: "early1-")
     try folder.flipByteOfLog(of: "m1", in: "new3-")
     let refused = try folder.run("assay repair m1 m2 m3 --output new")
@@ -90,7 +90,7 @@ struct DamagedForkTests {
     #expect(try folder.start("new").keys() == keys)
   }
 
-  /// Leaves `m`, restored from an early backup and damaged, beside `old` and the backups of both.
+  /// Restores `m` from an early backup of `old`, takes backups of both, and damages `m`.
   private func restoreAndDamage() throws {
     try folder.run("mkdir backups")
     var server = try folder.start("old")

@@ -10,7 +10,7 @@ struct PurgedLogTests {
 
   init() throws { folder = try OutageFolder() }
 
-  /// Leaves `m` without its database and its first segment, beside the older `backup.db`.
+  /// Creates member `m` and `backup.db`, then deletes the database and the first WAL segment of `m`.
   ///
   /// With `user`, auth is on. With `compares`, the last writes are transactions on the backup's rows.
   private func purge(user: String? = nil, compares: Bool = true) throws {

@@ -3,7 +3,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// Three members were rolled back and ran on; then they are damaged, and old files are named too.
+/// Tests a damaged cluster that was rolled back earlier, beside files from before the rollback.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct RolledBackClusterTests {
   private static let options = ["--heartbeat-interval", "50", "--election-timeout", "500"]
@@ -13,7 +13,7 @@ struct RolledBackClusterTests {
   private let folder: OutageFolder
   private let cluster: PeerCluster
 
-  /// Leaves the members with the keys `new*`, and `old/m?` and `old.db` with `old*` in their place.
+  /// Creates two histories: the members have the keys `new*`; `old/` and `old.db` have `old*`.
   init() throws {
     folder = try OutageFolder()
     cluster = PeerCluster(.v3_5, in: folder.path(""))

@@ -7,12 +7,12 @@ internal import SchemaFormat
 
 /// A backup, and how it is related to the damaged data directories.
 private struct JudgedBackup {
-  /// Its position on the command line.
+  /// Index of the backup among the compared paths.
   let place: Int
-  /// Its relation to each directory.
+  /// How the backup is related to each data directory.
   let relatives: [Lineage.Relative]
 
-  /// Whether a directory can continue from it.
+  /// Whether a data directory is proven to have the same history as the backup.
   var fits: Bool { relatives.contains { $0.use == .everything && !$0.isAdopted } }
 
   /// The last revision that a directory without a conflict shares with it; 0 for none.
@@ -21,7 +21,7 @@ private struct JudgedBackup {
       .compactMap(\.kinship.sharedRevision).max() ?? 0
   }
 
-  /// Whether the directories continue this backup, and not one that has forked from it.
+  /// Whether the data directories have the history of this backup, and not that of `other`.
   func isFollowed(insteadOf other: JudgedBackup, _ kinship: Kinship) -> Bool {
     guard kinship.isConflict else { return false }
     if fits, !other.fits { return true }
@@ -130,9 +130,9 @@ extension Comparison {
 }
 
 extension ComparedMember {
-  /// Returns the first row after a fork; nil if the difference may be damage instead.
+  /// Returns the revision of the first row after a fork; nil if corruption may explain the conflict.
   ///
-  /// Damage changes a single row, or is followed by rows that the other source has too.
+  /// Corruption usually changes one row, and the rows after it still match the other source.
   fileprivate func firstOwnRow(_ kinship: Kinship, with other: ComparedMember) throws -> Revision? {
     let (theirs, shared) = (try other.witnesses.rows(), kinship.sharedRevision ?? 0)
     let later = try witnesses.rows().rows.filter { $0.isIntact && $0.sum.main > shared }
