@@ -217,6 +217,7 @@ struct VanishedRows {
     }
     var applied = comparison.result.consistentIndex
     if case .earlier(_, let index?) = comparison.result.claim { applied = index }
+    var lastIndexes: [UInt64: UInt64] = [:]
     for write in try comparison.lineage.logs.map({ try $0.log().writes }).joined() {
       let (key, isApplied) = (write.content.key, write.index <= applied)
       found.hasRange = found.hasRange || isApplied && write.kind == .range
@@ -226,9 +227,12 @@ struct VanishedRows {
         found.puts.insert(write.content)
         found.parts.formUnion([key, write.content.value])
       }
-      guard isApplied else { continue }
-      if write.kind == .deletion { found.deleted.insert(key) }
-      if write.kind == .put, write.succeeds(at: -1) == true { found.deleted.remove(key) }
+      // The WALs come one after the other, and that of a lagging member has only older writes.
+      guard isApplied, write.index >= lastIndexes[key] ?? 0,
+        write.kind == .deletion || write.kind == .put && write.succeeds(at: -1) == true
+      else { continue }
+      lastIndexes[key] = write.index
+      if write.kind == .put { found.deleted.remove(key) } else { found.deleted.insert(key) }
     }
     knownWrites = found
     return found
