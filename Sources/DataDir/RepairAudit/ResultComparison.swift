@@ -95,11 +95,22 @@ struct ResultComparison {
   var usesOwnPages: Bool { result.claim == .latest && !isReplay && original ?? 0 == 0 }
 
   /// Whether two or more rows differ in size from the WAL replay; corruption keeps a row's size.
-  private var differsFromReplay: Bool {
-    let rivals = replay?.rowSums.count { sum in
-      position(of: sum).map { sums[$0].byteCount != sum.byteCount } ?? false
+  ///
+  /// An earlier state has only the last row of each key. If it ends with a row of the member's
+  /// database, the overwritten rows of that database are compared too.
+  private func differsFromReplay() throws -> Bool {
+    guard let replay, let last = sums.last else { return false }
+    let own = try lineage.own.rows()
+    let endsInOwnRow =
+      support.last?.isReplayed == false
+      && own.copies(at: last.at.revision).contains { $0.sum.isEqual(to: last) }
+    let differingCount = replay.rowSums.count { sum in
+      if let position = position(of: sum) { return sums[position].byteCount != sum.byteCount }
+      guard endsInOwnRow else { return false }
+      let copies = own.copies(at: sum.at.revision).filter(\.isIntact)
+      return !copies.isEmpty && copies.allSatisfy { $0.sum.byteCount != sum.byteCount }
     }
-    return rivals ?? 0 > 1
+    return differingCount > 1
   }
 
   /// Reads the result and the sources.
@@ -327,7 +338,7 @@ struct ResultComparison {
       isProven = false
       losses.append(HashedLoss(.mayBeLost, .unreadableRows([2 ... .max])))
     }
-    if result.claim != .latest, isJoined, differsFromReplay { isProven = false }
+    if result.claim != .latest, isJoined, try differsFromReplay() { isProven = false }
     if result.claim == .mixed {
       let open = HashedLoss(.mayBeLost, .unreadableRows([2 ... .max]), keys: try unsureKeys())
       return losses + [open, HashedLoss(.doubtful, .mixedTimes)]
