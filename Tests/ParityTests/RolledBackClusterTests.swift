@@ -74,6 +74,42 @@ struct RolledBackClusterTests {
       report.contains(/sources +(new.db|m3)\s/) && !report.contains("restore old.db"),
       "\(report)"
     )
+    let repair = try folder.run(
+      "assay repair m3 old.db new.db m1 m2 --alone --output result --accept-loss"
+    )
+    try #require(repair.status == 1, "\(repair)")
+    #expect(try folder.start("result").keys() == Self.currentKeys)
+  }
+
+  /// Destroys the database of a member, and cuts its WAL before the rollback.
+  private func damageBeforeFork(_ name: String) throws {
+    try folder.run("truncate -s 8192 \(name)/member/snap/db")
+    try folder.cutLog(of: name, before: "shared6-")
+  }
+
+  @Test func `members are not repaired from an old copy if a backup may have the current data`()
+    throws
+  {
+    try folder.run("rm -r m3 && mv old/m3 . && cp new.db copy.db")
+    for name in ["m1", "m2"] { try damageBeforeFork(name) }
+    let report = try folder.run("assay verify m3 m1 m2 new.db copy.db").output
+    try #require(report.contains("Decide which") && !report.contains("--in-place"), "\(report)")
+    #expect(report.contains(/history  new.db and copy.db: [^\/]* new0\n/), "\(report)")
+    let restore = try #require(report.firstMatch(of: /`(assay snap restore .*?)`/), "\(report)")
+    try #require(try folder.run(String(restore.1)).status == 0)
+    #expect(try folder.start("NEW").keys() == Self.currentKeys)
+  }
+
+  @Test func `an abandoned backup that a quorum contradicts leaves nothing to choose`() throws {
+    // The WALs of the members must reach the index of the backup to contradict it.
+    try run("new", count: 8)
+    try run("new", count: 8)
+    try damageBeforeFork("m3")
+    let report = try folder.run("assay verify m1 m2 m3 old.db").output
+    let repair = try #require(report.firstMatch(of: /\n  (assay repair m3 .*)/), "\(report)")
+    try #require(try folder.run(String(repair.1)).status == 1)
+    try cluster.start(0, 2, options: Self.options)
+    #expect(try cluster.keys(2) == Set(Self.currentKeys))
   }
 
   @Test func `without any WAL or member list, the last line still leads to a repair`() throws {
@@ -102,8 +138,11 @@ struct RolledBackClusterTests {
     try run("next", count: 4)
     try folder.run("rm -r m3 m1/member/wal && mv lagging m3")
     try folder.zeroPages(of: "m1", with: "consistent_index")
-    #expect(try !folder.run("assay verify m1 m3").output.contains("Decide"))
-    #expect(try !folder.run("assay repair m3 m1").output.contains("not repaired"))
+    let report = try folder.run("assay verify m1 m3")
+    #expect(report.status == 4 && report.output.contains("\none history\n"), "\(report)")
+    #expect(!report.output.contains("Decide"), "\(report)")
+    let repair = try folder.run("assay repair m3 m1")
+    #expect(repair.status == 0 && !repair.output.contains("not repaired"), "\(repair)")
   }
 
   @Test func `a flipped bit in the last row of a member without a WAL is no fork`() throws {

@@ -29,22 +29,33 @@ extension Kinship {
 }
 
 extension Comparison {
-  /// Warns of backups that have left the members' history inside their WAL, and so not at a restore.
+  /// Returns the backups that have forked from a sound member within its WAL, as after a rollback.
+  ///
+  /// - Throws: `FileError` if a file can no longer be read.
+  func forkedBackups() throws -> [(place: Int, member: ComparedMember, kinship: Kinship)] {
+    guard let member = grouping.places.map({ members[$0] }).first(where: \.isSound) else {
+      return []
+    }
+    return try members.enumerated().compactMap { place, backup in
+      guard grouping.standings[place] == .database, backup.hasSoundDatabase,
+        case let kinship = try Kinship(member.witnesses, backup.witnesses),
+        try backup.witnesses.revision() > kinship.sharedRevision ?? .max,
+        try kinship.forks(backup.witnesses, insideLogOf: member.witnesses)
+      else { return nil }
+      return (place, member, kinship)
+    }
+  }
+
+  /// Warns of each of the ``forkedBackups()`` (N3).
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func checkForkedBackups() throws {
-    guard let member = grouping.places.map({ members[$0] }).first(where: \.isSound) else { return }
-    for place in members.indices
-    where grouping.standings[place] == .database && members[place].hasSoundDatabase {
-      let kinship = try Kinship(member.witnesses, members[place].witnesses)
-      guard let shared = kinship.sharedRevision, try members[place].witnesses.revision() > shared,
-        try kinship.forks(members[place].witnesses, insideLogOf: member.witnesses)
-      else { continue }
+    for (place, member, kinship) in try forkedBackups() {
       report.findings.append(
         Finding(
           .behindBackup,
           at: Place(file: members[place].path),
-          observed: "other writes after revision \(shared)",
+          observed: "other writes after revision \(kinship.sharedRevision ?? 0)",
           expected: "those of \(member.path)",
           severity: .warning,
           consequence: "unless the backup is damaged, the members were rolled back and have taken "

@@ -108,6 +108,32 @@ extension Comparison {
     }
   }
 
+  /// Makes a separate history of the forked backups, unless a quorum of voters contradicts them.
+  ///
+  /// A damaged voter whose files end before the fork fits both sides. The sound member may then be
+  /// an old copy, so a repair from it could lose the current data, which only the backups have.
+  ///
+  /// - Throws: `FileError` if a file can no longer be read.
+  mutating func separateForkedBackups() throws {
+    let voters = grouping.places.filter { grouping.standings[$0] == .voter }.map { members[$0] }
+    let knownCount = max(rivals.count, 1)
+    for (place, member, fork) in try forkedBackups()
+    where faults[place] != nil && !rivals.joined().contains(place) {
+      let backup = members[place]
+      let kinships = try voters.map { try Kinship($0.witnesses, backup.witnesses) }
+      guard kinships.count(where: \.isConflict) < grouping.roster.quorumCount,
+        zip(voters, kinships).contains(where: { !$0.isSound && !$1.isConflict }),
+        try backup.firstOwnRow(fork, with: member) != nil
+      else { continue }
+      let group = try rivals.indices.dropFirst(knownCount).first { number in
+        try rivals[number].allSatisfy {
+          try !Kinship(members[$0].witnesses, backup.witnesses).isConflict
+        }
+      }
+      if let group { rivals[group].append(place) } else { addRival(place) }
+    }
+  }
+
   /// Whether a path is a data directory whose WAL, and so whose member id, is lost.
   func isDirectoryWithoutID(_ place: Int) -> Bool {
     grouping.standings[place] == .database && members[place].parts.layout.kind == .dataDir

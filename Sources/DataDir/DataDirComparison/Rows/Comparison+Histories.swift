@@ -36,6 +36,7 @@ extension Comparison {
       rivals = (rivals.isEmpty ? [grouping.places] : rivals) + [[place]]
     }
     try separateForkedDirectories(from: trusted)
+    try separateForkedBackups()
     if disputedCopyCount > 0, rivals.count == disputedCopyCount + 1 { return try compareCopies() }
     try placeDatabases()
     let groups = rivalGroups
