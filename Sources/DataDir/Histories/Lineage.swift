@@ -121,7 +121,8 @@ package struct Lineage: Sendable {
   /// - Throws: `FileError` if a file cannot be read.
   package mutating func adoptUnproven() throws {
     let open = relatives.indices.filter { relatives[$0].use == .unproven }
-    let sources = open.map { relatives[$0].source }
+    // A directory without a database and a WAL contradicts no other source.
+    let sources = try open.map { relatives[$0].source }.filter { try !$0.hasNoData() }
     guard try sources.dropFirst().allSatisfy({ try Kinship(sources[0], $0).sharesLog }) else {
       return
     }

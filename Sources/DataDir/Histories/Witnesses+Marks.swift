@@ -31,6 +31,11 @@ extension Witnesses {
     try !rows().rows.contains(where: \.isIntact) && !log().entries.contains(where: \.isUnique)
   }
 
+  /// Returns whether it has neither a row nor a WAL entry.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  func hasNoData() throws -> Bool { try rows().rows.isEmpty && log().entries.isEmpty }
+
   /// Returns whether it is a damaged single member that has no row, and no write in its WAL.
   ///
   /// - Throws: `FileError` if a file cannot be read.
