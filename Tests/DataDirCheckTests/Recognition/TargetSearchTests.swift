@@ -56,7 +56,7 @@ struct TargetSearchTests {
     #expect(try found(["d/etcd-snapshot-1": backup, "d/readme": [1]]) == "d/etcd-snapshot-1")
     #expect(
       try found(["d/a.db": backup, "d/b.db": backup])
-        == "d: a folder of 2 backups; name one, such as the newest: assay verify d/b.db"
+        == "d: a folder of 2 backups; name one, such as the last modified: assay verify d/b.db"
     )
   }
 

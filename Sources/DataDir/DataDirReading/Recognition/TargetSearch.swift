@@ -104,7 +104,8 @@ struct TargetSearch {
     if !backups.isEmpty {
       let newest = try newestBackup()
       throw NotEtcd(
-        message: "\(root): a folder of \(backups.count) backups; name one, such as the newest:"
+        message:
+          "\(root): a folder of \(backups.count) backups; name one, such as the last modified:"
           + " assay verify \(shellWord(newest))"
       )
     }
