@@ -6,9 +6,9 @@ import ToolDriver
 /// `m1` founds a cluster alone, and `old` is its copy from then; later it gets further members.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct ChangedMembersTests {
-  private static let options = ["--strict-reconfig-check=false"]
-  private let scratch: Scratch
-  private let cluster: PeerCluster
+  static let options = ["--strict-reconfig-check=false"]
+  let scratch: Scratch
+  let cluster: PeerCluster
 
   init() throws {
     scratch = try Scratch()
@@ -18,7 +18,7 @@ struct ChangedMembersTests {
     try cluster.run("cp -a m1 old")
   }
 
-  private func start(_ place: Int, knowing places: [Int]) throws {
+  func start(_ place: Int, knowing places: [Int]) throws {
     try launch(place, knowing: places)
     try cluster.waitForLeader(place)
   }
@@ -32,11 +32,16 @@ struct ChangedMembersTests {
     )
   }
 
-  /// Starts `m1` without a quorum, and waits until a new member can ask it for the member list.
-  private func startFirstAlone() throws {
+  /// Starts `m1` without a quorum, and waits until its member list has the member at `place`.
+  ///
+  /// etcd answers its peers while it still replays its WAL. A new member that asks then gets an old
+  /// list, and exits with "member count is unequal".
+  private func startFirstAlone(listing place: Int) throws {
     try cluster.start(0, options: Self.options)
-    let port = try #require(URL(string: cluster.members[0].peerURL)?.port)
-    try cluster.run("timeout 60 bash -c 'until : </dev/tcp/127.0.0.1/\(port); do sleep 0.1; done'")
+    try cluster.run(
+      "timeout 60 bash -c 'until curl -s --noproxy 127.0.0.1 \(cluster.members[0].peerURL)/members"
+        + " | grep -qF \(cluster.members[place].peerURL); do sleep 0.1; done'"
+    )
   }
 
   /// Runs `member add` for the last member in `places`, and starts that member.
@@ -52,7 +57,7 @@ struct ChangedMembersTests {
   }
 
   /// Puts a key, and forces a backend commit on the given voters by saving a snapshot.
-  private func put(_ key: String, on places: [Int]) throws {
+  func put(_ key: String, on places: [Int]) throws {
     for _ in 1...2 { try cluster.control(0, "put", key, "value") }
     for place in places {
       try cluster.control(place, "get", key)
@@ -60,20 +65,20 @@ struct ChangedMembersTests {
     }
   }
 
-  private func growToThree() throws {
+  func growToThree() throws {
     try grow(to: [0, 1])
     try grow(to: [0, 1, 2])
     try put("later", on: [0, 1, 2])
   }
 
-  private func removeSecond() throws {
+  func removeSecond() throws {
     try cluster.run(
       "E='etcdctl --endpoints \(cluster.members[0].clientURL)';"
         + " $E member remove $($E member list | grep ', m2,' | cut -d, -f1)"
     )
   }
 
-  private func plan(_ paths: String...) throws -> Comparison.Recovery {
+  func plan(_ paths: String...) throws -> Comparison.Recovery {
     try Comparison.of(paths.joined(separator: " "), in: cluster.folder).recovery
   }
 
@@ -85,20 +90,6 @@ struct ChangedMembersTests {
       "\(summary)"
     )
     try cluster.run(command + " --in-place --accept-loss; test $? = 1 || exit 2")
-  }
-
-  @Test func `a member that was rolled back to when it was alone is replaced, and not started`()
-    throws
-  {
-    try growToThree()
-    cluster.kill()
-    try cluster.run("rm -r m1 && mv old m1")
-    let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
-    #expect(comparison.findings.map(\.id) == ["N3"])
-    try #require(comparison.recovery.summary.hasPrefix("Start m2 and m3,"))
-    try cluster.start(1, 2, options: Self.options)
-    try cluster.carryOut(comparison.recovery.steps.map(\.command))
-    #expect(try cluster.keys(0) == ["first", "later"])
   }
 
   /// Waits until a learner, which answers no linearizable read, has a key.
@@ -309,7 +300,7 @@ struct ChangedMembersTests {
     cluster.kill()
     let summary = try plan("m1", "m2", "commit.db").summary
     try #require(summary.contains("start it with the flags"), "\(summary)")
-    try startFirstAlone()
+    try startFirstAlone(listing: 1)
     try start(1, knowing: [0, 1])
     #expect(try cluster.keys(1) == ["first"])
   }
@@ -325,18 +316,26 @@ struct ChangedMembersTests {
     ])
     try put("later", on: [0, 1])
     cluster.kill()
-    try startFirstAlone()
+    try startFirstAlone(listing: 2)
     try launch(2, knowing: [0, 1, 2])
-    try cluster.run("timeout 60 bash -c 'until test -d m3/member/wal; do sleep 0.1; done'; sleep 1")
+    try cluster.run("timeout 60 bash -c 'until test -d m3/member/wal; do sleep 0.1; done'")
+    Thread.sleep(forTimeInterval: 1)
     cluster.kill()
     let alone = try Tool.assay("verify", scratch.path("m3"))
     try #require(alone.output.contains("W12"), "\(alone)")
     let all = try Tool.assay("verify", scratch.path("m1"), scratch.path("m2"), scratch.path("m3"))
     #expect(all.status == 0 && all.output.contains("W12 warning"), "\(all)")
     #expect(try plan("m1", "m2", "m3").summary.hasPrefix("Start m1, m2 and m3:"))
+    try cluster.run("cp -a m3 joining")
     try cluster.start(0, 1, options: Self.options)
     try start(2, knowing: [0, 1, 2])
     try waitFor("later", on: 2)
+    try put("last", on: [0, 1])
+    try waitFor("last", on: 2)
+    cluster.kill()
+    // The copy from that time does not look like a member that was wiped.
+    let beside = try Tool.assay(["verify"] + ["m1", "m2", "m3", "joining"].map(scratch.path))
+    #expect(beside.status == 0 && beside.output.contains("W12 warning"), "\(beside)")
   }
 
   @Test func `a removed member without a WAL does not get the id of another`() throws {

@@ -61,6 +61,116 @@ struct WipedMembersTests {
     #expect(try cluster.keys(2) == ["shared"])
   }
 
+  /// Puts the key `late` while `m1` is down, and then kills the cluster.
+  private func putWithoutFirst() throws {
+    cluster.kill(0)
+    try cluster.run(
+      "until etcdctl --endpoints \(cluster.members[1].clientURL) put late 1; do :; done"
+    )
+    for place in 1...2 {
+      try cluster.control(place, "get", "late")
+      try cluster.control(place, "snapshot", "save", folder.path("commit.db"))
+    }
+    cluster.kill()
+  }
+
+  /// Starts a member alone on an empty directory, until it has written its bootstrap entries.
+  private func wipe(_ place: Int) throws {
+    let name = cluster.members[place].name
+    try cluster.run("rm -r \(name)")
+    try cluster.start(place, options: Self.options)
+    try cluster.run(
+      "timeout 60 bash -c 'until assay verify \(name) | grep -q \"of 3\"; do sleep 0.1; done'"
+        .replacing("assay", with: Tool.path)
+    )
+    cluster.kill()
+  }
+
+  @Test func `beside a wiped quorum, the last member is not said to have every entry`() throws {
+    try putWithoutFirst()
+    for place in 1...2 { try wipe(place) }
+    let report = try assay("verify m1 m2 m3")
+    #expect(report.status == 4 && report.output.contains("may lack entries after"), "\(report)")
+    #expect(!report.output.contains("has every entry"), "\(report)")
+    try cluster.run("assay repair m1 m2 m3 --alone --output new --accept-loss")
+    #expect(try folder.start("new").keys() == ["shared"])
+  }
+
+  @Test func `a wiped member and a lagging one are not a history to choose`() throws {
+    try putWithoutFirst()
+    try wipe(1)
+    let recovery = try Comparison.of("m1", "m2", "m3", in: cluster.folder).recovery
+    try #require(recovery.summary.hasPrefix("Repair m2,"), "\(recovery.summary)")
+    try cluster.carryOut(recovery.steps.map(\.command))
+    try cluster.start(0, 1, options: Self.options)
+    #expect(try cluster.keys(0) == ["shared", "late"])
+  }
+
+  @Test func `a member that was started on an empty directory does not complete a quorum`() throws {
+    try putWithoutFirst()
+    try wipe(1)
+    let report = try assay("verify m1 m2")
+    #expect(report.status == 4 && report.output.contains("N5  error   m2"), "\(report)")
+    let command = try #require(report.output.firstMatch(of: /`(assay repair m1 .*?)`/), "\(report)")
+    #expect(try folder.run(String(command.1)).output.contains("LOSES perhaps the last writes"))
+    let repair = try assay("repair m2 m1")
+    #expect(repair.status == 4 && repair.output.contains("assay verify m2 m1"), "\(repair)")
+    // etcd serves on the two, without the acknowledged write.
+    try cluster.start(0, 1, options: Self.options)
+    #expect(try cluster.keys(0) == ["shared"])
+  }
+
+  @Test func `a wiped member that panics with tocommit is not told to start again`() throws {
+    // The databases lack this write, so a copy of one would panic in the same way.
+    try cluster.control(0, "put", "pending", "value")
+    try cluster.control(2, "get", "pending")
+    // Only a leader that remembers the member's log causes the panic; a new one fills the member.
+    let hasPanicked = try (0..<5).contains { _ in
+      cluster.kill(2)
+      try cluster.run("rm -r m3")
+      try cluster.start(2, options: Self.options + ["--initial-cluster-state", "existing"])
+      guard case .failure = Result(catching: { try cluster.waitForLeader(2) }) else { return false }
+      return try folder.run("test -d m3/member/wal").status == 0
+    }
+    try #require(hasPanicked)
+    let beside = try assay("repair m3 m1")
+    #expect(beside.status == 4 && !beside.output.contains("the only voter of"), "\(beside)")
+    let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
+    try #require(comparison.findings.map(\.id) == ["N5"])
+    let commands = comparison.recovery.steps.map(\.command)
+    try cluster.carryOut(commands)
+    if !commands.contains(where: { $0.hasPrefix("etcd ") }) {
+      try cluster.start(2, options: Self.options)
+      try cluster.waitForLeader(2)
+    }
+    #expect(try cluster.keys(2) == ["shared", "pending"])
+  }
+
+  @Test func `the offered repair works if every member has only its snapshot files`() throws {
+    try cluster.run(
+      "for i in $(seq 110); do etcdctl --endpoints \(cluster.members[0].clientURL) put shared $i; done"
+    )
+    try cluster.putAndBackUp("last")
+    cluster.kill()
+    try cluster.run("rm m?/member/wal/* m?/member/snap/db")
+    let report = try assay("verify m1 m2 m3 last0.db").output
+    let command = try #require(report.firstMatch(of: /`(assay repair m1 .*?)`/), "\(report)").1
+      .replacing("NAME=URL", with: "m1=\(cluster.members[0].peerURL)")
+    let repair = try folder.run("\(command) --output new --accept-loss")
+    try #require(repair.status == 1, "\(repair)")
+    #expect(try folder.start("new").keys() == ["last", "shared"])
+  }
+
+  @Test func `members in subfolders are pointed out before one goes on alone`() throws {
+    cluster.kill()
+    try cluster.run("mkdir -p copies/h2 copies/h3 && mv m2 copies/h2 && mv m3 copies/h3")
+    try cluster.run("mv shared?.db copies")
+    let report = try assay("verify m1 copies").output
+    #expect(report.contains("First verify with copies/h2/m2 and copies/h3/m3 too"), "\(report)")
+    let named = try assay("verify m1 copies copies/h2/m2 copies/h3/m3")
+    #expect(named.status == 0 && named.output.contains("\nStart m1, "), "\(named)")
+  }
+
   @Test func `a quorum that has begun anew without any key is not recommended`() throws {
     cluster.kill()
     try cluster.run("rm -r m1 m2")

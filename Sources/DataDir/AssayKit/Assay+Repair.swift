@@ -6,6 +6,8 @@ package import DataDirRepair
 package import DataDirWriting
 package import Deployments
 internal import Environment
+internal import EtcdMessages
+internal import Findings
 internal import Histories
 internal import RemoteFiles
 package import Replay
@@ -94,6 +96,16 @@ extension Assay {
           description: "\(shown(empty)): it is empty; mount its disk, or leave it out"
         )
       }
+      if !others.isEmpty, walDirectory == nil, try isEmptyDirectory(path),
+        try fileSystem.setAsidePaths(in: path).isEmpty
+      {
+        let verify = ShellCommand(["assay", "verify", path] + others).text
+        throw AssayError(
+          description:
+            "\(shown(path)): it is empty, so there is nothing to repair; mount its disk. "
+            + "If that is lost, this says how to restore or replace the member: \(verify)"
+        )
+      }
       for other in others { beginRemoteCheck(other) }
       // A wrong directory would look like a lost log.
       if let walDirectory, !mayLackLog { _ = try fileSystem.list(walDirectory) }
@@ -128,9 +140,14 @@ extension Assay {
     let members = plan.otherReports.filter {
       $0.kind == .dataDir && $0.facts.memberID != plan.report.facts.memberID
     }
-    if try !members.isEmpty && compare(members)?.isUndecided == true { return .historiesDiffer }
-    // A repair already uses a newer backup, so only an unchanged member can be behind one.
+    let cluster = members.isEmpty ? nil : try compare(members)
+    if cluster?.isUndecided == true { return .historiesDiffer }
+    // A repair already takes the later writes of others, so only an unchanged member can lack them.
     guard case .sound = plan.verdict else { return nil }
+    if let own = cluster?.members.first, let id = plan.report.parts?.wal?.metadata?.nodeID {
+      if own.standing == .removed { return .removed(member: id) }
+      if own.hasNewLog { return .newLog }
+    }
     let last = plan.report.parts?.wal?.lastValidIndex ?? .max
     let backups = plan.otherReports.filter {
       $0.kind != .dataDir && $0.parts?.backend?.consistentIndex ?? 0 > last

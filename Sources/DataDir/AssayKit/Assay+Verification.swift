@@ -39,11 +39,16 @@ extension Assay {
     setting.goal.flags = member.flags
     (setting.unreadPaths, setting.histories) = (result.unreadPaths, result.histories)
     (setting.emptyPaths, setting.hostOptions) = (result.emptyPaths, hostOptions(for: member.paths))
+    (setting.isFirstMissing, setting.copies) = (result.isFirstMissing, member.copies)
     setting.isDeployed = member.deployment != nil
     (setting.isPacked, setting.progress) = (fileSystem.isUnpacked, progress)
     setting.setAsidePaths = fileSystem.setAsidePaths
     let recovery = try Recovery(of: result.reports, comparison: comparison, setting)
     (result.reports, result.comparison) = (recovery.reports, recovery.comparison)
+    // A single backup is not compared, so the advice goes with the directory that cannot be read.
+    if comparison == nil, let advice = recovery.adviceToRestore, !result.failures.isEmpty {
+      result.failures[result.failures.count - 1] += ". " + advice
+    }
     result.complete(
       try supervision(of: member, result.reports.first),
       hosts: try otherHosts(result.reports),
@@ -112,7 +117,11 @@ extension Assay {
         found.append((path, report))
       } catch let error as FileError {
         // A missing directory cannot hold later writes, so the plan need not wait for it.
-        if case .notFound = error {} else { result.unreadPaths.append(path) }
+        if case .notFound = error {
+          if place == 0 { result.isFirstMissing = !path.sharesExtension(with: paths.dropFirst()) }
+        } else {
+          result.unreadPaths.append(path)
+        }
         result.failures.append(error.message)
       } catch let error as NotEtcd {
         let isEmpty = try paths.count > 1 && isEmptyDirectory(path)
@@ -156,5 +165,13 @@ extension Assay {
       progress: progress,
       prove
     )
+  }
+}
+
+extension String {
+  /// Whether this path has the file extension of another one, as the mistyped name of a backup has.
+  fileprivate func sharesExtension(with paths: ArraySlice<String>) -> Bool {
+    guard let dot = lastIndex(of: ".") else { return false }
+    return paths.contains { $0.hasSuffix(self[dot...]) }
   }
 }

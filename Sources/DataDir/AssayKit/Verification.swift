@@ -55,6 +55,8 @@ public struct Verification: Sendable {
   var namedPaths: [String: String] = [:]
   /// The named directories that are empty.
   var emptyPaths: [String] = []
+  /// Whether the first path does not exist, and may be meant as a data directory.
+  var isFirstMissing = false
   /// The named paths that may exist, but could not be read.
   var unreadPaths: [String] = []
 

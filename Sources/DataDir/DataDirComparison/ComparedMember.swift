@@ -34,7 +34,12 @@ struct ComparedMember: Sendable {
   let witnesses: Witnesses
 
   /// Creates the member from a source; nil if that was not verified.
-  init?(_ source: Witnesses) throws {
+  ///
+  /// - Parameters:
+  ///   - source: The directory or backup.
+  ///   - versions: The minor versions of the other members; they count if its own is not known.
+  /// - Throws: `FileError` if a file can no longer be read.
+  init?(_ source: Witnesses, beside versions: Set<String>) throws {
     guard let report = source.report, let parts = report.parts else { return nil }
     witnesses = source
     path = report.path
@@ -50,8 +55,9 @@ struct ComparedMember: Sendable {
     }
     // The database is older than the repair that wrote the WAL, so it may have rolled-back rows.
     if try source.consistentIndex ?? .max < source.log().repairIndex ?? 0 { hasWrongRows = true }
+    let shared = report.relevantStart.filter { versions.contains($0.minor) }
     // The patch release is not known, so one that cannot continue is enough.
-    startFault = report.relevantStart.lazy.compactMap(\.outcome.fault).first
+    startFault = (shared.isEmpty ? report.relevantStart : shared).compactMap(\.outcome.fault).first
   }
 
   /// The log; nil if there is none or it has no segment.

@@ -29,7 +29,9 @@ package struct MemberComparer {
   /// - Throws: `FileError` if a file can no longer be read.
   /// - Complexity: O(*n*) in the bytes of all logs and databases
   package func compare(_ sources: [Witnesses]) throws -> MembersReport? {
-    var members = try sources.compactMap(ComparedMember.init)
+    let directories = sources.compactMap(\.report).filter { $0.kind == .dataDir }
+    let versions = Set(directories.compactMap(\.facts.forecastVersion))
+    var members = try sources.compactMap { try ComparedMember($0, beside: versions) }
     guard members.count > 1 else { return nil }
     let unrestored = members.filter(\.isFromBeforeRestore)
     for place in members.indices where try unrestored.contains(where: members[place].hasReceived) {
@@ -41,16 +43,18 @@ package struct MemberComparer {
     state.report.electorate = Electorate(members, roster: state.grouping.roster)
     state.checkStandings()
     state.checkRestores()
-    if sources.compactMap(\.report).contains(where: {
+    let isAnyRunning = sources.compactMap(\.report).contains {
       $0.parts?.wal != nil && $0.findings.contains { $0.problem == .inUse }
-    }) {
+    }
+    if isAnyRunning {
       state.report.unproven.append(
         "whether a quorum has every committed entry and vote: running members are read at different times"
       )
     } else {
       try state.checkQuorum()
-      state.checkElections()
     }
+    state.checkWipedMembers()
+    if !isAnyRunning { state.checkElections() }
     try state.checkRestoredDatabases()
     try state.setAsideAbandonedBackups()
     try compareRows(&state)
@@ -107,8 +111,8 @@ struct Comparison {
   var logs: [Int: ComparedLog] = [:]
   /// Why a directory must not be used although its own report may be clean, by position.
   var faults: [Int: String] = [:]
-  /// Positions of the members that were restored while others kept their WAL.
-  var restored: Set<Int> = []
+  /// Positions of the members that were restored or wiped while others kept their WAL.
+  var replacedLogs: Set<Int> = []
   /// Index of the first entry that was never committed, by position.
   var tails: [Int: UInt64] = [:]
   /// Lower bound of the applied index of each damaged database, from its rows; by position.
@@ -223,6 +227,7 @@ struct Comparison {
         source: report.sources.first { $0.place == place },
         seat: seat(of: place),
         isSound: member.isSound && faults[place] == nil,
+        hasNewLog: replacedLogs.contains(place),
         ownKeys: ownKeys[place] ?? []
       )
     }

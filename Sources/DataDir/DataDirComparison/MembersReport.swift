@@ -33,6 +33,8 @@ package struct MembersReport: Sendable {
     package var seat: UInt64?
     /// Whether a server can continue with the directory as it is.
     package var isSound: Bool
+    /// Whether it was wiped or restored alone, so that its WAL does not show what it had confirmed.
+    package var hasNewLog: Bool
     /// Keys that the cluster lacks or has otherwise; empty unless the directory differs from it.
     package var ownKeys: [[UInt8]]
   }

@@ -106,7 +106,7 @@ extension Comparison {
     let logs = places.map { members[$0] }.filter { $0.log != nil }
     let voters = places.filter { standings[$0] == .voter }
     let wholeCount = voters.count {
-      members[$0].witnesses.report?.mayLackEnd == false && !restored.contains($0)
+      members[$0].witnesses.report?.mayLackEnd == false && !replacedLogs.contains($0)
     }
     let isEndUnknown = wholeCount < voters.count && voterCount - wholeCount > voterCount / 2
     let sources = try places.map { place in

@@ -171,9 +171,9 @@ extension HistoryTree {
   /// The roots without those of which nothing can be read.
   package var histories: [Branch] { roots.filter { !$0.isEmpty } }
 
-  /// The last source of each branch, the highest revision first.
-  package var ends: [Stop] {
-    histories.flatMap(\.ends).ordered { $0.revision ?? 0 > $1.revision ?? 0 }
+  /// Returns the last of some sources on each branch, the highest revision first.
+  package func ends(among paths: [String]) -> [Stop] {
+    histories.flatMap { $0.ends(among: paths) }.ordered { $0.revision ?? 0 > $1.revision ?? 0 }
   }
 
   /// Names the sources of which nothing can be read; nil if there are none.
@@ -229,8 +229,9 @@ extension HistoryTree.Branch {
     branches.isEmpty && stops.allSatisfy { $0.revision ?? 1 <= 1 && $0.lastIndex == nil }
   }
 
-  fileprivate var ends: [HistoryTree.Stop] {
-    branches.isEmpty ? Array(stops.suffix(1)) : branches.flatMap(\.ends)
+  fileprivate func ends(among paths: [String]) -> [HistoryTree.Stop] {
+    let later = branches.flatMap { $0.ends(among: paths) }
+    return later.isEmpty ? Array(stops.filter { paths.contains($0.path) }.suffix(1)) : later
   }
 
   /// Where the later branches part.

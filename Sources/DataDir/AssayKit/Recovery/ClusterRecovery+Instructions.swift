@@ -92,14 +92,20 @@ extension ClusterRecovery {
 
   /// How to keep the history of members that are a quorum without a repair; empty if none are.
   private func quorumClause(_ groups: [[MemberSite]]) -> String {
-    let ids = Set(voters.map(\.id))
+    func voterIDs(_ site: MemberSite) -> Set<UInt64> {
+      Set(site.parts.members.filter { !$0.isLearner }.map(\.id))
+    }
+    // The first path may be a member that has begun anew, and lists only itself.
+    let ids =
+      voters.count > 1
+      ? Set(voters.map(\.id)) : sites.map(voterIDs).max { $0.count < $1.count } ?? []
     let sound = groups.map { group in
       group.filter { site in
         site.root != nil && site.report.verdict != .errors && site.parts.owner?.isLearner == false
-          && Set(site.parts.members.filter { !$0.isLearner }.map(\.id)) == ids
+          && voterIDs(site) == ids
       }
-    }.filter { Set($0.map(\.parts.owner?.id)).count >= quorumCount }
-    guard voters.count > 1, sound.count == 1, case let paths = sound[0].map(\.report.path),
+    }.filter { Set($0.map(\.parts.owner?.id)).count > ids.count / 2 }
+    guard ids.count > 1, sound.count == 1, case let paths = sound[0].map(\.report.path),
       let history = comparison.histories.first(where: { $0.paths.contains(paths[0]) }),
       !history.isEmpty
     else { return "" }
@@ -273,8 +279,11 @@ extension ClusterRecovery {
         $0.name.isEmpty ? $0.idText : "\($0.name) (\($0.idText))"
       }
     )
+    let unknown =
+      unseatedPaths.isEmpty
+      ? "" : " Without a WAL, \(listed(unseatedPaths.map(shown))) cannot count as a member."
     return "Before you change anything, verify the directory of \(names) too: with it the cluster "
-      + "may still have a quorum." + (alone.map { " If it is lost, \($0)" } ?? "")
+      + "may still have a quorum.\(unknown)" + (alone.map { " If it is lost, \($0)" } ?? "")
   }
 
   /// The instructions if the complete members wait for the vote of a removed one; otherwise nil.

@@ -23,6 +23,8 @@ struct DeployedPaths {
   private(set) var remarks: [String] = []
   /// Why parts of a folder of sources could not be searched; a line for each of the first ones.
   private(set) var failures: [String] = []
+  /// The data directories in subfolders of which only the database is used, by that database.
+  private(set) var copies: [String: String] = [:]
   /// The file; nil if none was named.
   private(set) var deployment: Deployment?
   /// Whether the deployment has named the directory of the log, so that no typing error has.
@@ -66,11 +68,13 @@ struct DeployedPaths {
       guard let folder else { continue }
       remark(on: path, "not used as a source", folder.otherNames)
       remark(on: path, "only the database is used, unless you name the directory", folder.copyNames)
+      copies.merge(folder.copies) { first, _ in first }
       failures += folder.failures.prefix(Self.listedCountMax)
       if case let count = folder.failures.count - Self.listedCountMax, count > 0 {
         failures.append("\(shown(path)): \(grouped(count)) more of its parts cannot be used")
       }
     }
+    remarkOnUnusedBackups(beside: named, on: assay.fileSystem)
     assay.unpack(paths)
     guard let deployment else { return }
     self.deployment = deployment
@@ -84,6 +88,21 @@ struct DeployedPaths {
     flags.electionMilliseconds = deployment["election-timeout"].flatMap { Int64($0) }
     try putOwnFirst(deployment, assay, takesCopy: takesCopy)
     try findLog(deployment, on: assay.fileSystem)
+  }
+
+  /// Tells the user about the backups in the first path, if that is a folder around a data directory.
+  private mutating func remarkOnUnusedBackups(
+    beside named: [String],
+    on files: any WritableFileSystem
+  ) {
+    // A path that cannot be read gets its own error.
+    guard let first = named.first, RemotePath(first) == nil,
+      case .success(let folder?) = Result(catching: {
+        try SourceFolder(first, beside: named, on: files)
+      }), let member = folder.member, paths.count == 1
+    else { return }
+    let text = "not used unless you name them after \(shown(member))"
+    remark(on: first, text, folder.paths.filter { $0 != member }.map(shown))
   }
 
   /// Tells the user which files of a folder were skipped; does nothing if `names` is empty.

@@ -33,6 +33,16 @@ extension MembersReport {
     return unseated.filter { !repaired.contains($0) }
   }
 
+  /// Returns whether a member whose repaired WAL ends at `index` has all that the others rely on.
+  ///
+  /// These are the committed entries that it had. If its WAL does not show them, it may have had any.
+  func keepsConfirmedEntries(_ place: Int, upTo index: UInt64) -> Bool {
+    guard members[place].hasNewLog else {
+      return index >= min(members[place].lastIndex, committedIndex)
+    }
+    return provesEnd && members.allSatisfy { $0.seat == nil || $0.lastIndex <= index }
+  }
+
   /// Whether a directory belongs to the cluster and must be repaired or replaced.
   ///
   /// A single member has no leader to resend lost entries, so a torn WAL counts as damage then.

@@ -58,26 +58,38 @@ extension Recovery {
 
   /// The advice to restore a backup, if all readable paths are backups; otherwise nil.
   ///
-  /// It is given only if the named directories are empty, or if the backups fork.
-  var planForBackups: RecoveryPlan? {
-    guard let comparison, let tree = setting.histories, setting.unreadPaths.isEmpty,
-      reports.allSatisfy({ $0.parts?.layout.isSealable == true && $0.verdict != .errors }),
-      case let ends = tree.ends, let newest = ends.first?.revision,
-      !setting.emptyPaths.isEmpty
-        || comparison.findings.isEmpty && tree.histories.contains(where: { !$0.branches.isEmpty })
+  /// It is given only if a named directory is empty or missing, or if the backups fork.
+  var adviceToRestore: String? {
+    let sound = reports.filter { $0.verdict != .errors }
+    let ends =
+      setting.histories?.ends(among: sound.map(\.path)).map { ($0.path, $0.revision) }
+      ?? sound.map { ($0.path, $0.facts.revision) }
+    let lacksMember = setting.isFirstMissing || !setting.emptyPaths.isEmpty
+    let hasFork =
+      sound.count == reports.count && comparison?.findings.isEmpty == true
+      && setting.histories?.histories.contains { !$0.branches.isEmpty } == true
+    guard setting.unreadPaths.isEmpty, reports.allSatisfy({ $0.parts?.layout.isSealable == true }),
+      let newest = ends.first?.1, lacksMember || hasFork
     else { return nil }
-    let commands = ends.map { "`\(ShellCommand.restore($0.path, to: "NEW", above: newest).text)`" }
+    // The WAL beside the database of a copied member may have later writes.
+    let commands = ends.map { path, _ in
+      "`\(ShellCommand.restore(setting.copies[path] ?? path, to: "NEW", above: newest).text)`"
+    }
     let start =
-      setting.emptyPaths.isEmpty
-      ? "" : "Start no member on an empty directory, and check that its disk is mounted. "
+      lacksMember
+      ? "Start no member on an empty directory, and check that its disk is mounted. " : ""
     let choice =
       ends.count > 1
       ? "Nothing proves that all backups are of one history. To restore the newest of one"
-      : "To restore the newest backup"
-    var plan = RecoveryPlan(
-      summary: "\(start)\(choice), run this for each member, with its --name and the "
-        + "--initial-cluster: \(commands.joined(separator: " or "))."
-    )
+      : "To restore the newest\(sound.count < reports.count ? " undamaged" : "") backup"
+    return "\(start)\(choice), run this for each member, with its --name and the "
+      + "--initial-cluster: \(commands.joined(separator: " or "))."
+  }
+
+  /// The plan that has ``adviceToRestore``; nil without that advice, or without a comparison.
+  var planForBackups: RecoveryPlan? {
+    guard let comparison, let adviceToRestore else { return nil }
+    var plan = RecoveryPlan(summary: adviceToRestore)
     plan.fates = comparison.members.map { _ in .undecided }
     return plan
   }

@@ -29,6 +29,10 @@ package struct Recovery {
     var isPartial = false
     /// The named directories that are empty, and so have no report.
     var emptyPaths: [String] = []
+    /// Whether the first path does not exist, and may be meant as a data directory.
+    var isFirstMissing = false
+    /// The data directories in subfolders of which only the database is used, by that database.
+    var copies: [String: String] = [:]
     /// The named paths that may exist, but could not be read.
     var unreadPaths: [String] = []
     /// Which path lies on which branch; nil with fewer than two.
@@ -209,17 +213,6 @@ extension RepairPlan {
 // MARK: Members together
 
 extension Recovery {
-  /// Returns the advice to name the files that an earlier step has set aside; empty for none.
-  private func setAsideClause() throws -> String {
-    let roots = reports.filter { $0.origin == nil }.compactMap(\.parts?.layout.rootPath)
-    let paths = try roots.flatMap(setting.setAsidePaths).filter {
-      !reports.map(\.path).contains($0)
-    }
-    return paths.isEmpty
-      ? ""
-      : " But first verify with \(listed(paths.map(shown))) too: files that were set aside may have what is lost."
-  }
-
   /// Makes the plan of the comparison, and returns the positions of the paths that it is for.
   private mutating func decideForCluster() throws -> [Int] {
     guard var found = comparison, found.isUndecided || found.voterCount > 0 else { return [] }
@@ -241,12 +234,10 @@ extension Recovery {
       guard let offer = try offer(place, with: others.map { compared[$0] }) else { continue }
       reports[place].explainRefusal(of: offer.prospect)
       guard !offer.prospect.actions.isEmpty else { continue }
-      // A member of several can be replaced, which loses nothing. If it comes back instead, the
-      // others rely on the committed entries that it had.
-      let (last, owed) = (
-        offer.prospect.lastIndex, min(found.members[number].lastIndex, found.committedIndex)
-      )
-      guard found.voterCount <= 1 || !offer.losesData && last >= owed else { continue }
+      // A member of several can be replaced instead, which loses nothing.
+      let last = offer.prospect.lastIndex
+      let isWhole = !offer.losesData && found.keepsConfirmedEntries(number, upTo: last)
+      guard found.voterCount <= 1 || isWhole else { continue }
       repairs[number] = step(for: offer, of: reports[place], old: oldLogs.needed(by: offer.plan))
       // Of the copies of a single member, only one is repaired.
       if found.roster.count > 1 { try oldLogs.note(offer.plan, setting) }
@@ -273,7 +264,7 @@ extension Recovery {
       unreadPaths: setting.unreadPaths,
       hostOptions: setting.hostOptions
     ).plan()
-    if plan.steps.contains(where: { !$0.losses.isEmpty }) { plan.summary += try setAsideClause() }
+    plan.summary = try summaryWithUnreadFiles(plan, of: found)
     found.plan = plan
     comparison = found
     // A member gets its own steps for a torn tail, unless it must not be started yet.

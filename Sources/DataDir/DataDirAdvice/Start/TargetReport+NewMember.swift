@@ -2,7 +2,26 @@ package import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
-internal import SchemaFormat
+package import SchemaFormat
+
+extension DirectoryParts {
+  /// Returns whether etcd has made this WAL on an empty directory, for a member that had served before.
+  ///
+  /// A member publishes its client URLs through a leader, so it has stored a term above 1 by then.
+  /// A new WAL has only the bootstrap entries of term 1, and perhaps votes from elections that gave it
+  /// no leader. A healthy member that still waits for a snapshot has a higher term, and no such vote.
+  ///
+  /// - Parameter records: The member lists of the other directories.
+  /// - Returns: Whether the member has lost its files.
+  package func wasWiped(accordingTo records: [MemberRecord]) -> Bool {
+    guard let wal, let id = wal.metadata?.nodeID, wal.end == .clean, wal.restorePoint == nil,
+      wal.snapshots.allSatisfy({ $0.snapshot.index == 0 }), backend?.rowCount ?? 0 == 0,
+      wal.termRuns.allSatisfy({ $0.term <= 1 }),
+      wal.hardState?.term ?? 0 <= 1 || wal.hardState?.vote != 0 && !wal.termRuns.isEmpty
+    else { return false }
+    return records.contains { $0.id == id && !$0.clientURLs.isEmpty }
+  }
+}
 
 extension TargetReport {
   /// Turns W12 into a warning if this is a new member that was stopped before it got the member list.
@@ -10,11 +29,16 @@ extension TargetReport {
   /// The leader sends it all data. An interrupted bootstrap leaves the same files, but never elects
   /// a leader. A term above 1, or another directory that lists the member, tells the two apart.
   package mutating func acceptAsNewMember(among reports: [TargetReport] = []) {
-    guard waitsForMemberList, let wal = parts?.wal, let identity = wal.metadata else { return }
-    let isListed = reports.compactMap(\.parts).contains { other in
-      other.wal?.metadata?.clusterID == identity.clusterID && other.members.count > 1
-        && other.members.contains { $0.id == identity.nodeID }
+    guard waitsForMemberList, let parts, let wal = parts.wal, let identity = wal.metadata else {
+      return
     }
+    let others = reports.compactMap(\.parts).filter {
+      $0.wal?.metadata?.clusterID == identity.clusterID && $0.members.count > 1
+    }
+    // Beside the directory that the member runs on, this is only a copy from when it joined.
+    let isCopy = others.contains { $0.wal?.metadata == identity }
+    guard isCopy || !parts.wasWiped(accordingTo: others.flatMap(\.members)) else { return }
+    let isListed = others.contains { $0.members.contains { $0.id == identity.nodeID } }
     // A bootstrap writes term 1; a higher term comes from another member.
     guard isListed || wal.hardState?.term ?? 0 > 1 && wal.lastValidIndex == 0 else { return }
     for place in start.indices where start[place].outcome == .lacks(.voter) {

@@ -1,4 +1,5 @@
 internal import ByteCoding
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import EtcdMessages
 internal import Findings
@@ -46,6 +47,34 @@ extension Comparison {
       grouping.roster.voters.count - behindCount < grouping.roster.quorumCount
     {
       rivals += [holders, current.filter(behind.contains)]
+    }
+  }
+
+  /// Reports members that have served before, and were then started on an empty directory (N5).
+  ///
+  /// They look like members that lag behind. But they may have confirmed entries that only an absent
+  /// member still has, so they must not count toward a quorum.
+  mutating func checkWipedMembers() {
+    for place in grouping.places where grouping.standings[place].isMember && faults[place] == nil {
+      let report = members[place].witnesses.report
+      // A running member, or a stored digest, may have been read before its first election.
+      guard members[place].parts.wasWiped(accordingTo: grouping.roster.members),
+        report?.origin?.isConnected != false,
+        report?.findings.contains(where: { $0.problem == .inUse }) != true
+      else { continue }
+      faults[place] = "it has lost its files"
+      replacedLogs.insert(place)
+      self.report.findings.removeAll {
+        $0.problem == .voteMissing && $0.place.file == members[place].path
+      }
+      add(
+        .voteMissing,
+        place,
+        observed: "a WAL without any entry from a leader",
+        expected: "the entries and votes of a member that has published its client URLs",
+        consequence: "it was started on an empty directory, and has lost the entries that it had "
+          + "confirmed; while the old leader runs, it panics with \"tocommit is out of range\""
+      )
     }
   }
 

@@ -280,7 +280,7 @@ extension Comparison {
         members[original].lastEntry.index > index
       else { continue }
       faults[place] = "it was restored from a backup, and the others were not"
-      restored.insert(place)
+      replacedLogs.insert(place)
       add(
         .restoredAlone,
         place,

@@ -12,14 +12,17 @@ package struct SourceFolder {
   package private(set) var otherNames: [String] = []
   /// Relative paths of the data directories of which only the database is used.
   package private(set) var copyNames: [String] = []
+  /// Those of these directories that have a WAL, by the paths of their databases.
+  package private(set) var copies: [String: String] = [:]
   /// Why files or folders that may have etcd's data are not used, a line for each.
   package private(set) var failures: [String] = []
   private let root: String
   private let fileSystem: any WritableFileSystem
   private var named: [String]
   private var hasSegment = false
-  /// Whether the folder is one member's volume; skipped subfolders then get only a remark.
-  private var isVolume = false
+  /// The data directory, if the folder is one member's volume; skipped subfolders then get a remark.
+  package private(set) var member: String?
+  private var isVolume: Bool { member != nil }
 
   /// Lists a folder; nil if the path is no folder, is a part of a data directory, or has no source
   /// but one data directory, which `verify` finds by itself.
@@ -48,7 +51,7 @@ package struct SourceFolder {
       guard members.count <= 1 else { return nil }
       paths += members
     }
-    (isVolume, self.named) = (members.count == 1, named + members)
+    (member, self.named) = (members.count == 1 ? members[0] : nil, named + members)
     for entry in walk.entries where entry.depth > 0 { add(entry) }
     if paths.isEmpty || isVolume && paths == members { return nil }
     for (name, obstacle) in walk.skipped where !isNamed(name) { add(name, skippedFor: obstacle) }
@@ -110,6 +113,7 @@ package struct SourceFolder {
     }
     paths.append(database)
     copyNames.append(name)
+    if layout?.wal != nil { copies[database] = path }
   }
 
   /// Records a subfolder that was not searched.

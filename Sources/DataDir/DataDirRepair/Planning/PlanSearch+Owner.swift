@@ -1,4 +1,5 @@
 internal import ClusterState
+internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
@@ -8,9 +9,11 @@ internal import SchemaFormat
 extension PlanSearch {
   /// Whether the member needs others for a quorum.
   ///
-  /// Without a WAL the member id is unknown, so the directory may belong to a learner.
+  /// Without a WAL the member id is unknown, so the directory may belong to a learner. A wiped member
+  /// may have no member list, so that of the others counts.
   var needsOthers: Bool {
     parts.needsOthers || parts.wal?.metadata == nil && !absentLearners.isEmpty
+      || parts.wasWiped(accordingTo: peers.map(\.parts).filter(\.needsOthers).flatMap(\.members))
   }
 
   /// IDs of learners that have started at least once, and whose WALs are not among the sources.

@@ -40,6 +40,7 @@ extension RepairRefusal {
     case .unprovenSource(let other): return plan.advice(onUnproven: other, orElse: further)
     case .behindBackup:
       return "let it go on alone with these writes, and then add the others anew: \(alone)"
+    case .newLog: return "do not start it; this says how to repair or replace it: \(verify)"
     case .historiesDiffer:
       return "give all of them to `assay verify`, which shows the keys that only each has. To keep "
         + "the history of this member, let it go on alone: \(withoutMembers)"
@@ -56,7 +57,9 @@ extension RepairRefusal {
         + "these writes, let one go on alone, and add the others anew: \(alone). If only this one "
         + "has them, give them up: \(plan.command(with: named) { $0.keptHistory = .wal })"
     case .joinedLater: return others
-    case .removed: return "if no other member is left, let it go on alone: \(withoutMembers)"
+    case .removed:
+      let first = plan.hasSoundMember ? "add it anew, with `assay member replace`; only " : ""
+      return "\(first)if no other member is left, let it go on alone: \(withoutMembers)"
     case .unstarted:
       let aside = ShellCommand(["assay", "verify", path] + log).text
       return "start it as for the first time, on an empty directory; \(aside) has the steps"

@@ -21,6 +21,8 @@ package enum RepairRefusal: Error, Sendable {
   case unprovenSource(String)
   /// The member is sound, but the named members do not have one history that a quorum can keep.
   case historiesDiffer
+  /// The files are sound, but the member was wiped or restored while the others kept their WALs.
+  case newLog
   /// The member is sound, but a backup has writes that a quorum of the members lacks.
   case behindBackup(String)
   /// Two sources differ, and nothing proves which is right.
@@ -85,6 +87,7 @@ package enum RepairRefusal: Error, Sendable {
       "\(shown(path)) has later writes, and nothing proves whether it is of this history"
     case .behindBackup(let path):
       "the files of this member are sound, but \(shown(path)) has writes that the members lack"
+    case .newLog: "the member was wiped or restored alone, and lacks the entries that it confirmed"
     case .historiesDiffer:
       "the files of this member are sound, but the members do not have the same committed writes"
     case .undecided(let loss) where loss.keys.isEmpty:

@@ -145,7 +145,8 @@ extension Purpose {
     case .startService: "starts etcd"
     case .setEmptyAside: "sets the files aside: they have no data"
     case .setAside(let member): "sets the old files of \(shown(member)) aside"
-    case .allowFirstStart: "lets etcd start on the empty directory, as for the first time"
+    case .allowFirstStart:
+      "lets etcd start on the empty directory (if it ever had data, use `assay member replace`)"
     case .allowJoining:
       "lets etcd start on the empty directory. With its old --initial-cluster and "
         + "--initial-cluster-state it may start a new, empty cluster, so change them first"
