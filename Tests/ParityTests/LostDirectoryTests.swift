@@ -30,7 +30,7 @@ struct LostDirectoryTests {
     return try folder.start("NEW").keys()
   }
 
-  @Test(arguments: ["m backups/tue.db", "missing backups", "missing backups/tue.db"])
+  @Test(arguments: ["m backups/tue.db", "backups m", "missing backups", "missing backups/tue.db"])
   func `an empty or missing directory leads to the restore of the newest backup`(paths: String)
     throws
   {

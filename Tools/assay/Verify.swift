@@ -26,7 +26,7 @@ extension Command {
 
       Two or more paths are also compared as members of one cluster: whether they belong
       together, whether their logs and rows are the same, and which one would lose the least.
-      A tree shows which file is of which history, and where histories fork. After the first
+      A tree shows which file is of which history, and where histories fork. Beside another
       path, a folder of backups stands for all of them. The commands that bring the cluster back
       are printed last.
 

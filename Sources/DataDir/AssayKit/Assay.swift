@@ -86,8 +86,10 @@ public struct Assay: Sendable {
     try cancelable {
       let deployment = try deployment(at: options.deployment, unit: options.unit)
       let choice = try BackupChoice(paths, options, self)
+      // These options are about the first path, so that must stay where it is.
+      let isOrderFree = deployment == nil && options.walDirectory == nil
       let member = try DeployedPaths(
-        choice.paths,
+        isOrderFree ? withLeadingFoldersLast(choice.paths) : choice.paths,
         options.walDirectory,
         deployment: deployment,
         self,
@@ -98,6 +100,22 @@ public struct Assay: Sendable {
       try choice.complete(&result)
       return result.redacted(options.redacts ? .on : .off)
     }
+  }
+
+  /// Moves the folders of several backups from the front to the end, as `assay verify *` needs it.
+  ///
+  /// Only after the first path does a folder stand for all of its backups.
+  private func withLeadingFoldersLast(_ paths: [String]) -> [String] {
+    let folders = paths.prefix { path in
+      // A path that cannot be read gets its own error.
+      guard paths.count > 1, RemotePath(path) == nil,
+        case .success(let folder?) = Result(catching: {
+          try SourceFolder(path, beside: paths, on: fileSystem)
+        })
+      else { return false }
+      return folder.member == nil && folder.paths.count > 1
+    }
+    return paths.dropFirst(folders.count) + Array(folders)
   }
 
   /// Unpacks those of some paths that are compressed, archives or pipes.

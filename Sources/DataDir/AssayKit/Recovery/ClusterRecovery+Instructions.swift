@@ -283,7 +283,7 @@ extension ClusterRecovery {
       unseatedPaths.isEmpty
       ? "" : " Without a WAL, \(listed(unseatedPaths.map(shown))) cannot count as a member."
     return "Before you change anything, verify the directory of \(names) too: with it the cluster "
-      + "may still have a quorum.\(unknown)" + (alone.map { " If it is lost, \($0)" } ?? "")
+      + "may still have a quorum." + (alone.map { " If it is lost, \($0)" } ?? "") + unknown
   }
 
   /// The instructions if the complete members wait for the vote of a removed one; otherwise nil.
