@@ -109,9 +109,8 @@ extension ClusterRecovery {
   /// The advice to replace voters that have no directory; empty if the rest has no quorum.
   var absentClause: String {
     if absent.count == 1, absent[0].name.isEmpty, voters.count - 1 >= quorumCount {
-      return
-        " The voter \(absent[0].idText) was added and may not have started yet: start it on an "
-        + "empty directory with the flags that `member add` printed, or remove it."
+      return " The voter \(absent[0].idText) was added, and has no name yet. If it has never run, "
+        + "start it on an empty directory with the flags that `member add` printed, or remove it."
     }
     // If a directory without a WAL is repaired, it gets the id of one of these voters.
     guard let first = absent.first, absent.allSatisfy({ !$0.name.isEmpty }),

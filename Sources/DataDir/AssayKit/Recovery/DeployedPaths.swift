@@ -90,16 +90,16 @@ struct DeployedPaths {
     try findLog(deployment, on: assay.fileSystem)
   }
 
-  /// Tells the user about the backups in the first path, if that is a folder around a data directory.
+  /// Tells the user about the backups in the only path, if that is a folder around a data directory.
   private mutating func remarkOnUnusedBackups(
     beside named: [String],
     on files: any WritableFileSystem
   ) {
     // A path that cannot be read gets its own error.
-    guard let first = named.first, RemotePath(first) == nil,
+    guard named.count == 1, let first = named.first, RemotePath(first) == nil,
       case .success(let folder?) = Result(catching: {
         try SourceFolder(first, beside: named, on: files)
-      }), let member = folder.member, paths.count == 1
+      }), let member = folder.member
     else { return }
     let text = "not used unless you name them after \(shown(member))"
     remark(on: first, text, folder.paths.filter { $0 != member }.map(shown))
