@@ -1,7 +1,7 @@
 import Testing
 import ToolDriver
 
-/// A member goes back, or begins anew, beside a quorum that goes on.
+/// One member is rolled back, wiped or removed, while the others still have a quorum.
 extension ChangedMembersTests {
   @Test func `a member that was rolled back to when it was alone is replaced, and not started`()
     throws

@@ -333,7 +333,7 @@ struct ChangedMembersTests {
     try put("last", on: [0, 1])
     try waitFor("last", on: 2)
     cluster.kill()
-    // The copy from that time does not look like a member that was wiped.
+    // The copy of m3 from its join must not be reported as a wiped member.
     let beside = try Tool.assay(["verify"] + ["m1", "m2", "m3", "joining"].map(scratch.path))
     #expect(beside.status == 0 && beside.output.contains("W12 warning"), "\(beside)")
   }

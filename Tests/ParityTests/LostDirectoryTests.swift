@@ -65,5 +65,8 @@ struct LostDirectoryTests {
     #expect(report.status == 0, "\(report)")
     let remark = "name them after ./killed: ./backups/mon.db and ./backups/tue.db"
     #expect(report.errors.contains(remark), "\(report)")
+    // A nightly job must stay silent.
+    let quiet = try folder.run("assay verify -q .")
+    #expect(quiet.status == 0 && quiet.output.isEmpty && quiet.errors.isEmpty, "\(quiet)")
   }
 }

@@ -81,7 +81,7 @@ struct RolledBackClusterTests {
     #expect(try folder.start("result").keys() == Self.currentKeys)
   }
 
-  /// Destroys the database of a member, and cuts its WAL before the rollback.
+  /// Truncates a member's database, and truncates its WAL before the two histories diverge.
   private func damageBeforeFork(_ name: String) throws {
     try folder.run("truncate -s 8192 \(name)/member/snap/db")
     try folder.cutLog(of: name, before: "shared6-")

@@ -10,7 +10,7 @@ struct UnelectedMembersTests {
 
   init() throws { folder = try OutageFolder() }
 
-  /// Starts members that are too few for a quorum, and kills them once each has voted.
+  /// Starts a minority of the members, waits until each has voted, and kills them.
   private func campaign(_ places: [Int], in cluster: PeerCluster) throws {
     for place in places { try cluster.start(place, options: Self.options) }
     for name in places.map({ cluster.members[$0].name }) {

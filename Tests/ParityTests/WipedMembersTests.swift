@@ -121,10 +121,11 @@ struct WipedMembersTests {
   }
 
   @Test func `a wiped member that panics with tocommit is not told to start again`() throws {
-    // The databases lack this write, so a copy of one would panic in the same way.
+    // No database has committed this write, so a repair that copies one would panic again.
     try cluster.control(0, "put", "pending", "value")
     try cluster.control(2, "get", "pending")
-    // Only a leader that remembers the member's log causes the panic; a new one fills the member.
+    // The panic needs a leader with an old match index for m3. After an election, m3 catches up
+    // instead, so try again.
     let hasPanicked = try (0..<5).contains { _ in
       cluster.kill(2)
       try cluster.run("rm -r m3")

@@ -63,7 +63,7 @@ extension Assay {
       if !goal.options.isEmpty, repair.plan.report.kind != .dataDir {
         throw AssayError.needsDirectory
       }
-      repair.remarks = member.remarks
+      repair.remarks = member.remarks + member.notes
       return repair
     }
   }

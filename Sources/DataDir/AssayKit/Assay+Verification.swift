@@ -18,6 +18,7 @@ extension Assay {
     var result = Verification([])
     (result.remarks, result.failures) = (member.remarks, member.failures)
     var replay = try checkEach(member, in: view, replays: replays, into: &result)
+    result.notes += member.notes
     let alone = result.reports
     for place in alone.indices {
       result.reports[place].acceptAsNewMember(among: alone)
@@ -169,7 +170,7 @@ extension Assay {
 }
 
 extension String {
-  /// Whether this path has the file extension of another one, as the mistyped name of a backup has.
+  /// Whether one of `paths` has the same file extension, which suggests a mistyped backup name.
   fileprivate func sharesExtension(with paths: ArraySlice<String>) -> Bool {
     guard let dot = lastIndex(of: ".") else { return false }
     return paths.contains { $0.hasSuffix(self[dot...]) }

@@ -102,9 +102,9 @@ public struct Assay: Sendable {
     }
   }
 
-  /// Moves the folders of several backups from the front to the end, as `assay verify *` needs it.
+  /// Moves backup folders from the start of the paths to the end, so that `assay verify *` works.
   ///
-  /// Only after the first path does a folder stand for all of its backups.
+  /// A folder in first position is not expanded into its backups.
   private func withLeadingFoldersLast(_ paths: [String]) -> [String] {
     let folders = paths.prefix { path in
       // A path that cannot be read gets its own error.

@@ -37,7 +37,7 @@ struct ComparedMember: Sendable {
   ///
   /// - Parameters:
   ///   - source: The directory or backup.
-  ///   - versions: The minor versions of the other members; they count if its own is not known.
+  ///   - versions: The etcd minor versions of all members; used if this member's is unknown.
   /// - Throws: `FileError` if a file can no longer be read.
   init?(_ source: Witnesses, beside versions: Set<String>) throws {
     guard let report = source.report, let parts = report.parts else { return nil }

@@ -29,7 +29,9 @@ extension Kinship {
 }
 
 extension Comparison {
-  /// Returns the backups that have forked from a sound member within its WAL, as after a rollback.
+  /// Returns the backups that diverge from a healthy member at a point that its WAL still covers.
+  ///
+  /// That happens after a rollback. A restore starts a new WAL, so it does not count.
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   func forkedBackups() throws -> [(place: Int, member: ComparedMember, kinship: Kinship)] {
@@ -46,7 +48,7 @@ extension Comparison {
     }
   }
 
-  /// Warns of each of the ``forkedBackups()`` (N3).
+  /// Adds an N3 warning for each backup that has diverged from a healthy member.
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func checkForkedBackups() throws {

@@ -33,7 +33,7 @@ package struct MembersReport: Sendable {
     package var seat: UInt64?
     /// Whether a server can continue with the directory as it is.
     package var isSound: Bool
-    /// Whether it was wiped or restored alone, so that its WAL does not show what it had confirmed.
+    /// Whether it was wiped or restored alone, and so has lost the entries that it acknowledged.
     package var hasNewLog: Bool
     /// Keys that the cluster lacks or has otherwise; empty unless the directory differs from it.
     package var ownKeys: [[UInt8]]

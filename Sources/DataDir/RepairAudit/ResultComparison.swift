@@ -96,8 +96,8 @@ struct ResultComparison {
 
   /// Whether two or more rows differ in size from the WAL replay; corruption keeps a row's size.
   ///
-  /// An earlier state has only the last row of each key. If it ends with a row of the member's
-  /// database, the overwritten rows of that database are compared too.
+  /// A result at an earlier revision keeps only the latest row of each key. If its newest row comes
+  /// from the member's database, the older rows of that database are compared too.
   private func differsFromReplay() throws -> Bool {
     guard let replay, let last = sums.last else { return false }
     let own = try lineage.own.rows()

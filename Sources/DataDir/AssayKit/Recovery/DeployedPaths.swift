@@ -21,9 +21,11 @@ struct DeployedPaths {
   private(set) var flags = ApplyFlags()
   /// What was left out of a folder of sources, or is not known of the deployment; a line for each.
   private(set) var remarks: [String] = []
+  /// A line about unused backups next to the data directory; `verify --quiet` does not print it.
+  private(set) var notes: [String] = []
   /// Why parts of a folder of sources could not be searched; a line for each of the first ones.
   private(set) var failures: [String] = []
-  /// The data directories in subfolders of which only the database is used, by that database.
+  /// Maps the database of each data directory in a subfolder to that directory; its WAL is not read.
   private(set) var copies: [String: String] = [:]
   /// The file; nil if none was named.
   private(set) var deployment: Deployment?
@@ -66,15 +68,16 @@ struct DeployedPaths {
       }
       paths += folder?.paths ?? [path]
       guard let folder else { continue }
-      remark(on: path, "not used as a source", folder.otherNames)
-      remark(on: path, "only the database is used, unless you name the directory", folder.copyNames)
+      remarks += Self.remark(on: path, "not used as a source", folder.otherNames)
+      let text = "only the database is used, unless you name the directory"
+      remarks += Self.remark(on: path, text, folder.copyNames)
       copies.merge(folder.copies) { first, _ in first }
       failures += folder.failures.prefix(Self.listedCountMax)
       if case let count = folder.failures.count - Self.listedCountMax, count > 0 {
         failures.append("\(shown(path)): \(grouped(count)) more of its parts cannot be used")
       }
     }
-    remarkOnUnusedBackups(beside: named, on: assay.fileSystem)
+    notes = Self.notesOnUnusedBackups(in: named, on: assay.fileSystem)
     assay.unpack(paths)
     guard let deployment else { return }
     self.deployment = deployment
@@ -90,27 +93,26 @@ struct DeployedPaths {
     try findLog(deployment, on: assay.fileSystem)
   }
 
-  /// Tells the user about the backups in the only path, if that is a folder around a data directory.
-  private mutating func remarkOnUnusedBackups(
-    beside named: [String],
-    on files: any WritableFileSystem
-  ) {
+  /// Lists the unused backups if the only path is a folder with one data directory; otherwise empty.
+  private static func notesOnUnusedBackups(in named: [String], on files: any WritableFileSystem)
+    -> [String]
+  {
     // A path that cannot be read gets its own error.
-    guard named.count == 1, let first = named.first, RemotePath(first) == nil,
+    guard named.count == 1, RemotePath(named[0]) == nil,
       case .success(let folder?) = Result(catching: {
-        try SourceFolder(first, beside: named, on: files)
+        try SourceFolder(named[0], beside: named, on: files)
       }), let member = folder.member
-    else { return }
+    else { return [] }
     let text = "not used unless you name them after \(shown(member))"
-    remark(on: first, text, folder.paths.filter { $0 != member }.map(shown))
+    return remark(on: named[0], text, folder.paths.filter { $0 != member }.map(shown))
   }
 
-  /// Tells the user which files of a folder were skipped; does nothing if `names` is empty.
-  private mutating func remark(on folder: String, _ text: String, _ names: [String]) {
-    guard !names.isEmpty else { return }
-    let first = names.prefix(Self.listedCountMax)
+  /// Returns a line that lists the skipped files of a folder; no line if `names` is empty.
+  private static func remark(on folder: String, _ text: String, _ names: [String]) -> [String] {
+    guard !names.isEmpty else { return [] }
+    let first = names.prefix(listedCountMax)
     let more = names.count > first.count ? ["\(names.count - first.count) more"] : []
-    remarks.append("\(shown(folder)): \(text): \(listed(first + more))")
+    return ["\(shown(folder)): \(text): \(listed(first + more))"]
   }
 
   /// Throws if part of a folder of sources was not searched, because it may have later writes.

@@ -33,9 +33,9 @@ extension MembersReport {
     return unseated.filter { !repaired.contains($0) }
   }
 
-  /// Returns whether a member whose repaired WAL ends at `index` has all that the others rely on.
+  /// Returns whether a repair up to `index` keeps every committed entry that the member acknowledged.
   ///
-  /// These are the committed entries that it had. If its WAL does not show them, it may have had any.
+  /// A wiped member may have acknowledged any entry, so it needs all entries of the other members.
   func keepsConfirmedEntries(_ place: Int, upTo index: UInt64) -> Bool {
     guard members[place].hasNewLog else {
       return index >= min(members[place].lastIndex, committedIndex)

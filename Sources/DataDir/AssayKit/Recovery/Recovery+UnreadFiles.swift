@@ -4,9 +4,9 @@ internal import DataDirComparison
 internal import DataDirReading
 internal import Findings
 
-/// The advice to name files that are at hand, and may have what a plan lacks.
+/// Advice to verify again with nearby files that were not read, because they may have newer data.
 extension Recovery {
-  /// Returns the summary of a plan, with that advice if the plan has a loss or lacks a voter.
+  /// Returns the summary of a plan, and points to unread files if it loses data or a voter is missing.
   ///
   /// - Throws: `FileError` if a data directory cannot be listed.
   func summaryWithUnreadFiles(_ plan: RecoveryPlan, of comparison: MembersReport) throws -> String {

@@ -71,7 +71,7 @@ extension Recovery {
     guard setting.unreadPaths.isEmpty, reports.allSatisfy({ $0.parts?.layout.isSealable == true }),
       let newest = ends.first?.1, lacksMember || hasFork
     else { return nil }
-    // The WAL beside the database of a copied member may have later writes.
+    // Restore a copied data directory as a whole: its WAL may have writes that its database lacks.
     let commands = ends.map { path, _ in
       "`\(ShellCommand.restore(setting.copies[path] ?? path, to: "NEW", above: newest).text)`"
     }
@@ -86,7 +86,7 @@ extension Recovery {
       + "--initial-cluster: \(commands.joined(separator: " or "))."
   }
 
-  /// The plan that has ``adviceToRestore``; nil without that advice, or without a comparison.
+  /// ``adviceToRestore`` as a recovery plan; nil if there is no advice or no comparison.
   var planForBackups: RecoveryPlan? {
     guard let comparison, let adviceToRestore else { return nil }
     var plan = RecoveryPlan(summary: adviceToRestore)

@@ -31,7 +31,7 @@ package struct Recovery {
     var emptyPaths: [String] = []
     /// Whether the first path does not exist, and may be meant as a data directory.
     var isFirstMissing = false
-    /// The data directories in subfolders of which only the database is used, by that database.
+    /// Maps the database of each data directory in a subfolder to that directory; its WAL is not read.
     var copies: [String: String] = [:]
     /// The named paths that may exist, but could not be read.
     var unreadPaths: [String] = []

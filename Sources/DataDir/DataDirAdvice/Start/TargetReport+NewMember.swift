@@ -5,7 +5,7 @@ internal import Findings
 package import SchemaFormat
 
 extension DirectoryParts {
-  /// Returns whether etcd has made this WAL on an empty directory, for a member that had served before.
+  /// Returns whether the member served clients before, and was then restarted on an empty directory.
   ///
   /// A member publishes its client URLs through a leader, so it has stored a term above 1 by then.
   /// A new WAL has only the bootstrap entries of term 1, and perhaps votes from elections that gave it
@@ -35,7 +35,7 @@ extension TargetReport {
     let others = reports.compactMap(\.parts).filter {
       $0.wal?.metadata?.clusterID == identity.clusterID && $0.members.count > 1
     }
-    // Beside the directory that the member runs on, this is only a copy from when it joined.
+    // If the member's real directory is given too, this one is just an old copy from its join.
     let isCopy = others.contains { $0.wal?.metadata == identity }
     guard isCopy || !parts.wasWiped(accordingTo: others.flatMap(\.members)) else { return }
     let isListed = others.contains { $0.members.contains { $0.id == identity.nodeID } }

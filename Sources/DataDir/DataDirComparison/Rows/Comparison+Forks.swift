@@ -21,7 +21,7 @@ private struct JudgedBackup {
       .compactMap(\.kinship.sharedRevision).max() ?? 0
   }
 
-  /// Whether the data directories have the history of this backup, and not that of `other`.
+  /// Whether the two backups diverge, and the data directories match this one rather than `other`.
   func isFollowed(insteadOf other: JudgedBackup, _ kinship: Kinship) -> Bool {
     guard kinship.isConflict else { return false }
     if fits, !other.fits { return true }
@@ -116,6 +116,7 @@ extension Comparison {
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func separateForkedBackups() throws {
     let voters = grouping.places.filter { grouping.standings[$0] == .voter }.map { members[$0] }
+    guard voters.contains(where: { !$0.isSound }) else { return }
     let knownCount = max(rivals.count, 1)
     for (place, member, fork) in try forkedBackups()
     where faults[place] != nil && !rivals.joined().contains(place) {

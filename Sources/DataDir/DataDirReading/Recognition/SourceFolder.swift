@@ -12,7 +12,7 @@ package struct SourceFolder {
   package private(set) var otherNames: [String] = []
   /// Relative paths of the data directories of which only the database is used.
   package private(set) var copyNames: [String] = []
-  /// Those of these directories that have a WAL, by the paths of their databases.
+  /// Maps database path to data directory, for each of ``copyNames`` that has a WAL.
   package private(set) var copies: [String: String] = [:]
   /// Why files or folders that may have etcd's data are not used, a line for each.
   package private(set) var failures: [String] = []

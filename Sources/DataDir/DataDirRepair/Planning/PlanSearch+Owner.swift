@@ -10,7 +10,7 @@ extension PlanSearch {
   /// Whether the member needs others for a quorum.
   ///
   /// Without a WAL the member id is unknown, so the directory may belong to a learner. A wiped member
-  /// may have no member list, so that of the others counts.
+  /// may have no member list, so the lists of the other members are used.
   var needsOthers: Bool {
     parts.needsOthers || parts.wal?.metadata == nil && !absentLearners.isEmpty
       || parts.wasWiped(accordingTo: peers.map(\.parts).filter(\.needsOthers).flatMap(\.members))
