@@ -53,6 +53,30 @@ struct BackupReplayTests {
     #expect(try Set(folder.start("new").keys()) == Set((3...12).map { "key\($0)" } + ["old"]))
   }
 
+  @Test func `a deleted key in the backup does not hide a lost row`() throws {
+    let folder = try OutageFolder()
+    var server = try member(in: folder)
+    try server.control("del", "key3")
+    try server.control("put", "key7", "saved")
+    try server.control("snapshot", "save", folder.path("backup.db"))
+    for key in ["key4", "key5"] { try server.control("put", key, "second") }
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    for revision in [2, 10] { try folder.dropRow(at: revision, of: "m") }
+    // This write fails in a replay, which then refuses the compaction and keeps the tombstone.
+    server = try folder.start("m")
+    try server.update("key4", "put key4 third", expecting: 4)
+    try server.control("compaction", "--physical", "12")
+    try #require(try !server.keys().contains("old"))
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    try folder.run("assay db defrag m --output small && rm -r m && mv small m")
+    let report = try folder.verify("m", "backup.db")
+    #expect(report.status == 4 && report.output.contains("key old: "), "\(report)")
+    try #require(try folder.repair("m", "backup.db", acceptsLoss: true).status == 1)
+    #expect(try folder.start("new").keys().contains("old"))
+  }
+
   @Test func `a member that has every write after a start on a cut WAL only gets a warning`() throws
   {
     let folder = try OutageFolder()

@@ -23,8 +23,12 @@ extension Witnesses {
         && (meta.isEmpty || compactRevision > 0)
     }
     if try wasRepaired(keeping: source) { return false }
-    // A repair that leaves gaps compacts at its last revision.
-    return try meta.isEmpty || compactRevision > source.compactRevision
+    // A repair that leaves gaps compacts at its last revision. A damaged database that has applied
+    // none of the later writes may be the one from before the repair, which does not show that.
+    let mayBeOld =
+      try isDamaged && consistentIndex ?? 0 <= start
+      && log().writes.last?.index ?? 0 > max(start, log().lastCopiedIndex ?? 0)
+    return try meta.isEmpty || mayBeOld || compactRevision > source.compactRevision
       || compactRevision >= source.revision()
   }
 

@@ -52,13 +52,13 @@ package struct BaseBackup: Sendable {
 
   /// Whether the member and the backup disagree about a row at or below the backup's revision.
   ///
-  /// Either may then be wrong. Tombstones count too, because releases compact them differently.
+  /// Either may then be wrong. A row that only one of them has compacted is no disagreement.
   func isContradicted(by replay: ReplayReport, on files: any FileSystem) throws -> Bool {
     let rows = try StoredDatabase(opening: file.path, in: files)
     let revision = try source.revision()
     return try replay.mismatches.contains { row in
       guard row.at.revision.main <= revision else { return false }
-      return try row.kind == .changed || row.at.isTombstone || rows.value(of: row.at).isEmpty
+      return try row.kind == .changed || rows.value(of: row.at).isEmpty
     }
   }
 

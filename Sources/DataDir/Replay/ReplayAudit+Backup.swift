@@ -61,6 +61,13 @@ extension ReplayAudit {
       guard let found = try findings(of: member, replay, from: backup) else {
         return giveUp("the WAL lacks some of these entries")
       }
+      // Releases compact tombstones differently, so such a difference alone is no finding.
+      let revision = try backup.source.revision()
+      if found.map(\.problem) == [.outcomesUnknown],
+        replay.mismatches.contains(where: { $0.at.isTombstone && $0.at.revision.main <= revision })
+      {
+        return giveUp("the member has other tombstones than the backup")
+      }
       report.addReplayed(found)
     } catch let error as ReplayError {
       giveUp(error.reason)
