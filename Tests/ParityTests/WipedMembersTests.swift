@@ -96,6 +96,13 @@ struct WipedMembersTests {
     #expect(try folder.start("new").keys() == ["shared"])
   }
 
+  @Test func `a lagging member beside a backup is not said to have every entry`() throws {
+    try putWithoutFirst()
+    let report = try assay("verify m1 shared0.db").output
+    #expect(report.contains("has all that these files show"), "\(report)")
+    #expect(try assay("verify m2 m3").output.contains("has every entry"))
+  }
+
   @Test func `a wiped member and a lagging one are not a history to choose`() throws {
     try putWithoutFirst()
     try wipe(1)
@@ -138,12 +145,10 @@ struct WipedMembersTests {
     #expect(beside.status == 4 && !beside.output.contains("the only voter of"), "\(beside)")
     let comparison = try Comparison.of("m1", "m2", "m3", in: cluster.folder)
     try #require(comparison.findings.map(\.id) == ["N5"])
-    let commands = comparison.recovery.steps.map(\.command)
-    try cluster.carryOut(commands)
-    if !commands.contains(where: { $0.hasPrefix("etcd ") }) {
-      try cluster.start(2, options: Self.options)
-      try cluster.waitForLeader(2)
-    }
+    #expect(comparison.recovery.steps.contains { $0.command.contains(" m3 ") })
+    try cluster.run("assay repair m3 m1 m2 --in-place")
+    try cluster.start(2, options: Self.options)
+    try cluster.waitForLeader(2)
     #expect(try cluster.keys(2) == ["shared", "pending"])
   }
 

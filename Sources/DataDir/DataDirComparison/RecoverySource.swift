@@ -35,6 +35,8 @@ package struct RecoverySource: Equatable, Sendable {
   fileprivate var onlyRevision: Int64?
   /// The last entry that any file shows, if a quorum has lost the ends of its WALs; otherwise nil.
   fileprivate var lastKnownIndex: UInt64?
+  /// Whether the voters that are not named are a quorum, and so may have later entries.
+  fileprivate var isOfMinority = false
   /// The entries at the end of its WAL that a later leader has replaced; nil if there are none.
   fileprivate var tail: ClosedRange<UInt64>?
 
@@ -70,7 +72,7 @@ package struct RecoverySource: Equatable, Sendable {
     if let onlyRevision { return "lacks all that was written after revision \(onlyRevision)" }
     guard let lostEntries else {
       return lastKnownIndex.map { "may lack entries after \($0)" }
-        ?? "has every entry"
+        ?? (isOfMinority ? "has all that these files show" : "has every entry")
     }
     return "lacks \(DataLoss.text(ofEntries: lostEntries))"
       + (lostSeconds.map { " (written in \($0) s, by the Lease objects of Kubernetes)" } ?? "")
@@ -128,6 +130,7 @@ extension Comparison {
       }
       source.lostEntryCount = last > source.keptIndex ? last - source.keptIndex : 0
       if isEndUnknown { source.lastKnownIndex = last }
+      source.isOfMinority = voterCount - voters.count > voterCount / 2
       return source
     }
     report.sources = sources.ordered { $0.rank.lexicographicallyPrecedes($1.rank) }

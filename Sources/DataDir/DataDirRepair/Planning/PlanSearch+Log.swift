@@ -320,7 +320,9 @@ extension PlanSearch {
 
   /// Returns the entries of the old log.
   private func ownEntries(after start: UInt64) throws -> EntrySource {
-    guard let wal = parts.wal, let (log, whole) = try parts.entries(on: fileSystem) else {
+    // The WAL of a wiped member is new, and says nothing about the entries that it had confirmed.
+    guard !wasWiped, let wal = parts.wal, let (log, whole) = try parts.entries(on: fileSystem)
+    else {
       return EntrySource(lastIndex: start, missing: DataLoss(.mayBeLost, .entriesAfter(start)))
     }
     // A database from before the newest snapshot may be continued by entries that a server skips.

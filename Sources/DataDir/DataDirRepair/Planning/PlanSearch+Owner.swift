@@ -12,8 +12,12 @@ extension PlanSearch {
   /// Without a WAL the member id is unknown, so the directory may belong to a learner. A wiped member
   /// may have no member list, so the lists of the other members are used.
   var needsOthers: Bool {
-    parts.needsOthers || parts.wal?.metadata == nil && !absentLearners.isEmpty
-      || parts.wasWiped(accordingTo: peers.map(\.parts).filter(\.needsOthers).flatMap(\.members))
+    parts.needsOthers || parts.wal?.metadata == nil && !absentLearners.isEmpty || wasWiped
+  }
+
+  /// Whether the other members show that this one has served before it got an empty directory.
+  var wasWiped: Bool {
+    parts.wasWiped(accordingTo: peers.map(\.parts).filter(\.needsOthers).flatMap(\.members))
   }
 
   /// IDs of learners that have started at least once, and whose WALs are not among the sources.
