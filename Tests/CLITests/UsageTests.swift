@@ -112,7 +112,11 @@ struct UsageTests {
     let run = try Tool.assay(["verify", "--wal-dir", "/no/such/path", directory])
     #expect(run.status == 8)
     #expect(run.output == "")
-    #expect(run.errors == "assay verify: /no/such/path: no such file or directory\n")
+    #expect(
+      run.errors
+        == "assay verify: /no/such/path: no such file or directory; check that its disk is "
+        + "mounted. If it is lost, make it first, owned by the user of etcd, and run this again\n"
+    )
   }
 }
 

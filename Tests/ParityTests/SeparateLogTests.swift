@@ -56,4 +56,71 @@ struct SeparateLogTests {
     server = try start("wal")
     #expect(try server.keys() == ["a", "b", "c"])
   }
+
+  /// Restores a backup without `--wal-dir`, and starts etcd with its old WAL.
+  private func startOnRestoredBackup() throws -> Peer {
+    let server = try start("wal")
+    for number in 0..<12 { try server.control("put", "key\(number)", "first \(number)") }
+    try server.control("snapshot", "save", folder.path("backup.db"))
+    for key in ["key0", "key1"] { try server.update(key, "put \(key) second") }
+    server.kill()
+    try folder.run("rm -r m")
+    try folder.restore("backup.db", as: "m")
+    let restored = try start("wal")
+    try #require(try !restored.values().contains("second"))
+    return restored
+  }
+
+  /// Kills the server, runs the repair that `verify` prints, and returns what etcd then serves.
+  private func valuesAfterPrintedRepair(of server: Peer) throws -> String {
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    let report = try folder.run("assay verify m --wal-dir wal")
+    let command = try #require(report.output.firstMatch(of: /next: (assay repair .*)/), "\(report)")
+    let repair = try folder.run(String(command.1))
+    try #require(repair.status == 1, "\(repair)")
+    return try start("wal").values()
+  }
+
+  @Test func `a WAL that etcd has applied to a restored backup gives its transactions back`() throws
+  {
+    let values = try valuesAfterPrintedRepair(of: startOnRestoredBackup())
+    #expect(values.contains("key0\nsecond\nkey1\nsecond\n"), "\(values)")
+  }
+
+  @Test func `such a database stays once clients have compared with its revisions`() throws {
+    let server = try startOnRestoredBackup()
+    try server.update("key11", "put key11 third")
+    let served = try server.values()
+    #expect(try valuesAfterPrintedRepair(of: server) == served)
+  }
+
+  @Test func `a restore in place asks for the WAL directory that would undo it`() throws {
+    let server = try start("wal")
+    try server.control("put", "saved", "value")
+    try server.control("snapshot", "save", folder.path("backup.db"))
+    try server.control("put", "unwanted", "value")
+    server.kill()
+    let restore = "assay snap restore backup.db --data-dir m --in-place"
+    let first = try folder.run(restore)
+    try #require(first.errors.contains("restore again with that option"), "\(first)")
+    let second = try folder.run(restore + " --wal-dir wal")
+    #expect(second.status == 0 && !second.errors.contains("restore again"), "\(second)")
+    #expect(try start("wal").keys() == ["saved"])
+  }
+
+  @Test func `after the loss of the WAL disk, the printed steps lead to the keys of the database`()
+    throws
+  {
+    let server = try start("wal")
+    try server.control("put", "key", "value")
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    let lost = try folder.run("rm -r wal && assay verify m --wal-dir wal")
+    #expect(lost.status == 8 && lost.errors.contains("make it first"), "\(lost)")
+    let report = try folder.run("mkdir wal && assay verify m --wal-dir wal")
+    let command = try #require(report.output.firstMatch(of: /next: (assay repair .*)/), "\(report)")
+    #expect(try folder.run(String(command.1)).status == 1)
+    #expect(try start("wal").keys() == ["key"])
+  }
 }

@@ -107,8 +107,7 @@ extension Assay {
         )
       }
       for other in others { beginRemoteCheck(other) }
-      // A wrong directory would look like a lost log.
-      if let walDirectory, !mayLackLog { _ = try fileSystem.list(walDirectory) }
+      if let walDirectory, !mayLackLog { try requireLogDirectory(walDirectory) }
       var plan = try RepairPlanner(fileSystem, runner: ThreadRunner(), progress: progress)
         .plan(path, walDirectory: walDirectory, others: others, goal: goal) { other in
           // A damaged remote source is read in full here, to find its usable parts.

@@ -88,10 +88,9 @@ extension Assay {
     var paths = member.paths
     let digests = try Digest.take(from: &paths, on: fileSystem)
     func log(of place: Int) -> String? { place == 0 ? member.walDirectory : nil }
-    // A wrong directory would look like a lost log.
     if let log = log(of: 0), !member.isLogOfDeployment, paths.first.flatMap(RemotePath.init) == nil
     {
-      _ = try fileSystem.list(log)
+      try requireLogDirectory(log)
     }
     for (place, path) in paths.enumerated() {
       beginRemoteCheck(path, walDirectory: log(of: place), replays: replays)

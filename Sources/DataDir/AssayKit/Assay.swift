@@ -133,6 +133,12 @@ public struct Assay: Sendable {
     }
   }
 
+  /// Throws if the value of `--wal-dir` cannot be listed, because a typo would look like a lost WAL.
+  func requireLogDirectory(_ path: String) throws {
+    guard try fileSystem.exists(path) else { throw AssayError.lostDirectory(path) }
+    _ = try fileSystem.list(path)
+  }
+
   /// Verifies one path, and returns its replay too if a repair can go on with that.
   func check(
     _ path: String,

@@ -1,4 +1,5 @@
 internal import BoltStore
+internal import ByteCoding
 internal import DataDirReading
 internal import DataDirRepair
 internal import DataDirWriting
@@ -21,6 +22,14 @@ public struct AssayError: Error, Equatable, CustomStringConvertible {
   package static let needsDirectory = AssayError(
     description: "a single database has no members and no earlier states; name a data directory"
   )
+
+  /// Returns the error for a data directory or a WAL directory that does not exist.
+  package static func lostDirectory(_ path: String) -> AssayError {
+    AssayError(
+      description: "\(shown(path)): no such file or directory; check that its disk is mounted. If "
+        + "it is lost, make it first, owned by the user of etcd, and run this again"
+    )
+  }
 
   init(description: String) { self.description = description }
 

@@ -42,6 +42,7 @@ package struct MemberCommands: Sendable {
     let options =
       log + ["--initial-cluster-state", "existing", "--initial-cluster", initialCluster]
     var step = RecoveryStep(start(options: options, clientURLs: member.clientURLs), purpose)
+    if member.clientURLs.isEmpty { step.hints = [.addClientURLs] }
     step.flags = ["initial-cluster-state": "existing", "initial-cluster": initialCluster]
     return (isSetAside ? [.allowStart(in: directory, .allowJoining)] : []) + [step.on(directory)]
   }

@@ -62,7 +62,7 @@ package enum Lack: Equatable, Sendable {
   case hangsOverLease
   /// The cluster version is below 3.
   case apiV3(clusterVersion: SemanticVersion)
-  /// Entries that the database has applied, until another member sends them.
+  /// Entries that the database has applied, until a new leader sends them.
   case entries(ClosedRange<UInt64>)
   /// The log ends before the consistent index, so some new writes count as applied.
   case dropsWrites(count: UInt64, appliedIndex: UInt64, lastIndex: UInt64)
@@ -104,8 +104,8 @@ package enum Lack: Equatable, Sendable {
       "answers no request: it hangs silently because of a lease that does not decode"
     case .apiV3(let version): "does not serve API v3: the cluster version stays \(version)"
     case .entries(let range):
-      "lacks entries \(range.lowerBound)…\(range.upperBound) in its WAL until another member sends "
-        + "them"
+      "lacks entries \(range.lowerBound)…\(range.upperBound) in its WAL until a new leader sends "
+        + "them; while the old leader runs, it panics with \"tocommit(…) is out of range\""
     case .dropsWrites(let count, let applied, let last):
       "drops the next \(count == 1 ? "write" : "\(grouped(count)) writes"): \(gap(applied, last))"
     case .stalls(let seconds, let applied, let last):
@@ -149,6 +149,8 @@ package enum StartAssumption: Equatable, Sendable {
   case runningPeers(count: Int, of: Int)
   /// The other members run, and have a leader.
   case runningCluster
+  /// The disk, which is full now, has free space again.
+  case freeSpace
   /// The torn tail of the log had no acknowledged write.
   case harmlessTear(after: UInt64)
   /// Any other case, read from a digest as text.
@@ -164,6 +166,7 @@ package enum StartAssumption: Equatable, Sendable {
     case .runningPeers(_, of: 1): "the other member running"
     case .runningPeers(let count, let others): "\(count) of the \(others) other members running"
     case .runningCluster: "the other members running"
+    case .freeSpace: "more free space on its disk"
     case .harmlessTear(let index):
       "no acknowledged write after entry \(index), where the WAL is torn"
     }

@@ -22,6 +22,9 @@ package struct LogOverlap: Sendable {
   /// The last shared revision and entry before a suspected fork; nil if none is suspected.
   let possibleFork: Ties.Tie?
 
+  /// Whether the database has a put that the WAL lacks.
+  package var hasForeignRow: Bool { lastForeignRevision > 0 }
+
   /// Returns whether the row comes from a WAL entry that etcd applied after the foreign rows.
   package func wasAppliedLater(_ row: WitnessRow) -> Bool {
     endsInLog && row.sum.main > lastForeignRevision

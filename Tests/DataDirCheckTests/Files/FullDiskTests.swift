@@ -46,6 +46,8 @@ struct FullDiskTests {
     #expect(try disk.findings().map(\.problem) == (isFull ? [.diskFull] : []))
     let report = try Verifier(disk, runner: SerialRunner()).verify("d")
     #expect(try Verification(ofPart: report).headline == (isFull ? "the disk is full" : nil))
+    let serving = report.start.filter(\.outcome.isServing)
+    #expect(!serving.isEmpty && serving.allSatisfy { $0.text.contains("free space") == isFull })
   }
 
   @Test(arguments: [0, 1 << 30])

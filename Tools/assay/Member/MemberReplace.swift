@@ -61,19 +61,17 @@ private let wait = Option.number("wait", "SECONDS", "how long one step may take 
 private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> ExitStatus {
   var deployment = try arguments.deployment()
   let given = arguments.all(directory).first?.trimmingSlashes
-  if let given, try !userFiles.exists(given) {
-    throw UnreadableInput(
-      "\(shown(given)): no such file or directory; if it was lost with its disk, make it first, "
-        + "owned by the user of etcd"
-    )
-  }
-  if deployment == nil, let given,
+  if deployment == nil, let given, try userFiles.exists(given),
     try RancherProduct(owning: given) ?? RancherProduct(owning: userFiles.realPath(given)) != nil
   {
     deployment = try Deployment(given + "/config", host: .current, on: userFiles)
   }
   guard let root = given ?? deployment?.dataDirectory?.trimmingSlashes else {
     throw UsageError("name DIR, or a --deployment that shows where it is")
+  }
+  let log = arguments.text(.logDirectory) ?? deployment?["wal-dir"]
+  for path in [root, log].compactMap({ $0 }) where try !userFiles.exists(path) {
+    throw AssayError.lostDirectory(path)
   }
   guard try userFiles.status(root).kind == .directory else {
     throw FileError.wrongKind(path: root, wanted: .directory)
@@ -88,11 +86,9 @@ private func replace(_ arguments: ParsedArguments, _ output: Output) throws -> E
         + "--no-start"
     )
   }
-  let log = arguments.text(.logDirectory) ?? deployment?["wal-dir"]
-  let isLogKnown =
-    log == nil
-    ? deployment?.unresolved.contains("wal-dir") != true : try userFiles.exists(log ?? "")
-  guard isLogKnown else { throw UsageError("the WAL is not found; give --wal-dir") }
+  if log == nil, deployment?.unresolved.contains("wal-dir") == true {
+    throw UsageError("the WAL is not found; give --wal-dir")
+  }
   var connection = arguments
   for (option, path) in deployment?.certificates ?? [] {
     guard let known = Option.connection.first(where: { $0.name == option }) else { continue }

@@ -54,10 +54,11 @@ extension ClusterRecovery {
       )
     let commands = choices.ordered { !$0.goesBack && $1.goesBack }.map(\.command)
     return RecoveryPlan(
-      summary: "\(decide) The directory that is named first in `assay repair ... --alone` chooses: "
+      summary: "\(decide)\(quorumClause(groups)) The directory that is named first in "
+        + "`assay repair ... --alone` chooses: "
         + commands.map { "`\($0.text)`" }.joined(separator: " or ")
         + ". A repair writes nothing yet; a restore also needs your --name and peer URLs. Then add "
-        + "the other members anew, with `assay member replace`." + quorumClause(groups)
+        + "the other members anew, with `assay member replace`."
     )
   }
 

@@ -19,6 +19,16 @@ extension ClusterRecovery {
       + "too, which may still have the missing entries. To give them up instead: "
   }
 
+  /// The advice for further members without a WAL, if the first one has `--wal-dir`; otherwise empty.
+  var separateLogClause: String {
+    let bare = sites.indices.filter { sites[$0].root != nil && sites[$0].parts.wal == nil }
+    guard sites[0].parts.layout.outerLogPath != nil, !bare.isEmpty else { return "" }
+    return
+      "--wal-dir is only for the first path. If etcd runs with it on \(names(bare)) too, first "
+      + "write a digest of each, and verify these files instead: "
+      + "`assay digest --with-errors DIR FILE --wal-dir WAL`. Otherwise: "
+  }
+
   /// What to do about a later backup that may be of another history; empty if there is none.
   var backupClause: String {
     guard let backup = comparison.laterBackup, !backup.isProven else { return "" }
@@ -47,6 +57,26 @@ extension ClusterRecovery {
       ? ""
       : " Never start etcd on \(names(comparison.staleQuorum)) again: that can give a second "
         + "cluster with old data. `assay member replace` adds such a member anew."
+  }
+
+  /// Returns how to add the removed members again whose peer URLs no member has; may be empty.
+  func removedClause(_ plan: RecoveryPlan) -> String {
+    guard plan.allowsStart, plan.steps.isEmpty, voters.count - absent.count >= quorumCount else {
+      return ""
+    }
+    let taken = comparison.roster.flatMap { $0.peerURLs ?? [] }
+    let control = control(of: voters.filter { place(of: $0) != nil })
+    return members.indices.compactMap { place in
+      let parts = sites[place].parts
+      guard members[place].standing == .removed, !comparison.staleQuorum.contains(place),
+        let root = sites[place].root, let urls = (parts.owner ?? parts.removedOwner)?.peerURLs,
+        !urls.contains(where: taken.contains)
+      else { return nil }
+      let command = ShellCommand(["assay", "member", "replace", root] + parts.layout.logOption)
+        .adding(control.options + ["--no-start", "--yes"])
+      return " \(names([place])) was removed, and etcd does not start on it. To add it again, run "
+        + "this on its host once the others serve, and follow what it prints: `\(command.text)`."
+    }.joined()
   }
 
   /// The warning not to start etcd on a stale copy of a member; empty if there is no such copy.
@@ -130,7 +160,9 @@ extension ClusterRecovery {
           ? " (add its --deployment, or --cacert, --cert and --key)" : "")
     }
     guard absent.count > 1 else {
-      return " If \(names(absent)) has lost its files, run this on its host once the others serve, "
+      return
+        " If \(names(absent)) has lost its files or cannot use them, run this on its host once "
+        + "the others serve, "
         + (directory == nil ? "with its --data-dir as DIR, " : "")
         + "and follow what it prints: \(replacement(of: first))."
     }

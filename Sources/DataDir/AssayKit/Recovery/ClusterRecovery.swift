@@ -53,7 +53,9 @@ struct ClusterRecovery {
   func plan() -> RecoveryPlan {
     var plan = comparison.isUndecided ? choice : decided()
     if !comparison.isUndecided {
-      plan.summary = holderClause + plan.summary + backupClause + staleClause + leftoverClause
+      plan.summary =
+        separateLogClause + holderClause + plan.summary + backupClause + staleClause
+        + removedClause(plan) + leftoverClause
     }
     plan.fates = sites.map { site in
       let own = plan.steps.filter { $0.directory == site.directory }

@@ -169,8 +169,8 @@ extension MemberSite {
     // The WAL is only the second choice, because it also has requests that have failed.
     let stored = parts.backend?.auth(.authEnabled).map { $0.value == [1] }
     let hasAuth = stored ?? parts.wal?.lastAuthSwitch ?? false
-    let user = hasAuth ? ["--user=root"] : []
-    return Control(options: endpoints + user, hints: hints)
+    guard hasAuth else { return Control(options: endpoints, hints: hints) }
+    return Control(options: endpoints + ["--user=root"], hints: [.setPassword] + hints)
   }
 
   /// Frees space in a cluster that refuses writes because its quota is exceeded.

@@ -57,6 +57,7 @@ struct StartSequence {
       if outcome == .servesAll, case .torn = parts.wal?.end {
         assumptions.append(.harmlessTear(after: max(log.lastIndex, index)))
       }
+      if findings.contains(where: { $0.problem == .diskFull }) { assumptions.append(.freeSpace) }
       return outcome
     } catch {
       return error.outcome

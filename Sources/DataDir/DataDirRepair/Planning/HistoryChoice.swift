@@ -2,6 +2,7 @@ internal import DataDirAdvice
 internal import DataDirCheck
 internal import DataDirReading
 internal import Environment
+internal import EtcdMessages
 internal import Findings
 internal import Histories
 internal import RepairAudit
@@ -148,12 +149,27 @@ extension PlanSearch {
   private func prefersLog(_ ofLog: Lineage, hasServed: Bool) throws -> Bool {
     let hasBase = try ofLog.relatives.contains { try $0.mayBeginLog && $0.source.isSound() }
     let isWhole = parts.backend?.isWhole == true
-    if hasServed { return hasBase && !isWhole }
+    if hasServed { return try hasBase && !isWhole || hasAppliedLogToBackup() }
     if hasBase, try !isWhole || !lineage.own.overlap().hasSharedRow { return true }
     // If etcd has run on a truncated WAL, it has skipped the entries up to the consistent index.
     let last = try lineage.own.log().writes.last?.index ?? 0
     return (hasBase || parts.wal?.beginsWithoutDatabase == true)
       && last > lineage.own.consistentIndex ?? 0
+  }
+
+  /// Whether etcd has applied its whole old WAL to a restored backup, and no client relies on that.
+  ///
+  /// This happens if a restore forgets `--wal-dir`. The database then has no write that the WAL lacks.
+  private func hasAppliedLogToBackup() throws -> Bool {
+    // Only a restore takes a snapshot in term 1.
+    guard parts.wal?.beginsWithoutDatabase == true, parts.wal?.isWhole == true,
+      parts.snap?.files.contains(where: { $0.metadata?.term == 1 }) == true,
+      try !lineage.own.overlap().hasForeignRow
+    else { return false }
+    // A client that has read such a database compares revisions that the WAL alone does not reach.
+    return try lineage.own.log().writes.enumerated().allSatisfy { count, write in
+      write.expectedRevision ?? 0 <= count + 1
+    }
   }
 
   /// Returns the changes that hide a part.

@@ -66,14 +66,7 @@ extension RepairRefusal {
     case .notAlone:
       return "give --alone, too, and add the others anew; or write all members with "
         + "`assay snap restore`, which takes the same options"
-    case .membersUnknown, .ownerUnknown:
-      let command = plan.command(with: named) { ($0.goesOnAlone, $0.peerURLs) = (true, []) }
-      let first =
-        plan.hasSoundMember
-        ? "follow the plan for all members: \(verify); only if the others are lost"
-        : "name the directories of all other members, too; only if there is none"
-      return "\(first), let it go on alone, with its --name and its peer URL: \(command) "
-        + "--peer-urls NAME=URL"
+    case .membersUnknown, .ownerUnknown: return plan.adviceWithoutMemberID
     case .noSuchMember(_, let known): return "name these: " + shown(known.joined(separator: ", "))
     case .urlTaken: return "give each member a URL of its own"
     case .membersChange(let index): return plan.advice(onChangeOfMembersAt: index)
@@ -104,6 +97,25 @@ extension RepairPlan {
     let log = report.parts?.layout.logOption ?? []
     let aside = ShellCommand(["assay", "member", "set-aside", path] + log).text
     return "\(further); only if this was its first start, begin again: \(aside)"
+  }
+
+  /// The advice for a directory whose files do not show which member it is.
+  fileprivate var adviceWithoutMemberID: String {
+    let log = report.parts?.layout.logOption ?? []
+    let alone = command(with: otherReports.map(\.path)) {
+      ($0.goesOnAlone, $0.peerURLs) = (true, [])
+    }
+    let replace = ShellCommand(["assay", "member", "replace", path, "--name", "NAME"] + log)
+      .adding(["--endpoints", "URL", "--no-start"]).text
+    let mayHaveLog = report.parts?.wal == nil && log.isEmpty
+    let first =
+      hasSoundMember
+      ? "follow the plan for all members: \(verificationOfAll); only if the others are lost"
+      : "name the directories of all other members, too; or, while they have a quorum, replace "
+        + "this member: \(replace). Only if there is no other member"
+    return (mayHaveLog ? "if etcd runs with --wal-dir, give that option; otherwise " : "")
+      + "\(first), let it go on alone, with its --name and its peer URL: \(alone) "
+      + "--peer-urls NAME=URL"
   }
 
   /// The advice for a cluster member if it is unknown whether the other members have survived.

@@ -20,7 +20,8 @@ extension Problem {
     .error,
     .members,
     consequence: "its rows already have changes that its WAL has not reached: the leader sends it "
-      + "those entries, it applies them a second time, and from then on its data differ",
+      + "those entries, it applies them a second time, and from then on its data differ; while the "
+      + "old leader runs, it panics with \"tocommit(…) is out of range\" instead",
     references: ["etcd#13766"],
     redacts: .details
   )

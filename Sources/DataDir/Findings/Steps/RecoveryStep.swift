@@ -17,6 +17,10 @@ package struct RecoveryStep: Equatable, Sendable {
     case orRestore(ShellCommand)
     /// The directory has no log, and nothing tells whether the server keeps it elsewhere.
     case unlessLogIsElsewhere
+    /// The command logs in as `root`, and has no password.
+    case setPassword
+    /// The start command would use etcd's default client URLs.
+    case addClientURLs
     /// No command starts the server again, because its supervisor is not known.
     case thenStartAsBefore
     /// The member that fills the others must run before this step.
@@ -137,6 +141,9 @@ extension RecoveryStep.Hint {
     switch self {
     case .replaceEndpoint: "; replace ENDPOINT by the client URL of one of them"
     case .addCertificates: " (add --cacert, --cert and --key)"
+    case .setPassword: " (export ETCDCTL_PASSWORD first)"
+    case .addClientURLs:
+      ". No file shows its client URLs, so add --listen-client-urls and --advertise-client-urls"
     case .thenStart(let paths): "; then start \(listed(paths))"
     case .ifAlone(let command): "; if the other members are lost, do this instead: \(command.text)"
     case .orRestore(let command): "; or, for a cluster with new ids: \(command.text)"

@@ -1,0 +1,108 @@
+import TestRunning
+import Testing
+import ToolDriver
+
+/// `m3` is down or damaged, while `m1` and `m2` serve under the same leader.
+@Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
+struct RunningLeaderTests {
+  private let folder: OutageFolder
+  private let cluster: PeerCluster
+
+  init() throws {
+    folder = try OutageFolder()
+    cluster = PeerCluster(.v3_5, in: folder.path(""))
+  }
+
+  /// Starts members with a timeout that no slow machine turns into an election.
+  private func start(_ places: [Int], hasOwnLogs: Bool = false) throws {
+    for place in places {
+      let log = hasOwnLogs ? ["--wal-dir", folder.path("w\(place + 1)")] : []
+      try cluster.start(place, options: ["--election-timeout", "4000"] + log)
+    }
+    for place in places { try cluster.waitForLeader(place) }
+  }
+
+  /// Starts all members so that `m3` follows, puts a key, and kills `m3`.
+  private func putAndKillThird(hasOwnLogs: Bool = false) throws {
+    try start([0, 1], hasOwnLogs: hasOwnLogs)
+    try start([2], hasOwnLogs: hasOwnLogs)
+    try cluster.putAndBackUp("shared")
+    cluster.kill(2)
+  }
+
+  /// Starts `m3` as a member that `assay member replace` has added, and returns its keys.
+  private func keysOfNewThird(options: [String] = []) throws -> Set<String> {
+    try cluster.run("rmdir m3/member/snap/db")
+    try cluster.start(2, options: options + ["--initial-cluster-state", "existing"])
+    try cluster.waitForLeader(2)
+    return try cluster.keys(2)
+  }
+
+  @Test func `the forecast for a truncated WAL names the panic beside the old leader`() throws {
+    try putAndKillThird()
+    try folder.cutLog(of: "m3", before: "value of shared")
+    let report = try folder.run("assay verify m3 -w json")
+    #expect(
+      report.status == 4 && report.output.contains("tocommit(…) is out of range"),
+      "\(report)"
+    )
+    let member = cluster.members[2]
+    try cluster.run(
+      "timeout 60 etcd --data-dir m3 --election-timeout 4000 --listen-peer-urls \(member.peerURL)"
+        + " --listen-client-urls \(member.clientURL) --advertise-client-urls \(member.clientURL)"
+        + " 2>&1 | grep -q 'tocommit(.*) is out of range'"
+    )
+  }
+
+  @Test func `the printed command adds a removed member again`() throws {
+    try putAndKillThird()
+    let list = try cluster.control(0, "member", "list")
+    let id = try #require(list.firstMatch(of: /(\w+), started, m3/)).1
+    try cluster.carryOut(["etcdctl --endpoints \(cluster.members[0].clientURL) member remove \(id)"]
+    )
+    try cluster.control(0, "put", "later", "value")
+    let summary = try Comparison.of("m3", "m1", "m2", in: cluster.folder).recovery.summary
+    let command = try #require(
+      summary.firstMatch(of: /`(assay member replace m3 .*?)`/),
+      "\(summary)"
+    )
+    try cluster.carryOut([String(command.1)])
+    #expect(try keysOfNewThird() == ["shared", "later"])
+    let after = try Comparison.of("m3/member.old", "m3", "m1", "m2", in: cluster.folder)
+    #expect(!after.recovery.summary.contains("To add it again"), "\(after.recovery.summary)")
+  }
+
+  @Test func `members with their own WAL directories are compared by the printed digests`() throws {
+    try putAndKillThird(hasOwnLogs: true)
+    cluster.kill()
+    let summary = try Comparison.of("m1 m2 m3 --wal-dir w1", in: cluster.folder).recovery.summary
+    let digest = try #require(summary.firstMatch(of: /`(assay digest .*?)`/), "\(summary)").1
+    for number in 2...3 {
+      try cluster.run(
+        digest.replacing("DIR FILE", with: "m\(number) d\(number)")
+          .replacing("WAL", with: "w\(number)").description
+      )
+    }
+    let report = try folder.run("assay verify m1 d2 d3 --wal-dir w1")
+    #expect(
+      report.status == 0 && report.output.contains("no committed entry is missing"),
+      "\(report)"
+    )
+    try start([0, 1, 2], hasOwnLogs: true)
+    #expect(try cluster.keys(2) == ["shared"])
+  }
+
+  @Test func `a member that has lost its WAL disk is replaced by the printed command`() throws {
+    try putAndKillThird(hasOwnLogs: true)
+    let forgotten = try folder.run("assay repair m3")
+    #expect(forgotten.output.contains("if etcd runs with --wal-dir, give that"), "\(forgotten)")
+    let refusal = try folder.run("rm -r w3 && mkdir w3 && assay repair m3 --wal-dir w3").output
+    let command = try #require(
+      refusal.firstMatch(of: /assay member replace .*?--no-start/),
+      "\(refusal)"
+    )
+    .output.replacing("NAME", with: "m3").replacing("URL", with: cluster.members[0].clientURL)
+    try cluster.carryOut([command + " --yes"])
+    #expect(try keysOfNewThird(options: ["--wal-dir", folder.path("w3")]) == ["shared"])
+  }
+}
