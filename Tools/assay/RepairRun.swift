@@ -98,6 +98,7 @@ struct RepairRun {
           ?? "") + "start etcd with it in place of \(shown(repair.plan.path))"
         : "make a member of it: \(restore.text)"
       tell("wrote \(shown(target)), synced and verified; \(use)")
+      if repair.plan.report.kind == .dataDir { clientLines.forEach(tell) }
       repair.plan.report.parts?.layout.logAdvice(forCopy: target).forEach(tell)
     } else if isInPlace {
       try repairInPlace()
@@ -125,16 +126,26 @@ struct RepairRun {
   }
 
   private func repairInPlace() throws {
-    let done = "repaired in place, synced and verified; start etcd as before"
+    var after = clientLines
     if let cut {
       try cut.repairInPlace()
-      return tell(done)
+    } else {
+      let (member, losses) = try repair.replaceMember(acceptsLoss: true)
+      report(losses)
+      after += repair.quorumLines + member.lines
     }
-    let (member, losses) = try repair.replaceMember(acceptsLoss: true)
-    report(losses)
-    let clients = "then restart the clients that keep a cache, such as API servers"
-    let after = (repair.losesData ? [clients] : []) + repair.quorumLines
-    for line in [done] + after + member.lines { tell(line) }
+    let log = repair.plan.report.parts?.layout.outerLogPath
+    let layout = try DataDirLayout(repair.plan.path, walDirectory: log, on: userFiles)
+    let start =
+      try SpaceShortage(layout, on: userFiles).map {
+        "\($0.advice) before you start etcd, or it stops with \"no space left on device\""
+      } ?? "start etcd as before"
+    for line in ["repaired in place, synced and verified; \(start)"] + after { tell(line) }
+  }
+
+  /// The advice for clients that may have seen writes which the repair loses; otherwise empty.
+  private var clientLines: [String] {
+    repair.losesData ? ["then restart the clients that keep a cache, such as API servers"] : []
   }
 }
 

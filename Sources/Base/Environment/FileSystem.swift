@@ -122,9 +122,25 @@ package protocol FileSystem: Sendable {
   func details(_ path: String) throws(FileError) -> FileDetails?
   /// Returns the processes that hold a lock on a file, without taking a lock.
   func lockHolders(of path: String) throws(FileError) -> [LockHolder]
-  /// Returns how many bytes can still be written to the disk of a path; nil if it is unknown, or
-  /// the disk is read-only.
-  func room(at path: String) throws(FileError) -> Int?
+  /// Returns the free space on the disk of a path; nil if it is unknown, or the disk is read-only.
+  func room(at path: String) throws(FileError) -> DiskRoom?
+}
+
+/// The free space on the disk of a path, and the space that the path already uses.
+package struct DiskRoom: Equatable, Sendable {
+  /// Number of bytes that can still be written.
+  package var byteCount: Int
+  /// Number of free inodes; `Int.max` if the file system has no limit.
+  package var inodeCount: Int
+  /// Number of bytes allocated to the path; less than its size for a sparse file.
+  package var allocatedByteCount: Int
+
+  /// Creates the value.
+  package init(byteCount: Int, inodeCount: Int, allocatedByteCount: Int) {
+    self.byteCount = byteCount
+    self.inodeCount = inodeCount
+    self.allocatedByteCount = allocatedByteCount
+  }
 }
 
 extension FileSystem {
@@ -132,7 +148,7 @@ extension FileSystem {
 
   package func lockHolders(of path: String) throws(FileError) -> [LockHolder] { [] }
 
-  package func room(at path: String) throws(FileError) -> Int? { nil }
+  package func room(at path: String) throws(FileError) -> DiskRoom? { nil }
 }
 
 /// A file open for reading; several threads can read at the same time.

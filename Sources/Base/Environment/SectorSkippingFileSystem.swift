@@ -40,7 +40,7 @@ package final class SectorSkippingFileSystem: FileSystem {
     try base.lockHolders(of: path)
   }
 
-  package func room(at path: String) throws(FileError) -> Int? { try base.room(at: path) }
+  package func room(at path: String) throws(FileError) -> DiskRoom? { try base.room(at: path) }
 
   package func open(_ path: String) throws(FileError) -> any ReadableFile {
     SectorSkippingFile(base: try base.open(path), path: path, owner: self)

@@ -105,7 +105,7 @@ public struct PlannedRepair: Sendable {
     return try writing {
       let snap = layout.snap.map { $0.path + "/.." } ?? plan.path
       let room = try fileSystem.room(at: fileSystem.exists(snap) ? snap : plan.path)
-      return try repair.replaceMember(room: room ?? .max)
+      return try repair.replaceMember(room: room?.byteCount ?? .max)
     }
   }
 

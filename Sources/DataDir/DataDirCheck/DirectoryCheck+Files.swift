@@ -3,7 +3,6 @@ internal import DataDirReading
 internal import Environment
 internal import EtcdMessages
 internal import Findings
-internal import WALFormat
 
 /// Checks of the files themselves: their owner, locks, changes during the check, and format.
 extension DirectoryCheck {
@@ -17,33 +16,8 @@ extension DirectoryCheck {
     let last = try DirectoryState(layout, on: fileSystem)
     report.add([last.ownershipFinding, last.changeFinding(since: first)].compactMap { $0 })
     try addLocks(layout, &report)
-    if layout.kind == .dataDir { report.add(try fullDisks(layout)) }
+    if let shortage = try SpaceShortage(layout, on: fileSystem) { report.add([shortage.finding]) }
     return report
-  }
-
-  /// D8: reports the first part whose disk has no room for what a server writes next.
-  ///
-  /// A server allocates the next segment at its start, in a temporary file that may be left over.
-  /// Bolt grows a database by up to 16 MiB at a time.
-  private func fullDisks(_ layout: DataDirLayout) throws(FileError) -> [Finding] {
-    for (part, wanted) in [(layout.wal, 64_000_000), (layout.snap, 16 << 20)] {
-      guard let part, try fileSystem.exists(part.path),
-        let room = try fileSystem.room(at: part.path), room < wanted
-      else { continue }
-      let spare = try fileSystem.list(part.path).filter { $0.name.hasSuffix(".tmp") }
-      guard
-        part.path != layout.wal?.path || !spare.contains(where: { $0.status.byteCount >= wanted })
-      else { continue }
-      return [
-        Finding(
-          .diskFull,
-          at: Place(file: part.name),
-          observed: "\(grouped(room)) free bytes",
-          expected: "at least \(grouped(wanted))"
-        )
-      ]
-    }
-    return []
   }
 
   /// D2: reports the process that has locked the database, or else the last segment.

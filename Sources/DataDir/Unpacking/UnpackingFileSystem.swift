@@ -214,7 +214,7 @@ extension UnpackingFileSystem: WritableFileSystem {
     isUnpacked(path) ? [] : try host(of: path).lockHolders(of: path)
   }
 
-  package func room(at path: String) throws(FileError) -> Int? {
+  package func room(at path: String) throws(FileError) -> DiskRoom? {
     isUnpacked(path) ? nil : try host(of: path).room(at: path)
   }
 

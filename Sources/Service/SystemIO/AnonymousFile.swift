@@ -41,7 +41,8 @@ package struct AnonymousFile: ScratchSpace {
   /// Throws unless the disk has room for some bytes, and for a server that shares it.
   package func requireRoom(for byteCount: Int) throws(FileError) {
     let wanted = byteCount + (256 << 20)
-    guard let location, let room = try DiskFileSystem().room(at: location), room < wanted else {
+    guard let location, let room = try DiskFileSystem().room(at: location)?.byteCount, room < wanted
+    else {
       return
     }
     let reason = "\(wanted >> 20) MiB must be free, but only \(room >> 20) MiB are"

@@ -119,12 +119,19 @@ package struct DiskFileSystem: WritableFileSystem {
     return String(systemBytes: unsafe Array(bytes))
   }
 
-  package func room(at path: String) throws(FileError) -> Int? {
+  package func room(at path: String) throws(FileError) -> DiskRoom? {
     var buffer = statvfs()
     _ = try retryingInterrupts { unsafe statvfs(path.systemPath, &buffer) }.orThrow(path, "stat")
     // Some file systems in user space report no size at all.
     guard buffer.f_flag & UInt(ST_RDONLY) == 0, buffer.f_blocks > 0 else { return nil }
-    return Int(clamping: buffer.f_bavail) * Int(clamping: buffer.f_frsize)
+    var file = stat()
+    _ = try retryingInterrupts { unsafe stat(path.systemPath, &file) }.orThrow(path, "stat")
+    return DiskRoom(
+      byteCount: Int(clamping: buffer.f_bavail) * Int(clamping: buffer.f_frsize),
+      // btrfs reports 0 inodes, because it has no limit.
+      inodeCount: buffer.f_files == 0 ? .max : Int(clamping: buffer.f_favail),
+      allocatedByteCount: Int(clamping: file.st_blocks) * 512
+    )
   }
 
   package func syncDirectory(_ path: String) throws(FileError) {

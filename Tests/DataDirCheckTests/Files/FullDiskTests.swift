@@ -12,6 +12,9 @@ import Testing
 private struct Disk: FileSystem {
   var files: InMemoryFileSystem
   var room: Int?
+  var inodeCount = Int.max
+  /// Whether the segments have no allocated block, as after a sparse copy.
+  var isSparse = false
   /// Names of such links in `d/member`.
   var brokenLinks: [String] = []
 
@@ -22,7 +25,13 @@ private struct Disk: FileSystem {
 
   func status(_ path: String) throws(FileError) -> FileStatus { try files.status(path) }
   func open(_ path: String) throws(FileError) -> any ReadableFile { try files.open(path) }
-  func room(at path: String) throws(FileError) -> Int? { room }
+
+  func room(at path: String) throws(FileError) -> DiskRoom? {
+    let allocated = isSparse ? 0 : try files.status(path).byteCount
+    return room.map {
+      DiskRoom(byteCount: $0, inodeCount: inodeCount, allocatedByteCount: allocated)
+    }
+  }
 
   func list(_ path: String) throws(FileError) -> [DirectoryEntry] {
     let links = path == "d/member" ? brokenLinks : []
@@ -39,8 +48,11 @@ private struct Disk: FileSystem {
 
 @Suite(.deadline)
 struct FullDiskTests {
-  @Test(arguments: [(0, true), (63_999_999, true), (64_000_000, false)])
-  func `a disk without room for the next segment is reported`(room: Int, isFull: Bool) throws {
+  @Test(arguments: [(0, true), (80_777_215, true), (80_777_216, false)])
+  func `a disk without room for the next segment and 16 MiB of database is reported`(
+    room: Int,
+    isFull: Bool
+  ) throws {
     var disk = Disk()
     disk.room = room
     #expect(try disk.findings().map(\.problem) == (isFull ? [.diskFull] : []))
@@ -48,6 +60,18 @@ struct FullDiskTests {
     #expect(try Verification(ofPart: report).headline == (isFull ? "the disk is full" : nil))
     let serving = report.start.filter(\.outcome.isServing)
     #expect(!serving.isEmpty && serving.allSatisfy { $0.text.contains("free space") == isFull })
+  }
+
+  @Test func `a sparse segment needs room for its holes`() throws {
+    var disk = Disk()
+    (disk.room, disk.isSparse) = (80_777_216, true)
+    #expect(try disk.findings().map(\.problem) == [.diskFull])
+  }
+
+  @Test func `a disk without free inodes is reported`() throws {
+    var disk = Disk()
+    (disk.room, disk.inodeCount) = (1 << 30, 0)
+    #expect(try disk.findings().map(\.observed) == ["0 free inodes"])
   }
 
   @Test(arguments: [0, 1 << 30])

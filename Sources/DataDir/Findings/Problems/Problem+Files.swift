@@ -114,9 +114,8 @@ extension Problem {
     "the disk is full",
     .warning,
     .cross,
-    consequence: "etcd stops with \"no space left on device\" as soon as its database grows or it "
-      + "needs the next segment; free some space or enlarge the volume, but delete nothing in this "
-      + "directory",
+    consequence: "etcd may stop with \"no space left on device\", also while it starts; free some "
+      + "space or enlarge the volume, but delete nothing in `wal` or `snap`",
     references: ["etcd#3591", "etcd#8935"],
     traits: .leavesDataIntact,
     redacts: .key

@@ -175,7 +175,7 @@ extension Purpose {
       "starts the copy as a cluster with one member; add your other flags, and leave out "
         + "--force-new-cluster at later starts"
     case .compact: "while etcd runs: removes overwritten and deleted values"
-    case .defragmentCluster: "returns free space to the disk; leave out any member that is down"
+    case .defragmentCluster: "returns free space to the disk; it fails for a member that is down"
     case .disarm: "allows writes; if the alarm returns, delete keys or raise --quota-backend-bytes"
     }
   }

@@ -117,7 +117,11 @@ extension RecoveryStep {
   fileprivate func lines(_ form: ReportForm, label: String, isLast: Bool) -> [String] {
     // A repair that succeeds exits with 1.
     let exitsWithOne = isRepair || purpose == .dropAbsentVoters
-    let end = isLast ? "" : exitsWithOne ? " || test $? = 1" : command.isList ? " || exit" : ""
+    // The alarm must be disarmed even if a member is down, or if the block has run before.
+    let mayFail = purpose == .compact || purpose == .defragmentCluster
+    let onFailure =
+      exitsWithOne ? " || test $? = 1" : mayFail ? " || true" : command.isList ? " || exit" : ""
+    let end = isLast ? "" : onFailure
     let status = exitsWithOne && isLast ? " (status 1 means success)" : ""
     let remarks = losses.condensed.map { "LOSES \($0.clause)\($0.keyNote)" } + choices
     return form.wrap(label + purpose.text + status + hintText, after: "  # ", then: "  # ")
@@ -180,7 +184,7 @@ extension RecoveryStep.Hint {
       "It serves only with a quorum. Only if the other members are lost for good, add --alone: "
         + "it then asks you to accept the loss of any writes that only they had"
     case .needsRoom:
-      "The disk is full: first free as much space as the member's files take, or write to another "
+      "The disk is full: first free the size of the database and 150 MB more, or write to another "
         + "disk with --output NEW instead of --in-place"
     case .orConsistent:
       "Run it first without --accept-loss: it then only shows the loss (all with -w json), and any "

@@ -197,7 +197,7 @@ extension FrozenFileSystem: FileSystem {
     return [LockHolder(processID: nil, command: nil, mode: .exclusive)]
   }
 
-  package func room(at path: String) throws(FileError) -> Int? { try base.room(at: path) }
+  package func room(at path: String) throws(FileError) -> DiskRoom? { try base.room(at: path) }
 }
 
 extension DataDirLayout {
