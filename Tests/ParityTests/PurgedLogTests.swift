@@ -13,8 +13,15 @@ struct PurgedLogTests {
   /// Creates member `m` and `backup.db`, then deletes the database and the first WAL segment of `m`.
   ///
   /// With `user`, auth is on. With `compares`, the last writes are transactions on the backup's rows.
-  private func purge(user: String? = nil, compares: Bool = true) throws {
-    let options = ["--snapshot-count", "10", "--bcrypt-cost", "4"]
+  private func purge(
+    user: String? = nil,
+    compares: Bool = true,
+    quota: Int = 0,
+    then lastWrites: (Peer) throws -> Void = { _ in }
+  ) throws {
+    let options = [
+      "--snapshot-count", "10", "--bcrypt-cost", "4", "--quota-backend-bytes", "\(quota)",
+    ]
     let server = try Peer(.v3_5, data: folder.path("m"), options: options)
     try server.control("user", "add", "alice:x")
     for key in Self.keys + ["tail"] { try server.control("put", key, "first") }
@@ -34,8 +41,51 @@ struct PurgedLogTests {
         try server.control("put", key, "second", user: user)
       }
     }
+    try lastWrites(server)
     server.kill()
     try folder.run("rm m/member/snap/db m/member/wal/0000000000000000-*.wal")
+  }
+
+  @Test func `a salvage keeps no value of a transaction that another one has overtaken`() throws {
+    var served = ""
+    try purge { server in
+      func put(_ key: String, _ value: String, expecting revision: Substring) throws {
+        let request = #"mod("\#(key)") = "\#(revision)"\n\nput \#(key) \#(value)\n\n\n"#
+        try folder.run("printf '\(request)' | \(server.controlCommand(user: nil)) txn")
+      }
+      let fields = try server.control("get", "key10", "-w", "fields")
+      let revision = try #require(fields.firstMatch(of: /"ModRevision" : (\d+)/)).1
+      for value in ["accepted", "refused"] {
+        try put("key10", value, expecting: revision)
+        for key in ["key98", "key99"] { try put(key, value, expecting: "0") }
+      }
+      try server.control("del", "key99", "key999")
+      try put("key99", "again", expecting: "0")
+      served = try server.control("get", "key", "--prefix")
+    }
+    try #require(!served.contains("refused") && served.contains("again"))
+    try #require(try folder.repair("m", acceptsLoss: true).status == 1)
+    #expect(try folder.start("new").control("get", "key", "--prefix") == served)
+  }
+
+  @Test func `a salvage keeps a create that was repeated after an alarm`() throws {
+    try purge(quota: 80_000_000) { server in
+      let etcdctl = server.controlCommand(user: nil)
+      try folder.run("while \(etcdctl) put large <large; do :; done; \(etcdctl) del large")
+      let fields = try server.control("get", "tail", "-w", "fields")
+      let revision = try #require(fields.firstMatch(of: /"Revision" : (\d+)/)).1
+      // Below the quota, the request gets into the WAL, and only the alarm refuses it.
+      try server.control("compact", "--physical", String(revision))
+      try server.control("defrag")
+      let refused = try folder.run(
+        #"printf 'mod("new") = "0"\n\nput new refused\n\n\n' | \#(etcdctl) txn"#
+      )
+      try #require(refused.errors.contains("space exceeded"), "\(refused)")
+      try server.control("alarm", "disarm")
+      try server.update("new", "put new accepted")
+    }
+    try #require(try folder.repair("m", acceptsLoss: true).status == 1)
+    #expect(try folder.start("new").control("get", "new") == "new\naccepted\n")
   }
 
   @Test func `auth stays on if the backup has it on`() throws {

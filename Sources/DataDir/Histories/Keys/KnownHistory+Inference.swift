@@ -76,7 +76,7 @@ extension KnownHistory {
       var mayDelete = false
       let changesKeys = holds == false ? false : changesKeys(number, &mayDelete)
       likelyEffects[number] =
-        (holds == true || !deletesRangeOnCondition(step))
+        (holds == true || !deletesRangeOnCondition(step) && !isOvertaken(number))
         && changesKeys ?? (!first.isWide || mayDelete)
       if changesKeys == false {
         match.decide(number, hasEffect: false)
@@ -95,6 +95,34 @@ extension KnownHistory {
   /// If its outcome is unknown, assume it failed.
   func deletesRangeOnCondition(_ step: EntryMatch.Step) -> Bool {
     log.writes[step.writes].contains { $0.kind == .range && $0.condition != .always }
+  }
+
+  /// Whether the comparison of an entry has probably failed, because of the last put of its key.
+  ///
+  /// That needs no row. A create fails after any put, and an update fails after another one that
+  /// expects the same `mod_revision`. Kubernetes answers with AlreadyExists and Conflict.
+  private func isOvertaken(_ step: Int) -> Bool {
+    let write = log.writes[match.steps[step].writes.lowerBound]
+    guard let expected = write.expectedRevision, let key = changes.keys[write.content.key],
+      let last = key.writes[..<key.writes.partitioningIndex { $0.step >= step }]
+        .suffix(Self.searchCountMax)
+        .last(where: { match.steps[$0.step].hasEffect ?? likelyEffects[$0.step] }),
+      case let put = log.writes[last.position], put.kind == .put, put.condition != .branching,
+      log.own?.hasAlarm(at: put.index) != true
+    else { return false }
+    guard expected == 0 else { return put.expectedRevision == expected }
+    func between(_ steps: [Int]) -> ArraySlice<Int> {
+      steps[steps.partitioningIndex { $0 >= last.step }..<steps.partitioningIndex { $0 >= step }]
+    }
+    // That put may have failed on an older version of the key, with a lease from before the WAL.
+    let mayHaveExpired = between(changes.revocations(of: nil)).enumerated().contains {
+      count,
+      step in
+      let lease = log.writes[match.steps[step].writes.lowerBound].lease
+      return lease == put.lease || log.grants[lease] == nil || count == Self.searchCountMax
+    }
+    return !mayHaveExpired && between(changes.rangeSteps(of: key)).isEmpty
+      && log.runs.covers(put.index...write.index)
   }
 
   /// Whether the comparison of an entry was true; nil if that is not known.

@@ -21,6 +21,8 @@ struct KnownLog: Sendable {
   private(set) var committed: Range<UInt64> = 0..<0
   /// Those of them that neither an alarm nor auth can have refused.
   var unrefused: [ClosedRange<UInt64>] = []
+  /// The member's own log; nil if it has none.
+  let own: LogWitnesses?
 
   /// Joins the logs.
   ///
@@ -30,6 +32,7 @@ struct KnownLog: Sendable {
   ///   - overwritten: The first entry of the member's log that does not count; nil if all do.
   /// - Throws: `FileError` if a file cannot be read.
   init(_ logs: [Witnesses], _ sources: [HistorySource], overwritten: UInt64? = nil) throws {
+    own = try logs.first?.log()
     var mayRefuse = try sources.contains { try $0.witnesses.mayRefuse() }
     var (first, end) = (0 as UInt64, (sources.compactMap(\.appliedIndex).max() ?? 0) &+ 1)
     for (place, source) in logs.enumerated() {
