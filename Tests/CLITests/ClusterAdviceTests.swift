@@ -177,6 +177,11 @@ struct ClusterAdviceTests {
     #expect(law.search(seed: 0x63, case: 42, shrinkRuns: 0) == nil)
   }
 
+  @Test func `repaired members that are a quorum also get the entries after the copied database`() {
+    let law = Self.law(.restored, "two members are rolled back, and have lost their databases")
+    #expect(law.search(seed: 0x350b_75c8_b7d6_894e, case: 1, shrinkRuns: 0) == nil)
+  }
+
   @Test func `the plan starts enough members for a voter whose addition is pending`() {
     let law = Self.law(.changing, "the started members serve")
     #expect(law.search(seed: 1, case: 337, shrinkRuns: 0) == nil)

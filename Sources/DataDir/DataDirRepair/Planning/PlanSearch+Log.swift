@@ -251,8 +251,9 @@ extension PlanSearch {
     var own = try ownEntries(after: start)
     own.kept = parts.wal?.keptEntries ?? []
     // The member may have acknowledged entries that were cut off its WAL.
-    let isCut =
-      report.mayHaveLostEntries || auditor.commitWithoutQuorum > own.lastIndex
+    // Another member's database may be ahead of it, so the end of the old WAL counts.
+    let end = min(own.lastIndex, parts.wal?.lastValidIndex ?? 0)
+    let isCut = report.mayHaveLostEntries || auditor.commitWithoutQuorum > end
     let isBehind =
       isCut
       && witnesses.contains {
