@@ -72,6 +72,21 @@ struct RunningLeaderTests {
     #expect(!after.recovery.summary.contains("To add it again"), "\(after.recovery.summary)")
   }
 
+  @Test func `a member that was restored alone is replaced as the refusal says`() throws {
+    try putAndKillThird()
+    let url = cluster.members[2].peerURL
+    try cluster.run(
+      "rm -r m3 && etcdutl snapshot restore shared0.db --data-dir m3 --name m3"
+        + " --initial-cluster m3=\(url) --initial-advertise-peer-urls \(url)"
+    )
+    let replace =
+      "assay member replace m3 --name m3 --endpoints \(cluster.members[0].clientURL) --no-start --yes"
+    let refusal = try folder.run(replace + " 2>&1")
+    #expect(refusal.status == 4 && refusal.output.contains("member set-aside DIR"), "\(refusal)")
+    try cluster.carryOut(["assay member set-aside m3", replace])
+    #expect(try keysOfNewThird() == ["shared"])
+  }
+
   @Test func `members with their own WAL directories are compared by the printed digests`() throws {
     try putAndKillThird(hasOwnLogs: true)
     cluster.kill()

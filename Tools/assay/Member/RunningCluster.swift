@@ -84,7 +84,9 @@ final class RunningCluster {
       throw Refusal(
         reason:
           "\(shown(url)) is of cluster \(hexadecimal(header.clusterID)), and this member is of "
-          + hexadecimal(id)
+          + "\(hexadecimal(id)); check --endpoints. If this member was restored or started without "
+          + "the others, and you do not need its data, run `assay member set-aside DIR` first, and "
+          + "give --name"
       )
     }
     return header
