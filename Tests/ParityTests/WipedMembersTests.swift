@@ -167,6 +167,114 @@ struct WipedMembersTests {
     #expect(try folder.start("new").keys() == ["last", "shared"])
   }
 
+  @Test func `members that only wait to join are not clean beside a backup`() throws {
+    cluster.kill()
+    try cluster.run("rm -r m1 m2 m3")
+    for place in 0...2 {
+      try cluster.start(place, options: ["--initial-cluster-state", "existing"])
+      #expect(throws: PeerError.self) { try cluster.waitForLeader(place) }
+      cluster.kill()
+    }
+    let report = try assay("verify m1 m2 m3 shared0.db")
+    #expect(report.status == 4, "\(report)")
+    let restore = try #require(report.output.firstMatch(of: /`(assay snap .*?)`/), "\(report)")
+    try cluster.run(String(restore.1))
+    #expect(try folder.start("NEW").keys() == ["shared"])
+  }
+
+  @Test(arguments: [false, true])
+  func `beside two wiped members, one without a WAL goes on with its keys`(hasSnapshot: Bool) throws
+  {
+    if hasSnapshot { try restartWithSnapshots() }
+    try cluster.putAndBackUp("later")
+    cluster.kill()
+    for place in 0...1 { try wipe(place) }
+    try cluster.run("rm -r m3/member/wal")
+    let report = try assay("verify m1 m2 m3 shared0.db").output
+    let command = try #require(report.firstMatch(of: /`(assay repair .*?)`/), "\(report)").1
+      .replacing("NAME=URL", with: "m3=\(cluster.members[2].peerURL)")
+    try cluster.run("\(command) --output new --accept-loss")
+    #expect(try folder.start("new").keys() == ["later", "shared"])
+  }
+
+  @Test func `a new cluster of two does not replace the member that has all keys`() throws {
+    cluster.kill()
+    try cluster.run("rm -r m1/member/wal m2 m3")
+    // The new WALs get more entries than the old database has applied.
+    for _ in 0..<4 {
+      try cluster.start(1, 2, options: Self.options)
+      #expect(try cluster.keys(1).isEmpty)
+      cluster.kill()
+    }
+    let advice = try assay("verify m1 m2 m3").output
+    let restore = try #require(advice.firstMatch(of: /`(assay snap .*?)`/), "\(advice)")
+    try cluster.run("\(restore.1) --accept-loss")
+    #expect(try folder.start("NEW").keys() == ["shared"])
+  }
+
+  @Test func `one write into new WALs does not make a backup better than the databases`() throws {
+    try cluster.putAndBackUp("later")
+    try cluster.run(
+      "for i in $(seq 20); do etcdctl --endpoints \(cluster.members[0].clientURL) put later $i; done"
+    )
+    try cluster.putAndBackUp("last")
+    cluster.kill()
+    try cluster.run("rm -r m?/member/wal")
+    for isLast in [false, true] {
+      try cluster.start(0, 1, 2, options: Self.options)
+      try cluster.waitForLeader(0)
+      // etcd skips this write, because its database counts the entry as applied.
+      if isLast { _ = try? cluster.control(0, "put", "skipped", "x", "--command-timeout", "1s") }
+      cluster.kill()
+    }
+    let report = try assay("verify m1 m2 m3 later0.db").output
+    #expect(!report.contains("snap restore later0.db"), "\(report)")
+    let command = try #require(report.firstMatch(of: /`(assay repair .*?)`/), "\(report)").1
+    try cluster.run("\(command) --output new --accept-loss")
+    #expect(try folder.start("new").keys() == ["last", "later", "shared"])
+  }
+
+  @Test func `a named backup does not hide the keys of a member that was restored from it`() throws
+  {
+    try cluster.putAndBackUp("later")
+    cluster.kill()
+    let all = cluster.members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ",")
+    for (member, backup) in zip(cluster.members, ["shared0.db", "later0.db", "shared0.db"]) {
+      try cluster.run(
+        "rm -r \(member.name) && etcdutl snapshot restore \(backup) --data-dir \(member.name) "
+          + "--name \(member.name) --initial-cluster \(all) --initial-advertise-peer-urls \(member.peerURL)"
+      )
+    }
+    let report = try assay("verify m1 m2 m3 shared0.db later0.db")
+    #expect(report.status == 4 && report.output.contains(/\n +later\n/), "\(report)")
+    try cluster.start(0, 1, 2, options: Self.options)
+    #expect(try cluster.keys(0) == ["shared"] && cluster.keys(1) == ["shared", "later"])
+  }
+
+  /// Restarts all members, so that they write snapshot files beyond the entries of a bootstrap.
+  private func restartWithSnapshots() throws {
+    cluster.kill()
+    try cluster.start(0, 1, 2, options: Self.options + ["--snapshot-count", "5"])
+    try cluster.waitForLeader(0)
+    for number in 0..<25 { try cluster.control(0, "put", "shared", "\(number)") }
+    try cluster.putAndBackUp("shared")
+  }
+
+  @Test func `an empty cluster beside the snapshot files of its members is an error`() throws {
+    try restartWithSnapshots()
+    cluster.kill()
+    try cluster.run("rm -r m?/member/wal m?/member/snap/db")
+    try cluster.start(0, 1, 2, options: Self.options)
+    #expect(try cluster.keys(0).isEmpty)
+    cluster.kill()
+    let report = try assay("verify m1 m2 m3")
+    #expect(report.status == 4 && report.output.contains("a new, empty cluster"), "\(report)")
+    let advice = try assay("verify m1 m2 m3 shared0.db").output
+    let restore = try #require(advice.firstMatch(of: /`(assay snap .*?)`/), "\(advice)")
+    try cluster.run(String(restore.1))
+    #expect(try folder.start("NEW").keys() == ["shared"])
+  }
+
   @Test func `members in subfolders are pointed out before one goes on alone`() throws {
     cluster.kill()
     try cluster.run("mkdir -p copies/h2 copies/h3 && mv m2 copies/h2 && mv m3 copies/h3")

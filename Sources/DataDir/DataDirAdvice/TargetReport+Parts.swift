@@ -43,11 +43,6 @@ extension TargetReport {
   }
 }
 
-extension WALReport {
-  /// Whether nothing came before the first entry: no purged entry, and no restored backup.
-  package var beginsWithoutDatabase: Bool { firstIndex ?? 1 == 1 && restorePoint == nil }
-}
-
 extension DirectoryParts {
   /// Whether the first start ended before the member had any data.
   ///

@@ -104,6 +104,12 @@ extension ComparedMember {
       && database?.consistentIndex == nil
   }
 
+  /// Returns whether it has no key, and a WAL from entry 1 without a request, as in a new cluster.
+  func isUnused() throws -> Bool {
+    try database?.revision == 1 && database?.isWhole == true && log?.isWhole == true
+      && witnesses.log().isUnused
+  }
+
   /// Whether the rows are reliable: the database is complete and has no error.
   var hasSoundDatabase: Bool {
     database?.isWhole == true && !hasWrongRows && !isFromBeforeRestore

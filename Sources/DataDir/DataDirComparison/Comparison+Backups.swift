@@ -67,7 +67,38 @@ extension Comparison {
     }
   }
 
-  /// Reports a backup with keys beside members that have neither a WAL nor a database (N3).
+  /// Warns if a restore has set the revision back below that of a backup (N3).
+  ///
+  /// - Throws: `FileError` if a file can no longer be read.
+  mutating func checkRevisionAfterRestore() throws {
+    let current = grouping.places.map { members[$0] }
+    guard report.laterBackup == nil, !report.isUndecided, current.allSatisfy(\.isSound),
+      let member = newestDatabase(of: grouping.places), member.log?.isRestored == true,
+      let revision = member.database?.revision,
+      !report.findings.contains(where: { $0.problem == .behindBackup })
+    else { return }
+    let later = try members.filter { backup in
+      try backup.parts.layout.isSealable && backup.hasSoundDatabase
+        && backup.database?.revision ?? 0 > revision
+        && Kinship(member.witnesses, backup.witnesses).kind == .forked
+    }
+    guard let newest = later.max(by: { $0.database?.revision ?? 0 < $1.database?.revision ?? 0 })
+    else { return }
+    report.findings.append(
+      Finding(
+        .behindBackup,
+        at: Place(file: newest.path),
+        observed: "revision \(newest.database?.revision ?? 0)",
+        expected: "at most \(revision), as in \(member.path)",
+        severity: .warning,
+        consequence: "a restore without --bump-revision has set the revision back, so clients "
+          + "with a cache keep stale data; restart them, also the API servers, if they have run since "
+          + "before the restore"
+      )
+    )
+  }
+
+  /// Reports a backup with keys beside members that have no WAL, and no data in a database (N3).
   private mutating func checkEmptyMembers() {
     let directories = members.indices.filter { members[$0].parts.layout.kind == .dataDir }
     let backups = members.indices.filter {
@@ -75,7 +106,7 @@ extension Comparison {
     }
     guard !directories.isEmpty,
       directories.allSatisfy({
-        members[$0].database == nil && members[$0].witnesses.report?.verdict != .errors
+        members[$0].database?.isUnused ?? true && members[$0].witnesses.report?.verdict != .errors
       }),
       let newest = backups.max(by: {
         members[$0].database?.revision ?? 0 < members[$1].database?.revision ?? 0
@@ -92,23 +123,33 @@ extension Comparison {
     )
   }
 
+  /// Returns whether the members' WAL may continue a backup with a higher revision than this one.
+  private func isOlderThanOrigin(_ backup: ComparedMember) throws -> Bool {
+    try members.contains { origin in
+      try origin.log == nil && origin.database?.revision ?? 0 > backup.database?.revision ?? 0
+        && grouping.places.contains {
+          try Lineage(members[$0].witnesses, [origin.witnesses]).relatives[0].mayBeginLog
+        }
+    }
+  }
+
   /// Finds the newest backup that the members have not reached (N3).
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func checkBackups() throws {
     let logs = grouping.places.map { members[$0] }
-    guard let last = logs.map({ max($0.lastEntry.index, $0.appliedIndex) }).max() else {
+    guard let end = logs.map({ max($0.lastEntry.index, $0.appliedIndex) }).max() else {
       return checkEmptyMembers()
     }
+    // Each restart adds entries to a new cluster, so only a backup's keys show that it is later.
+    let isUnused = try logs.allSatisfy { try $0.isUnused() }
     // An index alone may be one from before a restore.
     let stored = members.filter { $0.parts.layout.kind == .dataDir && $0.database != nil }
     // If the database is missing, etcd starts at revision 1 and replays a WAL that has entry 1.
     let startsEmpty = logs.allSatisfy { $0.log?.beginsWithoutDatabase == true }
-    let revision =
-      try stored.map {
-        try $0.hasSoundDatabase ? $0.database?.revision ?? 0 : $0.witnesses.revision()
-      }
-      .max() ?? (startsEmpty ? 1 : .max)
+    let revisions = try stored.map {
+      ($0.path, try $0.hasSoundDatabase ? $0.database?.revision ?? 0 : $0.witnesses.revision())
+    }
     // A stored digest is as old as it is; the member has gone on since.
     let soundCount = grouping.places.count {
       grouping.standings[$0] == .voter && members[$0].isSound
@@ -117,9 +158,12 @@ extension Comparison {
     let isAheadOfQuorum =
       soundCount > 0 && grouping.roster.voters.count - soundCount < grouping.roster.quorumCount
     let found = try members.enumerated().compactMap { place, backup -> LaterBackup? in
+      let last = isUnused && backup.database?.revision ?? 1 > 1 ? 0 : end
       guard grouping.standings[place] == .database, backup.hasSoundDatabase,
         backup.damagedLayers.isDisjoint(with: [.snap]), backup.appliedIndex > last
       else { return nil }
+      let revision =
+        revisions.filter { $0.0 != backup.path }.map(\.1).max() ?? (startsEmpty ? 1 : .max)
       let views = try logs.flatMap { try Lineage($0.witnesses, [backup.witnesses]).relatives }
       guard
         try zip(views, logs).allSatisfy({
@@ -128,6 +172,7 @@ extension Comparison {
         case let isProven = views.contains(where: { $0.use == .everything }),
         try isProven || backup.witnesses.isLater(thanEntry: last, revision: revision)
       else { return nil }
+      guard try isProven || !isOlderThanOrigin(backup) else { return nil }
       return LaterBackup(place: place, isProven: isProven, isAheadOfQuorum: isAheadOfQuorum)
     }
     report.laterBackup = found.max {
@@ -139,7 +184,9 @@ extension Comparison {
       later.place,
       index: members[later.place].appliedIndex,
       observed: "entries up to \(members[later.place].appliedIndex)",
-      expected: "at most \(last), the last entry of \(paths(grouping.places))",
+      expected: isUnused
+        ? "no key, as in \(paths(grouping.places))"
+        : "at most \(end), the last entry of \(paths(grouping.places))",
       consequence: later.isProven
         ? nil : "if it is of their history, etcd starts without the writes that only it has"
     )

@@ -66,6 +66,7 @@ package struct MemberComparer {
     state.checkLogsAlone()
     try state.checkBackups()
     try state.checkForkedBackups()
+    try state.checkRevisionAfterRestore()
     try state.findSalvagedIndexes()
     try state.rankSources()
     try addTimes(&state)
@@ -228,6 +229,7 @@ struct Comparison {
         seat: seat(of: place),
         isSound: member.isSound && faults[place] == nil,
         hasNewLog: replacedLogs.contains(place),
+        isUnused: try member.isUnused(),
         ownKeys: ownKeys[place] ?? []
       )
     }

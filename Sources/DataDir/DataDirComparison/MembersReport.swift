@@ -35,6 +35,8 @@ package struct MembersReport: Sendable {
     package var isSound: Bool
     /// Whether it was wiped or restored alone, and so has lost the entries that it acknowledged.
     package var hasNewLog: Bool
+    /// Whether it has no key, and a WAL from entry 1 without a request, as in a new cluster.
+    package var isUnused: Bool
     /// Keys that the cluster lacks or has otherwise; empty unless the directory differs from it.
     package var ownKeys: [[UInt8]]
   }

@@ -15,6 +15,8 @@ package struct HistoryTree: Sendable {
     package let lastIndex: UInt64?
     /// Whether its database and its WAL have diverged; the tree then shows only one of them.
     fileprivate let isSplit: Bool
+    /// Whether it has no row, and no WAL entry but those of a bootstrap.
+    fileprivate let isBlank: Bool
     /// What it can give to the first source; nil for that one.
     package let help: String?
   }
@@ -56,6 +58,7 @@ package struct HistoryTree: Sendable {
           revision: source.report?.parts?.backend == nil ? nil : try source.revision(),
           lastIndex: try source.log().runs.last?.upperBound,
           isSplit: source.damage.hasOtherHistory,
+          isBlank: try source.isBlank() && source.log().runs.allSatisfy { $0.lowerBound == 1 },
           help: try relative.map { try $0.help(for: sources[0]) }
         )
       )
@@ -226,7 +229,8 @@ extension HistoryTree.Stop {
 
 extension HistoryTree.Branch {
   fileprivate var isEmpty: Bool {
-    branches.isEmpty && stops.allSatisfy { $0.revision ?? 1 <= 1 && $0.lastIndex == nil }
+    branches.isEmpty
+      && stops.allSatisfy { $0.revision ?? 1 <= 1 && ($0.lastIndex == nil || $0.isBlank) }
   }
 
   fileprivate func ends(among paths: [String]) -> [HistoryTree.Stop] {

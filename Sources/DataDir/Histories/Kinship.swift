@@ -284,7 +284,9 @@ package struct Kinship: Equatable, Sendable {
   /// Compares the rows of a database with the entries that it says it has applied.
   private static func fit(_ database: Witnesses, into source: Witnesses) throws -> Outcome {
     let log = try source.log()
-    guard let applied = database.consistentIndex, !log.entries.isEmpty else { return Outcome() }
+    guard let applied = database.consistentIndex, !log.entries.isEmpty, !log.isUnused else {
+      return Outcome()
+    }
     // The backup that was copied over the database of the source is known to be from before its WAL.
     if source.damage.skippedRestore != nil,
       applied == source.report?.parts?.backend?.consistentIndex,

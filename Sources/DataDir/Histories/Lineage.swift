@@ -120,7 +120,11 @@ package struct Lineage: Sendable {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package mutating func adoptUnproven() throws {
-    let open = relatives.indices.filter { relatives[$0].use == .unproven }
+    var open = relatives.indices.filter { relatives[$0].use == .unproven }
+    // A wiped member has only its bootstrap entries. It must not keep out a source with data.
+    if try !open.allSatisfy({ try relatives[$0].source.isBlank() }) {
+      try open.removeAll { try relatives[$0].source.isBlank() && !relatives[$0].source.hasNoData() }
+    }
     // A directory without a database and a WAL contradicts no other source.
     let sources = try open.map { relatives[$0].source }.filter { try !$0.hasNoData() }
     guard try sources.dropFirst().allSatisfy({ try Kinship(sources[0], $0).sharesLog }) else {

@@ -124,6 +124,13 @@ package struct LogWitnesses: Sendable {
   /// Whether it begins with the first write of its cluster.
   package var isFounding: Bool { runs.first?.lowerBound == 1 && restoreIndex == nil }
 
+  /// Whether it begins with entry 1 and has no client's request, as after a start without the old WAL.
+  ///
+  /// Its terms then count only the restarts, and say nothing about the history of any database.
+  package var isUnused: Bool {
+    isFounding && writes.isEmpty && grants.isEmpty && authChanges.isEmpty && !hasV2Writes
+  }
+
   /// Creates a log without entries.
   init() {}
 

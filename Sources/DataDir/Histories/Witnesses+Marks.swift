@@ -2,6 +2,7 @@ internal import ByteCoding
 internal import DataDirCheck
 internal import DataDirReading
 internal import EtcdMessages
+internal import Findings
 internal import SchemaFormat
 
 /// What the small buckets, and the rows as a whole, say about a source.
@@ -40,8 +41,11 @@ extension Witnesses {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   func isAloneWithoutKeys() throws -> Bool {
-    try report?.verdict == .errors && report?.parts?.members.count == 1 && log().writes.isEmpty
-      && !rows().rows.contains(where: \.isIntact) && !isSound()
+    // If etcd has made a new WAL and database, only the old snapshot files show the loss.
+    let hasOldSnapshot = report?.findings.contains { $0.problem == .snapshotAhead } == true
+    return try report?.verdict == .errors && report?.parts?.members.count == 1
+      && log().writes.isEmpty && !rows().rows.contains(where: \.isIntact)
+      && (hasOldSnapshot || !isSound())
   }
 
   /// Returns the last row of its tree that is no tombstone.

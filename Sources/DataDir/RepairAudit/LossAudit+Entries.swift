@@ -36,7 +36,7 @@ extension LossAudit {
       let writes = try lineage.logs.flatMap { try $0.log().writes }.filter { write in
         range.contains(write.index) && !write.isWide
       }
-      let all = try min(firstIndexAfterLoss(), range.lowerBound)...known
+      let all = try min(firstIndexAfterLoss(in: result), range.lowerBound)...known
       losses.append(HashedLoss(.lost, .entries(all), keys: Set(writes.map(\.content.key))))
       if result.isAlone { losses += try bucketChanges(in: range) }
     } else if result.isAlone, let replaced = replacedEntries {
@@ -76,7 +76,13 @@ extension LossAudit {
   }
 
   /// Returns the first index that etcd may have used again, at a start after the WAL had lost its end.
-  private func firstIndexAfterLoss() throws -> UInt64 {
+  private func firstIndexAfterLoss(in result: RepairResult) throws -> UInt64 {
+    // A database that is ahead of a new, unused WAL has the old entries at all of its indexes.
+    if case let log = try lineage.own.log(), log.isUnused,
+      result.consistentIndex > log.runs.last?.upperBound ?? .max
+    {
+      return .max
+    }
     let runs = own.parts?.wal?.termRuns ?? []
     let indexes = own.findings.filter { $0.problem == .snapshotAhead }.map(\.place.index)
     let ahead = own.parts?.snap?.candidates.compactMap(\.metadata)

@@ -53,12 +53,14 @@ extension ClusterRecovery {
         command
       )
     let commands = choices.ordered { !$0.goesBack && $1.goesBack }.map(\.command)
+    // The way for a quorum is the simplest, but it must not lead if another history is newer.
+    let (quorum, isNewest) = quorumClause(groups) ?? ("", false)
     return RecoveryPlan(
-      summary: "\(decide)\(quorumClause(groups)) The directory that is named first in "
+      summary: "\(decide)\(isNewest ? quorum : "") The directory that is named first in "
         + "`assay repair ... --alone` chooses: "
         + commands.map { "`\($0.text)`" }.joined(separator: " or ")
         + ". A repair writes nothing yet; a restore also needs your --name and peer URLs. Then add "
-        + "the other members anew, with `assay member replace`."
+        + "the other members anew, with `assay member replace`.\(isNewest ? "" : quorum)"
     )
   }
 
@@ -91,8 +93,8 @@ extension ClusterRecovery {
     return absent.count == 1 && !known.isEmpty ? known : ["--peer-urls", "NAME=URL"]
   }
 
-  /// How to keep the history of members that are a quorum without a repair; empty if none are.
-  private func quorumClause(_ groups: [[MemberSite]]) -> String {
+  /// How to keep the history of members that are a quorum without a repair; nil if none are.
+  private func quorumClause(_ groups: [[MemberSite]]) -> (text: String, isNewest: Bool)? {
     func voterIDs(_ site: MemberSite) -> Set<UInt64> {
       Set(site.parts.members.filter { !$0.isLearner }.map(\.id))
     }
@@ -109,9 +111,11 @@ extension ClusterRecovery {
     guard ids.count > 1, sound.count == 1, case let paths = sound[0].map(\.report.path),
       let history = comparison.histories.first(where: { $0.paths.contains(paths[0]) }),
       !history.isEmpty
-    else { return "" }
-    return " \(listed(paths.map(shown))) are a quorum, so their history needs no repair: "
+    else { return nil }
+    let text =
+      " \(listed(paths.map(shown))) are a quorum, so their history needs no repair: "
       + "`\(ShellCommand(["assay", "verify"] + paths + hostOptions).text)` says how to replace the rest."
+    return (text, history.revision == comparison.histories.compactMap(\.revision).max())
   }
 
   /// The advice if copies of one history differ in a row: verify with a third source.
@@ -170,8 +174,15 @@ extension ClusterRecovery {
 
   /// The instructions for sound members that are older than a backup.
   func planToCatchUp(with backup: LaterBackup) -> RecoveryPlan {
-    guard backup.isProven, let voter = bestVoter else {
-      return RecoveryPlan(summary: "Start no member yet.")
+    guard backup.isProven else { return RecoveryPlan(summary: "Start no member yet.") }
+    guard let voter = bestVoter else {
+      let source = sites[backup.place]
+      let advice =
+        source.root == nil
+        ? "Restore \(names([backup.place])), with your --name and peer URLs: "
+          + "`\(restoreCommand(of: [source]).text)`."
+        : adviceToGoOnAlone(backup.place, keeping: "its database")
+      return RecoveryPlan(summary: "Start no member yet: none can be used as it is. \(advice)")
     }
     // The cluster may have grown since the members' last entry.
     let hasOthers = voters.count > 1 || sites[backup.place].needsOthers
@@ -181,6 +192,22 @@ extension ClusterRecovery {
         + "\(names([backup.place])) has. `\(command.text)` shows how it goes on with them, and "
         + "writes nothing yet."
         + (hasOthers ? " Then add the other members anew, with `assay member replace`." : "")
+    )
+  }
+
+  /// The instructions if all members have begun anew beside their old snapshot files; otherwise nil.
+  var planForEmptyCluster: RecoveryPlan? {
+    let seated = members.indices.filter { members[$0].seat != nil }
+    guard absent.isEmpty, repairs.isEmpty, let goingOnAlone,
+      seated.allSatisfy({ members[$0].isUnused }),
+      sites.contains(where: { $0.report.findings.contains { $0.problem == .snapshotAhead } })
+    else { return nil }
+    if let backup = comparison.laterBackup { return planToCatchUp(with: backup) }
+    guard seated.count == members.count else { return nil }
+    return RecoveryPlan(
+      summary: "Start no member yet: etcd has begun a new, empty cluster in these directories, and "
+        + "none has the earlier keys. Verify again with a backup. To stay without these keys, "
+        + goingOnAlone
     )
   }
 
@@ -229,10 +256,16 @@ extension ClusterRecovery {
 
   /// The instructions if a damaged database has later rows than the best source; otherwise nil.
   func planToSalvage(beyond best: RecoverySource?) -> RecoveryPlan? {
-    guard let best, best.hasIndexes, let later = damagedMember(beyond: best),
-      damaged.contains(where: { hasWrites($0, after: best.keptIndex) }),
-      let command = aloneCommand
-    else { return nil }
+    guard let best, let later = damagedMember(beyond: best), let command = aloneCommand else {
+      return nil
+    }
+    // If the index of a backup may be of another WAL, only the revisions can be compared.
+    let hasLaterWrites =
+      best.hasIndexes
+      ? damaged.contains { hasWrites($0, after: best.keptIndex) }
+      : sites[later].parts.backend?.isWhole == true && !members[later].isFromBeforeRestore
+        && members[later].revision ?? 0 > members[best.place].revision ?? .max
+    guard hasLaterWrites else { return nil }
     return RecoveryPlan(
       summary: "Start no member yet: \(names([later])) is damaged, but has later writes than "
         + "\(names([best.place])). `\(command.text)` shows what one member can keep of all these "
@@ -332,9 +365,11 @@ extension ClusterRecovery {
 
   /// Returns the advice to make a member the only one, and to add the others again.
   func adviceToGoOnAlone(_ place: Int, keeping what: String) -> String {
-    "Let \(names([place])) go on alone, which can keep \(what): "
-      + "`\(repairCommand(of: sites[place], alone: true).text)` shows what it loses, and writes "
-      + "nothing yet. Then add the other members anew, with `assay member replace`."
+    let command = repairCommand(of: sites[place], alone: true).adding(ownerOption(sites[place]))
+    return
+      "Let \(names([place])) go on alone, which can keep \(what): `\(command.text)` shows what "
+      + "it loses, and writes nothing yet. Then add the other members anew, with "
+      + "`assay member replace`."
   }
 
   /// Suggests `--wal-dir` if the two paths are a data directory without a WAL and a WAL directory.

@@ -64,7 +64,10 @@ struct ClusterRecovery {
       return own.contains(where: \.isRepair) ? .repaired : .kept
     }
     if !comparison.isUndecided { plan.summary += learnerClause(plan.fates) }
-    plan.summary += copyClause + misplacedClause(plan.fates) + fullDiskClause
+    // If the copies are why there is no quorum, that comes first.
+    let isCause = !plan.allowsStart && !comparison.isUndecided && !copyClause.isEmpty
+    plan.summary = isCause ? "\(copyClause.dropFirst()) \(plan.summary)" : plan.summary + copyClause
+    plan.summary += misplacedClause(plan.fates) + fullDiskClause
     return plan
   }
 
@@ -77,7 +80,7 @@ struct ClusterRecovery {
         summary: "First do what is said for \(names(waiting)); then verify again."
       )
     }
-    if let plan = planForSeparateLog { return plan }
+    if let plan = planForSeparateLog ?? planForEmptyCluster { return plan }
     let hasStranger = members.contains { $0.seat != nil && !$0.standing.isMember }
     let usable = members.indices.filter { members[$0].standing == .voter && isUsable($0) }
     let complete = usable.filter(isComplete)

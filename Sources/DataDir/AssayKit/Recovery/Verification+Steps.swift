@@ -65,7 +65,11 @@ extension Verification {
     let hit = reports.filter { $0.impact != nil }
       .ordered { $0.verdict == .errors && $1.verdict != .errors }
     guard let worst = hit.first, let impact = worst.impact else {
-      return comparison?.findings.first { $0.severity == .error }?.problem.title
+      let problem = comparison?.findings.first { $0.severity == .error }?.problem
+      guard problem == .rowsDiffer, let comparison, comparison.isUndecided, !comparison.isOneHistory
+      else { return problem?.title }
+      return
+        "the files have \(comparison.histories.count) different histories; decide which to keep"
     }
     guard reports.count > 1 else { return impact.text }
     let isLossy =

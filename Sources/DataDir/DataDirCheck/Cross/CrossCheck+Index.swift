@@ -155,6 +155,9 @@ extension WALReport {
   /// Whether a restore created the log.
   package var isRestored: Bool { restorePoint != nil }
 
+  /// Whether nothing came before the first entry: no purged entry, and no restored backup.
+  package var beginsWithoutDatabase: Bool { firstIndex ?? 1 == 1 && !isRestored }
+
   /// Last index that the log covers: its last entry, or a snapshot that was received later.
   package var lastValidIndex: UInt64 {
     max(lastIndex ?? 0, snapshots.map(\.snapshot.index).max() ?? 0)

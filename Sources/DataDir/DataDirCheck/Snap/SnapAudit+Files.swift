@@ -163,7 +163,15 @@ extension SnapAudit {
     // A single voter makes its own snapshots, by default at most 100,000 entries apart. A file
     // further ahead may be left from the cluster before a restore.
     let isOwn = metadata.confState.voters == [wal.metadata?.nodeID ?? 0] && !wal.isRestored
-    if metadata.index > lastIndex, isOwn, !isReceived, metadata.index - newestRecord < 110_000 {
+    // If the WAL and the database are deleted, etcd starts as a new cluster beside the old files.
+    let isOfLostLog =
+      newestRecord == 0 && wal.beginsWithoutDatabase && wal.isWhole
+      && backend?.consistentIndex ?? 0 <= lastIndex && wal.lastValidIndex > 0
+      && metadata.confState.voters.contains(wal.metadata?.nodeID ?? 0)
+      && !report.files.contains { $0.name.hasSuffix(".snap.db") }
+    if metadata.index > lastIndex, !isReceived,
+      isOfLostLog || isOwn && metadata.index - newestRecord < 110_000
+    {
       return report.findings.append(
         Finding(
           .snapshotAhead,

@@ -18,7 +18,7 @@ internal import SnapFormat
 package struct SnapAudit {
   var report: SnapReport
   let wal: WALReport?
-  private let backend: BackendFacts?
+  let backend: BackendFacts?
   /// Whether the release of the directory reads `.snap` files; nil if the release is not known.
   let readsFiles: Bool?
   /// Name of the file that a server up to 3.6 tries first.

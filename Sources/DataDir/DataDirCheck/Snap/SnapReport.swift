@@ -59,7 +59,7 @@ package struct SnapReport: Sendable {
   package var candidates: [SnapFileReport] { files.filter(\.isSnapshot).reversed() }
 
   /// The v2 store of the newest file that has a readable one.
-  var newestStore: V2StoreSummary? {
+  package var newestStore: V2StoreSummary? {
     candidates.lazy.compactMap(\.store).first
   }
 

@@ -1,10 +1,12 @@
 internal import ByteCoding
 internal import DataDirAdvice
 internal import DataDirCheck
+internal import DataDirReading
 internal import EtcdMessages
 internal import Findings
 internal import Histories
 internal import SchemaFormat
+internal import SnapFormat
 
 /// Finds directories that lack committed entries, and can still elect a leader.
 extension Comparison {
@@ -55,10 +57,13 @@ extension Comparison {
   /// They look like members that lag behind. But they may have confirmed entries that only an absent
   /// member still has, so they must not count toward a quorum.
   mutating func checkWipedMembers() {
+    // A member that has lost its WAL still has the client URLs of all members in its snapshot files.
+    let saved = members.filter { $0.log == nil && $0.parts.layout.kind == .dataDir }
+      .flatMap { $0.parts.snap?.newestStore?.membership.members ?? [] }
     for place in grouping.places where grouping.standings[place].isMember && faults[place] == nil {
       let report = members[place].witnesses.report
       // A running member, or a stored digest, may have been read before its first election.
-      guard members[place].parts.wasWiped(accordingTo: grouping.roster.members),
+      guard members[place].parts.wasWiped(accordingTo: grouping.roster.members + saved),
         report?.origin?.isConnected != false,
         report?.findings.contains(where: { $0.problem == .inUse }) != true
       else { continue }

@@ -38,6 +38,7 @@ extension Comparison {
     try separateForkedDirectories(from: trusted)
     try separateForkedBackups()
     if disputedCopyCount > 0, rivals.count == disputedCopyCount + 1 { return try compareCopies() }
+    try moveLaterBackups()
     try placeDatabases()
     let groups = rivalGroups
     guard groups.count > 1, !grouping.places.isEmpty else { return }
@@ -147,7 +148,7 @@ extension Comparison {
     )
   }
 
-  /// Puts each database without a WAL into the history whose WAL it belongs to.
+  /// Puts each database without a WAL into the history of its member, or else of other backups.
   ///
   /// As a history of its own, it would hide the keys that only the two have.
   private mutating func placeDatabases() throws {
@@ -166,7 +167,34 @@ extension Comparison {
               && Kinship(members[$0].witnesses, members[place].witnesses).sharesLog
           }
       }
-      if own.count == 1 { rivals.append(own[0] + [place]) }
+      let withMembers = own.filter { !$0.allSatisfy { members[$0].parts.layout.isSealable } }
+      let ofBackups = try own.first { group in
+        try !group.contains {
+          try Kinship(members[$0].witnesses, members[place].witnesses).isConflict
+        }
+      }
+      if withMembers.count <= 1, let group = withMembers.first ?? ofBackups {
+        rivals.append(group + [place])
+      }
+    }
+  }
+
+  /// Moves each backup that is ahead of its group's members to another member that has its rows.
+  ///
+  /// Otherwise, after restores of different backups, the older members would seem to have its keys.
+  private mutating func moveLaterBackups() throws {
+    for (place, backup) in members.enumerated() where backup.parts.layout.isSealable {
+      let groups = rivalGroups
+      let newest = groups.map { newestDatabase(of: $0.filter { members[$0].log != nil }) }
+      guard let own = groups.firstIndex(where: { $0.contains(place) }),
+        let revision = backup.database?.revision,
+        newest[own]?.database?.revision ?? .max < revision,
+        let other = try newest.firstIndex(where: { member in
+          guard let member, member.database?.revision ?? 0 >= revision else { return false }
+          return try Kinship(member.witnesses, backup.witnesses).kind == .same
+        })
+      else { continue }
+      rivals.append(groups[other] + [place])
     }
   }
 

@@ -75,7 +75,7 @@ extension Problem {
     traits: .harmlessAsWarning,
     redacts: .detailsOfKey
   )
-  /// S4: the only voter has taken a snapshot after the last entry of its log.
+  /// S4: the member has taken a snapshot after the last entry of its log.
   package static let snapshotAhead = Problem(
     "snap.ahead-of-log",
     "S4",
