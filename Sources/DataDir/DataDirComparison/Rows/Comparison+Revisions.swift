@@ -133,7 +133,11 @@ extension Comparison {
     let (lowest, highest) = isLater ? (fewest, most) : (-most, -fewest)
     // Revisions are never negative, so their difference does not overflow; a sum may.
     let distance = own.revision - base.revision
-    guard distance < lowest - Self.slack || distance > highest + Self.slack else { return nil }
+    // Before the first write after a restore, no commit can have split an entry from its rows.
+    let isUnwritten =
+      log.restorePoint.map { entries.revisionCount(after: $0, through: .max).1 == 0 } ?? false
+    let slack = isUnwritten ? 0 : Self.slack
+    guard distance < lowest - slack || distance > highest + slack else { return nil }
     let bounds = [lowest, highest].map { change in
       let (revision, isTooLarge) = base.revision.addingReportingOverflow(change)
       return isTooLarge ? .max : revision
