@@ -64,7 +64,7 @@ struct RejoinedMemberTests {
   }
 
   /// Starts `m1` alone with a key, copies it to `early`, and adds `m2`.
-  private func grow(_ addition: String = "") throws -> PeerCluster {
+  private func grow(_ addition: String = "", keys: [String] = ["later"]) throws -> PeerCluster {
     let cluster = PeerCluster(.v3_5, in: scratch.path, names: ["m1", "m2"])
     let (first, second) = (cluster.members[0], cluster.members[1])
     try cluster.start(0, options: Self.options + ["--initial-cluster", "m1=\(first.peerURL)"])
@@ -77,10 +77,12 @@ struct RejoinedMemberTests {
         + " --peer-urls \(second.peerURL)"
     )
     try cluster.start(1, options: Self.options + ["--initial-cluster-state", "existing"])
-    try cluster.run("until etcdctl --endpoints \(first.clientURL) put later value; do :; done")
-    try cluster.run(
-      "until etcdctl --endpoints \(second.clientURL) get --consistency s later | grep value; do :; done"
-    )
+    for key in keys {
+      try cluster.run("until etcdctl --endpoints \(first.clientURL) put \(key) value; do :; done")
+      try cluster.run(
+        "until etcdctl --endpoints \(second.clientURL) get --consistency s \(key) | grep value; do :; done"
+      )
+    }
     try cluster.control(0, "snapshot", "save", scratch.path("commit.db"))
     cluster.kill()
     return cluster
@@ -122,13 +124,14 @@ struct RejoinedMemberTests {
   }
 
   @Test func `a voter that takes its lost writes from its learner keeps that learner`() throws {
-    let cluster = try grow("--learner")
+    // If the damaged entry were the last one, the repair would name later writes as a possible loss.
+    let cluster = try grow("--learner", keys: ["later", "last"])
     try cluster.run("cp early/member/snap/db m1/member/snap && \(flip("later", of: "m1"))")
     let repair = try assay("repair m1 m2 --in-place")
     try #require(repair.status == 1, "\(repair)")
     try cluster.start(0, 1, options: Self.options)
     try cluster.waitForLeader(0)
-    #expect(try cluster.keys(0) == ["first", "flipped", "later"])
+    #expect(try cluster.keys(0) == ["first", "flipped", "later", "last"])
     #expect(try cluster.control(0, "member", "list").contains("m2"))
   }
 
