@@ -200,7 +200,7 @@ struct WipedMembersTests {
   @Test func `a new cluster of two does not replace the member that has all keys`() throws {
     cluster.kill()
     try cluster.run("rm -r m1/member/wal m2 m3")
-    // The new WALs get more entries than the old database has applied.
+    // Restart until the last index of the new WALs is above the consistent index of m1.
     for _ in 0..<4 {
       try cluster.start(1, 2, options: Self.options)
       #expect(try cluster.keys(1).isEmpty)
@@ -251,7 +251,7 @@ struct WipedMembersTests {
     #expect(try cluster.keys(0) == ["shared"] && cluster.keys(1) == ["shared", "later"])
   }
 
-  /// Restarts all members, so that they write snapshot files beyond the entries of a bootstrap.
+  /// Restarts all members with a low `--snapshot-count`, and writes until they have `.snap` files.
   private func restartWithSnapshots() throws {
     cluster.kill()
     try cluster.start(0, 1, 2, options: Self.options + ["--snapshot-count", "5"])

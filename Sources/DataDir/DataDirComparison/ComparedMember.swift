@@ -104,7 +104,7 @@ extension ComparedMember {
       && database?.consistentIndex == nil
   }
 
-  /// Returns whether it has no key, and a WAL from entry 1 without a request, as in a new cluster.
+  /// Returns whether the database is empty and the WAL has no client request since index 1.
   func isUnused() throws -> Bool {
     try database?.revision == 1 && database?.isWhole == true && log?.isWhole == true
       && witnesses.log().isUnused

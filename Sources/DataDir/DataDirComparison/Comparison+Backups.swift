@@ -123,7 +123,7 @@ extension Comparison {
     )
   }
 
-  /// Returns whether the members' WAL may continue a backup with a higher revision than this one.
+  /// Returns whether a backup with a higher revision than `backup` may be the base of the WAL.
   private func isOlderThanOrigin(_ backup: ComparedMember) throws -> Bool {
     try members.contains { origin in
       try origin.log == nil && origin.database?.revision ?? 0 > backup.database?.revision ?? 0

@@ -35,7 +35,7 @@ package struct MembersReport: Sendable {
     package var isSound: Bool
     /// Whether it was wiped or restored alone, and so has lost the entries that it acknowledged.
     package var hasNewLog: Bool
-    /// Whether it has no key, and a WAL from entry 1 without a request, as in a new cluster.
+    /// Whether the database is empty, and the WAL starts at index 1 and has no client request.
     package var isUnused: Bool
     /// Keys that the cluster lacks or has otherwise; empty unless the directory differs from it.
     package var ownKeys: [[UInt8]]

@@ -35,7 +35,7 @@ package struct RecoverySource: Equatable, Sendable {
   fileprivate var onlyRevision: Int64?
   /// The last entry that any file shows, if a quorum has lost the ends of its WALs; otherwise nil.
   fileprivate var lastKnownIndex: UInt64?
-  /// Whether the voters that are not named are a quorum, and so may have later entries.
+  /// Whether the voters missing from the command line form a quorum, and may have newer entries.
   fileprivate var isOfMinority = false
   /// The entries at the end of its WAL that a later leader has replaced; nil if there are none.
   fileprivate var tail: ClosedRange<UInt64>?

@@ -15,7 +15,7 @@ package struct HistoryTree: Sendable {
     package let lastIndex: UInt64?
     /// Whether its database and its WAL have diverged; the tree then shows only one of them.
     fileprivate let isSplit: Bool
-    /// Whether it has no row, and no WAL entry but those of a bootstrap.
+    /// Whether the database has no row, and the WAL has only bootstrap entries.
     fileprivate let isBlank: Bool
     /// What it can give to the first source; nil for that one.
     package let help: String?

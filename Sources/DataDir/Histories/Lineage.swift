@@ -121,7 +121,7 @@ package struct Lineage: Sendable {
   /// - Throws: `FileError` if a file cannot be read.
   package mutating func adoptUnproven() throws {
     var open = relatives.indices.filter { relatives[$0].use == .unproven }
-    // A wiped member has only its bootstrap entries. It must not keep out a source with data.
+    // Ignore wiped members, which have only bootstrap entries, if another source has data.
     if try !open.allSatisfy({ try relatives[$0].source.isBlank() }) {
       try open.removeAll { try relatives[$0].source.isBlank() && !relatives[$0].source.hasNoData() }
     }

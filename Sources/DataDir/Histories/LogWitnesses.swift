@@ -124,9 +124,9 @@ package struct LogWitnesses: Sendable {
   /// Whether it begins with the first write of its cluster.
   package var isFounding: Bool { runs.first?.lowerBound == 1 && restoreIndex == nil }
 
-  /// Whether it begins with entry 1 and has no client's request, as after a start without the old WAL.
+  /// Whether the WAL starts at index 1 and has no client request, as after the old WAL is deleted.
   ///
-  /// Its terms then count only the restarts, and say nothing about the history of any database.
+  /// Its raft terms then come only from restarts, so they cannot be compared with a backup's term.
   package var isUnused: Bool {
     isFounding && writes.isEmpty && grants.isEmpty && authChanges.isEmpty && !hasV2Writes
   }

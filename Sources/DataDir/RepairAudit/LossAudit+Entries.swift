@@ -77,7 +77,7 @@ extension LossAudit {
 
   /// Returns the first index that etcd may have used again, at a start after the WAL had lost its end.
   private func firstIndexAfterLoss(in result: RepairResult) throws -> UInt64 {
-    // A database that is ahead of a new, unused WAL has the old entries at all of its indexes.
+    // No index is lost by reuse if the database is ahead of a new WAL without client requests.
     if case let log = try lineage.own.log(), log.isUnused,
       result.consistentIndex > log.runs.last?.upperBound ?? .max
     {

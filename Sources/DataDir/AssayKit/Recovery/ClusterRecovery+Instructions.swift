@@ -53,7 +53,7 @@ extension ClusterRecovery {
         command
       )
     let commands = choices.ordered { !$0.goesBack && $1.goesBack }.map(\.command)
-    // The way for a quorum is the simplest, but it must not lead if another history is newer.
+    // Mention the quorum first only if its history has the highest revision.
     let (quorum, isNewest) = quorumClause(groups) ?? ("", false)
     return RecoveryPlan(
       summary: "\(decide)\(isNewest ? quorum : "") The directory that is named first in "
@@ -195,7 +195,7 @@ extension ClusterRecovery {
     )
   }
 
-  /// The instructions if all members have begun anew beside their old snapshot files; otherwise nil.
+  /// The advice if etcd has bootstrapped an empty cluster next to old `.snap` files; otherwise nil.
   var planForEmptyCluster: RecoveryPlan? {
     let seated = members.indices.filter { members[$0].seat != nil }
     guard absent.isEmpty, repairs.isEmpty, let goingOnAlone,

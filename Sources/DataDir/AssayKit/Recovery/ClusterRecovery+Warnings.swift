@@ -19,7 +19,7 @@ extension ClusterRecovery {
       + "too, which may still have the missing entries. To give them up instead: "
   }
 
-  /// The advice for further members without a WAL, if the first one has `--wal-dir`; otherwise empty.
+  /// The advice if `--wal-dir` is given, and other members have no WAL; otherwise empty.
   var separateLogClause: String {
     let bare = sites.indices.filter { sites[$0].root != nil && sites[$0].parts.wal == nil }
     guard sites[0].parts.layout.outerLogPath != nil, !bare.isEmpty else { return "" }
@@ -59,7 +59,7 @@ extension ClusterRecovery {
         + "cluster with old data. `assay member replace` adds such a member anew."
   }
 
-  /// Returns how to add the removed members again whose peer URLs no member has; may be empty.
+  /// Returns the advice to add each removed member again, unless its peer URL is in use.
   func removedClause(_ plan: RecoveryPlan) -> String {
     guard plan.allowsStart, plan.steps.isEmpty, voters.count - absent.count >= quorumCount else {
       return ""

@@ -64,7 +64,7 @@ struct ClusterRecovery {
       return own.contains(where: \.isRepair) ? .repaired : .kept
     }
     if !comparison.isUndecided { plan.summary += learnerClause(plan.fates) }
-    // If the copies are why there is no quorum, that comes first.
+    // If the plan starts no member, mention duplicate directories first: they may be the cause.
     let isCause = !plan.allowsStart && !comparison.isUndecided && !copyClause.isEmpty
     plan.summary = isCause ? "\(copyClause.dropFirst()) \(plan.summary)" : plan.summary + copyClause
     plan.summary += misplacedClause(plan.fates) + fullDiskClause

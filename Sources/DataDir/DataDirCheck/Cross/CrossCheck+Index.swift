@@ -155,7 +155,7 @@ extension WALReport {
   /// Whether a restore created the log.
   package var isRestored: Bool { restorePoint != nil }
 
-  /// Whether nothing came before the first entry: no purged entry, and no restored backup.
+  /// Whether the WAL starts at index 1 and is not from a restore, so it can rebuild the database.
   package var beginsWithoutDatabase: Bool { firstIndex ?? 1 == 1 && !isRestored }
 
   /// Last index that the log covers: its last entry, or a snapshot that was received later.

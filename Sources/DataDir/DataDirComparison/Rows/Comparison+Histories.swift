@@ -179,9 +179,9 @@ extension Comparison {
     }
   }
 
-  /// Moves each backup that is ahead of its group's members to another member that has its rows.
+  /// Moves a backup that is newer than its group's members to a group that has its revisions.
   ///
-  /// Otherwise, after restores of different backups, the older members would seem to have its keys.
+  /// Otherwise members that were restored from an older backup would seem to have its keys.
   private mutating func moveLaterBackups() throws {
     for (place, backup) in members.enumerated() where backup.parts.layout.isSealable {
       let groups = rivalGroups

@@ -133,7 +133,7 @@ extension Comparison {
     let (lowest, highest) = isLater ? (fewest, most) : (-most, -fewest)
     // Revisions are never negative, so their difference does not overflow; a sum may.
     let distance = own.revision - base.revision
-    // Before the first write after a restore, no commit can have split an entry from its rows.
+    // Until the first write after a restore, the revisions of all members must be exactly equal.
     let isUnwritten =
       log.restorePoint.map { entries.revisionCount(after: $0, through: .max).1 == 0 } ?? false
     let slack = isUnwritten ? 0 : Self.slack

@@ -157,7 +157,7 @@ extension PlanSearch {
       && last > lineage.own.consistentIndex ?? 0
   }
 
-  /// Whether etcd has applied its whole old WAL to a restored backup, and no client relies on that.
+  /// Whether etcd has replayed the old WAL on a restored backup, and no client used the result.
   ///
   /// This happens if a restore forgets `--wal-dir`. The database then has no write that the WAL lacks.
   private func hasAppliedLogToBackup() throws -> Bool {
@@ -166,7 +166,7 @@ extension PlanSearch {
       parts.snap?.files.contains(where: { $0.metadata?.term == 1 }) == true,
       try !lineage.own.overlap().hasForeignRow
     else { return false }
-    // A client that has read such a database compares revisions that the WAL alone does not reach.
+    // A `mod_revision` above what the WAL alone can reach shows that a client read this database.
     return try lineage.own.log().writes.enumerated().allSatisfy { count, write in
       write.expectedRevision ?? 0 <= count + 1
     }

@@ -251,7 +251,7 @@ extension PlanSearch {
     var own = try ownEntries(after: start)
     own.kept = parts.wal?.keptEntries ?? []
     // The member may have acknowledged entries that were cut off its WAL.
-    // Another member's database may be ahead of it, so the end of the old WAL counts.
+    // Use the last index of its own WAL, because a copied database may have a higher index.
     let end = min(own.lastIndex, parts.wal?.lastValidIndex ?? 0)
     let isCut = report.mayHaveLostEntries || auditor.commitWithoutQuorum > end
     let isBehind =

@@ -99,7 +99,7 @@ extension KnownHistory {
 
   /// Whether the comparison of an entry has probably failed, because of the last put of its key.
   ///
-  /// That needs no row. A create fails after any put, and an update fails after another one that
+  /// This is a guess from the WAL. A create fails after any put, and an update after another that
   /// expects the same `mod_revision`. Kubernetes answers with AlreadyExists and Conflict.
   private func isOvertaken(_ step: Int) -> Bool {
     let write = log.writes[match.steps[step].writes.lowerBound]
