@@ -68,6 +68,29 @@ struct PurgedLogTests {
     #expect(try folder.start("new").control("get", "key", "--prefix") == served)
   }
 
+  @Test func `a late row makes no refused transaction before it count in a salvage`() throws {
+    try purge(compares: false) { server in
+      try server.update("created", "put created accepted")
+      let request = #"mod("created") = "0"\n\nput created refused\n\n\n"#
+      try folder.run("printf '\(request)' | \(server.controlCommand(user: nil)) txn")
+      let filler = String(repeating: "x", count: 3000)
+      for number in 1...9 {
+        try server.control("put", "late\(number)", "value \(number) \(filler)")
+      }
+      try server.control("snapshot", "save", folder.path("last.db"))
+    }
+    // Only the leaf with the last row is left.
+    try folder.run("cp last.db m/member/snap/db")
+    try folder.damage("m") { bytes in
+      let kept = bytes.ranges(of: Array("value 9 x".utf8)).map { $0.lowerBound / 4096 }
+      let pages = Array(stride(from: 0, to: bytes.count - 4096, by: 4096))
+      let first = pages.last { $0 / 4096 <= kept[0] && bytes[$0 + 8] == 2 } ?? 0
+      bytes = [UInt8](repeating: 0, count: first) + Array(bytes[first..<(kept[0] + 2) * 4096])
+    }
+    try #require(try folder.repair("m", acceptsLoss: true).status == 1)
+    #expect(try folder.start("new").control("get", "created") == "created\naccepted\n")
+  }
+
   @Test func `a salvage keeps a create that was repeated after an alarm`() throws {
     try purge(quota: 80_000_000) { server in
       let etcdctl = server.controlCommand(user: nil)

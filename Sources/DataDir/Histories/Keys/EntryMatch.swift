@@ -162,6 +162,19 @@ struct EntryMatch: Sendable {
     }
   }
 
+  /// Returns the lowest revision before each step from which no later entry needs an unlikely effect.
+  ///
+  /// - Parameter likelyEffects: For each step, whether it has probably made a revision.
+  /// - Returns: One revision for each window.
+  func revisionsNeeded(for likelyEffects: [Bool]) -> [Int64] {
+    var needed = lower
+    for step in steps.indices.reversed() where !steps[step].isGap {
+      let made: Int64 = steps[step].hasEffect ?? likelyEffects[step] ? 1 : 0
+      needed[step] = min(max(lower[step], needed[step + 1] - made), upper[step])
+    }
+    return needed
+  }
+
   /// Chooses one revision in each window, from the first step on.
   ///
   /// - Parameter wanted: Returns the revision after a step that is most likely, given the one before.

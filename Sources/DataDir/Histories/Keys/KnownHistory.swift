@@ -291,11 +291,13 @@ extension KnownHistory {
       index == nil || rows.copies[$0].source == 0 || rows.source(at: $0) === database
     }
     let lastRow = own.map { rows[$0].sum.main } ?? 1
+    // A gap must make enough revisions; otherwise failed transactions after it would have to.
+    let needed = match.revisionsNeeded(for: likelyEffects)
     guess.match.settle { step, before in
       guard match.steps[step].isGap else { return before + (likelyEffects[step] ? 1 : 0) }
       // Entries of which no page has a row are later than all rows.
       let isOpen = match.upper[step + 1] == EntryMatch.unbounded || step + 1 == end
-      return step > lastGap || step == lastGap && isOpen ? lastRow : before
+      return max(needed[step + 1], step > lastGap || step == lastGap && isOpen ? lastRow : before)
     }
     guess.unknown = UnknownChanges(guess.match, rows)
     return guess
