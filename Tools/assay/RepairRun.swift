@@ -134,13 +134,20 @@ struct RepairRun {
       report(losses)
       after += repair.quorumLines + member.lines
     }
-    let log = repair.plan.report.parts?.layout.outerLogPath
-    let layout = try DataDirLayout(repair.plan.path, walDirectory: log, on: userFiles)
-    let start =
-      try SpaceShortage(layout, on: userFiles).map {
+    for line in ["repaired in place, synced and verified; \(startAdvice)"] + after { tell(line) }
+  }
+
+  /// Says whether the disk has room for a start; the repair is done, so a failure here is no error.
+  private var startAdvice: String {
+    do {
+      let log = repair.plan.report.parts?.layout.outerLogPath
+      let layout = try DataDirLayout(repair.plan.path, walDirectory: log, on: userFiles)
+      return try SpaceShortage(layout, on: userFiles).map {
         "\($0.advice) before you start etcd, or it stops with \"no space left on device\""
       } ?? "start etcd as before"
-    for line in ["repaired in place, synced and verified; \(start)"] + after { tell(line) }
+    } catch {
+      return "check the free space, which cannot be read (\(error)), and start etcd as before"
+    }
   }
 
   /// The advice for clients that may have seen writes which the repair loses; otherwise empty.
