@@ -174,22 +174,19 @@ struct BucketAudit {
   /// Whether another database has the same pairs after the same entry.
   private func isConfirmed(_ bucket: EtcdBucket) throws -> Bool {
     try rows.sources.dropFirst().contains { other in
-      guard other.appliedIndex == result.consistentIndex else { return false }
+      guard other.appliedIndex == result.consistentIndex,
+        !other.witnesses.has(.stateChanged, in: bucket)
+      else { return false }
       let found = try other.witnesses.pairs(of: bucket)
       // The commit before the last may have the very same page.
       // So may the backup that was copied over the database, and that lacks the same writes.
-      if other.witnesses.path == own.path || hasLostWrite(in: bucket),
+      if other.witnesses.path == own.path || own.has(.writeLost, in: bucket),
         try found == own.pairs(of: bucket)
       {
         return false
       }
       return found.isWhole && found.pairs == result.buckets[bucket] ?? [:]
     }
-  }
-
-  private func hasLostWrite(in bucket: EtcdBucket) -> Bool {
-    own.report?.findings.contains { $0.problem == .writeLost && $0.place.bucket == bucket.rawValue }
-      == true
   }
 
   /// Whether the old bucket is sound, and no entry between the two databases can have changed it.
@@ -219,6 +216,14 @@ struct BucketAudit {
       return user.password.isEmpty && user.options?.noPassword != true && old[name] != row
     }
     return users.isEmpty ? nil : DataLoss(.lost, .passwords, keys: users.keys)
+  }
+}
+
+extension Witnesses {
+  /// Returns whether its own report has a problem in a bucket.
+  fileprivate func has(_ problem: Problem, in bucket: EtcdBucket) -> Bool {
+    report?.findings.contains { $0.problem == problem && $0.place.bucket == bucket.rawValue }
+      == true
   }
 }
 

@@ -5,7 +5,7 @@ internal import Findings
 internal import Histories
 internal import SchemaFormat
 
-/// The errors that the member's WAL shows in the database of another source.
+/// The errors and empty passwords that a WAL shows in the database of another source.
 ///
 /// A backup has no WAL, so it looks sound although it has inherited a lost write from the member.
 package struct RefutedDatabase: Sendable {
@@ -14,14 +14,17 @@ package struct RefutedDatabase: Sendable {
   fileprivate let buckets: [EtcdBucket: [[UInt8]: [UInt8]]]
   fileprivate let findings: [Finding]
 
-  /// Takes a report on the member's WAL with the database at `path`; nil if it has no such errors.
+  /// Takes a report on a WAL with the database at `path`; nil if it has no such findings.
   package init?(at path: String, _ report: TargetReport) {
-    // A later leader may have overwritten the entries that are not known to be committed.
     guard let backend = report.parts?.backend, let index = backend.consistentIndex,
-      let wal = report.parts?.wal, index <= min(wal.hardState?.commit ?? 0, wal.lastValidIndex)
+      let wal = report.parts?.wal
     else { return nil }
+    // A later leader may have overwritten the entries that are not known to be committed.
+    let isCommitted = index <= min(wal.hardState?.commit ?? 0, wal.lastValidIndex)
     findings = report.groups.flatMap(\.causes).filter {
-      $0.severity == .error && $0.isOne(of: [.writeLost, .rowLost, .rowChanged, .stateChanged])
+      $0.problem == .passwordEmpty
+        || isCommitted && $0.severity == .error
+          && $0.isOne(of: [.writeLost, .rowLost, .rowChanged, .stateChanged])
     }
     guard !findings.isEmpty else { return nil }
     (self.index, self.path) = (index, path)
@@ -39,7 +42,12 @@ extension LossAudit {
     refuted.filter { $0.index == result.consistentIndex && result.claim == .latest }.flatMap {
       database in
       EtcdBucket.allCases.compactMap { bucket -> DataLoss? in
-        let found = database.findings.filter { $0.place.bucket == bucket.rawValue }
+        let found = database.findings.filter {
+          // The member loses no password that it has never had.
+          $0.place.bucket == bucket.rawValue
+            && ($0.problem != .passwordEmpty
+              || !own.emptyPasswordUsers.contains($0.place.key?.bytes ?? []))
+        }
         guard !found.isEmpty else { return nil }
         let keys = found.compactMap(\.place.key?.bytes)
         guard bucket != .key else {
@@ -51,5 +59,12 @@ extension LossAudit {
           ? DataLoss(.mayBeLost, .bucket(bucket), keys: keys) : nil
       }
     }
+  }
+}
+
+extension TargetReport {
+  /// The users who have an empty password, although the WAL gives them another one.
+  fileprivate var emptyPasswordUsers: [[UInt8]] {
+    findings.filter { $0.problem == .passwordEmpty }.compactMap(\.place.key?.bytes)
   }
 }

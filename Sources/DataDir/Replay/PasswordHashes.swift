@@ -47,12 +47,42 @@ struct PasswordHashes {
   private func isCurrent(_ hash: [UInt8], for password: PlainPassword, _ hasher: BcryptHasher?)
     -> Bool
   {
-    guard hash.starts(with: "$2a$".utf8),
-      let cost = Int(String(decoding: hash.dropFirst(4).prefix(2), as: UTF8.self))
-    else { return false }
+    guard let cost = Self.cost(of: hash) else { return false }
     guard let hasher, cost <= Self.checkedCostMax, !password.bytes.contains(0) else {
       return password.index <= hashedIndex
     }
     return hasher.matches(hash, password: password.bytes)
+  }
+
+  /// Returns the bcrypt cost of a hash; nil if it is not one that etcd writes.
+  private static func cost(of hash: [UInt8]) -> Int? {
+    hash.starts(with: "$2a$".utf8)
+      ? Int(String(decoding: hash.dropFirst(4).prefix(2), as: UTF8.self)) : nil
+  }
+
+  /// Returns whether a hash is that of the empty password; false if it cannot be checked.
+  static func isOfEmptyPassword(_ hash: [UInt8]) -> Bool {
+    guard cost(of: hash) ?? .max <= checkedCostMax else { return false }
+    do { return try BcryptHasher(cost: cost).matches(hash, password: []) } catch { return false }
+  }
+}
+
+/// Recognizes the users whose password a member of 3.4 has replaced by an empty one.
+///
+/// Since 3.5, an entry has only `hashedPassword`. 3.4 does not know that field, and hashes the
+/// empty `password` instead. The answers are kept, because bcrypt is slow.
+final class EmptyPasswords {
+  private var answers: [[UInt8]: Bool] = [:]
+
+  /// Returns whether a stored user differs from the replayed one only by an empty password.
+  func explain(_ stored: [UInt8], for replayed: [UInt8]) -> Bool {
+    guard let user = AuthUser(ifValid: stored), var logged = AuthUser(ifValid: replayed) else {
+      return false
+    }
+    logged.password = user.password
+    guard user == logged else { return false }
+    let answer = answers[user.password] ?? PasswordHashes.isOfEmptyPassword(user.password)
+    answers[user.password] = answer
+    return answer
   }
 }

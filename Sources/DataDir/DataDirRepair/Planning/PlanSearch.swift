@@ -244,12 +244,15 @@ struct PlanSearch {
 
   /// Checks another source's database against the member's WAL, and passes errors to the audit.
   private mutating func checkAgainstLog(_ database: DatabaseChoice) throws {
-    guard report.kind == .dataDir, database.index <= parts.wal?.lastValidIndex ?? 0,
-      let path = database.changes.substitutes.values.first
-    else { return }
+    guard report.kind == .dataDir, let path = database.changes.substitutes.values.first else {
+      return
+    }
     var changes = logChanges.files
     changes.add(database.changes)
-    auditor.refuted += [RefutedDatabase(at: path, try checks.verify(changes))].compactMap { $0 }
+    // If the database is ahead of this WAL, only its own WAL can be compared with it.
+    let isLogged = database.index <= parts.wal?.lastValidIndex ?? 0
+    let checked = isLogged ? try checks.verify(changes) : database.report
+    auditor.refuted += [checked.flatMap { RefutedDatabase(at: path, $0) }].compactMap { $0 }
   }
 
   /// Replays the WAL on another source's database for the audit, if it is behind the damaged one.

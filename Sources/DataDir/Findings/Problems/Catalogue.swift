@@ -116,6 +116,7 @@ extension Problem {
     .surplusRevisions,
     .writesSkipped,
     .refusedWriteApplied,
+    .passwordEmpty,
     .outcomesUnknown,
     .snapshotUnreadable,
     .storeUnreadable,

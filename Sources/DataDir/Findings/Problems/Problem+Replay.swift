@@ -132,6 +132,21 @@ extension Problem {
     traits: .foundByReplay,
     redacts: .key
   )
+  /// C2: a member of 3.4 has applied a password that a later release had hashed.
+  package static let passwordEmpty = Problem(
+    "replay.password-empty",
+    "C2",
+    "a user has an empty password on this member",
+    .warning,
+    .cross,
+    consequence: "an empty password logs in, and the real one does not: 3.4 ignores a password "
+      + "that is set through a member of 3.5, as during an upgrade; once no member runs 3.4, set "
+      + "it again with `etcdctl user passwd`",
+    references: ["etcd#11943"],
+    evidence: .stage(90, reliesOn: [.content, .log]),
+    traits: [.foundByReplay, .leavesDataIntact],
+    redacts: .key
+  )
   /// C2: revisions differ from the log, but releases disagree on too many entries to be sure.
   package static let outcomesUnknown = Problem(
     "replay.outcomes-unknown",

@@ -17,6 +17,8 @@ package struct BucketProof: Equatable, Sendable {
   package private(set) var counts = RowCounts()
   /// The first difference in key order.
   package private(set) var first: ReplayDifference?
+  /// The users who have an empty password in the place of the logged one; they count as unproven.
+  private(set) var emptyPasswordUsers: [[UInt8]] = []
 
   /// Creates an empty comparison.
   init(_ bucket: EtcdBucket) { self.bucket = bucket }
@@ -29,7 +31,8 @@ package struct BucketProof: Equatable, Sendable {
     _ bucket: EtcdBucket,
     of stored: StoredDatabase,
     against backend: Backend,
-    _ meaning: RowMeaning
+    _ meaning: RowMeaning,
+    _ emptyPasswords: EmptyPasswords
   ) throws(BackendError) {
     self.bucket = bucket
     let found = stored.buckets[bucket] ?? []
@@ -44,6 +47,10 @@ package struct BucketProof: Equatable, Sendable {
         switch meaning.match(found[place].value, row.value, in: bucket) {
         case .proven: counts.proven += 1
         case .unproven: counts.unproven += 1
+        case .different
+        where bucket == .authUsers && emptyPasswords.explain(found[place].value, for: row.value):
+          counts.unproven += 1
+          emptyPasswordUsers.append(row.key)
         case .different: add(row.key, stored: found[place].value, replayed: row.value)
         }
         place += 1
@@ -58,11 +65,14 @@ package struct BucketProof: Equatable, Sendable {
     counts.different += 1
     if stored == nil { counts.missing += 1 }
     guard first == nil else { return }
+    let (observed, expected) = (text(key, stored), text(key, replayed))
+    // The text of a user does not show the hash.
+    let isHidden = bucket == .authUsers && observed == expected
     first = ReplayDifference(
       bucket,
       key: .decoded(key, in: bucket),
-      observed: text(key, stored),
-      expected: text(key, replayed)
+      observed: isHidden ? "another password hash" : observed,
+      expected: isHidden ? "the hash in the WAL" : expected
     )
   }
 

@@ -22,6 +22,7 @@ struct DatabaseProof {
   /// Revision when the rows were compared.
   private(set) var revision: Int64 = 0
   private var isSettled = false
+  private let emptyPasswords = EmptyPasswords()
   /// Whether the database has more live keys than the replay, which means a lost tombstone.
   private var hasSurplusKeys = false
   /// Number of rows that later comparisons of the small buckets may still read.
@@ -225,7 +226,13 @@ struct DatabaseProof {
     // Membership comes from snapshot files, and those as old as the backup may be purged.
     let ignored: [EtcdBucket] = isAfterBackup ? [.members, .membersRemoved, .cluster] : []
     return try BucketProof.buckets.filter { !ignored.contains($0) }.map { bucket in
-      let proof = try BucketProof(bucket, of: stored, against: machine.backend, meaning)
+      let proof = try BucketProof(
+        bucket,
+        of: stored,
+        against: machine.backend,
+        meaning,
+        emptyPasswords
+      )
       return isNew && stored.buckets[bucket, default: []].isEmpty ? BucketProof(bucket) : proof
     }
   }

@@ -131,6 +131,9 @@ extension ReplayReport {
     for difference in differences where !isShifted || difference.revision == nil {
       collector.add(difference.finding(in: file))
     }
+    for user in buckets.flatMap(\.emptyPasswordUsers) {
+      collector.add(Self.finding(ofEmptyPassword: user, in: file))
+    }
     found += collector.findings
     let unlisted = rows.different - differences.count { $0.revision != nil }
     if !isShifted, unlisted > 0,
@@ -141,6 +144,16 @@ extension ReplayReport {
       found.append(last)
     }
     return found
+  }
+
+  private static func finding(ofEmptyPassword user: [UInt8], in file: String?) -> Finding {
+    let bucket = EtcdBucket.authUsers
+    return Finding(
+      .passwordEmpty,
+      at: Place(file: file, bucket: bucket.rawValue, key: .decoded(user, in: bucket)),
+      observed: "the hash of an empty password",
+      expected: "the hash in the WAL"
+    )
   }
 }
 
