@@ -40,6 +40,17 @@ struct MembershipTests {
     #expect(found.filter { $0.problem == .noVoter }.map(\.severity) == [severity])
   }
 
+  @Test func `a new member that was killed while it got a snapshot has no error`() throws {
+    var image = MemberImage()
+    let snapshots = image.records.filter { if case .snapshot = $0 { true } else { false } }
+    try #require(!snapshots.isEmpty)
+    image.records = [.state(HardState(term: 2, vote: 0, commit: 0))] + snapshots
+    image.buckets = image.buckets.mapValues { _ in [:] }
+    let found = try Verifier(InMemoryFileSystem(image.files()), runner: SerialRunner()).verify("")
+      .findings
+    #expect(found.filter { $0.problem == .noVoter }.map(\.severity) == [.warning])
+  }
+
   @Test func `a member that joined is in the database`() throws {
     let found = try findings { image in
       image.append(.addNode, 0x4d, Self.joined)
