@@ -122,7 +122,10 @@ extension ReplayAudit {
           + countedGrouped(replay.rows.different, "other row"),
         expected: "revision \(replay.provenRevision)",
         consequence: "no key is missing or out of date, but \(backup.text) do not lead to this "
-          + "database, as after a start on a WAL that has lost its end; take a new backup"
+          + "database, as after a start on a WAL that has lost its end; "
+          + (member.report?.parts?.needsOthers == true
+            ? "verify it together with the other members, which may have other revisions"
+            : "take a new backup")
       )
     ]
   }
