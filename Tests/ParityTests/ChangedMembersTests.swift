@@ -45,7 +45,7 @@ struct ChangedMembersTests {
   }
 
   /// Runs `member add` for the last member in `places`, and starts that member.
-  private func grow(to places: [Int], options: String = "") throws {
+  func grow(to places: [Int], options: String = "") throws {
     let (place, first) = (places[places.count - 1], cluster.members[0].clientURL)
     let member = cluster.members[place]
     // etcd 3.5.1 may drop the second of two membership changes unless a read is between them.
@@ -83,7 +83,7 @@ struct ChangedMembersTests {
   }
 
   /// Carries out the repair that a summary offers for a member.
-  private func repair(_ name: String, as summary: String) throws {
+  func repair(_ name: String, as summary: String) throws {
     let commands = summary.matches(of: /`(assay repair [^`]*)`/).map(\.1)
     let command = try #require(
       commands.first { $0.hasPrefix("assay repair \(name) ") },
@@ -101,7 +101,7 @@ struct ChangedMembersTests {
   }
 
   /// Cuts the WAL of a member inside the first entry that has a text.
-  private func tearLog(of name: String, at text: String) throws {
+  func tearLog(of name: String, at text: String) throws {
     try cluster.run(
       "set -- \(name)/member/wal/*.wal;"
         + " truncate -s $(grep -abo -m 1 \(text) $1 | head -n 1 | cut -d: -f1) $1"

@@ -52,7 +52,8 @@ extension Assay {
       let member = try DeployedPaths(paths, options.walDirectory, deployment: deployment, self)
       try member.requireAllSources()
       (goal.flags, goal.member) = (member.flags, member.record)
-      goal.carriedOptions = options.deploymentOptions + hostOptions(for: member.paths)
+      goal.deploymentOptions = options.deploymentOptions
+      goal.hostOptions = hostOptions(for: member.paths)
       var repair = try planRepair(
         of: member.paths[0],
         using: Array(member.paths.dropFirst()),

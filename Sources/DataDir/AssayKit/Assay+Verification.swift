@@ -38,6 +38,7 @@ extension Assay {
     let planner = RepairPlanner(view, runner: runner, progress: progress)
     var setting = replays ? Recovery.Setting(planner, replay: replay.take()) : Recovery.Setting()
     setting.goal.flags = member.flags
+    setting.goal.deploymentOptions = member.deployment?.options ?? []
     (setting.unreadPaths, setting.histories) = (result.unreadPaths, result.histories)
     (setting.emptyPaths, setting.hostOptions) = (result.emptyPaths, hostOptions(for: member.paths))
     (setting.isFirstMissing, setting.copies) = (result.isFirstMissing, member.copies)
@@ -124,9 +125,10 @@ extension Assay {
         }
         result.failures.append(error.message)
       } catch let error as NotEtcd {
-        let isEmpty = try paths.count > 1 && isEmptyDirectory(path)
-        if isEmpty { result.emptyPaths.append(path) }
-        result.failures.append(error.message + (isEmpty ? " (the report holds without it)" : ""))
+        let isEmpty = try isEmptyDirectory(path)
+        if isEmpty, paths.count > 1 { result.emptyPaths.append(path) }
+        let note = paths.count > 1 ? " (the report holds without it)" : member.adviceIfEmpty
+        result.failures.append(error.message + (isEmpty ? note : ""))
       }
     }
     let standing = try members(

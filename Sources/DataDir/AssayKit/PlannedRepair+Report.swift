@@ -71,7 +71,12 @@ extension PlannedRepair {
 
   /// What the operator may have to do instead of this repair.
   private var otherWays: [String] {
-    guard case .repair = plan.verdict, plan.losesData else { return [] }
+    guard case .repair = plan.verdict else { return [] }
+    return plan.unnamedSources.map(\.text) + (plan.losesData ? choices : [])
+  }
+
+  /// The other ways to treat the database and the WAL of a repair that loses data.
+  private var choices: [String] {
     if let kept = plan.keptHistory, kept.isAsked {
       let doubt = "nothing proves that the histories differ; without --keep, a repair may lose less"
       return kept.isProven || plan.report.parts?.backend == nil ? [] : [doubt]

@@ -199,6 +199,12 @@ final class Replacement {
     } else {
       for line in try Self.withoutChange({ try prove(holdings) }) { host.tell(line) }
     }
+    if wasDropped, journal.oldID != 0, !isAdded {
+      host.tell(
+        "these files are of an earlier member, which was removed; \(name) is now "
+          + "\(hexadecimal(journal.oldID)), so go on only if its files are lost"
+      )
+    }
     for (place, step) in plan.enumerated() { host.tell("\(place + 1). \(step)") }
     return true
   }

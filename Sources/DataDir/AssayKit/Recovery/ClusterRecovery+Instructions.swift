@@ -138,7 +138,7 @@ extension ClusterRecovery {
       $0.report.path != site.report.path && $0.report.origin?.isConnected != false
     }
     return RepairGoal {
-      ($0.goesOnAlone, $0.moment, $0.carriedOptions) = (alone, moment, hostOptions)
+      ($0.goesOnAlone, $0.moment, $0.hostOptions) = (alone, moment, hostOptions)
     }
     .command(for: [site.directory] + others.map(\.source), in: site.parts.layout)
   }
@@ -302,7 +302,7 @@ extension ClusterRecovery {
       return "There is no quorum without \(names(absent)), which was added and has not joined yet: "
         + "start it with the flags that `member add` printed. If it is not to join, \(alone)"
     }
-    if unseatedPaths.count >= absent.count, let alone {
+    if unseatedPaths.count >= started.count, let alone {
       let undamaged = damaged.contains { members[$0].seat != nil } ? " of undamaged members" : ""
       return
         "Without the WAL of \(listed(unseatedPaths.map(shown))) there is no quorum\(undamaged). If it is "

@@ -68,6 +68,9 @@ extension ClusterRecovery {
     let control = control(of: voters.filter { place(of: $0) != nil })
     return members.indices.compactMap { place in
       let parts = sites[place].parts
+      if members[place].standing == .removed, let successor = comparison.successor(of: parts) {
+        return " Never start etcd on \(names([place])): \(names([successor])) has replaced it."
+      }
       guard members[place].standing == .removed, !comparison.staleQuorum.contains(place),
         let root = sites[place].root, let urls = (parts.owner ?? parts.removedOwner)?.peerURLs,
         !urls.contains(where: taken.contains)

@@ -40,6 +40,15 @@ struct DeployedPaths {
     return MemberRecord(id: 0, peerURLs: urls, name: name)
   }
 
+  /// What to do if the directory that a deployment runs is empty; empty without a deployment.
+  var adviceIfEmpty: String {
+    guard let deployment, isOwnFirst else { return "" }
+    let replace = ShellCommand(["assay", "member", "replace", paths[0]] + deployment.options)
+    return ". Do not start etcd on it, and check that its disk is mounted. If its files are lost, "
+      + "replace the member while the others have a quorum: `\(replace.text) --no-start`. Otherwise "
+      + "verify again with the other members or a backup"
+  }
+
   /// Puts the member of a deployment before the named paths.
   ///
   /// - Parameters:

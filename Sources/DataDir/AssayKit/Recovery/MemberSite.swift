@@ -18,6 +18,8 @@ struct MemberSite {
   private var members: [MemberRecord]
   /// The member whose directory this is; nil if the log does not show it and there are several.
   private let owner: MemberRecord?
+  /// Whether it was removed, and another named directory is of the member that has its URL now.
+  private var isSucceeded = false
 
   /// Takes the facts from a report; nil if it is about a single segment or snapshot.
   init?(_ report: TargetReport) {
@@ -34,6 +36,7 @@ struct MemberSite {
       standing.isMember || standing == .removed
     else { return }
     members = comparison.roster
+    isSucceeded = comparison.successor(of: parts) != nil
   }
 
   /// Path of the data directory; nil if only a part of one was checked.
@@ -132,9 +135,9 @@ extension MemberSite {
 
   /// Adds a member again that the cluster removed; its id cannot be used again.
   private var addAgain: [RecoveryStep]? {
-    guard let owner = parts.removedOwner, !members.isEmpty, let root, let goOnAlone else {
-      return nil
-    }
+    guard let owner = parts.removedOwner, !members.isEmpty, !isSucceeded, let root,
+      let goOnAlone
+    else { return nil }
     var steps = newMember(owner).replacing(controlOfOthers, isRemoved: true)
     steps[0].hints.append(.ifAlone(goOnAlone))
     if report.isDatabaseSound {
@@ -148,7 +151,9 @@ extension MemberSite {
     var own = owner
     if own.name.isEmpty { own.name = "default" }
     if own.lacksPeerURL { own.peerURLs = [MemberRecord.defaultPeerURL] }
-    let cluster = (members.filter { $0.id != own.id } + [own]).ordered { $0.id < $1.id }
+    // `member replace` removes a later member that has the same peer URL.
+    let others = members.filter { $0.id != own.id && $0.peerURLs != own.peerURLs }
+    let cluster = (others + [own]).ordered { $0.id < $1.id }
     return NewMember(member: own, cluster: cluster, old: parts.layout, losses: lossOfUnloggedRows)
   }
 

@@ -25,6 +25,15 @@ extension MembersReport {
     return sites.ordered { revision($0) > revision($1) }
   }
 
+  /// Returns the position of the member that has the peer URL of a removed one; nil if none is named.
+  func successor(of removed: DirectoryParts) -> Int? {
+    guard let old = removed.owner ?? removed.removedOwner,
+      !roster.contains(where: { $0.id == old.id }),
+      let new = roster.first(where: { $0.peerURLs == old.peerURLs })
+    else { return nil }
+    return members.firstIndex { $0.seat == new.id && $0.standing.isMember }
+  }
+
   /// Returns the directories without a WAL that no member needs after the planned repairs.
   func spares(among damaged: [Int], repaired: Set<Int>) -> [Int] {
     let unseated = damaged.filter { members[$0].seat == nil }

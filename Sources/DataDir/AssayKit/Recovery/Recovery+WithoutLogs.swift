@@ -31,7 +31,7 @@ extension Recovery {
       return plan
     }
     guard bare.count > 1, bare[0].needsOthers || bare[0].parts.members.isEmpty else { return nil }
-    let goal = RepairGoal { ($0.goesOnAlone, $0.carriedOptions) = (true, setting.hostOptions) }
+    let goal = RepairGoal { ($0.goesOnAlone, $0.hostOptions) = (true, setting.hostOptions) }
     // The newest directory of each history.
     let heads = bare.reduce(into: [MemberSite]()) { heads, site in
       let paths = heads.map(\.report.path)

@@ -120,7 +120,7 @@ package struct Recovery {
       return Offer(prospect: prospect)
     }
     var usual = place == 0 ? setting.goal : RepairGoal()
-    usual.carriedOptions = setting.hostOptions
+    usual.hostOptions = setting.hostOptions
     // In a multi-member cluster, matching a stray segment needs the member id from the WAL.
     let takesSegments = report.parts?.wal?.metadata != nil || report.parts?.needsOthers == false
     let segments = reports.filter { takesSegments && $0.kind == .segment && $0.origin == nil }
@@ -138,7 +138,8 @@ package struct Recovery {
     let digests = report.digests.filter { $0.isError && report.origin == nil }.map(\.path)
     var goal = offer.plan?.goal ?? RepairGoal()
     // `Supervision` and `OtherHosts` fit a step to the deployment and to its host.
-    (goal.keptHistory, goal.carriedOptions) = (offer.plan?.keptHistory?.part, [])
+    (goal.deploymentOptions, goal.hostOptions) = ([], [])
+    goal.keptHistory = offer.plan?.keptHistory?.part
     let command = goal.command(
       for: [root] + digests + (offer.plan?.neededPaths ?? []) + old,
       in: layout
@@ -155,7 +156,7 @@ package struct Recovery {
     return RecoveryStep(
       command,
       purpose,
-      hints: (offer.plan?.choiceOfHistory ?? []) + hints,
+      hints: (offer.plan.map { $0.unnamedSources + $0.choiceOfHistory } ?? []) + hints,
       loses: offer.prospect.losses
     ).on(root)
   }
@@ -178,21 +179,6 @@ package struct Recovery {
 }
 
 extension RepairPlan {
-  /// How to choose, if the database and the WAL may have different histories; otherwise empty.
-  var choiceOfHistory: [RecoveryStep.Hint] {
-    let undoesRestore = losses.contains { $0.subject == .database(.databaseRestored) }
-    if let kept = keptHistory?.part ?? (undoesRestore ? .wal : nil) {
-      return [.chooseHistory(kept: kept)]
-    }
-    if losesData, report.parts?.backend?.rowCount ?? 0 == 0, sources.contains(where: \.isUntold),
-      goal.goesOnAlone || MemberSite(report)?.needsOthers == false
-    {
-      return [.vouchForBackup]
-    }
-    let doubt = DataLoss.Subject.unprovenSource(report.parts?.layout.database?.path ?? path)
-    return losses.contains { $0.subject == doubt } ? [.mayChooseHistory] : []
-  }
-
   fileprivate var prospect: RepairProspect {
     var found = RepairProspect()
     found.losses = losses

@@ -101,7 +101,7 @@ struct Supervision {
     var command = (own?.certificateOptions ?? []).reduce(steps[first].command) { $0.removing($1) }
     if isWhole { command = command.removing("--no-start") }
     steps[first].command = command.removing("--yes")
-      .adding(own.map { ["--deployment", $0.path] + $0.unitOption } ?? []).adding(["--yes"])
+      .adding(own?.options ?? []).adding(["--yes"])
     steps[first].hints.removeAll { $0 == .addCertificates && isOfProduct }
     if let names = own?.flagsAgainstJoining, !names.isEmpty, !isOfProduct {
       steps[first].hints.append(.removesFlags(names))
@@ -182,6 +182,9 @@ extension Deployment {
     ShellCommand(["assay", "member", "flags", path] + unitOption)
       .adding(changes.map { "\($0.name)=\($0.value)" } + ["--in-place"])
   }
+
+  /// The options that name it in a command.
+  var options: [String] { ["--deployment", path] + unitOption }
 
   fileprivate var unitOption: [String] { unit.map { ["--unit", $0] } ?? [] }
   fileprivate var isOfKubelet: Bool { if case .kubelet = supervisor { true } else { false } }

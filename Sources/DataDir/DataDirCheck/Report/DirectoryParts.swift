@@ -151,9 +151,11 @@ extension DirectoryParts {
         members[id]?.peerURLs = urls
       }
     }
+    guard let backend, let state = backend.confState else { return members }
+    // These releases also leave a promoted member as a learner in its row.
+    for id in state.voters { members[id]?.isLearner = false }
     // A forced removal at the index of an applied entry changes only the ConfState. A restore
     // leaves an outdated ConfState instead, but no removed member.
-    guard let backend, let state = backend.confState else { return members }
     let isForced =
       wal?.entries.droppedByForce.last?.firstIndex ?? .max <= backend.consistentIndex ?? 0
       || state.voters.count == 1 && !backend.pairs(.membersRemoved).isEmpty
@@ -310,12 +312,14 @@ extension BackendFacts {
 
   /// Raft's membership in the database; nil if it has none, or none that can be read.
   var confState: ConfState? {
-    guard let pair = meta(.confState) else { return nil }
-    do throws(RecordError) {
-      return try ConfStateRecord.parse(pair.value.rawSpan)
-    } catch {
-      return nil
-    }
+    meta(.confState).flatMap { ConfState(ifValidRecord: $0.value) }
+  }
+}
+
+extension ConfState {
+  /// Reads the value of `confState` in bucket `meta`; nil if it does not parse.
+  package init?(ifValidRecord value: [UInt8]) {
+    do throws(RecordError) { self = try ConfStateRecord.parse(value.rawSpan) } catch { return nil }
   }
 }
 

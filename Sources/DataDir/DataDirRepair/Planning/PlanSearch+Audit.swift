@@ -25,6 +25,9 @@ extension PlanSearch {
     {
       plan.verdict = .repair(steps + [step], promise)
     }
+    if result.isAlone, choice?.kept.part != .database, let reason = try objectionToBeingAlone() {
+      throw reason
+    }
     let verdict = try auditor.verdict(on: result)
     (plan.audit, plan.losses, plan.outvotedKeys) = (auditor, verdict.losses, verdict.outvotedKeys)
     if !result.isAlone, let loss = plan.losses.first(where: \.splitsCluster) {

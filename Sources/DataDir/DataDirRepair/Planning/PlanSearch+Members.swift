@@ -117,26 +117,3 @@ extension PlanSearch {
     return result
   }
 }
-
-extension PlanSearch {
-  /// Returns the refusal for a member that only seems to be alone, because its log ends too early.
-  ///
-  /// Repaired as a lone member, it would serve beside the others under the same cluster id.
-  ///
-  /// - Throws: `FileError` if the database cannot be read.
-  func unloggedVoters() throws -> RepairRefusal? {
-    guard isAlone, !goal.goesOnAlone, peers.isEmpty, let wal = parts.wal,
-      let id = wal.metadata?.nodeID, let index = lineage.own.consistentIndex,
-      index > wal.lastValidIndex
-    else { return nil }
-    var membership = parts.membership(at: index)
-    if parts.backend == nil {
-      membership.members = try lineage.own.pairs(of: .members).pairs.values.compactMap(
-        MemberRecord.init(ifValid:)
-      )
-    }
-    let voters = membership.confState.voters
-    if membership.removed.contains(id), !voters.isEmpty { return .removed(member: id) }
-    return voters.count > 1 && voters.contains(id) ? .othersJoined : nil
-  }
-}

@@ -28,8 +28,13 @@ package struct RepairGoal: Sendable {
   /// The flags of the server, as far as they are known.
   package var flags = ApplyFlags()
 
-  /// The options that name the deployment or reach other hosts, which advice must repeat.
-  package var carriedOptions: [String] = []
+  /// The options that name the deployment, which advice must repeat.
+  package var deploymentOptions: [String] = []
+  /// The options that reach other hosts, which advice must repeat too.
+  package var hostOptions: [String] = []
+
+  /// Both kinds of options.
+  package var carriedOptions: [String] { deploymentOptions + hostOptions }
 
   /// Creates the goal of losing as little as possible, or changes it.
   package init(_ change: (inout RepairGoal) -> Void = { _ in }) { change(&self) }

@@ -105,8 +105,7 @@ extension RepairPlan {
     let alone = command(with: otherReports.map(\.path)) {
       ($0.goesOnAlone, $0.peerURLs) = (true, [])
     }
-    let replace = ShellCommand(["assay", "member", "replace", path, "--name", "NAME"] + log)
-      .adding(["--endpoints", "URL", "--no-start"]).text
+    let replace = commandToReplace(orElse: ["--name", "NAME", "--endpoints", "URL"])
     let mayHaveLog = report.parts?.wal == nil && log.isEmpty
     let first =
       hasSoundMember
@@ -164,8 +163,7 @@ extension RepairPlan {
 
   /// The advice for a member whose peers still have their data.
   fileprivate var adviceWithOthers: String {
-    let log = report.parts?.layout.logOption ?? []
-    let replace = ShellCommand(["assay", "member", "replace", path] + log + ["--no-start"]).text
+    let replace = commandToReplace(orElse: [])
     let all = command(with: otherReports.map(\.path) + unnamedMembers) {
       // No member of several can keep its database without its WAL.
       if $0.keptHistory == .database { $0.keptHistory = nil }
@@ -175,6 +173,13 @@ extension RepairPlan {
       ? "follow the plan for all members: \(verificationOfAll)"
       : "name the directories of the other members, too: \(all)")
       + "; or, while they have a quorum, replace this member: \(replace)"
+  }
+
+  /// Returns the command that replaces the member; without a deployment, it gets other options.
+  private func commandToReplace(orElse options: [String]) -> String {
+    ShellCommand(["assay", "member", "replace", path] + (report.parts?.layout.logOption ?? []))
+      .adding(goal.deploymentOptions.isEmpty ? options : goal.deploymentOptions)
+      .adding(["--no-start"]).text
   }
 
   /// Returns the command that plans this repair again, with some sources and a changed goal.

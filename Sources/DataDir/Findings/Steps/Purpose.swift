@@ -167,9 +167,7 @@ extension Purpose {
     case .addRemovedMember(let name):
       "sets the old files aside, and adds \(shown(name)) as a new member; do this only if it is to "
         + "join its cluster again"
-    case .startNewMember(let name):
-      "starts \(shown(name)) with an empty directory, which the leader fills; add its usual flags, "
-        + "such as those for certificates"
+    case .startNewMember(let name): Self.joinText(name)
     case .startEmptyMember(let name): Self.fillText(name)
     case .startCopy:
       "starts the copy as a cluster with one member; add your other flags, and leave out "
@@ -183,6 +181,12 @@ extension Purpose {
   private static let waitText =
     "etcd must now run on this member alone, with its usual flags; this waits until it does, so "
     + "start it in another terminal"
+
+  private static func joinText(_ name: String) -> String {
+    "starts \(shown(name)) with an empty directory, which the leader fills; add its usual flags, "
+      + "such as those for certificates. If `member replace` has printed another "
+      + "ETCD_INITIAL_CLUSTER, the members have changed: use its URLs"
+  }
 
   private static func fillText(_ name: String) -> String {
     "starts \(shown(name)) with an empty directory, which the running member fills; add its usual "

@@ -47,6 +47,10 @@ package struct RecoveryStep: Equatable, Sendable {
     case vouchForBackup
     /// The repaired member does not serve without the others.
     case needsQuorum
+    /// The member seems to be alone, but the entries that add others may be lost.
+    case unlessOthersJoined
+    /// A defragmentation has left this copy of the database, and it was not named.
+    case nameLeftover(String)
     /// The disk is too full for the new files.
     case needsRoom
 
@@ -54,7 +58,7 @@ package struct RecoveryStep: Equatable, Sendable {
     fileprivate var isChoice: Bool {
       switch self {
       case .nameBackups, .orConsistent, .needsQuorum, .needsRoom, .chooseHistory, .mayChooseHistory,
-        .vouchForBackup:
+        .vouchForBackup, .unlessOthersJoined, .nameLeftover:
         true
       case _: false
       }
@@ -183,6 +187,13 @@ extension RecoveryStep.Hint {
     case .needsQuorum:
       "It serves only with a quorum. Only if the other members are lost for good, add --alone: "
         + "it then asks you to accept the loss of any writes that only they had"
+    case .unlessOthersJoined:
+      "The files show no other voter. If the cluster has some, do not repair this member alone, or "
+        + "it serves other data than they do: verify with their directories, or use `assay member "
+        + "replace`"
+    case .nameLeftover(let path):
+      "First verify with \(shown(path)) too: a defragmentation has left it, and it may have what is "
+        + "lost. etcd deletes it at its next start"
     case .needsRoom:
       "The disk is full: first free the size of the database and 150 MB more, or write to another "
         + "disk with --output NEW instead of --in-place"

@@ -1,0 +1,53 @@
+internal import DataDirCheck
+internal import DataDirReading
+internal import DataDirRepair
+internal import Findings
+internal import SchemaFormat
+internal import SnapFormat
+
+/// What the operator should check before accepting the loss of a repair.
+extension RepairPlan {
+  /// The hints about members and files that were not named, and may make the repair needless.
+  var unnamedSources: [RecoveryStep.Hint] {
+    (mayHaveOtherVoters ? [.unlessOthersJoined] : []) + unnamedLeftovers.map { .nameLeftover($0) }
+  }
+
+  /// Whether the member counts as the only voter, although entries that add others may be lost.
+  private var mayHaveOtherVoters: Bool {
+    // A database without damage lists the members itself.
+    guard report.kind == .dataDir, !goal.goesOnAlone, let site = MemberSite(report),
+      !site.needsOthers, site.parts.backend?.isWhole != true
+    else { return false }
+    // If a database from the WAL loses rows, the WAL ends too early.
+    if losesData, case .repair(let steps, _) = verdict {
+      for case .rebuild in steps { return true }
+    }
+    return site.lossOfTornTail != nil
+      || losses.contains {
+        [.bucket(.members), .mixedTimes].contains($0.subject) || $0.isOfEntries
+      }
+  }
+
+  /// The `db.tmp.*` files that are no sources, if the repair loses data.
+  private var unnamedLeftovers: [String] {
+    guard losesData, let folder = report.parts?.layout.snap?.path else { return [] }
+    return (report.parts?.snap?.files ?? []).filter { file in
+      file.kind == .defragmentation && !sources.contains { $0.path.hasSuffix(file.name) }
+    }.map { "\(folder)/\($0.name)" }
+  }
+
+  /// How to choose, if the database and the WAL may have different histories; otherwise empty.
+  var choiceOfHistory: [RecoveryStep.Hint] {
+    let undoesRestore = losses.contains { $0.subject == .database(.databaseRestored) }
+    if let kept = keptHistory?.part ?? (undoesRestore ? .wal : nil) {
+      return [.chooseHistory(kept: kept)]
+    }
+    if losesData, report.parts?.backend?.rowCount ?? 0 == 0, sources.contains(where: \.isUntold),
+      goal.goesOnAlone || MemberSite(report)?.needsOthers == false
+    {
+      return [.vouchForBackup]
+    }
+    let doubt = DataLoss.Subject.unprovenSource(report.parts?.layout.database?.path ?? path)
+    return losses.contains { $0.subject == doubt } ? [.mayChooseHistory] : []
+  }
+}
