@@ -34,6 +34,70 @@ struct StrayFilesTests {
     #expect(try folder.start("m").keys() == Self.keys)
   }
 
+  @Test func `a lossy repair points to the file that a defragmentation has left`() throws {
+    try folder.run("head -c -32 late.db >m/member/snap/db.tmp.7 && rm m/member/snap/db")
+    try folder.flipByteOfLog(of: "m", in: "value of middle")
+    for verb in ["verify", "repair"] {
+      let run = try folder.run("assay \(verb) m")
+      #expect(run.output.contains("First verify with m/member/snap/db.tmp.7 too"), "\(run)")
+    }
+    let report = try folder.run("assay verify m m/member/snap/db.tmp.7").output
+    #expect(!report.contains("First verify with"), "\(report)")
+    try folder.run(
+      String(try #require(report.firstMatch(of: /\n  (assay repair .*)/), "\(report)").1)
+    )
+    #expect(try folder.start("m").keys() == Self.keys)
+  }
+
+  @Test func `the order of backups chooses no branch for a member without data`() throws {
+    // The member goes back to the first backup, and takes another write.
+    try folder.run("cp -a m branch && cp old branch/member/snap/db")
+    try folder.cutLog(of: "branch", before: "value of middle")
+    let server = try folder.start("branch")
+    try server.control("put", "other", "value of other")
+    try server.control("snapshot", "save", folder.path("other.db"))
+    server.kill()
+    try folder.run("rm -r m/member/wal && : >m/member/snap/db && echo x >>m/member/snap/db")
+    let report = try folder.run("assay verify m early.db late.db other.db")
+    #expect(report.status == 4 && !report.output.contains("--in-place"), "\(report)")
+    #expect(report.output.contains(/name\s+only\s+those/), "\(report)")
+    try #require(try folder.repair("m", "early.db", "other.db", acceptsLoss: true).status == 1)
+    #expect(try folder.start("new").keys() == ["early", "other"])
+  }
+
+  @Test func `verify does not wait for the commit of a server in a crash loop`() throws {
+    try folder.dropRow(at: 3, of: "m")
+    // Each start locks the database and changes a file. Waiting for a commit would take 120 s.
+    let run = try folder.run(
+      """
+      db=m/member/snap/db; touch running
+      while test -e running; do flock $db sh -c "touch $db; sleep 0.5"; done >/dev/null 2>&1 &
+      sleep 0.2; timeout 100 "$ASSAY" verify m; status=$?; rm running; wait; exit $status
+      """
+    )
+    #expect(run.status == 4, "\(run)")
+  }
+
+  @Test func `a copy with the same wrong user does not confirm it`() throws {
+    let server = try folder.start("m")
+    try server.control("user", "add", "alice:first")
+    try server.control("snapshot", "save", folder.path("commit.db"))
+    server.kill()
+    try folder.damage("m") { bytes in
+      for hash in bytes.ranges(of: Array("$2a$04$".utf8)) { bytes[hash.upperBound + 30] ^= 1 }
+    }
+    try folder.run("cp -a m copy")
+    let report = try folder.run("assay verify -v m").output
+    #expect(report.contains("observed another password hash"), "\(report)")
+    let repair = try folder.repair("m", "copy", acceptsLoss: true)
+    try #require(repair.status == 1, "\(repair)")
+    let repaired = try folder.start("new")
+    try repaired.enableAuth()
+    #expect(throws: Never.self) {
+      try repaired.control("user", "get", "alice", user: "alice:first")
+    }
+  }
+
   @Test func `a member without a WAL gets the entries of its copy`() throws {
     try folder.run("cp old m/member/snap/db && cp -a m copy && rm -r m/member/wal")
     let repair = try folder.repair("m", "copy", acceptsLoss: true)

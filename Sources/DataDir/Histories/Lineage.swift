@@ -127,8 +127,11 @@ package struct Lineage: Sendable {
     }
     // A directory without a database and a WAL contradicts no other source.
     let sources = try open.map { relatives[$0].source }.filter { try !$0.hasNoData() }
-    guard try sources.dropFirst().allSatisfy({ try Kinship(sources[0], $0).sharesLog }) else {
-      return
+    // Two branches of a fork both continue an older source, so compare with the newest one too.
+    let newest = try sources.max { try $0.revision() < $1.revision() }
+    for source in sources.dropFirst() {
+      guard try Kinship(sources[0], source).sharesLog else { return }
+      if let newest, newest !== source, try Kinship(newest, source).kind == .forked { return }
     }
     cache = HistoryCache()
     for place in open { (relatives[place].use, relatives[place].isAdopted) = (.everything, true) }

@@ -93,7 +93,7 @@ package final class FrozenFileSystem: Sendable {
 
   /// Waits until the server of a frozen member has committed another consistent index.
   ///
-  /// - Returns: False if the server is idle, or has not committed within two minutes.
+  /// - Returns: False if the server is idle, has restarted, or has not committed within two minutes.
   /// - Throws: `FileError` if a file cannot be read.
   package func awaitCommit(of layout: DataDirLayout) throws -> Bool {
     guard let path = layout.lockedDatabase?.path,
@@ -101,9 +101,14 @@ package final class FrozenFileSystem: Sendable {
     else { return false }
     let watch = Stopwatch()
     var (last, changeSeconds) = (try stamps(of: layout), 0.0)
+    var servers: Set<Int> = []
     // A defragmentation holds commits back, but it writes a file.
     while watch.seconds < min(changeSeconds + 2, 120) {
       if try CommitMarks(of: try base.open(path))?.consistentIndex ?? index != index { return true }
+      // A server in a crash loop changes its files all the time, and never commits.
+      let holders = try base.lockHolders(of: path).filter { $0.mode == .exclusive }
+      servers.formUnion(holders.compactMap(\.processID))
+      if servers.count > 1 { return false }
       SystemThread.sleep(milliseconds: 50)
       let now = try stamps(of: layout)
       if now != last { (last, changeSeconds) = (now, watch.seconds) }
