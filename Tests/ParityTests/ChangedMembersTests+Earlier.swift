@@ -1,7 +1,7 @@
 import Testing
 import ToolDriver
 
-/// Some of the files show the members of an earlier time.
+/// Tests in which some files have an outdated member list.
 extension ChangedMembersTests {
   /// Returns the output of `assay` in the cluster's folder as one line, without comment marks.
   private func words(of arguments: String) throws -> String {
@@ -128,7 +128,7 @@ extension ChangedMembersTests {
     #expect(try cluster.keys(0) == ["first", "later", "last"])
   }
 
-  @Test func `the old directory of a replaced member gets steps only if the new one is lost`()
+  @Test func `the old directory of a replaced member gets no steps if the new one is also given`()
     throws
   {
     try growToThree()

@@ -31,7 +31,7 @@ struct MixedReleasesTests {
         + " --initial-cluster \(urls.joined(separator: ","))",
       for: 1
     )
-    // With auth on, this is the only request that needs no login.
+    // `/health` needs no login, even with auth on.
     for member in cluster.members {
       try cluster.run(
         "timeout 60 bash -c 'until curl -s --noproxy 127.0.0.1 \(member.clientURL)/health"
@@ -40,7 +40,7 @@ struct MixedReleasesTests {
     }
   }
 
-  /// Returns those of the real and the empty password with which `root` logs in at a member.
+  /// Tries the real and the empty password of `root` on a member, and returns those that work.
   private func acceptedPasswords(at place: Int = 1) throws -> [String] {
     try ["secret", ""].filter { password in
       try Tool.shell(

@@ -50,7 +50,7 @@ struct StrayFilesTests {
   }
 
   @Test func `the order of backups chooses no branch for a member without data`() throws {
-    // The member goes back to the first backup, and takes another write.
+    // Make a fork: roll a copy of the member back to the first backup, then write a new key.
     try folder.run("cp -a m branch && cp old branch/member/snap/db")
     try folder.cutLog(of: "branch", before: "value of middle")
     let server = try folder.start("branch")

@@ -43,7 +43,7 @@ extension LossAudit {
       database in
       EtcdBucket.allCases.compactMap { bucket -> DataLoss? in
         let found = database.findings.filter {
-          // The member loses no password that it has never had.
+          // It is no loss if this member already has an empty password for that user.
           $0.place.bucket == bucket.rawValue
             && ($0.problem != .passwordEmpty
               || !own.emptyPasswordUsers.contains($0.place.key?.bytes ?? []))

@@ -70,7 +70,7 @@ struct PasswordHashes {
 /// Recognizes the users whose password a member of 3.4 has replaced by an empty one.
 ///
 /// Since 3.5, an entry has only `hashedPassword`. 3.4 does not know that field, and hashes the
-/// empty `password` instead. The answers are kept, because bcrypt is slow.
+/// empty `password` instead. The results are cached, because bcrypt is slow.
 final class EmptyPasswords {
   private var answers: [[UInt8]: Bool] = [:]
 

@@ -40,7 +40,7 @@ struct DeployedPaths {
     return MemberRecord(id: 0, peerURLs: urls, name: name)
   }
 
-  /// What to do if the directory that a deployment runs is empty; empty without a deployment.
+  /// The advice for an empty data directory; an empty string without `--deployment`.
   var adviceIfEmpty: String {
     guard let deployment, isOwnFirst else { return "" }
     let replace = ShellCommand(["assay", "member", "replace", paths[0]] + deployment.options)

@@ -18,7 +18,7 @@ struct MemberSite {
   private var members: [MemberRecord]
   /// The member whose directory this is; nil if the log does not show it and there are several.
   private let owner: MemberRecord?
-  /// Whether it was removed, and another named directory is of the member that has its URL now.
+  /// Whether this member was removed, and the directory of its replacement is also given.
   private var isSucceeded = false
 
   /// Takes the facts from a report; nil if it is about a single segment or snapshot.

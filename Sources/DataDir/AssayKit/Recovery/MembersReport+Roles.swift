@@ -25,7 +25,7 @@ extension MembersReport {
     return sites.ordered { revision($0) > revision($1) }
   }
 
-  /// Returns the position of the member that has the peer URL of a removed one; nil if none is named.
+  /// Returns the index of the member that has taken over a removed member's peer URL, or nil.
   func successor(of removed: DirectoryParts) -> Int? {
     guard let old = removed.owner ?? removed.removedOwner,
       !roster.contains(where: { $0.id == old.id }),

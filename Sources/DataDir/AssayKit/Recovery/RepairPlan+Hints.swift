@@ -7,18 +7,18 @@ internal import SnapFormat
 
 /// What the operator should check before accepting the loss of a repair.
 extension RepairPlan {
-  /// The hints about members and files that were not named, and may make the repair needless.
+  /// Hints about members and files that are not on the command line, and may have the lost data.
   var unnamedSources: [RecoveryStep.Hint] {
     (mayHaveOtherVoters ? [.unlessOthersJoined] : []) + unnamedLeftovers.map { .nameLeftover($0) }
   }
 
-  /// Whether the member counts as the only voter, although entries that add others may be lost.
+  /// Whether the member looks like the only voter, but its WAL may have lost `member add` entries.
   private var mayHaveOtherVoters: Bool {
-    // A database without damage lists the members itself.
+    // An undamaged database has the member list, so no hint is needed.
     guard report.kind == .dataDir, !goal.goesOnAlone, let site = MemberSite(report),
       !site.needsOthers, site.parts.backend?.isWhole != true
     else { return false }
-    // If a database from the WAL loses rows, the WAL ends too early.
+    // If rebuilding the database from the WAL loses data, the WAL may be truncated.
     if losesData, case .repair(let steps, _) = verdict {
       for case .rebuild in steps { return true }
     }
@@ -28,7 +28,7 @@ extension RepairPlan {
       }
   }
 
-  /// The `db.tmp.*` files that are no sources, if the repair loses data.
+  /// The `db.tmp.*` files that are not on the command line; empty if the repair loses no data.
   private var unnamedLeftovers: [String] {
     guard losesData, let folder = report.parts?.layout.snap?.path else { return [] }
     return (report.parts?.snap?.files ?? []).filter { file in

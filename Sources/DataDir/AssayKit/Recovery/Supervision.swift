@@ -183,7 +183,7 @@ extension Deployment {
       .adding(changes.map { "\($0.name)=\($0.value)" } + ["--in-place"])
   }
 
-  /// The options that name it in a command.
+  /// The `--deployment` and `--unit` options for this deployment.
   var options: [String] { ["--deployment", path] + unitOption }
 
   fileprivate var unitOption: [String] { unit.map { ["--unit", $0] } ?? [] }

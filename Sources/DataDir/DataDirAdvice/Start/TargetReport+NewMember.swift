@@ -40,7 +40,7 @@ extension TargetReport {
     guard isCopy || !parts.wasWiped(accordingTo: others.flatMap(\.members)) else { return }
     let isListed = others.contains { $0.members.contains { $0.id == identity.nodeID } }
     // A bootstrap writes term 1; a higher term comes from another member.
-    // The record of a received snapshot is written before the commit that makes it count.
+    // etcd writes the record of a received snapshot before it updates the commit index.
     let isEmpty = wal.lastValidIndex == 0 || wal.firstIndex == nil && wal.hardState?.commit == 0
     guard isListed || wal.hardState?.term ?? 0 > 1 && isEmpty else { return }
     for place in start.indices where start[place].outcome == .lacks(.voter) {

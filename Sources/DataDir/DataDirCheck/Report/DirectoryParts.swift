@@ -152,7 +152,7 @@ extension DirectoryParts {
       }
     }
     guard let backend, let state = backend.confState else { return members }
-    // These releases also leave a promoted member as a learner in its row.
+    // They also keep `isLearner` in the row after a promotion, so use the ConfState.
     for id in state.voters { members[id]?.isLearner = false }
     // A forced removal at the index of an applied entry changes only the ConfState. A restore
     // leaves an outdated ConfState instead, but no removed member.

@@ -10,12 +10,12 @@ internal import SchemaFormat
 // exit as removed members.
 
 extension PlanSearch {
-  /// The voters and the removed members after an entry.
+  /// The voters and the removed members at a raft index, according to one file.
   private typealias Sighting = (index: UInt64, voters: [UInt64], removed: [UInt64])
 
   /// Returns why the member must not become the only voter without `--alone`; nil if it may.
   ///
-  /// The latest membership after the end of its WAL decides.
+  /// It uses the membership with the highest index, if that is beyond the end of the WAL.
   ///
   /// - Throws: `FileError` if the database cannot be read.
   func objectionToBeingAlone() throws -> RepairRefusal? {
@@ -27,7 +27,7 @@ extension PlanSearch {
     return last.voters.count > 1 && last.voters.contains(id) ? .othersJoined : nil
   }
 
-  /// The same for a member that seems to be alone, and has no other source with its log.
+  /// Returns ``objectionToBeingAlone()`` if the member seems alone and no source shares its log.
   ///
   /// With such a source, a plan may still repair it as one member of several.
   func unloggedVoters() throws -> RepairRefusal? {

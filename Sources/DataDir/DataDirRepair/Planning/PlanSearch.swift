@@ -249,7 +249,7 @@ struct PlanSearch {
     }
     var changes = logChanges.files
     changes.add(database.changes)
-    // If the database is ahead of this WAL, only its own WAL can be compared with it.
+    // If the database is ahead of this member's WAL, use the report on its source instead.
     let isLogged = database.index <= parts.wal?.lastValidIndex ?? 0
     let checked = isLogged ? try checks.verify(changes) : database.report
     auditor.refuted += [checked.flatMap { RefutedDatabase(at: path, $0) }].compactMap { $0 }

@@ -175,7 +175,7 @@ extension RepairPlan {
       + "; or, while they have a quorum, replace this member: \(replace)"
   }
 
-  /// Returns the command that replaces the member; without a deployment, it gets other options.
+  /// Returns the `member replace` command, with `--deployment` if known, or else with `options`.
   private func commandToReplace(orElse options: [String]) -> String {
     ShellCommand(["assay", "member", "replace", path] + (report.parts?.layout.logOption ?? []))
       .adding(goal.deploymentOptions.isEmpty ? options : goal.deploymentOptions)

@@ -49,7 +49,7 @@ package struct RecoveryStep: Equatable, Sendable {
     case needsQuorum
     /// The member seems to be alone, but the entries that add others may be lost.
     case unlessOthersJoined
-    /// A defragmentation has left this copy of the database, and it was not named.
+    /// A defragmentation has left this `db.tmp.*` file, and it is not on the command line.
     case nameLeftover(String)
     /// The disk is too full for the new files.
     case needsRoom

@@ -162,7 +162,7 @@ struct EntryMatch: Sendable {
     }
   }
 
-  /// Returns the lowest revision before each step from which no later entry needs an unlikely effect.
+  /// Returns the lowest revision before each step that lets later entries have their likely outcome.
   ///
   /// - Parameter likelyEffects: For each step, whether it has probably made a revision.
   /// - Returns: One revision for each window.

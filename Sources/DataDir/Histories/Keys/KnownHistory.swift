@@ -291,7 +291,7 @@ extension KnownHistory {
       index == nil || rows.copies[$0].source == 0 || rows.source(at: $0) === database
     }
     let lastRow = own.map { rows[$0].sum.main } ?? 1
-    // A gap must make enough revisions; otherwise failed transactions after it would have to.
+    // If a gap gets too few revisions, failed transactions after it would count as successful.
     let needed = match.revisionsNeeded(for: likelyEffects)
     guess.match.settle { step, before in
       guard match.steps[step].isGap else { return before + (likelyEffects[step] ? 1 : 0) }

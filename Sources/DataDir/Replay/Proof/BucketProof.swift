@@ -66,7 +66,7 @@ package struct BucketProof: Equatable, Sendable {
     if stored == nil { counts.missing += 1 }
     guard first == nil else { return }
     let (observed, expected) = (text(key, stored), text(key, replayed))
-    // The text of a user does not show the hash.
+    // The summary of a user omits the password hash, so both texts can be equal.
     let isHidden = bucket == .authUsers && observed == expected
     first = ReplayDifference(
       bucket,
