@@ -94,6 +94,8 @@ struct ServingMemberTests {
     try host.fill(200)
     // A snapshot makes the server commit.
     try host.prepare("etcdctl snapshot save s.db; " + changeValue)
+    // If all writes fell into one batch, etcd serves the old value from memory until the next one.
+    try host.prepare("etcdctl put next value; etcdctl snapshot save s.db")
     try #require(try host.peer.control("get", "fixed", "--print-value-only") == "Original\n")
     for option in ["", "--endpoints $ETCDCTL_ENDPOINTS"] {
       let run = try host.run("assay verify d \(option)")
