@@ -109,13 +109,18 @@ extension Assay {
       }
       for other in others { beginRemoteCheck(other) }
       if let walDirectory, !mayLackLog { try requireLogDirectory(walDirectory) }
-      var plan = try RepairPlanner(fileSystem, runner: ThreadRunner(), progress: progress)
-        .plan(path, walDirectory: walDirectory, others: others, goal: goal) { other in
+      // The other members may be serving, and must stand still from the plan to the last audit.
+      let view = FrozenFileSystem(fileSystem)
+      var plan = try RepairPlanner(view, runner: ThreadRunner(), progress: progress)
+        .plan(path, walDirectory: walDirectory, others: others, goal: goal) { other, check in
+          guard let remote = try remoteReport(other) else {
+            return try view.report(other, progress: progress, check)
+          }
           // A damaged remote source is read in full here, to find its usable parts.
-          try remoteReport(other).flatMap { $0.verdict == .errors ? nil : $0 }
+          return remote.verdict == .errors ? try check() : remote
         }
       if plan.keepsHealthyMember, !goal.goesOnAlone, goal.scope == .everything,
-        let refusal = try objection(to: plan)
+        let refusal = try objection(to: plan, on: view)
       {
         plan.verdict = .refused(refusal)
       }
@@ -129,7 +134,9 @@ extension Assay {
   }
 
   /// Returns why a member with sound files must not simply start beside the others; nil if it may.
-  private func objection(to plan: RepairPlan) throws -> RepairRefusal? {
+  private func objection(to plan: RepairPlan, on fileSystem: any FileSystem) throws
+    -> RepairRefusal?
+  {
     func compare(_ others: [TargetReport]) throws -> MembersReport? {
       try MemberComparer(fileSystem, progress: progress).compare(
         ([plan.report] + others).compactMap {

@@ -42,7 +42,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
   ///   - walDirectory: Directory of the log, if the server runs with `--wal-dir`.
   ///   - others: Directories of other members of the cluster, backups and digests.
   ///   - goal: What the repair is to reach.
-  ///   - known: Returns the report on one of the others if its host has made one; otherwise nil.
+  ///   - reading: Returns the report on one of the others, given the check that makes it here.
   /// - Returns: The plan, or why there is none.
   /// - Throws: `FileError` or `NotEtcd` if a directory cannot be read; `LogMomentError` or
   ///   `RangeError` if no file leads to the moment of the goal.
@@ -51,7 +51,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     walDirectory: String? = nil,
     others: [String] = [],
     goal: RepairGoal = RepairGoal(),
-    known: (String) throws -> TargetReport? = { _ in nil }
+    reading: (String, _ check: () throws -> TargetReport) throws -> TargetReport = { try $1() }
   ) throws -> RepairPlan {
     var others = others
     let digests = try Digest.take(from: &others, on: fileSystem)
@@ -67,7 +67,7 @@ package struct RepairPlanner<Runner: WorkRunner> {
     let received = goal.goesOnAlone ? report.parts?.unusedDatabases ?? [] : []
     others += received.map(\.path).filter { !others.contains($0) }
     let reports = try others.map { other in
-      var found = try known(other) ?? fileSystem.verify(other, runner, progress).report
+      var found = try reading(other) { try fileSystem.verify(other, runner, progress).report }
       found.addUnreadableSectors(of: fileSystem)
       try found.prove(by: digests, on: fileSystem, runner: runner, progress: progress)
       return found
