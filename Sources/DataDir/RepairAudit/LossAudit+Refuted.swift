@@ -20,7 +20,10 @@ package struct RefutedDatabase: Sendable {
       let wal = report.parts?.wal
     else { return nil }
     // A later leader may have overwritten the entries that are not known to be committed.
-    let isCommitted = index <= min(wal.hardState?.commit ?? 0, wal.lastValidIndex)
+    // A kill often loses the last commit index, but an equal term also shows the same entries.
+    let isCommitted =
+      index <= min(wal.hardState?.commit ?? 0, wal.lastValidIndex)
+      || backend.term != nil && backend.term == wal.term(at: index)
     findings = report.groups.flatMap(\.causes).filter {
       $0.problem == .passwordEmpty
         || isCommitted && $0.severity == .error

@@ -159,10 +159,12 @@ struct UnprovenRows {
   private func doubt(at position: Int) -> DataLoss.Doubt? {
     let (row, support) = (rows[position], comparison.support[position])
     if support.doubt == .disputed { return .disputed }
-    guard !support.isReplayed, support.votes < 2, comparison.original ?? 0 == 0,
+    guard !support.isReplayed, support.votes < 2,
       row.content.key != WrittenContent.emptyKey
     else { return nil }
+    // The copy of another member's database may have a flipped bit that only this WAL shows.
     if history.isUnlogged(row) { return .contradicted }
+    guard comparison.original ?? 0 == 0 else { return nil }
     guard !comparison.isJoined else { return history.doubt(about: row) }
     if support.overflows, comparison.lineage.own.damage.mayBeUnwritten,
       history.doubt(about: row) != nil
