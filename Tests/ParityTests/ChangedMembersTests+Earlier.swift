@@ -98,6 +98,30 @@ extension ChangedMembersTests {
     #expect(try cluster.keys(1) == ["first", "later"])
   }
 
+  @Test func `a founder that keeps an old database drops no later voter unasked`() throws {
+    try put("middle", on: [0])
+    try growToThree()
+    cluster.kill()
+    try tearLog(of: "m1", at: "middle")
+    try cluster.run("cp old/member/snap/db m1/member/snap")
+    let text = try words(of: "repair m1 commit.db --keep database --in-place --accept-loss")
+    try #require(text.hasPrefix("not repaired"), "\(text)")
+    let printed = try #require(text.firstMatch(of: /go on alone: (assay repair .*--alone)/))
+    try cluster.run(printed.1 + " --in-place --accept-loss")
+    try start(0, knowing: [0])
+    #expect(try cluster.keys(0).contains("first"))
+  }
+
+  @Test func `a member that has joined can go on alone after all have lost their WALs`() throws {
+    try growToThree()
+    cluster.kill()
+    try cluster.run("rm -r m?/member/wal")
+    let summary = try plan("m2", "m1", "m3").summary
+    try repair("m2", as: summary.replacing("NAME=URL", with: "m2=\(cluster.members[1].peerURL)"))
+    try start(1, knowing: [1])
+    #expect(try cluster.keys(1) == ["first", "later"])
+  }
+
   @Test func `one of two voters is not taken back to when it was alone`() throws {
     try put("middle", on: [0])
     try grow(to: [0, 1])

@@ -61,7 +61,8 @@ extension DirectoryParts {
     return switch database {
     case .absent, .empty: true
     case .unreadable: false
-    case .read(let backend): backend.isWhole && backend.isUnused || hasTornFirstPages
+    case .read(let backend):
+      backend.isWhole && backend.isUnused && backend.newerOrphans.isEmpty || hasTornFirstPages
     }
   }
 

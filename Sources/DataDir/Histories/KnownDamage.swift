@@ -201,8 +201,15 @@ extension TargetReport {
     // A compaction removes the rows of entries that the WAL has lost, but not their revisions.
     let hasSurplus =
       errors.contains { $0.isOne(of: [.revisionAboveLog, .surplusRevisions]) } && hasWholeTree
+      && !mayHideDroppedEntry
       && !findings.contains { $0.isOne(of: [.indexBehindRows, .termLeftover, .databaseRestored]) }
     return hasSurplus || errors.contains { $0.problem == .rowsUnlogged }
+  }
+
+  /// Whether damage in the WAL may hide an applied entry that `--force-new-cluster` has replaced.
+  private var mayHideDroppedEntry: Bool {
+    guard let wal = parts?.wal, let end = wal.soundPart?.lastIndex else { return false }
+    return wal.keptEntries.contains { $0.index == end &+ 1 && $0.payload.kind == .confChange }
   }
 
   fileprivate var firstSkippedIndex: UInt64? {
@@ -213,9 +220,18 @@ extension TargetReport {
     return first <= parts?.backend?.consistentIndex ?? 0 ? first : nil
   }
 
+  /// Whether a free root page and a snapshot file both show commits after the end of the WAL.
+  ///
+  /// The root in use is then an old one, and later commits may have used its pages again.
+  private var hasOutdatedRoot: Bool {
+    parts?.backend?.hasLaterRoot == true
+      && [Problem.commitBeyondLog, .snapshotAhead].allSatisfy(findings.map(\.problem).contains)
+  }
+
   fileprivate var hasWholeTree: Bool {
     let ofLog: [Problem] = [.revisionAboveLog, .revisionBelowLog, .lastWritesMissing, .tornCopy]
     return parts?.backend?.isWhole == true && parts?.backend?.consistentIndex != nil
+      && !hasOutdatedRoot
       && !findings.contains { finding in
         finding.isOne(of: [.metaStale, .keyBounds, .compactionRest])
           || finding.severity == .error && [.bolt, .mvcc].contains(finding.problem.layer)

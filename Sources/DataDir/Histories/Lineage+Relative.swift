@@ -43,6 +43,17 @@ extension Lineage.Relative {
       && own.lastRowRevision() <= lastRevision && source.isSound()
   }
 
+  /// Returns whether it has each put on the pages of `own`, as a row or, after a compaction, as an entry.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  func hasEveryWrite(of own: Witnesses) throws -> Bool {
+    let later = try own.rows().rows.filter {
+      $0.isIntact && !$0.isTombstone && $0.sum.main > lastRevision
+    }
+    return try later.isEmpty
+      || Set(source.log().writes.lazy.map(\.content)).isSuperset(of: later.map(\.content))
+  }
+
   /// Returns whether this source has a usable row that is missing or damaged in `own`.
   ///
   /// - Throws: `FileError` if a database cannot be read.

@@ -31,24 +31,24 @@ package struct Lineage: Sendable {
     /// Its rows and entries.
     package let source: Witnesses
     /// What it has in common with the first source.
-    package fileprivate(set) var kinship: Kinship
+    package internal(set) var kinship: Kinship
     /// What it can give.
     package internal(set) var use: Use
     /// Whether its WAL has writes that its database has not applied.
     let hasPendingWrites: Bool
     /// Whether it is used without any witness: nothing can be compared, or the operator has chosen it.
-    package fileprivate(set) var isAdopted = false
+    package internal(set) var isAdopted = false
     /// An earlier source that continues the first one differently; ``kinship`` is then with that.
     package fileprivate(set) var rivalPath: String?
     /// Whether it is used although it is a copy of the database that a repair sets aside.
-    fileprivate(set) var isCopyOfRejected = false
+    var isCopyOfRejected = false
   }
 
   /// The source that is named first.
   package let own: Witnesses
   /// The others, in their order.
-  package private(set) var relatives: [Relative] = []
-  private(set) var cache = HistoryCache()
+  package internal(set) var relatives: [Relative] = []
+  var cache = HistoryCache()
 
   /// Compares the first source with the others.
   ///
@@ -70,107 +70,6 @@ package struct Lineage: Sendable {
     try followForks()
     try separateBranches()
     try doubtRivalOrigins()
-  }
-
-  /// Returns the same without the sources whose last state is not proven to be of this history.
-  ///
-  /// If a compaction has removed the last rows of an older source, the two may have forked there.
-  /// Beside a sound database, such a source has no better state to offer.
-  ///
-  /// - Throws: `FileError` if a database cannot be read.
-  package func withoutUnproven() throws -> Lineage {
-    var copy = self
-    copy.cache = HistoryCache()
-    try copy.relatives.removeAll { relative in
-      if relative.use == .unproven { return true }
-      guard let shared = relative.kinship.sharedRevision, try own.isSound() else { return false }
-      return try shared < min(relative.source.revision(), own.compactRevision)
-        && !isWitnessedToItsEnd(relative.source, relative.kinship)
-    }
-    return copy
-  }
-
-  /// Returns the lineage with the copies of a discarded database marked as unusable.
-  ///
-  /// A copy stays usable if it is the only source and the divergence is not proven.
-  ///
-  /// - Throws: `FileError` if a database cannot be read.
-  package func withoutCopies(of database: Witnesses) throws -> Lineage {
-    guard let last = try database.lastPut() else { return self }
-    let copies = try relatives.indices.filter { place in
-      let (source, use) = (relatives[place].source, relatives[place].use)
-      return try (database.damage.hasOtherHistory || use == .origin(isProven: false))
-        && source.rows().copies(at: last.revision).contains { $0.sum.isEqual(to: last.sum) }
-    }
-    let hasOther = relatives.indices.contains { !copies.contains($0) && relatives[$0].mayBeginLog }
-    var copy = self
-    guard database.damage.hasOtherHistory || hasOther else {
-      for place in copies { copy.relatives[place].isCopyOfRejected = true }
-      return copy
-    }
-    copy.cache = HistoryCache()
-    for place in copies {
-      copy.relatives[place].use = .nothing
-      copy.relatives[place].kinship = Kinship(copyOfRejectedAt: last.sum.main)
-    }
-    return copy
-  }
-
-  /// Uses the sources that have nothing to compare with the first one, if they agree with each other.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package mutating func adoptUnproven() throws {
-    var open = relatives.indices.filter { relatives[$0].use == .unproven }
-    // Ignore wiped members, which have only bootstrap entries, if another source has data.
-    if try !open.allSatisfy({ try relatives[$0].source.isBlank() }) {
-      try open.removeAll { try relatives[$0].source.isBlank() && !relatives[$0].source.hasNoData() }
-    }
-    // A directory without a database and a WAL contradicts no other source.
-    let sources = try open.map { relatives[$0].source }.filter { try !$0.hasNoData() }
-    // Two branches of a fork both continue an older source, so compare with the newest one too.
-    let newest = try sources.max { try $0.revision() < $1.revision() }
-    for source in sources.dropFirst() {
-      guard try Kinship(sources[0], source).sharesLog else { return }
-      if let newest, newest !== source, try Kinship(newest, source).kind == .forked { return }
-    }
-    cache = HistoryCache()
-    for place in open { (relatives[place].use, relatives[place].isAdopted) = (.everything, true) }
-  }
-
-  /// Uses the whole of the newest backup that ends before the WAL and fits its transactions.
-  ///
-  /// The transactions prove the backup only up to the highest `mod_revision` that they compare.
-  /// Without the rest, a member that has lost its database would also lose all users and leases.
-  ///
-  /// - Throws: `FileError` if a file cannot be read.
-  package mutating func adoptTiedBackup() throws {
-    let tied = try relatives.indices.filter { try relatives[$0].endsBeforeLog(of: own) }
-    let ranks = try tied.map {
-      (relatives[$0].lastRevision, try relatives[$0].source.revision(), $0)
-    }
-    guard let (proven, revision, place) = ranks.max(by: <),
-      try relatives.allSatisfy({ try $0.use != .everything || $0.source.revision() < revision })
-    else { return }
-    // If another source fits the WAL as well and has other rows, the operator must choose.
-    let source = relatives[place].source
-    guard
-      try !relatives.contains(where: {
-        try $0.source !== source && $0.lastRevision >= proven
-          && Kinship($0.source, source).isConflict
-      })
-    else { return }
-    cache = HistoryCache()
-    (relatives[place].use, relatives[place].isAdopted) = (.everything, true)
-  }
-
-  /// Returns the lineage with sources marked as unproven if only an empty member made them usable.
-  package func withoutAdopted() -> Lineage {
-    var copy = self
-    copy.cache = HistoryCache()
-    for place in relatives.indices where relatives[place].isAdopted {
-      (copy.relatives[place].use, copy.relatives[place].isAdopted) = (.unproven, false)
-    }
-    return copy
   }
 
   private func use(of other: Witnesses, _ kinship: Kinship) throws -> Use {
@@ -238,7 +137,7 @@ package struct Lineage: Sendable {
   }
 
   /// Whether the own log has the last entry that a database has applied, or ends before it.
-  private func isWitnessedToItsEnd(_ other: Witnesses, _ kinship: Kinship) throws -> Bool {
+  func isWitnessedToItsEnd(_ other: Witnesses, _ kinship: Kinship) throws -> Bool {
     let (runs, index) = (try own.log().runs, other.consistentIndex ?? 0)
     if case .sameEntry(let last) = kinship.witness, last >= index { return true }
     if case .sameRow = kinship.witness { return false }
@@ -352,16 +251,19 @@ package struct Lineage: Sendable {
 
   /// Trusts the other members if only a few rows of this one are left, and they have these too.
   private mutating func adoptOtherMembers() throws {
-    guard own.layout.kind == .dataDir, own.isDamaged, own.consistentIndex == nil,
-      try own.log().entries.allSatisfy({ $0.hash == 0 }), case let last = try own.lastRowRevision()
+    let proven = relatives.indices.filter {
+      relatives[$0].use == .everything && relatives[$0].source.report?.parts?.owner != nil
+    }
+    guard own.layout.kind == .dataDir, own.isDamaged, own.consistentIndex == nil || !proven.isEmpty,
+      try own.log().entries.allSatisfy({ $0.hash == 0 })
     else { return }
     let places = relatives.indices.filter { place in
       guard case .rows = relatives[place].use, let parts = relatives[place].source.report?.parts
       else { return false }
       return relatives[place].kinship.kind == .same && parts.owner != nil && parts.needsOthers
     }
-    guard places.contains(where: { relatives[$0].lastRevision >= last }),
-      try places.dropFirst().allSatisfy({
+    guard try places.contains(where: { try relatives[$0].hasEveryWrite(of: own) }),
+      try (places.dropFirst() + proven).allSatisfy({
         try Kinship(relatives[places[0]].source, relatives[$0].source).sharesLog
       })
     else { return }

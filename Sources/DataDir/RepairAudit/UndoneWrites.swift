@@ -130,13 +130,19 @@ struct UndoneWrites {
   ///
   /// After a compaction, the damaged database has no tombstone that proves the deletion.
   private func undoneDeletions() -> [UInt64] {
-    log.writes.prefix { $0.index <= applied }.filter { write in
+    let areRevisionsShifted = served.contains { key, row in
+      !row.isTouched && kept[key]?.content == row.content && kept[key]?.revision != row.sum.main
+        && writes.isOnly(row.content) && kept[key]?.index ?? 0 <= applied
+    }
+    return log.writes.prefix { $0.index <= applied }.filter { write in
       let key = write.content.key
       guard write.kind == .deletion, write.expectedRevision != nil,
         served[key]?.isTombstone ?? true,
         let last = kept[key], last.content != nil
       else { return false }
-      return term(of: last.index) < term(of: write.index)
+      // With shifted revisions, the comparison also fails on a row from after the last start.
+      return areRevisionsShifted
+        ? last.index < write.index : term(of: last.index) < term(of: write.index)
     }.map(\.content.key)
   }
 

@@ -150,7 +150,7 @@ package struct BackendFacts: Sendable {
 
   /// Whether no server has applied an entry to the database yet, so that nothing can be missing.
   package var isUnused: Bool {
-    rowCount == 0 && consistentIndex ?? 0 == 0 && pairs("members").isEmpty
+    rowCount == 0 && consistentIndex ?? 0 == 0 && pairs("members").isEmpty && strayRootKeys.isEmpty
   }
 
   /// Creates the facts of a database that was not read yet.

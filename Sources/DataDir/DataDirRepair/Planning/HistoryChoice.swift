@@ -86,6 +86,8 @@ extension PlanSearch {
       }
     }
     guard isAlone else { throw RepairRefusal.needsOwnLog }
+    // The later search has no WAL, and so cannot tell which voters have joined after its end.
+    if let reason = try objectionToBeingAlone() { throw reason }
     let ofDatabase = choice(.database) { database in
       // Once etcd has run on the database, the later entries are of its history.
       let isOwn = database.changes.substitutes.isEmpty && !database.isNewState
@@ -93,6 +95,7 @@ extension PlanSearch {
     }
     var kept = try view(without(.wal))
     kept.lineage = kept.lineage.withoutAdopted()
+    if !hasServed { kept.lineage = try kept.lineage.withoutStates(ofLogIn: lineage) }
     return (ofDatabase, kept)
   }
 

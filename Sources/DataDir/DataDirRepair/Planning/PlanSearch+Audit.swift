@@ -25,7 +25,7 @@ extension PlanSearch {
     {
       plan.verdict = .repair(steps + [step], promise)
     }
-    if result.isAlone, choice?.kept.part != .database, let reason = try objectionToBeingAlone() {
+    if result.isAlone, let reason = try objectionToBeingAlone() {
       throw reason
     }
     let verdict = try auditor.verdict(on: result)

@@ -93,7 +93,8 @@ extension PlanSearch {
   {
     var result = membership
     for member in goal.peerURLs {
-      let place = result.members.firstIndex { $0.name == member.name || $0.idText == member.name }
+      // Among several members, a new URL may be the old one of another.
+      let place = result.members.firstIndex { $0.isNamed(by: member, orByURL: goal.goesOnAlone) }
       guard let place else {
         // A member has no name before its first start.
         let known = result.members.map { other in

@@ -66,7 +66,9 @@ extension PlanSearch {
     let damaged = peers.compactMap(\.parts.wal?.metadata?.nodeID)
     let unnamed = left.map(\.id).filter { !damaged.contains($0) }
     let given = (goal.goesOnAlone ? goal.peerURLs : []) + [goal.member].compactMap { $0 }
-    let named = membership.members.filter { member in given.contains { $0.name == member.name } }
+    let named = membership.members.filter { member in
+      given.contains { member.isNamed(by: $0, orByURL: true) }
+    }
     // The only voter may be among the others, since a copy of this member looks like another one.
     let voters =
       others.isEmpty || left.isEmpty && started.isEmpty ? membership.confState.voters : []
@@ -92,6 +94,17 @@ extension PlanSearch {
     return (parts.members.map(\.id).filter(removed.contains) + justRemoved).contains {
       started.contains($0) && !named.contains($0)
     }
+  }
+}
+
+extension MemberRecord {
+  /// Returns whether a `NAME=URL` of the operator means this member.
+  ///
+  /// Up to 3.5, a database lacks the name of a member that has joined, so its URLs can count instead.
+  func isNamed(by given: MemberRecord, orByURL: Bool) -> Bool {
+    name == given.name || idText == given.name
+      || orByURL && name.isEmpty && !lacksPeerURL
+        && Set(peerURLs ?? []) == Set(given.peerURLs ?? [])
   }
 }
 

@@ -226,7 +226,9 @@ extension RepairStep {
       "etcd \(earlier) refuses a database of \(later); a backup from after the downgrade avoids that"
     case .dropMembers:
       "one member is a quorum; never start the others on their old directories, but add them anew with `assay member replace`"
-    case .restoreAgain: "the WAL has the entries since that restore"
+    case .restoreAgain:
+      "the WAL has the entries since that restore. If several backups have this revision, name the "
+        + "one that was restored: their leases, users and roles may differ"
     case .mendLog: "they are this member's, and continue the checksums of its WAL"
     case .addLeases:
       "without a lease the keys did not expire either; `etcdctl lease revoke` can then delete them"
