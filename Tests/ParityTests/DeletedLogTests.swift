@@ -85,14 +85,25 @@ struct DeletedLogTests {
     #expect(try folder.start("m").control("user", "list") == "alice\n")
   }
 
-  @Test func `beside a new cluster with keys, the backups are one history to choose`() throws {
+  @Test(arguments: [
+    (3, "true"), (10, "rm m/member/snap/db"), (10, "truncate -s 8192 m/member/snap/db"),
+  ])
+  func `beside a new cluster with keys, the backups are one history to choose`(
+    count: Int,
+    damage: String
+  )
+    throws
+  {
     try folder.run("rm -r m/member")
     let server = try folder.start("m")
-    for key in ["new", "newer", "newest"] { try server.control("put", key, "other") }
+    for number in 0..<count { try server.control("put", "new\(number)", "other") }
     try server.control("snapshot", "save", folder.path("commit.db"))
     server.kill()
+    try folder.run(damage)
     let report = try follow("snap restore")
-    #expect(report.hasPrefix("the files have 2 different histories"), "\(report)")
+    let first =
+      damage.hasPrefix("truncate") ? "m: the database" : "the files have 2 different histories"
+    #expect(report.hasPrefix(first), "\(report)")
     #expect(report.ranges(of: "`assay snap restore ").count == 1, "\(report)")
     #expect(try folder.start("NEW").keys() == ["mon", "tue", "wed"])
   }

@@ -135,6 +135,43 @@ extension Comparison {
     }
   }
 
+  /// Makes a separate history of the backups, if members without a usable database have begun anew.
+  ///
+  /// A wiped member founds a cluster with its old id. Without its rows, only its WAL shows that the
+  /// backups have all the earlier keys.
+  ///
+  /// - Throws: `FileError` if a file can no longer be read.
+  mutating func separateBackupsOfEarlierCluster() throws {
+    let logs = grouping.places.map { members[$0] }
+    guard rivals.isEmpty, !logs.isEmpty,
+      logs.allSatisfy({
+        $0.log?.beginsWithoutDatabase == true
+          && ($0.database?.isWhole != true || $0.database?.isUnused == true)
+      })
+    else { return }
+    let backups = members.indices.filter {
+      members[$0].parts.layout.isSealable && members[$0].hasSoundDatabase && hasComparableRows($0)
+    }
+    // A backup of the new cluster shows that the operator has meant to keep it.
+    guard
+      try backups.allSatisfy({ place in
+        try logs.contains { try Kinship($0.witnesses, members[place].witnesses).kind == .unrelated }
+      })
+    else { return }
+    for place in backups where members[place].database?.revision ?? 1 > 1 {
+      addRival(place)
+      faults[place] = "it has another history than \(paths(grouping.places))"
+      add(
+        .rowsDiffer,
+        place,
+        observed: "other writes than the WAL of \(paths(grouping.places))",
+        expected: "one history",
+        consequence: "the members lack the keys of this backup, as after a start on an empty "
+          + "directory; if it is of an abandoned history, verify again without it"
+      )
+    }
+  }
+
   /// Whether a path is a data directory whose WAL, and so whose member id, is lost.
   func isDirectoryWithoutID(_ place: Int) -> Bool {
     grouping.standings[place] == .database && members[place].parts.layout.kind == .dataDir

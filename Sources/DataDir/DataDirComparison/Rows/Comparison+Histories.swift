@@ -37,6 +37,7 @@ extension Comparison {
     }
     try separateForkedDirectories(from: trusted)
     try separateForkedBackups()
+    try separateBackupsOfEarlierCluster()
     if disputedCopyCount > 0, rivals.count == disputedCopyCount + 1 { return try compareCopies() }
     try moveLaterBackups()
     try placeDatabases()
