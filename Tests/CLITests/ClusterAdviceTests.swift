@@ -15,13 +15,24 @@ struct ClusterAdviceTests {
       let path: String
       let verdict: String?
     }
-    struct Step: Decodable { let command: String }
+    struct Step: Decodable {
+      let command: String
+      let loses: String?
+    }
     struct Fate: Decodable { let path, fate: String }
     struct Comparison: Decodable { let recovery: Plan }
     struct Plan: Decodable {
       let summary: String
       let fates: [Fate]
       let steps: [Step]
+
+      /// Whether it tells the operator that the members go on with all their data.
+      var promisesAll: Bool {
+        steps.allSatisfy { $0.loses == nil }
+          && summary.contains(
+            /no committed entry is missing|every (committed )?entry|nothing is lost/
+          )
+      }
     }
 
     let targets: [Target]
@@ -29,12 +40,15 @@ struct ClusterAdviceTests {
   }
 
   private enum Kind {
-    case partial, restored, changing
+    case partial, restored, changing, total
 
     func outage(in folder: String, _ choices: Choices) throws -> any ClusterOutage {
-      self == .changing
-        ? try ChangingOutage(in: folder, choices)
-        : try PartialOutage(in: folder, choices, isRestored: self == .restored)
+      switch self {
+      case .partial: try PartialOutage(in: folder, choices)
+      case .restored: try PartialOutage(in: folder, choices, isRestored: true)
+      case .changing: try ChangingOutage(in: folder, choices)
+      case .total: try TotalOutage(in: folder, choices)
+      }
     }
   }
 
@@ -54,7 +68,10 @@ struct ClusterAdviceTests {
     let paths = (order == names.count ? names.reversed() : Array(names[order...] + names[..<order]))
       .joined(separator: " ")
     _ = try run("mkdir -p \(paths)", status: [0])
-    let verified = try run("assay verify \(paths) -w json", status: [0, 4, 8])
+    let verified = try run(
+      "assay verify \(paths) \(outage.backups.joined(separator: " ")) -w json",
+      status: [0, 4, 8]
+    )
     let report = try JSONDecoder().decode(Report.self, from: Data(verified.output.utf8))
     let plan = report.comparison?.recovery
     choices.note("verify \(paths): \(plan?.summary ?? "no plan")")
@@ -66,22 +83,54 @@ struct ClusterAdviceTests {
       let usedCount = report.targets.count { $0.verdict != nil }
       return try choices.hold(usedCount < 2, "there is no plan for \(usedCount) directories")
     }
+    let seesLoss = verified.output.contains("which none of these WALs has")
+    try choices.hold(!seesLoss || outage.complete == nil, "a loss, although a member has all")
     let isKept = plan.fates.allSatisfy { $0.fate == "kept" } && !plan.summary.contains("--alone")
-    try choices.hold(isKept || verified.status != 0, "status 0, although a member must change")
+    try choices.hold(
+      isKept || outage.complete == nil || verified.status != 0,
+      "status 0, although a member must change"
+    )
     // If the plan offers several `--alone` commands, choose the member that has all writes.
-    let alone = plan.summary.matches(of: /`(assay repair (m\d) [^`]*--alone)`/).map(\.output)
-    let fitting = alone.filter { $0.1.contains(outage.complete) }
-    if let command = fitting.first(where: { $0.2 == outage.complete }) ?? fitting.first
+    let alone = plan.summary.matches(
+      of: /`(assay repair (m\d) [^`]*--alone(?: --peer-urls [^`]*)?)`/
+    ).map(\.output)
+    let complete = outage.complete ?? names[order % names.count]
+    let fitting = alone.filter { $0.1.contains(complete) }
+    if let command = fitting.first(where: { $0.2 == complete }) ?? fitting.first
       ?? alone.first
     {
       choices.tally("goes on alone")
       try choices.hold(!outage.hasMajority, "an undamaged majority is dissolved")
-      _ = try run(command.1 + " --output new --accept-loss", status: [1])
+      let line = command.1.replacing("NAME=URL", with: "\(command.2)=http://\(command.2):2380")
+      let repair = try run(line + " --output new --accept-loss", status: [1])
+      if outage.complete == nil, repair.output.contains("LOSES") { return }
       return try outage.checkLoneMember(in: "new")
     }
     for step in plan.steps where step.command.hasPrefix("assay repair") {
       _ = try run(step.command, status: [1])
     }
+    guard var total = outage as? TotalOutage else { return try start(outage, by: plan, choices) }
+    if !plan.promisesAll {
+      choices.tally("names a loss")
+      try choices.hold(verified.status != 0, "status 0, although writes may be lost")
+      total.acceptLoss()
+    }
+    let last = plan.steps.last?.command ?? (plan.summary.contains("Start no") ? plan.summary : "")
+    guard let restore = last.firstMatch(of: /assay snap restore \S+/) else {
+      return try start(total, by: plan, choices)
+    }
+    let member = "--name m1 --initial-cluster m1=http://m1:2380 --initial-advertise-peer-urls"
+    _ = try run(
+      "\(restore.0) --data-dir new --accept-loss \(member) http://m1:2380",
+      status: [0]
+    )
+    try total.checkLoneMember(in: "new")
+  }
+
+  /// Starts the members that a plan names, and checks what they serve.
+  private static func start(_ outage: any ClusterOutage, by plan: Report.Plan, _ choices: Choices)
+    throws
+  {
     func named(_ pattern: Regex<(Substring, Substring)>) -> [String] {
       plan.summary.matches(of: pattern).flatMap { $0.1.matches(of: /m\d/).map { String($0.0) } }
     }
@@ -149,6 +198,37 @@ struct ClusterAdviceTests {
 
   @Test func `after membership changes, no member that the plan starts serves old data`() throws {
     try Self.law(.changing, "the plan after membership changes can be followed").check()
+  }
+
+  @Test func `if all members are hit, a plan keeps or names each write that a file shows`() throws {
+    try Self.law(.total, "the plan for three damaged members promises no more than it keeps")
+      .check()
+  }
+
+  @Test(
+    arguments: [
+      (1, 43, "only a snapshot file shows the last commits"),
+      (1, 182, "only free pages have the last rows"),
+      (1, 264, "a member that looks healthy has a later snapshot file"),
+      (1, 459, "the last rows have nothing to compare with the other members"),
+      (1, 414, "a repair would write over the last rows"),
+      (1, 392, "only an earlier root page shows the last commit"),
+      (2, 825, "the newest WAL has lost its member id"),
+      (3, 312, "nothing ties the only later database to the members"),
+      (2, 1056, "the last write is a deletion"),
+    ] as [(UInt64, Int, String)]
+  )
+  func `any file can show that the members were rolled back`(
+    seed: UInt64,
+    number: Int,
+    text: String
+  ) {
+    #expect(Self.law(.total, text).search(seed: seed, case: number, shrinkRuns: 0) == nil)
+  }
+
+  @Test func `a flipped bit is not copied to a member whose WAL has lost only a commit index`() {
+    let law = Self.law(.partial, "the other member's WAL is damaged, and does not show the bit")
+    #expect(law.search(seed: 11, case: 111, shrinkRuns: 0) == nil)
   }
 
   @Test func `a repaired member still counts as a source for the next repair of the plan`() {

@@ -23,7 +23,7 @@ struct DigestEventsTests {
       let (scratch, disk, progress) = (try Scratch(), DiskFileSystem(), SilentProgress())
       let outage = try PartialOutage(in: scratch.path("c"), choices)
       let report = try Verifier(disk, runner: SerialRunner()).verify(
-        scratch.path("c/" + outage.complete)
+        scratch.path("c/" + (try #require(outage.complete)))
       )
       let own = try Witnesses(report, on: disk, progress: progress)
       let bytes = try Digest.encoded(report, own, host: "host", isConnected: false)

@@ -1,3 +1,4 @@
+import Foundation
 import TestRunning
 import Testing
 import ToolDriver
@@ -36,6 +37,64 @@ struct RunningLeaderTests {
     try cluster.start(2, options: options + ["--initial-cluster-state", "existing"])
     try cluster.waitForLeader(2)
     return try cluster.keys(2)
+  }
+
+  /// After an earlier repair, the WAL of `m3` has no entry 1, so a running member's database is copied.
+  @Test(arguments: ["true", "rm -r m3/member/wal; assay repair m3 m1 m2 --in-place; test $? = 1"])
+  func `members that serve under load are never stopped for a damaged third`(past: String) throws {
+    try putAndKillThird()
+    try cluster.run(past)
+    try cluster.run("truncate -s 100 m3/member/snap/db")
+    let writers = try cluster.putUntilKilled()
+    var commands: [String] = []
+    for number in 0..<6 {
+      commands = try Comparison.of("m1 m3 m2", in: cluster.folder).recovery.steps.map(\.command)
+      try #require(!commands.contains { $0.contains(/(wait|set-aside) m[12]/) }, "\(commands)")
+      try cluster.run("assay repair m3 m1 m2 --output copy\(number)")
+    }
+    try cluster.carryOut(commands)
+    let confirmed = try cluster.confirmedKeys()
+    try start([2])
+    #expect(try cluster.keys(2).isSuperset(of: confirmed.union(["shared"])))
+    cluster.kill()
+    for writer in writers { writer.waitUntilExit() }
+  }
+
+  @Test func `a flipped bit in a consistent index does not make its member the newest`() throws {
+    try putAndKillThird()
+    try cluster.control(0, "put", "later", "value")
+    cluster.kill()
+    try folder.damage("m3") { bytes in
+      for name in bytes.ranges(of: Array("consistent_index".utf8)) {
+        bytes[name.upperBound + 5] ^= 1
+      }
+    }
+    let plan = try Comparison.of("m1 m2 m3", in: cluster.folder).recovery
+    try #require(plan.summary.hasPrefix("Start m1 and m2"), "\(plan.summary)")
+    try start([0, 1])
+    try cluster.carryOut(plan.steps.map(\.command))
+    #expect(try cluster.keys(2) == ["shared", "later"])
+  }
+
+  @Test(arguments: [("rm -r m3 && mv old m3", "m1 m2 m3"), ("rm -r m3/member/wal", "m3 m1")])
+  func `beside a running member, the plan also leads to a replacement`(
+    damage: String,
+    paths: String
+  )
+    throws
+  {
+    try putAndKillThird()
+    try cluster.run("cp -a m3 old")
+    try start([2])
+    try cluster.putAndBackUp("later")
+    cluster.kill(2)
+    try cluster.run(damage)
+    let summary = try Comparison.of(paths, in: cluster.folder).recovery.summary
+    try #require(summary.hasSuffix("`assay member replace`."), "\(summary)")
+    try cluster.carryOut([
+      "assay member replace m3 --name m3 --endpoints \(cluster.members[0].clientURL) --no-start --yes"
+    ])
+    #expect(try keysOfNewThird() == ["shared", "later"])
   }
 
   @Test func `the forecast for a truncated WAL names the panic beside the old leader`() throws {

@@ -15,7 +15,7 @@ package struct ChangingOutage: ClusterOutage {
   /// The members whose files are as the server has left them.
   package let undamaged: [String]
   /// The last leader.
-  package let complete: String
+  package let complete: String?
   /// Whether no member is damaged, and the kill did not interrupt a membership change.
   package let hasMajority: Bool
   private let cluster: ChangingCluster

@@ -14,7 +14,7 @@ package struct PartialOutage: ClusterOutage {
   /// The members whose files are as the server has left them.
   package let undamaged: [String]
   /// A member that has every write.
-  package let complete: String
+  package let complete: String?
   /// Whether they are a quorum that can go on as it is.
   package let hasMajority: Bool
   private let ledger: Ledger
@@ -77,17 +77,10 @@ package struct PartialOutage: ClusterOutage {
 
   /// Starts members, the complete one last, and compares each with the ledger.
   package func checkCluster(of started: [String], filled: [String]) throws {
-    let group = try MemberGroup(3)
-    for place in names.indices { try group.stop(place) }
-    defer { for place in names.indices { _ = Result { try group.stop(place) } } }
-    for place in names.indices { try group.replaceFiles(of: place, by: started, in: folder) }
-    for names in [started.filter { $0 != complete }, started.filter { $0 == complete }, filled] {
-      for place in names.compactMap(Self.names.firstIndex) { try group.start(place) }
-      group.pass(20_000)
-    }
-    for (place, name) in Self.names.enumerated() where started.contains(name) {
+    let waves = [started.filter { $0 != complete }, started.filter { $0 == complete }]
+    for (name, state) in try MemberGroup(3).serve(folder, starting: waves, filling: filled) {
       // A member that catches up raises its own alarm when it applies a refused put.
-      try check(try Ledger.State { try group.ask(place, $0, $1) }, of: name, without: .alarm)
+      try check(state, of: name, without: .alarm)
     }
   }
 

@@ -3,7 +3,7 @@ internal import EtcdMessages
 internal import ProtoWire
 internal import WALFormat
 
-/// What the damaged files of `m1` still show, found by comparison with the sound ones.
+/// What the damaged files of a member still show, found by comparison with the sound ones.
 ///
 /// The checker has no part in this. A record that is harmed is no trace: it looks like a write that
 /// was never acknowledged.
@@ -16,6 +16,8 @@ struct Traces {
   private(set) var entries: Set<UInt64> = []
   /// The greatest index that any record, page or name shows.
   private(set) var lastIndex: UInt64 = 0
+  /// The greatest index that a hard state, a page or a snapshot file shows as committed.
+  private(set) var committedIndex: UInt64 = 0
   /// The greatest revision of a row on any page, in use or not; 0 if there is none.
   private(set) var lastRevision: Int64 = 0
   /// Revisions in which an old leaf differs from the right one, whose first row it has.
@@ -24,13 +26,13 @@ struct Traces {
   private(set) var hiddenRevisions: Set<Int64> = []
 
   /// Searches the files.
-  init(_ cluster: LivedCluster, _ disk: DamagedFiles) throws {
+  init(_ cluster: LivedCluster, _ disk: DamagedFiles, of member: String = "m1") throws {
     var isWhole = true
     // A log only grows, so the last version of a segment has all records of the earlier ones.
     let sound = (cluster.earlierFiles + [cluster.files]).reduce(into: [String: [UInt8]]()) {
       $0.merge($1) { $1 }
     }
-    for path in sound.keys.sorted() where path.hasPrefix("m1/") && path.hasSuffix(".wal") {
+    for path in sound.keys.sorted() where path.hasPrefix(member + "/") && path.hasSuffix(".wal") {
       guard cluster.files[path] != nil || disk.files[path] != nil else { continue }
       let (bytes, found) = (sound[path] ?? [], disk.readable(path))
       for (range, kind, data) in Self.records(in: bytes) {
@@ -42,22 +44,25 @@ struct Traces {
         guard isThere else { continue }
         lastIndex = max(lastIndex, index)
         if kind == .entry { entries.insert(index) }
+        if kind == .state { committedIndex = max(committedIndex, index) }
         if kind == .entry, isWhole { wholeIndex = index }
       }
     }
-    for path in disk.files.keys where path.hasPrefix("m1/") {
+    for path in disk.files.keys where path.hasPrefix(member + "/") {
       // Both kinds of names end with an index: of the snapshot, or of the segment's first entry.
       let digits = path.split(separator: "-").last?.prefix(16)
       guard let index = digits.flatMap({ UInt64($0, radix: 16) }), index > 0 else { continue }
       lastIndex = max(lastIndex, path.hasSuffix(".wal") ? index - 1 : index)
+      if path.hasSuffix(".snap") { committedIndex = max(committedIndex, index) }
     }
-    let database = disk.readable("m1/member/snap/db")
+    let database = disk.readable(member + "/member/snap/db")
     let indexes = Self.consistentIndexes(in: database).filter { !cluster.staleIndexes.contains($0) }
     lastIndex = max(lastIndex, indexes.max() ?? 0)
+    committedIndex = max(committedIndex, indexes.max() ?? 0)
     // In a truncated page, the last row may be incomplete.
     let end = max(database.count / 4096 * 4096, database.count - 700)
     lastRevision = Self.revisions(in: Array(database.prefix(end))).max() ?? 0
-    let right = cluster.files["m1/member/snap/db"] ?? []
+    let right = cluster.files[member + "/member/snap/db"] ?? []
     for end in stride(from: 4096, through: min(database.count, right.count), by: 4096) {
       let pages = [database, right].map { Array($0[end - 4096..<end]) }
       let rows = pages.map(Self.revisions)

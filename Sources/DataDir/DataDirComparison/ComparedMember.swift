@@ -16,7 +16,7 @@ struct ComparedMember: Sendable {
   var parts: DirectoryParts
   /// Whether its database has rows that no entry of its log has made.
   var hasUnloggedRows: Bool
-  /// Whether its database may belong to another WAL, so that its consistent index says nothing.
+  /// Whether its database may belong to another WAL, or its consistent index cannot be right.
   var hasForeignDatabase: Bool
   /// Whether its WAL is from a restore, and its database may be from before that.
   var isFromBeforeRestore: Bool
@@ -125,6 +125,23 @@ extension ComparedMember {
       case .sameEntry = try Kinship(witnesses, other.witnesses).witness
     else { return false }
     return true
+  }
+
+  /// Whether its consistent index lies beyond every WAL, although its rows do not.
+  ///
+  /// The index has no checksum. With a flipped bit, the member would pass for the newest one.
+  func hasImpossibleIndex(beside all: [ComparedMember]) -> Bool {
+    let cluster = all.filter { $0.identity?.clusterID == identity?.clusterID }
+    guard let log, log.soundPart == nil, hasSoundDatabase, let revision = database?.revision,
+      let end = cluster.map({ max($0.log?.lastKnownIndex ?? 0, $0.snapshotIndex) }).max(),
+      appliedIndex > end
+    else { return false }
+    return cluster.contains { other in
+      guard other.isSound, let theirs = other.database?.revision else { return false }
+      // A few entries in a row can leave the revision as it is, but hardly a thousand.
+      return revision < theirs
+        || appliedIndex - end > 1_000 && revision - theirs <= end - min(end, other.appliedIndex)
+    }
   }
 
   /// Why the rows are not reliable, if they are not.

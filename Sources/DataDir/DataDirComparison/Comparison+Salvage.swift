@@ -24,6 +24,11 @@ extension Comparison {
     let bases = (backups + [newest].compactMap { $0 })
       .ordered { $0.database?.revision ?? 0 > $1.database?.revision ?? 0 }
     guard !grouping.places.isEmpty else { return }
+    for place in current where faults[place] == nil {
+      if let index = try hiddenCommit(of: place), index > committedIndex {
+        salvagedIndexes[place] = index
+      }
+    }
     for place in current where !members[place].hasSoundDatabase && faults[place] == nil {
       guard !members[place].hasForeignDatabase else { continue }
       let source = members[place].witnesses
@@ -34,7 +39,25 @@ extension Comparison {
       else { continue }
       let count = UInt64(last - (base.database?.revision ?? last))
       let (index, isTooLarge) = base.appliedIndex.addingReportingOverflow(count)
-      if !isTooLarge { salvagedIndexes[place] = index }
+      if !isTooLarge { salvagedIndexes[place] = max(index, salvagedIndexes[place] ?? 0) }
     }
+  }
+
+  /// Returns a commit index that only counts once the member is repaired; nil if it has none.
+  ///
+  /// Members that lack this entry must not elect a leader, or the repaired one can never follow it.
+  private func hiddenCommit(of place: Int) throws -> UInt64? {
+    let (member, logs) = (members[place], grouping.places.map { members[$0] })
+    // A WAL whose head is damaged has no member id.
+    if isDirectoryWithoutID(place), member.log != nil,
+      try logs.contains(where: { try Kinship($0.witnesses, member.witnesses).sharesLog })
+    {
+      return member.committedIndex
+    }
+    // If the last root page is lost, the repair may go back to an earlier one.
+    guard member.database?.consistentIndex == nil, !member.hasForeignDatabase,
+      let root = member.witnesses.consistentIndex
+    else { return nil }
+    return logs.contains { $0.log?.lastKnownIndex ?? 0 >= root } ? root : nil
   }
 }

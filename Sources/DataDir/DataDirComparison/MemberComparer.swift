@@ -37,6 +37,9 @@ package struct MemberComparer {
     for place in members.indices where try unrestored.contains(where: members[place].hasReceived) {
       (members[place].hasForeignDatabase, members[place].isFromBeforeRestore) = (true, true)
     }
+    for place in members.indices where members[place].hasImpossibleIndex(beside: members) {
+      members[place].hasForeignDatabase = true
+    }
     var state = Comparison(members)
     try state.readLogs()
     try state.compareLogs()
@@ -44,7 +47,7 @@ package struct MemberComparer {
     state.checkStandings()
     state.checkRestores()
     let isAnyRunning = sources.compactMap(\.report).contains {
-      $0.parts?.wal != nil && $0.findings.contains { $0.problem == .inUse }
+      $0.parts?.wal != nil && $0.isRunning
     }
     if isAnyRunning {
       state.report.unproven.append(
@@ -168,8 +171,10 @@ struct Comparison {
   }
 
   /// The highest committed index of all members.
-  var committedIndex: UInt64 {
-    (grouping.places.map { members[$0].committedIndex } + salvagedIndexes.values).max() ?? 0
+  var committedIndex: UInt64 { committedIndex(of: grouping.places) }
+
+  private func committedIndex(of places: [Int]) -> UInt64 {
+    (places.map { members[$0].committedIndex } + salvagedIndexes.values).max() ?? 0
   }
 
   /// Marks members that have no database, and whose log cannot give one.
@@ -211,6 +216,8 @@ struct Comparison {
   mutating func finish() throws {
     report.roster = grouping.roster.members
     report.committedIndex = committedIndex
+    let stopped = grouping.places.filter { members[$0].witnesses.report?.isRunning != true }
+    report.committedIndexAtRest = committedIndex(of: stopped)
     report.members = try members.indices.map { place in
       let member = members[place]
       let record = member.identity.flatMap { grouping.roster.member($0.nodeID) }

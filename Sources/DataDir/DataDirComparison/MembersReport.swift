@@ -95,6 +95,8 @@ package struct MembersReport: Sendable {
   package internal(set) var electorate = Electorate([], roster: ClusterRoster([]))
   /// The highest index that any member knows to be committed.
   package var committedIndex: UInt64 = 0
+  /// The same without the members that are running.
+  package var committedIndexAtRest: UInt64 = 0
   /// The highest index of a damaged member's snapshot; it was committed, even if no WAL says so.
   package internal(set) var snapshotIndex: UInt64 = 0
   /// Result of comparing the logs, in one line; nil with fewer than two.
@@ -121,6 +123,8 @@ package struct MembersReport: Sendable {
   package var usesV2 = false
   /// Whether a member shows committed entries that the cluster has gone on without.
   package var hasLostCommits = false
+  /// The members whose files show commits after the last entry that can be read.
+  package internal(set) var laterMembers: [LaterMember] = []
   /// The newest backup that goes on after all members; nil for none.
   package var laterBackup: LaterBackup?
   /// Positions of removed members that do not know it, and are a quorum by their own membership.

@@ -95,7 +95,8 @@ extension Comparison {
       grouping.places.contains(place) || standings[place] == .database && hasComparableRows(place)
     }
     let backup = report.laterBackup.flatMap { $0.isProven ? $0 : nil }
-    let committed = max(committedIndex, backup.map { members[$0.place].appliedIndex } ?? 0)
+    let backupIndex = backup.map { members[$0.place].appliedIndex } ?? 0
+    let committed = max(committedIndex, backupIndex)
     let trusted = places.filter { faults[$0] == nil }.map { members[$0] }
     let newest = trusted.map(\.lastEntry).max()
     // Entries behind damage cannot be kept, but a client may have been told of them.
@@ -103,14 +104,19 @@ extension Comparison {
       .filter { $0 < WALReport.indexBound }
     let received = trusted.flatMap(\.parts.unusedDatabases).map(\.index)
     report.snapshotIndex = trusted.map(\.snapshotIndex).max() ?? 0
-    let saved = received.filter { $0 < WALReport.indexBound } + [report.snapshotIndex]
-    let last = max(newest?.index ?? 0, committed, (hidden + saved).max() ?? 0)
+    let saved = received.filter { $0 < WALReport.indexBound }
+    let stored = grouping.places.map { members[$0].committedIndex } + [backupIndex]
+    let known = (stored + hidden + saved).reduce(newest?.index ?? 0, max)
+    try checkLaterCommits(after: known, in: trusted)
+    let last = report.laterMembers.map(\.index).reduce(
+      max(known, committed, report.snapshotIndex),
+      max
+    )
     let logs = places.map { members[$0] }.filter { $0.log != nil }
     let voters = places.filter { standings[$0] == .voter }
-    let wholeCount = voters.count {
-      members[$0].witnesses.report?.mayLackEnd == false && !replacedLogs.contains($0)
-    }
-    let isEndUnknown = wholeCount < voters.count && voterCount - wholeCount > voterCount / 2
+    let applied = try trusted.filter { try $0.log == nil && $0.isIndexed(like: logs) }
+    let shown = applied.map(\.appliedIndex) + report.laterMembers.map(\.index)
+    let isEndUnknown = mayHaveLostEnd(voters, commit: shown.reduce(committed, max))
     let sources = try places.map { place in
       var source = RecoverySource(
         members[place],
@@ -134,6 +140,17 @@ extension Comparison {
       return source
     }
     report.sources = sources.ordered { $0.rank.lexicographicallyPrecedes($1.rank) }
+  }
+
+  /// Whether a quorum of the voters may have had entries after all that the files show.
+  private func mayHaveLostEnd(_ voters: [Int], commit: UInt64) -> Bool {
+    let count = grouping.roster.voters.count
+    let whole = voters.filter {
+      members[$0].witnesses.report?.mayLackEnd == false && !replacedLogs.contains($0)
+    }
+    guard count - whole.count <= count / 2 else { return whole.count < voters.count }
+    // Every quorum has one of these WALs. If all lack a commit, they only look whole.
+    return isOfOneMoment && whole.allSatisfy { lastIndex(of: $0) < commit }
   }
 }
 

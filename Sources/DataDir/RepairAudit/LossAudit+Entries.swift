@@ -53,8 +53,10 @@ extension LossAudit {
     }
     if result.isAlone {
       losses += writesOfOthers + rowsOnFreePages(after: result)
-      losses += try laterRowsOfOthers(than: result)
+      losses += try laterCommitsOfOthers(than: result, after: known)
       losses += try entriesAfterLastRow(of: result) + rowsAfterStaleTree(of: result)
+    } else if losses.isEmpty {
+      losses = try laterCommitsOfMember(than: result)
     }
     return losses
   }
@@ -207,20 +209,6 @@ extension LossAudit {
       result.revision == own.parts?.backend?.revision, result.revision < .max
     else { return [] }
     return [HashedLoss(.mayBeLost, .unreadableRows([result.revision + 1 ... .max]))]
-  }
-
-  /// Reports rows in another member's damaged database that are newer than the result.
-  private func laterRowsOfOthers(than result: RepairResult) throws -> [HashedLoss] {
-    let pendingCount = result.lastIndex - min(result.lastIndex, result.consistentIndex)
-    return try lineage.relatives.filter { $0.use == .everything && $0.source.isDamaged }
-      .compactMap { relative in
-        let last = try relative.source.lastRowRevision()
-        guard last > result.revision, last - result.revision > pendingCount else { return nil }
-        let first = result.revision + Int64(pendingCount) + 1
-        let rows = try relative.source.rows().rows.filter { $0.isIntact && $0.sum.main >= first }
-        let subject = DataLoss.Subject.revisions([first...last], olderKeyCount: 0)
-        return HashedLoss(.lost, subject, keys: Set(rows.map(\.content.key)))
-      }
   }
 
   /// Whether a hard state behind a torn write says that later entries were committed.

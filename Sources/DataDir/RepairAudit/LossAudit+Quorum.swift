@@ -11,7 +11,7 @@ extension LossAudit {
   package var commitWithoutQuorum: UInt64 {
     // Running members are read at different times.
     guard let wal = own.parts?.wal,
-      !others.contains(where: { $0.findings.contains { $0.problem == .inUse } })
+      !others.contains(where: \.isRunning)
     else { return 0 }
     let commits = others.flatMap { peer -> [UInt64] in
       let voters = peer.voterIDs
@@ -135,7 +135,7 @@ extension TargetReport {
     return marks(isAlone: false).contains { $0 > wal.lastValidIndex }
   }
 
-  fileprivate var voterIDs: [UInt64] { (parts?.members ?? []).filter { !$0.isLearner }.map(\.id) }
+  var voterIDs: [UInt64] { (parts?.members ?? []).filter { !$0.isLearner }.map(\.id) }
 
   /// Whether the WAL has an entry, or a snapshot after it; a nil term matches any.
   fileprivate func hasEntry(_ index: UInt64, term: UInt64?) -> Bool {

@@ -46,7 +46,7 @@ extension ReplayAudit {
     if try backup.isContradicted(by: replay, on: files) {
       return giveUp("the member has other rows than the backup")
     }
-    if replay.differsOnlyAtEnd, report.findings.contains(where: { $0.problem == .inUse }) {
+    if replay.differsOnlyAtEnd, report.isRunning {
       return giveUp("the member is running")
     }
     // Up to 3.5.5, a backup under load can have a consistent index that is off by one (etcd#13766).

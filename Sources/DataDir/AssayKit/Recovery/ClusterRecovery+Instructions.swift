@@ -220,7 +220,7 @@ extension ClusterRecovery {
   private func damagedMember(beyond source: RecoverySource?) -> Int? {
     // A former leader may have later entries, which were never committed.
     guard source?.lostEntryCount != 0 else { return nil }
-    return damaged.filter { repairs[$0] == nil || members[$0].seat == nil }
+    return unsound.filter { repairs[$0] == nil || members[$0].seat == nil }
       .filter { members[$0].reachedIndex > source?.keptIndex ?? 0 }
       .max { members[$0].reachedIndex < members[$1].reachedIndex }
   }
@@ -262,7 +262,7 @@ extension ClusterRecovery {
     // If the index of a backup may be of another WAL, only the revisions can be compared.
     let hasLaterWrites =
       best.hasIndexes
-      ? damaged.contains { hasWrites($0, after: best.keptIndex) }
+      ? unsound.contains { hasWrites($0, after: best.keptIndex) }
       : sites[later].parts.backend?.isWhole == true && !members[later].isFromBeforeRestore
         && members[later].revision ?? 0 > members[best.place].revision ?? .max
     guard hasLaterWrites else { return nil }
@@ -363,9 +363,14 @@ extension ClusterRecovery {
     return RecoveryPlan(summary: adviceToGoOnAlone(newest, keeping: "the writes of its WAL"))
   }
 
+  /// Returns the command that plans to make a member the only one, with all paths.
+  func commandToGoOnAlone(_ place: Int) -> ShellCommand {
+    repairCommand(of: sites[place], alone: true).adding(ownerOption(sites[place]))
+  }
+
   /// Returns the advice to make a member the only one, and to add the others again.
   func adviceToGoOnAlone(_ place: Int, keeping what: String) -> String {
-    let command = repairCommand(of: sites[place], alone: true).adding(ownerOption(sites[place]))
+    let command = commandToGoOnAlone(place)
     return
       "Let \(names([place])) go on alone, which can keep \(what): `\(command.text)` shows what "
       + "it loses, and writes nothing yet. Then add the other members anew, with "

@@ -19,6 +19,27 @@ extension ClusterRecovery {
       + "too, which may still have the missing entries. To give them up instead: "
   }
 
+  /// Returns the summary of a plan without steps, with what the files of running voters cannot show.
+  func summaryBesideRunning(_ plan: RecoveryPlan) -> String {
+    let present = members.indices.filter {
+      members[$0].standing == .voter && members[$0].isSound
+        && sites[$0].report.origin?.isConnected != false
+    }
+    let running = present.filter { sites[$0].report.isRunning }
+    guard !running.isEmpty, plan.steps.isEmpty else { return plan.summary }
+    let stopped = present.filter { !running.contains($0) && !isComplete($0) }
+    if plan.allowsStart, !stopped.isEmpty {
+      return "\(plan.summary) If etcd panics on \(names(stopped)) with \"tocommit(…) is out of "
+        + "range\", these files were rolled back: use `assay member replace`."
+    }
+    guard !plan.allowsStart, !damaged.isEmpty, absent.count > unseatedPaths.count,
+      comparison.laterBackup == nil, waiting.isEmpty
+    else { return plan.summary }
+    return
+      "\(plan.summary) But etcd runs on \(names(running)). If it still takes writes, there is a "
+      + "quorum: then only replace \(names(damaged)), with `assay member replace`."
+  }
+
   /// The advice if `--wal-dir` is given, and other members have no WAL; otherwise empty.
   var separateLogClause: String {
     let bare = sites.indices.filter { sites[$0].root != nil && sites[$0].parts.wal == nil }
@@ -40,7 +61,9 @@ extension ClusterRecovery {
 
   /// The text to print instead of "every committed entry" if some may be lost; otherwise nil.
   var lesserEnd: String? {
-    if comparison.hasLostCommits { return "all but the lost entries above" }
+    if comparison.hasLostCommits || !comparison.laterMembers.isEmpty {
+      return "all but the lost entries above"
+    }
     let best = comparison.sources.first
     guard comparison.isEndUnknown || best?.keptIndex ?? .max < comparison.snapshotIndex else {
       return nil

@@ -51,10 +51,10 @@ struct ClusterRecovery {
 
   /// Returns the plan, with what becomes of each directory.
   func plan() -> RecoveryPlan {
-    var plan = comparison.isUndecided ? choice : decided()
+    var plan = comparison.isUndecided ? choice : withLaterCommits(decided())
     if !comparison.isUndecided {
       plan.summary =
-        separateLogClause + holderClause + plan.summary + backupClause + staleClause
+        separateLogClause + holderClause + summaryBesideRunning(plan) + backupClause + staleClause
         + removedClause(plan) + leftoverClause
     }
     plan.fates = sites.map { site in
@@ -175,7 +175,7 @@ struct ClusterRecovery {
     let hasQuorum =
       voters.count - absent.count + damaged.count { members[$0].seat == nil } >= quorumCount
     let kept =
-      comparison.hasLostCommits
+      comparison.hasLostCommits || !comparison.laterMembers.isEmpty
       ? "nothing more is lost" : hasQuorum ? "nothing is lost" : "nothing of these files is lost"
     let end = steps.allSatisfy(\.losses.isEmpty) ? kept : "that loses least"
     // A lossy repair of the only voter removes its learners.
@@ -221,6 +221,15 @@ struct ClusterRecovery {
     return sites[newest ?? 0].control(of: running, hasPlaceholder: true)
   }
 
+  /// The damaged members, and the voters that only have a torn tail.
+  var unsound: [Int] {
+    members.indices.filter { place in
+      damaged.contains(place)
+        || members[place].standing == .voter && !isUsable(place)
+          && sites[place].lossOfTornTail != nil
+    }
+  }
+
   /// The learners that can be started.
   var learners: [Int] {
     members.indices.filter { members[$0].standing == .learner && isUsable($0) }
@@ -253,7 +262,10 @@ struct ClusterRecovery {
   func isComplete(_ place: Int) -> Bool {
     // A damaged member may have lost entries that only a backup still shows.
     let backup = comparison.laterBackup.flatMap { $0.isProven && !damaged.isEmpty ? $0.place : nil }
-    let needed = max(comparison.committedIndex, backup.map { members[$0].lastIndex } ?? 0)
+    // Running members are read one after the other, so under load the first always seems to lag.
+    let commit =
+      sites[place].report.isRunning ? comparison.committedIndexAtRest : comparison.committedIndex
+    let needed = max(commit, backup.map { members[$0].lastIndex } ?? 0)
     return members[place].source?.keptIndex ?? 0 >= needed
   }
 

@@ -53,7 +53,7 @@ struct MemberSite {
 
   /// Index of the last WAL entry; nil if etcd is running.
   var lastEntry: UInt64? {
-    report.findings.contains { $0.problem == .inUse } ? nil : parts.wal?.lastValidIndex ?? 0
+    report.isRunning ? nil : parts.wal?.lastValidIndex ?? 0
   }
 
   /// The path from which a command reads it; a digest has no rows to give.

@@ -4,6 +4,9 @@ internal import Findings
 internal import SnapFormat
 
 extension TargetReport {
+  /// Whether a server had the files open, and so may have gone on since they were read.
+  package var isRunning: Bool { findings.contains { $0.problem == .inUse } }
+
   /// Whether the WAL ends before an entry that another file shows, or is torn beside other damage.
   ///
   /// Nothing then tells how many entries the member has lost.

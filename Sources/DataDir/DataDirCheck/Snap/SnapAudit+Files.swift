@@ -170,7 +170,7 @@ extension SnapAudit {
       && metadata.confState.voters.contains(wal.metadata?.nodeID ?? 0)
       && !report.files.contains { $0.name.hasSuffix(".snap.db") }
     if metadata.index > lastIndex, !isReceived,
-      isOfLostLog || isOwn && metadata.index - newestRecord < 110_000
+      isOfLostLog || isOwn && metadata.index - newestRecord < SnapReport.usualDistanceBound
     {
       return report.findings.append(
         Finding(

@@ -3,6 +3,9 @@ internal import EtcdMessages
 internal import SnapFormat
 
 extension SnapReport {
+  /// By default, a member takes its snapshots fewer than so many entries apart.
+  package static let usualDistanceBound: UInt64 = 110_000
+
   /// Index of the newest snapshot that the member has made or installed; 0 for none.
   ///
   /// A snapshot that it has received and not installed still has its `.snap.db` file.

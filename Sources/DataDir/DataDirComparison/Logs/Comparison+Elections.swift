@@ -65,7 +65,7 @@ extension Comparison {
       // A running member, or a stored digest, may have been read before its first election.
       guard members[place].parts.wasWiped(accordingTo: grouping.roster.members + saved),
         report?.origin?.isConnected != false,
-        report?.findings.contains(where: { $0.problem == .inUse }) != true
+        report?.isRunning != true
       else { continue }
       faults[place] = "it has lost its files"
       replacedLogs.insert(place)

@@ -1,0 +1,78 @@
+internal import ByteCoding
+internal import DataDirCheck
+internal import DataDirReading
+internal import Findings
+internal import Histories
+
+/// A member whose snapshot files or pages show commits that no WAL and no whole database has.
+package struct LaterMember: Equatable, Sendable {
+  /// Its position on the command line.
+  package var place: Int
+  /// The cluster has committed at least the entries up to this index.
+  package var index: UInt64
+  /// Whether a repair can salvage some of these writes from its pages.
+  package var hasRows: Bool
+}
+
+extension Comparison {
+  /// N3: reports the members whose files show commits after the last entry that can be read.
+  ///
+  /// - Parameters:
+  ///   - last: The index of that entry.
+  ///   - trusted: The members and databases that are of the cluster's history.
+  /// - Throws: `FileError` if a file can no longer be read.
+  mutating func checkLaterCommits(after last: UInt64, in trusted: [ComparedMember]) throws {
+    // The report on a single member has these signs already.
+    guard rivals.isEmpty, grouping.roster.members.count > 1, isOfOneMoment else { return }
+    let logs = trusted.filter { $0.log != nil }
+    let base = try trusted.filter { try $0.hasSoundDatabase && $0.isIndexed(like: logs) }
+      .max { $0.appliedIndex < $1.appliedIndex }
+    // Without any database, only a WAL from entry 1 tells which revisions its entries make.
+    let isFounding = logs.contains { $0.log?.beginsWithoutDatabase == true }
+    let end = try LaterCommits.End(
+      revision: base?.database?.revision ?? (isFounding ? 1 : .max),
+      applied: base?.appliedIndex ?? 0,
+      last: last,
+      in: logs.map(\.witnesses)
+    )
+    for place in members.indices
+    where faults[place] == nil
+      && (grouping.standings[place].isMember || isDirectoryWithoutID(place))
+    {
+      let source = members[place].witnesses
+      guard let found = try LaterCommits(in: source, after: end),
+        try !logs.contains(where: {
+          try $0.witnesses !== source && Kinship($0.witnesses, source).isConflict
+        })
+      else { continue }
+      try add(found, of: place, after: max(last, base?.appliedIndex ?? 0))
+    }
+  }
+
+  /// Whether no member is running or known only from a stored digest, and so may have gone on.
+  var isOfOneMoment: Bool {
+    members.compactMap(\.witnesses.report).allSatisfy { report in
+      report.origin?.isConnected != false && !report.isRunning
+    }
+  }
+
+  private mutating func add(_ found: LaterCommits, of place: Int, after last: UInt64) throws {
+    let hasRows = !found.rows.isEmpty
+    report.laterMembers.append(LaterMember(place: place, index: found.index, hasRows: hasRows))
+    if hasRows {
+      ownKeys[place] = try members[place].witnesses.names(ofKeys: found.keys)
+        .sorted { $0.lexicographicallyPrecedes($1) }
+    }
+    let entries = DataLoss.text(ofEntries: last + 1...found.index)
+    add(
+      .commitOnMinority,
+      place,
+      index: found.index,
+      observed: found.rows.last.map { "rows up to revision \($0.sum.main)" }
+        ?? "a snapshot file or a page from entry \(found.index)",
+      expected: "nothing after entry \(last), the last one that can be read",
+      consequence: "this member has applied at least \(entries), which none of these WALs has; "
+        + "a cluster that starts on them lacks acknowledged writes"
+    )
+  }
+}
