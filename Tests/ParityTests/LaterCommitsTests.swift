@@ -84,7 +84,7 @@ struct LaterCommitsTests {
     try cluster.start(0, 1, options: Self.options)
     try cluster.control(0, "put", "restored", "value")
     #expect(try cluster.keys(1) == Set(Self.later + ["first", "restored"]))
-    cluster.kill()
+    try cluster.commitAndKill(0, 1)
     let summary = try Comparison.of("m1 m2 m3", in: cluster.folder).recovery.summary
     #expect(summary.hasPrefix("Start m1 and m2"), "\(summary)")
   }

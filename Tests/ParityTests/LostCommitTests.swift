@@ -35,7 +35,7 @@ struct LostCommitTests {
 
   @Test func `committed entries behind damage are a history that the operator must give up`() throws
   {
-    cluster.kill()
+    try cluster.commitAndKill(0, 1)
     let report = try verify()
     #expect(report.status == 4 && report.output.contains("Decide which history"), "\(report)")
     #expect(

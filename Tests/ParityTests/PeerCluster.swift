@@ -181,6 +181,17 @@ final class PeerCluster {
     }
   }
 
+  /// Kills all members once the given ones have applied and committed every write.
+  ///
+  /// A kill right after a write can leave 3.5.1 with an index but not its row (etcd#13766).
+  func commitAndKill(_ places: Int...) throws {
+    for place in places {
+      try control(place, "get", "any")
+      try control(place, "snapshot", "save", "\(folder)/commit.db")
+    }
+    kill()
+  }
+
   /// Waits until a member knows a leader.
   func waitForLeader(_ place: Int) throws {
     for _ in 0..<300 {

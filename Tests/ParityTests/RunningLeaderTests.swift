@@ -63,7 +63,7 @@ struct RunningLeaderTests {
   @Test func `a flipped bit in a consistent index does not make its member the newest`() throws {
     try putAndKillThird()
     try cluster.control(0, "put", "later", "value")
-    cluster.kill()
+    try cluster.commitAndKill(0, 1)
     try folder.damage("m3") { bytes in
       for name in bytes.ranges(of: Array("consistent_index".utf8)) {
         bytes[name.upperBound + 5] ^= 1
