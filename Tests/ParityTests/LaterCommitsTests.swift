@@ -30,7 +30,7 @@ struct LaterCommitsTests {
     try Tool.shell("cd '\(scratch.path)' && \"$ASSAY\" \(arguments)")
   }
 
-  /// Runs the last `repair --alone` of the plan, and returns the keys that `m3` then serves.
+  /// Runs the repair that `verify` prints for `m3`, starts `m3`, and returns its keys.
   private func keysOfThirdAlone() throws -> Set<String> {
     let plan = try Comparison.of("m1 m2 m3", in: cluster.folder).recovery
     try #require(plan.steps.isEmpty, "\(plan.summary)")

@@ -94,7 +94,7 @@ struct ServingMemberTests {
     try host.fill(200)
     // A snapshot makes the server commit.
     try host.prepare("etcdctl snapshot save s.db; " + changeValue)
-    // If all writes fell into one batch, etcd serves the old value from memory until the next one.
+    // etcd may serve a cached value until the next write, so write once more.
     try host.prepare("etcdctl put next value; etcdctl snapshot save s.db")
     try #require(try host.peer.control("get", "fixed", "--print-value-only") == "Original\n")
     for option in ["", "--endpoints $ETCDCTL_ENDPOINTS"] {

@@ -13,11 +13,11 @@ package struct TotalOutage: ClusterOutage {
   package let names = ["m1", "m2", "m3"]
   /// Some of the backups.
   package let backups: [String]
-  /// No member.
+  /// Empty, because every member is damaged or rolled back.
   package let undamaged: [String] = []
-  /// No member.
+  /// Nil, because no member is known to have every write.
   package let complete: String? = nil
-  /// False.
+  /// False, because no undamaged quorum is left.
   package let hasMajority = false
   /// The states that have every write which a file shows as committed.
   private var allowed: [Ledger.Write]

@@ -3,7 +3,7 @@ internal import EtcdMessages
 internal import ProtoWire
 internal import WALFormat
 
-/// What the damaged files of a member still show, found by comparison with the sound ones.
+/// The entries and revisions left in a member's damaged files, compared with undamaged copies.
 ///
 /// The checker has no part in this. A record that is harmed is no trace: it looks like a write that
 /// was never acknowledged.
@@ -16,7 +16,7 @@ struct Traces {
   private(set) var entries: Set<UInt64> = []
   /// The greatest index that any record, page or name shows.
   private(set) var lastIndex: UInt64 = 0
-  /// The greatest index that a hard state, a page or a snapshot file shows as committed.
+  /// The highest commit index, consistent index or snapshot index in the member's files.
   private(set) var committedIndex: UInt64 = 0
   /// The greatest revision of a row on any page, in use or not; 0 if there is none.
   private(set) var lastRevision: Int64 = 0

@@ -138,7 +138,7 @@ extension ComparedMember {
     else { return false }
     return cluster.contains { other in
       guard other.isSound, let theirs = other.database?.revision else { return false }
-      // A few entries in a row can leave the revision as it is, but hardly a thousand.
+      // It is unlikely that 1,000 consecutive entries change no key.
       return revision < theirs
         || appliedIndex - end > 1_000 && revision - theirs <= end - min(end, other.appliedIndex)
     }

@@ -95,7 +95,7 @@ package struct MembersReport: Sendable {
   package internal(set) var electorate = Electorate([], roster: ClusterRoster([]))
   /// The highest index that any member knows to be committed.
   package var committedIndex: UInt64 = 0
-  /// The same without the members that are running.
+  /// The highest commit index of the stopped members.
   package var committedIndexAtRest: UInt64 = 0
   /// The highest index of a damaged member's snapshot; it was committed, even if no WAL says so.
   package internal(set) var snapshotIndex: UInt64 = 0
@@ -123,7 +123,7 @@ package struct MembersReport: Sendable {
   package var usesV2 = false
   /// Whether a member shows committed entries that the cluster has gone on without.
   package var hasLostCommits = false
-  /// The members whose files show commits after the last entry that can be read.
+  /// The members that have applied entries which no WAL has.
   package internal(set) var laterMembers: [LaterMember] = []
   /// The newest backup that goes on after all members; nil for none.
   package var laterBackup: LaterBackup?

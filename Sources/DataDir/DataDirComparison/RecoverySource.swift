@@ -149,7 +149,7 @@ extension Comparison {
       members[$0].witnesses.report?.mayLackEnd == false && !replacedLogs.contains($0)
     }
     guard count - whole.count <= count / 2 else { return whole.count < voters.count }
-    // Every quorum has one of these WALs. If all lack a commit, they only look whole.
+    // Every quorum has one of these WALs. If all lack a committed entry, one was rolled back.
     return isOfOneMoment && whole.allSatisfy { lastIndex(of: $0) < commit }
   }
 }

@@ -50,7 +50,7 @@ package struct LaterCommits: Sendable {
   /// its consistent index tells how far it has come.
   ///
   /// - Throws: `FileError` if a file cannot be read.
-  /// - Complexity: O(*n*) in the rows and writes; O(1) for a member without errors
+  /// - Complexity: O(*n* log *n*) in the rows and writes
   package init?(in member: Witnesses, after end: End) throws {
     guard let report = member.report, let parts = report.parts, end.last < WALReport.indexBound
     else { return nil }
@@ -102,14 +102,14 @@ package struct LaterCommits: Sendable {
     return hasErrors && parts.wal?.isWhole != true || isNear ? index : 0
   }
 
-  /// Returns the consistent index of a root page that the meta pages do not lead to; 0 for none.
+  /// Returns the consistent index of an unreachable root page; 0 for none.
   private static func rootIndex(of member: Witnesses, _ end: End) -> UInt64 {
-    // After a restore, free pages have the indexes of the old cluster.
+    // After a restore, free pages may still have consistent indexes of the old cluster.
     guard end.restorePoint == nil, end.revision - 1 <= end.applied else { return 0 }
     let backend = member.report?.parts?.backend
     let free = end.logs.first.flatMap { backend?.laterIndex(than: $0.report) }
     let index = max(free ?? 0, backend?.consistentIndex == nil ? member.consistentIndex ?? 0 : 0)
-    // The index has no checksum. Beside a WAL that looks whole, many more entries would leave rows.
+    // The index has no checksum. Trust it only near the end of the WALs.
     let margin: UInt64 = member.report?.mayLackEnd == true ? 1_000 : 16
     return index <= end.last + margin ? index : 0
   }
@@ -132,7 +132,7 @@ package struct LaterCommits: Sendable {
     else { return later.filter { $0.sum.main - end.revision > end.last - end.applied } }
     let writes = log.writes.filter { range.contains($0.index) }
     let pending = PendingWrites(writes, after: end.revision, rows: later)
-    // Damage leaves the key or the value of a put, and the rows after it fit again.
+    // One mismatch may be a flipped bit, so only the rows after the last match count.
     let tail = later.reversed().prefix { !pending.canMake($0, isExact: true) }
     let values = Set(writes.lazy.map(\.content.value))
     let isProven =

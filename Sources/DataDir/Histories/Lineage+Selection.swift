@@ -50,7 +50,7 @@ extension Lineage {
     return copy
   }
 
-  /// Uses the sources that have nothing to compare with the first one, if they agree with each other.
+  /// Trusts the sources that do not overlap with the member, if they all share one history.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package mutating func adoptUnproven() throws {

@@ -5,7 +5,7 @@ internal import DataDirComparison
 internal import DataDirReading
 internal import Findings
 
-/// Plans for a cluster in which the files of a member show commits that no WAL has.
+/// Recovery plans for committed entries that are missing from every WAL.
 extension ClusterRecovery {
   /// Revises a plan so that it neither hides such commits, nor sets their last rows aside.
   func withLaterCommits(_ plan: RecoveryPlan) -> RecoveryPlan {

@@ -19,7 +19,7 @@ extension ClusterRecovery {
       + "too, which may still have the missing entries. To give them up instead: "
   }
 
-  /// Returns the summary of a plan without steps, with what the files of running voters cannot show.
+  /// Returns the plan's summary; if a voter is running, it may add a hint on `member replace`.
   func summaryBesideRunning(_ plan: RecoveryPlan) -> String {
     let present = members.indices.filter {
       members[$0].standing == .voter && members[$0].isSound

@@ -3,7 +3,7 @@ internal import EtcdMessages
 internal import SnapFormat
 
 extension SnapReport {
-  /// By default, a member takes its snapshots fewer than so many entries apart.
+  /// Upper bound for the entries between two snapshots, with the default `--snapshot-count`.
   package static let usualDistanceBound: UInt64 = 110_000
 
   /// Index of the newest snapshot that the member has made or installed; 0 for none.

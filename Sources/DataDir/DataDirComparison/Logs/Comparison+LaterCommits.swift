@@ -6,7 +6,7 @@ internal import Histories
 
 /// A member whose snapshot files or pages show commits that no WAL and no whole database has.
 package struct LaterMember: Equatable, Sendable {
-  /// Its position on the command line.
+  /// Index of the member among the compared paths.
   package var place: Int
   /// The cluster has committed at least the entries up to this index.
   package var index: UInt64
@@ -49,7 +49,7 @@ extension Comparison {
     }
   }
 
-  /// Whether no member is running or known only from a stored digest, and so may have gone on.
+  /// Whether all members are stopped, and none is read from a stored digest.
   var isOfOneMoment: Bool {
     members.compactMap(\.witnesses.report).allSatisfy { report in
       report.origin?.isConnected != false && !report.isRunning

@@ -93,7 +93,7 @@ extension PlanSearch {
   {
     var result = membership
     for member in goal.peerURLs {
-      // Among several members, a new URL may be the old one of another.
+      // Match by URL only with `--alone`: members that move may swap their URLs.
       let place = result.members.firstIndex { $0.isNamed(by: member, orByURL: goal.goesOnAlone) }
       guard let place else {
         // A member has no name before its first start.
