@@ -18,13 +18,18 @@ struct DigestEventsTests {
       + log.authChanges.map { "\($0.index) \($0.bucket)" }
   }
 
-  @Test func `a digest has the alarms and the auth changes of its WAL`() throws {
+  @Test(arguments: [false, true])
+  func `a digest has the alarms and the auth changes of its WAL`(repeatsRecords: Bool) throws {
     let report = Law("a digest has the events", cases: 6, reaching: ["alarm", "auth"]) { choices in
       let (scratch, disk, progress) = (try Scratch(), DiskFileSystem(), SilentProgress())
       let outage = try PartialOutage(in: scratch.path("c"), choices)
-      let report = try Verifier(disk, runner: SerialRunner()).verify(
-        scratch.path("c/" + (try #require(outage.complete)))
-      )
+      let member = scratch.path("c/" + (try #require(outage.complete)))
+      if repeatsRecords {
+        _ = try Tool.shell(
+          "cd '\(member)/member/wal' && for f in *.wal; do cat $f $f > x && mv x $f; done"
+        )
+      }
+      let report = try Verifier(disk, runner: SerialRunner()).verify(member)
       let own = try Witnesses(report, on: disk, progress: progress)
       let bytes = try Digest.encoded(report, own, host: "host", isConnected: false)
       let read = try #require(try Digest(bytes, at: "digest", isConnected: false).report)

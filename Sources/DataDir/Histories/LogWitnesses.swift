@@ -253,10 +253,11 @@ package struct LogWitnesses: Sendable {
     let counts = { [self] (index: UInt64, own: UInt64) in
       term(at: index) == own || droppedByForce.holds(index)
     }
-    ranges = ranges.filter { counts($0.index, $0.term) }
-    grants = grants.filter { counts($0.index, $0.term) }
-    alarms = alarms.filter { counts($0.index, $0.term) }
-    authChanges = authChanges.filter { counts($0.index, $0.term) }
+    // A misdirected write can repeat records at another place of the WAL.
+    ranges = ranges.filter { counts($0.index, $0.term) }.ordered { $0.index < $1.index }
+    grants = grants.filter { counts($0.index, $0.term) }.ordered { $0.index < $1.index }
+    alarms = alarms.filter { counts($0.index, $0.term) }.ordered { $0.index < $1.index }
+    authChanges = authChanges.filter { counts($0.index, $0.term) }.ordered { $0.index < $1.index }
   }
 
   private mutating func take(_ entry: EntryView, _ data: RawSpan, into writes: inout [WitnessWrite])

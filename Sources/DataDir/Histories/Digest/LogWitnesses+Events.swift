@@ -47,9 +47,10 @@ extension LogWitnesses {
     (firstLoginIndex, firstAuthRevision) = (login == 0 ? nil : login, auth.index == 0 ? nil : auth)
     for _ in 0..<(try bytes.itemCount(eachAtLeast: 3)) {
       let (index, term) = (try bytes.number(), try bytes.number())
-      guard alarms.last?.index ?? 0 <= index else { throw bytes.fault("alarms are out of order") }
       alarms.append((index, term, try bytes.flags()[0], nil))
     }
+    // Earlier releases wrote them in the order of the records, which damage can change.
+    alarms = alarms.ordered { $0.index < $1.index }
     for _ in 0..<(try bytes.itemCount(eachAtLeast: 3)) {
       let (index, term) = (try bytes.number(), try bytes.number())
       let bucket = Self.authBuckets[try bytes.count(atMost: Self.authBuckets.count - 1)]
