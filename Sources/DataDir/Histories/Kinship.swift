@@ -77,7 +77,8 @@ package struct Kinship: Equatable, Sendable {
     }
     // Such a database is a fault of its own directory, and says nothing of that of the log.
     let isRefuted = one.damage.contradictsLog || other.damage.contradictsLog
-    if !isRefuted || logs.isSilent { rows = try Self.compareRows(one, other) }
+    let isRenumbered = one.damage.lacksRestoredData || other.damage.lacksRestoredData
+    if !isRefuted || logs.isSilent && !isRenumbered { rows = try Self.compareRows(one, other) }
     (sharedRevision, comparedRevision) = (rows.revision, rows.comparedRevision)
     differingRevision = rows.similarRevision
     let isForeign = try Self.haveOtherIDs(one, other)

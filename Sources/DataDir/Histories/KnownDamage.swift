@@ -32,6 +32,8 @@ package struct KnownDamage: Sendable {
   package private(set) var contradictsLog = false
   /// Whether it is proven to have another history than the log: other rows, or more revisions.
   package private(set) var hasOtherHistory = false
+  /// Whether etcd has made it from the log of a restore alone, so that its revisions mean nothing.
+  package private(set) var lacksRestoredData = false
   /// The entry at which a restore began the log, if the database is from before it; otherwise nil.
   package private(set) var skippedRestore: UInt64?
   /// Whether it has no error in itself, and no sign of a write that the disk has lost.
@@ -124,6 +126,7 @@ package struct KnownDamage: Sendable {
       noteLostWrites(in: report, hasErrors: !errors.isEmpty)
     }
     hasDatabaseError = errors.contains(where: \.concernsDatabase)
+    lacksRestoredData = errors.contains { $0.problem == .restoredDataMissing }
     hasWholeTree = report.hasWholeTree
     hasOtherHistory = report.hasOtherHistory
     firstSkippedIndex = hasWholeTree ? report.firstSkippedIndex : nil
@@ -203,7 +206,7 @@ extension TargetReport {
       errors.contains { $0.isOne(of: [.revisionAboveLog, .surplusRevisions]) } && hasWholeTree
       && !mayHideDroppedEntry
       && !findings.contains { $0.isOne(of: [.indexBehindRows, .termLeftover, .databaseRestored]) }
-    return hasSurplus || errors.contains { $0.problem == .rowsUnlogged }
+    return hasSurplus || errors.contains { $0.isOne(of: [.rowsUnlogged, .restoredDataMissing]) }
   }
 
   /// Whether damage in the WAL may hide an applied entry that `--force-new-cluster` has replaced.

@@ -73,6 +73,7 @@ package struct Lineage: Sendable {
   }
 
   private func use(of other: Witnesses, _ kinship: Kinship) throws -> Use {
+    guard !other.damage.lacksRestoredData else { return .rows(through: 0) }
     let revision = try other.revision()
     if kinship.kind == .same, try lacksKeys(other) {
       return .someRows(through: kinship.sharesLog ? revision : kinship.sharedRevision ?? 0)

@@ -48,7 +48,7 @@ package struct OriginBuckets {
   }
 
   /// Whether another backup has the same leases, users and roles.
-  func isSame(as other: OriginBuckets) -> Bool {
+  package func isSame(as other: OriginBuckets) -> Bool {
     stored == other.stored && authRevision == other.authRevision
   }
 

@@ -1,6 +1,9 @@
+internal import ByteCoding
 internal import DataDirCheck
+internal import DataDirReading
 internal import Findings
 internal import SchemaFormat
+internal import SnapFormat
 
 /// How a database stands to the restore that began the WAL beside it.
 extension Witnesses {
@@ -159,6 +162,39 @@ extension Witnesses {
     }
     return fit.storedCount >= 2
       || compactRevision == 0 && log.entries.contains(where: \.isCertainPut)
+  }
+
+  /// Returns whether etcd has applied the WAL of a restore to an empty database.
+  ///
+  /// An empty backup gives the same rows. So it takes a second sign: the snapshot file of the restore
+  /// is gone, or clients have known revisions that the WAL alone cannot reach.
+  ///
+  /// - Throws: `FileError` if a file cannot be read.
+  package func lacksRestoredData() throws -> Bool {
+    let log = try log()
+    guard let start = log.restoreIndex, log.runs.first?.contains(consistentIndex ?? 0) == true,
+      damage.hasWholeTree, try revision() - 1 <= Set(log.writes.lazy.map(\.index)).count
+    else { return false }
+    let snapshots = (report?.parts?.snap?.files ?? []).compactMap { file -> UInt64? in
+      if case .snapshot(_, let index) = file.kind { index } else { nil }
+    }
+    // By default, etcd keeps five snapshot files.
+    let isDeleted = !snapshots.contains(start) && snapshots.count < 5
+    guard
+      isDeleted || log.writes.count(where: { $0.expectedRevision ?? 0 > log.writes.count + 1 }) > 1
+    else { return false }
+    let named = Set(log.authChanges.compactMap(\.name) + log.grants.map(\.lease.bigEndianBytes))
+    for bucket in [EtcdBucket.lease, .authUsers, .authRoles] {
+      guard named.isSuperset(of: try pairs(of: bucket).pairs.keys) else { return false }
+    }
+    let contents = Set(log.writes.lazy.map(\.content))
+    let writes = Dictionary(grouping: log.writes, by: \.content.key)
+    return try rows().rows.allSatisfy { row in
+      guard row.isReached, !row.isTombstone else { return true }
+      let own = writes[row.content.key] ?? []
+      return row.numbers.version <= own.count
+        && (contents.contains(row.content) || own.contains { $0.kind == .update })
+    }
   }
 
   /// Returns whether a request in the WAL compacts or expects a revision that the database lacks.

@@ -238,6 +238,7 @@ package struct LossAudit: Sendable {
     var problems: [Problem] = [
       .revisionAboveLog, .surplusRevisions, .writesSkipped, .indexBehindRows, .databaseForeign,
       .backupDigest, .rowsUnlogged, .receivedDatabaseUnused, .databaseUnrestored,
+      .restoredDataMissing,
     ]
     // In other rows, the comparison finds what is still missing.
     if isUnchanged { problems += [.revisionBelowLog, .lastWritesMissing, .tornCopy] }
@@ -266,7 +267,10 @@ package struct LossAudit: Sendable {
           || relative.mayGoOn(after: result.revision, of: lineage.own)
             && relative.source.isLater(thanEntry: result.lastIndex, revision: result.revision))
     }.map { HashedLoss(.mayBeLost, .unusedSource($0.source.path)) }
-      + own.digests.filter { $0.mayShowLoss && result.claim == .latest }
+      + own.digests.filter {
+        result.claim == .latest
+          && ($0.mayShowLoss || mayDropMembers && $0.lastIndexOfPeer > result.lastIndex)
+      }
       .map { HashedLoss(.mayBeLost, .unusedSource($0.path)) }
   }
 

@@ -210,7 +210,8 @@ struct ResultComparison {
       var source = try lineage.source(relative)
       // Even if other sources confirm this backup's rows, its leases, users and alarms are unproven.
       let isOrigin =
-        try relative.use == .origin(isProven: false) && original == nil
+        try relative.use == .origin(isProven: false)
+        && (original == nil || isRivalOfCopiedBackup(relative.source))
         && result.consistentIndex == lineage.own.log().restoreIndex
       if try isOrigin
         || givesRows(relative.source, after: relative.isAdopted ? 0 : relative.lastRevision)
@@ -221,6 +222,13 @@ struct ResultComparison {
       }
       if source.lastRevision > 0 { try compare(source) } else { try dispute(by: relative) }
     }
+  }
+
+  /// Whether a backup has the revision of the one that was copied over `db`, and other leases or users.
+  private func isRivalOfCopiedBackup(_ source: Witnesses) throws -> Bool {
+    try original == 0 && lineage.own.damage.skippedRestore != nil
+      && source.revision() == result.revision
+      && !OriginBuckets(source).isSame(as: OriginBuckets(lineage.own))
   }
 
   /// Counts the buckets that differ between a source and the result, plus one if the revision does.

@@ -56,6 +56,9 @@ package struct SetAsideAudit: Sendable {
       found.append(HashedLoss(.mayBeLost, .entriesAfter(wal.lastValidIndex)))
     } else if result.isAlone, own.report?.marks(isAlone: true).max() ?? 0 > wal.lastValidIndex {
       found.append(HashedLoss(.mayBeLost, .truncatedWrites(after: wal.lastValidIndex)))
+    } else if result.isAlone, kept == .database, try own.log().isUnused {
+      // etcd has begun this WAL after the old one was deleted.
+      found.append(HashedLoss(.mayBeLost, .entriesAfter(result.lastIndex)))
     }
     return try named(found) + (dropsDatabase ? bucketLosses(of: result, members) : [])
   }
@@ -72,7 +75,10 @@ package struct SetAsideAudit: Sendable {
     let isWhole = own.report?.parts?.backend?.isWhole == true
     let stored = try own.rows().rows.lazy.filter { $0.isReached || !isWhole }.live
     var keys = Set(stored.keys.filter { served[$0]?.content != stored[$0]?.content })
-    if isWhole { keys.formUnion(served.keys.filter { stored[$0] == nil }) }
+    // A restored key that comes back is no loss.
+    if isWhole, !own.damage.lacksRestoredData {
+      keys.formUnion(served.keys.filter { stored[$0] == nil })
+    }
     let pending = try own.log().writes.filter { isPending($0.index) }
     keys = try self.keys(differingFrom: stored, after: pending, before: keys)
     // etcd may have applied later entries to the database, and was killed before their commit.

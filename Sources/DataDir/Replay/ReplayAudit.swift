@@ -61,13 +61,21 @@ package struct ReplayAudit<Runner: WorkRunner> {
   ///
   /// - Throws: `FileError` if a file cannot be read.
   package func parts(of whole: Witnesses, beside own: Witnesses) throws -> [Witnesses] {
+    // A database without the restored keys has nothing that the WAL lacks.
+    if whole.damage.lacksRestoredData, !whole.isFar, let log = whole.layout.wal?.path {
+      return try parts(at: [log], of: whole)
+    }
     // Do not split if both members have such rows: the whole cluster may be serving them.
     guard !whole.isFar, !(whole.damage.hasOtherHistory && own.damage.hasOtherHistory),
       try whole.hasForeignDatabase()
         || whole.damage.hasOtherHistory && own.report?.verdict != .errors,
       let log = whole.layout.wal?.path, let database = whole.layout.database?.path
     else { return [whole] }
-    return try [log, database].compactMap { path in
+    return try parts(at: [log, database], of: whole)
+  }
+
+  private func parts(at paths: [String], of whole: Witnesses) throws -> [Witnesses] {
+    try paths.compactMap { path in
       var part = try verify(path).report
       part.facts.memberID = whole.report?.facts.memberID
       return try Witnesses(part, on: files, runner: whole.runner, progress: progress)
@@ -104,6 +112,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
     var found = replay.findings(in: parts.layout.database?.name)
     if replay.hasUnmadeTail, found.isEmpty { found = try findingsOfLaterRows(report) }
     report.addReplayed(try findingsOfHistory(report, replay, beside: found))
+    report.addReplayed(try findingsOfEmptyStart(report))
     if let index = replay.droppedIndex {
       report.addReplayed([parts.findingOfAppliedDrop(at: index)])
     }
@@ -197,6 +206,23 @@ package struct ReplayAudit<Runner: WorkRunner> {
       observed: "consistent index \(index), without the writes of the entries before it",
       expected: "the database that the restore at entry \(start) has made"
     )
+  }
+
+  /// C8: the database of a restored member has begun with the data of a backup.
+  private func findingsOfEmptyStart(_ report: TargetReport) throws -> [Finding] {
+    // An entry makes at most one revision, so most restored members need no second look.
+    guard let start = report.parts?.wal?.restorePoint, let backend = report.parts?.backend,
+      let index = backend.consistentIndex, index > start, backend.revision - 1 <= index - start,
+      try Witnesses(report, on: files, progress: progress)?.lacksRestoredData() == true
+    else { return [] }
+    return [
+      Finding(
+        .restoredDataMissing,
+        at: Place(file: backend.file, bucket: EtcdBucket.key.rawValue, index: start),
+        observed: "only keys and revisions that the WAL has made since the restore",
+        expected: "those of the backup, too"
+      )
+    ]
   }
 
   /// B8: the entries after the consistent index have made the later rows on free pages.

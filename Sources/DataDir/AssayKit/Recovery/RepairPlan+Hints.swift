@@ -40,7 +40,8 @@ extension RepairPlan {
   var choiceOfHistory: [RecoveryStep.Hint] {
     let undoesRestore = losses.contains { $0.subject == .database(.databaseRestored) }
     if let kept = keptHistory?.part ?? (undoesRestore ? .wal : nil) {
-      return [.chooseHistory(kept: kept)]
+      let isRestore = keptHistory?.lacksRestoredData == true
+      return [isRestore ? .chooseRestoredData(kept: kept) : .chooseHistory(kept: kept)]
     }
     if losesData, report.parts?.backend?.rowCount ?? 0 == 0, sources.contains(where: \.isUntold),
       goal.goesOnAlone || MemberSite(report)?.needsOthers == false

@@ -24,7 +24,9 @@ extension TargetReport {
     let isCertain = repair.losses.contains(where: \.isCertain)
     found.outlook = repair.losses.isEmpty ? .mended : isCertain ? .loses : .mayLose
     (found.keyCount, found.areObjects, found.example) = repair.keys
-    found.mayConcernMore = repair.losses.contains { $0.isOfKeys && $0.mayConcernMore }
+    found.mayConcernMore = repair.losses.contains {
+      $0.isOfKeys && $0.mayConcernMore || $0.isOfEntries && $0.keys.isEmpty
+    }
     if repair.losses.contains(where: \.isOfAnyKey) { found.outlook = .mayLoseAnyKey }
     (impact, prospect) = (found, repair)
   }

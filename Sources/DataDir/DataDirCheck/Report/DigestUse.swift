@@ -13,6 +13,8 @@ package struct DigestUse: Equatable, Sendable {
   package let doubt: String?
   /// Whether the digest is ahead of the member, and no row shows that their histories forked.
   package var mayShowLoss = false
+  /// The last entry that the digest of another member shows; 0 if it is of another history.
+  package var lastIndexOfPeer: UInt64 = 0
 
   /// Describes a comparison.
   package init(path: String, rowCount: Int, isError: Bool, doubt: String?) {

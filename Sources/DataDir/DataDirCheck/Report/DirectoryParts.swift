@@ -252,8 +252,13 @@ extension DirectoryParts {
       let state = loggedMembership(upTo: index).state
       if !state.members.isEmpty {
         let stored = storedMembers
+        // Without the snapshot file of a restore, only the first entries have the new peer URLs.
+        let founders = index == wal?.restorePoint ? founders(upTo: index) : []
         let members = state.members.values.map { member in
           var member = member
+          if member.lacksPeerURL, let record = founders.first(where: { $0.id == member.id }) {
+            member.peerURLs = record.peerURLs
+          }
           if let row = stored[member.id] { member.fill(from: row) }
           return member
         }

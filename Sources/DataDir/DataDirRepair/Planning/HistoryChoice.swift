@@ -65,7 +65,12 @@ extension PlanSearch {
     }
     func choice(_ part: HistoryPart, newLog: HistoryChoice.NewLog? = nil) -> HistoryChoice {
       HistoryChoice(
-        kept: KeptHistory(part: part, isAsked: asked != nil, isProven: isProven),
+        kept: KeptHistory(
+          part: part,
+          isAsked: asked != nil,
+          isProven: isProven,
+          lacksRestoredData: lineage.own.damage.lacksRestoredData
+        ),
         audit: SetAsideAudit(keeping: part, of: lineage),
         newLog: newLog,
         keepsWrongBackup: part == .database && asked == nil && isWrongBackup
@@ -151,7 +156,7 @@ extension PlanSearch {
   /// Whether to keep the WAL by default, which needs all entries from index 1 or a backup.
   private func prefersLog(_ ofLog: Lineage, hasServed: Bool) throws -> Bool {
     let hasBase = try ofLog.relatives.contains { try $0.mayBeginLog && $0.source.isSound() }
-    let isWhole = parts.backend?.isWhole == true
+    let isWhole = parts.backend?.isWhole == true && !lineage.own.damage.lacksRestoredData
     if hasServed { return try hasBase && !isWhole || hasAppliedLogToBackup() }
     if hasBase, try !isWhole || !lineage.own.overlap().hasSharedRow { return true }
     // If etcd has run on a truncated WAL, it has skipped the entries up to the consistent index.

@@ -155,7 +155,10 @@ extension PlanSearch {
     var chosen = fitting.isEmpty ? likely : fitting
     // If nothing tells them apart, the copied backup is the most likely one.
     if chosen.contains(where: { $0 === own }) {
-      chosen.removeAll { $0.report?.facts.hashKV != report.facts.hashKV }
+      try chosen.removeAll {
+        try $0.report?.facts.hashKV != report.facts.hashKV
+          || !OriginBuckets($0).isSame(as: OriginBuckets(own))
+      }
     }
     chosen += proven
     let compacted = parts.wal?.compactions.map(\.revision).first {

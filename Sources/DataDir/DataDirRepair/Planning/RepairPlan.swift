@@ -38,6 +38,8 @@ package struct KeptHistory: Sendable {
   package let isAsked: Bool
   /// Whether the files show that the two differ.
   package let isProven: Bool
+  /// Whether etcd has made the database from the WAL of a restore alone.
+  package let lacksRestoredData: Bool
 }
 
 /// What a repair makes of a further path.

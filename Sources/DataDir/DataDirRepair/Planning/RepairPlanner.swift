@@ -277,7 +277,9 @@ extension RepairPlan {
     if paths.contains(where: mending.paths.contains) {
       return SourceUse(path: other.path, isUsed: true)
     }
-    if parts.count > 1 { return try use(ofParts: parts, at: other.path, in: lineage) }
+    if parts.contains(where: { $0.path != other.path }) {
+      return try use(ofParts: parts, at: other.path, in: lineage)
+    }
     let relative = lineage.relatives.first { $0.source.path == other.path }
     let reason =
       other.parts == nil
@@ -308,12 +310,16 @@ extension RepairPlan {
     if case .joined(let joined) = database, joined.counts.others > 0 {
       isUsed = isUsed || relative.lastRevision > 0
     }
+    let file = relative.source.layout.database?.path
+    isUsed = isUsed || changes.substitutes.values.contains { $0 == file }
     isUsed = isUsed || losses.contains { $0.subject == .unprovenSource(path) }
     let count = isUsed ? 0 : try relative.keysAfterFork().count
     if !isUsed, joinsKeys { isUsed = try relative.addsRows(to: lineage.own) }
     var reason = relative.remark
     if case .rows = relative.use, count > 0 {
       reason? += "; the result lacks its writes to \(countedGrouped(count, "key")) since then"
+    } else if relative.use == .nothing, count > 0 {
+      reason? += "; the result lacks its writes to \(countedGrouped(count, "key"))"
     } else if !isUsed, relative.use == .origin(isProven: false),
       report.findings.contains(where: { $0.problem == .databaseUnrestored })
     {

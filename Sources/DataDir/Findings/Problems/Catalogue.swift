@@ -103,6 +103,7 @@ extension Problem {
     .databaseForeign,
     .databaseRestored,
     .databaseUnrestored,
+    .restoredDataMissing,
     .memberUnnamed,
     .noVoter,
     .votersNeverStarted,

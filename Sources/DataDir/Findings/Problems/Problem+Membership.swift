@@ -118,6 +118,19 @@ extension Problem {
     traits: .spoilsDatabase,
     redacts: .key
   )
+  /// C8: etcd has made a new database from the log of a restore, which lacks the backup's data.
+  package static let restoredDataMissing = Problem(
+    "cross.restored-data-missing",
+    "C8",
+    "the WAL is from a restore, and the database has nothing of the backup",
+    .error,
+    .cross,
+    consequence: "etcd has applied the WAL to an empty database, as after member/snap was deleted: "
+      + "it serves without the restored keys; name the backup that was restored, too",
+    evidence: .stage(58, loses: [.members, .index, .history], reliesOn: [.database, .log]),
+    traits: .rowsBeyondLog,
+    redacts: .key
+  )
   /// C8: the log does not name its member or its cluster.
   package static let memberUnnamed = Problem(
     "member.zero-id",

@@ -41,6 +41,8 @@ package struct RecoveryStep: Equatable, Sendable {
     case orConsistent
     /// The database and the WAL have different histories, and the repair keeps one of them.
     case chooseHistory(kept: HistoryPart)
+    /// The same choice, for a database that etcd has made from the WAL of a restore alone.
+    case chooseRestoredData(kept: HistoryPart)
     /// They may have different histories, but nothing proves it.
     case mayChooseHistory
     /// The member has no rows, and nothing proves that a named backup belongs to its WAL.
@@ -57,7 +59,8 @@ package struct RecoveryStep: Equatable, Sendable {
     /// Whether it names another way, which the text form shows on a line of its own.
     fileprivate var isChoice: Bool {
       switch self {
-      case .nameBackups, .orConsistent, .needsQuorum, .needsRoom, .chooseHistory, .mayChooseHistory,
+      case .nameBackups, .orConsistent, .needsQuorum, .needsRoom, .chooseHistory,
+        .chooseRestoredData, .mayChooseHistory,
         .vouchForBackup, .unlessOthersJoined, .nameLeftover:
         true
       case _: false
@@ -178,6 +181,12 @@ extension RecoveryStep.Hint {
       "This plan acts as --keep wal. That is right if db was copied here by mistake. If etcd has run "
         + "on a truncated WAL, or db was restored on purpose, compare with --keep database, without "
         + "--accept-loss"
+    case .chooseRestoredData(kept: .database):
+      "This keeps only what etcd serves now. Accept that only if the backup that was restored is "
+        + "lost: with it as a further path, a repair brings its keys back"
+    case .chooseRestoredData(kept: .wal):
+      "This applies the WAL to the backup again. Transactions that have compared with the empty "
+        + "database can then come out otherwise; --keep database keeps what etcd serves now"
     case .mayChooseHistory:
       "If the database is a copy from another cluster or an abandoned history, this repair can mix "
         + "its keys with those of the WAL. Only then add --keep database or --keep wal"

@@ -110,6 +110,12 @@ private struct DigestProof {
       && metadata?.clusterID == digest.clusterID
   }
 
+  /// Whether the cluster ids differ, and no row agrees.
+  private var isOtherCluster: Bool {
+    let cluster = report.parts?.wal?.metadata?.clusterID ?? 0
+    return sameCount == 0 && cluster != 0 && digest.clusterID != 0 && cluster != digest.clusterID
+  }
+
   /// Whether the member had applied writes that its files no longer reach.
   private var hasLaterWrites: Bool {
     let last = max(report.facts.walLastIndex ?? 0, report.facts.consistentIndex ?? 0)
@@ -123,8 +129,7 @@ private struct DigestProof {
       let revision = differences[fork].row.sum.main
       return "it has other rows from revision \(revision) on, as after a restore"
     }
-    let cluster = report.parts?.wal?.metadata?.clusterID ?? 0
-    if sameCount == 0, cluster != 0, digest.clusterID != 0, cluster != digest.clusterID {
+    if isOtherCluster {
       return "it is of cluster \(hexadecimal(digest.clusterID)), and has no row in common"
     }
     guard hasLaterWrites, !isRolledBack else { return nil }
@@ -178,6 +183,10 @@ private struct DigestProof {
       doubt: doubt
     )
     use.mayShowLoss = hasLaterWrites && !isRolledBack && fork == nil
+    if let peer = digest.report, peer.kind == .dataDir, !isSameMember, fork == nil, !isOtherCluster
+    {
+      use.lastIndexOfPeer = peer.marks(isAlone: true).max() ?? 0
+    }
     return use
   }
 }
