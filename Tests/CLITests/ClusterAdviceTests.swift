@@ -52,27 +52,45 @@ struct ClusterAdviceTests {
     }
   }
 
-  private static func law(_ kind: Kind, _ statement: String) -> Law {
-    Law(statement, cases: triesAllCases ? 12 : 3) { try follow(kind, $0) }
+  private static func law(_ kind: Kind, _ statement: String, withDigests: Bool = false) -> Law {
+    Law(statement, cases: triesAllCases ? 12 : 3) { try follow(kind, withDigests: withDigests, $0) }
   }
 
-  private static func follow(_ kind: Kind, _ choices: Choices) throws {
+  /// Returns the paths to verify, beginning with one member; `withDigests`, most are digests of the members.
+  private static func paths(
+    of names: [String],
+    from order: Int,
+    withDigests: Bool,
+    _ desk: Desk,
+    _ choices: Choices
+  ) throws -> String {
+    let ordered = order == names.count ? names.reversed() : Array(names[order...] + names[..<order])
+    return try ordered.map { name in
+      _ = try desk.run("mkdir -p c/\(name)")
+      guard withDigests, choices.chance(3, in: 4) else { return name }
+      let digest = try desk.run("cd c && assay digest --with-errors \(name) \(name).digest")
+      // An empty directory has no digest.
+      return digest.status == 8 ? name : name + ".digest"
+    }.joined(separator: " ")
+  }
+
+  private static func follow(_ kind: Kind, withDigests: Bool, _ choices: Choices) throws {
     let desk = try Desk("true")
     let outage = try kind.outage(in: desk.scratch.path("c"), choices)
     func run(_ command: String, status: Set<Int32>) throws -> Run {
-      let run = try desk.run("cd c && " + command)
+      let run = try desk.run(#"ssh() { shift; eval "$*"; }; cd c && "# + command)
       try choices.hold(status.contains(run.status), "\(command): \(run)")
       return run
     }
     let (order, names) = (choices.int(in: 0...outage.names.count), outage.names)
-    let paths = (order == names.count ? names.reversed() : Array(names[order...] + names[..<order]))
-      .joined(separator: " ")
-    _ = try run("mkdir -p \(paths)", status: [0])
+    let paths = try paths(of: names, from: order, withDigests: withDigests, desk, choices)
     let verified = try run(
       "assay verify \(paths) \(outage.backups.joined(separator: " ")) -w json",
       status: [0, 4, 8]
     )
-    let report = try JSONDecoder().decode(Report.self, from: Data(verified.output.utf8))
+    // The operator copies the directories that a repair needs from their hosts.
+    let json = verified.output.replacing(/ssh:\/\/[^ `"]*\/c\/|\.digest/, with: "")
+    let report = try JSONDecoder().decode(Report.self, from: Data(json.utf8))
     let plan = report.comparison?.recovery
     choices.note("verify \(paths): \(plan?.summary ?? "no plan")")
     for name in outage.undamaged {
@@ -106,7 +124,7 @@ struct ClusterAdviceTests {
       if outage.complete == nil, repair.output.contains("LOSES") { return }
       return try outage.checkLoneMember(in: "new")
     }
-    for step in plan.steps where step.command.hasPrefix("assay repair") {
+    for step in plan.steps where step.command.contains("assay repair") {
       _ = try run(step.command, status: [1])
     }
     guard var total = outage as? TotalOutage else { return try start(outage, by: plan, choices) }
@@ -205,6 +223,14 @@ struct ClusterAdviceTests {
       .check()
   }
 
+  @Test(arguments: [Kind.partial, .restored, .total])
+  private func `a plan from digests keeps or names what one from the directories does`(kind: Kind)
+    throws
+  {
+    try Self.law(kind, "the plan for members on other hosts can be followed", withDigests: true)
+      .check()
+  }
+
   @Test(
     arguments: [
       (1, 43, "only a snapshot file shows the last commits"),
@@ -216,6 +242,7 @@ struct ClusterAdviceTests {
       (2, 825, "the newest WAL has lost its member id"),
       (3, 312, "nothing ties the only later database to the members"),
       (2, 1056, "the last write is a deletion"),
+      (0x7601, 8, "only the root page of a truncated database is left"),
     ] as [(UInt64, Int, String)]
   )
   func `any file can show that the members were rolled back`(
@@ -224,6 +251,11 @@ struct ClusterAdviceTests {
     text: String
   ) {
     #expect(Self.law(.total, text).search(seed: seed, case: number, shrinkRuns: 0) == nil)
+  }
+
+  @Test func `an entry that a free page shows as applied counts as committed`() {
+    let law = Self.law(.partial, "one WAL has the last entry, and none has its commit")
+    #expect(law.search(seed: 0x7601, case: 9, shrinkRuns: 0) == nil)
   }
 
   @Test func `a flipped bit is not copied to a member whose WAL has lost only a commit index`() {

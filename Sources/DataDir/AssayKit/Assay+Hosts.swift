@@ -40,8 +40,8 @@ extension Assay {
 
   /// Returns the reports of the digests that stand for members, by the paths of the digests.
   ///
-  /// Without other paths, all of them do. Beside directories, a digest does only if it is known to be
-  /// of another member of their cluster; otherwise it proves their rows.
+  /// Without other paths, all of them do. Otherwise a digest does if it is of another member than
+  /// the directories: one of them shows that, or it is one of several members' digests.
   func members(among digests: [Digest], beside others: [TargetReport], isAlone: Bool) throws
     -> [String: TargetReport]
   {
@@ -52,34 +52,35 @@ extension Assay {
       else { return nil }
       return roots.first { $0.0 == root }?.1
     }
-    let standing = digests.filter { digest in
-      guard let report = digest.report else { return false }
-      // If the directory still lists the digest's member ID as a peer, the digest is of that peer.
-      // Otherwise it is of this member, from before a replacement gave it a new ID.
-      let isOwn =
-        directory(inPlaceOf: digest).map { own in
-          own.memberID == report.facts.memberID
-            || !own.members.contains { $0.idText == report.facts.memberID }
-        } ?? false
-      return isAlone
-        || !isOwn && report.kind == .dataDir
-          && directories.contains {
-            $0.facts.clusterID == report.facts.clusterID ?? $0.facts.clusterID
-          }
-          && directories.allSatisfy {
-            $0.facts.memberID != nil && $0.facts.memberID != report.facts.memberID
-          }
+    let ofOthers = digests.filter { digest in
+      guard let facts = digest.report?.facts, digest.report?.kind == .dataDir,
+        facts.memberID == nil
+          || !directories.contains(where: { $0.facts.memberID == facts.memberID })
+      else { return false }
+      guard let own = directory(inPlaceOf: digest) else { return true }
+      // Containers share their host name and path, so the digest may still be that of a peer.
+      guard own.memberID != nil else { return digests.contains(where: digest.sharesPlace) }
+      // If the directory does not list it, it is of this member before a replacement changed its ID.
+      return own.members.contains { $0.idText == facts.memberID }
     }
+    // Beside backups alone, the nightly digests of running members are only meant as proofs.
+    let isCluster =
+      ofOthers.contains { $0.isOfPeer(among: ofOthers) }
+      && (!directories.isEmpty || ofOthers.contains { $0.report?.isRunning == false })
+    let standing =
+      isAlone
+      ? digests
+      : ofOthers.filter { digest in
+        let cluster = digest.report?.facts.clusterID
+        return isCluster && digest.isOfPeer(among: ofOthers)
+          || directories.contains { $0.facts.memberID != nil && $0.facts.isOf(cluster: cluster) }
+      }
     var found: [String: TargetReport] = [:]
     for (place, digest) in standing.enumerated() {
       guard let report = digest.report else { continue }
       // Containers often share a host name; a placeholder keeps a step from running on the wrong one.
-      let isShared = standing.contains { other in
-        other.host == digest.host && other.report?.path == report.path
-          && other.report?.facts.memberID != report.facts.memberID
-      }
       let isUsable =
-        !isShared && directory(inPlaceOf: digest) == nil
+        !standing.contains(where: digest.sharesPlace) && directory(inPlaceOf: digest) == nil
         && RemotePath(host: digest.host, path: "/").fault == nil
       var moved = report.moved(to: isUsable ? digest.host : "HOST-OF-DIGEST-\(place + 1)")
       moved.addUnproven("what has become of \(shown(moved.path)) since this digest was written")
@@ -108,6 +109,35 @@ extension Assay {
       hosts.ownPaths[path] = RemotePath(host: ThisProcess.hostName, path: try absolute(path)).text
     }
     return hosts
+  }
+}
+
+extension Digest {
+  /// Whether another member's digest has the same host name and path.
+  fileprivate func sharesPlace(with other: Digest) -> Bool {
+    other.host == host && other.report?.path == report?.path
+      && other.report?.facts.memberID != report?.facts.memberID
+  }
+
+  /// Whether one of some digests is of another member of the same cluster.
+  fileprivate func isOfPeer(among digests: [Digest]) -> Bool {
+    guard let own = report?.facts else { return false }
+    return digests.contains { digest in
+      guard let other = digest.report?.facts, digest.path != path else { return false }
+      // A member that was replaced or restored has a new ID, and its peers never list the old one.
+      let isListed = [(own, other), (other, own)].contains { one, peer in
+        peer.members.count != 1 && (one.memberID == nil || peer.memberID == nil)
+          || peer.members.contains { $0.idText == one.memberID && $0.idText != peer.memberID }
+      }
+      return isListed && other.isOf(cluster: own.clusterID)
+    }
+  }
+}
+
+extension Facts {
+  /// Whether no known cluster ID speaks against that.
+  fileprivate func isOf(cluster: String?) -> Bool {
+    clusterID == nil || cluster == nil || clusterID == cluster
   }
 }
 

@@ -131,23 +131,41 @@ extension Assay {
         result.failures.append(error.message + (isEmpty ? note : ""))
       }
     }
+    try add(found, and: digests, inOrderOf: member.paths, in: view, to: &result)
+    return replay
+  }
+
+  /// Adds the reports on the paths and on the digests of other members; the other digests prove rows.
+  private func add(
+    _ reports: [(given: String, report: TargetReport)],
+    and digests: [Digest],
+    inOrderOf paths: [String],
+    in view: FrozenFileSystem,
+    to result: inout Verification
+  ) throws {
+    var found = reports[...]
+    let isAlone = digests.count == paths.count
     let standing = try members(
       among: letsDigestsStand ? digests : [],
       beside: found.map(\.report),
-      isAlone: paths.isEmpty
+      isAlone: isAlone
     )
     let proofs = digests.filter { standing[$0.path] == nil }
-    if paths.isEmpty, let first = proofs.first {
+    if isAlone, let first = proofs.first {
       let reason = "this digest only proves other files; name a data directory or a backup, too"
       throw AssayError(description: "\(shown(first.path)): \(reason)")
     }
-    for path in member.paths {
+    // Without a directory, the digests of members also prove the rows of the backups.
+    let hasDirectory = found.contains { $0.report.kind == .dataDir }
+    let proving = digests.filter { digest in
+      standing[digest.path].map { !hasDirectory && $0.verdict != .errors } ?? true
+    }
+    for path in paths {
       if let report = standing[path] { result.reports.append(report) }
       guard found.first?.given == path else { continue }
-      result.reports.append(try proven(found.removeFirst().report, by: proofs, in: view))
+      result.reports.append(try proven(found.removeFirst().report, by: proving, in: view))
     }
     result.refuseUnfit(proofs.map(\.path))
-    return replay
   }
 
   private func proven(_ report: TargetReport, by digests: [Digest], in view: FrozenFileSystem)

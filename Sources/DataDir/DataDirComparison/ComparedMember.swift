@@ -27,6 +27,8 @@ struct ComparedMember: Sendable {
   /// Why a server of its release could not continue with it; nil if it could, or if that is not
   /// known.
   var startFault: String?
+  /// Whether it is a stored digest, and a running member suggests that it has gone on since.
+  var isOutdated = false
   /// Facts of its own report.
   var facts: Facts
 
@@ -51,7 +53,8 @@ struct ComparedMember: Sendable {
     isFromBeforeRestore = hasForeignDatabase && parts.wal?.isRestored == true && !hasUnloggedRows
     damagedLayers = Set(errors.map(\.problem.layer))
     hasWrongRows = errors.contains {
-      $0.has(.foundByReplay) && $0.problem != .rowsUnlogged || $0.problem == .rowChangedSinceDigest
+      $0.has(.foundByReplay) && $0.problem != .rowsUnlogged
+        || $0.isOne(of: [.rowChangedSinceDigest, .restoredDataMissing])
     }
     // The database is older than the repair that wrote the WAL, so it may have rolled-back rows.
     if try source.consistentIndex ?? .max < source.log().repairIndex ?? 0 { hasWrongRows = true }
@@ -64,6 +67,8 @@ struct ComparedMember: Sendable {
   var log: WALReport? { parts.wal.flatMap { $0.segments.isEmpty ? nil : $0 } }
   /// The database; nil if it could not be read.
   var database: BackendFacts? { parts.backend }
+  /// Whether a server had its files open.
+  var isRunning: Bool { witnesses.report?.isRunning == true }
   /// Member id and cluster id, from the log's metadata.
   var identity: MemberMetadata? { log?.metadata }
   /// Raft index of the last entry the database has applied; 0 if it is not known.

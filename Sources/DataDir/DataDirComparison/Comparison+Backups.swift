@@ -48,22 +48,38 @@ extension Comparison {
     }
   }
 
-  /// Adds an N3 warning for each backup that has diverged from a healthy member.
+  /// Reports each backup that has diverged from a healthy member (N3).
+  ///
+  /// That is an error until a client writes to the members: a restore then loses nothing.
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func checkForkedBackups() throws {
-    for (place, member, kinship) in try forkedBackups() {
+    let forked = try forkedBackups().ordered {
+      members[$0.place].appliedIndex > members[$1.place].appliedIndex
+    }
+    for (place, member, kinship) in forked {
+      var isIdle = false
+      if case .otherEntry(let fork) = kinship.witness {
+        isIdle = try grouping.places.allSatisfy { !(try members[$0].hasWrites(from: fork)) }
+      }
+      let shared = kinship.sharedRevision ?? 0
       report.findings.append(
         Finding(
           .behindBackup,
           at: Place(file: members[place].path),
-          observed: "other writes after revision \(kinship.sharedRevision ?? 0)",
+          observed: "\(isIdle ? "later" : "other") writes after revision \(shared)",
           expected: "those of \(member.path)",
-          severity: .warning,
-          consequence: "unless the backup is damaged, the members were rolled back and have taken "
-            + "other writes since; `assay diff` lists the keys"
+          severity: isIdle ? .error : .warning,
+          consequence: isIdle
+            ? "the members were rolled back and started again, and serve without these writes"
+            : "unless the backup is damaged, the members were rolled back and have taken other "
+              + "writes since; `assay diff` lists the keys"
         )
       )
+      report.forkedBackup = report.forkedBackup ?? place
+      if isIdle, report.laterBackup == nil {
+        report.laterBackup = LaterBackup(place: place, isProven: false, isAheadOfQuorum: true)
+      }
     }
   }
 
@@ -150,10 +166,8 @@ extension Comparison {
     let revisions = try stored.map {
       ($0.path, try $0.hasSoundDatabase ? $0.database?.revision ?? 0 : $0.witnesses.revision())
     }
-    // A stored digest is as old as it is; the member has gone on since.
     let soundCount = grouping.places.count {
-      grouping.standings[$0] == .voter && members[$0].isSound
-        && members[$0].witnesses.report?.origin?.isConnected != false
+      grouping.standings[$0] == .voter && members[$0].isSound && !members[$0].isOutdated
     }
     let isAheadOfQuorum =
       soundCount > 0 && grouping.roster.voters.count - soundCount < grouping.roster.quorumCount
@@ -190,5 +204,15 @@ extension Comparison {
       consequence: later.isProven
         ? nil : "if it is of their history, etcd starts without the writes that only it has"
     )
+  }
+}
+
+extension ComparedMember {
+  /// Returns whether it may have applied or logged a client's change, at or after an index.
+  fileprivate func hasWrites(from index: UInt64) throws -> Bool {
+    let log = try witnesses.log()
+    return reachedIndex >= index
+      && (!log.runs.covers(index...reachedIndex) || log.writes.contains { $0.index >= index }
+        || !log.buckets { $0 >= index }.isEmpty)
   }
 }

@@ -1,5 +1,6 @@
 internal import ByteCoding
 internal import DataDirCheck
+internal import Findings
 internal import Histories
 
 extension Comparison {
@@ -10,10 +11,7 @@ extension Comparison {
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func findSalvagedIndexes() throws {
-    // Skip members that are read from a digest file: it has no pages to salvage, and may be stale.
-    let current = members.indices.filter {
-      members[$0].witnesses.report?.origin?.isConnected != false
-    }
+    let current = members.indices.filter { !members[$0].isOutdated }
     let sound = current.filter {
       faults[$0] == nil && members[$0].hasSoundDatabase && !members[$0].hasLostDatabase
     }
@@ -54,10 +52,11 @@ extension Comparison {
     {
       return member.committedIndex
     }
+    // A free page may be the root of a commit that both the WAL and the tree have lost.
+    let free = member.witnesses.report?.findings.first { $0.problem == .commitBeyondLog }
     // If the last root page is lost, the repair may go back to an earlier one.
-    guard member.database?.consistentIndex == nil, !member.hasForeignDatabase,
-      let root = member.witnesses.consistentIndex
-    else { return nil }
+    let earlier = member.database?.consistentIndex == nil ? member.witnesses.consistentIndex : nil
+    guard !member.hasForeignDatabase, let root = earlier ?? free?.place.index else { return nil }
     return logs.contains { $0.log?.lastKnownIndex ?? 0 >= root } ? root : nil
   }
 }

@@ -40,24 +40,19 @@ package struct MemberComparer {
     for place in members.indices where members[place].hasImpossibleIndex(beside: members) {
       members[place].hasForeignDatabase = true
     }
+    // While all members are stopped, a digest counts as its files do.
+    for place in members.indices where members.contains(where: \.isRunning) {
+      members[place].isOutdated = members[place].witnesses.report?.origin?.isConnected == false
+    }
     var state = Comparison(members)
     try state.readLogs()
     try state.compareLogs()
     state.report.electorate = Electorate(members, roster: state.grouping.roster)
     state.checkStandings()
     state.checkRestores()
-    let isAnyRunning = sources.compactMap(\.report).contains {
-      $0.parts?.wal != nil && $0.isRunning
-    }
-    if isAnyRunning {
-      state.report.unproven.append(
-        "whether a quorum has every committed entry and vote: running members are read at different times"
-      )
-    } else {
-      try state.checkQuorum()
-    }
+    try state.checkQuorum()
     state.checkWipedMembers()
-    if !isAnyRunning { state.checkElections() }
+    state.checkElections()
     try state.checkRestoredDatabases()
     try state.setAsideAbandonedBackups()
     try compareRows(&state)
@@ -173,6 +168,21 @@ struct Comparison {
   /// The highest committed index of all members.
   var committedIndex: UInt64 { committedIndex(of: grouping.places) }
 
+  /// The highest committed index that each running member must have.
+  ///
+  /// Running members are read one after the other, so only the commits of stopped members count.
+  /// Beside a running quorum none do: a member may have stopped after the others were read.
+  var committedIndexAtRest: UInt64 {
+    let running = grouping.places.filter { members[$0].isRunning }
+    return running.count { grouping.standings[$0] == .voter } >= grouping.roster.quorumCount
+      ? 0 : committedIndex(of: grouping.places.filter { !running.contains($0) })
+  }
+
+  /// Returns whether a directory may have got an entry after it was read.
+  func mayHaveGoneOn(_ place: Int, to index: UInt64) -> Bool {
+    members[place].isOutdated || members[place].isRunning && index > committedIndexAtRest
+  }
+
   private func committedIndex(of places: [Int]) -> UInt64 {
     (places.map { members[$0].committedIndex } + salvagedIndexes.values).max() ?? 0
   }
@@ -216,8 +226,7 @@ struct Comparison {
   mutating func finish() throws {
     report.roster = grouping.roster.members
     report.committedIndex = committedIndex
-    let stopped = grouping.places.filter { members[$0].witnesses.report?.isRunning != true }
-    report.committedIndexAtRest = committedIndex(of: stopped)
+    report.committedIndexAtRest = committedIndexAtRest
     report.members = try members.indices.map { place in
       let member = members[place]
       let record = member.identity.flatMap { grouping.roster.member($0.nodeID) }

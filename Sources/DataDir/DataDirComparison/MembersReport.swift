@@ -95,7 +95,7 @@ package struct MembersReport: Sendable {
   package internal(set) var electorate = Electorate([], roster: ClusterRoster([]))
   /// The highest index that any member knows to be committed.
   package var committedIndex: UInt64 = 0
-  /// The highest commit index of the stopped members.
+  /// The highest committed index that each running member must have.
   package var committedIndexAtRest: UInt64 = 0
   /// The highest index of a damaged member's snapshot; it was committed, even if no WAL says so.
   package internal(set) var snapshotIndex: UInt64 = 0
@@ -127,6 +127,8 @@ package struct MembersReport: Sendable {
   package internal(set) var laterMembers: [LaterMember] = []
   /// The newest backup that goes on after all members; nil for none.
   package var laterBackup: LaterBackup?
+  /// Position of the newest backup with writes that the members have lost in a rollback.
+  package internal(set) var forkedBackup: Int?
   /// Positions of removed members that do not know it, and are a quorum by their own membership.
   package var staleQuorum: [Int] = []
   /// The plan that a recovery has made of all this; nil if the directories belong to no cluster.

@@ -150,7 +150,7 @@ extension Comparison {
     }
     guard count - whole.count <= count / 2 else { return whole.count < voters.count }
     // Every quorum has one of these WALs. If all lack a committed entry, one was rolled back.
-    return isOfOneMoment && whole.allSatisfy { lastIndex(of: $0) < commit }
+    return !members.contains(where: \.isRunning) && whole.allSatisfy { lastIndex(of: $0) < commit }
   }
 }
 

@@ -59,7 +59,7 @@ package struct LaterCommits: Sendable {
       rows = try Self.rows(of: member, after: end)
       // An entry makes at most one revision.
       marks.append(end.last + UInt64(Set(rows.map(\.sum.main)).count))
-      marks.append(Self.rootIndex(of: member, end))
+      marks.append(try Self.rootIndex(of: member, end))
     } else {
       rows = []
     }
@@ -102,13 +102,15 @@ package struct LaterCommits: Sendable {
     return hasErrors && parts.wal?.isWhole != true || isNear ? index : 0
   }
 
-  /// Returns the consistent index of an unreachable root page; 0 for none.
-  private static func rootIndex(of member: Witnesses, _ end: End) -> UInt64 {
+  /// Returns the consistent index of a root page that is unreachable or has lost its rows; else 0.
+  private static func rootIndex(of member: Witnesses, _ end: End) throws -> UInt64 {
     // After a restore, free pages may still have consistent indexes of the old cluster.
     guard end.restorePoint == nil, end.revision - 1 <= end.applied else { return 0 }
     let backend = member.report?.parts?.backend
     let free = end.logs.first.flatMap { backend?.laterIndex(than: $0.report) }
-    let index = max(free ?? 0, backend?.consistentIndex == nil ? member.consistentIndex ?? 0 : 0)
+    let isBare =
+      try backend?.consistentIndex == nil || backend?.isWhole == false && member.rows().rows.isEmpty
+    let index = max(free ?? 0, isBare ? member.consistentIndex ?? 0 : 0)
     // The index has no checksum. Trust it only near the end of the WALs.
     let margin: UInt64 = member.report?.mayLackEnd == true ? 1_000 : 16
     return index <= end.last + margin ? index : 0

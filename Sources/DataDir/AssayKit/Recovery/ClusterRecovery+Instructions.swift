@@ -134,9 +134,7 @@ extension ClusterRecovery {
   /// Returns the command that plans the repair of a member with all paths.
   func repairCommand(of site: MemberSite, alone: Bool, at moment: LogMoment = .end) -> ShellCommand
   {
-    let others = sites.filter {
-      $0.report.path != site.report.path && $0.report.origin?.isConnected != false
-    }
+    let others = sites.filter { $0.report.path != site.report.path }
     return RepairGoal {
       ($0.goesOnAlone, $0.moment, $0.hostOptions) = (alone, moment, hostOptions)
     }
@@ -276,7 +274,7 @@ extension ClusterRecovery {
 
   /// Whether a damaged member has writes after `index`.
   ///
-  /// The writes can be in its database or in a local WAL. An undamaged WAL must have the entries
+  /// The writes can be in its database or in its WAL. An undamaged WAL must have the entries
   /// `index` and `index + 1`. In a damaged WAL, the first damage must come after a later entry.
   private func hasWrites(_ place: Int, after index: UInt64) -> Bool {
     let (report, wal) = (sites[place].report, sites[place].parts.wal)
@@ -284,7 +282,7 @@ extension ClusterRecovery {
       report.isLogSound
       ? [index, index &+ 1].allSatisfy { wal?.term(at: $0) != nil }
       : wal?.soundPart?.lastIndex ?? 0 > index
-    return members[place].salvagedIndex ?? 0 > index || report.origin == nil && goesOn
+    return members[place].salvagedIndex ?? 0 > index || goesOn
   }
 
   /// The warning that the named members are too few to serve.
@@ -344,6 +342,12 @@ extension ClusterRecovery {
       let newest = places.ordered(by: { members[$0].revision ?? 0 > members[$1].revision ?? 0 })
         .first
     else { return nil }
+    if sites[newest].report.findings.contains(where: { $0.problem == .restoredDataMissing }) {
+      return RecoveryPlan(
+        summary: "The restored keys are missing in \(names(places)). "
+          + adviceToGoOnAlone(newest, keeping: "them if you name the backup that was restored")
+      )
+    }
     let other = damaged.first { members[$0].seat != nil && !sites[$0].report.hasUnloggedRows }
       .map { repairCommand(of: sites[$0], alone: true) }
     return RecoveryPlan(

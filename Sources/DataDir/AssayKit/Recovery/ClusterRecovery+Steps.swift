@@ -73,7 +73,9 @@ extension ClusterRecovery {
   func planToRestore(from best: RecoverySource) -> RecoveryPlan {
     let database = sites[best.place].parts.layout.database?.path ?? members[best.place].path
     // Restore the best member last: that moves its database, from which the others are restored.
-    let inOrder = voters.ordered { place(of: $0) != best.place && place(of: $1) == best.place }
+    let inOrder = voters.ordered {
+      assumedPlace(of: $0) != best.place && assumedPlace(of: $1) == best.place
+    }
     let longest = members.indices.filter {
       members[$0].standing == .voter && sites[$0].report.isLogSound
     }
@@ -93,15 +95,20 @@ extension ClusterRecovery {
     }
     let isSpread = sites.contains { $0.report.origin != nil }
     let copy = isSpread ? ", after you have copied that from this host to its own" : ""
+    let elsewhere = voters.filter { assumedPlace(of: $0) == nil }
+    let old = elsewhere.isEmpty ? [] : damaged.filter { members[$0].seat == nil }
     return RecoveryPlan(
       summary: "Restore a new cluster from \(names([best.place])),"
         + " which \(best.lossClause).\(best.watchClause)"
-        + (absent.isEmpty
-          ? "" : " Start \(names(absent)) on the new --data-dir of its step\(copy)."),
+        + (elsewhere.isEmpty
+          ? "" : " Start \(names(elsewhere)) on the new --data-dir of its step\(copy).")
+        + (old.isEmpty
+          ? "" : " Never start etcd on \(names(old)) again: it could serve old data by itself."),
       steps: inOrder.map { voter in
         let v2Keys = comparison.usesV2 ? [DataLoss(.lost, .v2Keys)] : []
         var new = newMember(voter, from: [], lacking: best.losses + v2Keys)
         new.cluster = voters
+        new.old = assumedPlace(of: voter).map { sites[$0].parts.layout }
         return new.restoring(
           database,
           token: "restored-at-\(best.keptIndex)",
@@ -109,6 +116,14 @@ extension ClusterRecovery {
         )
       }
     )
+  }
+
+  /// Returns the directory of a voter; the only one without a WAL is that of the only missing member.
+  private func assumedPlace(of voter: MemberRecord) -> Int? {
+    let bare = damaged.filter { members[$0].seat == nil && sites[$0].root != nil }
+    let isCertain =
+      unseatedPaths.count == 1 && comparison.roster.count { place(of: $0) == nil } == 1
+    return place(of: voter) ?? (isCertain ? bare.first : nil)
   }
 
   /// Returns the beginning of a plan's sentence, and the repairs that some members need first.

@@ -64,6 +64,9 @@ extension ClusterRecovery {
     if comparison.hasLostCommits || !comparison.laterMembers.isEmpty {
       return "all but the lost entries above"
     }
+    if let place = comparison.forkedBackup {
+      return "all of their own history, but not the later writes of \(names([place]))"
+    }
     let best = comparison.sources.first
     guard comparison.isEndUnknown || best?.keptIndex ?? .max < comparison.snapshotIndex else {
       return nil
@@ -72,6 +75,15 @@ extension ClusterRecovery {
       return "all that the files show"
     }
     return "all that can be read, but even \(names([best.place])) \(best.lossClause)"
+  }
+
+  /// Returns how to get the files that a repair needs; empty if there are steps, or no digest.
+  func digestClause(_ plan: RecoveryPlan) -> String {
+    let places = sites.indices.filter { sites[$0].report.origin?.isConnected == false }
+    return plan.allowsStart || places.isEmpty
+      ? ""
+      : " A digest has no data: for a repair without ssh, copy the files of \(names(places)) to "
+        + "this host, and verify these copies instead."
   }
 
   /// The warning against removed members that can serve by themselves; empty if there are none.

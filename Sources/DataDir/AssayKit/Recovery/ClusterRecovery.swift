@@ -25,7 +25,7 @@ struct ClusterRecovery {
   let damaged: [Int]
   /// Those of them whose files cannot be judged before the steps of their own reports.
   let waiting: [Int]
-  /// Directories without a WAL that are earlier copies of a named member.
+  /// Damaged directories that are earlier copies of a named member.
   let leftovers: [Int]
   /// The repairs that the planner has found, by position.
   let repairs: [Int: RecoveryStep]
@@ -67,14 +67,12 @@ struct ClusterRecovery {
     // If the plan starts no member, mention duplicate directories first: they may be the cause.
     let isCause = !plan.allowsStart && !comparison.isUndecided && !copyClause.isEmpty
     plan.summary = isCause ? "\(copyClause.dropFirst()) \(plan.summary)" : plan.summary + copyClause
-    plan.summary += misplacedClause(plan.fates) + fullDiskClause
+    plan.summary += digestClause(plan) + misplacedClause(plan.fates) + fullDiskClause
     return plan
   }
 
   private func decided() -> RecoveryPlan {
-    if let backup = comparison.laterBackup, backup.isAheadOfQuorum || !backup.isProven && isEmpty {
-      return planToCatchUp(with: backup)
-    }
+    if let backup = backupToCatchUpWith { return planToCatchUp(with: backup) }
     guard waiting.isEmpty else {
       return RecoveryPlan(
         summary: "First do what is said for \(names(waiting)); then verify again."
@@ -127,7 +125,7 @@ struct ClusterRecovery {
       )
     }
     if usable.isEmpty, let plan = planForUnloggedRows { return plan }
-    let salvage = planToSalvage(beyond: best) ?? planToRepairRemote(beyond: best)
+    let salvage = planToRepairRemote(beyond: best) ?? planToSalvage(beyond: best)
     if let plan = salvage ?? planForLearner(beyond: best) { return plan }
     guard let best else {
       return RecoveryPlan(
@@ -139,6 +137,14 @@ struct ClusterRecovery {
       best.method == .database ? planToRestore(from: best) : planToFill(from: best, complete)
     if !plan.steps.isEmpty { plan.summary += salvageClause(beyond: best) }
     return plan
+  }
+
+  /// The later backup or database without which the members must not start; nil for none.
+  private var backupToCatchUpWith: LaterBackup? {
+    guard let backup = comparison.laterBackup else { return nil }
+    // If a lone member has lost its WAL, the directory that is behind it is only an old copy.
+    let isMember = voters.count == 1 && backup.place == 0 && repairs[0] != nil
+    return !isMember && (backup.isAheadOfQuorum || !backup.isProven && isEmpty) ? backup : nil
   }
 
   /// Whether the cluster is empty: a member is healthy, and no database has a write.
@@ -174,9 +180,14 @@ struct ClusterRecovery {
     let steps = damaged.compactMap { repairs[$0] }
     let hasQuorum =
       voters.count - absent.count + damaged.count { members[$0].seat == nil } >= quorumCount
-    let kept =
-      comparison.hasLostCommits || !comparison.laterMembers.isEmpty
-      ? "nothing more is lost" : hasQuorum ? "nothing is lost" : "nothing of these files is lost"
+    var kept = hasQuorum ? "nothing is lost" : "nothing of these files is lost"
+    if comparison.hasLostCommits || !comparison.laterMembers.isEmpty
+      || comparison.forkedBackup != nil
+    {
+      kept = "nothing more is lost"
+    } else if voters.count > 1, comparison.isEndUnknown, absent.count <= unseatedPaths.count {
+      kept = "nothing of these files is lost, but all WALs may lack the last writes"
+    }
     let end = steps.allSatisfy(\.losses.isEmpty) ? kept : "that loses least"
     // A lossy repair of the only voter removes its learners.
     let losesMembers = steps.flatMap(\.losses).contains {

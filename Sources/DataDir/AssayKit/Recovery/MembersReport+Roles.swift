@@ -16,6 +16,12 @@ extension MembersReport {
       && seated.contains { $0.lastIndex > own.reachedIndex }
   }
 
+  /// Whether a directory has errors, and is an earlier copy of a sound member that is named, too.
+  func isDamagedCopy(_ place: Int, _ report: TargetReport) -> Bool {
+    guard case .olderCopy(let newer) = members[place].standing else { return false }
+    return report.verdict == .errors && members[newer].isSound
+  }
+
   /// Sorts directories without a member id by the rows that can be read in them, the newest first.
   func newestFirst(_ sites: [MemberSite]) -> [MemberSite] {
     func revision(_ site: MemberSite) -> Int64 {

@@ -12,7 +12,7 @@ struct NewMember {
   /// All members that it is going to know.
   var cluster: [MemberRecord]
   /// Its old directory; nil if none was named.
-  let old: DataDirLayout?
+  var old: DataDirLayout?
   /// What only the old directory has, as far as the named sources show.
   let losses: [DataLoss]
   /// Whether the old directory alone does not tell the member's name.

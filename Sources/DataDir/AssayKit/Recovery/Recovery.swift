@@ -205,7 +205,8 @@ extension Recovery {
     let compared = reports.indices.filter { reports[$0].parts != nil }
     let own = compared.indices.filter { found.members[$0].belongs(to: reports[compared[$0]]) }
     var (repairs, oldLogs) = ([Int: RecoveryStep](), ReplacedLogs())
-    var leftovers = own.filter(found.isLeftover)
+    let copies = compared.indices.filter { found.isDamagedCopy($0, reports[compared[$0]]) }
+    var leftovers = own.filter(found.isLeftover) + copies
     var damaged = own.filter {
       found.isDamaged($0, reports[compared[$0]]) && !leftovers.contains($0)
     }

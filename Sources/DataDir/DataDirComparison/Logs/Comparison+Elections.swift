@@ -15,6 +15,7 @@ extension Comparison {
     let behind = grouping.places.filter { place in
       (grouping.standings[place].isMember || grouping.standings[place] == .removed)
         && faults[place] == nil && lastIndex(of: place) < committedIndex
+        && !mayHaveGoneOn(place, to: lastIndex(of: place) + 1)
     }
     let removed = elections(among: behind).flatMap(\.votes).filter {
       grouping.standings[$0] == .removed
@@ -61,15 +62,13 @@ extension Comparison {
     let saved = members.filter { $0.log == nil && $0.parts.layout.kind == .dataDir }
       .flatMap { $0.parts.snap?.newestStore?.membership.members ?? [] }
     for place in grouping.places where grouping.standings[place].isMember && faults[place] == nil {
-      let report = members[place].witnesses.report
-      // A running member, or a stored digest, may have been read before its first election.
+      // A running member, or an old digest, may have been read before its first election.
       guard members[place].parts.wasWiped(accordingTo: grouping.roster.members + saved),
-        report?.origin?.isConnected != false,
-        report?.isRunning != true
+        !members[place].isRunning, !members[place].isOutdated
       else { continue }
       faults[place] = "it has lost its files"
       replacedLogs.insert(place)
-      self.report.findings.removeAll {
+      report.findings.removeAll {
         $0.problem == .voteMissing && $0.place.file == members[place].path
       }
       add(

@@ -23,7 +23,12 @@ extension Comparison {
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func checkLaterCommits(after last: UInt64, in trusted: [ComparedMember]) throws {
     // The report on a single member has these signs already.
-    guard rivals.isEmpty, grouping.roster.members.count > 1, isOfOneMoment else { return }
+    guard rivals.isEmpty, grouping.roster.members.count > 1 else { return }
+    guard !members.contains(where: \.isOutdated) else {
+      return report.addUnproven(
+        "whether the WALs have all that a member has applied: a digest may be older than its member"
+      )
+    }
     let logs = trusted.filter { $0.log != nil }
     let base = try trusted.filter { try $0.hasSoundDatabase && $0.isIndexed(like: logs) }
       .max { $0.appliedIndex < $1.appliedIndex }
@@ -36,7 +41,7 @@ extension Comparison {
       in: logs.map(\.witnesses)
     )
     for place in members.indices
-    where faults[place] == nil
+    where faults[place] == nil && !members[place].isRunning
       && (grouping.standings[place].isMember || isDirectoryWithoutID(place))
     {
       let source = members[place].witnesses
@@ -46,13 +51,6 @@ extension Comparison {
         })
       else { continue }
       try add(found, of: place, after: max(last, base?.appliedIndex ?? 0))
-    }
-  }
-
-  /// Whether all members are stopped, and none is read from a stored digest.
-  var isOfOneMoment: Bool {
-    members.compactMap(\.witnesses.report).allSatisfy { report in
-      report.origin?.isConnected != false && !report.isRunning
     }
   }
 

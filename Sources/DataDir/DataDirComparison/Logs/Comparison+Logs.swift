@@ -302,7 +302,8 @@ extension Comparison {
       roster: grouping.roster
     )
     let quorum = "\(grouping.roster.quorumCount) of \(grouping.roster.voters.count) members"
-    if let missing = check.missingCommit(), let holder = missing.holders.first {
+    if let missing = check.missingCommit(mayHave: mayHaveGoneOn), let holder = missing.holders.first
+    {
       let indexes = missing.indexes
       add(
         .commitOnMinority,
@@ -316,7 +317,11 @@ extension Comparison {
           : "a member has lost entries that it had confirmed; the next leader sends them again"
       )
     }
-    if let missing = try check.missingVote() {
+    if members.contains(where: { $0.parts.wal != nil && $0.isRunning }) {
+      report.addUnproven(
+        "whether a quorum has every committed entry and vote: running members are read at different times"
+      )
+    } else if let missing = try check.missingVote() {
       let silent =
         missing.suspects.isEmpty
         ? "" : "; \(paths(missing.suspects)) cannot have voted in that term"

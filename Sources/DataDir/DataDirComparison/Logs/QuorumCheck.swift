@@ -37,15 +37,26 @@ struct QuorumCheck: Sendable {
   private var absentCount: Int { max(0, roster.voters.count - voters.count) }
 
   /// Finds committed entries that fewer members than a quorum can have.
-  func missingCommit() -> MissingCommit? {
-    guard let newest = voters.max(by: { $0.member.committedIndex < $1.member.committedIndex })
-    else { return nil }
-    let commit = newest.member.committedIndex
-    let holders = voters.filter { $0.end >= commit }
+  ///
+  /// - Parameter mayHave: Returns whether a directory may have got an entry after it was read.
+  /// - Returns: The entries; nil if a quorum may have all.
+  func missingCommit(mayHave: (_ place: Int, _ index: UInt64) -> Bool) -> MissingCommit? {
+    let all = voters.map(\.member)
+    return [all, all.filter { !$0.isRunning }].compactMap { members in
+      members.max { $0.committedIndex < $1.committedIndex }
+        .flatMap { missingCommit(of: $0, mayHave) }
+    }.first
+  }
+
+  private func missingCommit(of newest: ComparedMember, _ mayHave: (Int, UInt64) -> Bool)
+    -> MissingCommit?
+  {
+    let commit = newest.committedIndex
+    let holders = voters.filter { $0.end >= commit || mayHave($0.place, commit) }
     guard holders.count + absentCount < roster.quorumCount else { return nil }
-    let known = voters.map(\.end).filter { $0 < commit }.max() ?? 0
+    let known = voters.filter { !holders.map(\.place).contains($0.place) }.map(\.end).max() ?? 0
     // A membership change among these entries changes the quorum, so nothing is certain.
-    guard !hasMembershipChange(newest.member, from: known + 1) else { return nil }
+    guard !hasMembershipChange(newest, from: known + 1) else { return nil }
     return MissingCommit(indexes: known + 1...commit, holders: holders.map(\.place))
   }
 

@@ -135,28 +135,23 @@ extension Comparison {
     }
   }
 
-  /// Makes a separate history of the backups, if members without a usable database have begun anew.
+  /// Makes a separate history of the backups, if the members have begun anew.
   ///
-  /// A wiped member founds a cluster with its old id. Without its rows, only its WAL shows that the
-  /// backups have all the earlier keys.
+  /// A wiped member founds a cluster with its old id. If it has lost its rows, or the backups have
+  /// compacted theirs, only its WAL shows that the backups have all the earlier keys.
   ///
   /// - Throws: `FileError` if a file can no longer be read.
   mutating func separateBackupsOfEarlierCluster() throws {
     let logs = grouping.places.map { members[$0] }
-    guard rivals.isEmpty, !logs.isEmpty,
-      logs.allSatisfy({
-        $0.log?.beginsWithoutDatabase == true
-          && ($0.database?.isWhole != true || $0.database?.isUnused == true)
-      })
+    guard rivals.isEmpty, !logs.isEmpty, logs.allSatisfy({ $0.log?.beginsWithoutDatabase == true })
     else { return }
     let backups = members.indices.filter {
       members[$0].parts.layout.isSealable && members[$0].hasSoundDatabase && hasComparableRows($0)
     }
     // A backup of the new cluster shows that the operator has meant to keep it.
     guard
-      try backups.allSatisfy({ place in
-        try logs.contains { try Kinship($0.witnesses, members[place].witnesses).kind == .unrelated }
-      })
+      try backups.allSatisfy({ place in try logs.contains(where: members[place].isOfClusterBefore) }
+      )
     else { return }
     for place in backups where members[place].database?.revision ?? 1 > 1 {
       addRival(place)
@@ -194,6 +189,19 @@ extension Comparison {
 }
 
 extension ComparedMember {
+  /// Returns whether this backup is from before a member whose WAL begins with its first write.
+  fileprivate func isOfClusterBefore(_ member: ComparedMember) throws -> Bool {
+    let kinship = try Kinship(member.witnesses, witnesses)
+    let hasRows = member.database?.isWhole == true && member.database?.isUnused == false
+    if kinship.kind == .unrelated, !hasRows { return true }
+    // An entry makes at most one revision.
+    let writeCount = try member.witnesses.log().writes.count
+    guard writeCount > 0, database?.revision ?? 1 > writeCount + 1, kinship.witness != .otherCluster
+    else { return false }
+    return kinship.kind == .unrelated
+      || kinship.kind == .untold && appliedIndex <= member.lastEntry.index
+  }
+
   /// Returns the revision of the first row after a fork; nil if corruption may explain the conflict.
   ///
   /// Corruption usually changes one row, and the rows after it still match the other source.

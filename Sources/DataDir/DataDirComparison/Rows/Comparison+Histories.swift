@@ -59,6 +59,7 @@ extension Comparison {
       {
         found = (found ?? []) + written
       }
+      if try isEarlierState(group, of: others) { found = [] }
       let ownKeys = found.map { Set($0).sorted { $0.lexicographicallyPrecedes($1) } }
       let ownBuckets =
         try buckets(onlyIn: group, besides: others)
@@ -73,12 +74,23 @@ extension Comparison {
     }
   }
 
+  /// Returns whether the members of a group only lag behind another group.
+  private func isEarlierState(_ group: [Int], of others: [[Int]]) throws -> Bool {
+    let own = members[group[0]]
+    guard let last = try own.witnesses.log().entries.last(where: { $0.hash != 0 }),
+      group.allSatisfy({ faults[$0] == nil && !differingRows.contains($0) && members[$0].isSound })
+    else { return false }
+    return try others.map { members[$0[0]] }.contains { other in
+      try other.lastEntry > own.lastEntry && !Kinship(own.witnesses, other.witnesses).isConflict
+        && other.witnesses.log().entry(at: last.index)?.hash == last.hash
+    }
+  }
+
   /// Returns the keys that a damaged database has written after its fork from the other members.
   private func keysAfterFork(of place: Int, besides trusted: [Int]) throws -> [[UInt8]]? {
     let own = members[place].witnesses
     let sound = trusted.filter { members[$0].hasSoundDatabase && members[$0].log != nil }
-    guard own.report?.origin?.isConnected != false,
-      let newest = newestDatabase(of: sound)?.witnesses,
+    guard let newest = newestDatabase(of: sound)?.witnesses,
       // Damage can look like a fork, so also require that its WAL ends in an older term.
       members[place].lastEntry.term < newest.report?.parts?.wal?.termRuns.last?.term ?? 0,
       case let relative = try Lineage(newest, [own]).relatives[0], relative.kinship.kind == .forked
@@ -89,7 +101,7 @@ extension Comparison {
       $0.isIntact && $0.sum.main > shared && !$0.isTombstone && !known.contains($0.content)
         && served[$0.content.key]?.content != $0.content
     }
-    return try Lineage(own, []).keys(Set(rows.map(\.content.key))).values
+    return try own.names(ofKeys: Set(rows.map(\.content.key)))
       .sorted { $0.lexicographicallyPrecedes($1) }
   }
 

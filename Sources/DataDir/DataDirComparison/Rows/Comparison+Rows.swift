@@ -14,7 +14,7 @@ extension MemberComparer {
     for place in state.members.indices where state.hasComparableRows(place) {
       let member = state.members[place]
       guard let database = member.database else { continue }
-      guard database.isWhole else {
+      guard database.isWhole, !member.witnesses.damage.lacksRestoredData else {
         state.report.addUnproven("the rows of \(member.path): its database is damaged")
         continue
       }
