@@ -29,8 +29,8 @@ struct DamagedFiles {
   private(set) var badSectors: [String: [Int]] = [:]
   /// What has happened to `m1`.
   private(set) var damages: [FileDamage] = []
-  /// Whether a backup was copied over its database.
-  private(set) var hasCopiedDatabase = false
+  /// The backup that was copied over a database; nil for none.
+  private(set) var copiedBackup: String?
   /// Whether a server has run on the damaged files.
   private(set) var hasRun = false
   private let sound: [String: [UInt8]]
@@ -119,7 +119,7 @@ struct DamagedFiles {
   /// Copies a backup over the database of a member.
   mutating func replaceDatabase(of member: String = "m1", by backup: String) {
     if member == "m1" { damages.append(.rollBackDatabase) }
-    (files[member + "/member/snap/db"], hasCopiedDatabase) = (files[backup], true)
+    (files[member + "/member/snap/db"], copiedBackup) = (files[backup], backup)
     choices.note("\(backup) is copied over the database of \(member)")
   }
 

@@ -112,8 +112,11 @@ struct RepairTrial {
         $0.kinship == .own && ledger.writes[$0.count].state[item]?.revision == value.revision
       }
       // If the row is the last of a backup, the two may have gone on differently there.
-      let votes = copies.map {
-        $0.path.hasSuffix(".db") && ledger.writes[$0.count].revision > value.revision ? 2 : 1
+      // If the cluster had a learner, the backup may have been taken from that.
+      let votes = copies.map { copy in
+        let states = [ledger.writes[copy.count].state, ledger.state]
+        return copy.path.hasSuffix(".db") && ledger.writes[copy.count].revision > value.revision
+          && !states.contains { $0.keys.contains { $0.bucket == .members } } ? 2 : 1
       }
       let isTied = votes == [1] && losses.contains { $0.names(item) }
       if !isLogged, copies.isEmpty || isTied { mended[item]?.bytes = written }
@@ -148,6 +151,16 @@ struct RepairTrial {
     if !isProven, isAfterAllRows, traces.entries.contains(write.index) { return true }
     return !isProven
       && !traces.hiddenRevisions.isDisjoint(with: [write.revision, served?.revision ?? 0])
+  }
+
+  /// Whether only the backup of the restore shows a lease, user or role, and no file is that backup.
+  ///
+  /// The files are then those of a member that was restored from the copied one, with the same keys.
+  private func isOnlyInOrigin(_ item: Ledger.Item) -> Bool {
+    guard let copied = files.copiedBackup, ["early.db", "late.db"].contains(copied),
+      !sources.contains(where: { [.origin, .own].contains($0.kinship) })
+    else { return false }
+    return cluster.ledgers[copied]?.state[item] != cluster.ledgers["origin.db"]?.state[item]
   }
 
   /// Whether an alarm or auth was ever on.
@@ -203,7 +216,7 @@ struct RepairTrial {
     )
     let isCalledForeign = plan.report.findings.contains { $0.problem == .rowsUnlogged }
     try choices.hold(
-      files.hasCopiedDatabase || files.hasRun || !isCalledForeign && plan.keptHistory == nil,
+      files.copiedBackup != nil || files.hasRun || !isCalledForeign && plan.keptHistory == nil,
       "the member's own database is taken for a foreign one"
     )
   }
@@ -240,7 +253,8 @@ struct RepairTrial {
     // Beside an old database or after a rollback, a fork can look like a later backup. As advised, retry without it.
     case .refused(.unprovenSource(let path))
     where sources.contains { $0.path == path && $0.kinship == .fork }
-      && (files.hasRun || [[.rollBackDatabase], [.losePages]].contains(files.damages)):
+      && (files.hasRun || files.damages == [.losePages]
+        || files.isLogSpared && files.damages.last == .rollBackDatabase):
       var chosen = self
       chosen.sources.removeAll { $0.path == path }
       return try chosen.repair(to: goal, &reason)
@@ -304,7 +318,8 @@ struct RepairTrial {
       .differences(from: state, in: outcome.buckets, withRevisions: outcome.losses.isEmpty)
       .filter { item in
         let write = ledger.writes[ledger.lastChange(of: item, within: count ?? ledger.count)]
-        return item.bucket != .key || !isHidden(write, served: outcome.served[item])
+        return item.bucket == .key
+          ? !isHidden(write, served: outcome.served[item]) : !isOnlyInOrigin(item)
       }
   }
 
