@@ -67,6 +67,11 @@ package struct KnownDamage: Sendable {
     .keyOrder, .keyBounds, .freeAndReachable, .doubleReference, .cycle,
   ]
 
+  /// Signs of a row that is wrong in itself.
+  private static let wrongRow: [Problem] = [
+    .changeNumbers, .rowChain, .rowChanged, .rowUnmade, .indexRebuild, .rowChangedSinceDigest,
+  ]
+
   /// Knows of nothing.
   package init() { isUnknown = true }
 
@@ -134,11 +139,8 @@ package struct KnownDamage: Sendable {
     if errors.contains(where: { $0.problem == .compactionBeyondRows }) {
       compactRevisionMax = min(compacted, backend?.finishedCompactRevision ?? 0)
     }
-    let wrong: [Problem] = [
-      .changeNumbers, .rowChain, .rowChanged, .rowUnmade, .indexRebuild, .rowChangedSinceDigest,
-    ]
     revisions = Set(
-      (causes.filter { $0.isOne(of: wrong) } + report.rowsChangedBesideDamagedLog)
+      (causes.filter { $0.isOne(of: Self.wrongRow) } + report.rowsChangedBesideDamagedLog)
         .compactMap(\.place.revision?.key?.revision)
     )
   }
