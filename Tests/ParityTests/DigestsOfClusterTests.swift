@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import ToolDriver
 
-/// Members are rolled back, and some of them are named by their digests, or are running.
+/// Tests of rolled-back clusters in which some members are running or are given as digests.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct DigestsOfClusterTests {
   private static let options = [

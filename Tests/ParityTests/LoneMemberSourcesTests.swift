@@ -2,7 +2,7 @@ import TestRunning
 import Testing
 import ToolDriver
 
-/// A single member beside its old copies and backups.
+/// Tests of a one-member cluster that is repaired with old copies of its directory, or backups.
 @Suite(.deadline, .enabled(if: Release.isWanted, "\(Release.reason)"))
 struct LoneMemberSourcesTests {
   private let folder: OutageFolder

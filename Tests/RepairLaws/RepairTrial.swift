@@ -153,9 +153,9 @@ struct RepairTrial {
       && !traces.hiddenRevisions.isDisjoint(with: [write.revision, served?.revision ?? 0])
   }
 
-  /// Whether only the backup of the restore shows a lease, user or role, and no file is that backup.
+  /// Whether a lease, user or role came from a restored backup that the repair was not given.
   ///
-  /// The files are then those of a member that was restored from the copied one, with the same keys.
+  /// The repair cannot name such an item, because no file that it reads has a trace of it.
   private func isOnlyInOrigin(_ item: Ledger.Item) -> Bool {
     guard let copied = files.copiedBackup, ["early.db", "late.db"].contains(copied),
       !sources.contains(where: { [.origin, .own].contains($0.kinship) })

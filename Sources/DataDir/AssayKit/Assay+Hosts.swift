@@ -60,7 +60,7 @@ extension Assay {
       guard let own = directory(inPlaceOf: digest) else { return true }
       // Containers share their host name and path, so the digest may still be that of a peer.
       guard own.memberID != nil else { return digests.contains(where: digest.sharesPlace) }
-      // If the directory does not list it, it is of this member before a replacement changed its ID.
+      // An ID that is not in the member list is the old ID of this member, before it was replaced.
       return own.members.contains { $0.idText == facts.memberID }
     }
     // Beside backups alone, the nightly digests of running members are only meant as proofs.

@@ -40,7 +40,7 @@ package struct MemberComparer {
     for place in members.indices where members[place].hasImpossibleIndex(beside: members) {
       members[place].hasForeignDatabase = true
     }
-    // While all members are stopped, a digest counts as its files do.
+    // If any member is running, a digest that was saved to a file may be out of date.
     for place in members.indices where members.contains(where: \.isRunning) {
       members[place].isOutdated = members[place].witnesses.report?.origin?.isConnected == false
     }
@@ -170,8 +170,8 @@ struct Comparison {
 
   /// The highest committed index that each running member must have.
   ///
-  /// Running members are read one after the other, so only the commits of stopped members count.
-  /// Beside a running quorum none do: a member may have stopped after the others were read.
+  /// The commit index of a running member is ignored, because it grows while we read the members.
+  /// If a quorum is running, stopped members are ignored too: they may have stopped just now.
   var committedIndexAtRest: UInt64 {
     let running = grouping.places.filter { members[$0].isRunning }
     return running.count { grouping.standings[$0] == .voter } >= grouping.roster.quorumCount

@@ -23,7 +23,7 @@ extension Witnesses {
         && (meta.isEmpty || compactRevision > 0)
     }
     if try wasRepaired(keeping: source) { return false }
-    // The WAL goes on from this very database, and no other is left. The audit doubts all its keys.
+    // The database is lost and the WAL starts at this source, so use it. Its keys are doubtful.
     if try meta.isEmpty && source.consistentIndex == start && source.isSound() { return false }
     // A repair that leaves gaps compacts at its last revision. A damaged database that has applied
     // none of the later writes may be the one from before the repair, which does not show that.

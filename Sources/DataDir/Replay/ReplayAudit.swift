@@ -208,7 +208,7 @@ package struct ReplayAudit<Runner: WorkRunner> {
     )
   }
 
-  /// C8: the database of a restored member has begun with the data of a backup.
+  /// C8: reports a restored member whose database started empty, without the data of the backup.
   private func findingsOfEmptyStart(_ report: TargetReport) throws -> [Finding] {
     // An entry makes at most one revision, so most restored members need no second look.
     guard let start = report.parts?.wal?.restorePoint, let backend = report.parts?.backend,

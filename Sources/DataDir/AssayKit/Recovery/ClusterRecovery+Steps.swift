@@ -118,7 +118,9 @@ extension ClusterRecovery {
     )
   }
 
-  /// Returns the directory of a voter; the only one without a WAL is that of the only missing member.
+  /// Returns the directory of a voter.
+  ///
+  /// If one member is missing and one directory has no WAL, they are assumed to belong together.
   private func assumedPlace(of voter: MemberRecord) -> Int? {
     let bare = damaged.filter { members[$0].seat == nil && sites[$0].root != nil }
     let isCertain =

@@ -139,7 +139,7 @@ struct ClusterRecovery {
     return plan
   }
 
-  /// The later backup or database without which the members must not start; nil for none.
+  /// A backup or database that is newer than the members, so they must not start yet; or nil.
   private var backupToCatchUpWith: LaterBackup? {
     guard let backup = comparison.laterBackup else { return nil }
     // If a lone member has lost its WAL, the directory that is behind it is only an old copy.

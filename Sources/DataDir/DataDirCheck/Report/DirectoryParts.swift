@@ -252,7 +252,7 @@ extension DirectoryParts {
       let state = loggedMembership(upTo: index).state
       if !state.members.isEmpty {
         let stored = storedMembers
-        // Without the snapshot file of a restore, only the first entries have the new peer URLs.
+        // If the `.snap` file of a restore is lost, take the peer URLs from the first WAL entries.
         let founders = index == wal?.restorePoint ? founders(upTo: index) : []
         let members = state.members.values.map { member in
           var member = member

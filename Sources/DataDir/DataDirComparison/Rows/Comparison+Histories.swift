@@ -74,7 +74,7 @@ extension Comparison {
     }
   }
 
-  /// Returns whether the members of a group only lag behind another group.
+  /// Returns whether a group has the same history as another group, and is only behind it.
   private func isEarlierState(_ group: [Int], of others: [[Int]]) throws -> Bool {
     let own = members[group[0]]
     guard let last = try own.witnesses.log().entries.last(where: { $0.hash != 0 }),

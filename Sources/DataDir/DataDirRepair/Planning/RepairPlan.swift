@@ -38,7 +38,7 @@ package struct KeptHistory: Sendable {
   package let isAsked: Bool
   /// Whether the files show that the two differ.
   package let isProven: Bool
-  /// Whether etcd has made the database from the WAL of a restore alone.
+  /// Whether the restored database was lost, and etcd has replayed the WAL into an empty one.
   package let lacksRestoredData: Bool
 }
 
