@@ -2,7 +2,7 @@ internal import SystemIO
 
 ThisProcess.ignoreClosedPipes()
 let output = Output()
-var launch = Launch(.assay, output)
+var launch = Launch(.assay, output, setCrashMessage: ThisProcess.endTraps)
 var exitStatus = launch.run(ThisProcess.arguments)
 output.flush()
 if let reason = output.failure {

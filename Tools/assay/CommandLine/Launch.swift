@@ -14,12 +14,19 @@ let frozenFiles = FrozenFileSystem(userFiles)
 /// One run of the tool, from the command line to an exit status.
 struct Launch {
   private let output: Output
+  private let setCrashMessage: (String) -> Void
   private var command: Command
   private var path: String
 
   /// Prepares a run at the root of a command tree.
-  init(_ root: Command, _ output: Output) {
+  ///
+  /// - Parameters:
+  ///   - root: The command tree.
+  ///   - output: Takes results and remarks.
+  ///   - setCrashMessage: Is told the line to print if the process traps from then on.
+  init(_ root: Command, _ output: Output, setCrashMessage: @escaping (String) -> Void) {
     self.output = output
+    self.setCrashMessage = setCrashMessage
     command = root
     path = root.name
   }
@@ -71,7 +78,7 @@ struct Launch {
       isWritingInPlace
       ? "The command writes in place and may be half done, so verify its files before you use them."
       : "The files that it read are untouched."
-    ThisProcess.endTraps(with: "\(path): this crash is a bug in assay; please report it. \(files)")
+    setCrashMessage("\(path): this crash is a bug in assay; please report it. \(files)")
   }
 
   private func unpackSources(_ arguments: ParsedArguments) {

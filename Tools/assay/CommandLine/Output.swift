@@ -6,8 +6,12 @@ internal import SystemIO
 /// Writes results to stdout through a buffer, and remarks and progress to stderr.
 ///
 /// A closed pipe is no error: later output is discarded, and long-running verbs check ``isClosed``
-/// and stop. Text is made harmless here, so no key, name or path acts on a terminal. Writing never ends the process, so `| head` cannot interrupt a repair.
+/// and stop. Text is made harmless here, so no key, name or path acts on a terminal. Writing never
+/// ends the process, so `| head` cannot interrupt a repair.
 final class Output {
+  /// Takes the bytes of one stream.
+  typealias Sink = ([UInt8]) -> StandardStream.Outcome
+
   /// Whether the reader of stdout closed the pipe.
   private(set) var isClosed = false
   /// Why writing to stdout failed, other than by a closed pipe; the run then counts as failed.
@@ -15,20 +19,43 @@ final class Output {
   /// Whether results may be colored: on a terminal, and `NO_COLOR` is unset or empty.
   let isColored: Bool
   /// Width at which text is wrapped: that of the terminal, or 100 without one.
-  let columnCount = StandardStream.output.columnCount ?? 100
+  let columnCount: Int
   /// Whether `--redact` was given; every verb passes keys and values through this.
   var redaction = Redaction.off
   /// Receives progress; shows it only if stderr is a terminal.
   var progress: any ProgressSink { terminalProgress ?? SilentProgress() }
 
-  private let terminalProgress = TerminalProgress.onStandardError()
+  private let results: Sink
+  private let remarks: Sink
+  private let terminalProgress: TerminalProgress?
   private var buffer: [UInt8] = []
   private static let bufferByteCount = 64 << 10
 
+  /// Writes to two sinks; without the further arguments, neither is a terminal.
+  init(
+    results: @escaping Sink,
+    remarks: @escaping Sink,
+    isColored: Bool = false,
+    columnCount: Int? = nil,
+    progress: TerminalProgress? = nil
+  ) {
+    self.results = results
+    self.remarks = remarks
+    self.isColored = isColored
+    self.columnCount = columnCount ?? 100
+    terminalProgress = progress
+  }
+
   /// Opens the streams of this process.
-  init() {
+  convenience init() {
     let noColor = ThisProcess.environment("NO_COLOR") ?? ""
-    isColored = StandardStream.output.isTerminal && noColor.isEmpty
+    self.init(
+      results: StandardStream.output.write,
+      remarks: StandardStream.error.write,
+      isColored: StandardStream.output.isTerminal && noColor.isEmpty,
+      columnCount: StandardStream.output.columnCount,
+      progress: TerminalProgress.onStandardError()
+    )
   }
 
   /// Writes text without a line end.
@@ -81,7 +108,7 @@ final class Output {
   /// Writes a line to stderr, after flushing stdout.
   func remark(_ text: String) {
     flush()
-    _ = StandardStream.error.write(Array("\(harmless(text))\n".utf8))
+    _ = remarks(Array("\(harmless(text))\n".utf8))
   }
 
   /// Writes the buffered results to stdout.
@@ -89,7 +116,7 @@ final class Output {
     defer { buffer.removeAll(keepingCapacity: true) }
     terminalProgress?.finish()
     guard !isClosed, failure == nil, !buffer.isEmpty else { return }
-    switch StandardStream.output.write(buffer) {
+    switch results(buffer) {
     case .written: break
     case .closed: isClosed = true
     case .failed(let reason): failure = reason
