@@ -31,11 +31,16 @@ struct LateChangeTests {
     )
   }
 
-  /// Writes enough for a snapshot, and commits the database of the first member.
-  private func writeOn(_ cluster: PeerCluster) throws {
+  /// Writes enough for a snapshot, and waits until some members have applied and committed it.
+  ///
+  /// A write is acknowledged when a quorum has stored it, so any one member may still lack it.
+  private func writeOn(_ cluster: PeerCluster, until places: Int...) throws {
     try cluster.run("until etcdctl --endpoints \(cluster.members[0].clientURL) get x; do :; done")
     for number in 0..<12 { try cluster.control(0, "put", "later", "value \(number)") }
-    try cluster.control(0, "snapshot", "save", scratch.path("commit.db"))
+    for place in places {
+      try cluster.control(place, "get", "later")
+      try cluster.control(place, "snapshot", "save", scratch.path("commit.db"))
+    }
   }
 
   /// Gives `m2` a further peer URL, and returns it.
@@ -55,7 +60,7 @@ struct LateChangeTests {
     try cluster.putAndBackUp("shared")
     cluster.kill(2)
     try change(cluster, "remove", "m2")
-    try writeOn(cluster)
+    try writeOn(cluster, until: 0, 3)
     cluster.kill()
     #expect(try run("repair m3 m2 --alone --output new").status == 4)
     let repair = try run("repair m3 m2 --alone --output new --accept-loss")
@@ -71,7 +76,7 @@ struct LateChangeTests {
     try cluster.run("head -c -32 shared0.db >old")
     cluster.kill(2)
     try change(cluster, "remove", "m3")
-    try writeOn(cluster)
+    try writeOn(cluster, until: 0, 1)
     cluster.kill()
     try cluster.run(
       "cp old m1/member/snap/db && LC_ALL=C sed -i 's/value of shared/VALUE of shared/' m1/member/wal/*.wal"
@@ -89,7 +94,7 @@ struct LateChangeTests {
   @Test func `a new WAL keeps a peer URL that etcd has not written to the database`() throws {
     let cluster = try startThree()
     let url = try addPeerURL(cluster)
-    try writeOn(cluster)
+    try writeOn(cluster, until: 0, 1, 2)
     cluster.kill()
     try cluster.run("rm -r m1/member/wal && assay repair m1 m2 m3 --in-place; [ $? = 1 ]")
     try cluster.start(0, 2, options: Self.options)
@@ -100,9 +105,9 @@ struct LateChangeTests {
     let cluster = try startThree()
     try change(cluster, "remove", "m3")
     try cluster.run("assay member wait m3")
-    try writeOn(cluster)
+    try writeOn(cluster, until: 0, 1)
     let url = try addPeerURL(cluster)
-    try writeOn(cluster)
+    try writeOn(cluster, until: 0, 1)
     cluster.kill()
     let report = try run("verify m1 m2 m3").output
     let commands = report.matches(of: /\n  ((?:assay member replace|rmdir|etcd --name) .*)/)
@@ -124,8 +129,16 @@ struct LateChangeTests {
     try cluster.waitForLeader(1)
     try cluster.run(
       "for i in $(seq 99); do head -c 30000 /dev/zero | tr '\\0' x"
-        + " | etcdctl --endpoints \(first.clientURL) put full || break; sleep 0.02; done; sleep 1"
+        + " | etcdctl --endpoints \(first.clientURL) put full || break; sleep 0.02; done"
     )
+    for member in cluster.members {
+      // A learner serves no linearizable read, but its status shows the alarms that it has applied.
+      let control = "etcdctl --endpoints \(member.clientURL)"
+      try cluster.run(
+        "timeout 60 sh -c 'until \(control) endpoint status | grep -q NOSPACE; do sleep 0.1; done'"
+          + " && \(control) snapshot save commit.db"
+      )
+    }
     cluster.kill()
     let commands = try run("verify m2").output.matches(of: /\n  (etcdctl .*)/).map { String($0.1) }
     try #require(commands.count == 3)
