@@ -279,11 +279,15 @@ let package = Package(
         "TestSupport", "Unpacking",
       ]
     ),
+    support(
+      "CoreLaws",
+      cores + ["DataDirCheck", "FileImages", "Findings", "PropertyTesting", "Simulation"]
+    ),
     support("StorageLaws", member + directory + ["FileImages", "PropertyTesting", "TestSupport"]),
     support(
       "StateLaws",
       member + directory + [
-        "EtcdMember", "Linearizability", "MemberDriver", "PropertyTesting", "Replay", "StorageLaws",
+        "CoreLaws", "EtcdMember", "Linearizability", "MemberDriver", "PropertyTesting", "Replay",
       ]
     ),
     support(
@@ -296,14 +300,14 @@ let package = Package(
     support(
       "LawCatalog",
       cores + [
-        "EtcdSimulation", "ImplementationLaws", "PropertyTesting", "RepairLaws", "Simulation",
-        "StateLaws", "StorageLaws",
+        "CoreLaws", "EtcdSimulation", "ImplementationLaws", "PropertyTesting", "RepairLaws",
+        "Simulation", "StateLaws", "StorageLaws",
       ]
     ),
     support(
       "TestedPrograms",
       cores + [
-        "DataDriven", "ImplementationLaws", "PropertyTesting", "RaftInteraction", "StorageLaws",
+        "CoreLaws", "DataDriven", "ImplementationLaws", "PropertyTesting", "RaftInteraction",
         "ToolDriver",
       ]
     ),
@@ -351,14 +355,21 @@ let package = Package(
       "DataDirCheck",
       formats + directory + [
         "AssayKit", "DamageRecipes", "DataDirComparison", "DataDirRepair", "FileImages",
-        "PropertyTesting", "RepairLaws", "Replay", "SystemIO",
+        "PropertyTesting", "Replay", "SystemIO",
       ]
     ),
     tests(
       "DataDirRepair",
       formats + directory + [
         "DamageRecipes", "DataDirRepair", "DataDirWriting", "FileImages", "PropertyTesting",
-        "RepairAudit", "LawCatalog", "RepairLaws", "Replay", "SystemIO", "ToolDriver",
+        "RepairAudit", "Replay", "SystemIO", "ToolDriver",
+      ]
+    ),
+    tests(
+      "RepairProperty",
+      formats + directory + [
+        "DamageRecipes", "DataDirRepair", "LawCatalog", "PropertyTesting", "RepairLaws", "SystemIO",
+        "ToolDriver",
       ],
       exclude: ["rare-cases.txt"]
     ),
@@ -395,7 +406,7 @@ let package = Package(
     tests("DataDriven", ["DataDriven"]),
     tests("Linearizability", formats + ["Linearizability"]),
     tests("RaftInteraction", ["DataDriven", "RaftInteraction"]),
-    tests("Simulation", cores + ["LawCatalog", "PropertyTesting", "Simulation", "StateLaws"]),
+    tests("Simulation", cores + ["LawCatalog", "PropertyTesting", "Simulation"]),
     tests("EtcdSimulation", ["EtcdSimulation", "LawCatalog", "PropertyTesting"]),
     tests(
       "Server",
@@ -407,15 +418,16 @@ let package = Package(
     ),
     tests("Conformance", messages + ["Conformance", "ToolDriver"]),
     tests("LoadGeneration", ["LoadGeneration"]),
-    tests("Fuzz", ["FuzzEngine"]),
+    tests("Fuzz", formats + directory + ["DamageRecipes", "FileImages", "FuzzEngine", "SystemIO"]),
+    tests("CoreProperty", cores + ["CoreLaws", "PropertyTesting", "Simulation"]),
     tests("Property", ["PropertyTesting", "StorageLaws"]),
-    tests("StateProperty", ["PropertyTesting", "StateLaws", "StorageLaws"]),
+    tests("StateProperty", ["PropertyTesting", "StateLaws"]),
+    tests("VerifyRepair", ["assay", "ToolDriver"]),
     tests(
       "CLI",
       formats + [
         "assay", "AssayKit", "DamageRecipes", "Findings", "PropertyTesting", "RepairLaws",
-        "ToolDriver",
-        "YAMLReading",
+        "SystemIO", "ToolDriver", "YAMLReading",
       ],
       exclude: ["Transcripts"]
     ),

@@ -7,10 +7,10 @@ import ToolDriver
 struct BoltVerbTests {
   private let fixture = Repository.path("Fixtures/etcd-3.5")
 
-  private func bolt(_ words: String...) throws -> Run { try Tool.assay(["bolt"] + words) }
+  private func bolt(_ words: String...) -> Run { Verb.run(["bolt"] + words) }
 
-  @Test func `buckets are listed with their keys and where they are`() throws {
-    let run = try bolt("buckets", fixture)
+  @Test func `buckets are listed with their keys and where they are`() {
+    let run = bolt("buckets", fixture)
     #expect(run.status == 0)
     let lines = run.output.split(separator: "\n")
     #expect(lines.count == 10)
@@ -18,8 +18,8 @@ struct BoltVerbTests {
     #expect(lines.contains("auth  2 keys, inline"))
   }
 
-  @Test func `the list of pages can be limited to a type`() throws {
-    let run = try bolt("pages", fixture, "--type", "branch", "--type", "meta", "-w", "table")
+  @Test func `the list of pages can be limited to a type`() {
+    let run = bolt("pages", fixture, "--type", "branch", "--type", "meta", "-w", "table")
     #expect(
       run.output == """
         ID  TYPE    ITEMS  OVRFLW
@@ -32,15 +32,15 @@ struct BoltVerbTests {
     )
   }
 
-  @Test func `a page is shown with the name of every field`() throws {
-    let run = try bolt("page", fixture, "0")
+  @Test func `a page is shown with the name of every field`() {
+    let run = bolt("page", fixture, "0")
     #expect(run.output.contains("00000010  ed da 0c ed              magic          0xed0cdaed\n"))
     #expect(run.output.contains("00000020  0d 00 00 00 00 00 00 00  root           13\n"))
     #expect(run.status == 0)
   }
 
-  @Test func `a page that does not exist gives one line and exit status 8`() throws {
-    let run = try bolt("page", fixture, "116")
+  @Test func `a page that does not exist gives one line and exit status 8`() {
+    let run = bolt("page", fixture, "116")
     #expect(run.status == 8)
     #expect(run.output == "")
     #expect(run.errorLines.count == 1)
@@ -56,31 +56,31 @@ struct BoltVerbTests {
     (["key", "458.0"], "key             /registry/secrets/ns1/obj-799"),
     (["lease", "4ee7a1f84449f61e"], "ttlSeconds           600"),
   ])
-  func `a value is shown decoded`(words: [String], line: String) throws {
-    let run = try Tool.assay(["bolt", "get", fixture] + words)
+  func `a value is shown decoded`(words: [String], line: String) {
+    let run = Verb.run(["bolt", "get", fixture] + words)
     #expect(run.status == 0)
     #expect(run.output.split(separator: "\n").contains(Substring(line)), "\(run.output)")
     #expect(!run.output.contains("$2a$"))
   }
 
-  @Test func `--raw writes only the bytes of the value`() throws {
-    #expect(try bolt("get", fixture, "cluster", "clusterVersion", "--raw").output == "3.5.0")
+  @Test func `--raw writes only the bytes of the value`() {
+    #expect(bolt("get", fixture, "cluster", "clusterVersion", "--raw").output == "3.5.0")
   }
 
-  @Test func `keys stop at the limit and at the prefix`() throws {
-    let meta = try bolt("keys", fixture, "meta", "--prefix", "con")
+  @Test func `keys stop at the limit and at the prefix`() {
+    let meta = bolt("keys", fixture, "meta", "--prefix", "con")
     #expect(meta.output == "confState\nconsistent_index\n")
-    let rows = try bolt("keys", fixture, "key", "--limit", "2")
+    let rows = bolt("keys", fixture, "key", "--limit", "2")
     #expect(rows.output == "458.0\n504.0\n")
-    let bytes = try bolt("keys", fixture, "meta", "--prefix", "term", "--hex")
+    let bytes = bolt("keys", fixture, "meta", "--prefix", "term", "--hex")
     #expect(bytes.output == "7465726d\n")
   }
 
-  @Test func `a bucket or key that does not exist gives one line and exit status 8`() throws {
-    let bucket = try bolt("keys", fixture, "nothing")
+  @Test func `a bucket or key that does not exist gives one line and exit status 8`() {
+    let bucket = bolt("keys", fixture, "nothing")
     #expect(bucket.status == 8 && bucket.errorLines.count == 1)
     #expect(bucket.errors.contains("members_removed"))
-    let key = try bolt("get", fixture, "meta", "nothing")
+    let key = bolt("get", fixture, "meta", "nothing")
     #expect(key.status == 8 && key.errorLines.count == 1)
   }
 
@@ -90,7 +90,7 @@ struct BoltVerbTests {
     // The branch page 11 names page 5000 as the child of its second item.
     let write = "printf '\\210\\023' | dd of='\(copy)' bs=1 seek=45096 conv=notrunc 2>/dev/null"
     _ = try Tool.shell(write)
-    let run = try bolt("buckets", copy)
+    let run = bolt("buckets", copy)
     #expect(run.status == 4)
     #expect(
       run.output.contains(
@@ -99,7 +99,7 @@ struct BoltVerbTests {
       )
     )
     #expect(run.output.contains("meta  5 keys, inline"))
-    let json = try bolt("buckets", copy, "-w", "json")
+    let json = bolt("buckets", copy, "-w", "json")
     #expect(json.status == 4)
     #expect(json.output.contains("\"field\": \"pgid\""))
   }

@@ -207,20 +207,20 @@ struct ClusterAdviceTests {
   }
 
   @Test func `the plan loses no write that one member has, and keeps a majority`() throws {
-    try Self.law(.partial, "the plan for three members can be followed").check()
+    try Self.law(.partial, "the plan for three members can be followed").checkSeeded()
   }
 
   @Test func `a database from before a restore never replaces the writes since`() throws {
-    try Self.law(.restored, "the plan for a restored cluster can be followed").check()
+    try Self.law(.restored, "the plan for a restored cluster can be followed").checkSeeded()
   }
 
   @Test func `after membership changes, no member that the plan starts serves old data`() throws {
-    try Self.law(.changing, "the plan after membership changes can be followed").check()
+    try Self.law(.changing, "the plan after membership changes can be followed").checkSeeded()
   }
 
   @Test func `if all members are hit, a plan keeps or names each write that a file shows`() throws {
     try Self.law(.total, "the plan for three damaged members promises no more than it keeps")
-      .check()
+      .checkSeeded()
   }
 
   @Test(arguments: [Kind.partial, .restored, .total])
@@ -228,7 +228,7 @@ struct ClusterAdviceTests {
     throws
   {
     try Self.law(kind, "the plan for members on other hosts can be followed", withDigests: true)
-      .check()
+      .checkSeeded()
   }
 
   @Test(

@@ -18,7 +18,7 @@ struct DigestTests {
 
   init() throws {
     desk = try Desk(
-      "cp -a '\(Repository.path("Fixtures/etcd-3.5-restored"))' r && assay digest r x"
+      large: "cp -a '\(Repository.path("Fixtures/etcd-3.5-restored"))' r && assay digest r x"
     )
   }
 
@@ -103,7 +103,7 @@ struct DigestTests {
       let run = try desk.run("assay verify y m2")
       choices.tally("status \(run.status)")
       try choices.hold([0, 4, 8].contains(run.status) && !run.errors.contains("bug"), "\(run)")
-    }.check()
+    }.checkSeeded()
   }
 
   @Test func `a digest proves an earlier and a later state of its history`() throws {

@@ -8,9 +8,9 @@ import ToolDriver
 @Suite(.deadline)
 struct HelpTests {
   @Test(arguments: Verb.nodes)
-  func `every level prints its help on stdout and exits with 0`(verb: Verb) throws {
+  func `every level prints its help on stdout and exits with 0`(verb: Verb) {
     for flag in ["-h", "--help"] {
-      let run = try Tool.assay(verb.words + [flag])
+      let run = Verb.run(verb.words + [flag])
       #expect(run.status == 0)
       #expect(run.errors == "")
       #expect(run.output.hasPrefix("\(verb.testDescription): \(verb.command.summary)\n\nUSAGE\n"))
@@ -18,8 +18,8 @@ struct HelpTests {
   }
 
   @Test(arguments: Verb.nodes)
-  func `help fits a terminal`(verb: Verb) throws {
-    let lines = try Tool.assay(verb.words + ["-h"]).output.split(separator: "\n")
+  func `help fits a terminal`(verb: Verb) {
+    let lines = Verb.run(verb.words + ["-h"]).output.split(separator: "\n")
     #expect(lines.filter { $0.count > 100 || $0.last == " " } == [])
   }
 
@@ -32,17 +32,17 @@ struct HelpTests {
     #expect(summary.first?.isUppercase == false)
   }
 
-  @Test func `the tool without arguments prints its help`() throws {
-    #expect(try Tool.assay() == Tool.assay("-h"))
+  @Test func `the tool without arguments prints its help`() {
+    #expect(Verb.run() == Verb.run("-h"))
   }
 
-  @Test func `a group without a verb prints its help`() throws {
+  @Test func `a group without a verb prints its help`() {
     for verb in Verb.nodes where !verb.command.verbs.isEmpty {
-      #expect(try Tool.assay(verb.words) == Tool.assay(verb.words + ["-h"]))
+      #expect(Verb.run(verb.words) == Verb.run(verb.words + ["-h"]))
     }
   }
 
-  @Test func `the help lists every verb under a task, and the test harness last`() throws {
+  @Test func `the help lists every verb under a task, and the test harness last`() {
     let headings = Command.assay.verbs.map(\.heading)
     #expect(!headings.contains("VERBS") && headings.last?.hasPrefix("TEST HARNESS") == true)
     #expect(Command.assay.verbs.first { $0.name == "quorum" }?.heading == headings.last)
@@ -62,13 +62,13 @@ struct HelpTests {
   }
 
   @Test(arguments: Verb.nodes)
-  func `help VERB prints the same as VERB -h`(verb: Verb) throws {
-    #expect(try Tool.assay(["help"] + verb.words) == Tool.assay(verb.words + ["-h"]))
+  func `help VERB prints the same as VERB -h`(verb: Verb) {
+    #expect(Verb.run(["help"] + verb.words) == Verb.run(verb.words + ["-h"]))
   }
 
   @Test(arguments: Shell.allCases)
-  func `completions name every verb and option`(shell: Shell) throws {
-    let run = try Tool.assay("completion", shell.rawValue)
+  func `completions name every verb and option`(shell: Shell) {
+    let run = Verb.run("completion", shell.rawValue)
     #expect(run.status == 0)
     for verb in Verb.nodes {
       for option in verb.command.options { #expect(run.output.contains(option.name)) }

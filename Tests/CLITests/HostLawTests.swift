@@ -73,7 +73,7 @@ struct HostLawTests {
         "by digests",
         choices
       )
-    }.check()
+    }.checkSeeded()
   }
 
   @Test func `the commands that a refusal advises reach the other hosts as the refused one has`()
@@ -127,6 +127,6 @@ struct HostLawTests {
         try choices.discard()
       }
       try choices.hold(rows[0].status == 0 && rows[0] == rows[1], "\(rows)")
-    }.check()
+    }.checkSeeded()
   }
 }

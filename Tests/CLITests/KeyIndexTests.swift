@@ -12,7 +12,7 @@ struct KeyIndexTests {
 
   @Test func `a script with the right answers is printed unchanged`() throws {
     let expected = try String(contentsOfFile: histories, encoding: .utf8)
-    let run = try Tool.assay("keyindex", "exec", histories)
+    let run = Verb.run("keyindex", "exec", histories)
     #expect(run == Run(status: 0, output: expected, errors: ""))
   }
 

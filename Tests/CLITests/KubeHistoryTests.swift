@@ -31,7 +31,7 @@ struct KubeHistoryTests {
       image.purge(before: 3)
     }
     let scratch = try Scratch()
-    return try Tool.assay(
+    return try Verb.run(
       ["kube", "history", "cm/x", scratch.write(image.files(), below: "m")] + words
     )
   }
@@ -72,11 +72,11 @@ struct KubeHistoryTests {
   }
 
   @Test(arguments: ["deploy/web", "ns/shop"])
-  func `the newest version is the object that kube get prints`(object: String) throws {
+  func `the newest version is the object that kube get prints`(object: String) {
     let words = [object, Repository.path("Fixtures/kubernetes/cluster.db"), "-o", "yaml"]
     let options = ["--limit", "1", "-n", "shop", "--show-status"]
-    let newest = try Tool.assay(["kube", "history"] + options + words).output
-    let lines = try Tool.assay(["kube", "get"] + words).output.split(separator: "\n")
+    let newest = Verb.run(["kube", "history"] + options + words).output
+    let lines = Verb.run(["kube", "get"] + words).output.split(separator: "\n")
     #expect(lines.count > 5)
     #expect(
       Array(newest.split(separator: "\n").dropFirst())

@@ -21,13 +21,13 @@ struct KubeTests {
 
   @Test(arguments: ["deployments.apps", "configmaps", "persistentvolumes"])
   func `a list is what kubectl printed`(kind: String) throws {
-    let run = try Tool.assay("kube", "get", kind, path, "-o", "yaml")
+    let run = Verb.run("kube", "get", kind, path, "-o", "yaml")
     #expect(run.status == 0 && run.errors == "")
     #expect(run.output.split(separator: "\n").joined(separator: "\n") == (try printed(kind)))
   }
 
-  @Test func `an encrypted object is named with its provider`() throws {
-    let run = try Tool.assay("kube", "get", "secret/sealed", path, "-o", "yaml")
+  @Test func `an encrypted object is named with its provider`() {
+    let run = Verb.run("kube", "get", "secret/sealed", path, "-o", "yaml")
     let named = "/registry/secrets/shop/sealed: encrypted by aescbc; give --encryption-config\n"
     #expect(run.errors.hasPrefix(named))
     #expect(run.output == "" && run.status == 4)
@@ -39,29 +39,29 @@ struct KubeTests {
     try #require(
       try Tool.assay("export", path, "--revision", "764", "--as", "db", "--output", old).status == 0
     )
-    let run = try Tool.assay("kube", "diff", old, path)
-    #expect(try run == Tool.assay("kube", "diff", path, "--rev", "764"))
+    let run = Verb.run("kube", "diff", old, path)
+    #expect(run == Verb.run("kube", "diff", path, "--rev", "764"))
     #expect(run.status == 4 && run.output.contains("-  replicas: 3\n+  replicas: 5\n"))
     #expect(run.output.contains("# configmaps shop/late: created"))
-    #expect(try Tool.assay("kube", "diff", path, old).output.contains("shop/late: deleted"))
-    #expect(try Tool.assay("kube", "diff", old, old).status == 0)
-    #expect(try !Tool.assay("verify", old, path).output.hasSuffix("no difference\n"))
+    #expect(Verb.run("kube", "diff", path, old).output.contains("shop/late: deleted"))
+    #expect(Verb.run("kube", "diff", old, old).status == 0)
+    #expect(!Verb.run("verify", old, path).output.hasSuffix("no difference\n"))
   }
 
-  @Test func `what is not there gives one line and exit status 8`() throws {
-    let unknown = try Tool.assay("kube", "get", "gadgets", path)
+  @Test func `what is not there gives one line and exit status 8`() {
+    let unknown = Verb.run("kube", "get", "gadgets", path)
     #expect(unknown.errors == "assay kube get: there is no kind 'gadgets' in this cluster\n")
-    let missing = try Tool.assay("kube", "get", "cm/none", path)
+    let missing = Verb.run("kube", "get", "cm/none", path)
     #expect(missing.errors == "assay kube get: there is no object 'cm/none'\n")
     #expect([unknown, missing].allSatisfy { $0.status == 8 && $0.output == "" })
   }
 
-  @Test func `options that contradict each other are wrong usage`() throws {
+  @Test func `options that contradict each other are wrong usage`() {
     for words in [
       ["--all", path], ["--all", path, "--output", "x", "-o", "json"], ["cm"],
       ["cm", path, "--output", "x"], ["cm", path, "-A", "-n", "shop"],
     ] {
-      let run = try Tool.assay(["kube", "get"] + words)
+      let run = Verb.run(["kube", "get"] + words)
       #expect(run.status == 16 && run.errorLines.count == 1, "\(words)")
     }
   }
@@ -86,15 +86,15 @@ struct KubeTests {
     let export = try Tool.assay("export", path, "--as", "db", "--redact", "--output", copy)
     #expect(export.status == 0, "\(export.errors)")
     let bytes = try Data(contentsOf: URL(fileURLWithPath: copy))
-    let list = try Tool.assay("kube", "list", path, "--redact").output
-    let lines = try Tool.assay("export", path, "--redact").output
+    let list = Verb.run("kube", "list", path, "--redact").output
+    let lines = Verb.run("export", path, "--redact").output
     for word in ["registry", "shop", "sealed", "widgets", "c2VjcmV0"] {
       #expect(bytes.range(of: Data(word.utf8)) == nil, "\(word)")
       #expect(!lines.contains(word))
       #expect(!list.contains(word) || word == "widgets")
     }
     // The copy can be compared with that of another member.
-    #expect(try Tool.assay("export", copy).output.split(separator: "\n").count > 100)
+    #expect(Verb.run("export", copy).output.split(separator: "\n").count > 100)
   }
 
   @Test func `a redacted report has digests of keys`() throws {
@@ -105,8 +105,8 @@ struct KubeTests {
     let place = try #require(bytes.range(of: Data("/registry/pods/last".utf8)))
     bytes.replaceSubrange(place, with: Data("/registry/pods/lost".utf8))
     try bytes.write(to: database)
-    let report = try Tool.assay("verify", copy, "-w", "json")
-    let redacted = try Tool.assay("verify", copy, "-w", "json", "--redact")
+    let report = Verb.run("verify", copy, "-w", "json")
+    let redacted = Verb.run("verify", copy, "-w", "json", "--redact")
     #expect(report.status == 4 && report.output.contains("/registry/pods"))
     #expect(redacted.status == 4 && !redacted.output.contains("registry"))
     #expect(redacted.output.contains(/"key":"(\/[0-9a-f]{16}){3}"/))

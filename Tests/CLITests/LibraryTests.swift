@@ -9,7 +9,7 @@ import ToolDriver
 @Suite(.deadline)
 struct LibraryTests {
   @Test func `progress is reported, and never passes its total`() throws {
-    let (desk, seen) = (try Desk("true"), Log<Assay.Progress>())
+    let (desk, seen) = (try Desk(large: "true"), Log<Assay.Progress>())
     var options = Assay.Options()
     options.progress = { seen.add($0) }
     #expect(try Assay(options: options).verify([desk.scratch.path("d")]).isSound)
@@ -44,7 +44,7 @@ struct LibraryTests {
   }
 
   @Test func `a repair that is canceled at any time throws, and leaves nothing behind`() throws {
-    let desk = try Desk("\(zeroMetaPages) && cp -a d before")
+    let desk = try Desk(large: "\(zeroMetaPages) && cp -a d before")
     let (names, output) = (try desk.names(), desk.scratch.path("new"))
     var canceledCount = 0
     for limit in sequence(first: 0, next: { $0 * 3 + 1 }) {
@@ -64,7 +64,7 @@ struct LibraryTests {
   }
 
   @Test func `a repair to a revision names the later revisions as its loss`() throws {
-    let desk = try Desk("true")
+    let desk = try Desk(large: "true")
     var options = RepairOptions()
     options.point = .revision(6_400)
     let repair = try Assay().planRepair([desk.scratch.path("d")], options: options)

@@ -29,7 +29,8 @@ struct `what repair makes of lost pages` {
   @Test func `a lost leaf changes only what it held, and no free page brings a key back`() throws {
     let restored = Repository.path("Fixtures/etcd-3.5-restored")
     let desk = try Desk(
-      "cp -R '\(restored)' r && dd if=/dev/zero of=r/member/snap/db bs=4096 seek=6 count=1 conv=notrunc"
+      large:
+        "cp -R '\(restored)' r && dd if=/dev/zero of=r/member/snap/db bs=4096 seek=6 count=1 conv=notrunc"
     )
     #expect(try !desk.run("assay verify r").output.contains("D6"))
     #expect(try writeConsistentState(of: "r", desk) == 6378)
@@ -59,7 +60,7 @@ struct `what repair makes of lost pages` {
     throws
   {
     let desk = try Desk(
-      "cp -R '\(Repository.path("Fixtures/etcd-3.5-restored"))' r && printf '\\00\(count)'"
+      large: "cp -R '\(Repository.path("Fixtures/etcd-3.5-restored"))' r && printf '\\00\(count)'"
         + " | dd of=r/member/snap/db bs=1 seek=\(page * 4_096 + 10) conv=notrunc"
     )
     let report = try desk.run("assay verify r -w json")
@@ -74,7 +75,8 @@ struct `what repair makes of lost pages` {
   @Test func `a whole tree without meta pages keeps its keys, and gets no deleted one back`() throws
   {
     let desk = try Desk(
-      "cp d/member/snap/db sound.db && \(zeroMetaPages) && truncate -s 1390000 d/member/wal/*.wal"
+      large:
+        "cp d/member/snap/db sound.db && \(zeroMetaPages) && truncate -s 1390000 d/member/wal/*.wal"
     )
     let run = try desk.run("assay repair d --accept-loss --output most -w json")
     let plan = try JSONSerialization.jsonObject(with: Data(run.output.utf8)) as? [String: Any]

@@ -82,7 +82,7 @@ struct MixedOriginTests {
     #expect(try desk.keys(of: "new") == desk.keys(of: "m2"))
   }
 
-  @Test func `a plan names a lease by its id without leading zeros`() throws {
+  @Test func `a plan names a lease by its id without leading zeros`() {
     let lease = DataLoss(.lost, .bucket(.lease), keys: [[0, 0, 0, 0, 0, 0, 1, 10]])
     #expect(lease.lines.last == "      10a")
   }
@@ -161,7 +161,7 @@ struct MixedOriginTests {
     image.snapFiles = []
     for key in [MetaKey.consistentIndex, .term] { image.set("meta", key.rawValue, bigEndian(1)) }
     let scratch = try Scratch()
-    let run = try Tool.assay("verify", scratch.write(image.files(), below: "m"), "-w", "json")
+    let run = try Verb.run("verify", scratch.write(image.files(), below: "m"), "-w", "json")
     #expect(run.status == 4 && run.output.contains("cross.restored-database"), "\(run)")
   }
 

@@ -67,7 +67,7 @@ struct NightlyTests {
   @Test func `the quota is compared with the size that etcd counts`() throws {
     // The database of the fixture has 116 pages.
     let line = "assay verify d --max-quota-use 50 --quota-backend-bytes"
-    let desk = try Desk("true")
+    let desk = try Desk(large: "true")
     #expect(try desk.run("\(line) \(2 * 116 * 4096)").status == 0)
     #expect(try desk.run("\(line) \(2 * 116 * 4096 - 1)").status == 4)
   }

@@ -55,7 +55,7 @@ struct ReadCountTests {
 
   @Test(arguments: ReadLimit.all)
   func `no verb makes another pass over the files`(limit: ReadLimit) throws {
-    let desk = try Desk(limit.damage)
+    let desk = try Desk(large: limit.damage)
     let (start, run) = (try read("--version", at: desk), try read(limit.words, at: desk))
     let ratio = (run.byteCount - start.byteCount) / Self.directoryByteCount
     #expect(run.status == limit.status)
@@ -67,7 +67,7 @@ struct ReadCountTests {
     "true", "dd if=/dev/zero of=d/member/snap/db bs=512 seek=321 count=9 conv=notrunc",
   ])
   func `a report has the same bytes on one core and on all`(damage: String) throws {
-    let desk = try Desk(damage)
+    let desk = try Desk(large: damage)
     let core = "$(sed -n 's/^Cpus_allowed_list:[^0-9]*\\([0-9]*\\).*/\\1/p' /proc/self/status)"
     let one = try desk.run("taskset -c \(core) \"$ASSAY\" verify d -w json")
     #expect(one.status == (damage == "true" ? 0 : 4), "\(one.errors)")

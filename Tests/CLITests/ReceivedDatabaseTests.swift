@@ -89,8 +89,8 @@ struct ReceivedDatabaseTests {
     #expect(run.output.contains("26.snap.db has later ones"), "\(run)")
   }
 
-  @Test func `the panic of 3.5.1 after it has installed a database is not called damage`() throws {
-    let text = try Tool.assay("explain", "panic: assertion failed: tx closed").output
+  @Test func `the panic of 3.5.1 after it has installed a database is not called damage`() {
+    let text = Verb.run("explain", "panic: assertion failed: tx closed").output
     #expect(text.contains("Start etcd again") && !text.contains("wrong content"), "\(text)")
   }
 

@@ -42,7 +42,7 @@ struct RecoveryTests {
   /// With the same ids, the backup is at entry 7058 and the WAL begins anew at entry 1.
   @Test func `a backup from before a restore is not ranked by its index`() throws {
     let desk = try Desk(
-      "U=http://127.0.0.1:33380 && assay restore backup.db --data-dir r --name m1"
+      large: "U=http://127.0.0.1:33380 && assay restore backup.db --data-dir r --name m1"
         + " --initial-cluster m1=$U --initial-advertise-peer-urls $U"
         + " && dd if=/dev/zero of=r/member/snap/db bs=4096 count=2 conv=notrunc"
     )
@@ -67,7 +67,7 @@ struct RecoveryTests {
   }
 
   @Test func `a restore in place puts the old log aside, and raises the revision`() throws {
-    let desk = try Desk("mv d/member/wal w")
+    let desk = try Desk(large: "mv d/member/wal w")
     let restore = "assay snap restore backup.db --data-dir d --wal-dir w --in-place"
     #expect(try desk.run(restore).errors.contains("without --bump-revision"))
     #expect(try desk.run(restore + " --bump-revision 1000000 --mark-compacted").status == 0)
@@ -115,7 +115,7 @@ struct RecoveryTests {
     let page =
       "$(assay bolt pages d | awk '$2 == \"leaf\" && $3 > 5 { last = $1 } END { print last }')"
     let desk = try Desk(
-      "dd if=/dev/zero of=d/member/snap/db bs=4096 count=1 conv=notrunc seek=\(page)"
+      large: "dd if=/dev/zero of=d/member/snap/db bs=4096 count=1 conv=notrunc seek=\(page)"
     )
     let first = try desk.run("assay verify d | head -1").output
     #expect(

@@ -82,16 +82,16 @@ struct RedactionTests {
     }
   }
 
-  @Test func `a key has the same digest in every verb`() throws {
+  @Test func `a key has the same digest in every verb`() {
     let (path, key) = (Repository.path("Fixtures/etcd-3.5"), "/registry/pods/last")
-    let digest = try Tool.assay("mvcc", "get", path, key, "--keys-only", "--redact").output
+    let digest = Verb.run("mvcc", "get", path, key, "--keys-only", "--redact").output
       .dropLast()
     #expect(digest.split(separator: "/").map(\.count) == [16, 16, 16])
     for words in [
       ["wal", "dump", path, "--key", key], ["bolt", "get", path, "key", "6415"],
       ["diff", path, "--rev", "6414"], ["export", path, "--prefix", key],
     ] {
-      #expect(try Tool.assay(words + ["--redact"]).output.contains(digest), "\(words)")
+      #expect(Verb.run(words + ["--redact"]).output.contains(digest), "\(words)")
     }
   }
 }

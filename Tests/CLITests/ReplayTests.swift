@@ -7,9 +7,9 @@ import ToolDriver
 
 @Suite(.deadline)
 struct ReplayTests {
-  @Test func `JSON has the documented fields and no others`() throws {
+  @Test func `JSON has the documented fields and no others`() {
     let path = Repository.path("Fixtures/etcd-3.5-three-members/m1")
-    let run = try Tool.assay("replay", "-w", "json", path)
+    let run = Verb.run("replay", "-w", "json", path)
     let flat = run.output.filter { !$0.isWhitespace }
     #expect(
       flat == """
@@ -20,18 +20,18 @@ struct ReplayTests {
     #expect(run.status == 0 && run.errors == "")
   }
 
-  @Test func `a backup has no log to replay, which one line says`() throws {
+  @Test func `a backup has no log to replay, which one line says`() {
     let path = Repository.path("Fixtures/etcd-3.5-snapshot.db")
-    let run = try Tool.assay("replay", path)
+    let run = Verb.run("replay", path)
     #expect(
       run.status == 8 && run.output == ""
         && run.errors == "assay replay: \(path): no WAL to replay\n"
     )
   }
 
-  @Test func `a log without a database is replayed, but not compared`() throws {
+  @Test func `a log without a database is replayed, but not compared`() {
     let path = Repository.path("Fixtures/etcd-3.5-three-members/m1/member/wal")
-    let run = try Tool.assay("replay", path)
+    let run = Verb.run("replay", path)
     #expect(run.status == 0 && run.output.contains("hash 4180286523"))
     #expect(run.output.contains("There is no database to compare it with."))
   }

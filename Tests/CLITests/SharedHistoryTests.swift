@@ -20,7 +20,7 @@ struct SharedHistoryTests {
       .split(separator: "\n").map { $0.split(separator: " ").map(String.init) }
     #expect(!published.isEmpty)
     for line in published {
-      let run = try Tool.assay("history", "check", "\(scratch.path)/\(line[0])")
+      let run = Verb.run("history", "check", "\(scratch.path)/\(line[0])")
       #expect(run.status == (line[1] == "true" ? 0 : 4), "\(line[0]): \(run.output)")
     }
   }

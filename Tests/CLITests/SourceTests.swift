@@ -110,7 +110,7 @@ struct SourceTests {
     throws
   {
     let desk = try Desk(
-      "head -c 8192 d/member/snap/db > metas && printf 'put meta consistent_index "
+      large: "head -c 8192 d/member/snap/db > metas && printf 'put meta consistent_index "
         + "0x0000000000001bc6\\ncommit\\n' | assay bolt exec d/member/snap/db"
         + " && dd if=metas of=d/member/snap/db conv=notrunc"
     )
@@ -130,7 +130,7 @@ struct SourceTests {
     let bytes = key + [0x0a, 1, 0x6b, 0x10, 2, 0x18] + varint
     let escaped = bytes.map { "\\" + String($0, radix: 8) }.joined()
     let desk = try Desk(
-      "(head -c \(offset) /dev/zero | tr '\\0' v; printf '\(escaped)') >> d/member/snap/db"
+      large: "(head -c \(offset) /dev/zero | tr '\\0' v; printf '\(escaped)') >> d/member/snap/db"
         + " && truncate -s %4096 d/member/snap/db"
     )
     #expect(try desk.run("assay verify d --fail-on warning").status == (row.isBeyond ? 4 : 0))

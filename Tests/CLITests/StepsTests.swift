@@ -132,7 +132,7 @@ struct StepsTests {
 
   @Test(arguments: ["d", "d/member"])
   func `files with another last entry are not set aside`(path: String) throws {
-    let desk = try Desk("true")
+    let desk = try Desk(large: "true")
     let run = try desk.run("assay member set-aside \(path) --last-entry 5")
     #expect(run.status == 4 && run.output.contains("ends with entry 7064, not 5"), "\(run)")
     #expect(try desk.run("ls d").output == "member\n")

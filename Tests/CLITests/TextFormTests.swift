@@ -108,7 +108,7 @@ struct TextFormTests {
       for words in [
         ["keys", scratch.path("db"), "members"], ["get", scratch.path("db"), "members", "1"],
       ] {
-        let found = try Tool.assay(["bolt"] + words + ["-w", form])
+        let found = Verb.run(["bolt"] + words + ["-w", form])
         #expect(found.status == 0, "\(found)")
         #expect(!found.output.unicodeScalars.contains { [0x1B, 0x9B].contains($0.value) })
       }

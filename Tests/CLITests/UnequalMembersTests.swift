@@ -15,6 +15,6 @@ struct UnequalMembersTests {
         let run = try Tool.assay(words)
         try choices.hold(run.status == 0, "\(run)")
       }
-    }.check()
+    }.checkSeeded()
   }
 }

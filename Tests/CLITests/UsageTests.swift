@@ -11,52 +11,52 @@ struct UsageTests {
     _ words: [String],
     _ complaint: String,
     sourceLocation: SourceLocation = #_sourceLocation
-  ) throws {
-    let run = try Tool.assay(words)
+  ) {
+    let run = Verb.run(words)
     #expect(
       run == Run(status: 16, output: "", errors: complaint + "\n"),
       sourceLocation: sourceLocation
     )
   }
 
-  @Test func `an unknown verb gives one line with the most similar name`() throws {
-    try expectUsage(
+  @Test func `an unknown verb gives one line with the most similar name`() {
+    expectUsage(
       ["completon"],
       "assay: unknown verb 'completon'; did you mean 'completion'? (see 'assay -h')"
     )
-    try expectUsage(["zzz"], "assay: unknown verb 'zzz' (see 'assay -h')")
+    expectUsage(["zzz"], "assay: unknown verb 'zzz' (see 'assay -h')")
   }
 
-  @Test func `for a verb without its group, the group is suggested`() throws {
-    try expectUsage(
+  @Test func `for a verb without its group, the group is suggested`() {
+    expectUsage(
       ["dump", "demo.etcd"],
       "assay: unknown verb 'dump'; did you mean 'wal dump'? (see 'assay -h')"
     )
-    try expectUsage(
+    expectUsage(
       ["hashkv", "demo.etcd"],
       "assay: unknown verb 'hashkv'; did you mean 'mvcc hash'? (see 'assay -h')"
     )
-    try expectUsage(
+    expectUsage(
       ["status", "backup.db"],
       "assay: unknown verb 'status'; did you mean 'snap status'? (see 'assay -h')"
     )
   }
 
-  @Test func `the verb names of etcd's own tools are accepted`() throws {
+  @Test func `the verb names of etcd's own tools are accepted`() {
     let backup = Repository.path("Fixtures/etcd-3.5-snapshot.db")
-    let run = try Tool.assay("snapshot", "status", backup)
+    let run = Verb.run("snapshot", "status", backup)
     #expect(run.status == 0)
-    #expect(try Tool.assay("snap", "status", backup) == run)
+    #expect(Verb.run("snap", "status", backup) == run)
   }
 
-  @Test func `an unknown option of the tool gives one line`() throws {
-    try expectUsage(["--foo"], "assay: unknown option '--foo' (see 'assay -h')")
+  @Test func `an unknown option of the tool gives one line`() {
+    expectUsage(["--foo"], "assay: unknown option '--foo' (see 'assay -h')")
   }
 
   @Test(arguments: Verb.all)
-  func `an unknown option of a verb gives one line`(verb: Verb) throws {
+  func `an unknown option of a verb gives one line`(verb: Verb) {
     let name = verb.testDescription
-    try expectUsage(
+    expectUsage(
       verb.words + ["--no-such-option"],
       "\(name): unknown option '--no-such-option' (see '\(name) -h')"
     )
@@ -66,13 +66,13 @@ struct UsageTests {
   func `a missing argument gives one line`(verb: Verb) throws {
     let name = verb.testDescription
     let argument = try #require(verb.command.arguments.first)
-    try expectUsage(verb.words, "\(name): missing argument \(argument.name) (see '\(name) -h')")
+    expectUsage(verb.words, "\(name): missing argument \(argument.name) (see '\(name) -h')")
   }
 
   @Test(arguments: Verb.all)
-  func `an option without its value gives one line`(verb: Verb) throws {
+  func `an option without its value gives one line`(verb: Verb) {
     for option in verb.command.options where option.takesValue {
-      let run = try Tool.assay(verb.words + ["PATH", "--\(option.name)"])
+      let run = Verb.run(verb.words + ["PATH", "--\(option.name)"])
       #expect(run.status == 16)
       #expect(run.output == "")
       #expect(run.errorLines.count == 1)
@@ -81,10 +81,10 @@ struct UsageTests {
   }
 
   @Test(arguments: Verb.all.filter { !$0.command.arguments.contains(where: \.count.isOpen) })
-  func `an extra argument gives one line`(verb: Verb) throws {
+  func `an extra argument gives one line`(verb: Verb) {
     let words = verb.command.arguments.map { _ in "/nowhere" }
     let name = verb.testDescription
-    try expectUsage(
+    expectUsage(
       verb.words + words + ["extra"],
       "\(name): extra argument 'extra' (see '\(name) -h')"
     )

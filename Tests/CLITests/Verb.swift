@@ -1,3 +1,4 @@
+import SystemIO
 import Testing
 import ToolDriver
 
@@ -33,6 +34,36 @@ struct Verb: Sendable, CustomTestStringConvertible {
     // `diff` needs a second path or --rev.
     guard verb.words.last != "diff" else { return false }
     return verb.command.arguments.dropFirst().allSatisfy { $0.count == .optional }
+  }
+
+  /// Runs `assay` in this process.
+  static func run(_ words: String...) -> Run { run(words) }
+
+  /// Runs `assay` in this process.
+  ///
+  /// Tests share the process, so paths must be absolute. A verb that needs a folder, a variable,
+  /// standard input or a lock of its own runs through `Desk` or `Tool`.
+  static func run(_ words: [String]) -> Run {
+    var results: [UInt8] = []
+    var remarks: [UInt8] = []
+    let output = Output(
+      results: {
+        results += $0
+        return .written
+      },
+      remarks: {
+        remarks += $0
+        return .written
+      }
+    )
+    var launch = Launch(.assay, output) { _ in }
+    let status = launch.run(words)
+    output.flush()
+    return Run(
+      status: status.rawValue,
+      output: String(decoding: results, as: UTF8.self),
+      errors: String(decoding: remarks, as: UTF8.self)
+    )
   }
 
   private static func below(_ verb: Verb) -> [Verb] {

@@ -83,7 +83,7 @@ struct NodeLawTests {
   func `our own raft and index keep the laws for those of others`(name: String) throws {
     let law = try #require((Self.nodes.members + Self.indexes.members).first { $0.name == name })
       .law
-    let seed = UInt64.random(in: 0 ... .max)
+    let seed = testSeed
     #expect(law.run(RunSettings(seed: seed, cases: 25)).isPassed, "laws '\(name)' --seed \(seed)")
   }
 

@@ -1,3 +1,4 @@
+internal import CoreLaws
 internal import EtcdSimulation
 internal import ImplementationLaws
 package import PropertyTesting
@@ -12,7 +13,7 @@ package enum LawCatalog {
   /// The default number of cases suits a debug build; some suites get more here.
   package static let suites = [
     suite("keyIndex compaction", "index", compaction), suite("treeIndex", "index", index),
-    suite("raft safety and liveness", "raft", raft),
+    suite("raft safety and liveness", "raft", RaftCatalog.laws),
     LawSuite(
       "raft in small worlds",
       SmallRaftWorld.all.map { LawSuite.Member("world \($0.name)", $0.law) }

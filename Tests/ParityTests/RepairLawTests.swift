@@ -40,7 +40,7 @@ struct RepairLawTests {
       }
       return state
     }
-    try RepairLaws.alone(cases: Lab.isWhole ? 300 : 15, server: etcd).check()
+    try RepairLaws.alone(cases: Lab.isWhole ? 300 : 15, server: etcd).checkSeeded()
   }
 
   @Test(arguments: Lab.releases(turn: 0), [false, true])

@@ -105,3 +105,10 @@ struct FirstLawTests {
     try Article().expectPrinted(found)
   }
 }
+
+extension Law {
+  /// Hides the library's `check` in this file, so that the article's code has the seed of all tests.
+  fileprivate func check(fileID: String = #fileID, function: String = #function) throws {
+    try checkSeeded(fileID: fileID, function: function)
+  }
+}

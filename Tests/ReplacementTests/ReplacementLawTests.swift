@@ -188,8 +188,6 @@ private final class ReplacementTrial {
 struct ReplacementLawTests {
   @Test func `after any faults the same command replaces the member, and loses no write`() throws {
     // Cases are slow, so a run has few and always the same; `ASSAY_SEED` chooses others.
-    var environment = CheckEnvironment.real
-    environment.seed = { 1 }
     try Law(
       "a replacement goes on after any faults",
       cases: triesAllCases ? 40 : 5,
@@ -197,6 +195,6 @@ struct ReplacementLawTests {
     ) {
       try ReplacementTrial($0).run()
     }
-    .check(in: environment)
+    .checkSeeded()
   }
 }

@@ -1,6 +1,7 @@
 import ByteCoding
 import SchemaFormat
 import TestRunning
+import TestSupport
 import Testing
 
 @Suite(.deadline)
@@ -21,7 +22,9 @@ struct VersionTests {
     let texts = ["3.4.9", "3.4.10", "3.8.0-alpha.0", "3.8.0-rc.1", "3.8.0", "3.8.1"]
     let versions = texts.compactMap { SemanticVersion($0) }
     #expect(versions.count == texts.count)
-    #expect(versions == versions.shuffled().sorted())
+    var generator = SeededGenerator(seed: testSeed)
+    let shuffled = versions.shuffled(using: &generator)
+    #expect(versions == shuffled.sorted())
   }
 
   @Test(arguments: [

@@ -1,6 +1,6 @@
+internal import CoreLaws
 internal import KeyIndexing
 internal import PropertyTesting
-internal import StorageLaws
 
 /// A script of operations on one key, with the answers of the model.
 struct KeyIndexScript {

@@ -24,13 +24,17 @@ struct LawCoverageTests {
       .joined()
   }
 
+  private func catalog() throws -> String {
+    try text(below: "Tests/LawCatalog") + Self.text(of: "Tests/CoreLaws/Raft/RaftCatalog.swift")
+  }
+
   private static func text(of path: String) throws -> String {
     try String(contentsOf: Repository.root.appendingPathComponent(path), encoding: .utf8)
   }
 
   @Test(arguments: types.map { ($0.key, $0.value) })
   func `some law makes each call that changes a store`(prefix: String, known: Set<String>) throws {
-    let laws = try text(below: "Tests/StateLaws", "Tests/StorageLaws")
+    let laws = try text(below: "Tests/CoreLaws", "Tests/StateLaws", "Tests/StorageLaws")
     let paths = try Repository.files(below: "Sources").filter { $0.hasPrefix("Sources/" + prefix) }
     try #require(!paths.isEmpty)
     // The engines are classes, whose calls are not marked.
@@ -44,7 +48,7 @@ struct LawCoverageTests {
   }
 
   @Test func `a law that the tests only sample is in the catalog, which CI runs in full`() throws {
-    let catalog = try text(below: "Tests/LawCatalog")
+    let catalog = try self.catalog()
     let lines = try text(below: "Tests").components(separatedBy: ".sample(").dropLast()
     let laws = lines.compactMap { $0.suffix(80).firstMatch(of: /(\w+Laws\.\w+)\(.*\)$/)?.1 }
     try #require(laws.count > 50)
@@ -53,11 +57,11 @@ struct LawCoverageTests {
 
   @Test func `the tests run each law of the catalog`() throws {
     let suites = [
-      "Property", "StateProperty", "Simulation", "EtcdSimulation", "DataDirRepair",
+      "CoreProperty", "Property", "StateProperty", "Simulation", "EtcdSimulation", "RepairProperty",
       "ImplementationLaws",
     ]
     let tests = try suites.map { try text(below: "Tests/\($0)Tests") }.joined()
-    let laws = try text(below: "Tests/LawCatalog").matches(of: /\w+Laws\.\w+/).map { String($0.0) }
+    let laws = try catalog().matches(of: /\w+Laws\.\w+/).map { String($0.0) }
     expectNone(Set(laws).filter { !tests.contains($0) }, "no test runs these laws:")
   }
 }

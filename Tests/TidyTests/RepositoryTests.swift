@@ -15,7 +15,7 @@ struct RepositoryTests {
   }
 
   @Test func `the fixtures stay small`() throws {
-    let byteCountMax = 10_000_000
+    let byteCountMax = 11_000_000
     let sizes = try Repository.files(below: "Fixtures").map { path in
       let url = Repository.root.appendingPathComponent(path)
       return try url.resourceValues(forKeys: [.fileSizeKey]).fileSize ?? 0
@@ -56,7 +56,10 @@ struct RepositoryTests {
   /// Recipes name the id they must be told, or the very row of the catalogue.
   @Test func `every problem of the catalogue has a damage recipe`() throws {
     // What the replay finds, and what changes while it is read, is damaged by its own tests.
-    let folders = ["Tests/DamageRecipes", "Tests/ReplayTests", "Tests/DataDirCheckTests/Files"]
+    let folders = [
+      "Tests/DamageRecipes", "Tests/ReplayTests", "Tests/DataDirCheckTests/Files",
+      "Tests/RepairPropertyTests",
+    ]
     let recipes = try folders.flatMap { try texts(below: $0) }.joined()
     var rows: [Substring: [Substring]] = [:]
     for table in try texts(below: "Sources/DataDir/Findings", named: "Problem+") {

@@ -56,6 +56,9 @@ package final class Scratch: Sendable {
     let names = FileManager.default.enumerator(atPath: path(name))?.allObjects ?? []
     let paths = [path(name)] + names.compactMap { $0 as? String }.map { path(name) + "/" + $0 }
     for path in paths {
+      // A link has no permissions of its own, and may lead nowhere.
+      let type = try FileManager.default.attributesOfItem(atPath: path)[.type] as? FileAttributeType
+      guard type != .typeSymbolicLink else { continue }
       let mode = writable ? 0o755 : 0o555
       try FileManager.default.setAttributes([.posixPermissions: mode], ofItemAtPath: path)
     }

@@ -89,9 +89,10 @@ struct PowerCutTests {
   }
 
   @Test func `a power cut is a torn write, and nothing synced is cut off`() throws {
+    let caseCount = 3000
     try Law(
       "a power cut is a torn write, and nothing synced is cut off",
-      cases: 3000,
+      cases: caseCount,
       reaching: ["a hole before valid records", "a file that ends early", "a new segment"]
     ) { choices in
       var log = PowerCutLog(isUnpadded: choices.chance(1, in: 4))
@@ -117,7 +118,7 @@ struct PowerCutTests {
       let files = log.files(missing: missing, byteCount: byteCount)
       let fault = try Self.fault(of: files, after: log)
       try choices.hold(fault == nil, fault ?? "")
-    }.check()
+    }.checkSeeded(cases: caseCount)
   }
 
   /// A random call.

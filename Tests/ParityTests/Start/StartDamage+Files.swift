@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 
 /// Parts that are missing, emptied, cut short or taken from elsewhere.
 extension StartDamage {
@@ -36,7 +37,7 @@ extension StartDamage {
     },
     StartDamage("the database is random") {
       try $0.edit($0.database) { bytes in
-        var random = SystemRandomNumberGenerator()
+        var random = SeededGenerator(seed: 1)
         bytes = (0..<bytes.count).map { _ in UInt8.random(in: 0...255, using: &random) }
       }
     },

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 
 /// Damage to the log: in one segment, and in one of several.
 extension StartDamage {
@@ -65,7 +66,7 @@ extension StartDamage {
     several("the last segment is gone") { try $0.remove([try $0.lastSegment()]) },
     several("the last segment is random") {
       try $0.edit(try $0.lastSegment()) { bytes in
-        var random = SystemRandomNumberGenerator()
+        var random = SeededGenerator(seed: 1)
         bytes = (0..<9000).map { _ in UInt8.random(in: 0...255, using: &random) }
       }
     },

@@ -1,11 +1,11 @@
 import BackendStore
+import CoreLaws
 import EtcdMessages
 import KeyIndexing
 import MVCCStore
 package import PropertyTesting
 import ProtoWire
 import SchemaFormat
-import StorageLaws
 
 /// Laws of the key space.
 package enum MVCCLaws {

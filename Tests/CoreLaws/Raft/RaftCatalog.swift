@@ -1,11 +1,11 @@
-internal import PropertyTesting
+package import PropertyTesting
 internal import RaftCore
 internal import Simulation
-internal import StateLaws
 
-extension LawCatalog {
+/// The part of `LawCatalog` that is about raft; its tests are built without the other laws.
+package enum RaftCatalog {
   /// Laws of raft groups; most have settings that make one kind of trouble likely.
-  static let raft: KeyValuePairs = [
+  package static let laws: KeyValuePairs<String, Law> = [
     "contact": ReadQuorumLaws.contact(),
     "follower": ReplicationLaws.follower(),
     "pair": ReplicationLaws.pair(),

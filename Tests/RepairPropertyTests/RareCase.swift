@@ -23,7 +23,7 @@ struct RareCase: CustomTestStringConvertible, Sendable {
 
   /// Returns every eighth case; `Tools/check laws` runs all of them, in an optimized build.
   static func sample() throws -> [RareCase] {
-    let path = Repository.path("Tests/DataDirRepairTests/rare-cases.txt")
+    let path = Repository.path("Tests/RepairPropertyTests/rare-cases.txt")
     let all = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").map(
       Self.init
     )

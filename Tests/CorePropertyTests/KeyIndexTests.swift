@@ -1,6 +1,6 @@
+internal import CoreLaws
 internal import KeyIndexing
 internal import PropertyTesting
-internal import StorageLaws
 import TestRunning
 internal import Testing
 

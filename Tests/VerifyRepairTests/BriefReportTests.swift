@@ -18,7 +18,7 @@ struct BriefReportTests {
   func `a damaged member fits a screen, with the commands and the verdict of -v`(damage: String)
     throws
   {
-    let desk = try Desk(damage)
+    let desk = try Desk(large: damage)
     let (brief, whole) = (try desk.run("assay verify d"), try desk.run("assay verify -v d"))
     let lines = [brief, whole].map { $0.output.split(separator: "\n") }
     let commands = lines.map { $0.filter { $0.hasPrefix("  assay ") } }

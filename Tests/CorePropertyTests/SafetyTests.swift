@@ -1,8 +1,7 @@
-internal import LawCatalog
+internal import CoreLaws
 internal import PropertyTesting
 internal import RaftCore
 internal import Simulation
-internal import StateLaws
 import TestRunning
 import Testing
 
@@ -53,21 +52,19 @@ struct `raft safety and liveness` {
   }
 
   @Test(
-    arguments: LawCatalog.suites.flatMap(\.members).filter {
-      $0.name.hasPrefix("raft ") && $0.law.reaching.isEmpty
-        && $0.law.statement.contains("through faults")
-    }.map(\.name)
+    arguments: RaftCatalog.laws.filter {
+      $0.value.reaching.isEmpty && $0.value.statement.contains("through faults")
+    }.map(\.key)
   )
   func `a group keeps the laws of raft under each kind of trouble`(name: String) throws {
-    let law = try #require(LawCatalog.suites.flatMap(\.members).first { $0.name == name }).law
+    let law = try #require(RaftCatalog.laws.first { $0.key == name }).value
     try law.sample()
   }
 
   @Test(arguments: RaftLaws.Scene.allCases)
   func `a group keeps the laws of raft in every scene`(scene: RaftLaws.Scene) throws {
     let law = RaftLaws.scene(scene)
-    let members = LawCatalog.suites.flatMap(\.members)
-    #expect(members.contains { $0.law.statement == law.statement })
+    #expect(RaftCatalog.laws.contains { $0.value.statement == law.statement })
     try law.sample()
   }
 

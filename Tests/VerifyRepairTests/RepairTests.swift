@@ -7,7 +7,7 @@ import ToolDriver
 struct `what repair says and writes` {
   @Test(arguments: ["repair", "wal repair"])
   func `a log that was cut short is repaired only if its loss is accepted`(verb: String) throws {
-    let desk = try Desk("truncate -s 1390000 d/member/wal/*.wal")
+    let desk = try Desk(large: "truncate -s 1390000 d/member/wal/*.wal")
     let asked = try desk.run("assay \(verb) d --output new")
     #expect(asked.status == 4)
     #expect(asked.output.contains("LOSES perhaps later writes"))
