@@ -1,5 +1,6 @@
-# Runs one command of assay on the volume of a stopped member of a StatefulSet. The claim, the paths
-# and the user are those of Bitnami's chart; take yours from `kubectl get statefulset -o yaml`.
+# Runs one command of assay on a copy of the volume of a member of a StatefulSet. Never scale the
+# StatefulSet down to free a volume: its scripts may then delete the data. The paths and the user are
+# those of Bitnami's chart; take yours from `kubectl get statefulset -o yaml`.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -19,4 +20,4 @@ spec:
             - {name: data, mountPath: /bitnami/etcd}
       volumes:
         - name: data
-          persistentVolumeClaim: {claimName: data-etcd-0}
+          persistentVolumeClaim: {claimName: copy-of-data-etcd-0}
