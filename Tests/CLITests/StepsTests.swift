@@ -89,7 +89,7 @@ struct StepsTests {
     "mkdir b && cp -R d b/1 && mv d b/2 && tar cf a.tgz b",
   ])
   func `a printed path in an archive can be verified`(packing: String) throws {
-    let desk = try Desk("\(packing) && rm -r b")
+    let desk = try Desk(large: "\(packing) && rm -r b")
     let asked = try desk.run("assay verify a.tgz")
     let command = try #require(asked.errors.firstMatch(of: /assay verify a\.tgz\/.*/)).output
     #expect(try desk.run(String(command)).status == 0)
