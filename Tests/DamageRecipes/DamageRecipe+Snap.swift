@@ -106,6 +106,16 @@ extension DamageRecipe {
       // The snapshot has brought entry 10.
       image.records.removeFirst()
     },
+    DamageRecipe(.receivedDatabaseUnreadable, .warning, "a recorded .snap.db has no tree") {
+      image in
+      image.snapFiles.append((SnapName.databaseSnapshotFile(index: 7), [1, 2, 3]))
+    },
+    DamageRecipe(.laterDatabase, .error, "a power cut undid the rename of a defragmentation") {
+      image in
+      var later = image
+      later.set("meta", "consistent_index", bigEndian(40))
+      image.snapFiles.append(("db.tmp.1234567", later.database()))
+    },
     DamageRecipe(.leftover, .notice, "a defragmentation was interrupted") { image in
       image.snapFiles.append(("db.tmp.1234567", [1, 2, 3]))
     },

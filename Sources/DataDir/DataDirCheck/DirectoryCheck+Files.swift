@@ -26,6 +26,12 @@ extension DirectoryCheck {
       guard let part, try fileSystem.exists(part.path),
         let holder = try fileSystem.lockHolders(of: part.path).first
       else { continue }
+      // A server deletes old `db.tmp.*` files at its start, so it is making this one now.
+      report.revise { finding in
+        guard finding.problem == .laterDatabase, finding.severity == .error else { return }
+        finding.severity = .notice
+        finding.consequence = "the running server is defragmenting its database"
+      }
       return report.add([
         Finding(
           .inUse,

@@ -67,6 +67,11 @@ struct BaseSearch {
         continue
       }
       if case .database(_, let other)? = best, other <= index { continue }
+      // A new database gets all rows of its base.
+      if !usesOwnDatabase, try opened.database?.hasDamagedRows() == true {
+        reasons.append("rows of \(file.name) cannot be read")
+        continue
+      }
       best = .database(file, index: index)
     }
     guard let best else {
@@ -125,6 +130,19 @@ struct BaseSearch {
     } catch {
       guard case .notFound = error else { throw error }
       return []
+    }
+  }
+}
+
+extension StoredDatabase {
+  /// Reads bucket `key`, and returns whether any part of it cannot be read.
+  fileprivate func hasDamagedRows() throws -> Bool {
+    do {
+      var rows = try RowStream(browser)
+      try rows.forEach(progress: SilentProgress()) { _, _ in true }
+      return !rows.damage.isEmpty
+    } catch is BoltBrowserError {
+      return true
     }
   }
 }

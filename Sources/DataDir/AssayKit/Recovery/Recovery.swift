@@ -84,6 +84,11 @@ package struct Recovery {
         finding.steps = site.steps(for: finding)
       }
     }
+    if let plan = planForLaterDatabases() {
+      self.comparison?.plan = plan
+      for place in reports.indices { self.reports[place].passStepsToConsequences() }
+      return
+    }
     let decided = try decideForCluster()
     for place in reports.indices {
       if !decided.contains(place) { try decideAlone(place) }

@@ -39,6 +39,7 @@ extension TargetReport {
     else { return isDiskFull ? .other(.diskFull) : nil }
     if hasOtherHistory { return .otherHistory }
     if worst.problem == .noSpaceAlarm { return .noSpace }
+    if worst.problem == .laterDatabase { return .other(worst.problem) }
     if worst.problem == .noSegments { return .noLog }
     if worst.problem == .snapshotFileMissing { return .snapshot }
     if worst.has(.logEndsEarly) { return .shortLog }

@@ -24,7 +24,9 @@ extension TargetReport {
   package func marks(isAlone: Bool) -> [UInt64] {
     let isOwn = !findings.contains { $0.problem == .databaseUnrestored }
     var marks = [isOwn ? parts?.backend?.consistentIndex ?? 0 : 0]
-    marks += findings.filter { $0.problem == .behindDigest }.compactMap(\.place.index)
+    marks += findings.filter { $0.isOne(of: [.behindDigest, .laterDatabase]) }.compactMap(
+      \.place.index
+    )
     if let wal = parts?.wal {
       marks.append(isAlone ? wal.lastKnownIndex : wal.hardState?.commit ?? 0)
       if isAlone { marks += wal.segments.map { max($0.firstIndexInName, 1) - 1 } }

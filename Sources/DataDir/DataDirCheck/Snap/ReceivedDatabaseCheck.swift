@@ -17,7 +17,25 @@ struct ReceivedDatabaseCheck {
   let layout: DataDirLayout
   let backend: BackendFacts
 
-  /// Returns a finding for each received database that has writes which the member has skipped.
+  /// What a comparison shows.
+  private enum Outcome {
+    /// The member has the writes of the file.
+    case holds
+    /// It must have this revision, and has not.
+    case lacks(Int64)
+    /// What can be read of the file shows no difference, but the rest may.
+    case unknown
+  }
+
+  /// The rows that were asked for, as far as they can be read.
+  private struct Read<Rows> {
+    var rows: Rows
+    var isDamaged: Bool
+  }
+
+  private typealias Row = (at: Revision, bytes: [UInt8])
+
+  /// Returns a finding for each received database that has, or may have, writes that were skipped.
   ///
   /// - Throws: `FileError` if a file cannot be read.
   /// - Complexity: O(1), unless a `.snap.db` file is left that the WAL has recorded
@@ -25,68 +43,97 @@ struct ReceivedDatabaseCheck {
     try snap.files.compactMap { file in
       guard case .databaseSnapshot(let index) = file.kind, let folder = layout.snap?.path,
         let applied = backend.consistentIndex, applied >= index,
-        layout.database == layout.lockedDatabase,
-        wal.snapshots.contains(where: { $0.snapshot.index == index }),
-        let revision = try missingRevision(of: folder + "/" + file.name, applied: applied)
+        let own = layout.database, own == layout.lockedDatabase,
+        wal.snapshots.contains(where: { $0.snapshot.index == index })
       else { return nil }
-      return Finding(
-        .receivedDatabaseUnused,
-        at: snap.place(file),
-        observed:
-          "\(backend.file) is at entry \(applied), and lacks revision \(revision) of this file",
-        expected: "this file in the place of \(backend.file)"
-      )
+      switch try compare(own.path, with: folder + "/" + file.name, applied: applied) {
+      case .holds: return nil
+      case .lacks(let revision):
+        return Finding(
+          .receivedDatabaseUnused,
+          at: snap.place(file),
+          observed:
+            "\(backend.file) is at entry \(applied), and lacks revision \(revision) of this file",
+          expected: "this file in the place of \(backend.file)"
+        )
+      case .unknown:
+        return Finding(
+          .receivedDatabaseUnreadable,
+          at: snap.place(file),
+          observed: "a damaged database of index \(index), which was not renamed",
+          expected: "this file in the place of \(backend.file), or rows that show it is not needed"
+        )
+      }
     }
   }
 
-  /// Returns a revision of a received database that the member must have, and has not.
-  private func missingRevision(of path: String, applied: UInt64) throws -> Int64? {
-    guard let own = layout.database?.path, let received = try lastRow(at: path, in: 0 ... .max),
-      let index = received.index
-    else { return nil }
+  private func compare(_ own: String, with path: String, applied: UInt64) throws -> Outcome {
+    // A running server may have purged the file.
+    guard try fileSystem.exists(path) else { return .holds }
+    guard let stream = try rows(at: path), let index = stream.consistentIndex else {
+      return .unknown
+    }
+    let last = try lastRow(at: path, through: Revision(main: .max, sub: .max))
+    let rest: Outcome = last.isDamaged ? .unknown : .holds
+    guard let received = last.rows else { return rest }
     // The file may be ahead of its name, and each entry makes at most one revision.
-    let sure = received.revision - Int64(clamping: index - min(index, applied))
-    if backend.revision < sure { return sure }
+    let sure = received.at.main - Int64(clamping: index - min(index, applied))
+    if backend.revision < sure { return .lacks(sure) }
     if sure <= backend.scheduledCompactRevision ?? 0 {
-      // A compaction keeps the last row of a key, or none. One difference may be a flipped bit.
-      let theirs = try lastRevisions(at: path, through: sure)
-      guard !theirs.isEmpty, let compacted = try rows(at: path)?.compactRevision else { return nil }
-      let missed = try lastRevisions(at: own, through: sure).compactMap { key, revision in
-        guard let other = theirs[key] else { return revision > compacted ? revision : nil }
-        return other == revision ? nil : other
-      }
-      return missed.count > 1 ? missed.max() : nil
+      let missed = try missedRevisions(own, path, through: sure, compacted: stream.compactRevision)
+      // One difference may be a flipped bit.
+      return missed.count > 1 ? .lacks(missed.max() ?? sure) : rest
     }
     // A member that has served since then has other writes at these revisions.
-    guard let theirs = try lastRow(at: path, in: sure...sure),
-      let ours = try lastRow(at: own, in: sure...sure)
-    else { return nil }
-    return ours.bytes == theirs.bytes ? nil : sure
+    guard let theirs = try lastRow(at: path, through: Revision(main: sure, sub: .max)).rows,
+      let ours = try lastRow(at: own, from: theirs.at.main, through: theirs.at).rows,
+      ours.at == theirs.at, ours.bytes != theirs.bytes
+    else { return rest }
+    return .lacks(theirs.at.main)
   }
 
-  /// Reads the last row of some revisions; nil if there is none, or if the file is damaged or gone.
-  private func lastRow(at path: String, in revisions: ClosedRange<Int64>) throws -> (
-    revision: Int64, bytes: [UInt8], index: UInt64?
-  )? {
-    guard var rows = try rows(at: path) else { return nil }
-    var last: (revision: Int64, bytes: [UInt8])?
-    try rows.forEach(from: revisions.lowerBound, progress: SilentProgress()) { row, value in
-      if revisions.contains(row.main) { last = (row.main, value.array()) }
-      return row.main <= revisions.upperBound
+  /// Returns the revisions in which a compacted database differs from a received one.
+  ///
+  /// A compaction keeps the last row of a key, or none.
+  private func missedRevisions(
+    _ own: String,
+    _ path: String,
+    through last: Int64,
+    compacted: Int64
+  ) throws -> [Int64] {
+    let theirs = try lastRevisions(at: path, through: last)
+    let ours = try lastRevisions(at: own, through: last)
+    guard !theirs.rows.isEmpty, !ours.isDamaged else { return [] }
+    return ours.rows.compactMap { key, revision in
+      // Damage can hide rows of the received database, but it adds none.
+      if theirs.isDamaged { return theirs.rows[key].flatMap { $0 > revision ? $0 : nil } }
+      guard let other = theirs.rows[key] else { return revision > compacted ? revision : nil }
+      return other == revision ? nil : other
     }
-    guard let last, rows.damage.isEmpty else { return nil }
-    return (last.revision, last.bytes, rows.consistentIndex)
   }
 
-  /// Returns the last revision of each key by its hash; none if the file is damaged or gone.
-  private func lastRevisions(at path: String, through last: Int64) throws -> [UInt64: Int64] {
-    guard var rows = try rows(at: path) else { return [:] }
+  /// Reads the last row up to a revision; pages below a main revision are skipped.
+  private func lastRow(at path: String, from first: Int64 = 0, through end: Revision) throws
+    -> Read<Row?>
+  {
+    guard var rows = try rows(at: path) else { return Read(rows: nil, isDamaged: true) }
+    var last: Row?
+    try rows.forEach(from: first, progress: SilentProgress()) { row, value in
+      if row.at.revision <= end { last = (row.at.revision, value.array()) }
+      return row.at.revision <= end
+    }
+    return Read(rows: last, isDamaged: !rows.damage.isEmpty)
+  }
+
+  /// Returns the last revision of each key by its hash.
+  private func lastRevisions(at path: String, through last: Int64) throws -> Read<[UInt64: Int64]> {
+    guard var rows = try rows(at: path) else { return Read(rows: [:], isDamaged: true) }
     var revisions: [UInt64: Int64] = [:]
     try rows.forEach(from: 0, progress: SilentProgress()) { row, value in
       if row.main <= last { revisions[value.extracting(row.view.key).tableHash] = row.main }
       return row.main <= last
     }
-    return rows.damage.isEmpty ? revisions : [:]
+    return Read(rows: revisions, isDamaged: !rows.damage.isEmpty)
   }
 
   private func rows(at path: String) throws -> RowStream? {

@@ -184,41 +184,4 @@ package struct SnapAudit {
       )
     )
   }
-
-  // MARK: Leftovers
-
-  private mutating func checkLeftover(_ file: SnapFileReport) {
-    guard let (what, consequence) = leftover(file) else { return }
-    report.findings.append(
-      Finding(
-        .leftover,
-        at: report.place(file),
-        observed: "\(what), \(file.byteCount) bytes",
-        expected: "nothing",
-        consequence: consequence
-      )
-    )
-  }
-
-  private func leftover(_ file: SnapFileReport) -> (what: String, consequence: String?)? {
-    switch file.kind {
-    case .defragmentation:
-      return ("a defragmentation that did not finish", "the next start deletes it")
-    case .reception:
-      return ("a database from another member that is not complete", "the next start deletes it")
-    case .broken: return ("a snapshot that a server could not load", nil)
-    case .databaseSnapshot(let index):
-      guard index != report.loaded?.index else { return nil }
-      let what = "a database from another member, of index \(index), which no snapshot needs"
-      guard index > max(backend?.consistentIndex ?? 0, wal?.lastValidIndex ?? 0) else {
-        return (what, nil)
-      }
-      return (
-        what,
-        "etcd ignores it, but it has later writes than the WAL and the database: keep it until the "
-          + "member has caught up; `assay repair --alone` uses it"
-      )
-    case .snapshot, .unnumberedSnapshot, .database, .other: return nil
-    }
-  }
 }

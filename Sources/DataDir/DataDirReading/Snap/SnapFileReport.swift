@@ -41,6 +41,14 @@ package enum SnapFault: Equatable, Sendable {
   }
 }
 
+/// How far a database has come, as far as it can be read.
+package struct DatabaseReach: Equatable, Sendable {
+  /// Its consistent index; nil if that cannot be read.
+  package var index: UInt64?
+  /// The revision of its last readable row; it is only looked for without the index, and else 0.
+  package var revision: Int64 = 0
+}
+
 /// One file of `member/snap`.
 package struct SnapFileReport: Equatable, Sendable {
   /// File name.
@@ -55,6 +63,8 @@ package struct SnapFileReport: Equatable, Sendable {
   package var store: V2StoreSummary?
   /// What is wrong with a `.snap` file.
   package var fault: SnapFault?
+  /// How far a `db.tmp.*` file has come; nil for other files, and if nothing in it can be read.
+  package var reach: DatabaseReach?
 
   /// Creates the report of a file that was not read yet.
   package init(name: String, byteCount: Int) {

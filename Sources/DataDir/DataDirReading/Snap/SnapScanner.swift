@@ -31,6 +31,7 @@ package struct SnapScanner: Sendable {
     for entry in try fileSystem.list(path) where entry.status.kind == .file {
       var file = SnapFileReport(name: entry.name, byteCount: entry.status.byteCount)
       if file.isSnapshot { read("\(path)/\(entry.name)", into: &file) }
+      if file.kind == .defragmentation { file.reach = reach(of: "\(path)/\(entry.name)") }
       files.append(file)
     }
     return files
@@ -43,6 +44,16 @@ package struct SnapScanner: Sendable {
     var file = SnapFileReport(name: name, byteCount: try fileSystem.status(path).byteCount)
     read(path, into: &file)
     return file
+  }
+
+  /// Reads how far a database has come; nil if it has no tree, or if a server has just renamed it.
+  private func reach(of path: String) -> DatabaseReach? {
+    do {
+      var rows = try RowStream(BoltBrowser(file: try fileSystem.open(path), path: path))
+      if let index = rows.consistentIndex { return DatabaseReach(index: index) }
+      try rows.forEach(progress: SilentProgress()) { _, _ in true }
+      return DatabaseReach(revision: rows.lastMain)
+    } catch { return nil }
   }
 
   private func read(_ path: String, into file: inout SnapFileReport) {

@@ -144,6 +144,17 @@ extension Problem {
     traits: .spoilsDatabase,
     redacts: .detailsOfKey
   )
+  /// S5: damage to a received database hides whether the member's database has its writes.
+  package static let receivedDatabaseUnreadable = Problem(
+    "snap.received-unreadable",
+    "S5",
+    "database cannot be compared with the snapshot that it received",
+    .warning,
+    .snap,
+    consequence: "etcd ignores the .snap.db file, and may serve without its writes; verify "
+      + "together with the other members",
+    redacts: .detailsOfKey
+  )
   /// S6: a backup has no sha256 trailer.
   package static let backupUnsealed = Problem(
     "backup.no-digest",
@@ -189,6 +200,18 @@ extension Problem {
     .snap,
     consequence: "it only takes up disk space",
     references: ["etcd#18055", "etcd#20657"],
+    evidence: .stage(10),
+    redacts: .detailsOfKey
+  )
+  /// S7: a database that etcd does not use is ahead of the WAL and of the database that it uses.
+  package static let laterDatabase = Problem(
+    "snap.later-database",
+    "S7",
+    "a file that etcd does not use has later writes than the member",
+    .error,
+    .snap,
+    consequence: "do not start etcd: it deletes the file, and goes on without writes that the "
+      + "member has acknowledged",
     evidence: .stage(10),
     redacts: .detailsOfKey
   )
