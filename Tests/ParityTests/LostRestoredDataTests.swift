@@ -36,7 +36,12 @@ struct LostRestoredDataTests {
     let served = try restoreAndWrite(in: folder, keyCount: 10)
     try loseSnapFolder(in: folder, options: options)
     let alone = try folder.verify("d")
-    #expect(alone.status == 4 && alone.output.contains("may lose any key"), "\(alone)")
+    if options.isEmpty {
+      #expect(alone.status == 4 && alone.output.contains("may lose any key"), "\(alone)")
+    } else {
+      // Beside a later snapshot file, an empty backup and a purge leave the same files.
+      #expect(alone.status == 0 && alone.output.contains("nothing of the backup"), "\(alone)")
+    }
     #expect(try folder.repair("d").status == 4)
     let plan = try Comparison.of("d b.db", in: folder.path("")).recovery
     let repair = try #require(plan.steps.last, "\(plan.summary)").command
@@ -50,6 +55,18 @@ struct LostRestoredDataTests {
     _ = try restoreAndWrite(in: folder, keyCount: 0, options: ["--snapshot-count", "5"])
     let report = try folder.verify("d")
     #expect(report.status == 0, "\(report)")
+  }
+
+  @Test func `an empty backup gives no error after its snapshot file is purged`() throws {
+    let folder = try OutageFolder()
+    _ = try restoreAndWrite(in: folder, keyCount: 0, options: ["--snapshot-count", "5"])
+    let server = try folder.start("d", options: ["--max-snapshots", "1"])
+    let wait = "while ls d/member/snap/0000000000000001-*.snap; do sleep 0.1; done"
+    try #require(try folder.run("timeout 60 sh -c '\(wait)'").status == 0)
+    server.kill()
+    for report in [try folder.verify("d"), try folder.verify("d", "b.db")] {
+      #expect(report.status == 0 && !report.output.contains("damaged data"), "\(report)")
+    }
   }
 
   @Test func `a user of the backup shows that it was restored, although it had no key`() throws {

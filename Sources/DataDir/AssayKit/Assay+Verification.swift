@@ -21,6 +21,7 @@ extension Assay {
     result.notes += member.notes
     let alone = result.reports
     for place in alone.indices {
+      result.reports[place].allowEmptyBackup(among: alone)
       result.reports[place].acceptAsNewMember(among: alone)
       result.reports[place].refuseAsNewMember(among: alone)
     }

@@ -23,6 +23,10 @@ package struct MembershipState: Equatable, Sendable {
   private(set) var movedLearners: Set<UInt64> = []
   /// Ids for which the directory shows that etcd accepted them as learners.
   private var admitted: Set<UInt64> = []
+  /// Peer URLs of the members of a snapshot that names only ids, as far as other parts show them.
+  private var earlierURLs: [UInt64: [String]] = [:]
+  /// Ids that an applied entry adds, and that the database knows neither as members nor as removed.
+  private var unstored: Set<UInt64> = []
 
   /// Creates a state without members.
   package init() {}
@@ -40,7 +44,47 @@ package struct MembershipState: Equatable, Sendable {
       for id in ids.voters { members[id] = MemberRecord(id: id) }
       for id in ids.learners { members[id] = MemberRecord(id: id, isLearner: true) }
       removed = Self.removed(upTo: snapshot.index, wal, backend)
+      earlierURLs = Self.peerURLs(at: snapshot, snap, wal, backend)
+      unstored = Self.unstored(wal, backend)
     }
+  }
+
+  /// Returns the peer URLs at a snapshot, from its file, the entries before it, or the database.
+  ///
+  /// Since 3.7 a server starts from the WAL's record of the snapshot, which has only ids.
+  private static func peerURLs(
+    at snapshot: LoadedSnapshot,
+    _ snap: SnapReport?,
+    _ wal: WALReport?,
+    _ backend: BackendFacts?
+  ) -> [UInt64: [String]] {
+    let entries = wal?.keptEntries ?? []
+    let file = snap?.candidates.first {
+      $0.metadata?.index == snapshot.index && $0.metadata?.term == snapshot.term
+    }
+    var records = file?.store?.membership.members ?? []
+    if wal?.isWhole == true, wal?.firstIndex == 1 {
+      var state = MembershipState(snap: nil, wal: wal, backend: backend)
+      for entry in entries where entry.index <= snapshot.index { _ = state.apply(entry.payload) }
+      records += state.members.values
+    }
+    if let backend, let applied = backend.consistentIndex, applied >= snapshot.index {
+      let moved = changes(in: entries.filter { $0.index > snapshot.index && $0.index <= applied })
+        .filter { $0.type == .updateNode }.map(\.nodeID)
+      records += backend.memberRows.filter { !moved.contains($0.id) }
+    }
+    let known = records.filter { !$0.lacksPeerURL }.map { ($0.id, $0.peerURLs ?? []) }
+    return Dictionary(known) { first, _ in first }
+  }
+
+  private static func unstored(_ wal: WALReport?, _ backend: BackendFacts?) -> Set<UInt64> {
+    guard let backend, backend.isWhole, let applied = backend.consistentIndex else { return [] }
+    let added = changes(in: (wal?.keptEntries ?? []).filter { $0.index <= applied }).map(\.nodeID)
+    return Set(added).subtracting(ids(of: backend.pairs(.members) + backend.pairs(.membersRemoved)))
+  }
+
+  private static func changes(in entries: [LoggedEntry]) -> [ConfChange] {
+    entries.compactMap { if case .confChange(let change) = $0.payload { change } else { nil } }
   }
 
   /// Returns the removed members of the database, without those that the log removes after an index.
@@ -118,6 +162,10 @@ package struct MembershipState: Equatable, Sendable {
         return true
       }
       guard members[id] == nil, !isTaken(context.peerURLs, by: id) else { return false }
+      // The request may have named a peer URL that no file shows; then the database decides.
+      if unstored.contains(id), members.values.contains(where: { peerURLs(of: $0) == nil }) {
+        return false
+      }
       // A flag that no file records can allow more than one learner.
       let isSurplus = change.type == .addLearnerNode && members.values.contains(where: \.isLearner)
       guard !isSurplus || admitted.contains(id) else { return false }
@@ -127,9 +175,9 @@ package struct MembershipState: Equatable, Sendable {
       guard members.removeValue(forKey: id) != nil else { return false }
       removed.insert(id)
     case .updateNode:
-      let peerURLs = Self.record(of: change).peerURLs
-      guard members[id] != nil, !isTaken(peerURLs, by: id) else { return false }
-      members[id]?.peerURLs = peerURLs
+      let urls = Self.record(of: change).peerURLs
+      guard members[id] != nil, !isTaken(urls, by: id) else { return false }
+      members[id]?.peerURLs = urls
       if members[id]?.isLearner == true { movedLearners.insert(id) }
     default: return false
     }
@@ -144,8 +192,12 @@ package struct MembershipState: Equatable, Sendable {
   private func isTaken(_ peerURLs: [String]?, by id: UInt64) -> Bool {
     let urls = Set(peerURLs ?? [])
     return members.values.contains { other in
-      other.id != id && !urls.isDisjoint(with: other.peerURLs ?? [])
+      other.id != id && !urls.isDisjoint(with: self.peerURLs(of: other) ?? [])
     }
+  }
+
+  private func peerURLs(of member: MemberRecord) -> [String]? {
+    member.peerURLs ?? earlierURLs[member.id]
   }
 
   private mutating func apply(_ change: ConfChangeV2) -> Bool {

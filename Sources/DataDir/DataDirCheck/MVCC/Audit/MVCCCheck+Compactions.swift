@@ -4,6 +4,22 @@ internal import Findings
 internal import SchemaFormat
 
 extension MVCCCheck {
+  /// M7: whether a restore has moved the scheduled mark below the finished one.
+  ///
+  /// `--bump-revision` counts from the last row, writes a row without a key, and schedules a
+  /// compaction there. If a compaction had removed the last rows (etcd#17780), its finished mark
+  /// may still be higher. A server then goes on from that mark, so no row lies between the two.
+  ///
+  /// > Source: upstream `etcdutl/snapshot/v3_snapshot.go`, `modifyLatestRevision`.
+  func isBumped(to scheduled: Int64, below finished: Int64) -> Bool {
+    let key: [UInt8] = []
+    guard finished > scheduled,
+      let bump = rows.table.number(of: key.rawSpan, hash: key.rawSpan.tableHash)
+    else { return false }
+    return rows.table.states[bump].main == scheduled
+      && !rows.table.states.contains { $0.main > scheduled && $0.main <= finished }
+  }
+
   /// M7: whether the higher of two compaction marks is damaged.
   ///
   /// A compaction can remove the last row, if that is a tombstone (etcd#17780). But it has then been

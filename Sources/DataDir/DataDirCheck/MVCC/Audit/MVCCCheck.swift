@@ -80,7 +80,11 @@ package struct MVCCCheck {
     }
     let finished = backend.finishedCompactRevision ?? 0
     let scheduled = backend.scheduledCompactRevision ?? 0
-    if isBeyondRows(finished: finished, scheduled: scheduled) {
+    if isBumped(to: scheduled, below: finished) {
+      result.unproven.append(
+        "compact revision \(finished): it is from before a restore that bumped to \(scheduled)"
+      )
+    } else if isBeyondRows(finished: finished, scheduled: scheduled) {
       if finished > scheduled { result.findings.removeAll { $0.problem == .compactionRest } }
       add(
         .compactionBeyondRows,

@@ -104,7 +104,8 @@ extension RowAudit {
 
   /// M6: at or below the finished compaction, a key has at most its newest row.
   mutating func checkCompaction(_ row: ScannedRow, key: RawSpan, after before: KeyState?) {
-    guard row.main <= finished else { return }
+    // A bump can write its row, which has no key, below a compaction that is already finished.
+    guard row.main <= finished, key.byteCount > 0 else { return }
     if let before, before.main < finished {
       add(
         .compactionRest,
