@@ -147,6 +147,10 @@ package enum StartAssumption: Equatable, Sendable {
   case maxLearners(Int)
   /// Enough of the other voters run.
   case runningPeers(count: Int, of: Int)
+  /// So many of those that run are still voters after the removals that the start commits.
+  case remainingPeers(count: Int)
+  /// The server is started with `--v2-deprecation write-only-skip-check`.
+  case skippedV2Check
   /// The other members run, and have a leader.
   case runningCluster
   /// The disk, which is full now, has free space again.
@@ -165,6 +169,8 @@ package enum StartAssumption: Equatable, Sendable {
     case .maxLearners(let count): "--max-learners \(count)"
     case .runningPeers(_, of: 1): "the other member running"
     case .runningPeers(let count, let others): "\(count) of the \(others) other members running"
+    case .remainingPeers(let count): "\(count) of them not among those being removed"
+    case .skippedV2Check: "--v2-deprecation write-only-skip-check"
     case .runningCluster: "the other members running"
     case .freeSpace: "more free space on its disk"
     case .harmlessTear(let index):

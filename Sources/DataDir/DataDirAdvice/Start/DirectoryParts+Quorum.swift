@@ -12,15 +12,24 @@ package import SchemaFormat
 /// > Source: wire.md §7; upstream `server/etcdserver/api/membership/member.go`, `IsStarted`.
 extension DirectoryParts {
   /// Voters that were added, and of which no part shows a start.
+  ///
+  /// An addition counts even if the WAL does not show its commit: the next start may commit it.
   package var absentVoters: [MemberRecord] {
     guard let wal, wal.isWhole, snap?.loaded.map({ $0.membership != nil }) ?? true else {
-      return []
+      return addedSinceSnapshot.filter(isAbsentVoter)
     }
-    let committed = membership(at: max(wal.hardState?.commit ?? 0, backend?.consistentIndex ?? 0))
-    return members.filter { member in
-      member.name.isEmpty && member.clientURLs.isEmpty && member.id != wal.metadata?.nodeID
-        && !member.isLearner && committed.members.contains { $0.id == member.id }
-    }
+    return members.filter(isAbsentVoter)
+  }
+
+  /// The members that a sound WAL adds after a snapshot which has no names, as since 3.7.
+  private var addedSinceSnapshot: [MemberRecord] {
+    guard wal?.isWhole == true, let state = snap?.loaded?.confState else { return [] }
+    return members.filter { !(state.voters + state.learners).contains($0.id) }
+  }
+
+  private func isAbsentVoter(_ member: MemberRecord) -> Bool {
+    member.name.isEmpty && member.clientURLs.isEmpty && member.id != wal?.metadata?.nodeID
+      && !member.isLearner
   }
 
   /// The finding if the cluster needs these voters for a quorum.

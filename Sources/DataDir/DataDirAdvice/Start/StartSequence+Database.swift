@@ -48,7 +48,7 @@ extension StartSequence {
 
   /// Returns the snapshot of the newest usable file, or since 3.7 of the last snapshot record in
   /// the log.
-  func chooseSnapshot(_ traces: [SegmentTrace]) throws(StartEnd) -> Snapshot? {
+  mutating func chooseSnapshot(_ traces: [SegmentTrace]) throws(StartEnd) -> Snapshot? {
     let records = try LogAtStart.committedSnapshots(in: traces, release)
     guard release.readsSnapshotFiles else {
       return records.last.map {
@@ -63,7 +63,11 @@ extension StartSequence {
       else { continue }
       if case .store = file.fault { throw .panics("failed to recover from snapshot") }
       if release.line == .v3_6, file.store?.customPaths.isEmpty == false {
-        throw .refuses("detected disallowed custom content in v2store")
+        // If 3.6 has run on its newest snapshot, its flags switch this check off.
+        guard parts.backend?.isAuthoritative == true, metadata.index == records.last?.index else {
+          throw .refuses("detected disallowed custom content in v2store")
+        }
+        assumptions.append(.skippedV2Check)
       }
       return Snapshot(
         index: metadata.index,

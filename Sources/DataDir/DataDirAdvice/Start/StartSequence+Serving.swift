@@ -74,11 +74,7 @@ extension StartSequence {
     }
     if members.removed.contains(owner) { return .removed }
     guard !members.electors.isEmpty else { return .lacks(.voter) }
-    // Until a removal is committed, the removed member's vote still counts.
-    assumePeers(
-      members.voters.isStrictSubset(of: members.electors) ? members.electors : members.voters,
-      owner
-    )
+    assumePeers(members, owner)
     // A new member that is still catching up gets its row before it publishes its name.
     if usesMemberRows(at: consistentIndex), members.voters.contains(owner),
       !members.known.contains(owner)
@@ -104,13 +100,21 @@ extension StartSequence {
     parts.backend?.alarms(after: parts.wal).contains { $0.alarm == type } ?? false
   }
 
-  /// Adds the assumption that enough other members run for a quorum.
-  private mutating func assumePeers(_ voters: Set<UInt64>, _ owner: UInt64) {
-    let others = voters.subtracting([owner]).count
-    guard others > 0 else { return }
-    let quorum = voters.count / 2 + 1
-    let needed = voters.contains(owner) ? quorum - 1 : quorum
-    assumptions.append(.runningPeers(count: needed, of: others))
+  /// Adds the assumptions that enough other members run, before and after the pending changes.
+  private mutating func assumePeers(_ members: StartMembers, _ owner: UInt64) {
+    func peers(among voters: Set<UInt64>) -> (needed: Int, all: Int) {
+      (voters.count / 2 + (voters.contains(owner) ? 0 : 1), voters.subtracting([owner]).count)
+    }
+    // Until a removal is committed, the removed member's vote still counts.
+    let isRemoving = members.voters.isStrictSubset(of: members.electors)
+    let first = peers(among: isRemoving ? members.electors : members.voters)
+    guard first.all > 0 else { return }
+    assumptions.append(.runningPeers(count: first.needed, of: first.all))
+    // After it, the quorum must be found among the rest.
+    let later = peers(among: members.voters)
+    if later.all > 0, later.needed > max(first.needed - (first.all - later.all), 0) {
+      assumptions.append(.remainingPeers(count: later.needed))
+    }
   }
 
   /// Returns the outcome if there are other members, which send the entries that this one has lost.
