@@ -53,8 +53,10 @@ struct LookingTests {
     if run.status == ExitStatus.unreadable.rawValue {
       #expect(run.errorLines.count == 1 && run.output == "", sourceLocation: sourceLocation)
     } else {
-      // The fixture of three members was killed before it had saved its last commit index.
-      let errors = run.errorLines.filter { !$0.hasPrefix("entry 798 may not be committed") }
+      // The fixture of three members was killed before it had saved its last commit index, and
+      // that of 3.4 has keys of the v2 API.
+      let remarks = ["entry 798 may not be committed", "an export leaves out 5 keys of the v2 API"]
+      let errors = run.errorLines.filter { line in !remarks.contains { line.hasPrefix($0) } }
       #expect(run.status == 0 && errors == [], "\(run.errors)", sourceLocation: sourceLocation)
     }
   }

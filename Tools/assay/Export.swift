@@ -1,7 +1,9 @@
 internal import ByteCoding
+internal import DataDirCheck
 internal import DataDirReading
 internal import DataDirWriting
 internal import EtcdMessages
+internal import Histories
 internal import Replay
 internal import SystemIO
 internal import Unpacking
@@ -13,7 +15,7 @@ extension Command {
     "takes keys and values out of a data directory or backup",
     discussion: """
       Needs no running etcd. A damaged database is read as far as possible; stderr lists the
-      rows that are lost.
+      rows that are lost. Keys of the v2 API are left out; stderr says how many.
 
       Without a choice of time, the export has the last state of the member: that of the
       database with all later entries of the WAL. With --revision, --index or --before-delete,
@@ -63,9 +65,7 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
   query.needsAllBuckets = kind == "db"
   let keys = try query.run()
   output.describeDoubts(of: keys, by: output.remark)
-  if kind == "db", interval == .all, let keys = try v2Keys(in: history.layouts[0], output) {
-    output.remark("a database leaves out \(keys)")
-  }
+  describeV2Keys(of: history, output)
   try write(arguments.has(.redact) ? keys.redacted : keys, as: kind, to: target, output)
   if kind == "etcdctl", moment != .end {
     let now = try ExportQuery(history, interval, at: .end).run()
@@ -78,6 +78,22 @@ private func exportKeys(_ arguments: ParsedArguments, _ output: Output) throws -
     }
   }
   return keys.damage.isEmpty ? .clean : .errorsFound
+}
+
+/// Says that the keys of the v2 API are left out, if any file of the member shows a client of it.
+private func describeV2Keys(of history: ClusterHistory, _ output: Output) {
+  let parts = history.sources[0].report?.parts
+  guard parts?.snap?.hasV2Keys == true || parts?.wal?.clientV2Requests.isEmpty == false else {
+    return
+  }
+  do {
+    guard let keys = try v2Keys(in: history.layouts[0], output) else { return }
+    output.remark("an export leaves out \(keys); keep the directory if you need them")
+  } catch {
+    output.remark(
+      "an export leaves out any keys of the v2 API; they cannot be counted: \(message(of: error))"
+    )
+  }
 }
 
 private func write(
